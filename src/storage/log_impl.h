@@ -71,7 +71,6 @@ struct Log::Impl {
   Result<TimestampLookup> plan_max_timestamp_lookup();
   // Returns where a part of the active segment ends that is sent from the file. That is at most `position`.
   BatchBoundary active_cut(uint64_t position, Offset committed) const;
-  Offset lent_below() const { return lent.use_count() > 1 ? *lent : 0; }
   void note_sealed_use(const std::shared_ptr<const Segment>& segment);
   Offset first_unstable(Offset high_watermark) const;
 
@@ -165,8 +164,9 @@ struct Log::Impl {
   Offset opened_end = 0;                   // the log end when it was opened
   std::shared_ptr<CleaningBond> cleaning;  // null: no pass under way
 
-  // While others hold this too, responses may be sending records below this offset from the segments' files.
-  std::shared_ptr<Offset> lent = std::make_shared<Offset>(0);
+  // Responses may be sending records below this offset from the segments' files. That never ends for sure:
+  // the kernel still refers to the pages when a socket has taken them.
+  Offset lent_below = 0;
 
   bool torn_tail = false;     // a failed write may have left bytes after active->size
   bool torn_batches = false;  // whole batches may be among them

@@ -80,8 +80,7 @@ Result<ReadPlan> Log::Impl::plan_read(const ReadRequest& request, Offset high_wa
     state->committed = std::min(state->bound, high_watermark);
     const uint64_t from = state->place ? state->place->position : state->search_from;
     state->active_cut = active_cut(from + request.max_bytes, state->committed);
-    *lent = std::max(lent_below(), state->committed);
-    state->loan = lent;
+    lent_below = std::max(lent_below, state->committed);
   }
   return ReadPlan(std::move(state));
 }

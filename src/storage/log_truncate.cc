@@ -99,7 +99,7 @@ Status Log::Impl::truncate_to(Offset offset) {
   }
   const ActiveSegment& kept = earlier.segment ? *earlier.segment : *active;
   TRIBUTARY_ASSIGN(const BatchBoundary end, boundary_at(kept, offset));
-  const bool copied = end.position < kept.size && end.offset < lent_below();
+  const bool copied = end.position < kept.size && end.offset < lent_below;
   TRIBUTARY_TRY(prepare_cut(kept, end, copied));
   // From here on, an error leaves the log half cut.
   lower_recovery_point(end.offset);

@@ -21,12 +21,6 @@ tl::unexpected<Error> gone_or(const Result<T>& result) {
   return fail(Errc::kOutOfRange, "the segment has been deleted");
 }
 
-// The bytes of the file stay as they are while this is held.
-struct LentFile {
-  std::shared_ptr<const File> file;
-  std::shared_ptr<const void> loan;
-};
-
 }  // namespace
 
 Status ReadPlan::State::locate_in(size_t index, ReadMode mode) {
@@ -193,8 +187,7 @@ Result<std::optional<ReadPlan::FilePart>> ReadPlan::in_file(ReadMode mode) {
   } else if (residency == Residency::kNotCached) {
     return fail(Errc::kWouldBlock, "not in the page cache");
   }
-  const auto lent = std::make_shared<const LentFile>(*file, state.loan);
-  FilePart part{{lent, lent->file.get()}, from, {static_cast<size_t>(end.position - from), end.offset, {}}};
+  FilePart part{*file, from, {static_cast<size_t>(end.position - from), end.offset, {}}};
   TRIBUTARY_ASSIGN(part.outcome.aborted, state.aborted_below(end.offset, mode));
   return part;
 }

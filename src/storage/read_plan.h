@@ -15,8 +15,6 @@ struct ReadPlan::State {
   Offset committed = 0;
   // Where a read of the active segment ends if it is sent from the file.
   BatchBoundary active_cut;
-  // While this is held, the log does not overwrite committed records in its files.
-  std::shared_ptr<const void> loan;
   bool nothing = false;             // there is nothing to read
   std::optional<BatchPlace> place;  // of the first batch, once found
   LogProbe* probe = nullptr;

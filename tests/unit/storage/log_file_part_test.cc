@@ -169,12 +169,12 @@ TEST_F(LogFilePartTest, LogCutBelowItOnAFullDisk_IsCutWhenThereIsRoomForTheCopy)
   }
 }
 
-TEST_F(LogFilePartTest, SentOrCopied_LogIsCutWithoutACopy) {
+// The kernel may still have the pages in a socket's queue.
+TEST_F(LogFilePartTest, LogCutBelowWhatWasSent_StillKeepsItsBytes) {
   fill(20);
   ASSERT_TRUE(*part({0, 1 << 20, Isolation::kHighWatermark, true}, 20));
-  ASSERT_FALSE(*part({0, 20'000, Isolation::kHighWatermark, true}, 20));
   fs_.limit_space(fs_.used_space());
-  EXPECT_TRUE(log_->truncate_to(10));
+  EXPECT_EQ(log_->truncate_to(10).error().code, Errc::kNoSpace) << "it needs a copy";
 }
 
 TEST_F(LogFilePartTest, SegmentCheck_LeavesThePageCacheAsItWas) {
@@ -201,7 +201,7 @@ TEST(PosixFilePart, SentAndThenCut_ReceiverGetsWhatWasSent) {
   const auto log = open_log(std::move(options));
   for (int i = 0; i < 8; ++i) ASSERT_TRUE(append(*log, make_batch({.value_size = kLarge})));
   ReadPlan plan = *log->plan_read({0, 1 << 20, Isolation::kHighWatermark, true, true}, 8);
-  const auto part = plan.in_file(ReadMode::kCached);
+  auto part = plan.in_file(ReadMode::kCached);
   ASSERT_TRUE(part && *part) << (part ? "the kernel does not tell what is cached" : part.error().message);
   const auto before = content(**part);
 
@@ -210,6 +210,7 @@ TEST(PosixFilePart, SentAndThenCut_ReceiverGetsWhatWasSent) {
   const auto sent = (*part)->file->send_to(sockets[0], (*part)->position, before.size());
   ASSERT_TRUE(sent) << sent.error().message;
   ASSERT_GT(*sent, kLarge);
+  part->reset();
   ASSERT_TRUE(log->truncate_to(1));
   for (int i = 0; i < 8; ++i) ASSERT_TRUE(append(*log, make_batch({.records = 3, .value_size = 2000})));
   std::vector<uint8_t> got(before.size());
