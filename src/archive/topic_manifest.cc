@@ -12,7 +12,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::string_view kManifest = "topic-", kDeletionMark = "topic-deleted-";
+constexpr std::string_view kManifest = "topic-", kDeletionMark = "gone-";
 constexpr uint64_t kLargestManifest = 1 << 20;
 
 Result<TopicManifest> parse_manifest(std::string_view text) {
@@ -35,7 +35,11 @@ std::string last_part(std::string_view path) {
   return std::string(path.substr(path.rfind('/') + 1));
 }
 
-Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& prefix, const Uuid& id) {
+}  // namespace
+
+Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_id,
+                                 const std::string& topic_name, const Uuid& id) {
+  const std::string prefix = fmt::format("{}/{}/{}/", cluster_id, topic_name, id.to_string());
   ArchivedTopic topic{id, 0, 0, {}};
   std::string newest;
   TRIBUTARY_TRY(list_all(store, {prefix, "", "/"}, [&](const Listing& part) {
@@ -64,8 +68,6 @@ Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& prefix, 
   return topic;
 }
 
-}  // namespace
-
 std::string to_json(const TopicManifest& manifest) {
   return json_text(json{{"partitions", manifest.partitions}, {"configs", manifest.configs}});
 }
@@ -83,8 +85,7 @@ Result<std::vector<ArchivedTopic>> find_topic(ObjectStore& store, const std::str
   for (const std::string& text : ids) {
     const auto id = Uuid::parse(text);
     if (!id) continue;
-    TRIBUTARY_ASSIGN(found.emplace_back(),
-                     read_topic(store, fmt::format("{}/{}/{}/", cluster_id, topic, text), *id));
+    TRIBUTARY_ASSIGN(found.emplace_back(), read_topic(store, cluster_id, topic, *id));
   }
   std::ranges::sort(found, {}, &ArchivedTopic::written);
   return found;

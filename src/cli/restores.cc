@@ -40,10 +40,11 @@ void note_others(Session& session, const std::string& topic, const Json& found, 
       age = "a newer";
       continue;
     }
-    const TimestampMs until = one.value("stored_until_ms", TimestampMs{0});
-    session.out.note(
-        fmt::format("{}: the archive also has {} topic of this name, with {}; --topic-id {} chooses it",
-                    topic, age, until > 0 ? "records until " + to_rfc3339(until) : "no records", id));
+    const TimestampMs until = one.value("stored_until_ms", TimestampMs{-1});  // earlier brokers do not tell
+    std::string records = until > 0 ? ", with records until " + to_rfc3339(until) : "";
+    if (until == 0) records = ", without records";
+    session.out.note(fmt::format("{}: the archive also has {} topic of this name{}; --topic-id {} chooses it",
+                                 topic, age, records, id));
   }
 }
 

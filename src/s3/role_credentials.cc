@@ -44,8 +44,8 @@ Result<std::string> ask_machine(const std::string& service) {
   auto role = ask_service({.origin = service, .path = roles, .headers = headers});
   if (!role && !token && role.error().code == Errc::kInvalidArgument)
     return fail(Errc::kInvalidArgument,
-                fmt::format("{}, and the token for it does not reach this container: set the instance's "
-                            "HttpPutResponseHopLimit to 2",
+                fmt::format("{} If the instance requires a token, set its HttpPutResponseHopLimit to 2, so "
+                            "that the token reaches containers",
                             role.error().message));
   if (!role) return role;
   return ask_service({.origin = service, .path = roles + http::trimmed(*role), .headers = headers});

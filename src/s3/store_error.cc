@@ -15,7 +15,9 @@ struct KnownError {
   std::string_view advice = "";
 };
 constexpr KnownError kKnownErrors[] = {
-    {"AccessDenied", Remedy::kNone, "allow this access key to list the bucket and to read and write objects"},
+    {"AccessDenied", Remedy::kNone,
+     "allow this access key ListBucket, GetObject and PutObject, and DeleteObject if old records are to be "
+     "deleted"},
     {"BadDigest", Remedy::kWait},
     {"ConditionalRequestConflict", Remedy::kWait},
     {"ExpiredToken", Remedy::kNewKeys, "renew the session token"},

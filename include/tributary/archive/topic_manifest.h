@@ -30,10 +30,12 @@ struct ArchivedTopic {
   TimestampMs deleted = 0;  // since when it is known that the topic is no more; 0: that is not known
   TopicManifest manifest;   // without one, as far as the stored partitions tell
 };
+Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
+                                 const Uuid& id);
 Result<std::vector<ArchivedTopic>> find_topic(ObjectStore& store, const std::string& cluster_id,
                                               const std::string& topic);
 
-// Notes that the topic is no more: CLUSTER/TOPIC/TOPIC-ID/topic-deleted-TIME is an empty object.
+// Notes that the topic is no more: CLUSTER/TOPIC/TOPIC-ID/gone-TIME is an empty object.
 Status mark_deleted(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
                     const Uuid& id, TimestampMs now);
 bool is_deletion_mark(std::string_view name);

@@ -9,6 +9,7 @@
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/json.h"
+#include "tributary/base/parse_number.h"
 
 namespace tributary::broker {
 
@@ -81,10 +82,16 @@ std::vector<std::string> status_of(ArchiveContext& context) {
                   "topics", topics);
 }
 
-// Of the first partition that has records; 0: none has. To ask for all of them would take long.
-Result<TimestampMs> stored_until(archive::ObjectStore& store, archive::PartitionAddress address,
-                                 int32_t partitions) {
-  for (; address.partition < partitions; ++address.partition) {
+// Returns the time of the newest record in one of the partitions that have any, or 0. To ask for all of them
+// would take long.
+Result<TimestampMs> stored_until(archive::ObjectStore& store, archive::PartitionAddress address) {
+  TRIBUTARY_ASSIGN(const auto folders,
+                   archive::list_names(store, fmt::format("{}/{}/{}/", address.cluster_id, address.topic,
+                                                          address.topic_id.to_string())));
+  for (const std::string& folder : folders) {
+    const auto partition = parse_number<int32_t>(folder);
+    if (!partition) continue;
+    address.partition = *partition;
     TRIBUTARY_ASSIGN(const auto last, archive::last_segment(store, address));
     if (last) return last->latest;
   }
@@ -102,8 +109,7 @@ Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
   TRIBUTARY_ASSIGN(const auto topics, archive::find_topic(store, cluster, name));
   json found = json::array();
   for (const archive::ArchivedTopic& topic : topics) {
-    TRIBUTARY_ASSIGN(const TimestampMs until,
-                     stored_until(store, {cluster, name, topic.id, 0}, topic.manifest.partitions));
+    TRIBUTARY_ASSIGN(const TimestampMs until, stored_until(store, {cluster, name, topic.id, 0}));
     found.push_back({{"topic_id", topic.id.to_string()},
                      {"written_ms", topic.written},
                      {"deleted_ms", topic.deleted},

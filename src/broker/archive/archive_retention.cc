@@ -47,7 +47,8 @@ void ArchiveRetention::stop() {
 // Not right after the start: this broker may not know all topics yet.
 void ArchiveRetention::run(const std::stop_token& stop) {
   const milliseconds usual = std::max(retention_ / 10, shortest_pause_);
-  for (milliseconds pause = std::min(kFirstPause, usual);; pause = std::min(kPause, usual)) {
+  for (milliseconds pause = std::min(kFirstPause, usual);;
+       pause = std::min(fault_.empty() ? kPause : kFirstPause, usual)) {
     std::unique_lock lock(mutex_);
     never_.wait_for(lock, stop, pause, [] { return false; });
     if (stop.stop_requested()) return;
@@ -90,14 +91,12 @@ Result<ExpiryRule> ArchiveRetention::rule_for(const std::string& topic, const Uu
 // any.
 Result<ExpiryRule> ArchiveRetention::rule_for_deleted(const std::string& topic, const Uuid& id) const {
   archive::ObjectStore& store = *context_.archive_store;
-  const auto stored = archive::find_topic(store, context_.cluster_id, topic);
-  if (!stored && stored.error().code == Errc::kCorruption) {
-    spdlog::warn("the archive keeps all records of {}: {}", topic, stored.error().message);
+  const auto found = archive::read_topic(store, context_.cluster_id, topic, id);
+  if (!found && found.error().code == Errc::kCorruption) {
+    spdlog::warn("the archive keeps all records of {}: {}", topic, found.error().message);
     return kKeepDeleted;
   }
-  if (!stored) return tl::unexpected<Error>(stored.error());
-  const auto found = std::ranges::find(*stored, id, &archive::ArchivedTopic::id);
-  if (found == stored->end()) return kKeepDeleted;
+  if (!found) return tl::unexpected<Error>(found.error());
   const TimestampMs now = context_.clock.wall_ms();
   if (found->deleted == 0) TRIBUTARY_TRY(archive::mark_deleted(store, context_.cluster_id, topic, id, now));
   const auto policy = found->manifest.configs.find("cleanup.policy");

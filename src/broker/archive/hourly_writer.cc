@@ -265,15 +265,16 @@ Result<archive::HourlyPosition> HourlyWriter::find_position(const Work& work) {
 Status HourlyWriter::write_decided(const Work& work, const archive::HourlyDecision& decision) {
   TRIBUTARY_ASSIGN(const auto stored,
                    archive::list_segments(*context_.archive_store, work.address, decision.list_from));
+  Offset end = 0;  // also of later leaders
+  for (const auto& object : stored.objects) end = std::max(end, object.next);
+  // What is marked as done is never looked at again.
+  if (decision.until > end)
+    return fail(Errc::kIo, fmt::format("offsets {} to {} are not in the archive", end, decision.until - 1));
   return write(work, archive::Timeline::of(stored.objects, decision.epoch), decision);
 }
 
 Status HourlyWriter::write(const Work& work, const archive::Timeline& timeline,
                            const archive::HourlyDecision& decision) {
-  // What is marked as done is never looked at again.
-  if (decision.until > timeline.end())
-    return fail(Errc::kIo,
-                fmt::format("offsets {} to {} are not in the archive", timeline.end(), decision.until - 1));
   archive::ObjectStore& store = *context_.archive_store;
   archive::SegmentContent all;
   for (const archive::Piece* piece = timeline.find(decision.from);

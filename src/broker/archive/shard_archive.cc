@@ -175,7 +175,12 @@ void ShardArchive::on_progress(replica::Partition& partition, replica::ProgressH
   Held& held = static_cast<Held&>(hook);
   const uint64_t seen = partition.bytes_for(hook);
   const uint64_t fresh = seen - std::exchange(held.seen_bytes, seen);
-  if (fresh == 0) return;
+  if (fresh == 0) {
+    // A copy that begins at a later offset has lost nothing.
+    const Offset start = partition.log().start_offset();
+    if (held.pending_bytes == 0 && held.next && *held.next < start) set_next(held, start);
+    return;
+  }
   if (held.pending_bytes == 0) {
     held.pending_since_ns = shard_.now_ns();
     look_at_end(held);

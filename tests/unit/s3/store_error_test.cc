@@ -40,8 +40,8 @@ TEST(StoreError, OwnRegion_IsNoAdvice) {
   EXPECT_EQ(
       message_of(403, "<Code>AccessDenied</Code><Message>Access Denied</Message>",
                  {{"x-amz-bucket-region", "us-east-1"}}),
-      "the store answered 403 AccessDenied (Access Denied): allow this access key to list the bucket and to "
-      "read and write objects");
+      "the store answered 403 AccessDenied (Access Denied): allow this access key ListBucket, GetObject "
+      "and PutObject, and DeleteObject if old records are to be deleted");
 }
 
 TEST(StoreError, OtherServers_AreNoticed) {

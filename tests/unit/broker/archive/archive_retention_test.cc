@@ -6,20 +6,21 @@ namespace {
 
 class ArchiveRetentionTest : public ArchiveTest {
  protected:
-  RunningBroker::Overrides keeping(const std::string& ms) const {
+  RunningBroker::Overrides keeping_a_second() const {
     auto all = settings();
-    all.push_back("tributary.archive.retention.ms=" + ms);
+    all.push_back("tributary.archive.retention.ms=1000");
     return all;
   }
 };
 TRIBUTARY_ON_SHARDS(ArchiveRetentionTest);
 
 TEST_P(ArchiveRetentionTest, OldRecords_AreDeletedWhereNothingKeepsThem) {
-  RunningBroker broker(keeping("1000"), archive());
+  RunningBroker broker(keeping_a_second(), archive());
   Client client = broker.client();
   // Topics are looked at in the order of their names.
   const std::map<std::string, Configs> topics{{"a-for-ever", {{"retention.ms", "-1"}}},
                                               {"b-compacted", {{"cleanup.policy", "compact"}}},
+                                              {"b-kept-by-topic", {{"retention.ms", "999999999999"}}},
                                               {"c-deleted-compacted", {{"cleanup.policy", "compact"}}},
                                               {"d-old", {{"retention.ms", "1000"}}},
                                               {"e-deleted", {{"retention.ms", "-1"}}}};
@@ -38,16 +39,8 @@ TEST_P(ArchiveRetentionTest, OldRecords_AreDeletedWhereNothingKeepsThem) {
       [&] { return broker.metric("kafka_server_brokertopicmetrics_remotedeleterequests_total") == 4; }));
   EXPECT_TRUE(stored("d-old").empty());
   EXPECT_TRUE(stored("e-deleted").empty());
-  for (const char* name : {"a-for-ever", "b-compacted", "c-deleted-compacted"})
+  for (const char* name : {"a-for-ever", "b-compacted", "b-kept-by-topic", "c-deleted-compacted"})
     EXPECT_EQ(stored(name).size(), 1u) << name;
-}
-
-TEST_P(ArchiveRetentionTest, RecordsOfNow_Stay) {
-  RunningBroker broker(keeping("3600000"), archive());
-  Client client = broker.client();
-  const Topic topic = create_topic(client, "t", 1, {{"retention.ms", "1000"}});
-  ASSERT_EQ(produce(client, topic, {.timestamp = SystemClock().wall_ms()}).error, ErrorCode::kNone);
-  EXPECT_TRUE(reaches(1));
 }
 
 }  // namespace

@@ -83,13 +83,15 @@ TEST_P(RestoreTest, WholeTopic_ComesBackWithItsOffsets) {
 }
 
 TEST_P(RestoreTest, SpanOfTime_BeginsAboveOffsetZero) {
-  RunningBroker broker(settings(""), archive());
+  RunningBroker broker(settings("copy"), archive());
   Client client = broker.client();
   restore(client, fmt::format(R"(, "from_ms": {}, "until_ms": {})", kBegin + 3000, kBegin + 6000));
   Produced written;
   ASSERT_TRUE(becomes_writable(client, written));
   EXPECT_EQ(written.base_offset, 12);
   EXPECT_EQ(base_offsets(records(client, "copy", 6)), (std::vector<int64_t>{6, 8, 10, 12}));
+  ASSERT_TRUE(eventually([&] { return !stored("copy", 1).empty(); }));
+  EXPECT_EQ(broker.metric("tributary_archive_lost_offsets_total"), 0) << "there were no earlier ones";
 }
 
 TEST_P(RestoreTest, StoreThatFails_DelaysIt) {
