@@ -172,7 +172,8 @@ int run(const DaemonArguments& arguments, const config::Values& values) {
   std::atomic<int> exit_code{0};
   const auto on_fault = [&](const Error& why) {
     spdlog::critical("{}", why.message);
-    exit_code = exit_code_of(why);
+    // The next start finds out whether the damage lasts, because it can fetch the metadata again.
+    exit_code = why.code == Errc::kCorruption ? 1 : exit_code_of(why);
     ::kill(::getpid(), SIGTERM);
   };
   broker::BrokerOptions options{&values, &clock, config::detect_machine(config::real_surroundings()),

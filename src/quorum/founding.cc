@@ -99,10 +99,12 @@ Status require_log(storage::FileSystem& fs, const std::string& directory) {
   }
   return fail(
       Errc::kUnsupported,
-      fmt::format("the metadata log {} is missing, so this controller does not know how it has voted. "
-                  "Put the directory back. If it is lost and most of the other controllers run, start "
-                  "this node with empty data directories",
-                  path));
+      fmt::format(
+          "the metadata log {} is missing, so this controller does not know how it has voted. "
+          "Put the directory back. If it is lost and most of the other controllers run, start "
+          "this node with empty data directories; that also deletes its partitions, so first make sure "
+          "that each has another in-sync replica",
+          path));
 }
 
 }  // namespace

@@ -21,9 +21,9 @@ std::optional<Endpoint> endpoint_on(const std::string& listener, const std::vect
 
 std::string other_cluster_at(const Endpoint& server, const std::string& own_cluster) {
   return fmt::format(
-      "the controller at {}:{} belongs to another cluster; this node belongs to cluster {}. Correct "
+      "the controller at {} belongs to another cluster; this node belongs to cluster {}. Correct "
       "controller.quorum.bootstrap.servers",
-      server.host, server.port, own_cluster);
+      join_address(server.host, server.port), own_cluster);
 }
 
 std::optional<Endpoint> LeaderSearch::endpoint_of(NodeId node) const {

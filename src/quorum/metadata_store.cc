@@ -59,7 +59,7 @@ Status MetadataStore::open_log() {
   // Everything in a snapshot was synced before the snapshot was written.
   log.recovery_point = snapshots_.latest().offset;
   log.topic_id = kMetadataTopicId;
-  log.keep_damaged = true;
+  log.keep_damaged = options_.keep_damaged;
   TRIBUTARY_ASSIGN(log_, storage::Log::open(std::move(log)));
   return {};
 }

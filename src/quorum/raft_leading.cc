@@ -65,8 +65,12 @@ Status RaftNodeImpl::check_leadership(Moment now) {
     return {};
   }
   disk_full_ = false;
-  if (leading_->change && leading_->change->deadline <= now.monotonic_ms)
-    finish_change(ErrorCode::kRequestTimedOut, "the change is not committed yet");
+  if (leading_->change && leading_->change->deadline <= now.monotonic_ms) {
+    finish_change(ErrorCode::kRequestTimedOut,
+                  leading_->change->newcomer
+                      ? "the node has not answered in time and was not added; try again"
+                      : "the change is not committed yet");
+  }
   return answer_parked(now.monotonic_ms);
 }
 

@@ -45,7 +45,8 @@ namespace {
 tl::unexpected<Error> advise(Error error) {
   if (error.code == Errc::kCorruption)
     error.message +=
-        ". If most of the other controllers run, start this node with empty data directories. Otherwise "
+        ". If most of the other controllers run, start this node with empty data directories; that also "
+        "deletes its partitions, so first make sure that each has another in-sync replica. Otherwise "
         "restore the metadata from a backup";
   return tl::unexpected(std::move(error));
 }
@@ -155,6 +156,7 @@ Status RaftNodeImpl::begin_role(Moment now) {
 }
 
 Result<std::unique_ptr<RaftNode>> open_raft_node(RaftOptions options, Moment now, Listener& listener) {
+  options.store.keep_damaged = true;
   auto node = std::make_unique<RaftNodeImpl>(std::move(options), listener);
   TRIBUTARY_TRY(node->open(now));
   return node;

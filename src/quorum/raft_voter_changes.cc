@@ -118,11 +118,10 @@ Status RaftNodeImpl::admit_newcomer(Moment now) {
 void RaftNodeImpl::refuse_newcomer() {
   const Voter& newcomer = *leading_->change->newcomer;
   const Endpoint at = *endpoint_on(options_.listener, newcomer.endpoints);
-  finish_change(
-      ErrorCode::kInvalidRequest,
-      fmt::format("node {0} does not answer as a controller at {1}:{2}; correct the address, or start "
-                  "node {0} with process.roles=broker,controller",
-                  raw(newcomer.id), at.host, at.port));
+  finish_change(ErrorCode::kInvalidRequest,
+                fmt::format("node {0} does not answer as a controller at {1}; correct the address, or start "
+                            "node {0} with process.roles=broker,controller",
+                            raw(newcomer.id), join_address(at.host, at.port)));
 }
 
 Status RaftNodeImpl::serve(const wire::RemoveRaftVoterRequest& request, const Answer& answer, Moment now) {

@@ -124,6 +124,7 @@ struct MetadataStoreOptions {
   int64_t segment_ms = 7LL * 24 * 3600 * 1000;
   int64_t max_retention_bytes = 100LL << 20;  // of log and snapshots; -1: no limit
   int64_t max_retention_ms = 7LL * 24 * 3600 * 1000;
+  bool keep_damaged = false;  // see storage::LogOptions; else damaged records are cut off and fetched again
 };
 
 inline constexpr size_t kMaxBatchBytes = 8 << 20;

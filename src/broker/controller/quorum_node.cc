@@ -52,7 +52,8 @@ quorum::Moment QuorumNode::now() const { return {clock_.monotonic_ns() / 1'000'0
 
 Status QuorumNode::open() {
   TRIBUTARY_ASSIGN(raft_, quorum::open_raft_node(options_.raft, now(), *this));
-  TRIBUTARY_TRY(quorum::end_founding(*options_.raft.store.fs, options_.raft.store.log_dir));
+  Status ended = quorum::end_founding(*options_.raft.store.fs, options_.raft.store.log_dir);
+  if (!ended && ended.error().code != Errc::kNoSpace) return ended;  // a full disk does not stop a controller
   controller_ = std::make_unique<control::QuorumController>(options_.controller, *raft_);
   return {};
 }

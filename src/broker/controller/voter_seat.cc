@@ -79,8 +79,8 @@ void VoterSeat::remove() {
   remove_.voter_directory_id = step_.old->replica_directory_id;
   channel_->call<wire::RemoveRaftVoterResponse>(
       leader_, remove_, kTimeoutMs, [this](const wire::RemoveRaftVoterResponse* response) {
-        finish(fmt::format("removed node {}, whose disk is lost, from the controllers", remove_.voter_id),
-               response);
+        finish(fmt::format("removed node {}, which is lost, from the controllers", remove_.voter_id),
+               fmt::format("cannot remove node {} from the controllers yet", remove_.voter_id), response);
       });
 }
 
@@ -94,20 +94,20 @@ void VoterSeat::add() {
     add_.listeners.push_back({endpoint.name, endpoint.host, endpoint.port, {}});
   channel_->call<wire::AddRaftVoterResponse>(
       leader_, add_, kTimeoutMs + kPauseMs, [this](const wire::AddRaftVoterResponse* response) {
-        finish("this node has become one of the controllers", response);
+        finish("this node has become one of the controllers",
+               "this node cannot become one of the controllers yet", response);
       });
 }
 
 template <typename Response>
-void VoterSeat::finish(std::string_view what, const Response* response) {
+void VoterSeat::finish(const std::string& done, const std::string& not_yet, const Response* response) {
   if (response == nullptr) return end(now_ms_ + kPauseMs);
   if (response->error_code == wire::ErrorCode::kNone) {
-    tell(std::string(what));
+    tell(done);
     return change_next();
   }
   // Such errors are temporary, for example while another node is being added.
-  tell(fmt::format("this node cannot become one of the controllers yet: {}",
-                   response->error_message.value_or("")));
+  tell(fmt::format("{}: {}", not_yet, response->error_message.value_or("")));
   end(now_ms_ + kPauseMs);
 }
 

@@ -33,7 +33,7 @@ class VoterSeat {
   void add();
   void remove();
   template <typename Response>
-  void finish(std::string_view what, const Response* response);
+  void finish(const std::string& done, const std::string& not_yet, const Response* response);
   void end(int64_t again_ms);
   void tell(std::string note);
 
