@@ -1,5 +1,6 @@
 #include "broker_changes.h"
 
+#include "node_ids.h"
 #include "partition_changes.h"
 #include "tributary/control/own_tag.h"
 #include "tributary/wire/records/metadata.h"
@@ -132,12 +133,37 @@ RecordList mark_replaced(const BrokerImage& broker) {
   return records;
 }
 
+namespace {
+
+// The next node with this id must not begin with the settings of this one, and an empty node must not get the
+// id.
+void forget_settings(const Image& image, const std::string& broker, RecordList& records) {
+  wire::metadata::ConfigRecord record;
+  record.resource_type = static_cast<int8_t>(ResourceType::kBroker);
+  record.resource_name = broker;
+  record.value = std::nullopt;
+  if (const ConfigMap* configs = image.find_config(ResourceType::kBroker, broker)) {
+    for (const auto& [name, value] : *configs) {
+      record.name = name;
+      records.add(record);
+    }
+  }
+  const std::string last = std::to_string(last_node_id(image));
+  record.resource_name = "";
+  record.name = kLastNodeId;
+  record.value = last;
+  records.add(record);
+}
+
+}  // namespace
+
 RecordList unregister_broker(const OperationContext& context, const BrokerImage& broker) {
   RecordList records = forget_replicas(context, broker.id, ProcessEnd::kEmptyDisk);
   wire::metadata::UnregisterBrokerRecord record;
   record.broker_id = raw(broker.id);
   record.broker_epoch = broker.epoch;
   records.add(record);
+  forget_settings(context.image, std::to_string(raw(broker.id)), records);
   return records;
 }
 

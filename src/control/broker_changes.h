@@ -26,7 +26,7 @@ RecordList cordon_directories(const OperationContext& context, const BrokerImage
                               const std::vector<Uuid>& cordoned);
 // Another broker takes over the replicas of this one, which is lost.
 RecordList mark_replaced(const BrokerImage& broker);
-// Takes the broker out of the cluster.
+// Takes the broker out of the cluster, with its settings.
 RecordList unregister_broker(const OperationContext& context, const BrokerImage& broker);
 
 }  // namespace tributary::control

@@ -13,18 +13,17 @@ namespace {
 constexpr int64_t kPauseMs = 1000;
 
 LostBrokers::Step take_over(const OperationContext& context, const BrokerImage& lost) {
-  const auto brokers = placement_brokers(context);
-  const auto empty = std::ranges::find_if(brokers, [&](const PlacementBroker& broker) {
-    return !broker.fenced && broker.rack == lost.rack && broker.load.replicas == 0;
-  });
-  if (empty == brokers.end()) return {};
-  RecordList moves = move_replicas(context, lost.id, empty->id);
-  if (moves.empty()) return {};  // they are on their way to another broker
-  RecordList records = mark_replaced(lost);
-  records.append(std::move(moves));
-  return {fmt::format("broker {} takes over the replicas of broker {}, which is lost", raw(empty->id),
-                      raw(lost.id)),
-          std::move(records)};
+  for (const PlacementBroker& broker : placement_brokers(context)) {
+    if (broker.fenced || broker.rack != lost.rack || broker.load.replicas > 0) continue;
+    RecordList moves = move_replicas(context, lost.id, broker.id);
+    if (moves.empty()) continue;  // they are being moved already, or this broker cannot read the archive
+    RecordList records = mark_replaced(lost);
+    records.append(std::move(moves));
+    return {fmt::format("broker {} takes over the replicas of broker {}, which is lost", raw(broker.id),
+                        raw(lost.id)),
+            std::move(records)};
+  }
+  return {};
 }
 
 LostBrokers::Step replace(const OperationContext& context, const BrokerImage& lost) {

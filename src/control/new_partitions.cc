@@ -55,7 +55,10 @@ Checked<void> NewPartitions::check(size_t count) const {
     if (broker.fenced || added * kInodesOfPartition + (existing + added) * kInodesOfSegment <= free) continue;
     return refuse(
         wire::ErrorCode::kPolicyViolation,
-        fmt::format("Cannot create {} partition(s): only {} inodes are free in log.dirs.", count, free));
+        fmt::format(
+            "Cannot create {} partition(s): only {} inodes are free in log.dirs of broker {}. Free some, or "
+            "drain that broker.",
+            count, free, raw(broker.id)));
   }
   return {};
 }

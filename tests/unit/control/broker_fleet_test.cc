@@ -249,8 +249,10 @@ TEST_F(BrokerFleet, MorePartitionsThanABrokerHasInodesFor_AreRefused) {
   place("fits", 3, 3);
   const auto refused = ask<wire::CreateTopicsResponse>(create_request("does-not", 3, 1));
   EXPECT_EQ(refused->topics[0].error_code, ErrorCode::kPolicyViolation);
-  EXPECT_EQ(refused->topics[0].error_message,
-            "Cannot create 3 partition(s): only 16 inodes are free in log.dirs.")
+  EXPECT_EQ(
+      refused->topics[0].error_message,
+      "Cannot create 3 partition(s): only 16 inodes are free in log.dirs of broker 2. Free some, or drain "
+      "that broker.")
       << "the broker need not tell what the last ones have taken";
   controller_.expire_broker(NodeId{2}, epochs_[2], now());
   place("elsewhere", 3, 1);

@@ -165,12 +165,18 @@ TEST(Controller, SnapshotAndTail_GiveTheSameAsTheWholeLog) {
   });
 }
 
-TEST(Controller, FailedSnapshot_IsToldAndTriedAgainLater) {
-  TestController test;
+// Opens a controller that takes a snapshot at each tick, and creates the topic "a".
+Result<std::unique_ptr<Controller>> open_with_snapshots(TestController& test) {
   test.set("metadata.log.max.record.bytes.between.snapshots", "1");
   auto controller = test.open();
+  if (controller) EXPECT_EQ(create(**controller, "a"), ErrorCode::kNone);
+  return controller;
+}
+
+TEST(Controller, FailedSnapshot_IsToldAndTriedAgainLater) {
+  TestController test;
+  auto controller = open_with_snapshots(test);
   ASSERT_TRUE(controller);
-  ASSERT_EQ(create(**controller, "a"), ErrorCode::kNone);
   const auto snapshots = [&] {
     const auto listing = test.fs.list("/data/__cluster_metadata-0");
     return std::ranges::count_if(*listing,
@@ -191,10 +197,8 @@ TEST(Controller, FailedSnapshot_IsToldAndTriedAgainLater) {
 
 TEST(Controller, DamagedSnapshot_FallsBackToTheOneBefore) {
   TestController test;
-  test.set("metadata.log.max.record.bytes.between.snapshots", "1");
-  auto controller = test.open();
+  auto controller = open_with_snapshots(test);
   ASSERT_TRUE(controller);
-  ASSERT_EQ(create(**controller, "a"), ErrorCode::kNone);
   (*controller)->tick();
   ASSERT_EQ(create(**controller, "b"), ErrorCode::kNone);
   (*controller)->tick();

@@ -153,8 +153,10 @@ TEST_F(CreateTopics, MorePartitionsThanThereAreInodesFor_AreRefused) {
   // Two partitions have 12 of them. Of the other 38, 8 are for their next segments, and 10 for each new one.
   disks_[NodeId{1}].inodes = 50;
   EXPECT_EQ(answer(create_request("fits", 3)).code, ErrorCode::kNone);
-  const Answer refused{ErrorCode::kPolicyViolation,
-                       "Cannot create 4 partition(s): only 38 inodes are free in log.dirs."};
+  const Answer refused{
+      ErrorCode::kPolicyViolation,
+      "Cannot create 4 partition(s): only 38 inodes are free in log.dirs of broker 1. Free some, "
+      "or drain that broker."};
   EXPECT_EQ(answer(create_request("does-not", 4)), refused);
 }
 
