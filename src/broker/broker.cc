@@ -571,7 +571,7 @@ Status Broker::start() {
   impl.context.cleaner =
       std::make_unique<LogCleaner>(impl.context, impl.context.partitions->directories(), on_cleaned);
   TRIBUTARY_TRY(impl.context.cleaner->checkpoints().read());
-  if (!impl.context.cleaner->checkpoints().knows_all()) impl.context.group_view->give_up();
+  if (!impl.context.cleaner->checkpoints().knows_all()) TRIBUTARY_TRY(impl.context.group_view->give_up());
   impl.context.scrubber = std::make_unique<LogScrubber>(impl.context);
   impl.context.replica_moves = std::make_unique<ReplicaMoves>(impl.context);
   impl.context.links = std::make_unique<Links>(impl.context);
@@ -684,7 +684,7 @@ void Broker::reload(const config::Values& loaded) {
 
 void Broker::Impl::take_over(const config::Values& loaded) {
   auto next = std::make_shared<const config::Values>(config::take_over(*context.values, loaded));
-  auto overrides = net::connection_overrides_of(*next);
+  const auto overrides = net::connection_overrides_of(*next);
   if (!overrides) return spdlog::error("cannot reload the configuration: {}", overrides.error().message);
   context.values = next;
   if (context.controller) context.controller->set_values(next);
@@ -695,10 +695,6 @@ void Broker::Impl::take_over(const config::Values& loaded) {
       shard.archive().reconfigure(*shard.image());
     });
   }
-  // Where connections are accepted.
-  context.shards[0]->post([this, overrides = std::move(*overrides)]() mutable {
-    context.limits.max_connections_of = std::move(overrides);
-  });
   context.partitions->reconfigure();
   context.cleaner->reconfigure();
   context.scrubber->set_rate(next->get_long(kScrubRate));
@@ -753,7 +749,8 @@ std::string Broker::describe_state() const {
       const GroupView& groups = *impl_->context.group_view;
       const std::string fault = groups.fault();
       const std::string missing = impl_->catch_up.missing();
-      if (fault.empty()) return missing.empty() ? "serving" : "serving, but " + missing;
+      if (!missing.empty() && (fault.empty() || groups.opened())) return "serving, but " + missing;
+      if (fault.empty()) return "serving";
       // Groups live on without writing the cache; the next start reads more of the log.
       return (groups.opened() ? "serving, but cannot write the consumer group cache: "
                               : "serving, but without consumer groups: ") +

@@ -18,9 +18,10 @@ tl::unexpected<Error> last_error() {
 
 Result<BoundSocket> open(const tcp::endpoint& wanted) {
   Descriptor socket(::socket(wanted.protocol().family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!socket) return last_error();
   const int on = 1, off = 0;
   if (wanted.protocol() == tcp::v6()) ::setsockopt(socket.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
-  if (!socket || ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) < 0 ||
+  if (::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) < 0 ||
       ::bind(socket.get(), wanted.data(), static_cast<socklen_t>(wanted.size())) < 0)
     return last_error();
   tcp::endpoint bound;

@@ -24,7 +24,9 @@ Status add_override(std::map<boost::asio::ip::address, size_t>& overrides, const
   const std::string host(parts.host);
   const auto found = boost::asio::ip::tcp::resolver(io).resolve(host, "", error);
   if (error) {
-    return fail(Errc::kInvalidArgument, fmt::format("{}: {}: {}", kOverrides, host, error.message()));
+    const bool passes = error == boost::asio::error::host_not_found_try_again;
+    return fail(passes ? Errc::kIo : Errc::kInvalidArgument,
+                fmt::format("{}: {}: {}", kOverrides, host, error.message()));
   }
   for (const auto& one : found) overrides[one.endpoint().address()] = *most;
   return {};

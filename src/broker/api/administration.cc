@@ -14,7 +14,8 @@ using wire::ErrorCode;
 
 Answer answer_with(const Result<int64_t>& producer_id) {
   wire::InitProducerIdResponse response;
-  response.error_code = producer_id ? ErrorCode::kNone : ErrorCode::kCoordinatorNotAvailable;
+  // Kafka's code. After others, Java's clients look for a transaction coordinator.
+  response.error_code = producer_id ? ErrorCode::kNone : ErrorCode::kCoordinatorLoadInProgress;
   response.producer_id = producer_id.value_or(-1);
   response.producer_epoch = producer_id ? 0 : -1;
   return [response](Request& request) { request.respond(response); };

@@ -46,6 +46,11 @@ class Listing : public std::enable_shared_from_this<Listing> {
   void run(Shard& here) {
     auto part = std::make_shared<Part>();
     here.groups().for_each([&](GroupHost& host) {
+      // While changes cannot be written, a list may have to wait for them.
+      if (!here.context<GroupsContext>().group_view->fault().empty()) {
+        part->error = ErrorCode::kCoordinatorNotAvailable;
+        return;
+      }
       part->left.add();
       host.when_ready(
           [self = shared_from_this(), part, &here, &host](group::Coordinator* coordinator, ErrorCode error) {
@@ -128,12 +133,6 @@ class Listing : public std::enable_shared_from_this<Listing> {
 }  // namespace
 
 void list_groups(RequestPtr request, const wire::ListGroupsRequest& message) {
-  // While changes cannot be written, a list may have to wait for them.
-  if (!request->context<GroupsContext>().group_view->fault().empty()) {
-    wire::ListGroupsResponse failed;
-    failed.error_code = ErrorCode::kCoordinatorNotAvailable;
-    return request->respond(failed);
-  }
   Shard& home = request->shard();
   const size_t shards = home.context().shards.size();
   const auto listing = std::make_shared<Listing>(std::move(request), message, shards);

@@ -50,10 +50,14 @@ Status GroupView::check_directory() const {
           directory_, error.message()));
 }
 
-void GroupView::give_up() const {
+Status GroupView::give_up() const {
   std::error_code error;
   std::filesystem::create_directory(directory_of(keep_last(directory_) + 1), error);
-  if (error) spdlog::error("cannot begin a new group view in {}: {}", directory_, error.message());
+  if (!error) return {};
+  return tributary::fail(Errc::kIo,
+                         fmt::format("cannot begin a new cache of consumer groups in {}: {}; free some "
+                                     "space there, or set state.dir to another directory",
+                                     directory_, error.message()));
 }
 
 std::string GroupView::fault() const {

@@ -30,7 +30,7 @@ class GroupView {
   // Checks that the directory can be created and written to. To be called first.
   Status check_directory() const;
   // Lets open() begin a new view: records that the old one has not read may have been cleaned meanwhile.
-  void give_up() const;
+  Status give_up() const;
   // Returns why the view could not be opened or written the last time, or an empty text. Any thread.
   std::string fault() const;
   // Opens the view if necessary. To be called on the pool.

@@ -25,9 +25,11 @@ bool is_returning(const control::Image& image, const Uuid& topic) {
 storage::FutureLog::Promoted cut_back(storage::Log& log, Offset end, Status& done) {
   const Offset before = log.end_offset();
   done = end > log.start_offset() ? log.truncate_to(end) : log.truncate_fully_and_start_at(end);
-  spdlog::info(
-      "truncated {}-{} from {} to {}: the source cluster of this mirror does not have the later records",
-      log.name().topic, log.name().partition, before, log.end_offset());
+  if (done) {
+    spdlog::info(
+        "truncated {}-{} from {} to {}: the source cluster of this mirror does not have the later records",
+        log.name().topic, log.name().partition, before, log.end_offset());
+  }
   return {fail(Errc::kCancelled, "the log stays in its directory"), {}, true};
 }
 

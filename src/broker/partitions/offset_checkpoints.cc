@@ -128,7 +128,8 @@ void OffsetCheckpoints::write_round(const std::shared_ptr<Round>& round) {
 
 uint64_t OffsetCheckpoints::inodes_for(const AllOffsets& all) const {
   std::vector<std::string> paths;
-  for (const auto& directory : directories_) paths.push_back(directory->path());
+  for (size_t i = 0; i < directories_.size(); ++i)
+    if (!context_.log_dir_failures->has_failed(i)) paths.push_back(directories_[i]->path());
   uint64_t logs = 0;
   for (const ShardOffsets& shard : all) logs += shard->size();
   return control::count_inodes(context_.partitions->file_system(), paths, logs);
@@ -213,7 +214,10 @@ Status OffsetCheckpoints::finish(bool whole) {
     TRIBUTARY_TRY(directory->sync());
     Checkpoints there;
     if (!whole) {
-      TRIBUTARY_ASSIGN(there, read(*directory));
+      auto known = read(*directory);
+      if (!known && known.error().code == Errc::kCorruption) continue;  // the next start warns of it again
+      if (!known) return tl::unexpected<Error>(known.error());
+      there = std::move(*known);
     }
     TRIBUTARY_TRY(write_to(*directory, all, std::move(there)));
   }

@@ -338,7 +338,10 @@ void PartitionManager::set_limits() {
   };
   context_.leader_throttle.set_rate(rate("leader.replication.throttled.rate"));
   context_.follower_throttle.set_rate(rate("follower.replication.throttled.rate"));
-  apply_connection_overrides(context_, *image_);
+  std::string overrides =
+      control::broker_text(*image_, *context_.values, context_.node_id, "max.connections.per.ip.overrides");
+  // To apply them takes time, because they can have host names.
+  if (std::exchange(overrides_, overrides) != overrides) apply_connection_overrides(context_, *image_);
 }
 
 void PartitionManager::report_directories(const control::Image& image) {

@@ -166,6 +166,7 @@ class PartitionManager {
   std::vector<storage::LogDirectory::OffsetCheckpoint> high_watermarks_;
   control::ImagePtr image_;
   std::set<Uuid> throttled_;  // topics with throttled replicas
+  std::string overrides_;     // of the limits of connections, as they were applied
   std::map<Key, Hosted> hosted_;
   std::vector<size_t> partitions_in_;  // by directory
   std::map<storage::TopicPartition, size_t> preferred_;

@@ -56,7 +56,7 @@ TEST_F(Abandoned, RequestThatNeedsTheController_IsAnsweredBeforeTheControllerIsG
   idempotent.transactional_id = std::nullopt;
   const auto producer = client.call<wire::InitProducerIdResponse>(idempotent, 4);
   ASSERT_TRUE(producer);
-  EXPECT_EQ(producer->error_code, ErrorCode::kCoordinatorNotAvailable);
+  EXPECT_EQ(producer->error_code, ErrorCode::kCoordinatorLoadInProgress);
 }
 
 }  // namespace
