@@ -31,10 +31,11 @@ Status check_level(Cluster& cluster) {
   if (level == features.end() || level->finalized >= kFirstLevel) return {};
   return fail(
       Errc::kUnsupported,
-      fmt::format("metadata.version is {}, but only from {} on can a broker be kept free of new "
-                  "replicas. Run kafka-features.sh --bootstrap-server {} upgrade --feature "
-                  "metadata.version={}",
-                  level->finalized, kFirstLevel, cluster.bootstrap().front().to_string(), kFirstLevel));
+      fmt::format(
+          "draining a broker needs metadata.version {0} or later, but the cluster has {1}. Once all brokers "
+          "and controllers support it, run kafka-features.sh --bootstrap-server {2} upgrade --feature "
+          "metadata.version={0}. It may not be possible to lower it again",
+          kFirstLevel, level->finalized, cluster.bootstrap().front().to_string()));
 }
 
 // New replicas stay away from a broker whose log directories are all cordoned.

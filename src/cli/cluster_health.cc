@@ -87,7 +87,7 @@ Status add_controller(Cluster& cluster, Health& health) {
   if (quorum && quorum->log().leader_id >= 0) {
     health.controller = quorum->log().leader_id;
   } else if (quorum || quorum.error().code == Errc::kIo) {
-    health.controller_fault = quorum ? "the quorum has no leader" : quorum.error().message;
+    health.controller_fault = quorum ? "the broker that was asked cannot reach one" : quorum.error().message;
   } else if (quorum.error().code == Errc::kCancelled) {
     return tl::unexpected(quorum.error());
   }

@@ -41,9 +41,8 @@ class QuorumReport {
     const auto& log = quorum_.log();
     if (log.leader_id < 0) {
       out.note(
-          "there is no active controller: more than half of the voters must run and reach each other; start "
-          "those "
-          "that are silent");
+          "there is no active controller that this broker can reach: start the voters that are silent; if "
+          "they run, check this broker's network, or ask another broker with -X");
     }
     if (out.json()) {
       return out.print_json({{"leader", log.leader_id < 0 ? Json(nullptr) : Json(log.leader_id)},

@@ -18,8 +18,7 @@ TEST(BrokerDecommission, WithoutPlaceForItsReplicas_ChangesNothing) {
   });
   broker.start();
   Session session;
-  session.options.brokers = broker.address().to_string();
-  ASSERT_TRUE(session.open());
+  open_session(session, broker);
   BrokerMoveOptions options;
   options.broker = 1;
   const Status left = broker_decommission(session, options);
@@ -40,14 +39,15 @@ TEST(BrokerDrain, WhereControllersIgnoreIt_NamesTheCommandThatChangesThat) {
   });
   broker.start();
   Session session;
-  session.options.brokers = broker.address().to_string();
-  ASSERT_TRUE(session.open());
+  open_session(session, broker);
   const Status drained = broker_drain(session, {1});
   ASSERT_FALSE(drained);
-  EXPECT_EQ(drained.error().message,
-            "metadata.version is 29, but only from 30 on can a broker be kept free of new replicas. Run "
-            "kafka-features.sh --bootstrap-server " +
-                broker.address().to_string() + " upgrade --feature metadata.version=30");
+  EXPECT_EQ(
+      drained.error().message,
+      fmt::format("draining a broker needs metadata.version 30 or later, but the cluster has 29. Once all "
+                  "brokers and controllers support it, run kafka-features.sh --bootstrap-server {} upgrade "
+                  "--feature metadata.version=30. It may not be possible to lower it again",
+                  broker.address().to_string()));
 }
 
 }  // namespace

@@ -80,10 +80,9 @@ class ClusterHealth : public testing::Test {
   Json run() {
     broker_.start();
     Session session;
-    session.options.brokers = broker_.address().to_string();
     session.options.output = "json";
     OutputCapture capture;
-    EXPECT_TRUE(session.open());
+    open_session(session, broker_);
     EXPECT_TRUE(cluster_health(session, {}));
     remarks_ = capture.remarks;
     Json json = Json::parse(capture.data);

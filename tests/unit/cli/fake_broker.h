@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "cli/address.h"
+#include "cli/session.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/header.h"
@@ -134,5 +135,10 @@ class FakeBroker {
   std::array<std::atomic<int>, wire::kMaxApiKey + 1> counts_{};
   std::thread thread_;
 };
+
+inline void open_session(Session& session, const FakeBroker& broker) {
+  session.options.brokers = broker.address().to_string();
+  if (!session.open()) std::abort();
+}
 
 }  // namespace tributary::cli::test

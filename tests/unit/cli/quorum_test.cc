@@ -28,9 +28,8 @@ class QuorumWithoutLeader : public testing::Test {
       return true;
     });
     broker_.start();
-    session_.options.brokers = broker_.address().to_string();
     session_.options.output = "json";
-    EXPECT_TRUE(session_.open());
+    open_session(session_, broker_);
   }
 
   test::FakeBroker broker_;

@@ -53,9 +53,8 @@ class Replay : public testing::Test {
   std::string remarks() {
     broker_.start();
     Session session;
-    session.options.brokers = broker_.address().to_string();
     OutputCapture capture;
-    EXPECT_TRUE(session.open());
+    open_session(session, broker_);
     ReplayOptions options;
     options.topic = "t";
     options.into = "again";

@@ -45,12 +45,11 @@ class RestoreDryRun : public testing::Test {
 
   Json run(RestoreOptions options) {
     Session session;
-    session.options.brokers = broker_.address().to_string();
     session.options.output = "json";
     options.cluster = "lost";
     options.dry_run = true;
     OutputCapture capture;
-    EXPECT_TRUE(session.open());
+    open_session(session, broker_);
     const Status done = restore(session, options);
     EXPECT_TRUE(done) << done.error().message;
     remarks_ = capture.remarks;

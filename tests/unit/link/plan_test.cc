@@ -160,7 +160,7 @@ TEST_F(PlanTest, FlowThatSelectsNoTopic_IsToldWithItsPattern) {
   definition_ =
       R"({"bootstrap": "a:1", "flows": [{"topics": "t"}, {"name": "typo", "topics": ["tt", "u.*"]}]})";
   EXPECT_THAT(plan().idle_flows,
-              ElementsAre("flow typo gets no topic from the source, its pattern is tt, u.*"));
+              ElementsAre("flow typo matches no topic of the source (topics: tt, u.*); check the pattern"));
   source_.brokers.clear();
   EXPECT_THAT(plan().idle_flows, IsEmpty()) << "who answers has only just started";
 }

@@ -57,10 +57,11 @@ TEST(LinkReport, PausedTopic_DegradesItsLink) {
 
 TEST(LinkReport, FlowWithoutTopics_DegradesItsLink) {
   auto report = report_of(0);
-  report.links[0].idle_flows = {"flow 0 gets no topic from the source, its pattern is bidz"};
+  report.links[0].idle_flows = {"flow 0 matches no topic of the source (topics: bidz); check the pattern"};
   report.conclude();
   EXPECT_EQ(report.links[0].state, "degraded");
-  EXPECT_EQ(report.links[0].reason, "flow 0 gets no topic from the source, its pattern is bidz");
+  EXPECT_EQ(report.links[0].reason,
+            "flow 0 matches no topic of the source (topics: bidz); check the pattern");
 }
 
 TEST(LinkReport, MirrorThatIsStopped_SaysWhatItsLinkKnows) {
