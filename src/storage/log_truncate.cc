@@ -166,6 +166,7 @@ Status Log::Impl::cut_active(const BatchBoundary& end, bool copied) {
     TRIBUTARY_TRY(active->txn_index->truncate(active->aborted_count * kTxnEntrySize));
   }
   end_offset = end.offset;
+  lent_below = std::min(lent_below, end_offset);
   return active->log->sync();
 }
 

@@ -21,16 +21,15 @@ bool is_returning(const control::Image& image, const Uuid& topic) {
   return mirror && mirror->state == link::MirrorTopicState::kReturning;
 }
 
-// Truncates the log in place. The result tells the caller that no other log replaces it.
-storage::FutureLog::Promoted cut_back(storage::Log& log, Offset end, Status& done) {
+Status cut_back(storage::Log& log, Offset end) {
   const Offset before = log.end_offset();
-  done = end > log.start_offset() ? log.truncate_to(end) : log.truncate_fully_and_start_at(end);
+  Status done = end > log.start_offset() ? log.truncate_to(end) : log.truncate_fully_and_start_at(end);
   if (done) {
     spdlog::info(
         "truncated {}-{} from {} to {}: the source cluster of this mirror does not have the later records",
         log.name().topic, log.name().partition, before, log.end_offset());
   }
-  return {fail(Errc::kCancelled, "the log stays in its directory"), {}, true};
+  return done;
 }
 
 }  // namespace
@@ -75,10 +74,9 @@ void LogCuts::carry_out(const Cut& cut) {
   // The control thread sees new metadata first. The mirror's next state has to wait for this shard's report.
   net::post(shard_.context().control, [&context = shard_.context<PartitionsContext>(), cut, outcome, done] {
     if (!is_returning(*context.partitions->image(), cut.topic)) return done({});
-    context.partitions->replace_log(
-        {cut.topic, cut.partition}, 0,
-        [cut, outcome](storage::Log& log) { return cut_back(log, cut.end, *outcome); },
-        [outcome, done](const Status&) { done(*outcome); });
+    context.partitions->borrow_log(
+        {cut.topic, cut.partition}, [cut, outcome](storage::Log& log) { *outcome = cut_back(log, cut.end); },
+        [outcome, done] { done(*outcome); });
   });
 }
 

@@ -70,6 +70,9 @@ class PartitionManager {
   using Swap = std::function<storage::FutureLog::Promoted(storage::Log& live)>;
   void replace_log(const std::pair<Uuid, int32_t>& key, size_t directory, Swap swap,
                    std::function<void(const Status&)> done);
+  // The same for `work` that changes the log in place. It does not run if the log is not open.
+  void borrow_log(const std::pair<Uuid, int32_t>& key, std::function<void(storage::Log&)> work,
+                  std::function<void()> done);
   // Where the replica is to be created if this broker gets it. Known until a restart, as in Kafka.
   void prefer_directory(storage::TopicPartition name, size_t directory);
   void remove_directory(std::string path) { delete_later(std::move(path)); }

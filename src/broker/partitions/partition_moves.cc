@@ -110,6 +110,15 @@ void PartitionManager::replace_log(const Key& key, size_t directory, Swap swap,
   });
 }
 
+void PartitionManager::borrow_log(const Key& key, std::function<void(Log&)> work,
+                                  std::function<void()> done) {
+  auto in_place = [work = std::move(work)](Log& log) {
+    work(log);
+    return storage::FutureLog::Promoted{fail(Errc::kCancelled, "the log stays in its directory"), {}, true};
+  };
+  replace_log(key, 0, std::move(in_place), [done = std::move(done)](const Status&) { done(); });
+}
+
 void PartitionManager::swapped(Swapped result, const std::function<void(const Status&)>& done) {
   const bool moved = result.promoted.log.has_value();
   // True if the live log was renamed. The replica is then in the new directory, unless the old disk failed.

@@ -147,19 +147,28 @@ void ReplicaFetcher::checkpoint(const Key& key, const Partition& partition,
 void ReplicaFetcher::announce_truncation(const Key& key, Partition& partition, const FetchAction& action) {
   partition.log().announce_truncation(action.offset);
   checkpoint(key, partition, [this, key, &partition, action](const Status& written) {
-    if (written) {
-      return shard_.replicas().cut_in_turn(
-          if_still_here(key, [this, key, &partition, action] { truncate(key, partition, action); }));
-    }
-    partition.log().call_off_cut();
-    finish(key, written);
+    if (!written) return call_off_truncation(key, partition, written);
+    shard_.replicas().truncations().add(
+        if_still_here(key, [this, key, &partition, action] { truncate(key, partition, action); }));
   });
+}
+
+void ReplicaFetcher::call_off_truncation(const Key& key, Partition& partition, const Status& why) {
+  partition.log().call_off_cut();
+  finish(key, why);
 }
 
 void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchAction& action) {
   const Offset before = partition.log().end_offset();
   FetchProbe& probe = shard_.replicas().fetches();
   (action.kind == Kind::kTruncate ? probe.truncations : probe.started_anew).add_unshared();
+  if (action.kind == Kind::kTruncate && action.offset < partition.high_watermark()) {
+    const auto refused = [this, key, &partition](const Status& why) {
+      call_off_truncation(key, partition, why);
+    };
+    return shard_.replicas().truncations().continue_on_disk_pool(partition, action,
+                                                                 if_still_here(key, refused));
+  }
   if (const Status done = partition.truncate(action); !done) return finish(key, done);
   if (before != partition.log().end_offset())
     spdlog::info("truncated {}-{} from {} to {}: {}", partition.name().topic, partition.name().partition,

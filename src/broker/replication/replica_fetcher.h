@@ -28,6 +28,7 @@ class ReplicaFetcher final : public PeerFetch {
   void take_offsets(const Key& key, replica::Partition& partition, const Offsets& offsets) override;
 
   void announce_truncation(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
+  void call_off_truncation(const Key& key, replica::Partition& partition, const Status& why);
   void truncate(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
   void checkpoint(const Key& key, const replica::Partition& partition,
                   std::function<void(const Status&)> then);

@@ -40,13 +40,12 @@ void ShardReplicas::start() { check_isrs(); }
 
 void ShardReplicas::stop() {
   isr_check_.cancel();
-  next_cut_.cancel();
   role_summary_.cancel();
   next_look_.cancel();
   end_of_wait_.cancel();
   asking_for_leaders_.clear();
   awaiting_leaders_.clear();
-  cuts_.clear();
+  truncations_.stop();
   links_.clear();
 }
 
@@ -212,20 +211,6 @@ void ShardReplicas::end_wait() {
 void ShardReplicas::on_image(const control::ImagePtr&, const control::ImagePtr& now) {
   if (awaiting_leaders_.empty() || has_just_lost_a_leader(*now)) return;
   shard_.schedule([this] { end_wait(); });  // the shard will have the image then
-}
-
-void ShardReplicas::cut_in_turn(std::function<void()> cut) {
-  cuts_.push_back(std::move(cut));
-  if (cuts_.size() == 1) next_cut();
-}
-
-void ShardReplicas::next_cut() {
-  next_cut_ = shard_.timers().after({}, [this] {
-    const auto cut = std::move(cuts_.front());
-    cuts_.pop_front();
-    if (!cuts_.empty()) next_cut();
-    cut();
-  });
 }
 
 void ShardReplicas::note_refused(const storage::TopicPartition& name, NodeId follower,

@@ -3,13 +3,13 @@
 #pragma once
 #include <poll.h>
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <unordered_map>
 
 #include "replication/replica_fetcher.h"
+#include "replication/truncation_queue.h"
 #include "shard/replication_throttle.h"
 #include "shard/shard_part.h"
 #include "tributary/net/rate_limit.h"
@@ -57,10 +57,7 @@ class ShardReplicas final : public ReplicaRoles {
   // later. If the connection to a leader has just broken, waits for new metadata, but only for a short time.
   void when_leaders_are_known(std::function<void()> then);
 
-  // Runs truncations one at a time, with the shard's other work in between, because the shard blocks while
-  // one is synced.
-  void cut_in_turn(std::function<void()> cut);
-
+  TruncationQueue& truncations() { return truncations_; }
   FetchProbe& fetches() { return probe_.fetches; }
   const ReplicaProbe& probe() const { return probe_; }
   // Returns the number of records that the partition furthest behind its leader still has to fetch.
@@ -71,7 +68,6 @@ class ShardReplicas final : public ReplicaRoles {
   const TopicThrottles* throttles(const replica::Partition& partition) const;
   void say_role(const replica::Partition& partition);
   void check_isrs();
-  void next_cut();
   bool has_just_lost_a_leader(const control::Image& image);
   void look_at_leaders();
   void end_wait();
@@ -83,8 +79,7 @@ class ShardReplicas final : public ReplicaRoles {
   std::map<NodeId, std::unique_ptr<ReplicaFetcher>> links_;       // by leader
   std::unordered_map<Uuid, TopicThrottles, UuidHash> throttles_;  // topics that have any
   net::TimerQueue::Handle isr_check_;
-  std::deque<std::function<void()>> cuts_;
-  net::TimerQueue::Handle next_cut_;
+  TruncationQueue truncations_{shard_};
   std::vector<pollfd> sockets_;
   std::vector<std::function<void()>> asking_for_leaders_, awaiting_leaders_;
   net::TimerQueue::Handle next_look_, end_of_wait_;

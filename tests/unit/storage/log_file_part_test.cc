@@ -169,6 +169,15 @@ TEST_F(LogFilePartTest, LogCutBelowItOnAFullDisk_IsCutWhenThereIsRoomForTheCopy)
   }
 }
 
+TEST_F(LogFilePartTest, RecordsAppendedAfterACut_AreCutWithoutACopy) {
+  fill(20);
+  ASSERT_TRUE(*part({0, 1 << 20, Isolation::kHighWatermark, true}, 20));
+  ASSERT_TRUE(log_->truncate_to(10));
+  fill(5);
+  fs_.limit_space(fs_.used_space());
+  EXPECT_TRUE(log_->truncate_to(12));
+}
+
 // The kernel may still have the pages in a socket's queue.
 TEST_F(LogFilePartTest, LogCutBelowWhatWasSent_StillKeepsItsBytes) {
   fill(20);

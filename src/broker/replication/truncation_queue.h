@@ -1,0 +1,36 @@
+// Runs the truncations of a shard's followers one at a time, with the shard's other work in between, because
+// each of them waits for the disk. Runs on its shard.
+#pragma once
+#include <deque>
+#include <functional>
+
+#include "tributary/net/timer_queue.h"
+#include "tributary/replica/partition.h"
+
+namespace tributary::broker {
+
+class Shard;
+
+class TruncationQueue {
+ public:
+  explicit TruncationQueue(Shard& shard) : shard_(shard) {}
+
+  void add(std::function<void()> truncation);
+  void stop();
+
+  // For a truncation of this queue that removes committed records: the log may have to copy a whole segment
+  // then. The partition leaves the shard meanwhile, and returns as a new follower. `refused` runs instead if
+  // the partition cannot leave now.
+  void continue_on_disk_pool(const replica::Partition& partition, const replica::FetchAction& action,
+                             std::function<void(const Status&)> refused);
+
+ private:
+  void run_next_after(std::chrono::nanoseconds pause);
+
+  Shard& shard_;
+  std::deque<std::function<void()>> waiting_;
+  net::TimerQueue::Handle next_;
+  bool busy_ = false;  // the timer is set, or the disk pool is at work
+};
+
+}  // namespace tributary::broker
