@@ -144,7 +144,7 @@ groups:
         expr: >-
           max by (region, cluster) (kafka_server_raft_metrics_number_of_voters
           * on (job, instance) group_left (region, cluster) tributary_node_info)
-          - count by (region, cluster) (kafka_server_raft_metrics_number_of_voters
+          - count by (region, cluster) (kafka_server_raft_metrics_current_state{state!="observer"}
           * on (job, instance) group_left (region, cluster) tributary_node_info) > 0
         for: 2m
         labels: {severity: warning}

@@ -375,7 +375,18 @@ void show_member(MetricSink& sink, const ClusterMember& member) {
              static_cast<double>(member.now_ms() - member.probe().beat_ms) / 1e3);
 }
 
-void show_quorum(MetricSink& sink, const QuorumProbe& probe) {
+std::string_view quorum_state(const QuorumProbe& probe, NodeId self) {
+  const NodeId leader{probe.leader.load()};
+  if (!probe.is_voter) return "observer";
+  if (leader == self) return "leader";
+  return leader == kNoNode ? "unattached" : "follower";
+}
+
+void show_quorum(MetricSink& sink, const QuorumProbe& probe, NodeId self) {
+  sink.gauge(
+      "kafka_server_raft_metrics_current_state",
+      "Always 1; the label is leader, follower, unattached (knows no leader) or observer (does not vote).",
+      {{"state", quorum_state(probe, self)}}, 1);
   const auto gauge = [&](std::string_view name, std::string_view help, const auto& value) {
     sink.gauge(name, help, {}, static_cast<double>(value.load()));
   };
@@ -389,28 +400,33 @@ void show_quorum(MetricSink& sink, const QuorumProbe& probe) {
         probe.end_offset);
 }
 
+// A node shows these while it starts, too: without a majority of controllers its start does not end.
+void show_node(MetricSink& sink, const BrokerContext& context) {
+  sink.gauge("tributary_node_info", "Always 1; the labels name the node, cluster, region and rack.",
+             {{"node", std::to_string(raw(context.node_id))},
+              {"cluster", context.cluster_id},
+              {"region", context.region},
+              {"rack", context.rack}},
+             1);
+  sink.gauge(
+      "kafka_controller_kafkacontroller_activecontrollercount", "1 if this node is the active controller.",
+      {}, context.controller != nullptr || (context.quorum_node != nullptr && context.quorum_node->leads()));
+  if (context.member) show_member(sink, *context.member);
+  if (context.quorum_node != nullptr) show_quorum(sink, context.quorum_node->probe(), context.node_id);
+}
+
 void show_cluster(MetricSink& sink, const BrokerContext& context, const control::Image& image,
                   size_t open_partitions) {
   const auto [offline, crowded] = count_troubled(image);
   const auto gauge = [&](std::string_view name, std::string_view help, double value) {
     sink.gauge(name, help, {}, value);
   };
-  const auto self = image.find_broker(context.node_id);
-  sink.gauge("tributary_node_info", "Always 1; the labels name the node, cluster, region and rack.",
-             {{"node", std::to_string(raw(context.node_id))},
-              {"cluster", context.cluster_id},
-              {"region", context.region},
-              {"rack", self ? self->rack.value_or("") : ""}},
-             1);
-  gauge("kafka_controller_kafkacontroller_activecontrollercount", "1 if this node is the active controller.",
-        context.controller != nullptr || (context.quorum_node != nullptr && context.quorum_node->leads()));
   const auto fenced =
       std::ranges::count_if(image.brokers(), [](const auto& entry) { return entry.second->fenced; });
   gauge("kafka_controller_kafkacontroller_activebrokercount", "Registered brokers that are running.",
         static_cast<double>(image.brokers().size()) - static_cast<double>(fenced));
   gauge("kafka_controller_kafkacontroller_fencedbrokercount", "Registered brokers that are not running.",
         static_cast<double>(fenced));
-  if (context.quorum_node != nullptr) show_quorum(sink, context.quorum_node->probe());
   gauge("kafka_controller_kafkacontroller_globaltopiccount", "Topics in the cluster.",
         static_cast<double>(image.topic_count()));
   gauge("kafka_controller_kafkacontroller_globalpartitioncount", "Partitions in the cluster.",
@@ -452,7 +468,7 @@ std::string render_broker_metrics(BrokerContext& context, const BoundedFileSyste
     show_storage(sink, context);
     show_files(sink, files);
     show_groups(sink, context);
-    if (state != BrokerState::kStarting && context.member) show_member(sink, *context.member);
+    if (context.knows_cluster) show_node(sink, context);
     if (!numbers.image) return;
     context.cleaner->collect(sink);
     sink.counter("tributary_log_scrubbed_bytes_total",

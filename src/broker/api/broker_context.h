@@ -11,6 +11,9 @@ class ProducerIds;
 
 struct BrokerContext : ArchiveContext {
   const bool auto_create_topics;
+  // Set during the start. From then on any thread may read `rack`, the ids, `member` and `quorum_node`.
+  std::atomic<bool> knows_cluster{false};
+  std::string rack;
   std::unique_ptr<FetchSessionCache> fetch_sessions;
   std::unique_ptr<ProducerIds> producer_ids;  // control thread
   CreationFaults creation_faults;             // control thread

@@ -158,6 +158,7 @@ void QuorumNode::update_probe() {
   probe_.leader = raw(raft_->leader().leader);
   probe_.epoch = raw(raft_->leader().epoch);
   probe_.voters = static_cast<int32_t>(raft_->voter_count());
+  probe_.is_voter = raft_->is_voter();
   probe_.high_watermark = raft_->high_watermark();
   probe_.end_offset = raft_->end_offset();
 }

@@ -29,6 +29,7 @@ struct QuorumNodeOptions {
 struct QuorumProbe {
   std::atomic<int32_t> leader{-1}, epoch{-1}, voters{0};
   std::atomic<int64_t> high_watermark{0}, end_offset{0};
+  std::atomic<bool> is_voter{false};
 };
 
 class QuorumNode final : public MetadataSource, private quorum::Listener {
