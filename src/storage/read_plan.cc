@@ -66,7 +66,9 @@ tl::unexpected<Error> ReadPlan::State::corrupt() const {
                                              view.base_of(segment)));
 }
 
-Status ReadPlan::State::check(ByteView bytes, Checked& checked) const {
+Status ReadPlan::State::check(ByteView bytes, Checked& checked, ReadMode mode) const {
+  // Uncommitted batches were checked when they came. Only followers fetch them, and check them again.
+  const Offset trusted_from = request.in_file && mode == ReadMode::kCached ? committed : INT64_MAX;
   while (checked.size < bytes.size()) {
     const auto batch = wire::BatchView::parse(bytes.subspan(checked.size));
     if (!batch && batch.error().code == Errc::kTooLarge) return {};  // the buffer ends within the batch
@@ -75,7 +77,7 @@ Status ReadPlan::State::check(ByteView bytes, Checked& checked) const {
     const Offset at_least = checked.size == 0 ? request.offset : checked.next_offset;
     const bool in_order =
         batch && (checked.size == 0 ? batch->last_offset() : batch->base_offset()) >= at_least;
-    checked.ended = !in_order || !batch->crc_matches();
+    checked.ended = !in_order || (batch->base_offset() < trusted_from && !batch->crc_matches());
     if (checked.ended && checked.size > 0) return {};
     if (checked.ended) return corrupt();
     checked.size += batch->size();
@@ -97,7 +99,7 @@ Result<ReadPlan::State::Checked> ReadPlan::State::read_checked(const File& file,
     if (!read) return tl::unexpected<Error>(read.error());
     got += *read;
     more = *read == piece.size() && got < buffer.size();
-    TRIBUTARY_TRY(check(buffer.first(got), checked));
+    TRIBUTARY_TRY(check(buffer.first(got), checked, mode));
   }
   if (checked.size > 0 || checked.ended || got == buffer.size()) return checked;
   if (mode == ReadMode::kCached) return fail(Errc::kWouldBlock, "not in the page cache");

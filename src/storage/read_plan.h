@@ -40,7 +40,7 @@ struct ReadPlan::State {
  private:
   Status locate_in(size_t index, ReadMode mode);
   // Checks more of `bytes`, from where `checked` ends.
-  Status check(ByteView bytes, Checked& checked) const;
+  Status check(ByteView bytes, Checked& checked, ReadMode mode) const;
 };
 
 }  // namespace tributary::storage
