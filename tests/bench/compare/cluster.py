@@ -12,7 +12,7 @@ LEVELS = " ".join(f"--feature {name}.version=0" for name in ("group", "transacti
 
 
 class Cluster(Broker):
-    """Broker 1, which the load generator speaks to, leads all; the brokers and the controller share a core, as the machine has two."""
+    """Broker 1, which the load generator speaks to, leads all. Where cores are pinned, the brokers and the controller share one."""
 
     def start(self):
         self.environment = dict(os.environ, KAFKA_FORMAT=LEVELS)

@@ -83,8 +83,8 @@ def catch_up(cluster):
 
 CLUSTER_ROWS = [
     Row("replicated-small", "three brokers: 1.2 KB requests, depth 5, acks=all", small,
-        [Figure(MILLION, "CPU-s/M", 0.2), Figure("switches", "context switches a request", 0.3)], kind=Cluster),
-    Row("replicated-large", "three brokers: 128 KiB batches, acks=all", large, [Figure(GB, "CPU-s/GB", 0.4)], kind=Cluster),
+        [Figure(MILLION, "CPU-s/M", 0.02), Figure("switches", "context switches a request", 0.3)], kind=Cluster, pin=False),
+    Row("replicated-large", "three brokers: 128 KiB batches, acks=all", large, [Figure(GB, "CPU-s/GB", 0.2)], kind=Cluster, pin=False),
     Row("replicated-latency", "three brokers: latency, 1,000 requests/s, acks=all", latency,
         [Figure("p50", "us p50", 0.5), Figure("p99", "us p99", 0.3), Figure("p99.9", "us p99.9")], kind=Cluster),
     Row("replicated-idle", "three idle brokers with 1,000 partitions", idle, [Figure("cpu_ms_per_second", "CPU-ms/s", 0.06)],

@@ -97,7 +97,7 @@ GROUP_ROWS = [
     Row("offset-commit", "OffsetCommit, one partition, depth 5", requests_of("commit", 500_000, 200_000),
         [Figure(MILLION, "CPU-s/M", 0.25)], OFFSETS_TOPIC),
     Row("offset-commit-64", "the same, 64 connections, depth 1", requests_of("commit", 400_000, 200_000, connections=64, depth=1),
-        [Figure(MILLION, "CPU-s/M", 0.15)], OFFSETS_TOPIC),
+        [Figure(MILLION, "CPU-s/M", 0.15)], OFFSETS_TOPIC, pin=False),
     Row("offset-fetch", "OffsetFetch, one partition, depth 5", requests_of("offset-fetch", 700_000, 300_000),
         [Figure(MILLION, "CPU-s/M", 0.25)], OFFSETS_TOPIC),
     Row("heartbeats", "heartbeats of 10,000 groups", heartbeats,

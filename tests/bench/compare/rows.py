@@ -6,7 +6,7 @@ import dataclasses
 import time
 from typing import Callable
 
-from compare import machine
+from compare import bare_sendfile, machine
 from compare.broker import Broker
 
 KIB = 1024
@@ -108,7 +108,8 @@ def catch_up_all(broker):
     broker.loadgen("produce", create=1, requests=size // batch + 1, batch_bytes=batch, records=128, depth=5, **options)
     broker.loadgen("consume", bytes=amount(broker, 4e9, 20e9), **options)
     result = broker.measured("consume", bytes=amount(broker, 40e9, 40e9), **options)
-    return per_gb(result, "fetched") | {"s_per_gb": result["seconds"] / (result["fetched"]["bytes"] / 1e9)}
+    bare = bare_sendfile.cpu_s_per_gb(sorted(broker.directory.rglob("bench-*/*.log")), amount(broker, 10e9, 1))
+    return per_gb(result, "fetched") | {"s_per_gb": result["seconds"] / (result["fetched"]["bytes"] / 1e9), "bare_sendfile": bare}
 
 
 def api_versions(broker):
@@ -123,10 +124,10 @@ def metadata(broker):
 
 
 def latency(broker):
-    seconds = 2 if broker.quick else 20
+    seconds = 2 if broker.quick else 10
     options = {"rate": 5000, "connections": 5, "spin": 1}
     warm_up(broker, "produce", 150_000, partitions=4, rate=5000, connections=5)
-    pings = broker.loadgen("api-versions", seconds=seconds, **options)
+    pings = broker.loadgen("api-versions", seconds=seconds // 2, **options)
     sent = broker.measured("produce", topic="bench", create=1, partitions=4, seconds=seconds, **options)
     quantiles = {name: sent["sent"]["latency_us"][name] for name in ("p50", "p99", "p99.9")}
     return quantiles | {"ping_" + name: pings["sent"]["latency_us"][name] for name in ("p50", "p99")} | detail(sent)
@@ -192,22 +193,24 @@ def start_after_kill(broker):
 
 GB, MILLION = "cpu_s_per_gb", "cpu_s_per_million"
 ROWS = [
-    Row("produce-large", "produce 128 KiB batches, acks=1", produce_large, [Figure(GB, "CPU-s/GB", 0.5)]),
-    Row("produce-small", "produce 1.2 KB requests, depth 5", produce_small(acks=1), [Figure(MILLION, "CPU-s/M", 0.25)]),
+    Row("produce-large", "produce 128 KiB batches, acks=1", produce_large, [Figure(GB, "CPU-s/GB", 0.33)], pin=False),
+    Row("produce-small", "produce 1.2 KB requests, depth 5", produce_small(acks=1), [Figure(MILLION, "CPU-s/M", 0.08)], pin=False),
     Row("produce-idempotent", "the same, idempotent, acks=all", produce_small(acks=-1, idempotent=1),
         [Figure(MILLION, "CPU-s/M", 0.25)]),
     Row("produce-acks0", "the same, acks=0", produce_small(acks=0), [Figure(MILLION, "CPU-s/M", 0.2)]),
     Row("partitions-1", "1,000 partitions, 4 KiB each, 1 a request", produce_many_partitions(1), [Figure(GB, "CPU-s/GB", 0.25)]),
     Row("partitions-50", "1,000 partitions, 4 KiB each, 50 a request", produce_many_partitions(50),
         [Figure(GB, "CPU-s/GB", 0.4)]),
-    Row("tail", "tail fetch, one producer, three consumers", tail, [Figure(GB, "CPU-s/GB in", 0.4)]),
+    Row("tail", "tail fetch, one producer, three consumers", tail, [Figure(GB, "CPU-s/GB in", 0.15)], pin=False),
     Row("catch-up", "catch-up fetch", catch_up, [Figure(GB, "CPU-s/GB out", 1.0)]),
-    Row("catch-up-all", "the same, 16 partitions, cores not pinned", catch_up_all,
-        [Figure(GB, "CPU-s/GB out", 1.0), Figure("s_per_gb", "s/GB out", 1.0)], pin=False),
+    Row("catch-up-all", "the same, 16 partitions", catch_up_all,
+        [Figure(GB, "CPU-s/GB out", 1.0), Figure(GB, "CPU-s/GB out", 1.15, peer="bare_sendfile"), Figure("s_per_gb", "s/GB out", 1.0)],
+        pin=False),
     Row("api-versions", "ApiVersions, depth 1", api_versions, [Figure(MILLION, "CPU-s/M", 0.35)]),
     Row("metadata", "Metadata of 1,000 topics", metadata, [Figure(MILLION, "CPU-s/M", 0.1)]),
     Row("latency", "latency, 5,000 requests/s, acks=1", latency,
-        [Figure("p50", "us p50", 0.5), Figure("p99", "us p99", 5, peer="ping_p99"), Figure("p99.9", "us p99.9")]),
+        [Figure("p50", "us p50", 0.25), Figure("p99", "us p99", 0.1), Figure("p99", "us p99", 5, peer="ping_p99"),
+         Figure("p99.9", "us p99.9")], pin=False),
     Row("idle", "idle broker", idle,
         [Figure("rss_kb", "MB", 0.1, shift=1 / 1024), Figure("cpu_ms_per_second", "CPU-ms/s", 0.02)]),
     Row("partitions", "1,000 partitions", partitions,

@@ -1,5 +1,8 @@
 """The same work at ten times the size, on this broker alone, to show costs that grow faster than the work. And what live records suffer
 from a consumer that reads old ones from the disk."""
+import contextlib
+import socket
+import struct
 import threading
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -83,6 +86,29 @@ def beside_old_records(broker: Broker) -> dict:
     return {"p99": beside["sent"]["latency_us"]["p99"], "alone_p99": alone["sent"]["latency_us"]["p99"], "old_gb": rounds * old / 1e9}
 
 
+def fetch_request(topic: str, partitions: int) -> bytes:
+    """Fetch version 4 from offset 0, with the limits that clients have by default."""
+    header = struct.pack(">hhih", 1, 4, 0, -1)
+    limits = struct.pack(">iiiib", -1, 500, 1, 50 << 20, 0)
+    topics = struct.pack(f">ih{len(topic)}si", 1, len(topic), topic.encode(), partitions)
+    request = header + limits + topics + b"".join(struct.pack(">iqi", index, 0, 1 << 20) for index in range(partitions))
+    return struct.pack(">i", len(request)) + request
+
+
+def slow_readers(broker: Broker) -> dict:
+    """The broker's memory while a thousand clients have read only the first bytes of a response of 14 MB."""
+    count = 20 if broker.quick else 1000
+    broker.loadgen("produce", topic="bench", create=1, partitions=16, requests=256, batch_bytes=128 * KIB, records=128, depth=5)
+    before = machine.memory_kb(broker.pid)
+    with contextlib.ExitStack() as clients:
+        for _ in range(count):
+            client = clients.enter_context(socket.create_connection(("127.0.0.1", broker.port), timeout=60))
+            client.sendall(fetch_request("bench", 16))
+            if (size := int.from_bytes(client.recv(4), "big")) < 14e6:
+                raise RuntimeError(f"{broker.kind}: a response has only {size} bytes")
+        return {"kb_per_reader": (machine.memory_kb(broker.pid)["rss_kb"] - before["rss_kb"]) / count}
+
+
 def size_row(name: str, title: str, measure: Callable, properties: dict | None = None) -> Row:
     figures = [Figure(MILLION, "CPU-s/M"), Figure(LARGER, "CPU-s/M at ten times the size", 1.25, peer=MILLION)]
     return Row(name, title, measure, figures, properties or {}, alone=True)
@@ -93,6 +119,7 @@ SIZE_ROWS = [
     size_row("size-connections", "produce over 50 connections", at_both_sizes(connections, 50)),
     size_row("size-groups", "heartbeats of 2,000 groups", at_both_sizes(groups, 2000), OFFSETS_TOPIC),
     size_row("size-topics", "Metadata of 500 topics, for each topic", topics),
+    Row("slow-readers", "1,000 consumers that stop reading", slow_readers, [Figure("kb_per_reader", "KB each")], alone=True),
     Row("old-records", "latency beside a consumer of old records", beside_old_records,
         [Figure("p99", "us p99", 1.2, peer="alone_p99")], pin=False),
 ]
