@@ -21,8 +21,8 @@ constexpr size_t kShownLength = 64;  // of the client's software name and versio
 constexpr size_t kMaxPieces = 64;
 // The most bytes of a file that are sent at once, after a check that they are in the page cache.
 constexpr size_t kFileWindow = 256 * 1024;
-constexpr size_t kBytesPerTurn = 1 << 20;
-constexpr int64_t kStallNs = 10'000'000;  // sending from the page cache takes far less
+constexpr size_t kBytesPerTurn = kFileWindow;  // other connections wait while these are sent
+constexpr int64_t kStallNs = 10'000'000;       // sending from the page cache takes far less
 
 // What the first four bytes look like when the peer does not speak Kafka at all.
 std::string_view guess_protocol(ByteView bytes) {
