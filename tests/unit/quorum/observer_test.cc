@@ -211,6 +211,24 @@ TEST_F(ObserverTest, Restart_GoesOnBehindItsLogAndShowsWhatIsCommitted) {
   EXPECT_EQ(notes_.values, (Values{"a", "b"}));
 }
 
+TEST_F(ObserverTest, StaleObserver_FollowsNoOlderLeaderAndIsNotCaughtUpByItsOwnLog) {
+  open_following();
+  append(0, 3, {"a"}, 1);
+  ASSERT_TRUE(observer_->close());
+  open();
+  EXPECT_FALSE(observer_->caught_up());
+  const Endpoint deposed{"", "deposed", 9094};
+  ask();
+  ASSERT_TRUE(tell({.error = ErrorCode::kUnknownLeaderEpoch, .leader = 2, .epoch = 2, .leader_at = deposed}));
+  EXPECT_NE(ask().to, deposed);
+  ASSERT_TRUE(tell({.error = ErrorCode::kFencedLeaderEpoch, .leader = 1, .epoch = 5, .leader_at = kLeader}));
+  append(1, 4, {"b"}, 3);
+  EXPECT_FALSE(observer_->caught_up()) << "one committed record is missing";
+  append(2, 5, {"c"}, 3);
+  EXPECT_TRUE(observer_->caught_up());
+  EXPECT_EQ(notes_.values, (Values{"a", "b", "c"}));
+}
+
 TEST_F(ObserverTest, PowerCut_LosesAtMostWhatTheLeaderSendsAgain) {
   open_following();
   append(0, 3, {"a", "b"}, 2);
