@@ -39,6 +39,15 @@ void ControllerBroker::live() {
   if (run_.random().one_in(500)) allocate_producer_ids();
 }
 
+void ControllerBroker::play_faults() {
+  const ControllerProfile& setup = run_.setup();
+  if (run_.happens(setup.kill)) kill();
+  if (run_.happens(setup.pause)) pause();
+  if (run_.happens(setup.shut_down)) shut_down();
+  if (run_.happens(setup.lose_disk)) lose_disks();
+  if (run_.happens(setup.lose_directory)) lose_directory();
+}
+
 bool ControllerBroker::serves() const {
   const auto self = image_ ? image_->find_broker(id_) : nullptr;
   return up_ && epoch_ >= 0 && self && self->epoch == epoch_ && self->active();
@@ -169,25 +178,32 @@ void ControllerBroker::allocate_producer_ids() {
   });
 }
 
-// Logs whose directory is not among those of this process begin again in another one.
-void ControllerBroker::assign_directories() {
+std::optional<wire::AssignReplicasToDirsRequest> directory_assignment(const control::Image& image,
+                                                                      const ControlledBroker& broker,
+                                                                      const std::vector<Uuid>& directories) {
   wire::AssignReplicasToDirsRequest request;
-  request.broker_id = raw(id_);
-  request.broker_epoch = epoch_;
+  request.broker_id = raw(broker.id());
+  request.broker_epoch = broker.epoch();
   auto& directory = request.directories.emplace_back();
-  directory.id = directories_.front();
-  image_->for_each_topic([&](const control::TopicPtr& topic) {
+  directory.id = directories.front();
+  image.for_each_topic([&](const control::TopicPtr& topic) {
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const control::PartitionImage& partition = topic->partitions[i];
-      const auto replica = std::ranges::find(partition.replicas, id_) - partition.replicas.begin();
+      const auto replica = std::ranges::find(partition.replicas, broker.id()) - partition.replicas.begin();
       if (replica == std::ssize(partition.replicas)) continue;
-      if (std::ranges::find(directories_, partition.directories[static_cast<size_t>(replica)]) ==
-          directories_.end())
+      if (std::ranges::find(directories, partition.directories[static_cast<size_t>(replica)]) ==
+          directories.end())
         directory.topics.push_back({topic->id, {{static_cast<int32_t>(i), {}}}, {}});
     }
   });
-  if (directory.topics.empty()) return;
-  run_.ask(request, [this](const wire::AssignReplicasToDirsResponse& response) {
+  if (directory.topics.empty()) return std::nullopt;
+  return request;
+}
+
+void ControllerBroker::assign_directories() {
+  const auto request = directory_assignment(*image_, *this, directories_);
+  if (!request) return;
+  run_.ask(*request, [this](const wire::AssignReplicasToDirsResponse& response) {
     if (response.error_code == ErrorCode::kNone) run_.seen(ControllerSeen::kDirectoriesAssigned);
   });
 }

@@ -1,8 +1,10 @@
 // A broker of controller_sim as its controllers see it: it registers, sends heartbeats, follows the metadata,
 // proposes ISRs of the partitions that it leads, stops, dies, and comes back, with or without its disks.
 #pragma once
+#include "controlled_broker.h"
 #include "tributary/control/image.h"
 #include "tributary/wire/messages/alter_partition.h"
+#include "tributary/wire/messages/assign_replicas_to_dirs.h"
 #include "tributary/wire/messages/broker_heartbeat.h"
 #include "tributary/wire/messages/broker_registration.h"
 
@@ -10,24 +12,30 @@ namespace tributary::sim {
 
 class ControllerRun;
 
-class ControllerBroker {
+// Logs whose directory is not among those of the broker begin again in its first one. Null if there are none.
+std::optional<wire::AssignReplicasToDirsRequest> directory_assignment(const control::Image& image,
+                                                                      const ControlledBroker& broker,
+                                                                      const std::vector<Uuid>& directories);
+
+class ControllerBroker final : public ControlledBroker {
  public:
   ControllerBroker(ControllerRun& run, NodeId id);
 
-  void live();  // a millisecond
+  void live() override;
+  void play_faults() override;
+
+  NodeId id() const override { return id_; }
+  int64_t epoch() const override { return epoch_; }
+  bool is_up() const override { return up_; }
+  bool serves() const override;
+  bool has_applied(Offset offset) const override { return image_ && image_->offset() >= offset; }
+
+ private:
   void kill();
   void pause();
   void shut_down();
   void lose_disks();      // and the process
   void lose_directory();  // one of two
-
-  NodeId id() const { return id_; }
-  int64_t epoch() const { return epoch_; }
-  bool is_up() const { return up_; }
-  bool serves() const;  // it is registered and not fenced, as far as it knows
-  bool has_applied(Offset offset) const { return image_ && image_->offset() >= offset; }
-
- private:
   void start();
   void end(bool cleanly);
   void follow_metadata();

@@ -36,7 +36,7 @@ void ControllerRun::produce() {
       return add_partitions(*topic);
     case 5:
     case 6:
-      return elect_leaders(*topic);
+      return elect_leaders(*topic, random_.one_in(3));
     case 7:
     case 8:
     case 9:
@@ -54,9 +54,9 @@ TopicPtr ControllerRun::any_topic() const {
 
 std::vector<int32_t> ControllerRun::any_brokers() {
   std::vector<int32_t> ids;
-  for (const ControllerBroker& broker : brokers_) ids.push_back(raw(broker.id()));
+  for (const auto& broker : brokers_) ids.push_back(raw(broker->id()));
   for (size_t i = 1; i < ids.size(); ++i) std::swap(ids[i], ids[random_.below(i + 1)]);
-  ids.resize(1 + random_.below(3));
+  ids.resize(setup_.fewest_replicas + random_.below(4 - setup_.fewest_replicas));
   return ids;
 }
 
@@ -120,8 +120,7 @@ void ControllerRun::reassign(const TopicImage& topic) {
   });
 }
 
-void ControllerRun::elect_leaders(const TopicImage& topic) {
-  const bool is_unclean = random_.one_in(3);
+void ControllerRun::elect_leaders(const TopicImage& topic, bool is_unclean) {
   if (is_unclean) history_.note_unclean_election(topic.name);
   wire::ElectLeadersRequest request;
   request.election_type = is_unclean ? 1 : 0;

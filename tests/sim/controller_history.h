@@ -26,6 +26,7 @@ class ControllerHistory {
   // Equal images have equal numbers.
   uint64_t number_of(const control::ImagePtr& image) const;
   const control::ImagePtr& newest() const { return newest_; }
+  const std::map<Offset, control::ImagePtr>& images() const { return images_; }
   // A replica has all that was ever acknowledged.
   bool has_complete_copy(const Uuid& topic, size_t partition) const {
     return !copies_.at({topic, static_cast<int32_t>(partition)}).empty();

@@ -34,6 +34,15 @@ size_t min_isr(const Image& image, const TopicImage& topic, const PartitionImage
   return std::min(configured, partition.replicas.size());
 }
 
+// One change drops a replica, other than by cancelling a move, though not all that stay are in sync.
+bool drops_replica_early(const PartitionImage& before, const PartitionImage& after) {
+  const auto is_dropped = [&](NodeId node) {
+    return !contains(after.replicas, node) && !contains(before.adding_replicas, node);
+  };
+  return after.partition_epoch == before.partition_epoch + 1 &&
+         std::ranges::any_of(before.replicas, is_dropped) && !is_subset(after.replicas, after.isr);
+}
+
 }  // namespace
 
 std::string to_text(const PartitionImage& partition) {
@@ -83,6 +92,8 @@ void ControllerHistory::check_change(const Image& image, const TopicImage& topic
     if (after.partition_epoch <= before.partition_epoch || after.leader_epoch < before.leader_epoch ||
         (after.leader != before.leader && after.leader_epoch == before.leader_epoch))
       fail(fmt::format("{}-{} changes without a new epoch", topic.name, index));
+    if (drops_replica_early(before, after))
+      fail(fmt::format("{}-{} ends a move before its replicas are in sync", topic.name, index));
     check_members(image, topic, index, before);
     if (after.leader != before.leader && after.leader != kNoNode) check_election(image, topic, index, before);
   }

@@ -9,6 +9,7 @@ struct ControllerProfile {
 
   QuorumProfile quorum;
   size_t brokers, racks;
+  size_t fewest_replicas = 1;  // that an operator assigns; the most are three
   int32_t session_ms;
   bool moves_leaders_back;   // auto.leader.rebalance.enable
   int64_t replace_after_ms;  // 0: never

@@ -18,9 +18,7 @@ std::shared_ptr<const config::Values> values_for(const ControllerProfile& setup)
 }  // namespace
 
 ControllerRun::ControllerRun(SimWorld& world, const ControllerProfile& setup)
-    : QuorumRun(world, setup.quorum), setup_(setup), values_(values_for(setup)) {
-  for (size_t i = 1; i <= setup_.brokers; ++i) brokers_.emplace_back(*this, NodeId{static_cast<int32_t>(i)});
-}
+    : QuorumRun(world, setup.quorum), setup_(setup), values_(values_for(setup)) {}
 
 std::unique_ptr<StateMachine> ControllerRun::make_state(QuorumNode& node) {
   return std::make_unique<ControllerProcess>(*this, node, random_.next());
@@ -28,18 +26,9 @@ std::unique_ptr<StateMachine> ControllerRun::make_state(QuorumNode& node) {
 
 void ControllerRun::live() {
   QuorumRun::live();
-  for (ControllerBroker& broker : brokers_) broker.live();
-  if (!is_healing()) play_broker_faults();
-}
-
-void ControllerRun::play_broker_faults() {
-  for (ControllerBroker& broker : brokers_) {
-    if (happens(setup_.kill)) broker.kill();
-    if (happens(setup_.pause)) broker.pause();
-    if (happens(setup_.shut_down)) broker.shut_down();
-    if (happens(setup_.lose_disk)) broker.lose_disks();
-    if (happens(setup_.lose_directory)) broker.lose_directory();
-  }
+  for (const auto& broker : brokers_) broker->live();
+  if (is_healing()) return;
+  for (const auto& broker : brokers_) broker->play_faults();
 }
 
 control::ImagePtr ControllerRun::image_of_any_node() {
@@ -48,9 +37,9 @@ control::ImagePtr ControllerRun::image_of_any_node() {
 }
 
 bool ControllerRun::knows_its_registration(const control::BrokerImage& broker) const {
-  return std::ranges::none_of(brokers_, [&](const ControllerBroker& one) {
-    return one.id() == broker.id && one.is_up() && one.epoch() == broker.epoch &&
-           !one.has_applied(broker.epoch);
+  return std::ranges::none_of(brokers_, [&](const auto& one) {
+    return one->id() == broker.id && one->is_up() && one->epoch() == broker.epoch &&
+           !one->has_applied(broker.epoch);
   });
 }
 
@@ -58,7 +47,7 @@ void ControllerRun::call_at(QuorumNode& controller, const control::BrokerImage& 
   after(latency(),
         [this, &controller, incarnation = controller.incarnation(), id = broker.id, epoch = broker.epoch] {
           if (!controller.is_up() || controller.incarnation() != incarnation) return;
-          if (std::ranges::find(brokers_, id, &ControllerBroker::id)->is_up()) return;
+          if (broker_of(id).is_up()) return;
           seen(ControllerSeen::kBrokersFoundDead);
           controller_of(controller).controller().expire_broker(id, epoch, controller.moment());
           controller.pump();
@@ -80,8 +69,8 @@ void ControllerRun::describe() {
 // Only a partition of which no replica has all records may be without a leader.
 std::string ControllerRun::complaints(const control::Image& image) const {
   std::string text;
-  for (const ControllerBroker& broker : brokers_) {
-    if (!broker.serves()) text += fmt::format("broker {} does not serve\n", raw(broker.id()));
+  for (const auto& broker : brokers_) {
+    if (!broker->serves()) text += fmt::format("broker {} does not serve\n", raw(broker->id()));
   }
   image.for_each_topic([&](const control::TopicPtr& topic) {
     for (size_t i = 0; i < topic->partitions.size(); ++i) {

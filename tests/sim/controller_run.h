@@ -5,9 +5,7 @@
 // ControllerHistory says what must hold of each committed image and each answer. At the end, all faults
 // healed, all brokers serve, all partitions that can have a leader have one, and no reassignment is left.
 #pragma once
-#include <deque>
-
-#include "controller_broker.h"
+#include "controlled_broker.h"
 #include "controller_call.h"
 #include "controller_counts.h"
 #include "controller_history.h"
@@ -17,10 +15,13 @@
 
 namespace tributary::sim {
 
-class ControllerRun final : public QuorumRun {
+class ControllerRun : public QuorumRun {
  public:
   ControllerRun(SimWorld& world, const ControllerProfile& setup);
 
+  // Before the run, in the order of their ids, which begin with 1.
+  void add_broker(std::unique_ptr<ControlledBroker> broker) { brokers_.push_back(std::move(broker)); }
+  ControlledBroker& broker_of(NodeId id) { return *brokers_[static_cast<size_t>(raw(id)) - 1]; }
   void live() override;
   const ControllerCounts& counts() const { return counts_; }
 
@@ -30,6 +31,7 @@ class ControllerRun final : public QuorumRun {
   ControllerHistory& history() { return history_; }
   Random& random() { return random_; }
   bool is_healing() const { return world_.healing; }
+  using QuorumRun::happens;
   using QuorumRun::seen;
   void seen(ControllerSeen what) { counts_.hit(what); }
   std::unique_ptr<StateMachine> make_state(QuorumNode& node) override;
@@ -44,20 +46,25 @@ class ControllerRun final : public QuorumRun {
   void ask(const Request& request, Take take) {
     send<Request>(encoded(request), std::function(std::move(take)));
   }
-
- private:
-  void produce() override;
-  bool is_healed() override;
-  void describe() override;
-  void play_broker_faults();
-  template <typename Request, typename Response>
-  void send(Bytes request, const std::function<void(const Response&)>& take);
+  // The request has come to this node.
   template <typename Request, typename Response>
   void serve(QuorumNode& node, const std::shared_ptr<const Bytes>& bytes,
              const std::function<void(const Response&)>& take);
   static ControllerProcess& controller_of(const QuorumNode& node) {
     return static_cast<ControllerProcess&>(node.state());
   }
+
+ protected:
+  bool is_healed() override;
+  void describe() override;
+  void reassign(const control::TopicImage& topic);
+  void elect_leaders(const control::TopicImage& topic, bool is_unclean);
+  void ask_for_node_id();
+
+ private:
+  void produce() override;
+  template <typename Request, typename Response>
+  void send(Bytes request, const std::function<void(const Response&)>& take);
   // What still has to heal, one a line.
   std::string complaints(const control::Image& image) const;
 
@@ -67,17 +74,14 @@ class ControllerRun final : public QuorumRun {
   void create_topic();
   void delete_topic(const control::TopicImage& topic);
   void add_partitions(const control::TopicImage& topic);
-  void reassign(const control::TopicImage& topic);
-  void elect_leaders(const control::TopicImage& topic);
   void change_config(const control::TopicImage& topic);
   void unregister_broker();
-  void ask_for_node_id();
 
   const ControllerProfile setup_;
   std::shared_ptr<const config::Values> values_;
   ControllerCounts counts_;
   ControllerHistory history_{*this};
-  std::deque<ControllerBroker> brokers_;
+  std::vector<std::unique_ptr<ControlledBroker>> brokers_;
   uint64_t names_ = 0;
 };
 

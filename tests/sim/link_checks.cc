@@ -35,8 +35,8 @@ void LinkRun::check_mirror(size_t at) {
 }
 
 bool LinkRun::is_mirrored(size_t at) {
-  Node& there = source_.node(source_.controller().now().partitions[at].leader);
-  Node& copy = here_.node(here_.controller().now().partitions[at].leader);
+  Node& there = source_.node(source_.newest().partitions[at].leader);
+  Node& copy = here_.node(here_.newest().partitions[at].leader);
   const auto &theirs = there.find(at)->log(), &ours = copy.find(at)->log();
   if (theirs.end_offset() != ours.end_offset()) return false;
   const Offset start = std::max(theirs.start_offset(), ours.start_offset());

@@ -10,6 +10,7 @@
 #include "link_counts.h"
 #include "link_profile.h"
 #include "link_records.h"
+#include "replication_model_run.h"
 #include "replication_run.h"
 #include "tributary/link/gather_source.h"
 
@@ -71,7 +72,7 @@ class LinkRun final : public SimPart, public ReplicationRun::Guest {
 
   SimWorld world_;
   const LinkProfile profile_;
-  ReplicationRun source_, here_;
+  ModelRun source_, here_;
   const std::shared_ptr<const link::GatherFlow> flow_;
   LinkCounts counts_;
   std::map<NodeId, std::unique_ptr<LinkAgent>> agents_;

@@ -90,6 +90,7 @@ void QuorumNode::start() {
 }
 
 void QuorumNode::stop(End end) {
+  last_end_ = end;
   state_.reset();
   raft_.reset();
   awaited_.clear();

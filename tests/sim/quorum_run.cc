@@ -76,10 +76,14 @@ int64_t QuorumRun::latency() {
   return 1 + static_cast<int64_t>(random_.below(late ? 200 : 4));
 }
 
+bool QuorumRun::is_cut(NodeId from, NodeId to) const {
+  const auto cut = cut_until_.find({from, to});
+  return cut != cut_until_.end() && cut->second > now();
+}
+
 bool QuorumRun::is_lost(const QuorumNode& from, const QuorumNode& to) {
-  const auto cut = cut_until_.find({from.id(), to.id()});
-  const bool lost = (cut != cut_until_.end() && cut->second > now()) ||
-                    (!world_.healing && profile_.lost > 0 && random_.one_in(profile_.lost));
+  const bool lost =
+      is_cut(from.id(), to.id()) || (!world_.healing && profile_.lost > 0 && random_.one_in(profile_.lost));
   if (lost) seen(QuorumSeen::kMessagesLost);
   return lost;
 }

@@ -40,6 +40,11 @@ class QuorumRun : public SimPart {
   std::vector<quorum::Voter> founders_for(const QuorumNode& node) const;
   std::vector<Endpoint> bootstrap_for(const QuorumNode& node) const;
   void send(QuorumNode& from, uint64_t id, const Endpoint& to, const quorum::Frame& request);
+  int64_t latency();
+  bool is_cut(NodeId from, NodeId to) const;
+  bool is_lost(const QuorumNode& from, const QuorumNode& to);
+  QuorumNode& node_of(NodeId id) { return *nodes_[static_cast<size_t>(raw(id)) - 1]; }
+  void end(QuorumNode& node, QuorumNode::End how);
   void restart(QuorumNode& node);
   virtual std::unique_ptr<StateMachine> make_state(QuorumNode& node);
 
@@ -52,7 +57,6 @@ class QuorumRun : public SimPart {
  protected:
   QuorumNode& any_node() { return *nodes_[random_.below(nodes_.size())]; }
   QuorumNode* any_leader();
-  int64_t latency();
   bool happens(uint64_t one_in) { return one_in > 0 && random_.one_in(one_in); }
   virtual void produce();  // is called often until the faults end
   virtual bool is_healed();
@@ -76,11 +80,9 @@ class QuorumRun : public SimPart {
   QuorumNode* find(const Endpoint& at);
   void deliver(QuorumNode& from, uint64_t incarnation, uint64_t id, QuorumNode& to,
                const quorum::Frame& request);
-  bool is_lost(const QuorumNode& from, const QuorumNode& to);
 
   // quorum_faults.cc
   void play_faults();
-  void end(QuorumNode& node, QuorumNode::End how);
   void cut_link();
   void change_voters();
   void send_change(QuorumNode& leader, const quorum::Frame& request, bool removes, NodeId id);

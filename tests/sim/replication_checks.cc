@@ -7,10 +7,6 @@
 
 namespace tributary::sim {
 
-namespace {
-constexpr int64_t kHealedWithin = 20'000;
-}
-
 void ReplicationRun::observe_all() {
   for (auto& node : nodes_) {
     if (node->up() && node->is_down_in_call()) {
@@ -43,10 +39,11 @@ void ReplicationRun::observe(Node& node, size_t at) {
         fmt::format("{}: high watermark went back from {} to {}", who(), shown.high_watermark, visible));
   if (trace_ > 0 && visible != shown.high_watermark)
     trace(fmt::format("{} shows up to {} of {}", who(), visible, log.end_offset()));
-  if (profile_.unclean && shown.epoch != partition->leader_epoch()) shown.checked = visible;
+  const bool unclean = profile_.unclean || !newest().partitions[at].unclean.empty();
+  if (unclean && shown.epoch != partition->leader_epoch()) shown.checked = visible;
   shown.epoch = partition->leader_epoch();
   shown.high_watermark = visible;
-  if (visible <= shown.checked || (profile_.unclean && !partition->is_leader())) return;
+  if (visible <= shown.checked || (unclean && !partition->is_leader())) return;
   const Content content = node.content(at, shown.checked, visible);
   const Offset from = std::max(shown.checked, log.start_offset());
   if (const auto differs = history_[at].show(shown.epoch, content, from, visible))
@@ -59,15 +56,15 @@ void ReplicationRun::observe(Node& node, size_t at) {
 // All that the leader has committed is on every replica that might lead in its place. A mirror that begins
 // anew has nothing where it begins.
 void ReplicationRun::check_in_sync(size_t at) {
-  const PartitionRevision& now = controller_.now().partitions[at];
+  const PartitionRevision& now = newest().partitions[at];
   if (now.leader == kNoNode || !node(now.leader).up()) return;
   const auto* leader = node(now.leader).find(at);
   if (leader == nullptr || !leader->is_leader() || leader->leader_epoch() != now.state.leader_epoch) return;
   if (leader->high_watermark() == leader->log().start_offset()) return;
   for (const NodeId id : now.state.isr) {
     const auto* replica = node(id).up() ? node(id).find(at) : nullptr;
-    const auto active = controller_.now().active.find(id);
-    if (replica == nullptr || active == controller_.now().active.end()) continue;
+    const auto active = newest().active.find(id);
+    if (replica == nullptr || active == newest().active.end()) continue;
     if (active->second != node(id).broker_epoch()) continue;
     // It followed one that began anew, whose successor had not: what is gone is still at the source, or
     // deleted there, and comes back from here.
@@ -86,8 +83,7 @@ void ReplicationRun::check_leader(Node& node, size_t at) {
   const LeaderEpoch epoch = node.find(at)->leader_epoch();
   // What it has not synced it may lose again.
   const Offset sure = profile_.synced ? node.find(at)->log().recovery_point() : INT64_MAX;
-  history_[at].lead_after_unclean(controller_.now().partitions[at].unclean_before(epoch),
-                                  node.content(at, 0, sure));
+  history_[at].lead_after_unclean(newest().partitions[at].unclean_before(epoch), node.content(at, 0, sure));
   if (const auto missing = history_[at].missing(epoch, has))
     fail(fmt::format("node {} leads partition {} without what was acknowledged at {}", raw(node.self()), at,
                      *missing));
@@ -95,36 +91,11 @@ void ReplicationRun::check_leader(Node& node, size_t at) {
 
 // ---- the end
 
-void ReplicationRun::end_faults() {
-  world_.healing = true;
-  cut_until_.clear();
-  trace("all faults are healed");
-  for (auto& node : nodes_) {
-    node->heal();
-    if (!node->up()) node->start();
-    if (!node->is_stopping()) controller_.unfence(node->self(), node->broker_epoch());
-  }
-}
-
-void ReplicationRun::heal() {
-  if (failed_) return;
-  end_faults();
-  for (const int64_t end = now_ + kHealedWithin; now_ < end && !failed_; world_.turn()) {
-    if (now_ % 100 == 0 && alike()) break;
-  }
-  if (failed_) return;
-  if (!alike()) {
-    describe();
-    return fail("the replicas do not become alike though all faults are healed");
-  }
-  for (size_t at = 0; at < profile_.partitions; ++at) check_takes_records(at);
-}
-
 // From a client that tries again: what the controller was asked for before all was healed may come late, and
 // a process whose disk was broken may end then.
 void ReplicationRun::check_takes_records(size_t at) {
   const auto leader = [&]() -> Node* {
-    const NodeId id = controller_.now().partitions[at].leader;
+    const NodeId id = newest().partitions[at].leader;
     return id != kNoNode && node(id).up() && node(id).find(at) != nullptr ? &node(id) : nullptr;
   };
   check_leader(*leader(), at);
@@ -148,7 +119,7 @@ bool ReplicationRun::alike() {
 }
 
 bool ReplicationRun::alike(size_t at) {
-  const PartitionRevision& now = controller_.now().partitions[at];
+  const PartitionRevision& now = newest().partitions[at];
   if (now.leader == kNoNode || now.state.isr.size() < now.state.replicas.size() || now.is_moving())
     return false;
   auto* leader = node(now.leader).find(at);
@@ -171,7 +142,7 @@ void ReplicationRun::describe() {
 }
 
 void ReplicationRun::describe(size_t at) {
-  const PartitionRevision& now = controller_.now().partitions[at];
+  const PartitionRevision& now = newest().partitions[at];
   std::string text =
       fmt::format("partition {}: leader {} epoch {}, {} replicas, {} in sync, {} coming, {} going\n", at,
                   raw(now.leader), raw(now.state.leader_epoch), now.state.replicas.size(),

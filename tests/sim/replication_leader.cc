@@ -45,7 +45,7 @@ void ReplicationRun::Node::append(size_t at, Acks acks) {
     error == ErrorCode::kNone ? acknowledged(at, acks, info, *stamped) : refused(error);
   };
   run_.seen(Seen::kAppends);
-  const auto& leader = run_.controller_.now().partitions[at];
+  const auto& leader = run_.newest().partitions[at];
   if (leader.leader != id_ || leader.state.leader_epoch != partition.leader_epoch())
     run_.seen(Seen::kZombieAppends);
   const auto accepted = partition.append(batch, acks, wall_ms(), std::make_shared<Acknowledged>(done), 0);

@@ -47,7 +47,7 @@ int64_t ReplicationRun::Node::disk_latency() {
 
 std::optional<int64_t> ReplicationRun::Node::active_epoch(NodeId broker) const {
   if (broker == id_) return broker_epoch_;
-  const auto& active = run_.controller_.log()[seen_].active;
+  const auto& active = metadata().active;
   const auto found = active.find(broker);
   return found == active.end() ? std::nullopt : std::optional(found->second);
 }
@@ -80,17 +80,17 @@ void ReplicationRun::Node::start() {
     run_.seen(Seen::kFailedOpenings);
     run_.trace(fmt::format("node {} cannot open its logs", raw(id_)));
     stop(End::kKilled);
-    return run_.restart(*this, 100);
+    return run_.on_failed_start(*this);
   }
   sessions_ = std::make_shared<broker::FetchSessionCache>(run_.profile_.sessions ? 16 : 0, 1000, 200,
                                                           run_.random_.next());
-  broker_epoch_ = run_.controller_.register_broker(id_, std::exchange(clean_, false));
+  broker_epoch_ = run_.epoch_of_new_process(id_, std::exchange(clean_, false));
   run_.trace(fmt::format("node {} is up, epoch {}", raw(id_), broker_epoch_));
 }
 
 // What the newest metadata does not have here is set aside.
 bool ReplicationRun::Node::open_all() {
-  const auto& roles = run_.controller_.now().partitions;
+  const auto& roles = run_.revisions()[run_.newest_known_to(id_)].partitions;
   for (size_t at = 0; at < partitions_.size(); ++at) {
     if (!roles[at].is_replica(id_)) {
       kept_.erase(at);
@@ -166,6 +166,15 @@ void ReplicationRun::Node::stop(End end) {
   const bool power = end == End::kPower || (disk_.is_broken() && run_.profile_.synced);
   power ? disk_.memory().crash(run_.random_) : disk_.memory().kill();
   disk_.repair();
+}
+
+void ReplicationRun::Node::lose_disk() {
+  heal();
+  if (!disk_.remove_all("/d") || !disk_.create_directories("/d") || !disk_.sync_file_system("/"))
+    run_.fail("no empty disk");
+  checkpoints_.clear();
+  kept_.clear();
+  clean_ = false;
 }
 
 // A start after this has to find it: all that was written by a process that died, all that was synced where
@@ -248,16 +257,11 @@ void ReplicationRun::Node::check_isrs() {
 
 // No role of the past is acted on: a start begins with the newest revision.
 void ReplicationRun::Node::follow_metadata() {
-  if (is_current() || run_.now_ < stalled_until_) return;
-  const auto& log = run_.controller_.log();
-  const bool first = seen_ < static_cast<size_t>(broker_epoch_);
-  seen_ = first || run_.random_.one_in(4) ? log.size() - 1 : seen_ + 1;
-  apply(log[seen_]);
-  if (!log[seen_].active.contains(id_) && is_current() && !stopping_) {
-    later(run_.latency(), [this, epoch = broker_epoch_] {
-      if (!stopping_) run_.controller_.unfence(id_, epoch);
-    });
-  }
+  const size_t newest = run_.newest_known_to(id_);
+  if (seen_ == newest || run_.now_ < stalled_until_) return;
+  seen_ = seen_ == 0 || run_.random_.one_in(4) ? newest : seen_ + 1;
+  apply(metadata());
+  run_.on_metadata(*this);
 }
 
 void ReplicationRun::Node::apply(const Revision& revision) {
@@ -274,7 +278,7 @@ void ReplicationRun::Node::apply(const Revision& revision) {
       set_role(at, role);
     } else {
       run_.seen(Seen::kFailedOpenings);
-      later(50, [this] { apply(run_.controller_.log()[seen_]); });
+      later(50, [this] { apply(metadata()); });
     }
   }
 }
@@ -312,7 +316,7 @@ void ReplicationRun::Node::forget(size_t at) {
   checkpoint([this, at](bool written) {
     if (!written) return later(10, [this, at] { forget(at); });
     going_.erase(at);
-    apply(run_.controller_.log()[seen_]);
+    apply(metadata());
   });
 }
 

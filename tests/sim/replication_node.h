@@ -25,6 +25,8 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   enum class End { kKilled, kPower, kClean };
   void start();
   void stop(End end);
+  void lose_disk();  // while it is down
+  bool has_stopped_cleanly() const { return clean_; }
   void begin_stop() { stopping_ = true; }
   bool is_stopping() const { return stopping_; }
   bool up() const { return up_; }
@@ -42,11 +44,12 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   void stall_metadata_for(int64_t ms) { stalled_until_ = run_.now_ + ms; }
   void jump_clock(int64_t ms) { wall_skew_ = ms; }
   void heal();
-  bool is_current() const { return seen_ + 1 == run_.controller_.log().size(); }
+  bool is_current() const { return seen_ + 1 == run_.revisions().size(); }
   Content content(size_t at, Offset from, Offset to);
   // Whole batches from the one that holds `from` on, at least one.
   Result<std::vector<uint8_t>> read(size_t at, Offset from, size_t max_bytes) const;
-  const Revision& metadata() const { return run_.controller_.log()[seen_]; }  // as it has heard of it
+  const Revision& metadata() const { return run_.revisions()[seen_]; }  // as it has heard of it
+  size_t revision() const { return seen_; }
   // Runs later, if this is the same process still.
   void later(int64_t delay, Event event);
   int64_t disk_latency();

@@ -5,6 +5,8 @@
 // any replica, and that whoever comes to lead has all that was acknowledged; at each start, that what was
 // synced, or written by a process that was killed, is there; at the end, all faults healed, that the replicas
 // become alike and take records again.
+//
+// A subclass supplies the controllers, and starts and ends the processes.
 #pragma once
 #include <map>
 #include <memory>
@@ -19,20 +21,16 @@
 
 namespace tributary::sim {
 
-class ReplicationRun final : public SimPart {
+class ReplicationRun : public SimPart {
  public:
   // `name` stands before what is told of it.
   ReplicationRun(SimWorld& world, const Profile& profile, std::string name = {});
   ~ReplicationRun() override;
 
-  bool run(int milliseconds);
   const ReplicationCounts& counts() const { return counts_; }
 
-  // For who plays more than one cluster: run() by its parts.
-  void start();
   void live() override;
   void check() override;
-  void end_faults();
   bool alike();
   void describe();
   void check_takes_records(size_t at);
@@ -51,53 +49,49 @@ class ReplicationRun final : public SimPart {
   void number_records_from(uint64_t first) { written_ = first - 1; }
   Node& node(NodeId id) { return *nodes_[static_cast<size_t>(raw(id)) - 1]; }
   Node& any_node() { return *nodes_[random_.below(nodes_.size())]; }
-  const SimController& controller() const { return controller_; }
+  const Revision& newest() const { return revisions().back(); }
   const Profile& profile() const { return profile_; }
   ReplicationHistory& history(size_t partition) { return history_[partition]; }
   const ReplicationHistory& history(size_t partition) const { return history_[partition]; }
 
- private:
+ protected:
   friend class Node;
   using Event = SimWorld::Event;
+
+  // All that the controllers have committed, and how much of it has come to a node's machine.
+  virtual const std::vector<Revision>& revisions() const = 0;
+  virtual size_t newest_known_to(NodeId id) const = 0;
+  virtual int64_t epoch_of_new_process(NodeId id, bool clean) = 0;
+  virtual void on_metadata(Node& node) = 0;  // it has applied a revision
+  virtual void propose(Node& node, size_t partition, const replica::IsrProposal& proposal) = 0;
+  virtual void play_faults() = 0;
+  virtual void on_crash(Node& node, bool power) = 0;
+  virtual void on_failed_start(Node& node) = 0;
+  virtual bool is_cut(NodeId from, NodeId to) = 0;
 
   void after(int64_t delay, Event event) { world_.after(delay, std::move(event)); }
   void to_node(Node& node, int64_t delay, Event event);  // when it runs
   int64_t latency() { return 1 + static_cast<int64_t>(random_.below(random_.one_in(20) ? 60 : 4)); }
   int64_t message_latency();
-  int64_t controller_latency();
   bool lost(NodeId from, NodeId to);
   size_t any_partition() { return random_.below(profile_.partitions); }
 
   void produce();
-  void propose(Node& node, size_t partition, const replica::IsrProposal& proposal);
-  using Attempt = std::shared_ptr<bool>;  // whether it is given up
-  void answer_proposal(Node& node, size_t partition, const replica::IsrProposal& proposal, int64_t delay,
-                       const Attempt& given_up);
 
   // Faults: replication_faults.cc.
-  void play_faults();
-  void kill(Node& node);
+  void play_local_faults();  // of a node's disk and clock
   void end(Node& node, bool power);
-  void lose_machine(Node& node);
-  bool may_lose(const Node& node) const;
   void cut_power_within_a_call(Node& node);
-  void stop_cleanly(Node& node);
-  void fence_alive(Node& node);
-  void cut_link();
-  void pause(Node& node);
   void fill_disk(Node& node);
   void run_out_of_descriptors(Node& node);
   void slow_disk(Node& node);
   void delete_records();
-  void move_replicas();
-  void restart(Node& node, int64_t within);
 
   // What must hold: replication_checks.cc.
   void observe_all();
   void observe(Node& node, size_t partition);
   void check_in_sync(size_t partition);
   void check_leader(Node& node, size_t partition);
-  void heal();
   bool alike(size_t partition);
   void describe(size_t partition);
   void trace_metadata();
@@ -114,12 +108,11 @@ class ReplicationRun final : public SimPart {
   const std::string name_;
   const Profile profile_;
   ReplicationCounts counts_;
-  SimController controller_;
   std::vector<std::unique_ptr<Node>> nodes_;
-  std::map<std::pair<NodeId, NodeId>, int64_t> cut_until_;  // messages from one to the other are lost
-  std::vector<ReplicationHistory> history_;                 // by partition
-  size_t traced_ = 0;                                       // revisions of the metadata
-  std::map<NodeId, int64_t> heard_;  // when the controller hears the last of what a node asked it
+
+ private:
+  std::vector<ReplicationHistory> history_;  // by partition
+  size_t traced_ = 0;                        // revisions of the metadata
   Guest* guest_ = nullptr;
   uint64_t written_ = 0;
 };

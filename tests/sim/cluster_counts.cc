@@ -1,0 +1,30 @@
+#include "cluster_counts.h"
+
+namespace tributary::sim {
+namespace {
+
+constexpr std::array kClusterNames = std::to_array<std::string_view>({
+    "batches acknowledged with acks=all",
+    "logs of partitions truncated",
+    "replicas moved away",
+    "leaders elected from the ISR",
+    "eligible leaders elected",
+    "last leaders elected that must have all records",
+    "leaders elected that may lack records",
+    "controllers elected",
+    "voters added",
+    "voters removed",
+    "snapshots fetched",
+    "machines shut down",
+    "power cuts",
+    "machines that lose their disks",
+    "clock jumps",
+});
+static_assert(kClusterNames.size() == static_cast<size_t>(ClusterSeen::kCount));
+
+}  // namespace
+
+std::span<const std::string_view> branch_names(ClusterSeen) { return kClusterNames; }
+uint64_t seeds_for(ClusterSeen) { return 60; }
+
+}  // namespace tributary::sim

@@ -1,0 +1,19 @@
+// cluster_sim [--ms T] [--trace 1|2], and what seeds.h says. Enough seeds that never reached a branch fail,
+// too.
+#include "cluster_run.h"
+#include "seeds.h"
+
+int main(int argc, char** argv) {
+  const tributary::sim::Arguments arguments(argc, argv);
+  const auto milliseconds = static_cast<int>(arguments.number("--ms", 6000));
+  const auto trace = static_cast<int>(arguments.number("--trace", 0));
+  tributary::sim::ClusterCounts all;
+  const uint64_t seeds = run_seeds(arguments, 100, [&](uint64_t seed) {
+    tributary::sim::SimWorld world(seed, trace);
+    tributary::sim::ClusterRun run(world, tributary::sim::ClusterProfile(world.random));
+    const bool good = run.play(milliseconds);
+    all.add(run.all_counts());
+    return good;
+  });
+  return seeds > 0 ? report(all, seeds) : 1;
+}
