@@ -54,6 +54,7 @@ TopicPtr ControllerRun::any_topic() const {
 
 std::vector<int32_t> ControllerRun::any_brokers() {
   std::vector<int32_t> ids;
+  ids.reserve(brokers_.size());
   for (const auto& broker : brokers_) ids.push_back(raw(broker->id()));
   for (size_t i = 1; i < ids.size(); ++i) std::swap(ids[i], ids[random_.below(i + 1)]);
   ids.resize(setup_.fewest_replicas + random_.below(4 - setup_.fewest_replicas));

@@ -180,6 +180,7 @@ void QuorumNode::receive_response(uint64_t request, const Frame& response) {
 
 void QuorumNode::append(std::vector<std::string> values) {
   std::vector<ByteView> views;
+  views.reserve(values.size());
   for (const std::string& value : values) views.push_back(as_bytes(value));
   const auto appended = raft_->append(views, moment().wall_ms);
   if (appended) run_.seen(QuorumSeen::kAppends);

@@ -53,6 +53,7 @@ void ReplicationRun::check() {
 void ReplicationRun::trace_metadata() {
   const auto ids = [](const std::vector<NodeId>& nodes) {
     std::vector<int> numbers;
+    numbers.reserve(nodes.size());
     for (const NodeId id : nodes) numbers.push_back(raw(id));
     return fmt::format("{}", fmt::join(numbers, " "));
   };
