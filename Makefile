@@ -102,6 +102,9 @@ fuzz: tools    ## every fuzz target for SECONDS_EACH seconds, in build/fuzz
 sim: build    ## the simulations, with fresh seeds
 	@.ci/simulate --seconds $(SECONDS_EACH)
 
+planted: build    ## whether the simulations find faults that are planted in the quorum and the controller
+	@tests/sim/planted-switches search build/release/bin
+
 bench: build    ## this broker and Apache Kafka in turns; ROWS and PAIRS choose what and how often
 	@tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(PAIRS),--pairs $(PAIRS))
 
@@ -120,4 +123,4 @@ tools:
 clean:    ## remove the builds; data stays
 	rm -rf build
 
-.PHONY: help run programs cluster demo install package build test asan tsan races interop links wan mixed archive archive-demo transactions fault disks compaction fuzz sim bench checks lint format tools clean
+.PHONY: help run programs cluster demo install package build test asan tsan races interop links wan mixed archive archive-demo transactions fault disks compaction fuzz sim planted bench checks lint format tools clean

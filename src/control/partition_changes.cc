@@ -9,7 +9,6 @@ namespace tributary::control {
 namespace {
 
 using Nodes = std::vector<NodeId>;
-using Change = wire::metadata::PartitionChangeRecord;
 
 void set_if_changed(const Nodes& before, const Nodes& next, std::optional<std::vector<int32_t>>& field) {
   if (before != next) field = raw_ids(next);
@@ -187,7 +186,7 @@ void PartitionChanges::remember_last_leader(const PartitionImage& before, Partit
 void PartitionChanges::add_record(const TopicImage& topic, size_t index, const PartitionImage& next,
                                   bool new_epoch) {
   const PartitionImage& before = topic.partitions[index];
-  Change change;
+  wire::metadata::PartitionChangeRecord change;
   change.topic_id = topic.id;
   change.partition_id = static_cast<int32_t>(index);
   if (new_epoch) change.leader = raw(next.leader);
