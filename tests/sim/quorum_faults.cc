@@ -28,7 +28,7 @@ void QuorumRun::produce() {
   if (leader == nullptr) return;
   std::vector<std::string> values(1 + random_.below(3));
   for (std::string& value : values) value = fmt::format("{:0{}}", random_.below(1000), 1 + random_.below(80));
-  leader->append(std::move(values));
+  leader->append(values);
 }
 
 void QuorumRun::play_faults() {

@@ -178,7 +178,7 @@ void QuorumNode::receive_response(uint64_t request, const Frame& response) {
   if (survives(raft_->on_response(request, quorum::unpack<RaftNode::Response>(response), moment()))) pump();
 }
 
-void QuorumNode::append(std::vector<std::string> values) {
+void QuorumNode::append(const std::vector<std::string>& values) {
   std::vector<ByteView> views;
   views.reserve(values.size());
   for (const std::string& value : values) views.push_back(as_bytes(value));

@@ -35,7 +35,7 @@ class QuorumNode final : public quorum::Listener {
 
   void receive(const quorum::Frame& request, const std::function<void(const quorum::Frame&)>& answer);
   void receive_response(uint64_t request, const quorum::Frame& response);
-  void append(std::vector<std::string> values);
+  void append(const std::vector<std::string>& values);
   void resign();
   void write_snapshot();
 
