@@ -107,7 +107,11 @@ class Pass {
     // Whoever writes the files reports what is damaged.
     if (!last && last.error().code != Errc::kCorruption) return tl::unexpected<Error>(last.error());
     hourly_end_ = 0;
-    if (last && *last) hourly_end_ = (*last)->is_done ? (*last)->until : (*last)->from;
+    if (!last || !*last) return *hourly_end_;
+    // After an unclean election, other records with the same offsets may still wait for their files.
+    TRIBUTARY_ASSIGN(const SegmentListing marks, list_marks(store_, address_));
+    const Offset shared = Lineage(marks.epochs).shared_with((*last)->epoch).until;
+    hourly_end_ = std::min((*last)->is_done ? (*last)->until : (*last)->from, shared);
     return *hourly_end_;
   }
 
@@ -117,15 +121,21 @@ class Pass {
     const auto number = parse_number<int64_t>(name.substr(0, name.find('.')));
     if (!number) return {};
     const std::string path = topic_path_ + std::string(folder);
-    if (std::exchange(marks_, path) != path) newest_ = *number;
     const int64_t at = INT64_MAX - *number;
-    int64_t until = folder == kHours ? rule_.before : 0;
-    if (folder.starts_with(kHourly)) {
-      const auto partition = parse_number<int32_t>(folder.substr(kHourly.size()));
-      const auto kept = kept_from_.find(partition.value_or(-1));
-      until = kept == kept_from_.end() ? INT64_MAX : kept->second;
+    if (std::exchange(marks_, path) != path) {
+      later_mark_.reset();
+    } else if (at != mark_) {
+      later_mark_ = mark_;
     }
-    return *number != newest_ && at < until ? remove(object) : Status{};
+    mark_ = at;
+    return later_mark_ && is_outdated(folder, at, *later_mark_) ? remove(object) : Status{};
+  }
+
+  // As long as a group has records left, it tells a leader that returns with them that they have files.
+  bool is_outdated(std::string_view folder, int64_t from, int64_t until) const {
+    if (!folder.starts_with(kHourly)) return folder == kHours && from < rule_.before;
+    const auto kept = kept_from_.find(parse_number<int32_t>(folder.substr(kHourly.size())).value_or(-1));
+    return kept == kept_from_.end() || until <= kept->second;
   }
 
   Status remove(const Listing::Object& object) {
@@ -149,7 +159,8 @@ class Pass {
   std::map<int32_t, Offset> kept_from_;  // by partition: all later objects stay
   std::optional<Offset> hourly_end_;     // of the partition in address_
   std::string marks_;                    // their folder
-  int64_t newest_ = 0;                   // number of the last one
+  int64_t mark_ = 0;                     // the offset or time of the one that was visited last
+  std::optional<int64_t> later_mark_;    // of the one before it in the listing
   Expired expired_;
 };
 

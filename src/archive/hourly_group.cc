@@ -39,11 +39,29 @@ Result<HourlyDecision> read_decision(ObjectStore& store, const std::string& key)
   return decision;
 }
 
-}  // namespace
+// Returns up to where files have the records of the leader's log. It may have had files before another log
+// replaced it, so this looks through the decisions back to `fork`, the last epoch that both logs have.
+Result<Offset> end_of_files(ObjectStore& store, const PartitionAddress& address, const Lineage& lineage,
+                            LeaderEpoch fork) {
+  Offset end = 0;
+  ListRequest request{folder_of(address), "", ""};
+  do {
+    TRIBUTARY_ASSIGN(Listing part, store.list(request));
+    for (const Listing::Object& object : part.objects) {
+      if (object.key.ends_with(kDone)) continue;
+      TRIBUTARY_ASSIGN(const HourlyDecision decision, read_decision(store, object.key));
+      if (decision.epoch == kNewestEpoch) return end;
+      end = std::max(end, std::min(decision.until, lineage.shared_with(decision.epoch).until));
+      if (decision.epoch <= fork) return end;
+    }
+    request.after = std::move(part.next);
+  } while (!request.after.empty());
+  return end;
+}
 
-Result<HourlyPosition> go_back(ObjectStore& store, const PartitionAddress& address,
-                               std::span<const SegmentObject> objects, HourlyPosition position) {
-  const Timeline timeline = Timeline::of(objects);
+// Without a lineage, only the records tell that a later leader has written them.
+Result<Offset> first_of_later_leader(ObjectStore& store, const PartitionAddress& address,
+                                     const Timeline& timeline, const HourlyPosition& position) {
   for (const Piece& piece : timeline.pieces()) {
     if (piece.from >= position.next) break;
     if (piece.object.epoch <= position.epoch) continue;
@@ -52,15 +70,37 @@ Result<HourlyPosition> go_back(ObjectStore& store, const PartitionAddress& addre
     // It can begin with records that were stored before the election.
     for (ByteView rest = content.batches; !rest.empty();) {
       const auto batch = wire::BatchView::parse(rest);
-      if (batch->leader_epoch() > position.epoch) {
-        position.repeated += position.next - batch->base_offset();
-        position.next = batch->base_offset();
-        return position;
-      }
+      if (batch->leader_epoch() > position.epoch) return batch->base_offset();
       rest = rest.subspan(batch->size());
     }
   }
-  return position;
+  return position.next;
+}
+
+void move_to(HourlyPosition& position, Offset next) {
+  position.repeated += position.next - next;
+  position.next = next;
+}
+
+}  // namespace
+
+Result<Timeline> list_waiting(ObjectStore& store, const PartitionAddress& address, Offset first_new,
+                              HourlyPosition& position) {
+  const Offset list_from = std::min(position.list_from, first_new);
+  TRIBUTARY_ASSIGN(const SegmentListing stored, list_segments(store, address, list_from));
+  const Lineage lineage(stored.epochs);
+  if (const auto shared = lineage.shared_with(position.epoch); shared.until <= position.next) {
+    TRIBUTARY_ASSIGN(const Offset end, end_of_files(store, address, lineage, shared.epoch));
+    const bool has_forked = shared.until < position.next || end > position.next;
+    move_to(position, std::max(end, shared.until));
+    position.epoch = lineage.leader();
+    if (has_forked) position.list_from = 0;  // the objects of the new log can begin anywhere
+    if (position.list_from < list_from) return list_waiting(store, address, first_new, position);
+  }
+  Timeline timeline = Timeline::of(stored);
+  TRIBUTARY_ASSIGN(const Offset next, first_of_later_leader(store, address, timeline, position));
+  move_to(position, next);
+  return timeline;
 }
 
 std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosition& position) {
@@ -70,13 +110,12 @@ std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosi
   HourlyGroup group{from,
                     from,
                     std::min(from, piece->object.first),
-                    piece->object.epoch,
+                    timeline.leader(),
                     position.repeated,
                     end_of_hour(piece->object.latest),
                     false};
   for (uint64_t bytes = 0; piece != nullptr && !group.is_full; piece = timeline.find(piece->until)) {
     group.until = piece->until;
-    group.epoch = piece->object.epoch;
     bytes += piece->object.size;
     group.is_full = bytes >= kHourlyGroupBytes;
   }
@@ -90,6 +129,20 @@ Result<HourlyDecision> decide(ObjectStore& store, const PartitionAddress& addres
   if (stored) return HourlyDecision{group.from, group.until, group.list_from, group.epoch, group.repeated};
   if (stored.error().code != Errc::kExists) return tl::unexpected<Error>(stored.error());
   return read_decision(store, key);
+}
+
+Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& address,
+                                  const Timeline& timeline, const HourlyDecision& decision) {
+  SegmentContent all;
+  for (const Piece* piece = timeline.find(decision.from); piece != nullptr && piece->from < decision.until;
+       piece = timeline.find(piece->until)) {
+    TRIBUTARY_ASSIGN(const auto part,
+                     read_segment(store, address, piece->object, std::max(piece->from, decision.from),
+                                  std::min(piece->until, decision.until)));
+    all.batches.insert(all.batches.end(), part.batches.begin(), part.batches.end());
+    all.aborted.insert(all.aborted.end(), part.aborted.begin(), part.aborted.end());
+  }
+  return all;
 }
 
 Status set_done(ObjectStore& store, const PartitionAddress& address, const HourlyDecision& decision) {

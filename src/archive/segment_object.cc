@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 
-#include "tributary/base/parse_number.h"
 #include "tributary/storage/stored_segment.h"
 #include "tributary/wire/record_batch.h"
 
@@ -14,6 +14,7 @@ namespace {
 constexpr std::string_view kSuffix = ".log";
 constexpr std::string_view kTxnIndexSuffix = ".txnindex";
 constexpr std::string_view kDeleted = "deleted-";
+constexpr std::string_view kEpochMark = "epoch-";
 
 // Takes the number in front of the next hyphen, or the rest.
 template <typename Number>
@@ -24,6 +25,20 @@ std::optional<Number> take_number(std::string_view& text, int base = 10) {
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number, base);
   const bool whole = error == std::errc{} && end == digits.data() + digits.size();
   return whole && number >= 0 ? std::optional(number) : std::nullopt;
+}
+
+void take_deletion(std::string_view numbers, SegmentListing& listing) {
+  const auto until = take_number<Offset>(numbers);
+  const auto epoch = take_number<int32_t>(numbers);
+  if (until) listing.deletions.insert({*until, epoch ? LeaderEpoch{*epoch} : kNewestEpoch});
+}
+
+void take_epoch(std::string_view numbers, SegmentListing& listing) {
+  const auto epoch = take_number<int32_t>(numbers);
+  const auto start = take_number<Offset>(numbers);
+  const auto previous = take_number<int32_t>(numbers);
+  if (epoch && start && previous && *previous < *epoch)
+    listing.epochs.try_emplace(LeaderEpoch{*epoch}, EpochStart{*start, LeaderEpoch{*previous}});
 }
 
 }  // namespace
@@ -89,13 +104,28 @@ Result<SegmentListing> list_segments(ObjectStore& store, const PartitionAddress&
       } else if (!objects.empty() && name == objects.back().txn_index_name()) {
         objects.back().has_txn_index = true;
       } else if (name.starts_with(kDeleted)) {
-        const auto until = parse_number<Offset>(name.substr(kDeleted.size()));
-        listing.deleted_until = std::max(listing.deleted_until, until.value_or(0));
+        take_deletion(name.substr(kDeleted.size()), listing);
+      } else if (name.starts_with(kEpochMark)) {
+        take_epoch(name.substr(kEpochMark.size()), listing);
       }
     }
   };
   TRIBUTARY_TRY(list_all(store, {prefix, fmt::format("{}{:020}", prefix, from), {}}, take));
   return listing;
+}
+
+// Letters sort behind digits.
+Result<SegmentListing> list_marks(ObjectStore& store, const PartitionAddress& address) {
+  return list_segments(store, address, INT64_MAX);
+}
+
+Status store_epochs(ObjectStore& store, const PartitionAddress& address, const Epochs& epochs) {
+  for (const auto& [epoch, start] : epochs) {
+    const std::string name =
+        fmt::format("{}{:010}-{:020}-{:010}", kEpochMark, raw(epoch), start.offset, raw(start.previous));
+    TRIBUTARY_TRY(store.put(address.prefix() + name, {}));
+  }
+  return {};
 }
 
 Result<std::optional<SegmentObject>> last_segment(ObjectStore& store, const PartitionAddress& address) {
@@ -119,8 +149,9 @@ Result<std::optional<SegmentObject>> last_segment(ObjectStore& store, const Part
   return last;
 }
 
-Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset until) {
-  return store.put(fmt::format("{}{}{:020}", address.prefix(), kDeleted, until), {});
+Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset until, LeaderEpoch epoch) {
+  const std::string whose = epoch == kNewestEpoch ? "" : fmt::format("-{:010}", raw(epoch));
+  return store.put(fmt::format("{}{}{:020}{}", address.prefix(), kDeleted, until, whose), {});
 }
 
 Result<SegmentContent> read_segment(ObjectStore& store, const PartitionAddress& address,

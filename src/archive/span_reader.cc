@@ -25,9 +25,9 @@ Result<std::vector<uint8_t>> SpanReader::read(Offset offset) {
 
 Status SpanReader::find_span() {
   TRIBUTARY_ASSIGN(const auto stored, list_segments(store_, address_, 0));
-  timeline_ = Timeline::of(stored.objects);
-  end_ = std::max(timeline_.end(), stored.deleted_until);
-  timeline_.drop_before(stored.deleted_until);
+  timeline_ = Timeline::of(stored);
+  end_ = std::max(timeline_.end(), timeline_.deleted_until());
+  timeline_.drop_before(timeline_.deleted_until());
   begin_ = timeline_.empty() ? end_ : timeline_.start();
   if (span_.from > 0) TRIBUTARY_TRY(find_begin());
   if (span_.until < INT64_MAX) TRIBUTARY_TRY(find_end());

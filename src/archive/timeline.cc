@@ -2,25 +2,39 @@
 
 #include <algorithm>
 
+#include "tributary/archive/succession.h"
+
 namespace tributary::archive {
 
-Timeline Timeline::of(std::span<const SegmentObject> objects, LeaderEpoch newest) {
+Timeline Timeline::of(const SegmentListing& stored, LeaderEpoch leader) {
+  const Lineage lineage(stored.epochs, leader);
   Timeline timeline;
-  for (const SegmentObject& object : objects)
-    if (object.epoch <= newest) timeline.add(object);
+  timeline.leader_ = lineage.leader();
+  for (const SegmentObject& object : stored.objects) {
+    const Lineage::Shared shared = lineage.shared_with(object.epoch);
+    if (shared.epoch <= leader && object.first < shared.until) timeline.add(object, shared);
+  }
+  for (const Deletion& deletion : stored.deletions) {
+    const Offset until = std::min(deletion.until, lineage.shared_with(deletion.epoch).until);
+    timeline.deleted_until_ = std::max(timeline.deleted_until_, until);
+  }
   return timeline;
 }
 
-void Timeline::add(const SegmentObject& object) {
-  Offset from = object.first;
-  if (!pieces_.empty()) {
-    const LeaderEpoch known = pieces_.back().object.epoch;
-    if (object.epoch < known) return;
-    if (object.epoch == known) from = std::max(from, end());
-    while (!pieces_.empty() && pieces_.back().from >= from) pieces_.pop_back();
-    if (!pieces_.empty()) pieces_.back().until = std::min(end(), from);
-  }
-  if (from < object.next) pieces_.push_back({object, from, object.next});
+Timeline Timeline::of_log(SegmentListing stored, const Epochs& epochs) {
+  stored.epochs.merge(unmarked_epochs(stored, epochs));
+  return of(stored);
+}
+
+void Timeline::add(const SegmentObject& object, const Lineage::Shared& shared) {
+  if (shared.epoch < last_epoch_) return;
+  const Offset from = shared.epoch == last_epoch_ ? std::max(object.first, end()) : object.first;
+  const Offset until = std::min(object.next, shared.until);
+  if (from >= until) return;
+  while (!pieces_.empty() && pieces_.back().from >= from) pieces_.pop_back();
+  if (!pieces_.empty()) pieces_.back().until = std::min(end(), from);
+  pieces_.push_back({object, from, until});
+  last_epoch_ = shared.epoch;
 }
 
 void Timeline::drop_before(Offset offset) {

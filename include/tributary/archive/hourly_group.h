@@ -2,7 +2,6 @@
 // that fits in memory.
 #pragma once
 #include <optional>
-#include <span>
 #include <string>
 
 #include "tributary/archive/object_store.h"
@@ -19,20 +18,20 @@ constexpr TimestampMs end_of_hour(TimestampMs time) { return (time / 3'600'000 +
 struct HourlyPosition {
   Offset next = 0;                     // files have all earlier records
   Offset list_from = 0;                // objects that begin before are of no interest
-  LeaderEpoch epoch = kNoLeaderEpoch;  // leaders up to this one have stored what is in the files
+  LeaderEpoch epoch = kNoLeaderEpoch;  // of the leader whose log the last files were made of
   Offset repeated = 0;                 // so many offsets had files already, with records that were lost since
 };
 
-// After an unclean election the log continues differently from an earlier offset. Returns a position there if
-// files were made before, so that the new records get files, too. `objects` are those from its `list_from`
-// on, and all that were stored since.
-Result<HourlyPosition> go_back(ObjectStore& store, const PartitionAddress& address,
-                               std::span<const SegmentObject> objects, HourlyPosition position);
+// Lists what has no files yet. `first_new` is the lowest first offset of the objects that were stored since
+// the last call. After an unclean election the log continues differently from an earlier offset: then
+// `position` moves to the first record of the new log that is in no file.
+Result<Timeline> list_waiting(ObjectStore& store, const PartitionAddress& address, Offset first_new,
+                              HourlyPosition& position);
 
 struct HourlyGroup {
   Offset from = 0, until = 0;  // exclusive
   Offset list_from = 0;        // its first object begins here
-  LeaderEpoch epoch{};         // of its last object
+  LeaderEpoch epoch{};         // of the leader whose log it is a part of
   Offset repeated = 0;         // as in the position
   TimestampMs hour_end = 0;    // of the hour in which its first piece ends
   bool is_full = false;        // otherwise pieces that are stored later can belong to it
@@ -46,13 +45,16 @@ std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosi
 // falls with each group by the number of its offsets, so the last decision is the first object of a listing.
 struct HourlyDecision {
   Offset from = 0, until = 0, list_from = 0;
-  LeaderEpoch epoch = kNewestEpoch;  // objects of later leaders do not belong to it
+  LeaderEpoch epoch = kNewestEpoch;  // as in the group
   Offset repeated = 0;
   bool is_done = false;
 
   HourlyPosition end() const { return {until, list_from, epoch, repeated}; }
 };
 Result<HourlyDecision> decide(ObjectStore& store, const PartitionAddress& address, const HourlyGroup& group);
+// Returns the records that the files are made of.
+Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& address,
+                                  const Timeline& timeline, const HourlyDecision& decision);
 Status set_done(ObjectStore& store, const PartitionAddress& address, const HourlyDecision& decision);
 // Returns null if no group has been decided yet.
 Result<std::optional<HourlyDecision>> last_decision(ObjectStore& store, const PartitionAddress& address);

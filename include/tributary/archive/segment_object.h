@@ -8,11 +8,13 @@
 // offsets. If transactions were aborted, there is a second object with their index, which ends in .txnindex.
 #pragma once
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "tributary/archive/lineage.h"
 #include "tributary/archive/object_store.h"
 #include "tributary/base/bytes.h"
 #include "tributary/base/ids.h"
@@ -53,18 +55,32 @@ struct SegmentObject {
 Result<SegmentObject> describe(ByteView batches, Offset first, Offset next, uint64_t unique,
                                TimestampMs now = 0);
 
+// Consumers must not read earlier records any more.
+struct Deletion {
+  Offset until = 0;
+  LeaderEpoch epoch = kNewestEpoch;  // of the leader whose log is meant; kNewestEpoch: that of every leader
+  auto operator<=>(const Deletion&) const = default;
+};
+
 struct SegmentListing {
   std::vector<SegmentObject> objects;
-  Offset deleted_until = 0;  // consumers must not read earlier records any more
+  Epochs epochs;
+  std::set<Deletion> deletions;
 };
 // Lists what a partition has in the store, without the objects that begin below `from`.
 Result<SegmentListing> list_segments(ObjectStore& store, const PartitionAddress& address, Offset from);
+// Lists only its epochs and deletions.
+Result<SegmentListing> list_marks(ObjectStore& store, const PartitionAddress& address);
+
+// The oldest comes first, so the store never has an epoch without those before it.
+Status store_epochs(ObjectStore& store, const PartitionAddress& address, const Epochs& epochs);
 
 // Returns the object with the highest first offset, or null. It takes a few requests, however many there are.
 Result<std::optional<SegmentObject>> last_segment(ObjectStore& store, const PartitionAddress& address);
 
-// Hides records from consumers. The objects stay; deleted-UNTIL is beside them.
-Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset until);
+// Hides records from consumers. The objects stay; deleted-UNTIL-EPOCH or deleted-UNTIL is beside them.
+Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset until,
+                    LeaderEpoch epoch = kNewestEpoch);
 
 // The batches of an object with records in [from, until), checked, and the transactions among them that were
 // aborted.

@@ -1,8 +1,11 @@
 // Which objects of a partition hold which of its records. Objects can overlap: two leaders in succession may
 // have stored the same records, and after an unclean election the log continues differently from an earlier
-// offset. Leader epochs only grow along a log, so the object with the higher epoch is right from its first
-// offset on, and one with a lower epoch than those before it belongs to a log that is no more.
+// offset. An object counts as far as the leader's log shares its records (archive/lineage.h).
+//
+// Objects of older versions have no lineage. Leader epochs only grow along a log, so among these the one with
+// the higher epoch counts from its first offset on, and one with a lower epoch than those before it does not.
 #pragma once
+#include <algorithm>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -18,15 +21,17 @@ struct Piece {
   bool operator==(const Piece&) const = default;
 };
 
-inline constexpr LeaderEpoch kNewestEpoch{INT32_MAX};
-
 class Timeline {
  public:
-  // Of the objects that leaders up to `newest` have stored.
-  static Timeline of(std::span<const SegmentObject> objects, LeaderEpoch newest = kNewestEpoch);
+  // Of the log of the leader with this epoch.
+  static Timeline of(const SegmentListing& stored, LeaderEpoch leader = kNewestEpoch);
+  // The store may not know the newest `epochs` yet. `stored` is the listing from offset 0 on.
+  static Timeline of_log(SegmentListing stored, const Epochs& epochs);
 
-  // In the order of the first offsets, as a store lists them.
-  void add(const SegmentObject& object);
+  // With this epoch, of() returns the same pieces whatever later leaders store.
+  LeaderEpoch leader() const { return std::max(leader_, last_epoch_); }
+  // Consumers must not read earlier records.
+  Offset deleted_until() const { return deleted_until_; }
 
   // Records before `offset` do not count any more.
   void drop_before(Offset offset);
@@ -41,7 +46,13 @@ class Timeline {
   const Piece* find_time(TimestampMs timestamp) const;
 
  private:
+  // In the order of the first offsets, as a store lists them.
+  void add(const SegmentObject& object, const Lineage::Shared& shared);
+
   std::vector<Piece> pieces_;
+  LeaderEpoch leader_ = kNoLeaderEpoch;
+  LeaderEpoch last_epoch_ = kNoLeaderEpoch;  // of the last piece
+  Offset deleted_until_ = 0;
 };
 
 }  // namespace tributary::archive

@@ -7,6 +7,7 @@
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
+#include "tributary/archive/succession.h"
 #include "tributary/base/random.h"
 #include "tributary/storage/stored_segment.h"
 
@@ -77,7 +78,7 @@ Result<bool> Archiver::carry_out(const ArchivePlace& place) {
 
 // Only what the log may still have: the rest needs no comparison.
 Status Archiver::list(const ArchivePlace& place, const ArchiveTask& task) {
-  TRIBUTARY_ASSIGN(const auto stored, archive::list_segments(store_, task.address, task.from));
+  TRIBUTARY_ASSIGN(const auto stored, archive::take_over(store_, task.address, task.from, task.epochs));
   if (task.is_hourly) {
     context_.hourly_writer->begin(place, task.address, task.from);
     if (place.partition == 0) context_.hour_marker->wake();
@@ -128,6 +129,7 @@ Result<bool> Archiver::store(const ArchivePlace& place, ArchiveTask& task) {
     TRIBUTARY_ASSIGN(auto object, archive::describe(records->bytes, task.from, records->next, random.next(),
                                                     context_.clock.wall_ms()));
     TRIBUTARY_TRY(store_manifest(task));
+    TRIBUTARY_TRY(archive::mark_epochs(store_, task.address, task.epochs));
     const std::string prefix = task.address.prefix();
     if (!records->txn_index.empty())
       TRIBUTARY_TRY(store_.put(prefix + object.txn_index_name(), records->txn_index));

@@ -233,10 +233,8 @@ Result<TimestampMs> HourlyWriter::advance(const Work& work, Position& position) 
   if (!position) {
     TRIBUTARY_ASSIGN(position, find_position(work));
   }
-  TRIBUTARY_ASSIGN(const auto stored, archive::list_segments(store, work.address,
-                                                             std::min(position->list_from, work.first_new)));
-  TRIBUTARY_ASSIGN(position, archive::go_back(store, work.address, stored.objects, *position));
-  const archive::Timeline timeline = archive::Timeline::of(stored.objects);
+  TRIBUTARY_ASSIGN(const auto timeline,
+                   archive::list_waiting(store, work.address, work.first_new, *position));
   while (const auto group = archive::next_group(timeline, *position)) {
     position->list_from = group->list_from;
     const TimestampMs over = std::min(work.over, group->hour_end + grace_ms_);
@@ -270,21 +268,13 @@ Status HourlyWriter::write_decided(const Work& work, const archive::HourlyDecisi
   // What is marked as done is never looked at again.
   if (decision.until > end)
     return fail(Errc::kIo, fmt::format("offsets {} to {} are not in the archive", end, decision.until - 1));
-  return write(work, archive::Timeline::of(stored.objects, decision.epoch), decision);
+  return write(work, archive::Timeline::of(stored, decision.epoch), decision);
 }
 
 Status HourlyWriter::write(const Work& work, const archive::Timeline& timeline,
                            const archive::HourlyDecision& decision) {
   archive::ObjectStore& store = *context_.archive_store;
-  archive::SegmentContent all;
-  for (const archive::Piece* piece = timeline.find(decision.from);
-       piece != nullptr && piece->from < decision.until; piece = timeline.find(piece->until)) {
-    TRIBUTARY_ASSIGN(const auto part, archive::read_segment(store, work.address, piece->object,
-                                                            std::max(piece->from, decision.from),
-                                                            std::min(piece->until, decision.until)));
-    all.batches.insert(all.batches.end(), part.batches.begin(), part.batches.end());
-    all.aborted.insert(all.aborted.end(), part.aborted.begin(), part.aborted.end());
-  }
+  TRIBUTARY_ASSIGN(const auto all, archive::read_group(store, work.address, timeline, decision));
   TRIBUTARY_ASSIGN(const archive::HourlyOptions options, options_for(work.address.topic));
   archive::LogPiece piece{work.address.topic, work.address.partition, decision.from,    all.batches,
                           all.aborted,        work.address.topic_id,  decision.repeated};

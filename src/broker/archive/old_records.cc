@@ -1,10 +1,10 @@
 #include "archive/old_records.h"
 
 #include <algorithm>
-#include <span>
 
 #include "archive/archive_cache.h"
 #include "archive/archive_context.h"
+#include "tributary/archive/succession.h"
 
 namespace tributary::broker {
 
@@ -14,15 +14,15 @@ constexpr size_t kMostObjects = 500'000;
 constexpr int64_t kFaultLastsNs = 1'000'000'000;
 
 // retention.bytes counts for all that can be read: what the log has, and the newest objects before it.
-std::span<const archive::SegmentObject> readable(std::span<const archive::SegmentObject> objects,
-                                                 int64_t retention_bytes, uint64_t log_bytes,
-                                                 Offset log_start) {
-  if (retention_bytes < 0) return objects;
-  size_t first = objects.size();
+Offset first_within(int64_t retention_bytes, const archive::Timeline& timeline, uint64_t log_bytes,
+                    Offset log_start) {
+  if (retention_bytes < 0) return 0;
+  const auto pieces = timeline.pieces();
+  size_t first = pieces.size();
   for (uint64_t newer = log_bytes; first > 0 && newer < static_cast<uint64_t>(retention_bytes); --first) {
-    if (objects[first - 1].first < log_start) newer += objects[first - 1].size;
+    if (pieces[first - 1].from < log_start) newer += pieces[first - 1].object.size;
   }
-  return objects.subspan(first);
+  return first == 0 ? 0 : pieces[first - 1].until;
 }
 
 }  // namespace
@@ -46,13 +46,13 @@ OldRecords::Known& OldRecords::known_of(const Key& key) {
 // Forgets the partitions that were not used for the longest time.
 void OldRecords::make_room(const Known& latest) {
   size_t objects = 0;
-  for (const auto& [key, known] : partitions_) objects += known.objects.size() + 1;
+  for (const auto& [key, known] : partitions_) objects += known.stored.objects.size() + 1;
   while (objects > kMostObjects) {
     const auto oldest = std::ranges::min_element(partitions_, {}, [&](const auto& one) {
       return one.second.is_listing || &one.second == &latest ? UINT64_MAX : one.second.used;
     });
     if (oldest->second.is_listing || &oldest->second == &latest) return;
-    objects -= oldest->second.objects.size() + 1;
+    objects -= oldest->second.stored.objects.size() + 1;
     partitions_.erase(oldest);
   }
 }
@@ -61,6 +61,8 @@ Result<OldRecords::TimelinePtr> OldRecords::timeline_of(const replica::Partition
                                                         std::function<void()> then) {
   Known& known = known_of({partition.topic_id(), partition.name().partition});
   if (shard_.now_ns() < known.retry_ns) return fail(Errc::kIo, known.fault);
+  // Another leader may have deleted records, or stored other ones.
+  if (known.epoch != partition.leader_epoch()) known.timeline = nullptr;
   if (known.timeline && known.log_start == partition.log().start_offset()) return known.timeline;
   known.waiting.push_back(std::move(then));
   if (!known.is_listing) list(partition, known);
@@ -75,7 +77,9 @@ void OldRecords::list(const replica::Partition& partition, Known& known) {
                       known.timeline ? known.log_start : 0,
                       log.start_offset(),
                       log.size_bytes(),
-                      log.config().total_retention_bytes};
+                      log.config().total_retention_bytes,
+                      partition.leader_epoch(),
+                      archive::epochs_of(log)};
   ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
   cache.run([this, &cache, task, address = address_of(partition)] {
     auto found = archive::list_segments(cache.store(), address, task.from);
@@ -87,13 +91,15 @@ void OldRecords::on_listed(const ListTask& task, const Result<archive::SegmentLi
   Known& known = partitions_[task.key];
   known.is_listing = false;
   if (found) {
-    std::erase_if(known.objects, [&](const auto& object) { return object.first >= task.from; });
-    known.objects.insert(known.objects.end(), found->objects.begin(), found->objects.end());
-    known.deleted_until = std::max(known.deleted_until, found->deleted_until);
-    auto timeline = std::make_shared<archive::Timeline>();
-    for (const auto& object : readable(known.objects, task.retention_bytes, task.log_bytes, task.log_start))
-      timeline->add(object);
-    timeline->drop_before(known.deleted_until);
+    archive::SegmentListing& stored = known.stored;
+    std::erase_if(stored.objects, [&](const auto& object) { return object.first >= task.from; });
+    stored.objects.insert(stored.objects.end(), found->objects.begin(), found->objects.end());
+    stored.epochs = found->epochs;
+    stored.deletions.insert(found->deletions.begin(), found->deletions.end());
+    auto timeline = std::make_shared<archive::Timeline>(archive::Timeline::of_log(stored, task.epochs));
+    timeline->drop_before(first_within(task.retention_bytes, *timeline, task.log_bytes, task.log_start));
+    timeline->drop_before(timeline->deleted_until());
+    known.epoch = task.epoch;
     known.timeline = std::move(timeline);
     known.log_start = task.log_start;
     make_room(known);
@@ -106,12 +112,14 @@ void OldRecords::on_listed(const ListTask& task, const Result<archive::SegmentLi
 void OldRecords::delete_before(const replica::Partition& partition, Offset offset,
                                std::function<void(Status)> done) {
   ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
-  cache.run([this, &cache, address = address_of(partition), offset, done = std::move(done)] {
-    const Status noted = archive::delete_until(cache.store(), address, offset);
-    shard_.post([this, key = Key{address.topic_id, address.partition}, offset, noted, done] {
+  const archive::Deletion deletion{offset, partition.leader_epoch()};
+  cache.run([this, &cache, address = address_of(partition), deletion,
+             epochs = archive::epochs_of(partition.log()), done = std::move(done)] {
+    const Status noted = archive::delete_records(cache.store(), address, deletion.until, epochs);
+    shard_.post([this, key = Key{address.topic_id, address.partition}, deletion, noted, done] {
       Known& known = known_of(key);
       if (noted) {
-        known.deleted_until = std::max(known.deleted_until, offset);
+        known.stored.deletions.insert(deletion);
         known.timeline = nullptr;
         known.retry_ns = 0;
       } else {
@@ -120,11 +128,6 @@ void OldRecords::delete_before(const replica::Partition& partition, Offset offse
       done(noted);
     });
   });
-}
-
-void OldRecords::forget(const replica::Partition& partition) {
-  const auto known = partitions_.find({partition.topic_id(), partition.name().partition});
-  if (known != partitions_.end()) known->second.timeline = nullptr;
 }
 
 // An object may be gone: then another listing shows it.
@@ -221,6 +224,19 @@ void OldRecords::look_up(const replica::Partition& partition, TimestampMs timest
       }
       shard_.post([done, found] { done(found); });
     });
+  };
+  with_timeline({partition.topic_id(), partition.name().partition}, search);
+}
+
+void OldRecords::look_up_latest(const replica::Partition& partition, TimestampMs at_least,
+                                std::function<void(Found)> done) {
+  const auto search = [this, at_least, done = std::move(done)](const auto& here,
+                                                               const TimelinePtr& timeline) {
+    if (!here) return done(tl::unexpected<Error>(here.error()));
+    TimestampMs latest = at_least;
+    for (const archive::Piece& piece : timeline->pieces())
+      if (piece.from < (*here)->log().start_offset()) latest = std::max(latest, piece.object.latest);
+    look_up(**here, latest, done);
   };
   with_timeline({partition.topic_id(), partition.name().partition}, search);
 }

@@ -34,23 +34,23 @@ class OldRecords {
   // offset -1.
   using Found = Result<storage::OffsetAndTimestamp>;
   void look_up(const replica::Partition& partition, TimestampMs timestamp, std::function<void(Found)> done);
+  // As look_up(), for the first record with the largest timestamp, if that is `at_least` or more.
+  void look_up_latest(const replica::Partition& partition, TimestampMs at_least,
+                      std::function<void(Found)> done);
   // Consumers must not read earlier records any more. `done` is called here when the store has noted it.
   void delete_before(const replica::Partition& partition, Offset offset, std::function<void(Status)> done);
-  // Another leader may have deleted records.
-  void forget(const replica::Partition& partition);
   void stop() { partitions_.clear(); }
 
  private:
   using Key = std::pair<Uuid, int32_t>;
   using TimelinePtr = std::shared_ptr<const archive::Timeline>;
-  using Objects = std::vector<archive::SegmentObject>;
   struct Known {
-    Objects objects;
-    Offset deleted_until = 0;
-    TimelinePtr timeline;  // made of them; null: not listed yet
-    Offset log_start = 0;  // when they were listed
-    std::string fault;     // the store's last one
-    int64_t retry_ns = 0;  // until then the fault is the answer
+    archive::SegmentListing stored;
+    TimelinePtr timeline;                // made of it; null: not listed yet
+    Offset log_start = 0;                // when it was listed
+    LeaderEpoch epoch = kNoLeaderEpoch;  // of the leader then
+    std::string fault;                   // the store's last one
+    int64_t retry_ns = 0;                // until then the fault is the answer
     bool is_listing = false;
     std::vector<std::function<void()>> waiting;
     uint64_t used = 0;
@@ -63,6 +63,8 @@ class OldRecords {
     Offset log_start = 0;
     uint64_t log_bytes = 0;
     int64_t retention_bytes = -1;
+    LeaderEpoch epoch = kNoLeaderEpoch;
+    archive::Epochs epochs;
   };
 
   Known& known_of(const Key& key);

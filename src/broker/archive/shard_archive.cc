@@ -5,6 +5,7 @@
 #include "archive/archiver.h"
 #include "groups/offsets_topic.h"
 #include "links/shard_links.h"
+#include "tributary/archive/succession.h"
 #include "tributary/control/controller.h"
 
 namespace tributary::broker {
@@ -95,7 +96,6 @@ void ShardArchive::restore(replica::Partition& partition) {
 void ShardArchive::on_role(replica::Partition& partition) {
   if (!shard_.context<ArchiveContext>().archiver) return;
   restores_.erase(key_of(partition));
-  old_records_.forget(partition);
   restore(partition);
   follow(partition);
 }
@@ -276,7 +276,9 @@ std::optional<ArchiveTask> ShardArchive::next_task(const ArchivePlace& place) {
                    held->complete,
                    held->seen.time,
                    held->seen.end,
+                   {},
                    std::nullopt};
+  if (held->marked != partition.leader_epoch()) task.epochs = archive::epochs_of(partition.log());
   if (!held->next) return task;
   if (task.from >= task.until) {
     held->is_submitted = false;
@@ -289,7 +291,7 @@ std::optional<ArchiveTask> ShardArchive::next_task(const ArchivePlace& place) {
     submit_later(*held);
     return std::nullopt;
   }
-  held->last_task = {task.until, held->seen_bytes, shard_.now_ns()};
+  held->last_task = {task.until, held->seen_bytes, shard_.now_ns(), partition.leader_epoch()};
   task.records = std::move(*plan);
   return task;
 }
@@ -314,6 +316,7 @@ void ShardArchive::on_stored(const ArchivePlace& place, Offset next, uint64_t by
   Held* held = find(place);
   if (held == nullptr) return;
   set_next(*held, std::max(next, held->next.value_or(0)));
+  if (bytes > 0) held->marked = held->last_task.epoch;
   const bool is_all = next >= held->last_task.until;
   held->pending_bytes = is_all ? held->seen_bytes - held->last_task.seen_bytes
                                : held->pending_bytes - std::min(held->pending_bytes, bytes);

@@ -40,6 +40,7 @@ struct ArchiveTask {
   // ones below `seen_end`.
   TimestampMs complete = 0, seen = 0;
   Offset seen_end = 0;
+  archive::Epochs epochs;  // of the log; empty if the store is known to have them
   // The records to store. Null: first find out what is stored from `from` on.
   std::optional<storage::ReadPlan> records;
 };
@@ -128,10 +129,12 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
       Offset until = 0;  // all that could be stored then
       uint64_t seen_bytes = 0;
       int64_t ns = 0;
+      LeaderEpoch epoch = kNoLeaderEpoch;
     } last_task;
-    bool is_submitted = false;   // the archiver has it
-    bool awaits_turn = false;    // it is in turns_
-    bool is_over_limit = false;  // retention may delete what is not archived
+    LeaderEpoch marked = kNoLeaderEpoch;  // the store has the epochs of the log up to this one
+    bool is_submitted = false;            // the archiver has it
+    bool awaits_turn = false;             // it is in turns_
+    bool is_over_limit = false;           // retention may delete what is not archived
   };
   static Key key_of(const replica::Partition& partition) {
     return {partition.topic_id(), partition.name().partition};

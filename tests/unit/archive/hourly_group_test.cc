@@ -18,13 +18,13 @@ const PartitionAddress kStoredPartition{"cluster", "t", *Uuid::parse("AAAAAAAAAA
 
 // A piece of ten records for each element, which is the hour in which it ends.
 Timeline timeline_of(std::initializer_list<int> hours) {
-  Timeline timeline;
+  SegmentListing stored;
   Offset first = 0;
   for (const int hour : hours) {
-    timeline.add({first, first + 10, LeaderEpoch{0}, 0, hour * kHour + 1, 0, 8 << 20, false});
+    stored.objects.push_back({first, first + 10, LeaderEpoch{0}, 0, hour * kHour + 1, 0, 8 << 20, false});
     first += 10;
   }
-  return timeline;
+  return Timeline::of(stored);
 }
 
 TEST(HourlyGroup, PiecesThatFit_ComeTogether) {
@@ -96,7 +96,7 @@ TEST(HourlyDecision, OfAnOlderVersion_HasNoEpoch) {
 }
 
 // Leaders in succession append records and store them. Some elections cut the log. Hourly files are written
-// now and then, by somebody who only knows the store.
+// now and then, by somebody who only knows the store. As in older versions, epochs are not marked.
 class HourlyHistory {
  public:
   explicit HourlyHistory(uint64_t seed) : random_(seed) {}
@@ -159,10 +159,10 @@ class HourlyHistory {
     const auto last = last_decision(store_, kStoredPartition);
     const auto stored = list_segments(store_, kStoredPartition, 0);
     ASSERT_TRUE(last && stored);
-    auto position =
-        go_back(store_, kStoredPartition, stored->objects, *last ? (*last)->end() : HourlyPosition{});
-    ASSERT_TRUE(position);
-    const auto group = next_group(Timeline::of(stored->objects), *position);
+    HourlyPosition position = *last ? (*last)->end() : HourlyPosition{};
+    const auto waiting = list_waiting(store_, kStoredPartition, 0, position);
+    ASSERT_TRUE(waiting);
+    const auto group = next_group(*waiting, position);
     if (!group) return;
     const auto decision = decide(store_, kStoredPartition, *group);
     ASSERT_TRUE(decision && set_done(store_, kStoredPartition, *decision));
@@ -170,7 +170,7 @@ class HourlyHistory {
     const std::string name = fmt::format("{} {} {}", decision->from, decision->until, decision->repeated);
     ASSERT_TRUE(names_.insert(name).second) << "files with other records have this name: " << name;
     // Later leaders change nothing.
-    const Timeline timeline = Timeline::of(stored->objects, decision->epoch);
+    const Timeline timeline = Timeline::of(*stored, decision->epoch);
     for (const Piece* piece = timeline.find(decision->from);
          piece != nullptr && piece->from < decision->until; piece = timeline.find(piece->until)) {
       const auto content =

@@ -1,156 +1,305 @@
-// Leaders in succession, with real logs: they append, archive, delete what is archived, crash between any two
-// of these steps, and lose the ends of their logs in unclean elections. Old objects expire. What the archive
-// and the log have together is always what the last leader has acknowledged, but for what the archive need
-// not keep.
+// Three replicas with real logs lead in any order, also with logs that others had replaced. Leaders append,
+// upload, note what is uploaded, delete it on their disks, hide records, write hourly files and let objects
+// expire. They crash between any two of these steps, and between any two requests to the store. Consumers,
+// restores and hourly files always get the last leader's records.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "memory_store.h"
+#include <array>
+#include <set>
+
+#include "crashing_store.h"
+#include "simulated_replica.h"
 #include "tributary/archive/expiry.h"
+#include "tributary/archive/hourly_group.h"
 #include "tributary/archive/span_reader.h"
-#include "tributary/base/random.h"
-#include "tributary/storage/memory_file_system.h"
-#include "tributary/wire/record_batch.h"
+#include "tributary/archive/succession.h"
 
 namespace tributary::archive {
 namespace {
 
+using test::Numbers;
+using test::numbers_in;
+
 const PartitionAddress kPlace{"cluster", "t", *Uuid::parse("AAAAAAAAAAAAAAAAAAAAAQ"), 0};
+constexpr uint64_t kLeaderSeeds = 150;
+
+enum class Planted : uint8_t {
+  kNothing,
+  kNameUsedTwice,
+  kDeletionBeforeCommit,
+  kOffsetFromMemory,
+  kEpochsNotMarked,
+  kDeletionInEveryLog,
+  kExpiryBeforeFiles,
+};
+
+Status violation(std::string_view what, Offset offset) {
+  return fail(Errc::kCorruption, fmt::format("offset {} {}", offset, what));
+}
 
 class Leaders {
  public:
-  explicit Leaders(uint64_t seed) : random_(seed) {
-    storage::LogOptions options;
-    options.fs = &fs_;
-    options.directory = "/data/t-0";
-    options.name = {"t", 0};
-    options.config.segment_bytes = 400;
-    options.config.retention_bytes = 0;
-    log_ = std::move(*storage::Log::open(std::move(options)));
-    elect();
+  Leaders(uint64_t seed, Planted planted) : random_(seed), planted_(planted), is_hourly_(seed % 2 == 0) {
+    bucket_.set_page(seed % 3 == 0 ? 4 : 1000);
   }
 
-  void step() {
-    const uint64_t choice = random_.below(11);
-    if (choice < 4) return append();
-    if (choice < 7) return store();
-    if (choice < 9) return remove_archived();
-    if (choice < 10) return expire_old();
-    elect();
-  }
-
-  // All values from the first record on, as a consumer reads them across the seam.
-  void check() {
-    Values read;
-    SpanReader reader(store_, kPlace, {});
-    Offset next = 0;
-    for (Offset from = -1; next < log_->start_offset() && next != from;) {
-      from = next;
-      const auto batches = reader.read(next);
-      ASSERT_TRUE(batches);
-      take(*batches, log_->start_offset(), read, next);
+  Status run() {
+    TRIBUTARY_TRY(log().begin_epoch(LeaderEpoch{epoch_}));
+    for (int i = 0; i < 150; ++i) {
+      store_.crash_after(random_.one_in(6) ? random_.below(random_.one_in(2) ? 4 : 12) : UINT64_MAX);
+      const Status done = step();
+      TRIBUTARY_TRY(!done && done.error().code == Errc::kCancelled ? elect() : done);
+      if (is_undecidable()) return {};
+      TRIBUTARY_TRY(check_consumer());
     }
-    next = log_->start_offset();
-    while (next < log_->end_offset()) take(read_log(next), INT64_MAX, read, next);
-    for (size_t offset = 0; offset < expected_.size(); ++offset) {
-      const auto found = read.find(static_cast<Offset>(offset));
-      if (found != read.end()) {
-        ASSERT_EQ(found->second, expected_[offset]) << "offset " << offset;
-        read.erase(found);
-      } else {
-        ASSERT_LT(expected_[offset], expired_) << "offset " << offset << " is nowhere";
-      }
-    }
-    ASSERT_TRUE(read.empty()) << "offset " << read.begin()->first << " was never acknowledged";
+    return finish();
   }
+  bool is_finished() const { return is_finished_; }
 
  private:
-  using Values = std::map<Offset, int64_t>;
+  // What a leader forgets when it crashes.
+  struct Term {
+    std::optional<Offset> next;      // the first record that is not archived
+    std::optional<Offset> uploaded;  // but not noted yet
+    bool is_marked = false;
+    std::optional<HourlyPosition> files;
+    Offset first_new = INT64_MAX;
+  };
 
-  // The value is the timestamp.
-  void append() {
-    wire::BatchBuilder builder({});
-    builder.append(++written_, std::nullopt, {});
-    auto batch = builder.build();
-    ASSERT_TRUE(log_->append(batch, LeaderEpoch{epoch_}, storage::AppendOrigin::kClient, 0));
-    ASSERT_TRUE(log_->write_staged());
-    expected_.push_back(written_);
+  storage::Log& log() const { return leader_->log(); }
+  Epochs epochs() const { return planted_ == Planted::kEpochsNotMarked ? Epochs{} : epochs_of(log()); }
+  Offset up_to(Offset most) { return static_cast<Offset>(random_.below(static_cast<uint64_t>(most) + 1)); }
+
+  Status step() {
+    const uint64_t choice = random_.below(50);
+    if (choice < 15) return append();
+    if (choice < 31) return archive();
+    if (choice < 35) return replicate();
+    if (choice < 39) return remove_archived();
+    if (choice < 43) return write_files();
+    if (choice < 46) return elect();
+    if (choice < 48) return expire_old();
+    if (choice < 49) return hide();
+    store_.deliver_late();
+    return {};
   }
 
-  // A leader knows how far it has come. It may crash before it notes that.
-  void store() {
-    if (next_ >= log_->end_offset()) return;
-    const auto batches = read_log(next_);
-    Offset next = next_;
-    Values values;
-    take(batches, INT64_MAX, values, next);
-    const auto object = describe(batches, next_, next, random_.next());
-    ASSERT_TRUE(object && store_.put(kPlace.prefix() + object->name(), batches));
-    random_.one_in(5) ? elect() : void(next_ = next);
+  Status append() {
+    ++versions_[log().end_offset()];
+    return leader_->append(++written_);
   }
 
-  void remove_archived() { ASSERT_TRUE(log_->apply_retention(0, log_->end_offset(), next_)); }
-
-  void expire_old() {
-    const auto before = static_cast<TimestampMs>(random_.below(static_cast<uint64_t>(written_) + 1));
-    const Expired done = expire(store_, kPlace.cluster_id,
-                                [&](const auto&, const Uuid&) { return ExpiryRule{before, false, false}; });
-    ASSERT_FALSE(done.fault);
-    expired_ = std::max(expired_, before);
+  Status replicate() {
+    auto& follower = replicas_.at(random_.below(replicas_.size()));
+    return &follower == leader_ ? Status{} : follower.follow(*leader_, log().end_offset() - up_to(2));
   }
 
-  // Every fourth election loses records. Those that only the archive has are safe.
-  void elect() {
-    if (random_.one_in(4) && log_->end_offset() > log_->start_offset()) {
-      const auto held = static_cast<uint64_t>(log_->end_offset() - log_->start_offset());
-      const Offset end = log_->end_offset() - static_cast<Offset>(random_.below(held + 1));
-      log_->announce_truncation(end);
-      ASSERT_TRUE(log_->truncate_to(end));
-      expected_.resize(static_cast<size_t>(end));
+  Status elect() {
+    leader_ = &replicas_.at(random_.below(replicas_.size()));
+    const auto remembered = std::exchange(term_, {}).next;
+    if (planted_ == Planted::kOffsetFromMemory && remembered >= log().start_offset()) term_.next = remembered;
+    return log().begin_epoch(LeaderEpoch{++epoch_});
+  }
+
+  // Takes the next of three steps: list, upload, commit.
+  Status archive() {
+    if (!term_.next) {
+      TRIBUTARY_ASSIGN(const auto stored, take_over(store_, kPlace, log().start_offset(), epochs()));
+      term_.next = first_unarchived(stored.objects, log());
+      term_.first_new = log().start_offset();
+    } else if (term_.uploaded) {
+      term_.next = std::max(term_.next, std::exchange(term_.uploaded, std::nullopt));
+    } else if (*term_.next < log().end_offset()) {
+      return upload(*term_.next);
     }
-    ASSERT_TRUE(log_->begin_epoch(LeaderEpoch{++epoch_}));
-    const auto stored = list_segments(store_, kPlace, log_->start_offset());
-    ASSERT_TRUE(stored);
-    next_ = first_unarchived(stored->objects, *log_);
+    return {};
   }
 
-  std::vector<uint8_t> read_log(Offset from) {
-    auto plan = log_->plan_read({from, 200 + random_.below(400), storage::Isolation::kHighWatermark, true},
-                                log_->end_offset());
-    std::vector<uint8_t> bytes(*plan->size(storage::ReadMode::kBlocking));
-    bytes.resize(plan->execute(bytes, storage::ReadMode::kBlocking)->bytes);
-    return bytes;
+  Status upload(Offset from) {
+    const auto batches = leader_->read(from, 100 + random_.below(300));
+    const Offset next = numbers_in(batches).rbegin()->first + 1;
+    TRIBUTARY_ASSIGN(SegmentObject object, describe(batches, from, next, random_.next()));
+    if (planted_ == Planted::kDeletionBeforeCommit)
+      TRIBUTARY_TRY(log().apply_retention(0, log().end_offset(), next));
+    if (!std::exchange(term_.is_marked, true)) TRIBUTARY_TRY(mark_epochs(store_, kPlace, epochs()));
+    if (planted_ == Planted::kNameUsedTwice) object = names_.try_emplace(from, object).first->second;
+    TRIBUTARY_TRY(store_.put(kPlace.prefix() + object.name(), batches));
+    term_.uploaded = next;
+    term_.first_new = std::min(term_.first_new, from);
+    return check_restore(next);
   }
 
-  static void take(ByteView batches, Offset end, Values& values, Offset& next) {
-    while (!batches.empty()) {
-      const auto batch = wire::BatchView::parse(batches);
-      if (batch->base_offset() >= end) return;
-      values[batch->base_offset()] = batch->max_timestamp();
-      next = batch->next_offset();
-      batches = batches.subspan(batch->size());
+  Status remove_archived() {
+    TRIBUTARY_TRY(log().apply_retention(0, log().end_offset(), term_.next.value_or(0)));
+    return {};
+  }
+
+  Status hide() {
+    const Offset until = up_to(log().end_offset());
+    for (Offset offset = 0; offset < until; ++offset) may_be_hidden_.insert(leader_->history().at(offset));
+    TRIBUTARY_TRY(planted_ == Planted::kDeletionInEveryLog || planted_ == Planted::kEpochsNotMarked
+                      ? delete_until(store_, kPlace, until)
+                      : delete_records(store_, kPlace, until, epochs()));
+    for (Offset offset = 0; offset < until; ++offset) hidden_.insert(leader_->history().at(offset));
+    if (term_.next) term_.next = std::max(*term_.next, until);
+    TRIBUTARY_TRY(log().advance_start_offset(until, log().end_offset()));
+    return {};
+  }
+
+  // Records of a log that has been replaced do not wait for hourly files.
+  Status expire_old() {
+    const ExpiryRule rule{up_to(written_), is_hourly_ && planted_ != Planted::kExpiryBeforeFiles, false};
+    std::set<int64_t> current;
+    TRIBUTARY_ASSIGN(const Numbers restored, restore());
+    for (const auto& [offset, number] : restored) current.insert(number);
+    for (int64_t number = 1; number < rule.before; ++number)
+      if (!current.contains(number)) expired_unused_.insert(number);
+    expired_ = std::max(expired_, rule.before);
+    const Expired done = expire(store_, kPlace.cluster_id, [&](const auto&, const Uuid&) { return rule; });
+    return done.fault ? tl::unexpected<Error>(*done.fault) : Status{};
+  }
+
+  Status write_files() {
+    if (!is_hourly_ || !term_.next) return {};
+    if (!term_.files) {
+      TRIBUTARY_ASSIGN(const auto last, last_decision(store_, kPlace));
+      if (last && !last->is_done) TRIBUTARY_TRY(write_file(*last));
+      term_.files = last ? last->end() : HourlyPosition{};
     }
+    for (const Offset first_new = std::exchange(term_.first_new, INT64_MAX);;) {
+      TRIBUTARY_ASSIGN(const Timeline waiting, list_waiting(store_, kPlace, first_new, *term_.files));
+      const auto group = next_group(waiting, *term_.files);
+      if (!group) return {};
+      TRIBUTARY_ASSIGN(const HourlyDecision decision, decide(store_, kPlace, *group));
+      TRIBUTARY_TRY(write_file(decision));
+      term_.files = decision.end();
+    }
+  }
+
+  Status write_file(const HourlyDecision& decision) {
+    TRIBUTARY_ASSIGN(const auto stored, list_segments(store_, kPlace, decision.list_from));
+    TRIBUTARY_ASSIGN(const auto content,
+                     read_group(store_, kPlace, Timeline::of(stored, decision.epoch), decision));
+    files_[{decision.from, decision.repeated}] = numbers_in(content.batches);
+    return set_done(store_, kPlace, decision);
+  }
+
+  // Neither the log nor the store says which record came before the log, and there were several.
+  bool is_undecidable() {
+    const Epochs own = epochs_of(log());
+    if (own.empty()) return false;
+    const auto& [epoch, start] = *own.begin();
+    return start.previous == kNoLeaderEpoch && versions_[start.offset - 1] > 1 &&
+           !list_marks(bucket_, kPlace).value().epochs.contains(epoch);
+  }
+
+  Result<Numbers> restore() {
+    SpanReader reader(bucket_, kPlace, {});
+    for (Numbers read;;) {
+      TRIBUTARY_ASSIGN(const auto batches, reader.read(read.empty() ? 0 : read.rbegin()->first + 1));
+      if (batches.empty()) return read;
+      read.merge(numbers_in(batches));
+    }
+  }
+
+  // `read` must have only the leader's records, and all below `until` that the archive has to keep.
+  Status check(Numbers read, Offset until) const {
+    for (const auto& [offset, number] : leader_->history()) {
+      const auto found = read.extract(offset);
+      if (found && found.mapped() != number) return violation("has another leader's record", offset);
+      if (found && hidden_.contains(number)) return violation("was deleted", offset);
+      if (!found && offset < until && number >= expired_ && !may_be_hidden_.contains(number))
+        return violation("is nowhere", offset);
+    }
+    return read.empty() ? Status{} : violation("is behind the leader's log", read.begin()->first);
+  }
+
+  Status check_restore(Offset until) {
+    TRIBUTARY_ASSIGN(Numbers read, restore());
+    return check(std::move(read), until);
+  }
+
+  Status check_consumer() {
+    TRIBUTARY_ASSIGN(auto stored, list_segments(bucket_, kPlace, 0));
+    Timeline timeline = Timeline::of_log(std::move(stored), epochs());
+    timeline.drop_before(timeline.deleted_until());
+    TRIBUTARY_ASSIGN(const auto old, read_group(bucket_, kPlace, timeline, {0, log().start_offset()}));
+    return check(numbers_in(old.batches), log().start_offset());
+  }
+
+  Status check_files() const {
+    std::set<int64_t> in_files;
+    for (const auto& [name, numbers] : files_) {
+      for (const auto& [offset, number] : numbers)
+        if (!in_files.insert(number).second && number >= expired_)
+          return violation("is in two files", offset);
+    }
+    for (const auto& [offset, number] : leader_->history()) {
+      if (!in_files.contains(number) && !may_be_hidden_.contains(number) && !expired_unused_.contains(number))
+        return violation("is in no file", offset);
+    }
+    return {};
+  }
+
+  Status finish() {
+    is_finished_ = true;
+    store_.crash_after(UINT64_MAX);
+    TRIBUTARY_TRY(append());
+    while (term_.next < log().end_offset()) TRIBUTARY_TRY(archive());
+    store_.deliver_late();
+    TRIBUTARY_TRY(check_restore(log().end_offset()));
+    TRIBUTARY_TRY(write_files());
+    return is_hourly_ ? check_files() : Status{};
   }
 
   Random random_;
-  storage::MemoryFileSystem fs_;
-  test::MemoryStore store_;
-  std::unique_ptr<storage::Log> log_;
+  const Planted planted_;
+  const bool is_hourly_;
+  test::MemoryStore bucket_;
+  test::CrashingStore store_{bucket_, random_};
+  std::array<test::SimulatedReplica, 3> replicas_;
+  test::SimulatedReplica* leader_ = replicas_.data();
   int32_t epoch_ = 0;
+  Term term_;
+  std::map<std::pair<Offset, Offset>, Numbers> files_;  // by what their names are made of
+  std::map<Offset, SegmentObject> names_;               // for kNameUsedTwice
+
   int64_t written_ = 0;
-  Offset next_ = 0;  // as the leader knows it
-  std::vector<int64_t> expected_;
-  TimestampMs expired_ = 0;  // the archive need not keep earlier records
+  std::map<Offset, int> versions_;  // how many records were written at each offset
+  TimestampMs expired_ = 0;         // the archive need not keep earlier records
+  std::set<int64_t> hidden_, may_be_hidden_, expired_unused_;
+  bool is_finished_ = false;
 };
 
-TEST(Leaders, WhatIsAcknowledged_IsInTheArchiveOrTheLog) {
-  for (uint64_t seed = 1; seed <= 300; ++seed) {
-    SCOPED_TRACE(seed);
-    Leaders leaders(seed);
-    for (int i = 0; i < 60; ++i) {
-      ASSERT_NO_FATAL_FAILURE(leaders.step()) << "step " << i;
-      ASSERT_NO_FATAL_FAILURE(leaders.check()) << "step " << i;
-    }
+// --gtest_random_seed=N takes the Nth set of seeds.
+TEST(Leaders, EveryReader_GetsTheLastLeadersRecords) {
+  uint64_t finished = 0;
+  const uint64_t first = kLeaderSeeds * static_cast<uint64_t>(GTEST_FLAG_GET(random_seed));
+  for (uint64_t seed = first; seed < first + kLeaderSeeds; ++seed) {
+    Leaders leaders(seed, Planted::kNothing);
+    const Status outcome = leaders.run();
+    EXPECT_TRUE(outcome) << "seed " << seed << ": " << outcome.error().message;
+    finished += leaders.is_finished() ? 1 : 0;
   }
+  EXPECT_GT(finished, kLeaderSeeds / 2) << "too many end early, because nobody can tell what is right";
+}
+
+bool is_found(Planted planted, std::string_view as) {
+  for (uint64_t seed = 1; seed <= kLeaderSeeds; ++seed) {
+    const Status outcome = Leaders(seed, planted).run();
+    if (!outcome && outcome.error().message.find(as) != std::string::npos) return true;
+  }
+  return false;
+}
+
+TEST(Leaders, PlantedFaults_AreFound) {
+  EXPECT_TRUE(is_found(Planted::kNameUsedTwice, "the name was used before"));
+  EXPECT_TRUE(is_found(Planted::kDeletionBeforeCommit, "is nowhere"));
+  EXPECT_TRUE(is_found(Planted::kOffsetFromMemory, "is nowhere"));
+  EXPECT_TRUE(is_found(Planted::kEpochsNotMarked, "has another leader's record"));
+  EXPECT_TRUE(is_found(Planted::kDeletionInEveryLog, "is nowhere"));
+  EXPECT_TRUE(is_found(Planted::kExpiryBeforeFiles, "is in no file"));
 }
 
 }  // namespace

@@ -15,6 +15,10 @@ SegmentObject object(Offset first, Offset next, int epoch, TimestampMs time = 0)
   return {first, next, LeaderEpoch{epoch}, time, time, 0};
 }
 
+Timeline timeline_with(std::vector<SegmentObject> objects, Epochs epochs = {}) {
+  return Timeline::of({std::move(objects), std::move(epochs), {}});
+}
+
 struct Range {
   Offset from, until;
   int epoch;
@@ -24,9 +28,8 @@ void PrintTo(const Range& range, std::ostream* out) {
   *out << range.from << ".." << range.until << " of epoch " << range.epoch;
 }
 
-std::vector<Range> ranges(std::initializer_list<SegmentObject> objects) {
-  Timeline timeline;
-  for (const SegmentObject& one : objects) timeline.add(one);
+std::vector<Range> ranges(std::initializer_list<SegmentObject> objects, Epochs epochs = {}) {
+  const Timeline timeline = timeline_with(objects, std::move(epochs));
   std::vector<Range> found;
   for (const Piece& piece : timeline.pieces())
     found.push_back({piece.from, piece.until, raw(piece.object.epoch)});
@@ -50,11 +53,40 @@ TEST(Timeline, AfterAnUncleanElection_TheNewLeadersRecordsCount) {
       (std::vector<Range>{{0, 10, 1}, {10, 25, 3}, {25, 40, 3}}));
 }
 
+// Epoch 2 cut the log at 15. Epoch 3 is the first leader again, whose log ends at 30.
+const Epochs kBackAndForth{{LeaderEpoch{2}, {15, LeaderEpoch{1}}}, {LeaderEpoch{3}, {30, LeaderEpoch{1}}}};
+
+TEST(Timeline, LeaderThatReturnsWithItsOldLog_ItsRecordsCountAgain) {
+  EXPECT_EQ(
+      ranges({object(0, 10, 1), object(10, 20, 1), object(10, 45, 2), object(20, 30, 1)}, kBackAndForth),
+      (std::vector<Range>{{0, 10, 1}, {10, 20, 1}, {20, 30, 1}}));
+}
+
+TEST(Timeline, ObjectOfAnotherLog_CountsAsFarAsBothAreAlike) {
+  EXPECT_EQ(ranges({object(0, 45, 2), object(12, 30, 1)}, kBackAndForth),
+            (std::vector<Range>{{0, 15, 2}, {15, 30, 1}}));
+}
+
+TEST(Timeline, Deletion_HidesOnlyTheRecordsOfItsLog) {
+  const SegmentListing stored{{}, kBackAndForth, {{25, LeaderEpoch{1}}, {20, LeaderEpoch{2}}}};
+  EXPECT_EQ(Timeline::of(stored, LeaderEpoch{2}).deleted_until(), 20);
+  EXPECT_EQ(Timeline::of(stored).deleted_until(), 25);
+  EXPECT_EQ(Timeline::of({{}, kBackAndForth, {{40}}}).deleted_until(), 40) << "it names no log";
+}
+
+TEST(Timeline, EmptyLog_ContinuesTheObjectThatEndsWhereItBegins) {
+  const SegmentListing stored{{object(0, 30, 1), object(15, 45, 2)}, {*kBackAndForth.begin()}, {}};
+  const auto epoch_at_20 = [&](Offset start) {
+    return raw(Timeline::of_log(stored, {{LeaderEpoch{3}, {start}}}).find(20)->object.epoch);
+  };
+  EXPECT_EQ(epoch_at_20(30), 1);
+  EXPECT_EQ(epoch_at_20(45), 2);
+  EXPECT_EQ(epoch_at_20(25), 2) << "none does, so it stays as it was";
+}
+
 TEST(Timeline, Find_ReturnsThePieceOrTheNext) {
-  Timeline timeline;
-  EXPECT_EQ(timeline.find(0), nullptr);
-  timeline.add(object(10, 20, 1));
-  timeline.add(object(30, 40, 1));
+  EXPECT_EQ(Timeline().find(0), nullptr);
+  const Timeline timeline = timeline_with({object(10, 20, 1), object(30, 40, 1)});
   EXPECT_EQ(timeline.find(0)->from, 10);
   EXPECT_EQ(timeline.find(19)->from, 10);
   EXPECT_EQ(timeline.find(20)->from, 30) << "compaction left nothing between them";
@@ -62,10 +94,8 @@ TEST(Timeline, Find_ReturnsThePieceOrTheNext) {
 }
 
 TEST(Timeline, FindTime_ReturnsTheFirstPieceThatReachesIt) {
-  Timeline timeline;
-  timeline.add(object(0, 10, 1, 1000));
-  timeline.add(object(10, 20, 1, 500));
-  timeline.add(object(20, 30, 1, 2000));
+  const Timeline timeline =
+      timeline_with({object(0, 10, 1, 1000), object(10, 20, 1, 500), object(20, 30, 1, 2000)});
   EXPECT_EQ(timeline.find_time(0)->from, 0);
   EXPECT_EQ(timeline.find_time(1001)->from, 20);
   EXPECT_EQ(timeline.find_time(2001), nullptr);
@@ -83,8 +113,7 @@ class History {
   void check() const {
     auto sorted = stored_;
     std::ranges::sort(sorted, {}, [](const SegmentObject& one) { return one.name(); });
-    Timeline timeline;
-    for (const SegmentObject& one : sorted) timeline.add(one);
+    const Timeline timeline = timeline_with(sorted);
     for (size_t at = 0; at < archived_; ++at) {
       const Piece* piece = timeline.find(static_cast<Offset>(at));
       ASSERT_NE(piece, nullptr) << at;

@@ -1,0 +1,66 @@
+// An object store as a broker sees it that crashes in the middle of its requests. The last thing that it has
+// sent is lost, or arrives without an answer, or arrives when others lead already.
+#pragma once
+#include <functional>
+
+#include "memory_store.h"
+#include "tributary/base/random.h"
+
+namespace tributary::archive::test {
+
+class CrashingStore final : public ObjectStore {
+ public:
+  CrashingStore(MemoryStore& store, Random& random) : store_(store), random_(random) {}
+
+  // So many requests are still answered. The others fail with kCancelled.
+  void crash_after(uint64_t requests) { left_ = requests; }
+  void deliver_late() {
+    for (const Change& change : std::exchange(late_, {})) (void)change();
+  }
+
+  Status put(const std::string& key, ByteView content) override {
+    return send(
+        [this, key, bytes = std::vector(content.begin(), content.end())] { return store_.put(key, bytes); });
+  }
+  Status put_new(const std::string& key, ByteView content) override {
+    return send([this, key, bytes = std::vector(content.begin(), content.end())] {
+      return store_.put_new(key, bytes);
+    });
+  }
+  Status remove(const std::string& key) override {
+    TRIBUTARY_TRY(survive());
+    return store_.remove(key);
+  }
+  Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) override {
+    TRIBUTARY_TRY(survive());
+    return store_.get(key, position, size);
+  }
+  Result<Listing> list(const ListRequest& request) override {
+    TRIBUTARY_TRY(survive());
+    return store_.list(request);
+  }
+
+ private:
+  using Change = std::function<Status()>;
+
+  Status survive() {
+    if (left_ == 0) return fail(Errc::kCancelled, "the broker has crashed");
+    --left_;
+    return {};
+  }
+  Status send(const Change& change) {
+    Status alive = survive();
+    if (alive) return change();
+    const uint64_t fate = random_.below(3);
+    if (fate == 1) (void)change();
+    if (fate == 2) late_.push_back(change);
+    return alive;
+  }
+
+  MemoryStore& store_;
+  Random& random_;
+  uint64_t left_ = UINT64_MAX;
+  std::vector<Change> late_;
+};
+
+}  // namespace tributary::archive::test
