@@ -150,7 +150,7 @@ bool has_older(const storage::Log& log, Offset found) {
 }
 
 // Looks in the log first. If timestamps are in order, the archive has an earlier match only if the log has no
-// record before its own match. Only then is the archive asked too.
+// record before its own match. Only then is the archive asked too, or for the largest timestamp.
 void look_up_across(Shard& here, replica::Partition& partition, const Question& question,
                     ListedPartition& answer, const FanOut::Done& done) {
   const auto take = [&answer, error = question.not_available, done](const OldRecords::Found& found) {
@@ -166,7 +166,10 @@ void look_up_across(Shard& here, replica::Partition& partition, const Question& 
                              topic = partition.topic_id(), index = partition.name().partition] {
     const replica::Partition* still_here = here.find_partition(topic, index);
     if (still_here == nullptr) answer.error_code = ErrorCode::kNotLeaderOrFollower;
-    if (answer.error_code != ErrorCode::kNone || has_older(still_here->log(), answer.offset)) return done();
+    if (answer.error_code != ErrorCode::kNone) return done();
+    if (timestamp == kMaxTimestamp)
+      return here.archive().old_records().look_up_latest(*still_here, answer.timestamp, take);
+    if (has_older(still_here->log(), answer.offset)) return done();
     here.archive().old_records().look_up(*still_here, timestamp, take);
   };
   look_up_here(here, partition, question, answer, [&here, look_further] { here.post(look_further); });
@@ -198,7 +201,7 @@ void answer_offset(Shard& here, replica::Partition& partition, const Question& q
     default:
       break;
   }
-  if (reads_archive && question.timestamp >= 0)
+  if (reads_archive && (question.timestamp >= 0 || question.timestamp == kMaxTimestamp))
     return look_up_across(here, partition, question, answer, done);
   look_up_here(here, partition, question, answer, std::move(done));
 }

@@ -4,7 +4,8 @@
 namespace tributary::broker::test {
 namespace {
 
-constexpr int64_t kEarliest = -2, kEarliestLocal = -4, kLatestTiered = -5, kEarliestPendingUpload = -6;
+constexpr int64_t kEarliest = -2, kLargestTime = -3, kEarliestLocal = -4, kLatestTiered = -5,
+                  kEarliestPendingUpload = -6;
 
 class OldRecordsTest : public ArchiveTest {
  protected:
@@ -86,6 +87,19 @@ TEST_P(OldRecordsTest, Times_AreFoundAcrossTheSeam) {
     EXPECT_EQ(list(client, kBegin + i * kMinute + 1).timestamp, kBegin + i * kMinute + 1);
   }
   EXPECT_EQ(list(client, kBegin + kMinute * 10).offset, -1);
+}
+
+TEST_P(OldRecordsTest, LargestTime_IsFoundOnEitherSideOfTheSeam) {
+  RunningBroker broker(settings_, archive());
+  Client client = broker.client();
+  const Topic topic = fill(client);
+  ASSERT_TRUE(has_left(client, 10));
+  EXPECT_EQ(list(client, kLargestTime).offset, 9);
+  set_configs(client, kTopicConfigs, "t", {{"local.retention.ms", "-2"}});
+  ASSERT_EQ(produce(client, topic, {.timestamp = kBegin}).error, ErrorCode::kNone);
+  EXPECT_EQ(list(client, kLargestTime).offset, 9);
+  ASSERT_EQ(produce(client, topic, {.timestamp = kBegin + 10 * kMinute}).error, ErrorCode::kNone);
+  EXPECT_EQ(list(client, kLargestTime).offset, 11);
 }
 
 TEST_P(OldRecordsTest, StoreThatFails_NothingIsDeletedHere) {
