@@ -7,12 +7,12 @@ import os
 import pathlib
 import shutil
 import subprocess
-import tempfile
 import urllib.request
 from urllib.error import HTTPError
 from urllib.parse import quote, urlencode
 
 from clusters import ROOT, eventually
+from maven import fetch_jars
 
 VERSION = "3.3.6"
 PATIENCE = 180
@@ -28,20 +28,6 @@ log4j.appender.o.layout.ConversionPattern=%d %p %c %m%n
 """
 
 
-def fetch_jars() -> pathlib.Path:
-    jars = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / f"hadoop-{VERSION}"
-    if not (jars / ".done").exists():
-        wanted = "".join(f"<dependency><groupId>{group}</groupId><artifactId>{name}</artifactId><version>{version}</version></dependency>"
-                         for group, name, version in DEPENDENCIES)
-        with tempfile.TemporaryDirectory() as work:
-            pathlib.Path(work, "pom.xml").write_text(
-                '<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion><groupId>peer</groupId>'
-                f"<artifactId>peer</artifactId><version>1</version><dependencies>{wanted}</dependencies></project>")
-            subprocess.run(["mvn", "-q", "-f", work, "dependency:copy-dependencies", f"-DoutputDirectory={jars}"], check=True)
-        (jars / ".done").touch()
-    return jars
-
-
 class Hadoop:
     """Name nodes "a" and "b", of which make_active() chooses one; or with Kerberos "a" alone. They take the ports from `port` on."""
 
@@ -49,8 +35,9 @@ class Hadoop:
         self.directory, self.port, self.kerberos = directory, port, kerberos
         self.names = ["a"] if kerberos else ["a", "b"]
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        jars = fetch_jars(f"hadoop-{VERSION}", DEPENDENCIES)
         self.java = ["java", "-Xmx256m", "-XX:+UseSerialGC", "--add-opens=java.base/java.lang=ALL-UNNAMED",
-                     f"-Djava.security.krb5.conf={directory}/krb5.conf", "-cp", f"{directory}/conf:{fetch_jars()}/*"]
+                     f"-Djava.security.krb5.conf={directory}/krb5.conf", "-cp", f"{directory}/conf:{jars}/*"]
         (directory / "conf").mkdir(parents=True)
         (directory / "conf/log4j.properties").write_text(LOG)
         self.configure("core-site.xml", self.core())
