@@ -164,7 +164,7 @@ Result<SegmentContent> read_segment(ObjectStore& store, const PartitionAddress& 
     const auto batch = wire::BatchView::parse(ByteView(content.batches).subspan(end));
     if (!batch || !batch->crc_matches())
       return fail(Errc::kCorruption, fmt::format("{} is damaged at position {}", key, end));
-    if (batch->base_offset() >= until) break;
+    if (batch->last_offset() >= until) break;  // it would overlap what another leader has written there
     end += batch->size();
     if (batch->last_offset() < from) begin = end;
   }

@@ -24,12 +24,12 @@ std::string key_of(const archive::PartitionAddress& address, const archive::Piec
   return fmt::format("{}{}:{}", address.prefix(), piece.object.name(), piece.until);
 }
 
-// The part before `end`.
+// The whole batches before `end`.
 ByteView cut_at(ByteView batches, Offset end) {
   size_t size = 0;
   while (size < batches.size()) {
     const auto batch = wire::BatchView::parse(batches.subspan(size));
-    if (batch && batch->base_offset() >= end) break;
+    if (batch && batch->last_offset() >= end) break;
     if (!batch) return batches;  // whoever checks it says what is wrong
     size += batch->size();
   }

@@ -285,6 +285,20 @@ TEST(Leaders, EveryReader_GetsTheLastLeadersRecords) {
   EXPECT_GT(finished, kLeaderSeeds / 2) << "too many end early, because nobody can tell what is right";
 }
 
+TEST(Leaders, OneWithoutNewRecords_StoresSomethingOnlyAfterAnUncleanElection) {
+  test::MemoryStore store;
+  ASSERT_TRUE(store.put(kPlace.prefix() + SegmentObject{0, 30, LeaderEpoch{0}}.name(), {}));
+  const auto end_after = [&](int32_t epoch, Offset log_end) {
+    EXPECT_TRUE(take_over(store, kPlace, 0, {{LeaderEpoch{epoch}, {log_end, LeaderEpoch{0}}}}));
+    return Timeline::of(list_segments(store, kPlace, 0).value()).end();
+  };
+  EXPECT_EQ(end_after(1, 30), 30);
+  EXPECT_EQ(end_after(2, 15), 15);
+  EXPECT_EQ(end_after(3, 30), 30);
+  EXPECT_EQ(end_after(4, 30), 30);
+  EXPECT_EQ(list_marks(store, kPlace).value().epochs.size(), 2u);
+}
+
 bool is_found(Planted planted, std::string_view as) {
   for (uint64_t seed = 1; seed <= kLeaderSeeds; ++seed) {
     const Status outcome = Leaders(seed, planted).run();

@@ -109,6 +109,25 @@ TEST(Describe, Garbage_IsRefused) {
   EXPECT_FALSE(describe(bytes, 0, 1, 1));
 }
 
+TEST(ReadSegment, BatchThatAnotherLeaderHasCut_IsLeftOut) {
+  const PartitionAddress address{"cluster", "t", *Uuid::parse("AAAAAAAAAAAAAAAAAAAAAQ"), 0};
+  const auto whole = batch(1000, 2, LeaderEpoch{7}, 1), cut = batch(1002, 5, LeaderEpoch{7}, 1);
+  test::MemoryStore store;
+  ASSERT_TRUE(store.put(address.prefix() + kObject.name(), joined({whole, cut})));
+  EXPECT_EQ(read_segment(store, address, kObject, 1000, 1004).value().batches, whole);
+}
+
+TEST(ListMarks, OlderAndUnreadableNames_DoNoHarm) {
+  const PartitionAddress address{"cluster", "t", *Uuid::parse("AAAAAAAAAAAAAAAAAAAAAQ"), 0};
+  test::MemoryStore store;
+  for (const char* name :
+       {"deleted-00000000000000000007", "deleted-x", "epoch-3-10-3", "epoch-4", "epoch-5-10-2"})
+    ASSERT_TRUE(store.put(address.prefix() + name, {}));
+  const SegmentListing marks = list_marks(store, address).value();
+  EXPECT_EQ(marks.deletions, (std::set<Deletion>{{7, kNewestEpoch}}));
+  EXPECT_EQ(marks.epochs, (Epochs{{LeaderEpoch{5}, {10, LeaderEpoch{2}}}}));
+}
+
 class FirstUnarchivedTest : public testing::Test {
  protected:
   // Ten records of epoch 1, then ten of epoch 3.
