@@ -34,10 +34,20 @@ bool is_cut_short(ByteView bytes) {
   return header && header->size > bytes.size();
 }
 
+// A sector ends within the batch's offset, and its part of the offset is zero though it should not be.
+bool lacks_start_of_offset(ByteView bytes, const BrokenBatch& broken) {
+  constexpr uint64_t kSectorUnit = 64;  // divides every sector size, also that of MemoryFileSystem
+  const size_t in_sector = kSectorUnit - broken.position % kSectorUnit;
+  if (in_sector >= sizeof(Offset) || in_sector > bytes.size()) return false;
+  const Offset expected_part = broken.expected >> (8 * (sizeof(Offset) - in_sector));
+  return expected_part != 0 && is_zero(bytes.first(in_sector));
+}
+
 // What a power cut has kept from the disk reads as zeros: the beginning of a write, or whole sectors.
 bool has_hole(ByteView bytes, const BrokenBatch& broken) {
   const size_t never_zero = broken.expected > 0 ? sizeof(Offset) : sizeof(Offset) + sizeof(int32_t);
   if (is_zero(bytes.first(std::min(bytes.size(), never_zero)))) return true;
+  if (lacks_start_of_offset(bytes, broken)) return true;
   for (size_t at = (kSector - broken.position % kSector) % kSector; at + kSector <= bytes.size();
        at += kSector) {
     if (is_zero(bytes.subspan(at, kSector))) return true;

@@ -240,6 +240,29 @@ TEST_F(DamagedLog, RecordsAfterTheDamage_AreKeptAndTheStartIsRefused) {
   EXPECT_EQ(notes_.values, (std::vector<std::string>{"first", "second", "third"}));
 }
 
+// The sector that was not written has only the first seven bytes of a batch: most of its offset.
+TEST_F(DamagedLog, WriteInterruptedWithinAnOffset_IsCutOff) {
+  constexpr size_t kSector = 512, kLost = 7;
+  size_t records = 0, end = 0;
+  {
+    auto quorum = open();
+    ASSERT_TRUE(quorum);
+    for (; records < 256 || (end + kLost) % kSector != 0; ++records) {
+      ASSERT_LT(records, 2 * kSector);
+      ASSERT_TRUE(append(**quorum, {"x"}));
+      end = storage::read_file(fs_, path_).value().size();
+    }
+    for (const char* value : {"torn", "intact"}) ASSERT_TRUE(append(**quorum, {value}));
+    fs_.kill();
+  }
+  std::string bytes = storage::read_file(fs_, path_).value();
+  bytes.replace(end, kLost, kLost, '\0');
+  ASSERT_TRUE(storage::write_file_atomically(fs_, path_, bytes));
+  const auto quorum = open();
+  ASSERT_TRUE(quorum) << quorum.error().message;
+  EXPECT_EQ(notes_.values.size(), records);
+}
+
 TEST_F(DamagedLog, InterruptedWrite_IsCutOffAndTold) {
   write_records();
   std::string bytes = storage::read_file(fs_, path_).value();
