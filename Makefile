@@ -76,6 +76,7 @@ wan: build    ## links over a long line: lag, width, a cut of a minute; then bot
 archive: build    ## records archived in a real object store while brokers and the store are killed, read from there, and restored
 	@.ci/install store
 	@tests/interop/archive
+	@tests/interop/archive-elections
 
 archive-demo: programs    ## what the archive is good for, shown with real records and a real object store: backup, old records, replay, restore, hourly files
 	@.ci/install store
