@@ -62,7 +62,7 @@ struct OffsetCheckpoints::Round {
 };
 
 OffsetCheckpoints::OffsetCheckpoints(PartitionsContext& context, const Directories& directories)
-    : context_(context), directories_(directories) {}
+    : context_(context), directories_(directories), absent_(context.shards.size()) {}
 OffsetCheckpoints::~OffsetCheckpoints() = default;
 
 void OffsetCheckpoints::write(Written then, std::optional<TopicPartition> log) {
@@ -70,6 +70,17 @@ void OffsetCheckpoints::write(Written then, std::optional<TopicPartition> log) {
     awaiting_.push_back(std::move(asked));
     if (!std::exchange(under_way_, true)) next_round();
   });
+}
+
+// Its files are being changed, so recovery has to check all of them.
+void OffsetCheckpoints::begin_absence(const Shard& shard, const replica::Partition& partition) {
+  const storage::Log& log = partition.log();
+  absent_[shard.index()].push_back({log.name(), partition.topic_id(), log.directory(), 0, log.start_offset(),
+                                    partition.high_watermark_for_checkpoint()});
+}
+
+void OffsetCheckpoints::end_absence(const Shard& shard, const TopicPartition& name) {
+  std::erase_if(absent_[shard.index()], [&](const Offsets& offsets) { return offsets.name == name; });
 }
 
 void OffsetCheckpoints::next_round() {
@@ -83,7 +94,7 @@ void OffsetCheckpoints::next_round() {
   for (auto& shard : context_.shards) {
     shard->post([this, round, &shard = *shard] {
       ShardOffsets& known = known_[shard.index()];
-      if (!known || !are_current(*known, shard)) known = collect(shard);
+      if (!known || !absent_[shard.index()].empty() || !are_current(*known, shard)) known = collect(shard);
       round->all[shard.index()] = known;
       shard.for_each_partition(
           [&](const replica::Partition& partition) { round->bytes += partition.log().size_bytes(); });
@@ -103,8 +114,8 @@ bool OffsetCheckpoints::are_current(const std::vector<Offsets>& known, Shard& sh
   return same && count == known.size();
 }
 
-OffsetCheckpoints::ShardOffsets OffsetCheckpoints::collect(Shard& shard) {
-  auto all = std::make_shared<std::vector<Offsets>>();
+OffsetCheckpoints::ShardOffsets OffsetCheckpoints::collect(Shard& shard) const {
+  auto all = std::make_shared<std::vector<Offsets>>(absent_[shard.index()]);
   shard.for_each_partition([&](const replica::Partition& partition) {
     const storage::Log& log = partition.log();
     all->push_back({log.name(), partition.topic_id(), log.directory(), log.recovery_point(),
@@ -220,6 +231,10 @@ Status OffsetCheckpoints::finish(bool whole) {
       there = std::move(*known);
     }
     TRIBUTARY_TRY(write_to(*directory, all, std::move(there)));
+  }
+  for (const auto& of_shard : absent_) {
+    if (!of_shard.empty())
+      return fail(Errc::kBusy, of_shard.front().directory + " was being truncated or moved");
   }
   return {};
 }

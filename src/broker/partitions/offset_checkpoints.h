@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "partitions/partitions_context.h"
+#include "tributary/replica/partition.h"
 #include "tributary/storage/log_directory.h"
 
 namespace tributary::broker {
@@ -28,8 +29,12 @@ class OffsetCheckpoints {
   // the others. Any thread.
   void write(Written then, std::optional<storage::TopicPartition> log = {});
   // The last write, after the shards have stopped. `whole`: all logs were opened. If not, the files keep
-  // their values for the others.
+  // their values for the others. Fails if a log is away from its shard, because it was not closed.
   Status finish(bool whole);
+
+  // The checkpoints keep the offsets of a partition while it is away from its shard. On that shard.
+  void begin_absence(const Shard& shard, const replica::Partition& partition);
+  void end_absence(const Shard& shard, const storage::TopicPartition& name);
 
  private:
   struct Asked {
@@ -50,12 +55,13 @@ class OffsetCheckpoints {
   void tell_shards(const std::shared_ptr<Round>& round, const Status& outcome);
   void end_round(const std::shared_ptr<Round>& round, const Status& outcome);
   static bool are_current(const std::vector<Offsets>& known, Shard& shard);
-  static ShardOffsets collect(Shard& shard);
+  ShardOffsets collect(Shard& shard) const;
   static Result<Checkpoints> read(const storage::LogDirectory& directory);
   static Status write_to(storage::LogDirectory& directory, const AllOffsets& all, Checkpoints&& there);
 
   PartitionsContext& context_;
   const Directories& directories_;
+  std::vector<std::vector<Offsets>> absent_;  // each shard uses its own
   // Control thread.
   std::vector<Asked> awaiting_;
   bool under_way_ = false;

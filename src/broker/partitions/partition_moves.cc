@@ -96,6 +96,7 @@ void PartitionManager::replace_log(const Key& key, size_t directory, Swap swap,
     if (partition) {
       // Answers waiting requests, and frees the log's staged batches: the log may come back.
       (void)partition->flush();
+      checkpoints_.begin_absence(shard, *partition);
       result->high_watermark = partition->high_watermark();
       partition->abandon(wire::ErrorCode::kNotLeaderOrFollower);
       result->live = partition->take_log();
@@ -127,6 +128,7 @@ void PartitionManager::swapped(Swapped result, const std::function<void(const St
                              : result.promoted.live_intact ? std::move(result.live)
                                                            : nullptr;
   const bool wanted = is_opening(result.key);
+  Shard& shard = *context_.shards[context_.shard_of(result.key.first, result.key.second)];
   const Status outcome = moved ? Status{} : tl::unexpected(result.promoted.log.error());
   if (moved) delete_later(result.promoted.old_directory);
   const auto failed = [&] { return context_.log_dir_failures->has_failed(hosted_.at(result.key).directory); };
@@ -144,7 +146,7 @@ void PartitionManager::swapped(Swapped result, const std::function<void(const St
     const control::TopicPtr topic = image_->find_topic(result.key.first);
     log->set_config(config_of(*image_, topic->name));
     hand_over(topic, result.key.second, std::move(log), result.high_watermark);
-    await(*context_.shards[context_.shard_of(result.key.first, result.key.second)]);
+    await(shard);
   } else if (log) {
     finish_removal(std::move(log));
   } else if (wanted) {
@@ -155,6 +157,7 @@ void PartitionManager::swapped(Swapped result, const std::function<void(const St
     gone(result.name);
   }
   if (wanted && left) tell_directory(*image_->find_topic(result.key.first), result.key.second);
+  shard.post([this, &shard, name = result.name] { checkpoints_.end_absence(shard, name); });
   done(outcome);
   checkpoint([](const Status&) {});
 }
