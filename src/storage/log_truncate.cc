@@ -32,6 +32,10 @@ Result<BatchBoundary> boundary_at(const ActiveSegment& segment, Offset offset) {
 
 Status copy_first(uint64_t size, const File& from, FileSystem& fs, const std::string& path) {
   constexpr size_t kPiece = 1 << 20;
+  // An attempt that fills the disk would make the appends to other logs fail.
+  if (const auto space = fs.space(parent_path(path)); space && space->usable_bytes < size)
+    return fail(Errc::kNoSpace,
+                fmt::format("{} needs {} bytes; free some space, or restart the broker", path, size));
   TRIBUTARY_ASSIGN(const std::unique_ptr<File> copy, fs.open(path, OpenMode::kCreate));
   TRIBUTARY_TRY(copy->truncate(0));
   std::vector<uint8_t> buffer(static_cast<size_t>(std::min<uint64_t>(size, kPiece)));
@@ -214,6 +218,7 @@ Status Log::Impl::start_anew_at(Offset offset) {
   in_use.clear();
   set_active(offset, std::move(file), last_now);
   torn_tail = torn_batches = false;
+  lent_below = 0;
   start_offset = end_offset = recovery_point = first_dirty = offset;
   unsynced.clear();
   directory_pending.reset();

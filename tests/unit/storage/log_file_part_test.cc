@@ -178,12 +178,24 @@ TEST_F(LogFilePartTest, RecordsAppendedAfterACut_AreCutWithoutACopy) {
   EXPECT_TRUE(log_->truncate_to(12));
 }
 
+TEST_F(LogFilePartTest, RecordsAppendedAfterANewStart_AreCutWithoutACopy) {
+  fill(20);
+  ASSERT_TRUE(*part({0, 1 << 20, Isolation::kHighWatermark, true}, 20));
+  ASSERT_TRUE(log_->truncate_fully_and_start_at(3));
+  fill(5);
+  fs_.limit_space(fs_.used_space());
+  EXPECT_TRUE(log_->truncate_to(6));
+}
+
 // The kernel may still have the pages in a socket's queue.
 TEST_F(LogFilePartTest, LogCutBelowWhatWasSent_StillKeepsItsBytes) {
   fill(20);
   ASSERT_TRUE(*part({0, 1 << 20, Isolation::kHighWatermark, true}, 20));
   fs_.limit_space(fs_.used_space());
-  EXPECT_EQ(log_->truncate_to(10).error().code, Errc::kNoSpace) << "it needs a copy";
+  const Status cut = log_->truncate_to(10);
+  ASSERT_FALSE(cut) << "it needs a copy";
+  EXPECT_EQ(cut.error().code, Errc::kNoSpace);
+  EXPECT_NE(cut.error().message.find("free some space"), std::string::npos);
 }
 
 TEST_F(LogFilePartTest, SegmentCheck_LeavesThePageCacheAsItWas) {
