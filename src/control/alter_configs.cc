@@ -9,6 +9,7 @@
 #include "config_checks.h"
 #include "config_view.h"
 #include "partition_changes.h"
+#include "returning_mirrors.h"
 #include "tributary/config/validate.h"
 #include "tributary/control/controller.h"
 #include "tributary/wire/records/metadata.h"
@@ -152,6 +153,7 @@ class ConfigAlterer {
     if (type == ResourceType::kBroker) {
       if (brokers_ == Brokers::kOnlyThisOne) TRIBUTARY_TRY_API(check_with_files(next, touched, values_));
       TRIBUTARY_TRY_API(check_min_insync(name, present, next, touched));
+      if (name.empty()) records_.append(epochs_after_failback(image_, present, next));
     }
     for (const auto& [key, value] : next) {
       const std::string* before = find_value(&present, key);
