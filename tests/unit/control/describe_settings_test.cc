@@ -1,0 +1,30 @@
+#include "tributary/control/describe_settings.h"
+
+#include "test_cluster.h"
+#include "tributary/base/json.h"
+
+namespace tributary::control {
+namespace {
+
+TEST(DescribeSettings, Description_HasNeitherSecretsNorLinks) {
+  Replay replay({.allow_unenforced_acls = true});
+  for (const char* name : {"log.retention.ms", "ssl.key.password", "some.plugin.token",
+                           "tributary.archive.topics", "tributary.link.eu", "tributary.mirror.orders"})
+    ASSERT_TRUE(replay.apply(md::ConfigRecord{4, "", name, "7", {}}));
+  const ByteView key = as_bytes("secret");
+  ASSERT_TRUE(replay.apply(md::UserScramCredentialRecord{"anna", 2, key, key, key, 8192, {}}));
+  ASSERT_TRUE(replay.apply(
+      md::ClientQuotaRecord{{{"user", std::nullopt, {}}}, "producer_byte_rate", 1000, false, {}}));
+  ASSERT_TRUE(
+      replay.apply(md::AccessControlEntryRecord{test_id(1), 2, "orders", 4, "User:anna", "*", 3, 3, {}}));
+  EXPECT_EQ(read_json(describe_settings(*replay.image())), read_json(R"([
+      {"type": "config", "name": "log.retention.ms", "value": "7"},
+      {"type": "config", "name": "tributary.archive.topics", "value": "7"},
+      {"type": "user", "name": "anna", "mechanism": "SCRAM-SHA-512", "iterations": 8192},
+      {"type": "quota", "entity": {"user": null}, "name": "producer_byte_rate", "value": 1000},
+      {"type": "acl", "principal": "User:anna", "host": "*", "operation": "READ", "permission": "ALLOW",
+       "resource_type": "TOPIC", "resource_name": "orders", "pattern_type": "PREFIXED"}])"));
+}
+
+}  // namespace
+}  // namespace tributary::control
