@@ -6,6 +6,7 @@
 
 #include "log_impl.h"
 #include "log_loader.h"
+#include "producer_snapshot.h"
 #include "segment_name.h"
 #include "tributary/storage/cleaner.h"
 
@@ -176,6 +177,8 @@ std::vector<SegmentCheck> Log::closed_segments() const {
 }
 std::vector<ActiveProducer> Log::active_producers() const { return impl_->producers.active(); }
 size_t Log::producer_count() const { return impl_->producers.size(); }
+std::vector<uint8_t> Log::producer_snapshot() const { return encode_snapshot(impl_->producers, {}); }
+Status Log::take_producers(ByteView snapshot) { return impl_->take_producers(snapshot); }
 size_t Log::expire_producers(TimestampMs now) {
   return impl_->producers.expire(now, impl_->config.producer_id_expiration_ms);
 }

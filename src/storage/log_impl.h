@@ -77,6 +77,7 @@ struct Log::Impl {
   // log_truncate.cc
   Status truncate_to(Offset offset);
   Status truncate_fully_and_start_at(Offset offset);
+  Status take_producers(ByteView snapshot);
   Status cut_files(const std::vector<Offset>& later, const BatchBoundary& end, bool copied);
   Status cut_active(const BatchBoundary& end, bool copied);
   // `copied`: new records will take the place of the removed ones, but responses may still send those. So the

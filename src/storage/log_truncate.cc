@@ -4,10 +4,12 @@
 #include "batch_scanner.h"
 #include "log_impl.h"
 #include "producer_replay.h"
+#include "producer_snapshot.h"
 #include "segment_loader.h"
 #include "segment_name.h"
 #include "transaction_index.h"
 #include "tributary/base/assert.h"
+#include "tributary/storage/stored_segment.h"
 
 namespace tributary::storage {
 
@@ -203,6 +205,16 @@ Status Log::Impl::truncate_fully_and_start_at(Offset offset) {
   TRIBUTARY_TRY(
       remove_file(join_path(*directory, kEpochsFile)));  // or the old epochs could return after a crash
   return cut_ended(start_anew_at(offset));
+}
+
+Status Log::Impl::take_producers(ByteView snapshot) {
+  TRIBUTARY_TRY(check_open());
+  TRIBUTARY_ASSERT(start_offset == next_offset(), "{} takes producers although it has records", *directory);
+  TRIBUTARY_ASSIGN(const auto idle, producers_before(snapshot, start_offset));
+  if (idle.empty()) return {};
+  TRIBUTARY_TRY(decode_snapshot(idle, last_now, config.producer_id_expiration_ms, producers));
+  TRIBUTARY_TRY(forget_snapshots_above(-1));
+  return write_snapshot(start_offset);
 }
 
 Status Log::Impl::start_anew_at(Offset offset) {

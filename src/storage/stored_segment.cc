@@ -1,5 +1,6 @@
 #include "tributary/storage/stored_segment.h"
 
+#include "producer_snapshot.h"
 #include "read_plan.h"
 #include "segment_loader.h"
 #include "segment_name.h"
@@ -98,6 +99,16 @@ std::vector<AbortedTransaction> decode_txn_index(ByteView bytes) {
                          entry->last_stable_offset});
   }
   return aborted;
+}
+
+Result<std::vector<uint8_t>> producers_before(ByteView snapshot, Offset offset) {
+  ProducerState all, idle;
+  TRIBUTARY_TRY(decode_snapshot(snapshot, 0, INT64_MAX, all));
+  all.for_each([&](int64_t id, const ProducerEntry& entry) {
+    const ProducerBatch* last = entry.last_batch();
+    if (entry.txn_first_offset < 0 && (last == nullptr || last->last_offset < offset)) idle.load(id, entry);
+  });
+  return idle.size() == 0 ? std::vector<uint8_t>{} : encode_snapshot(idle, {});
 }
 
 }  // namespace tributary::storage

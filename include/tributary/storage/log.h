@@ -371,6 +371,9 @@ class Log {
 
   std::vector<ActiveProducer> active_producers() const;
   size_t producer_count() const;
+  std::vector<uint8_t> producer_snapshot() const;  // their present state, as in Kafka's .snapshot files
+  // For an empty log that starts above 0: takes the producers of a snapshot that wrote last before that.
+  Status take_producers(ByteView snapshot);
   size_t expire_producers(TimestampMs now);
   // Returns 2^63-1 if no transaction is open. A finished transaction still counts until its marker is below
   // the high watermark, so it holds back the last stable offset until it is replicated.

@@ -43,4 +43,9 @@ std::vector<uint8_t> encode_txn_index(const std::vector<AbortedTransaction>& abo
 // Leaves out what it does not understand.
 std::vector<AbortedTransaction> decode_txn_index(ByteView bytes);
 
+// Keeps the producers of a snapshot that wrote last before `offset` and have no open transaction: the batches
+// from `offset` on tell nothing of them. Returns no bytes if there are none, and kCorruption if the snapshot
+// is damaged.
+Result<std::vector<uint8_t>> producers_before(ByteView snapshot, Offset offset);
+
 }  // namespace tributary::storage

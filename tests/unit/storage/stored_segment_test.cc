@@ -73,6 +73,38 @@ TEST_F(StoredSegmentTest, Timestamps_AreFound) {
       << "earlier records do not count";
 }
 
+// Producer 1 has written offset 0 only, 2 also a later one, and 3 has an open transaction.
+TEST(ProducersOfAnArchive, LogThatStartsLater_KnowsThoseThatItsBatchesDoNotShow) {
+  MemoryFileSystem old_disk, new_disk;
+  const auto leader = open_log(options_for(old_disk));
+  for (const int64_t producer : {1, 2, 3})
+    ASSERT_TRUE(append(*leader, make_batch({.producer_id = producer, .transactional = producer == 3})));
+  ASSERT_TRUE(append(*leader, make_batch({.producer_id = 2, .sequence = 1})));
+  EXPECT_TRUE(producers_before(leader->producer_snapshot(), 0).value().empty());
+  auto replica = open_log(options_for(new_disk));
+  ASSERT_TRUE(replica->truncate_fully_and_start_at(3));
+  ASSERT_TRUE(replica->take_producers(leader->producer_snapshot()));
+  const auto fetched = read_from(*leader, 3);
+  ASSERT_TRUE(replica->append_as_follower(fetched.value().bytes));
+  ASSERT_TRUE(replica->write_staged());
+  replica.reset();  // without closing it, as in a crash
+  replica = open_log(options_for(new_disk));
+  EXPECT_EQ(replica->producer_count(), 2u);
+  EXPECT_EQ(replica->last_stable_offset(4), 4);
+  const auto repeated = append(*replica, make_batch({.producer_id = 1}));
+  ASSERT_TRUE(repeated);
+  EXPECT_TRUE(repeated->duplicate);
+  EXPECT_EQ(repeated->first_offset, 0);
+}
+
+TEST(ProducersOfAnArchive, DamagedSnapshot_IsRefused) {
+  MemoryFileSystem disk;
+  const auto log = open_log(options_for(disk));
+  auto snapshot = log->producer_snapshot();
+  snapshot.back() ^= 1;
+  EXPECT_EQ(log->take_producers(snapshot).error().code, Errc::kCorruption);
+}
+
 TEST_F(StoredSegmentTest, DamagedBatch_IsRefused) {
   auto content = read_from(*log_, 0);
   ASSERT_TRUE(content);
