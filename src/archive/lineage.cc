@@ -25,4 +25,11 @@ Lineage::Shared Lineage::shared_with(LeaderEpoch other) const {
   return known == shared_.end() ? Shared{INT64_MAX, other} : known->second;
 }
 
+std::map<LeaderEpoch, Offset> Lineage::epoch_ends() const {
+  std::map<LeaderEpoch, Offset> ends;
+  for (const auto& [epoch, shared] : shared_)
+    if (epoch < leader_ && shared.epoch == epoch) ends.emplace(epoch, shared.until);
+  return ends;
+}
+
 }  // namespace tributary::archive

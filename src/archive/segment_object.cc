@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::string_view kSuffix = ".log";
 constexpr std::string_view kTxnIndexSuffix = ".txnindex";
+constexpr std::string_view kSnapshotSuffix = ".snapshot";
 constexpr std::string_view kDeleted = "deleted-";
 constexpr std::string_view kEpochMark = "epoch-";
 
@@ -25,6 +26,10 @@ std::optional<Number> take_number(std::string_view& text, int base = 10) {
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number, base);
   const bool whole = error == std::errc{} && end == digits.data() + digits.size();
   return whole && number >= 0 ? std::optional(number) : std::nullopt;
+}
+
+std::string with_suffix(std::string_view name, std::string_view suffix) {
+  return std::string(name.substr(0, name.rfind('.'))).append(suffix);
 }
 
 void take_deletion(std::string_view numbers, SegmentListing& listing) {
@@ -52,10 +57,8 @@ std::string SegmentObject::name() const {
                      earliest, latest, unique, kSuffix);
 }
 
-std::string SegmentObject::txn_index_name() const {
-  std::string changed = name();
-  return changed.replace(changed.size() - kSuffix.size(), kSuffix.size(), kTxnIndexSuffix);
-}
+std::string SegmentObject::txn_index_name() const { return with_suffix(name(), kTxnIndexSuffix); }
+std::string SegmentObject::snapshot_name() const { return with_suffix(name(), kSnapshotSuffix); }
 
 std::optional<SegmentObject> SegmentObject::parse(std::string_view name) {
   std::string_view rest = name.substr(0, name.size() - std::min(name.size(), kSuffix.size()));
@@ -70,9 +73,8 @@ std::optional<SegmentObject> SegmentObject::parse(std::string_view name) {
 }
 
 std::optional<SegmentObject> SegmentObject::of(std::string_view name) {
-  if (!name.ends_with(kTxnIndexSuffix)) return parse(name);
-  name.remove_suffix(kTxnIndexSuffix.size());
-  return parse(std::string(name).append(kSuffix));
+  const bool is_beside = name.ends_with(kTxnIndexSuffix) || name.ends_with(kSnapshotSuffix);
+  return is_beside ? parse(with_suffix(name, kSuffix)) : parse(name);
 }
 
 Result<SegmentObject> describe(ByteView batches, Offset first, Offset next, uint64_t unique,

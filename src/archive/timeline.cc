@@ -10,6 +10,7 @@ Timeline Timeline::of(const SegmentListing& stored, LeaderEpoch leader) {
   const Lineage lineage(stored.epochs, leader);
   Timeline timeline;
   timeline.leader_ = lineage.leader();
+  timeline.epoch_ends_ = lineage.epoch_ends();
   for (const SegmentObject& object : stored.objects) {
     const Lineage::Shared shared = lineage.shared_with(object.epoch);
     if (shared.epoch <= leader && object.first < shared.until) timeline.add(object, shared);
@@ -18,6 +19,7 @@ Timeline Timeline::of(const SegmentListing& stored, LeaderEpoch leader) {
     const Offset until = std::min(deletion.until, lineage.shared_with(deletion.epoch).until);
     timeline.deleted_until_ = std::max(timeline.deleted_until_, until);
   }
+  timeline.index_times();
   return timeline;
 }
 
@@ -40,6 +42,13 @@ void Timeline::add(const SegmentObject& object, const Lineage::Shared& shared) {
 void Timeline::drop_before(Offset offset) {
   std::erase_if(pieces_, [offset](const Piece& piece) { return piece.until <= offset; });
   if (!pieces_.empty()) pieces_.front().from = std::max(pieces_.front().from, offset);
+  index_times();
+}
+
+void Timeline::index_times() {
+  latest_.clear();
+  for (const Piece& piece : pieces_)
+    latest_.push_back(std::max(piece.object.latest, latest_.empty() ? 0 : latest_.back()));
 }
 
 const Piece* Timeline::find(Offset offset) const {
@@ -48,9 +57,25 @@ const Piece* Timeline::find(Offset offset) const {
 }
 
 const Piece* Timeline::find_time(TimestampMs timestamp) const {
-  const auto at =
-      std::ranges::find_if(pieces_, [&](const Piece& piece) { return piece.object.latest >= timestamp; });
-  return at == pieces_.end() ? nullptr : &*at;
+  const auto at = std::ranges::lower_bound(latest_, timestamp);
+  return at == latest_.end() ? nullptr : &pieces_[static_cast<size_t>(at - latest_.begin())];
+}
+
+std::optional<storage::EpochEndOffset> Timeline::end_offset_for_epoch(LeaderEpoch asked) const {
+  const auto later = epoch_ends_.upper_bound(asked);
+  if (asked >= leader_ || later == epoch_ends_.begin()) return std::nullopt;
+  return storage::EpochEndOffset{std::prev(later)->first, std::prev(later)->second};
+}
+
+Result<std::vector<uint8_t>> read_producers(ObjectStore& store, const PartitionAddress& address,
+                                            Offset offset) {
+  TRIBUTARY_ASSIGN(const SegmentListing stored, list_segments(store, address, 0));
+  const Timeline timeline = Timeline::of(stored);
+  const Piece* before = timeline.find(offset - 1);
+  if (before == nullptr) return std::vector<uint8_t>{};
+  auto snapshot = store.get(address.prefix() + before->object.snapshot_name(), 0, UINT64_MAX);
+  if (!snapshot && snapshot.error().code == Errc::kNotFound) return std::vector<uint8_t>{};
+  return snapshot;
 }
 
 }  // namespace tributary::archive

@@ -34,6 +34,8 @@ class Lineage {
   };
   // Older versions did not store where epochs begin. All records of such an epoch count as shared.
   Shared shared_with(LeaderEpoch other) const;
+  // The earlier epochs of the leader's log, each with the offset at which the next one begins.
+  std::map<LeaderEpoch, Offset> epoch_ends() const;
 
  private:
   LeaderEpoch leader_;

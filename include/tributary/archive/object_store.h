@@ -57,4 +57,8 @@ class ObjectStore : public FileStore {
 // `visit`.
 Status list_all(ObjectStore& store, ListRequest request, const std::function<void(const Listing&)>& visit);
 
+// Reads an object of `size` bytes in ranges of 4 MiB, so that a connection that breaks costs only one of
+// them.
+Result<std::vector<uint8_t>> get_in_ranges(ObjectStore& store, const std::string& key, uint64_t size);
+
 }  // namespace tributary::archive

@@ -5,7 +5,8 @@
 //
 // So a listing is the index: there is no other state that could be lost or contradict it. A name is never
 // used twice, and the numbers are padded so that a store lists the objects in the order of their first
-// offsets. If transactions were aborted, there is a second object with their index, which ends in .txnindex.
+// offsets. If transactions were aborted, an object beside it has their index, and ends in .txnindex. One that
+// ends in .snapshot has the producers that had written nothing later when the records were stored.
 #pragma once
 #include <optional>
 #include <set>
@@ -45,9 +46,9 @@ struct SegmentObject {
 
   std::string name() const;  // without the partition's prefix
   std::string txn_index_name() const;
+  std::string snapshot_name() const;
   static std::optional<SegmentObject> parse(std::string_view name);
-  static std::optional<SegmentObject> of(
-      std::string_view name);  // also takes that of the transactions' index
+  static std::optional<SegmentObject> of(std::string_view name);  // also takes those of the objects beside it
 };
 
 // Describes whole batches that a log has from `first` on. `next` is where the log continues after them.

@@ -44,15 +44,25 @@ class Timeline {
   const Piece* find(Offset offset) const;
   // Returns the first piece that has a record from `timestamp` on.
   const Piece* find_time(TimestampMs timestamp) const;
+  // Like Log::end_offset_for_epoch(), for the epochs before the leader's. Null: the store does not tell.
+  std::optional<storage::EpochEndOffset> end_offset_for_epoch(LeaderEpoch asked) const;
 
  private:
   // In the order of the first offsets, as a store lists them.
   void add(const SegmentObject& object, const Lineage::Shared& shared);
+  void index_times();
 
   std::vector<Piece> pieces_;
+  std::vector<TimestampMs> latest_;  // for each piece, the largest timestamp up to it
+  std::map<LeaderEpoch, Offset> epoch_ends_;
   LeaderEpoch leader_ = kNoLeaderEpoch;
   LeaderEpoch last_epoch_ = kNoLeaderEpoch;  // of the last piece
   Offset deleted_until_ = 0;
 };
+
+// Returns the producers that a log needs to know if it starts at `offset`, for Log::take_producers(). No
+// bytes: there are none.
+Result<std::vector<uint8_t>> read_producers(ObjectStore& store, const PartitionAddress& address,
+                                            Offset offset);
 
 }  // namespace tributary::archive

@@ -72,6 +72,14 @@ TEST_F(ExpiryTest, OldObjects_GoFromTheStartOfEachPartition) {
   EXPECT_THAT(asked_, ElementsAre("t", "u"));
 }
 
+TEST_F(ExpiryTest, Producers_GoWithTheirRecords) {
+  const SegmentObject object{0, 10, LeaderEpoch{0}, 1, 100, 7, 0, false};
+  store(0, 100);
+  ASSERT_TRUE(store_.put(PartitionAddress{"mine", "t", kId, 0}.prefix() + object.snapshot_name(), {}));
+  EXPECT_EQ(run({.before = 50}).objects, 0u);
+  EXPECT_EQ(run({.before = 300}).objects, 3u);
+}
+
 TEST_F(ExpiryTest, WithoutATime_EverythingStays) {
   store(0, 100);
   EXPECT_EQ(run({}).objects, 0u);

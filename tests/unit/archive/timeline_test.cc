@@ -41,6 +41,44 @@ TEST(Timeline, ObjectsInARow_CountWhole) {
             (std::vector<Range>{{0, 10, 1}, {10, 20, 1}, {20, 30, 2}}));
 }
 
+// Epoch 3 has followed 1 as well, but an unclean election has ended it.
+TEST(Timeline, Epochs_EndAsInTheLastLeadersLog) {
+  const Timeline timeline = timeline_with({}, {{LeaderEpoch{1}, {10, LeaderEpoch{0}}},
+                                               {LeaderEpoch{3}, {30, LeaderEpoch{1}}},
+                                               {LeaderEpoch{5}, {20, LeaderEpoch{1}}}});
+  std::vector<std::pair<int, Offset>> ends;
+  for (int asked = -1; asked <= 5; ++asked) {
+    const auto end = timeline.end_offset_for_epoch(LeaderEpoch{asked}).value_or(storage::EpochEndOffset{});
+    ends.emplace_back(raw(end.epoch), end.end_offset);
+  }
+  EXPECT_EQ(ends, (decltype(ends){{-1, -1}, {0, 10}, {1, 20}, {1, 20}, {1, 20}, {1, 20}, {-1, -1}}));
+}
+
+TEST(Timeline, TimesOutOfOrder_FindTheFirstPieceThatReachesThem) {
+  Timeline timeline = timeline_with({object(0, 1, 0, 500), object(1, 2, 0, 100), object(2, 3, 0, 300)});
+  EXPECT_EQ(timeline.find_time(300)->from, 0);
+  timeline.drop_before(1);
+  EXPECT_EQ(timeline.find_time(300)->from, 2);
+  EXPECT_EQ(timeline.find_time(301), nullptr);
+}
+
+TEST(Timeline, Producers_AreThoseBesideTheLastRecordBeforeTheLog) {
+  test::MemoryStore store;
+  const PartitionAddress address{"cluster", "t", {}, 0};
+  for (const SegmentObject& one : {object(0, 10, 0), object(10, 20, 0), object(20, 30, 0)}) {
+    ASSERT_TRUE(store.put(address.prefix() + one.name(), {}));
+    if (one.first == 20) continue;
+    ASSERT_TRUE(store.put(address.prefix() + one.snapshot_name(), as_bytes(std::to_string(one.next))));
+  }
+  const auto read = [&](Offset start) {
+    return std::string(as_text(read_producers(store, address, start).value()));
+  };
+  EXPECT_EQ(read(10), "10");
+  EXPECT_EQ(read(11), "20");
+  EXPECT_EQ(read(30), "");
+  EXPECT_EQ(read(31), "");
+}
+
 TEST(Timeline, SameRecordsTwice_CountOnce) {
   EXPECT_EQ(ranges({object(0, 10, 1), object(0, 25, 1), object(10, 20, 1), object(20, 30, 1)}),
             (std::vector<Range>{{0, 10, 1}, {10, 25, 1}, {25, 30, 1}}));
