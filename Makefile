@@ -77,6 +77,7 @@ archive: build    ## records archived in a real object store while brokers and t
 	@.ci/install store
 	@tests/interop/archive
 	@tests/interop/archive-elections
+	@tests/interop/archive-replicas
 
 archive-demo: programs    ## what the archive is good for, shown with real records and a real object store: backup, old records, replay, restore, hourly files
 	@.ci/install store

@@ -12,6 +12,7 @@
 #include "api/producer_ids.h"
 #include "archive/archive_cache.h"
 #include "archive/archive_retention.h"
+#include "archive/archived_producers.h"
 #include "archive/archiver.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
@@ -96,7 +97,7 @@ std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
   auto groups = std::make_unique<ShardGroups>(*shard);
   auto archive = std::make_unique<ShardArchive>(*shard);
   auto links = std::make_unique<ShardLinks>(*shard);
-  auto replicas = std::make_unique<ShardReplicas>(*shard);
+  auto replicas = std::make_unique<ShardReplicas>(*shard, find_archived_producers);
   ShardParts parts;
   parts.groups = groups.get();
   parts.archive = archive.get();

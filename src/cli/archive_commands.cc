@@ -15,6 +15,12 @@ void add_archive_commands(CLI::App& program, Session& session) {
   cluster->type_name("ID");
   list.add_flag("--clusters", listed.clusters, "List the clusters that share the bucket instead")
       ->excludes(cluster);
+  CLI::App& settings =
+      *archive.add_subcommand("settings", "Show the archived settings, users, quotas and access rules");
+  settings
+      .add_option("--cluster", bind(settings, session, archive_settings).cluster,
+                  "Id of the cluster that archived them; default: this one")
+      ->type_name("ID");
 }
 
 void add_restore_command(CLI::App& program, Session& session) {
@@ -22,7 +28,8 @@ void add_restore_command(CLI::App& program, Session& session) {
       *program.add_subcommand("restore", "Create topics again from the archive, with the same offsets");
   RestoreOptions& options = bind(command, session, restore);
   command.add_option("topic", options.topics, "Topics to restore")->type_name("TOPIC");
-  command.add_flag("--all", options.all, "Restore all topics of the cluster");
+  command.add_flag("--all", options.all,
+                   "Restore all topics of the cluster, and the settings of its brokers");
   command.add_option("--cluster", options.cluster, "Id of the cluster that archived them; default: this one")
       ->type_name("ID");
   command

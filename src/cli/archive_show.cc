@@ -35,17 +35,26 @@ Status archive_status(Session& session, const ArchiveStatusOptions&) {
 Status archive_list(Session& session, const ArchiveListOptions& options) {
   std::string path;
   if (!options.clusters) {
-    std::string cluster = options.cluster;
-    if (cluster.empty()) {
-      TRIBUTARY_ASSIGN(const ArchiveStatus status, read_archive_status(session));
-      cluster = status.cluster_id;
-    }
+    TRIBUTARY_ASSIGN(const std::string cluster, archiving_cluster(session, options.cluster));
     path = cluster + "/";
   }
   TRIBUTARY_ASSIGN(const Json names, read_archive_contents(session, path));
   Table table({options.clusters ? "CLUSTER" : "TOPIC"});
   for (const Json& name : names) table.add({name.get<std::string>()});
   session.out.show(table, names);
+  return {};
+}
+
+Status archive_settings(Session& session, const ArchiveSettingsOptions& options) {
+  TRIBUTARY_ASSIGN(const std::string cluster, archiving_cluster(session, options.cluster));
+  TRIBUTARY_ASSIGN(const Json items, read_archived_settings(session, cluster));
+  Table table({"TYPE", "DETAILS"});
+  for (Json item : items) {
+    const std::string type = item.value("type", "");
+    item.erase("type");
+    table.add({type, json_text(item)});
+  }
+  session.out.show(table, items);
   return {};
 }
 

@@ -17,6 +17,12 @@ struct ArchiveListOptions {
 // Lists the topics that a cluster has archived, or the clusters that share the bucket.
 Status archive_list(Session& session, const ArchiveListOptions& options);
 
+struct ArchiveSettingsOptions {
+  std::string cluster;  // empty: this one
+};
+// Shows the settings, users, quotas and access rules that a cluster has archived.
+Status archive_settings(Session& session, const ArchiveSettingsOptions& options);
+
 struct RestoreOptions {
   std::vector<std::string> topics;
   bool all = false;                  // all topics of `cluster`

@@ -66,6 +66,11 @@ Result<ArchiveStatus> read_archive_status(Session& session) {
   return status;
 }
 
+Result<std::string> archiving_cluster(Session& session, const std::string& named) {
+  if (!named.empty()) return named;
+  return read_archive_status(session).map([](const ArchiveStatus& status) { return status.cluster_id; });
+}
+
 Result<Json> read_archive_contents(Session& session, const std::string& path) {
   TRIBUTARY_ASSIGN(auto brokers, every_broker(session));
   brokers.resize(std::min<size_t>(brokers.size(), 1));
@@ -78,6 +83,15 @@ Result<Json> read_archive_contents(Session& session, const std::string& path) {
     items.insert(items.end(), part.begin(), part.end());
   }
   return items;
+}
+
+Result<Json> read_archived_settings(Session& session, const std::string& cluster) {
+  TRIBUTARY_ASSIGN(Json items, read_archive_contents(session, cluster + "/@settings"));
+  const auto is_item = [](const Json& item) {
+    return item.is_object() && item.value("type", Json()).is_string();
+  };
+  if (std::ranges::all_of(items, is_item)) return items;
+  return fail(Errc::kCorruption, fmt::format("the archived settings of cluster {} are malformed", cluster));
 }
 
 }  // namespace tributary::cli

@@ -23,8 +23,13 @@ struct ArchiveStatus {
 };
 Result<ArchiveStatus> read_archive_status(Session& session);
 
+// Returns `named`, or the id of this cluster if that is empty.
+Result<std::string> archiving_cluster(Session& session, const std::string& named);
+
 // Returns what the archive has below `path`: "" for clusters, CLUSTER/ for its topics, CLUSTER/TOPIC for one
 // of them.
 Result<Json> read_archive_contents(Session& session, const std::string& path);
+// Returns the items that control/describe_settings.h describes.
+Result<Json> read_archived_settings(Session& session, const std::string& cluster);
 
 }  // namespace tributary::cli

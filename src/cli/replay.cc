@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "archives.h"
 #include "configs.h"
 #include "link_verbs.h"
 #include "links.h"
@@ -17,6 +16,7 @@ constexpr std::chrono::seconds kProgressEvery{5};
 struct ReplaySpan {
   OffsetBound from;  // a time, or the start
   TimestampMs until = 0;
+  Reach reach = Reach::kTopic;  // without a time to begin with, the archive could be years of records
 };
 
 Result<ReplaySpan> span_of(const Session& session, const ReplayOptions& options) {
@@ -30,20 +30,22 @@ Result<ReplaySpan> span_of(const Session& session, const ReplayOptions& options)
   TRIBUTARY_ASSIGN(const TimestampMs from, parse_timestamp(options.from, session.now()));
   if (from >= span.until) return fail(Errc::kInvalidArgument, "--to must be later than --from");
   span.from = {OffsetBound::Kind::kTimestamp, from};
+  span.reach = Reach::kWholeArchive;
   return span;
 }
 
 struct ReplayPart {
   int32_t partition;
   Offset start, end;
-  bool is_cut = false;  // earlier records were there, and are deleted
 };
 
 // Finds the offsets that the brokers will find. A partition that does not answer is reported.
 Result<std::vector<ReplayPart>> find_parts(Session& session, const Metadata& topic, const ReplaySpan& span) {
   const OffsetBound until{OffsetBound::Kind::kTimestamp, span.until};
-  TRIBUTARY_ASSIGN(const Spans starts, list_spans(session.cluster(), topic, span.from));
-  TRIBUTARY_ASSIGN(const Spans ends, list_spans(session.cluster(), topic, until));
+  TRIBUTARY_ASSIGN(const Spans starts,
+                   list_spans(session.cluster(), topic, span.from, Isolation::kReadUncommitted, span.reach));
+  TRIBUTARY_ASSIGN(const Spans ends,
+                   list_spans(session.cluster(), topic, until, Isolation::kReadUncommitted, span.reach));
   std::vector<ReplayPart> parts;
   for (const auto& [id, found] : ends) {
     const SpanOrError& start = starts.at(id);
@@ -51,29 +53,23 @@ Result<std::vector<ReplayPart>> find_parts(Session& session, const Metadata& top
     if (error != wire::ErrorCode::kNone)
       session.out.failure(fmt::format("{} partition {}", id.first, id.second), error);
     const Offset first = resolve(span.from, start.span);
-    parts.push_back({id.second, first, std::max(first, resolve(until, found.span)),
-                     first > 0 && first == start.span.start});
+    parts.push_back({id.second, first, std::max(first, resolve(until, found.span))});
   }
   return parts;
 }
 
-// Of a topic that is only backed up, the brokers copy what their disks have.
-void note_missing(Session& session, const ReplayOptions& options, const std::vector<ReplayPart>& parts) {
-  if (std::ranges::none_of(parts, &ReplayPart::is_cut)) return;
-  const auto reads_archive =
-      read_config(session.cluster(), {ConfigResource::Type::kTopic, options.topic}, "remote.storage.enable");
-  if (!reads_archive || *reads_archive == "true") return;
-  const auto archive = read_archive_status(session);
-  if (!archive ||
-      std::ranges::find(archive->topics, options.topic, &ArchiveTopicLag::topic) == archive->topics.end())
-    return;
-  const auto option = [](const char* name, const std::string& value) {
-    return value.empty() ? "" : fmt::format(" {} {}", name, value);
-  };
-  session.out.note(fmt::format(
-      "the disks no longer have the first records of {0}, and only what they have is copied. The archive may "
-      "have the others: 'tributary restore {0} --into NAME{1}{2}' brings them into a new topic",
-      options.topic, option("--from", options.from), option("--to", options.until)));
+// The archive also has records of a backed-up topic that somebody has deleted on purpose.
+Status note_archived(Session& session, const Metadata& topic, const std::vector<ReplayPart>& parts) {
+  TRIBUTARY_ASSIGN(const OffsetList kept, list_offsets(session.cluster(), topic, kEarliest));
+  int64_t archived = 0;
+  for (const ReplayPart& part : parts) {
+    const Offset start = kept.at({topic.topics.front().name, part.partition}).offset;
+    archived += std::clamp(start, part.start, part.end) - part.start;
+  }
+  if (archived > 0)
+    session.out.note(
+        fmt::format("the topic no longer has {} of these offsets; they come from the archive", archived));
+  return {};
 }
 
 void show_parts(Session& session, const ReplayOptions& options, const std::string& link,
@@ -112,6 +108,7 @@ Json definition_for(const Metadata& metadata, const ReplayOptions& options, cons
             {"end", to_rfc3339(span.until)},
             {"lost", "gap"}};
   if (span.from.kind == OffsetBound::Kind::kTimestamp) flow["start"] = to_rfc3339(span.from.value);
+  if (span.reach == Reach::kWholeArchive) flow["archive"] = true;
   if (!options.filter.empty()) flow["filter"] = options.filter;
   if (!options.partitions.empty()) flow["partitions"] = options.partitions;
   if (!options.keep_timestamps) flow["timestamps"] = "now";
@@ -206,13 +203,13 @@ Status replay(Session& session, const ReplayOptions& options) {
   keep_partitions(session, chosen, options.partitions);
   TRIBUTARY_ASSIGN(const auto parts, find_parts(session, chosen, span));
   if (session.out.failed()) return {};
+  if (span.reach == Reach::kWholeArchive) TRIBUTARY_TRY(note_archived(session, chosen, parts));
   const std::string name = name_for(session, options);
   if (!options.dry_run) {
     TRIBUTARY_ASSIGN(const bool begun, begin_replay(session, name, options, metadata, span));
     if (!begun) return {};
   }
   show_parts(session, options, name, parts);
-  note_missing(session, options, parts);
   if (options.dry_run) return {};
   if (!options.wait) {
     session.out.note(fmt::format(

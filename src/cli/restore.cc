@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "archives.h"
+#include "restored_settings.h"
 #include "restores.h"
 #include "tributary/base/time_text.h"
 
@@ -30,6 +31,10 @@ Status restore(Session& session, const RestoreOptions& options) {
     return fail(Errc::kInvalidArgument, "--into needs exactly one topic");
   TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, options));
   TRIBUTARY_ASSIGN(const auto topics, topics_of(session, options, source.cluster));
+  // Before the topics, whose retention may depend on them.
+  if (options.all)
+    TRIBUTARY_TRY(restore_settings(session, source.cluster,
+                                   options.dry_run ? Commitment::kDryRun : Commitment::kReally));
   Table table({"TOPIC", "PARTITIONS", "FROM", "RECORDS-UNTIL", "DELETED", "STATUS"});
   Json json = Json::array();
   for (const std::string& topic : topics) {

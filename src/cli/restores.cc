@@ -143,11 +143,8 @@ Result<bool> carry_out(Session& session, const Order& order, const ArchiveSource
 }  // namespace
 
 Result<ArchiveSource> find_source(Session& session, const RestoreOptions& options) {
-  ArchiveSource source{options.cluster};
-  if (source.cluster.empty()) {
-    TRIBUTARY_ASSIGN(const ArchiveStatus status, read_archive_status(session));
-    source.cluster = status.cluster_id;
-  }
+  ArchiveSource source;
+  TRIBUTARY_ASSIGN(source.cluster, archiving_cluster(session, options.cluster));
   if (!options.from.empty()) {
     TRIBUTARY_ASSIGN(source.from, parse_timestamp(options.from, session.now()));
   }

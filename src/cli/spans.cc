@@ -7,12 +7,12 @@
 namespace tributary::cli {
 
 Result<Spans> list_spans(Cluster& cluster, const Metadata& topics, const OffsetBound& bound,
-                         Isolation isolation) {
-  TRIBUTARY_ASSIGN(const OffsetList start, list_offsets(cluster, topics, kEarliest, isolation));
+                         Isolation isolation, Reach reach) {
+  TRIBUTARY_ASSIGN(const OffsetList start, list_offsets(cluster, topics, kEarliest, isolation, reach));
   TRIBUTARY_ASSIGN(const OffsetList end, list_offsets(cluster, topics, kLatest, isolation));
   OffsetList at_time;
   if (bound.kind == OffsetBound::Kind::kTimestamp) {
-    TRIBUTARY_ASSIGN(at_time, list_offsets(cluster, topics, bound.value, isolation));
+    TRIBUTARY_ASSIGN(at_time, list_offsets(cluster, topics, bound.value, isolation, reach));
   }
   Spans spans;
   for (const auto& [id, listed] : end) {

@@ -15,7 +15,7 @@ using Spans = std::map<PartitionId, SpanOrError>;
 
 // `bound` says whether a time has to be looked up.
 Result<Spans> list_spans(Cluster& cluster, const Metadata& topics, const OffsetBound& bound,
-                         Isolation isolation = Isolation::kReadUncommitted);
+                         Isolation isolation = Isolation::kReadUncommitted, Reach reach = Reach::kTopic);
 
 // Keeps only the chosen partitions of each topic. A partition that does not exist is reported.
 void keep_partitions(Session& session, Metadata& topics, const std::vector<int32_t>& chosen);

@@ -8,6 +8,7 @@
 #include "text.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/control/own_tag.h"
 #include "tributary/wire/messages/list_offsets.h"
 
 namespace tributary::cli {
@@ -101,12 +102,13 @@ Result<Metadata> find_topics(Session& session, const std::vector<std::string>& n
 }
 
 Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,
-                                Isolation isolation) {
+                                Isolation isolation, Reach reach) {
   constexpr int kRounds = 5;
   wire::ListOffsetsRequest request;
   request.replica_id = -1;
   request.isolation_level = static_cast<int8_t>(isolation);
   request.timeout_ms = cluster.timeout_ms();
+  if (reach == Reach::kWholeArchive) request.unknown_tags.add(control::kWholeArchiveTag, {});
   OffsetList offsets;
   Pending pending;
   std::set<std::string> names;

@@ -28,9 +28,11 @@ struct ListedOffset {
 inline constexpr TimestampMs kEarliest = -2;
 inline constexpr TimestampMs kLatest = -1;
 enum class Isolation : int8_t { kReadUncommitted = 0, kReadCommitted = 1 };
+enum class Reach { kTopic, kWholeArchive };  // the second includes records that the topic no longer keeps
 using OffsetList = std::map<PartitionId, ListedOffset>;
 Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,
-                                Isolation isolation = Isolation::kReadUncommitted);
+                                Isolation isolation = Isolation::kReadUncommitted,
+                                Reach reach = Reach::kTopic);
 
 // topic:0,1 chooses partitions, topic chooses all of them.
 struct PartitionChoice {

@@ -60,9 +60,11 @@ Status read_end(const json* value, const std::string& where, std::optional<Times
 }
 
 Status check_span(const Fields& fields, const FlowDefinition& flow) {
-  const bool takes_all = !flow.end && flow.partitions.empty() && flow.timestamps == Timestamps::kKeep;
+  const bool takes_all =
+      !flow.end && flow.partitions.empty() && flow.timestamps == Timestamps::kKeep && !flow.archive;
   if (flow.mode != FlowMode::kGather && !takes_all)
-    return wrong(fields.path("mode"), "must be gather if the flow has end, partitions or timestamps");
+    return wrong(fields.path("mode"),
+                 "must be gather if the flow has end, partitions, timestamps or archive");
   if (flow.end && flow.start.kind == StartAt::Kind::kTime && *flow.end <= flow.start.time_ms)
     return wrong(fields.path("end"), "must be later than start");
   return {};
@@ -108,6 +110,7 @@ Result<FlowDefinition> read_flow(const json& object, size_t number) {
   TRIBUTARY_TRY(fields.read("partitions", flow.partitions));
   TRIBUTARY_TRY(fields.read("timestamps", kTimestamps, flow.timestamps));
   TRIBUTARY_TRY(fields.read("lost", kLost, flow.lost));
+  TRIBUTARY_TRY(fields.read("archive", flow.archive));
   TRIBUTARY_TRY(fields.finish());
   TRIBUTARY_TRY(check_flow(fields, flow));
   TRIBUTARY_TRY(check_span(fields, flow));
@@ -169,6 +172,7 @@ json flow_json(const FlowDefinition& flow) {
   if (flow.end) object["end"] = to_rfc3339(*flow.end);
   if (!flow.partitions.empty()) object["partitions"] = flow.partitions;
   if (flow.timestamps != Timestamps::kKeep) object["timestamps"] = name_of(kTimestamps, flow.timestamps);
+  if (flow.archive) object["archive"] = true;
   return object;
 }
 

@@ -49,9 +49,10 @@ void FetchWatch::look_at(FetchedPartition& one, Partition& partition, bool again
   one.seen_bytes = partition.bytes_for(one);
   partition.add_hook(one);
 
-  const auto verdict = partition.check_fetch({one.ask.offset, one.ask.current_leader_epoch,
-                                              one.ask.last_fetched_epoch, terms_.only_leader, terms_.follower,
-                                              terms_.follower_epoch, one.ask.log_start, again});
+  const auto verdict =
+      partition.check_fetch({one.ask.offset, one.ask.current_leader_epoch, one.ask.last_fetched_epoch,
+                             terms_.only_leader, terms_.follower, terms_.follower_epoch, one.ask.log_start,
+                             again, terms_.reach == ArchiveReach::kWhole});
   answer.error_code = verdict.error;
   if (verdict.error != ErrorCode::kNone) return;
   if (verdict.diverged)

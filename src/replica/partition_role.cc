@@ -86,7 +86,8 @@ Partition::FetchVerdict Partition::check_fetch(const FetchQuestion& question) {
     const bool diverged = raw(end.epoch) < question.last_fetched_epoch || end.end_offset < question.offset;
     if (diverged && question.offset >= log_->start_offset()) return {ErrorCode::kNone, end};
   }
-  const bool may_be_stored = question.follower == kNoNode && log_->config().remote_storage;
+  const bool may_be_stored =
+      question.follower == kNoNode && (log_->config().remote_storage || question.whole_archive);
   if ((question.offset < log_->start_offset() && !may_be_stored) || question.offset > log_->end_offset())
     return {ErrorCode::kOffsetOutOfRange, {}};
   if (question.follower == kNoNode || question.again) return {};

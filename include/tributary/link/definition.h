@@ -61,6 +61,7 @@ struct FlowDefinition {
   std::vector<int64_t> partitions;  // gather only; of the source; empty: all
   Timestamps timestamps = Timestamps::kKeep;
   Lost lost = Lost::kStop;
+  bool archive = false;  // gather only; also reads records that only the source's archive still has
   bool operator==(const FlowDefinition&) const = default;
 };
 

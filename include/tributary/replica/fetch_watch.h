@@ -12,6 +12,12 @@
 
 namespace tributary::replica {
 
+// What a reader may get of the records that only the archive has.
+enum class ArchiveReach {
+  kRetained,  // of a topic with remote.storage.enable, those within its retention
+  kWhole,     // all of them, also of a topic that is only backed up
+};
+
 // Who fetches, and what it may see.
 struct FetchTerms {
   storage::Isolation isolation = storage::Isolation::kHighWatermark;
@@ -21,6 +27,7 @@ struct FetchTerms {
   int64_t follower_epoch = -1;
   std::string rack;          // the consumer's rack
   bool only_leader = false;  // the client does not support reading from followers (KIP-392)
+  ArchiveReach reach = ArchiveReach::kRetained;
 
   bool from_follower() const { return follower != kNoNode; }
   bool operator==(const FetchTerms&) const = default;

@@ -85,7 +85,8 @@ class Partition {
     NodeId follower = kNoNode;  // kNoNode: a consumer
     int64_t follower_epoch = -1;
     Offset follower_log_start = -1;
-    bool again = false;  // the same fetch reads once more and reports nothing new
+    bool again = false;          // the same fetch reads once more and reports nothing new
+    bool whole_archive = false;  // the consumer also wants records that are only backed up
   };
   struct FetchVerdict {
     wire::ErrorCode error = wire::ErrorCode::kNone;

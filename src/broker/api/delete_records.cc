@@ -3,6 +3,7 @@
 #include "api/handlers.h"
 #include "archive/archive_context.h"
 #include "archive/shard_archive.h"
+#include "shard/within.h"
 #include "tributary/control/controller.h"
 
 namespace tributary::broker {
@@ -37,23 +38,6 @@ void delete_here(Shard& here, replica::Partition& partition, Offset before, int3
   wait_for_deletion(here, partition, timeout_ms, done);
 }
 
-// Returns a function that passes its first call on to `done`. If there is none in time, `done` gets an error.
-Deleted within(Shard& here, int32_t timeout_ms, const Deleted& done) {
-  struct Wait {
-    net::TimerQueue::Handle timer;
-    bool ended = false;
-  };
-  const auto wait = std::make_shared<Wait>();
-  const Deleted once = [wait, done](ErrorCode error, Offset low_watermark) {
-    if (std::exchange(wait->ended, true)) return;
-    wait->timer.cancel();
-    done(error, low_watermark);
-  };
-  wait->timer = here.timers().after(std::chrono::milliseconds(std::max(timeout_ms, 0)),
-                                    [once] { once(ErrorCode::kRequestTimedOut, -1); });
-  return once;
-}
-
 // Tells the archive first that consumers must not read the records: the next leader will ask the archive.
 void delete_everywhere(Shard& here, replica::Partition& partition, Offset before, int32_t timeout_ms,
                        const Deleted& done) {
@@ -63,12 +47,14 @@ void delete_everywhere(Shard& here, replica::Partition& partition, Offset before
     replica::Partition* found = here.find_partition(topic, index);
     return found != nullptr && found->is_leader() ? found : nullptr;
   };
-  const auto answer = [&here, find, before, done = within(here, timeout_ms, done)](ErrorCode error, Offset) {
+  const Deleted in_time = within(here, std::chrono::milliseconds(std::max(timeout_ms, 0)), done,
+                                 ErrorCode::kRequestTimedOut, Offset{-1});
+  const auto answer = [&here, find, before, done = in_time](ErrorCode error, Offset) {
     const replica::Partition* still_here = find();
     if (error != ErrorCode::kNone || still_here == nullptr) return done(error, before);
-    here.archive().old_records().find_start(*still_here, [before, done](const Result<Offset>& start) {
-      done(ErrorCode::kNone, start.value_or(before));
-    });
+    here.archive().old_records().find_start(
+        *still_here, OldRecords::Reach::kRetained,
+        [before, done](const Result<Offset>& start) { done(ErrorCode::kNone, start.value_or(before)); });
   };
   here.archive().old_records().delete_before(partition, before, [=, &here](const Status& status) {
     replica::Partition* still_here = find();

@@ -37,6 +37,7 @@ replica::FetchTerms terms_of(const wire::FetchRequest& message, int16_t version)
                                                    : Isolation::kHighWatermark;
   if (version >= kFirstVersionOfRacks) terms.rack = message.rack_id;
   terms.only_leader = terms.from_follower() || version < kFirstVersionOfRacks;
+  terms.reach = reach_in(message.unknown_tags);
   return terms;
 }
 

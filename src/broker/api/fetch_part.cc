@@ -122,7 +122,8 @@ void FetchPart::read_item(Shard& here, FetchItem& item) {
   } else if (terms_.from_follower() && here.replicas().holds_back(*place.partition, terms_.follower)) {
     item.of->unlink();  // new records must not wake this fetch
   } else {
-    item.has_old_records = !terms_.from_follower() && here.archive().old_records().has_some(*place.partition);
+    item.has_old_records =
+        !terms_.from_follower() && here.archive().old_records().has_some(*place.partition, terms_.reach);
     read_records(here, *place.partition, item);
   }
 }
@@ -154,7 +155,7 @@ Result<std::optional<storage::ReadPlan>> FetchPart::plan_read(Shard& here,
     return partition.log().plan_read(request, partition.high_watermark()).map([](auto plan) {
       return std::optional(std::move(plan));
     });
-  return here.archive().old_records().plan_read(partition, request, [weak = weak_from_this()] {
+  return here.archive().old_records().plan_read(partition, terms_.reach, request, [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (!self) return;
     self->has_news_ = true;

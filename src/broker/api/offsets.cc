@@ -5,6 +5,8 @@
 #include "api/ask_partitions.h"
 #include "api/handlers.h"
 #include "archive/shard_archive.h"
+#include "replication/filter_tag.h"
+#include "shard/within.h"
 #include "tributary/control/controller.h"
 #include "tributary/storage/log.h"
 
@@ -20,6 +22,9 @@ constexpr int64_t kEarliestLocal = -4;
 constexpr int64_t kLatestTiered = -5;
 constexpr int64_t kEarliestPendingUpload = -6;
 constexpr int16_t kFirstVersionOfNotAvailable = 5;
+// After a change of leader, consumers of new records wait for such an answer, too. The log's answer is safe:
+// it never makes a consumer go back.
+constexpr std::chrono::milliseconds kPatienceForEpochs{2'000};
 
 using ListedPartition = wire::ListOffsetsResponse::ListOffsetsPartitionResponse;
 
@@ -95,6 +100,7 @@ struct Question {
   bool committed;
   bool from_follower;
   ErrorCode not_available;  // depends on the version
+  OldRecords::Reach reach;
 };
 
 Visible visible_to(const Question& question, const replica::Partition& partition) {
@@ -136,12 +142,13 @@ void answer_archived(Shard& here, const replica::Partition& partition, int64_t q
 
 void find_start(Shard& here, const replica::Partition& partition, const Question& question,
                 ListedPartition& answer, FanOut::Done done) {
-  here.archive().old_records().find_start(partition, [&answer, error = question.not_available,
-                                                      done = std::move(done)](const Result<Offset>& start) {
-    if (start) answer.offset = *start;
-    if (!start) answer.error_code = error;
-    done();
-  });
+  here.archive().old_records().find_start(
+      partition, question.reach,
+      [&answer, error = question.not_available, done = std::move(done)](const Result<Offset>& start) {
+        if (start) answer.offset = *start;
+        if (!start) answer.error_code = error;
+        done();
+      });
 }
 
 // `found` is the offset of the first record from a timestamp on, or -1.
@@ -163,14 +170,15 @@ void look_up_across(Shard& here, replica::Partition& partition, const Question& 
     done();
   };
   const auto look_further = [&here, &answer, take, done, timestamp = question.timestamp,
-                             topic = partition.topic_id(), index = partition.name().partition] {
+                             reach = question.reach, topic = partition.topic_id(),
+                             index = partition.name().partition] {
     const replica::Partition* still_here = here.find_partition(topic, index);
     if (still_here == nullptr) answer.error_code = ErrorCode::kNotLeaderOrFollower;
     if (answer.error_code != ErrorCode::kNone) return done();
     if (timestamp == kMaxTimestamp)
-      return here.archive().old_records().look_up_latest(*still_here, answer.timestamp, take);
+      return here.archive().old_records().look_up_latest(*still_here, reach, answer.timestamp, take);
     if (has_older(still_here->log(), answer.offset)) return done();
-    here.archive().old_records().look_up(*still_here, timestamp, take);
+    here.archive().old_records().look_up(*still_here, reach, timestamp, take);
   };
   look_up_here(here, partition, question, answer, [&here, look_further] { here.post(look_further); });
 }
@@ -180,7 +188,8 @@ void answer_offset(Shard& here, replica::Partition& partition, const Question& q
   answer.error_code = partition.check_epoch(question.current_leader_epoch);
   if (answer.error_code != ErrorCode::kNone) return done();
   const Visible visible = visible_to(question, partition);
-  const bool reads_archive = !question.from_follower && here.archive().old_records().has_some(partition);
+  const bool reads_archive =
+      !question.from_follower && here.archive().old_records().has_some(partition, question.reach);
   switch (question.timestamp) {
     case kLatest:
       answer.error_code = visible.beyond;
@@ -206,6 +215,29 @@ void answer_offset(Shard& here, replica::Partition& partition, const Question& q
   look_up_here(here, partition, question, answer, std::move(done));
 }
 
+using EpochAnswer = wire::OffsetForLeaderEpochResponse::EpochEndOffset;
+
+void answer_epoch_end(Shard& here, const replica::Partition& partition, LeaderEpoch asked,
+                      EpochAnswer& answer, const FanOut::Done& done) {
+  const storage::Log& log = partition.log();
+  const auto take = [&answer](storage::EpochEndOffset end) {
+    answer.leader_epoch = raw(end.epoch);
+    answer.end_offset = end.end_offset;
+  };
+  take(asked == partition.leader_epoch() ? storage::EpochEndOffset{asked, log.end_offset()}
+                                         : log.end_offset_for_epoch(asked));
+  // For the log, all epochs end at its start that have no records in it.
+  OldRecords& old_records = here.archive().old_records();
+  if (asked == partition.leader_epoch() || answer.end_offset != log.start_offset() ||
+      !old_records.has_some(partition, OldRecords::Reach::kRetained))
+    return done();
+  const std::function respond = [&answer, take, done](const OldRecords::EpochEnd& found) {
+    if (found && *found && (*found)->end_offset <= answer.end_offset) take(**found);
+    done();
+  };
+  old_records.find_epoch_end(partition, asked, within(here, kPatienceForEpochs, respond, std::nullopt));
+}
+
 }  // namespace
 
 void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
@@ -215,13 +247,15 @@ void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
   ask_partitions<wire::ListOffsetsResponse>(
       std::move(request), message,
       [committed = message.isolation_level == 1, from_follower = message.replica_id >= 0,
+       reach = reach_in(message.unknown_tags),
        not_available = version >= kFirstVersionOfNotAvailable ? ErrorCode::kOffsetNotAvailable
                                                               : ErrorCode::kLeaderNotAvailable](
           Shard& here, replica::Partition& partition, const auto& asked, ListedPartition& answer,
           FanOut::Done done) {
-        answer_offset(here, partition,
-                      {asked.timestamp, asked.current_leader_epoch, committed, from_follower, not_available},
-                      answer, std::move(done));
+        answer_offset(
+            here, partition,
+            {asked.timestamp, asked.current_leader_epoch, committed, from_follower, not_available, reach},
+            answer, std::move(done));
       },
       [&](const auto& topic, const auto& asked) {
         if (repeated.contains({topic.name, asked.partition_index})) return ErrorCode::kInvalidRequest;
@@ -235,17 +269,11 @@ void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
 void offset_for_leader_epoch(RequestPtr request, const wire::OffsetForLeaderEpochRequest& message) {
   ask_partitions<wire::OffsetForLeaderEpochResponse>(
       std::move(request), message,
-      [](Shard&, replica::Partition& partition, const auto& asked, auto& answer, const FanOut::Done& done) {
+      [](Shard& here, replica::Partition& partition, const auto& asked, auto& answer,
+         const FanOut::Done& done) {
         answer.error_code = partition.check_epoch(asked.current_leader_epoch);
-        if (answer.error_code == ErrorCode::kNone) {
-          const auto end =
-              asked.leader_epoch == raw(partition.leader_epoch())
-                  ? storage::EpochEndOffset{partition.leader_epoch(), partition.log().end_offset()}
-                  : partition.log().end_offset_for_epoch(LeaderEpoch{asked.leader_epoch});
-          answer.leader_epoch = raw(end.epoch);
-          answer.end_offset = end.end_offset;
-        }
-        done();
+        if (answer.error_code != ErrorCode::kNone) return done();
+        answer_epoch_end(here, partition, LeaderEpoch{asked.leader_epoch}, answer, done);
       });
 }
 

@@ -98,7 +98,8 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAdd
                                                      const archive::Piece& piece, uint64_t& bytes) {
   const std::string prefix = address.prefix();
   probe_.requests.add();
-  TRIBUTARY_ASSIGN(const auto content, store_.get(prefix + piece.object.name(), 0, UINT64_MAX));
+  TRIBUTARY_ASSIGN(const auto content,
+                   archive::get_in_ranges(store_, prefix + piece.object.name(), piece.object.size));
   std::vector<uint8_t> txn_index;
   if (piece.object.has_txn_index) {
     TRIBUTARY_ASSIGN(txn_index, store_.get(prefix + piece.object.txn_index_name(), 0, UINT64_MAX));

@@ -8,6 +8,7 @@
 #include "archive/archiver.h"
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
+#include "tributary/archive/cluster_manifest.h"
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 
@@ -17,7 +18,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr size_t kMostItems = 50;  // in one text; names of topics have up to 249 characters
+constexpr size_t kMostPartBytes = 16'000;  // unless a single item is larger
 
 // What is known of a topic's partitions that are led here.
 struct TopicLag {
@@ -49,10 +50,14 @@ std::map<std::string, TopicLag> by_topic(const ArchiveContext& context, const st
 // With `head` in each of them.
 std::vector<std::string> in_parts(const json& head, const char* name, const json& items) {
   std::vector<std::string> texts;
-  for (size_t i = 0; i == 0 || i < items.size(); i += kMostItems) {
+  for (size_t i = 0; texts.empty() || i < items.size();) {
     json part = head;
-    part[name] = json::array();
-    for (size_t k = i; k < std::min(i + kMostItems, items.size()); ++k) part[name].push_back(items[k]);
+    json& taken = part[name] = json::array();
+    for (size_t bytes = 0; i < items.size(); ++i) {
+      bytes += json_text(items[i]).size();
+      if (bytes > kMostPartBytes && !taken.empty()) break;
+      taken.push_back(items[i]);
+    }
     texts.push_back(json_text(part));
   }
   return texts;
@@ -106,6 +111,8 @@ Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
     return json(names);
   }
   const std::string cluster = path.substr(0, slash), name = path.substr(slash + 1);
+  if (name == "@settings")
+    return archive::read_cluster(store, cluster).map([](const std::string& text) { return read_json(text); });
   TRIBUTARY_ASSIGN(const auto topics, archive::find_topic(store, cluster, name));
   json found = json::array();
   for (const archive::ArchivedTopic& topic : topics) {

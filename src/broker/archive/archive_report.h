@@ -15,7 +15,7 @@ struct ArchiveContext;
 
 // Clients get these by asking a broker for its configuration with such a name: the state of the archive on
 // that broker, and what the store has. The second is followed by a path: "" for clusters, CLUSTER/ for its
-// topics, CLUSTER/TOPIC for one of them.
+// topics, CLUSTER/TOPIC for one of them, CLUSTER/@settings for what archive/cluster_manifest.h describes.
 inline constexpr std::string_view kArchiveStatusKey = "tributary.archive.status";
 inline constexpr std::string_view kArchiveContentsKey = "tributary.archive.contents/";
 

@@ -7,8 +7,10 @@
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
+#include "tributary/archive/cluster_manifest.h"
 #include "tributary/archive/succession.h"
 #include "tributary/base/random.h"
+#include "tributary/control/describe_settings.h"
 #include "tributary/storage/stored_segment.h"
 
 namespace tributary::broker {
@@ -96,19 +98,32 @@ struct Records {
   ByteView bytes;
   Offset next = 0;
   std::vector<uint8_t> txn_index;  // empty if no transaction was aborted
+  std::vector<uint8_t> producers;  // empty if all of them have written later records
 };
 
 // A range without batches is what compaction leaves.
 Result<Records> read(ArchiveTask& task) {
   TRIBUTARY_ASSIGN(const size_t size, task.records->size(storage::ReadMode::kBlocking));
-  if (size == 0) return Records{nullptr, {}, task.until, {}};
-  Records records{std::make_unique_for_overwrite<uint8_t[]>(size), {}, 0, {}};
+  if (size == 0) return Records{nullptr, {}, task.until, {}, {}};
+  Records records{std::make_unique_for_overwrite<uint8_t[]>(size), {}, 0, {}, {}};
   const MutableBytes buffer{records.buffer.get(), size};
   TRIBUTARY_ASSIGN(const auto outcome, task.records->execute(buffer, storage::ReadMode::kBlocking));
   records.bytes = ByteView(buffer).first(outcome.bytes);
   records.next = outcome.next_offset;
   records.txn_index = storage::encode_txn_index(outcome.aborted);
+  if (task.producers.empty()) return records;
+  TRIBUTARY_ASSIGN(records.producers, storage::producers_before(task.producers, records.next));
   return records;
+}
+
+// Readers find the records by their own object, so it comes last.
+Status put_records(archive::ObjectStore& store, const std::string& prefix,
+                   const archive::SegmentObject& object, const Records& records) {
+  if (!records.txn_index.empty())
+    TRIBUTARY_TRY(store.put(prefix + object.txn_index_name(), records.txn_index));
+  if (!records.producers.empty())
+    TRIBUTARY_TRY(store.put(prefix + object.snapshot_name(), records.producers));
+  return store.put(prefix + object.name(), records.bytes);
 }
 
 }  // namespace
@@ -128,12 +143,10 @@ Result<bool> Archiver::store(const ArchivePlace& place, ArchiveTask& task) {
     Random random = Random::from_system();
     TRIBUTARY_ASSIGN(auto object, archive::describe(records->bytes, task.from, records->next, random.next(),
                                                     context_.clock.wall_ms()));
+    TRIBUTARY_TRY(store_cluster(*task.cluster));
     TRIBUTARY_TRY(store_manifest(task));
     TRIBUTARY_TRY(archive::mark_epochs(store_, task.address, task.epochs));
-    const std::string prefix = task.address.prefix();
-    if (!records->txn_index.empty())
-      TRIBUTARY_TRY(store_.put(prefix + object.txn_index_name(), records->txn_index));
-    TRIBUTARY_TRY(store_.put(prefix + object.name(), records->bytes));
+    TRIBUTARY_TRY(put_records(store_, task.address.prefix(), object, *records));
     object.size = records->bytes.size();
     if (task.is_hourly)
       context_.hourly_writer->note(
@@ -165,6 +178,18 @@ Status Archiver::store_manifest(const ArchiveTask& task) {
   const std::lock_guard lock(mutex_);
   manifests_.erase(id);
   return stored;
+}
+
+Status Archiver::store_cluster(const control::Image& image) {
+  const std::unique_lock lock(cluster_mutex_, std::try_to_lock);  // otherwise another thread is storing it
+  if (!lock || image.offset() <= cluster_offset_) return {};
+  std::string described = control::describe_settings(image);
+  if (described != cluster_)
+    TRIBUTARY_TRY(archive::store_cluster(store_, context_.cluster_id, image.offset(),
+                                         Random::from_system().next(), described));
+  cluster_ = std::move(described);
+  cluster_offset_ = image.offset();
+  return {};
 }
 
 void Archiver::note_success() {

@@ -41,6 +41,7 @@ class Archiver {
   Status list(const ArchivePlace& place, const ArchiveTask& task);
   Result<bool> store(const ArchivePlace& place, ArchiveTask& task);
   Status store_manifest(const ArchiveTask& task);
+  Status store_cluster(const control::Image& image);
   void note_success();
   std::chrono::milliseconds note_failure(const Error& error);  // returns how long to wait
   void rest(const std::stop_token& stop, std::chrono::milliseconds pause);
@@ -54,6 +55,9 @@ class Archiver {
   std::map<Uuid, archive::TopicManifest> manifests_;  // that this broker has stored
   std::string fault_;
   int failed_in_a_row_ = 0;
+  std::mutex cluster_mutex_;    // guards the next two, also while they are being stored
+  Offset cluster_offset_ = -1;  // of the newest metadata that was looked at
+  std::string cluster_;         // its description, as the store has it
   Counter stored_bytes_, stored_objects_, failures_;
   std::vector<std::jthread> threads_;
 };

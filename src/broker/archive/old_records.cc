@@ -4,6 +4,7 @@
 
 #include "archive/archive_cache.h"
 #include "archive/archive_context.h"
+#include "archive/shard_archive.h"
 #include "tributary/archive/succession.h"
 
 namespace tributary::broker {
@@ -27,8 +28,10 @@ Offset first_within(int64_t retention_bytes, const archive::Timeline& timeline, 
 
 }  // namespace
 
-bool OldRecords::has_some(const replica::Partition& partition) const {
-  return partition.log().config().remote_storage && partition.log().start_offset() > 0 &&
+bool OldRecords::has_some(const replica::Partition& partition, Reach reach) const {
+  const bool is_stored = partition.log().config().remote_storage ||
+                         (reach == Reach::kWhole && shard_.archive().is_backed_up(partition.name().topic));
+  return is_stored && partition.log().start_offset() > 0 &&
          shard_.context<ArchiveContext>().archive_cache != nullptr;
 }
 
@@ -96,8 +99,8 @@ void OldRecords::on_listed(const ListTask& task, const Result<archive::SegmentLi
     stored.objects.insert(stored.objects.end(), found->objects.begin(), found->objects.end());
     stored.epochs = found->epochs;
     stored.deletions.insert(found->deletions.begin(), found->deletions.end());
-    auto timeline = std::make_shared<archive::Timeline>(archive::Timeline::of_log(stored, task.epochs));
-    timeline->drop_before(first_within(task.retention_bytes, *timeline, task.log_bytes, task.log_start));
+    auto timeline = std::make_shared<Timeline>(Timeline{archive::Timeline::of_log(stored, task.epochs)});
+    timeline->within_bytes = first_within(task.retention_bytes, *timeline, task.log_bytes, task.log_start);
     timeline->drop_before(timeline->deleted_until());
     known.epoch = task.epoch;
     known.timeline = std::move(timeline);
@@ -139,23 +142,32 @@ void OldRecords::note_fault(Known& known, const Error& error) {
     spdlog::error("cannot read old records from the archive: {}", error.message);
 }
 
-// retention.ms counts for what can be read. The objects stay.
-Offset OldRecords::first_readable(const replica::Partition& partition,
-                                  const archive::Timeline& timeline) const {
-  const int64_t retention = partition.log().config().total_retention_ms;
+// The topic's retention counts for what consumers can read. The objects stay.
+Offset OldRecords::first_readable(const replica::Partition& partition, Reach reach,
+                                  const Timeline& timeline) const {
+  const bool is_whole = reach == Reach::kWhole;
+  const int64_t retention = is_whole ? -1 : partition.log().config().total_retention_ms;
   const Offset log_start = partition.log().start_offset();
   const archive::Piece* first =
       timeline.find_time(retention < 0 ? 0 : shard_.context().clock.wall_ms() - retention);
-  return first == nullptr ? log_start : std::min(first->from, log_start);
+  if (first == nullptr) return log_start;
+  return std::min(std::max(first->from, is_whole ? 0 : timeline.within_bytes), log_start);
+}
+
+void OldRecords::note_gap(const replica::Partition& partition, Offset from, Offset until) {
+  if (from < until && shard_.context().storage_log.allow(shard_.now_ns()))
+    spdlog::error("{}-{}: the archive does not have offsets {} to {}, consumers skip them",
+                  partition.name().topic, partition.name().partition, from, until - 1);
 }
 
 Result<std::optional<storage::ReadPlan>> OldRecords::plan_read(const replica::Partition& partition,
+                                                               Reach reach,
                                                                const storage::ReadRequest& request,
                                                                const std::function<void()>& ready) {
   const Offset log_start = partition.log().start_offset();
   TRIBUTARY_ASSIGN(const TimelinePtr timeline, timeline_of(partition, ready));
   if (!timeline) return std::nullopt;
-  if (request.offset < first_readable(partition, *timeline))
+  if (request.offset < first_readable(partition, reach, *timeline))
     return fail(Errc::kOutOfRange, fmt::format("offset {} is no longer kept", request.offset));
   ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
   const auto loaded = [this, ready,
@@ -165,25 +177,26 @@ Result<std::optional<storage::ReadPlan>> OldRecords::plan_read(const replica::Pa
       ready();
     });
   };
+  const auto as_found = [](storage::ReadPlan plan) { return std::optional(std::move(plan)); };
   const archive::Piece* piece = timeline->find(request.offset);
   while (piece != nullptr && piece->from < log_start) {
     const auto segment = cache.find(address_of(partition), *piece, loaded);
     if (!segment) return std::nullopt;
     const archive::Piece* next = timeline->find(piece->until);
     if (request.offset < segment->records_end()) {
-      if (request.offset < piece->from && shard_.context().storage_log.allow(shard_.now_ns()))
-        spdlog::error("{}-{}: the archive does not have offsets {} to {}, consumers skip them",
-                      partition.name().topic, partition.name().partition, request.offset, piece->from - 1);
+      note_gap(partition, request.offset, piece->from);
       // Whoever reads one piece will soon want the next.
       if (next != nullptr && next->from < log_start)
         (void)cache.find(address_of(partition), *next, [](const Status&) {});
-      return segment->plan_read(request, log_start).map([](auto plan) {
-        return std::optional(std::move(plan));
-      });
+      return segment->plan_read(request, log_start).map(as_found);
     }
     piece = next;
   }
-  return fail(Errc::kOutOfRange, fmt::format("the archive does not have offset {}", request.offset));
+  // An error would send the consumer back to the first offset, and it would read the same records again.
+  note_gap(partition, request.offset, log_start);
+  storage::ReadRequest from_log = request;
+  from_log.offset = log_start;
+  return partition.log().plan_read(from_log, partition.high_watermark()).map(as_found);
 }
 
 void OldRecords::with_timeline(
@@ -195,22 +208,31 @@ void OldRecords::with_timeline(
   if (*timeline) use(partition, *timeline);
 }
 
-void OldRecords::find_start(const replica::Partition& partition, std::function<void(Result<Offset>)> done) {
+void OldRecords::find_start(const replica::Partition& partition, Reach reach,
+                            std::function<void(Result<Offset>)> done) {
   with_timeline({partition.topic_id(), partition.name().partition},
-                [this, done = std::move(done)](const auto& here, const TimelinePtr& timeline) {
-                  done(here.map([&](const auto* one) { return first_readable(*one, *timeline); }));
+                [this, reach, done = std::move(done)](const auto& here, const TimelinePtr& timeline) {
+                  done(here.map([&](const auto* one) { return first_readable(*one, reach, *timeline); }));
                 });
 }
 
-void OldRecords::look_up(const replica::Partition& partition, TimestampMs timestamp,
+void OldRecords::find_epoch_end(const replica::Partition& partition, LeaderEpoch epoch,
+                                std::function<void(EpochEnd)> done) {
+  with_timeline({partition.topic_id(), partition.name().partition},
+                [epoch, done = std::move(done)](const auto& here, const TimelinePtr& timeline) {
+                  done(here.map([&](const auto*) { return timeline->end_offset_for_epoch(epoch); }));
+                });
+}
+
+void OldRecords::look_up(const replica::Partition& partition, Reach reach, TimestampMs timestamp,
                          std::function<void(Found)> done) {
-  const auto search = [this, timestamp, done = std::move(done)](const auto& here,
-                                                                const TimelinePtr& timeline) {
+  const auto search = [this, reach, timestamp, done = std::move(done)](const auto& here,
+                                                                       const TimelinePtr& timeline) {
     if (!here) return done(tl::unexpected<Error>(here.error()));
     const replica::Partition& one = **here;
     ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
     cache.run([this, &cache, timeline, timestamp, done, address = address_of(one),
-               first = first_readable(one, *timeline), log_start = one.log().start_offset(),
+               first = first_readable(one, reach, *timeline), log_start = one.log().start_offset(),
                inflated_limit = one.log().config().inflated_limit] {
       Found found = storage::OffsetAndTimestamp{};
       for (const archive::Piece& piece : timeline->pieces()) {
@@ -228,15 +250,16 @@ void OldRecords::look_up(const replica::Partition& partition, TimestampMs timest
   with_timeline({partition.topic_id(), partition.name().partition}, search);
 }
 
-void OldRecords::look_up_latest(const replica::Partition& partition, TimestampMs at_least,
+void OldRecords::look_up_latest(const replica::Partition& partition, Reach reach, TimestampMs at_least,
                                 std::function<void(Found)> done) {
-  const auto search = [this, at_least, done = std::move(done)](const auto& here,
-                                                               const TimelinePtr& timeline) {
+  const auto search = [this, reach, at_least, done = std::move(done)](const auto& here,
+                                                                      const TimelinePtr& timeline) {
     if (!here) return done(tl::unexpected<Error>(here.error()));
     TimestampMs latest = at_least;
+    const Offset first = first_readable(**here, reach, *timeline), log_start = (*here)->log().start_offset();
     for (const archive::Piece& piece : timeline->pieces())
-      if (piece.from < (*here)->log().start_offset()) latest = std::max(latest, piece.object.latest);
-    look_up(**here, latest, done);
+      if (piece.from >= first && piece.from < log_start) latest = std::max(latest, piece.object.latest);
+    look_up(**here, reach, latest, done);
   };
   with_timeline({partition.topic_id(), partition.name().partition}, search);
 }

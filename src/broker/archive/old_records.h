@@ -1,5 +1,5 @@
-// Finds records in the archive that the logs here do not have any more, for topics with
-// remote.storage.enable. Each shard has one of these; it runs there.
+// Finds records in the archive that the logs here do not have any more. Each shard has one of these; it runs
+// there.
 #pragma once
 #include <functional>
 #include <map>
@@ -10,6 +10,7 @@
 
 #include "shard/shard.h"
 #include "tributary/archive/timeline.h"
+#include "tributary/replica/fetch_watch.h"
 
 namespace tributary::broker {
 
@@ -19,31 +20,41 @@ class OldRecords {
  public:
   explicit OldRecords(Shard& shard) : shard_(shard) {}
 
-  // Returns whether consumers may read records below the partition's log start.
-  bool has_some(const replica::Partition& partition) const;
+  using Reach = replica::ArchiveReach;
+
+  // Returns whether such a reader may get records below the partition's log start.
+  bool has_some(const replica::Partition& partition, Reach reach) const;
 
   // Returns null if the records are being loaded; `ready` is called here when it is worth asking again. Fails
-  // with kOutOfRange if the archive does not have the offset, and with another error if the store does not
+  // with kOutOfRange if the offset is no longer kept, and with another error if the store does not
   // answer.
-  Result<std::optional<storage::ReadPlan>> plan_read(const replica::Partition& partition,
+  Result<std::optional<storage::ReadPlan>> plan_read(const replica::Partition& partition, Reach reach,
                                                      const storage::ReadRequest& request,
                                                      const std::function<void()>& ready);
-  // `done` is called here, with the first offset that consumers can read.
-  void find_start(const replica::Partition& partition, std::function<void(Result<Offset>)> done);
+  // `done` is called here, with the first offset that can be read.
+  void find_start(const replica::Partition& partition, Reach reach, std::function<void(Result<Offset>)> done);
   // `done` is called here, with the first record from `timestamp` on that is below the log start, or with
   // offset -1.
   using Found = Result<storage::OffsetAndTimestamp>;
-  void look_up(const replica::Partition& partition, TimestampMs timestamp, std::function<void(Found)> done);
+  void look_up(const replica::Partition& partition, Reach reach, TimestampMs timestamp,
+               std::function<void(Found)> done);
   // As look_up(), for the first record with the largest timestamp, if that is `at_least` or more.
-  void look_up_latest(const replica::Partition& partition, TimestampMs at_least,
+  void look_up_latest(const replica::Partition& partition, Reach reach, TimestampMs at_least,
                       std::function<void(Found)> done);
+  // `done` is called here, with what the archive knows of an epoch that ended before the log start.
+  using EpochEnd = Result<std::optional<storage::EpochEndOffset>>;
+  void find_epoch_end(const replica::Partition& partition, LeaderEpoch epoch,
+                      std::function<void(EpochEnd)> done);
   // Consumers must not read earlier records any more. `done` is called here when the store has noted it.
   void delete_before(const replica::Partition& partition, Offset offset, std::function<void(Status)> done);
   void stop() { partitions_.clear(); }
 
  private:
   using Key = std::pair<Uuid, int32_t>;
-  using TimelinePtr = std::shared_ptr<const archive::Timeline>;
+  struct Timeline : archive::Timeline {
+    Offset within_bytes = 0;  // the records from here on fit into retention.bytes
+  };
+  using TimelinePtr = std::shared_ptr<const Timeline>;
   struct Known {
     archive::SegmentListing stored;
     TimelinePtr timeline;                // made of it; null: not listed yet
@@ -78,7 +89,8 @@ class OldRecords {
   void on_listed(const ListTask& task, const Result<archive::SegmentListing>& found);
   void note_fault(Known& known, const Error& error);
   archive::PartitionAddress address_of(const replica::Partition& partition) const;
-  Offset first_readable(const replica::Partition& partition, const archive::Timeline& timeline) const;
+  Offset first_readable(const replica::Partition& partition, Reach reach, const Timeline& timeline) const;
+  void note_gap(const replica::Partition& partition, Offset from, Offset until);
 
   Shard& shard_;
   std::map<Key, Known> partitions_;

@@ -68,7 +68,7 @@ void ShardArchive::reconfigure(const control::Image& image) {
 bool ShardArchive::is_wanted(const replica::Partition& partition) const {
   const std::string& topic = partition.name().topic;
   if (!partition.is_leader() || (control::is_internal_topic(topic) && topic != kOffsetsTopic)) return false;
-  return partition.log().config().remote_storage || stored_.has(topic) || hourly_.has(topic);
+  return partition.log().config().remote_storage || is_backed_up(topic);
 }
 
 void ShardArchive::on_removing(replica::Partition& partition) {
@@ -93,9 +93,10 @@ void ShardArchive::restore(replica::Partition& partition) {
   }
 }
 
+// A leader that stays begins anew as well: its log may have been truncated for the new epoch.
 void ShardArchive::on_role(replica::Partition& partition) {
   if (!shard_.context<ArchiveContext>().archiver) return;
-  restores_.erase(key_of(partition));
+  on_removing(partition);
   restore(partition);
   follow(partition);
 }
@@ -293,6 +294,8 @@ std::optional<ArchiveTask> ShardArchive::next_task(const ArchivePlace& place) {
   }
   held->last_task = {task.until, held->seen_bytes, shard_.now_ns(), partition.leader_epoch()};
   task.records = std::move(*plan);
+  if (partition.log().config().remote_storage) task.producers = partition.log().producer_snapshot();
+  task.cluster = shard_.image();
   return task;
 }
 

@@ -43,6 +43,8 @@ struct ArchiveTask {
   archive::Epochs epochs;  // of the log; empty if the store is known to have them
   // The records to store. Null: first find out what is stored from `from` on.
   std::optional<storage::ReadPlan> records;
+  std::vector<uint8_t> producers = {};  // a snapshot of them; empty if no replica will need one
+  control::ImagePtr cluster = {};
 };
 
 // How far a partition is behind.
@@ -102,6 +104,7 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
   bool is_far_behind(const replica::Partition& partition) const;
 
   bool is_hourly(const std::string& topic) const { return hourly_.has(topic); }
+  bool is_backed_up(const std::string& topic) const { return stored_.has(topic) || hourly_.has(topic); }
   std::vector<ArchiveLag> lags() const;
   uint64_t lost_offsets() const { return lost_offsets_.value(); }  // any thread
 

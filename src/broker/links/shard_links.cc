@@ -143,8 +143,8 @@ SourceFetch& ShardLink::lane_of(Copy& copy, const link::ReadRoute& route, bool i
   const size_t spread = (UuidHash{}(copy.feed.into) + static_cast<size_t>(copy.feed.into_partition)) /
                         shard_.context().shards.size();
   const SourceIsolation isolation = copy.mirror ? SourceIsolation::kAll : SourceIsolation::kCommitted;
-  const SourceFetch::Way way{route.broker, route.tells_rack, isolation,
-                             work_->link->flows[copy.feed.flow].filter, is_behind};
+  const link::FlowDefinition& flow = work_->link->flows[copy.feed.flow];
+  const SourceFetch::Way way{route.broker, route.tells_rack, isolation, flow.filter, flow.archive, is_behind};
   for (size_t number = spread % connections;; number += connections) {
     auto& lane = lanes_[{way, number}];
     if (!lane) lane = std::make_unique<SourceFetch>(shard_, *this, way);

@@ -47,6 +47,7 @@ PeerFetchOptions options_of(Shard& shard, const LinkWork& work, const SourceFetc
   if (way.tells_rack) options.fetcher.rack = link.client_rack;
   options.fetcher.isolation_level = static_cast<int8_t>(way.isolation);
   options.filter = way.filter;
+  if (way.reads_archive) options.reach = replica::ArchiveReach::kWhole;
   return options;
 }
 

@@ -30,6 +30,7 @@ class SourceFetch final : public PeerFetch {
     bool tells_rack;
     SourceIsolation isolation;
     std::string filter;
+    bool reads_archive;
     bool is_behind;
     auto operator<=>(const Way&) const = default;
   };

@@ -13,4 +13,13 @@ std::string_view own_text(const wire::UnknownTags& tags) {
   return own ? as_text(*own) : std::string_view();
 }
 
+void add_reach(wire::UnknownTags& tags, replica::ArchiveReach reach) {
+  if (reach == replica::ArchiveReach::kWhole) tags.add(control::kWholeArchiveTag, {});
+}
+
+replica::ArchiveReach reach_in(const wire::UnknownTags& tags) {
+  return control::find_own_tag(tags, control::kWholeArchiveTag) ? replica::ArchiveReach::kWhole
+                                                                : replica::ArchiveReach::kRetained;
+}
+
 }  // namespace tributary::broker

@@ -168,6 +168,7 @@ void PeerFetch::ask_fetch() {
   request->replica_id = raw(options_.fetcher.self);  // the field for versions before 15
   name_topics(*request);
   if (*versions_->filters) add_own_text(request->unknown_tags, options_.filter);
+  add_reach(request->unknown_tags, options_.reach);
   probe_.requests.add_unshared();
   exchange(*request, versions_->fetch, &PeerFetch::take_fetch);
 }
@@ -241,6 +242,7 @@ void PeerFetch::look_up_offsets() {
   asked_ = std::exchange(lookups_, {});
   wire::ListOffsetsRequest request;
   request.replica_id = raw(options_.fetcher.self);
+  add_reach(request.unknown_tags, options_.reach);
   for (const auto& [key, question] : asked_) {
     const std::string& topic = names_.at(key.topic_id);
     if (request.topics.empty() || request.topics.back().name != topic)

@@ -11,6 +11,7 @@
 
 #include "tributary/net/peer_socket.h"
 #include "tributary/net/while_alive.h"
+#include "tributary/replica/fetch_watch.h"
 #include "tributary/replica/fetcher.h"
 #include "tributary/replica/partition.h"
 #include "tributary/wire/messages/api_versions.h"
@@ -41,6 +42,7 @@ struct PeerFetchOptions {
   int16_t newest_list_offsets = wire::ListOffsetsRequest::kMaxVersion;
   // Dropped records need not be sent. A peer that supports this leaves them out; others send everything.
   std::string filter = {};
+  replica::ArchiveReach reach = replica::ArchiveReach::kRetained;
 };
 
 class PeerFetch {

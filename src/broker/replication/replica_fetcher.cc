@@ -125,8 +125,9 @@ void ReplicaFetcher::act(const Key& key, Partition& partition, const FetchAction
     case Kind::kAskOffsets:
       return ask_offsets(key);
     case Kind::kTruncate:
-    case Kind::kStartAt:
       return announce_truncation(key, partition, action);
+    case Kind::kStartAt:
+      return start_at(key, partition, action);
     default:
       return say(key, action.why);
   }
@@ -142,14 +143,24 @@ void ReplicaFetcher::checkpoint(const Key& key, const Partition& partition,
       partition.name());
 }
 
+// A log that starts again at its own end keeps its producers.
+void ReplicaFetcher::start_at(const Key& key, Partition& partition, const FetchAction& action) {
+  if (action.offset == partition.log().end_offset()) return announce_truncation(key, partition, action);
+  shard_.replicas().find_producers(
+      partition, action.offset, if_still_here(key, [this, key, &partition, action](const Producers& found) {
+        announce_truncation(key, partition, action, found);
+      }));
+}
+
 // A recovery point above the new end would hide crash damage to records that are appended there later,
 // whichever broker leads then.
-void ReplicaFetcher::announce_truncation(const Key& key, Partition& partition, const FetchAction& action) {
+void ReplicaFetcher::announce_truncation(const Key& key, Partition& partition, const FetchAction& action,
+                                         const Producers& producers) {
   partition.log().announce_truncation(action.offset);
-  checkpoint(key, partition, [this, key, &partition, action](const Status& written) {
+  checkpoint(key, partition, [this, key, &partition, action, producers](const Status& written) {
     if (!written) return call_off_truncation(key, partition, written);
-    shard_.replicas().truncations().add(
-        if_still_here(key, [this, key, &partition, action] { truncate(key, partition, action); }));
+    shard_.replicas().truncations().add(if_still_here(
+        key, [this, key, &partition, action, producers] { truncate(key, partition, action, producers); }));
   });
 }
 
@@ -158,7 +169,8 @@ void ReplicaFetcher::call_off_truncation(const Key& key, Partition& partition, c
   finish(key, why);
 }
 
-void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchAction& action) {
+void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchAction& action,
+                              const Producers& producers) {
   const Offset before = partition.log().end_offset();
   FetchProbe& probe = shard_.replicas().fetches();
   (action.kind == Kind::kTruncate ? probe.truncations : probe.started_anew).add_unshared();
@@ -170,6 +182,8 @@ void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchA
                                                                  if_still_here(key, refused));
   }
   if (const Status done = partition.truncate(action); !done) return finish(key, done);
+  if (const Status taken = producers.empty() ? Status{} : partition.log().take_producers(producers); !taken)
+    say(key, "cannot take the producers from the archive: " + taken.error().message);
   if (before != partition.log().end_offset())
     spdlog::info("truncated {}-{} from {} to {}: {}", partition.name().topic, partition.name().partition,
                  before, partition.log().end_offset(), action.why);

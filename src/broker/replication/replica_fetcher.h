@@ -27,9 +27,13 @@ class ReplicaFetcher final : public PeerFetch {
   void act(const Key& key, replica::Partition& partition, const replica::FetchAction& action) override;
   void take_offsets(const Key& key, replica::Partition& partition, const Offsets& offsets) override;
 
-  void announce_truncation(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
+  using Producers = std::vector<uint8_t>;  // a snapshot of those that the log has to know afterwards
+  void start_at(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
+  void announce_truncation(const Key& key, replica::Partition& partition, const replica::FetchAction& action,
+                           const Producers& producers = {});
   void call_off_truncation(const Key& key, replica::Partition& partition, const Status& why);
-  void truncate(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
+  void truncate(const Key& key, replica::Partition& partition, const replica::FetchAction& action,
+                const Producers& producers);
   void checkpoint(const Key& key, const replica::Partition& partition,
                   std::function<void(const Status&)> then);
 

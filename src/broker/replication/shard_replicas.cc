@@ -32,8 +32,10 @@ std::string describe_role(const replica::Partition& partition) {
 
 }  // namespace
 
-ShardReplicas::ShardReplicas(Shard& shard)
-    : shard_(shard), max_lag_ms_(shard.context().values->get_long("replica.lag.time.max.ms")) {}
+ShardReplicas::ShardReplicas(Shard& shard, FindProducers find_producers)
+    : shard_(shard),
+      find_producers_(find_producers),
+      max_lag_ms_(shard.context().values->get_long("replica.lag.time.max.ms")) {}
 ShardReplicas::~ShardReplicas() = default;
 
 void ShardReplicas::start() { check_isrs(); }

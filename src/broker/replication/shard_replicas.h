@@ -29,7 +29,12 @@ struct ReplicaProbe {
 
 class ShardReplicas final : public ReplicaRoles {
  public:
-  explicit ShardReplicas(Shard& shard);
+  // Looks for the producers that a log has to know if it starts at an offset. The answer comes on the shard,
+  // as a snapshot for Log::take_producers() or without bytes.
+  using FoundProducers = std::function<void(const std::vector<uint8_t>&)>;
+  using FindProducers = void (*)(Shard&, const replica::Partition&, Offset, const FoundProducers&);
+
+  ShardReplicas(Shard& shard, FindProducers find_producers);
   ~ShardReplicas() override;
 
   void start() override;
@@ -57,6 +62,9 @@ class ShardReplicas final : public ReplicaRoles {
   // later. If the connection to a leader has just broken, waits for new metadata, but only for a short time.
   void when_leaders_are_known(std::function<void()> then);
 
+  void find_producers(const replica::Partition& partition, Offset start, const FoundProducers& done) {
+    find_producers_(shard_, partition, start, done);
+  }
   TruncationQueue& truncations() { return truncations_; }
   FetchProbe& fetches() { return probe_.fetches; }
   const ReplicaProbe& probe() const { return probe_; }
@@ -73,6 +81,7 @@ class ShardReplicas final : public ReplicaRoles {
   void end_wait();
 
   Shard& shard_;
+  const FindProducers find_producers_;
   const int64_t max_lag_ms_;
   ReplicaProbe probe_;
   net::RateLimit refusals_log_;

@@ -1,8 +1,9 @@
-// A replay copies what the brokers can read. It says when that is not all there was.
+// A replay copies what the brokers can read. It says when records come from the archive.
 #include "cli/link_verbs.h"
 #include "cli/output_capture.h"
+#include "cli/topics.h"
 #include "fake_broker.h"
-#include "tributary/wire/messages/describe_configs.h"
+#include "tributary/control/own_tag.h"
 #include "tributary/wire/messages/list_offsets.h"
 
 namespace tributary::cli {
@@ -10,7 +11,10 @@ namespace {
 
 using wire::ApiKey;
 
-// Broker 1 with topic t, whose only partition begins at some offset and ends at 100.
+constexpr TimestampMs kFrom = 1'797'760'800'000;  // 2026-12-20T10:00:00Z
+
+// Broker 1 with topic t, whose only partition has the offsets from 50 to 100. Its archive has the earlier
+// ones.
 class Replay : public testing::Test {
  protected:
   void SetUp() override {
@@ -30,27 +34,17 @@ class Replay : public testing::Test {
       auto& topic = response.topics.emplace_back();
       topic.name = "t";
       const TimestampMs time = request.topics.at(0).partitions.at(0).timestamp;
-      topic.partitions.emplace_back().offset = time == -1 ? 100 : time == -2 ? start_ : found_;
+      const bool is_whole =
+          control::find_own_tag(request.unknown_tags, control::kWholeArchiveTag).has_value();
+      if (is_whole) has_asked_the_archive_ = true;
+      const Offset found = time == kEarliest ? 0 : time == kFrom ? found_ : 100;
+      topic.partitions.emplace_back().offset = is_whole ? found : std::max<Offset>(found, 50);
       response.encode(out, version);
       return true;
     });
-    broker_.serve(
-        ApiKey::kDescribeConfigs, 1, 4, [this](int16_t version, wire::Reader& in, wire::Writer& out) {
-          wire::DescribeConfigsRequest request;
-          EXPECT_TRUE(request.decode(in, version));
-          wire::DescribeConfigsResponse response;
-          auto& result = response.results.emplace_back();
-          result.resource_name = request.resources.at(0).resource_name;
-          auto& config = result.configs.emplace_back();
-          const bool is_topic = request.resources.at(0).resource_type == 2;
-          config.name = is_topic ? "remote.storage.enable" : "tributary.archive.status";
-          config.value = is_topic ? reads_archive_ : R"({"cluster_id": "c", "topics": [{"topic": "t"}]})";
-          response.encode(out, version);
-          return true;
-        });
   }
 
-  std::string remarks() {
+  std::string remarks(const std::string& from) {
     broker_.start();
     Session session;
     OutputCapture capture;
@@ -58,7 +52,7 @@ class Replay : public testing::Test {
     ReplayOptions options;
     options.topic = "t";
     options.into = "again";
-    options.from = "2026-12-20T10:00:00Z";
+    options.from = from;
     options.dry_run = true;
     const Status done = replay(session, options);
     EXPECT_TRUE(done) << done.error().message;
@@ -66,23 +60,23 @@ class Replay : public testing::Test {
   }
 
   test::FakeBroker broker_;
-  Offset start_ = 50, found_ = 50;
-  const char* reads_archive_ = "false";
+  Offset found_ = 20;  // the first record from kFrom on
+  std::atomic<bool> has_asked_the_archive_ = false;
 };
 
-TEST_F(Replay, RecordsThatOnlyTheArchiveHas_AreNamed) {
-  EXPECT_NE(remarks().find("'tributary restore t --into NAME --from 2026-12-20T10:00:00Z'"),
-            std::string::npos);
-}
-
-TEST_F(Replay, TopicThatReadsTheArchive_HasAll) {
-  reads_archive_ = "true";
-  EXPECT_EQ(remarks(), "");
+TEST_F(Replay, RecordsThatOnlyTheArchiveHas_AreCounted) {
+  EXPECT_EQ(remarks("2026-12-20T10:00:00Z"),
+            "the topic no longer has 30 of these offsets; they come from the archive\n");
 }
 
 TEST_F(Replay, SpanThatTheDisksHave_NeedsNoArchive) {
   found_ = 60;
-  EXPECT_EQ(remarks(), "");
+  EXPECT_EQ(remarks("2026-12-20T10:00:00Z"), "");
+}
+
+TEST_F(Replay, WithoutATimeToBeginWith_TheBackupIsNotRead) {
+  EXPECT_EQ(remarks(""), "");
+  EXPECT_FALSE(has_asked_the_archive_);
 }
 
 }  // namespace

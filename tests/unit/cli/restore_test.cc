@@ -4,6 +4,7 @@
 #include "fake_broker.h"
 #include "tributary/wire/messages/create_topics.h"
 #include "tributary/wire/messages/describe_configs.h"
+#include "tributary/wire/messages/incremental_alter_configs.h"
 
 namespace tributary::cli {
 namespace {
@@ -14,6 +15,10 @@ constexpr std::string_view kTopics = R"({"items": ["t"]})";
 constexpr std::string_view kTopic = R"({"items": [
     {"topic_id": "old", "partitions": 1, "stored_until_ms": 1700000000000, "deleted_ms": 1700000500000},
     {"topic_id": "new", "partitions": 2, "stored_until_ms": 1700001000000, "deleted_ms": 1700002000000}]})";
+constexpr std::string_view kSettings = R"({"items": [
+    {"type": "config", "name": "log.retention.ms", "value": "-1"},
+    {"type": "config", "name": "min.insync.replicas", "value": "2"},
+    {"type": "user", "name": "anna"}, {"type": "acl", "principal": "User:anna"}]})";
 
 class RestoreDryRun : public testing::Test {
  protected:
@@ -21,13 +26,18 @@ class RestoreDryRun : public testing::Test {
     broker_.serve(ApiKey::kDescribeConfigs, 1, 4, [](int16_t version, wire::Reader& in, wire::Writer& out) {
       wire::DescribeConfigsRequest request;
       EXPECT_TRUE(request.decode(in, version));
-      const std::string_view key = request.resources.at(0).configuration_keys->at(0);
+      const auto& keys = request.resources.at(0).configuration_keys;
+      const std::string_view key = keys && !keys->empty() ? keys->at(0) : "min.insync.replicas";
       wire::DescribeConfigsResponse response;
       auto& result = response.results.emplace_back();
+      result.resource_type = request.resources.at(0).resource_type;
       result.resource_name = request.resources.at(0).resource_name;
       auto& config = result.configs.emplace_back();
       config.name = key;
-      config.value = key.ends_with("/t") ? kTopic : kTopics;
+      config.value = key.ends_with("/t")           ? kTopic
+                     : key.ends_with("/@settings") ? kSettings
+                     : key.ends_with("/")          ? kTopics
+                                                   : "1";
       response.encode(out, version);
       return true;
     });
@@ -40,6 +50,16 @@ class RestoreDryRun : public testing::Test {
       response.encode(out, version);
       return true;
     });
+    broker_.serve(ApiKey::kIncrementalAlterConfigs, 0, 1,
+                  [](int16_t version, wire::Reader& in, wire::Writer& out) {
+                    wire::IncrementalAlterConfigsRequest request;
+                    EXPECT_TRUE(request.decode(in, version));
+                    EXPECT_TRUE(request.validate_only);
+                    wire::IncrementalAlterConfigsResponse response;
+                    response.responses.emplace_back().resource_type = request.resources.at(0).resource_type;
+                    response.encode(out, version);
+                    return true;
+                  });
     broker_.start();
   }
 
@@ -71,6 +91,16 @@ TEST_F(RestoreDryRun, AllTopics_TellWhatWasDeleted) {
                 "an older topic of this name, with records until 2023-11-14T22:13:20.000Z; --topic-id old"),
             std::string::npos)
       << remarks_;
+}
+
+TEST_F(RestoreDryRun, WholeCluster_TellsWhatBecomesOfItsSettings) {
+  RestoreOptions options;
+  options.all = true;
+  run(options);
+  for (const char* remark : {"all brokers would get log.retention.ms=-1",
+                             "min.insync.replicas stays 1 here; the archived cluster had 2",
+                             "2 users, quotas and access rules are not restored"})
+    EXPECT_NE(remarks_.find(remark), std::string::npos) << remarks_;
 }
 
 TEST_F(RestoreDryRun, ChosenSpan_EndsBeforeTheRecordsDo) {

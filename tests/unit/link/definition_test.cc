@@ -71,8 +71,9 @@ TEST(LinkDefinition, Mistakes_AreNamed) {
             "link east: flows[0].dead_letter: required if unparsable is dead-letter, and only then");
   EXPECT_EQ(flow(R"("topics":"a","start":"soon")"),
             "link east: flows[0].start: expected earliest, latest or a time");
-  EXPECT_EQ(flow(R"("topics":"a","end":"2026-01-02")"),
-            "link east: flows[0].mode: must be gather if the flow has end, partitions or timestamps");
+  EXPECT_EQ(
+      flow(R"("topics":"a","end":"2026-01-02")"),
+      "link east: flows[0].mode: must be gather if the flow has end, partitions, timestamps or archive");
   EXPECT_EQ(flow(R"("topics":"a","mode":"gather","end":"latest")"),
             "link east: flows[0].end: expected a time");
   EXPECT_EQ(flow(R"("topics":"a","mode":"gather","start":"2026-01-02","end":"2026-01-02")"),

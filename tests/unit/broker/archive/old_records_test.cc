@@ -1,5 +1,6 @@
 // Records that only the archive has are read by offset and by time, as if they were still here.
 #include "archive_test.h"
+#include "tributary/base/time_text.h"
 
 namespace tributary::broker::test {
 namespace {
@@ -43,6 +44,31 @@ class OldRecordsTest : public ArchiveTest {
     request.replica_id = -1;
     return ask<wire::ListOffsetsResponse>(client, request, 11,
                                           [&](auto& partition) { partition.timestamp = timestamp; });
+  }
+  static std::pair<int32_t, Offset> end_of_epoch(Client& client, int32_t epoch) {
+    wire::OffsetForLeaderEpochRequest request;
+    auto& topic = request.topics.emplace_back();
+    topic.topic = "t";
+    topic.partitions.emplace_back().leader_epoch = epoch;
+    const auto reply = client.call<wire::OffsetForLeaderEpochResponse>(request, 4);
+    const auto& answer = reply->topics.at(0).partitions.at(0);
+    return {answer.leader_epoch, answer.end_offset};
+  }
+  // Truncates the topic as a failback does, and lets clients write again.
+  static void fail_back(Client& client, const Topic& topic, Offset common_end, int next_minute) {
+    const auto note = [&](std::string_view state) {
+      const std::string record = fmt::format(
+          R"({{"link": "back", "cluster_id": "other", "topic": "t", "state": "{}", "ends": [{}]}})", state,
+          common_end);
+      set_configs(client, kBrokerConfigs, "", {{"tributary.mirror.t", record}});
+    };
+    note("returning");
+    ASSERT_TRUE(eventually([&] { return list(client, -1).offset == common_end; }));
+    note("promoted");
+    ASSERT_TRUE(eventually([&] {
+      return produce(client, topic, {.records = 2, .timestamp = kBegin + next_minute * kMinute})
+                 .base_offset == common_end;
+    }));
   }
   static auto delete_records(Client& client, Offset before) {
     wire::DeleteRecordsRequest request;
@@ -100,6 +126,81 @@ TEST_P(OldRecordsTest, LargestTime_IsFoundOnEitherSideOfTheSeam) {
   EXPECT_EQ(list(client, kLargestTime).offset, 9);
   ASSERT_EQ(produce(client, topic, {.timestamp = kBegin + 10 * kMinute}).error, ErrorCode::kNone);
   EXPECT_EQ(list(client, kLargestTime).offset, 11);
+}
+
+TEST_P(OldRecordsTest, Failback_ReplacesWhatTheArchiveHadAtTheSameOffsets) {
+  RunningBroker broker(settings_, archive());
+  Client client = broker.client();
+  const Topic topic = fill(client);
+  ASSERT_TRUE(has_left(client, 10));
+  fail_back(client, topic, 4, 20);
+  ASSERT_TRUE(has_left(client, 6));
+  EXPECT_EQ(list(client, kBegin + kMinute).offset, 2);
+  EXPECT_EQ(list(client, kBegin + 2 * kMinute).timestamp, kBegin + 20 * kMinute);
+}
+
+TEST_P(OldRecordsTest, EpochsThatHaveLeftTheDisk_EndWhereTheyDid) {
+  RunningBroker broker(settings_, archive());
+  Client client = broker.client();
+  const Topic topic = fill(client);
+  ASSERT_TRUE(has_left(client, 10));
+  for (const int end : {10, 12, 14}) {
+    fail_back(client, topic, end, end);
+    ASSERT_TRUE(has_left(client, end + 2));
+  }
+  EXPECT_EQ(end_of_epoch(client, 0), std::pair(0, Offset{10}));
+  EXPECT_EQ(end_of_epoch(client, 1), std::pair(1, Offset{12}));
+  EXPECT_EQ(end_of_epoch(client, 3), std::pair(3, Offset{16}));
+  store_.set_fault(Error{Errc::kIo, "out of order"});
+  broker.restart();
+  Client again = broker.client();
+  EXPECT_EQ(end_of_epoch(again, 0), std::pair(0, Offset{16})) << "no consumer goes back";
+}
+
+TEST_P(OldRecordsTest, LastObjectThatIsMissing_IsSkipped) {
+  RunningBroker broker(settings_, archive());
+  Client client = broker.client();
+  const Topic topic = fill(client);
+  ASSERT_TRUE(has_left(client, 10));
+  set_configs(client, kTopicConfigs, "t", {{"local.retention.ms", "-2"}});
+  for (const auto& [key, content] : store_.objects())
+    if (key.ends_with(".log") && key.find("/00000000000000000008-") != std::string::npos) {
+      ASSERT_TRUE(store_.remove(key));
+    }
+  ASSERT_EQ(produce(client, topic).base_offset, 10);
+  EXPECT_EQ(fetch_offsets(client, topic, {.offset = 8, .max_wait_ms = 20'000}), std::vector<int64_t>{10});
+}
+
+TEST_P(OldRecordsTest, Replay_ReadsATopicThatIsOnlyBackedUp) {
+  settings_.push_back("tributary.archive.topics=t");
+  RunningBroker broker(settings_, archive());
+  Client client = broker.client();
+  const Topic topic = create_topic(client, "t", 1, {{"retention.ms", "-1"}});
+  for (int i = 0; i < 5; ++i)
+    ASSERT_EQ(produce(client, topic, {.records = 2, .timestamp = kBegin + i * kMinute}).error,
+              ErrorCode::kNone);
+  ASSERT_TRUE(reaches(10));
+  set_configs(client, kTopicConfigs, "t", {{"retention.ms", "1"}});
+  ASSERT_TRUE(has_left(client, 10));
+  EXPECT_EQ(list(client, kEarliest).offset, 10) << "consumers do not see the backup";
+  const Topic again = create_topic(client, "again", 1, {{"retention.ms", "-1"}});
+  const std::string link = fmt::format(
+      R"({{"bootstrap": "127.0.0.1:{}", "flows": [{{"topics": "t", "mode": "gather", "into": "again",
+          "archive": true, "start": "{}", "end": "{}"}}]}})",
+      broker.port(), to_rfc3339(kBegin + kMinute), to_rfc3339(kBegin + 4 * kMinute));
+  set_configs(client, kBrokerConfigs, "", {{"tributary.link.replay", link}});
+  const auto times = [&] {
+    std::vector<TimestampMs> found;
+    const auto reply = client.call<wire::FetchResponse>(fetch_request(again), 17);
+    for (ByteView rest = only_partition(reply)->records.value_or(ByteView{}); !rest.empty();) {
+      const auto batch = wire::BatchView::parse(rest);
+      if (!batch->is_control()) found.insert(found.end(), {batch->base_timestamp(), batch->max_timestamp()});
+      rest = rest.subspan(batch->size());
+    }
+    return found;
+  };
+  ASSERT_TRUE(eventually([&] { return !times().empty() && times().back() == kBegin + 3 * kMinute + 1; }));
+  EXPECT_EQ(times().front(), kBegin + kMinute);
 }
 
 TEST_P(OldRecordsTest, StoreThatFails_NothingIsDeletedHere) {

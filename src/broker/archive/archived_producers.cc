@@ -1,0 +1,32 @@
+#include "archive/archived_producers.h"
+
+#include "archive/archive_cache.h"
+#include "archive/archive_context.h"
+#include "shard/within.h"
+
+namespace tributary::broker {
+
+namespace {
+constexpr std::chrono::seconds kPatienceForProducers{30};
+}  // namespace
+
+void find_archived_producers(Shard& shard, const replica::Partition& partition, Offset start,
+                             const ShardReplicas::FoundProducers& done) {
+  ArchiveCache* cache = shard.context<ArchiveContext>().archive_cache.get();
+  if (cache == nullptr || !partition.log().config().remote_storage || start == 0) return done({});
+  const archive::PartitionAddress address{shard.context().cluster_id, partition.name().topic,
+                                          partition.topic_id(), partition.name().partition};
+  const std::function take = [&shard, address, done](const Result<std::vector<uint8_t>>& found) {
+    if (!found && shard.context().storage_log.allow(shard.now_ns()))
+      spdlog::warn("{}-{}: this new replica starts without the producers that only the archive knows: {}",
+                   address.topic, address.partition, found.error().message);
+    done(found.value_or(std::vector<uint8_t>{}));
+  };
+  cache->run([&shard, cache, address, start,
+              once = within(shard, kPatienceForProducers, take,
+                            fail(Errc::kIo, "the store did not answer in time"))] {
+    shard.post([once, found = archive::read_producers(cache->store(), address, start)] { once(found); });
+  });
+}
+
+}  // namespace tributary::broker
