@@ -11,12 +11,6 @@ std::string settings_prefix(const std::string& cluster_id) { return cluster_id +
 
 }  // namespace
 
-Status store_cluster(ObjectStore& store, const std::string& cluster_id, Offset offset, uint64_t unique,
-                     std::string_view description) {
-  return store.put(fmt::format("{}{:020}-{:016x}.json", settings_prefix(cluster_id), offset, unique),
-                   as_bytes(description));
-}
-
 // The delimiter keeps the objects of topics out whose names begin in the same way.
 Result<std::string> read_cluster(ObjectStore& store, const std::string& cluster_id) {
   constexpr uint64_t kLargest = 64 << 20;
@@ -29,6 +23,19 @@ Result<std::string> read_cluster(ObjectStore& store, const std::string& cluster_
   if (!read_json(as_text(content)).is_array())
     return fail(Errc::kCorruption, fmt::format("{} is damaged: expected a JSON array", newest));
   return std::string(as_text(content));
+}
+
+Status ClusterManifest::keep(std::string description, TimestampMs now, uint64_t unique) {
+  constexpr TimestampMs kComparedEveryMs = 15 * 60'000;
+  if (description == stored_ && now - compared_ < kComparedEveryMs) return {};
+  const auto newest = read_cluster(store_, cluster_id_);
+  if (!newest && newest.error().code != Errc::kCorruption) return tl::unexpected<Error>(newest.error());
+  if (newest != description)
+    TRIBUTARY_TRY(store_.put(fmt::format("{}{:013}-{:016x}.json", settings_prefix(cluster_id_), now, unique),
+                             as_bytes(description)));
+  stored_ = std::move(description);
+  compared_ = now;
+  return {};
 }
 
 }  // namespace tributary::archive

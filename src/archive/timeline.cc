@@ -67,12 +67,26 @@ std::optional<storage::EpochEndOffset> Timeline::end_offset_for_epoch(LeaderEpoc
   return storage::EpochEndOffset{std::prev(later)->first, std::prev(later)->second};
 }
 
+namespace {
+
+// Lists more and more of the partition, which may have years of objects before the one with this offset.
+Result<std::optional<Piece>> find_piece(ObjectStore& store, const PartitionAddress& address, Offset offset) {
+  for (Offset back = 1 << 12;; back = back > offset / 16 ? offset : back * 16) {
+    const Offset from = offset - std::min(back, offset);
+    TRIBUTARY_ASSIGN(const SegmentListing stored, list_segments(store, address, from));
+    const Timeline timeline = Timeline::of(stored);
+    const Piece* piece = timeline.find(offset);
+    if (piece != nullptr && piece->from <= offset) return *piece;
+    if (from == 0) return std::nullopt;
+  }
+}
+
+}  // namespace
+
 Result<std::vector<uint8_t>> read_producers(ObjectStore& store, const PartitionAddress& address,
                                             Offset offset) {
-  TRIBUTARY_ASSIGN(const SegmentListing stored, list_segments(store, address, 0));
-  const Timeline timeline = Timeline::of(stored);
-  const Piece* before = timeline.find(offset - 1);
-  if (before == nullptr) return std::vector<uint8_t>{};
+  TRIBUTARY_ASSIGN(const auto before, find_piece(store, address, offset - 1));
+  if (!before) return std::vector<uint8_t>{};
   auto snapshot = store.get(address.prefix() + before->object.snapshot_name(), 0, UINT64_MAX);
   if (!snapshot && snapshot.error().code == Errc::kNotFound) return std::vector<uint8_t>{};
   return snapshot;

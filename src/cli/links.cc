@@ -41,6 +41,7 @@ LinkPartition read_partition(int32_t broker, const Json& from) {
   partition.kept = number<int64_t>(from, "kept");
   partition.dropped = number<int64_t>(from, "dropped");
   partition.lag_seconds = number<double>(from, "lag_seconds");
+  partition.lost = number<int64_t>(from, "lost_offsets").value_or(0);
   return partition;
 }
 

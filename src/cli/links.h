@@ -17,6 +17,7 @@ struct LinkPartition {
   std::optional<int64_t> position, lag;  // of the source; missing while unknown
   std::optional<int64_t> kept, dropped;  // count records since this broker leads the partition
   std::optional<double> lag_seconds;
+  int64_t lost = 0;  // offsets that the source no longer had, since then too
 };
 
 struct LinkTopic {  // a topic that is not copied

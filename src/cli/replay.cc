@@ -16,7 +16,7 @@ constexpr std::chrono::seconds kProgressEvery{5};
 struct ReplaySpan {
   OffsetBound from;  // a time, or the start
   TimestampMs until = 0;
-  Reach reach = Reach::kTopic;  // without a time to begin with, the archive could be years of records
+  Reach reach = Reach::kTopic;
 };
 
 Result<ReplaySpan> span_of(const Session& session, const ReplayOptions& options) {
@@ -30,13 +30,13 @@ Result<ReplaySpan> span_of(const Session& session, const ReplayOptions& options)
   TRIBUTARY_ASSIGN(const TimestampMs from, parse_timestamp(options.from, session.now()));
   if (from >= span.until) return fail(Errc::kInvalidArgument, "--to must be later than --from");
   span.from = {OffsetBound::Kind::kTimestamp, from};
-  span.reach = Reach::kWholeArchive;
   return span;
 }
 
 struct ReplayPart {
   int32_t partition;
   Offset start, end;
+  bool is_cut = false;  // the span may have earlier records, which the topic no longer keeps
 };
 
 // Finds the offsets that the brokers will find. A partition that does not answer is reported.
@@ -53,23 +53,23 @@ Result<std::vector<ReplayPart>> find_parts(Session& session, const Metadata& top
     if (error != wire::ErrorCode::kNone)
       session.out.failure(fmt::format("{} partition {}", id.first, id.second), error);
     const Offset first = resolve(span.from, start.span);
-    parts.push_back({id.second, first, std::max(first, resolve(until, found.span))});
+    parts.push_back({id.second, first, std::max(first, resolve(until, found.span)),
+                     first > 0 && first == start.span.start});
   }
   return parts;
 }
 
-// The archive also has records of a backed-up topic that somebody has deleted on purpose.
-Status note_archived(Session& session, const Metadata& topic, const std::vector<ReplayPart>& parts) {
-  TRIBUTARY_ASSIGN(const OffsetList kept, list_offsets(session.cluster(), topic, kEarliest));
-  int64_t archived = 0;
-  for (const ReplayPart& part : parts) {
-    const Offset start = kept.at({topic.topics.front().name, part.partition}).offset;
-    archived += std::clamp(start, part.start, part.end) - part.start;
-  }
-  if (archived > 0)
-    session.out.note(
-        fmt::format("the topic no longer has {} of these offsets; they come from the archive", archived));
-  return {};
+// Says how much that is: the archive also has records of a backed-up topic that were deleted on purpose.
+Result<std::vector<ReplayPart>> add_archived(Session& session, const Metadata& topic, const ReplaySpan& span,
+                                             const std::vector<ReplayPart>& kept) {
+  TRIBUTARY_ASSIGN(auto parts, find_parts(session, topic, span));
+  int64_t added = 0;
+  for (const ReplayPart& part : parts) added += part.end - part.start;
+  for (const ReplayPart& part : kept) added -= part.end - part.start;
+  if (added > 0)
+    session.out.note(fmt::format(
+        "the topic no longer has {} of these offsets; the brokers read them from the archive", added));
+  return parts;
 }
 
 void show_parts(Session& session, const ReplayOptions& options, const std::string& link,
@@ -188,7 +188,15 @@ Result<LinkStatus> wait_until_replayed(Session& session, const std::string& name
 // The link goes when it has done its work.
 Status finish_replay(Session& session, const std::string& name, size_t partitions) {
   TRIBUTARY_ASSIGN(const LinkStatus link, wait_until_replayed(session, name, partitions));
-  session.out.note("all records are copied");
+  int64_t lost = 0;
+  for (const LinkPartition& partition : link.partitions) lost += partition.lost;
+  if (lost == 0) {
+    session.out.note("all records are copied");
+  } else {
+    session.out.failure(
+        name,
+        fmt::format("{} offsets are neither in the topic nor in the archive; all others are copied", lost));
+  }
   TRIBUTARY_TRY(change_records(session, name, removal_of(link)));
   return {};
 }
@@ -197,13 +205,17 @@ Status finish_replay(Session& session, const std::string& name, size_t partition
 
 Status replay(Session& session, const ReplayOptions& options) {
   if (options.topic == options.into) return fail(Errc::kInvalidArgument, "--into must be another topic");
-  TRIBUTARY_ASSIGN(const ReplaySpan span, span_of(session, options));
+  TRIBUTARY_ASSIGN(ReplaySpan span, span_of(session, options));
   TRIBUTARY_ASSIGN(const Metadata metadata, find_topics(session, {options.topic}, false));
   Metadata chosen = metadata;
   keep_partitions(session, chosen, options.partitions);
-  TRIBUTARY_ASSIGN(const auto parts, find_parts(session, chosen, span));
+  TRIBUTARY_ASSIGN(auto parts, find_parts(session, chosen, span));
+  // Without a time to begin with, the archive could add years of records.
+  if (!options.from.empty() && !session.out.failed() && std::ranges::any_of(parts, &ReplayPart::is_cut)) {
+    span.reach = Reach::kWholeArchive;
+    TRIBUTARY_ASSIGN(parts, add_archived(session, chosen, span, parts));
+  }
   if (session.out.failed()) return {};
-  if (span.reach == Reach::kWholeArchive) TRIBUTARY_TRY(note_archived(session, chosen, parts));
   const std::string name = name_for(session, options);
   if (!options.dry_run) {
     TRIBUTARY_ASSIGN(const bool begun, begin_replay(session, name, options, metadata, span));

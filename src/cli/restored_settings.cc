@@ -5,28 +5,29 @@
 #include <algorithm>
 
 #include "archives.h"
+#include "links.h"
 
 namespace tributary::cli {
 namespace {
-
-const ConfigResource kAllBrokers{ConfigResource::Type::kBroker, ""};
 
 std::string text_in(const Json& item, const char* field) {
   const Json value = item.value(field, Json());
   return value.is_string() ? value.get<std::string>() : "";
 }
 
+// Returns what a broker has in its files or was given at run time, under this name or a synonym.
+Result<std::optional<ConfigEntry>> own_value(Session& session, const ConfigResource& broker,
+                                             const std::string& name) {
+  TRIBUTARY_ASSIGN(const auto described, describe_configs(session, {broker}, {name}));
+  const ConfigEntries& entries = described.front();
+  return entries.empty() || entries.front().is_default() ? std::nullopt : std::optional(entries.front());
+}
+
 // Each has a request of its own, so that one that is refused does not hold up the others.
-Status restore_setting(Session& session, const ConfigChange& change, const ConfigEntries& present,
-                       Commitment commitment) {
-  if (const auto own = std::ranges::find(present, change.name, &ConfigEntry::name); own != present.end()) {
-    if (own->value != change.value)
-      session.out.note(fmt::format("{} stays {} here; the archived cluster had {}", change.name,
-                                   shown_value(*own), change.value));
-    return {};
-  }
+Status set_for_all(Session& session, const ConfigChange& change, Commitment commitment) {
   std::vector<ConfigOutcome> outcomes;
-  TRIBUTARY_TRY(change_configs(session.cluster(), {kAllBrokers}, {change}, commitment, outcomes));
+  TRIBUTARY_TRY(change_configs(session.cluster(), {{ConfigResource::Type::kBroker, ""}}, {change}, commitment,
+                               outcomes));
   for (const ConfigOutcome& outcome : outcomes) {
     if (outcome.error != wire::ErrorCode::kNone) {
       session.out.failure(change.name, outcome.error, outcome.message);
@@ -39,27 +40,47 @@ Status restore_setting(Session& session, const ConfigChange& change, const Confi
   return {};
 }
 
+// Topics that are here already may rely on the defaults: a shorter retention would delete their records.
+Status restore_configs(Session& session, const std::vector<ConfigChange>& changes, Commitment commitment) {
+  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::nullopt));
+  const bool has_topics = std::ranges::any_of(
+      metadata.topics, [](const TopicInfo& topic) { return !topic.name.starts_with("__"); });
+  TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
+  if (brokers.empty()) return fail(Errc::kBusy, "the cluster lists no broker");
+  for (const ConfigChange& change : changes) {
+    TRIBUTARY_ASSIGN(const auto own, own_value(session, brokers.front(), change.name));
+    if (own && own->value == change.value) continue;
+    if (!own && !has_topics) {
+      TRIBUTARY_TRY(set_for_all(session, change, commitment));
+    } else {
+      session.out.note(fmt::format("{}={} is not restored, because this cluster has {}", change.name,
+                                   change.value, own ? "its own value" : "topics already"));
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Status restore_settings(Session& session, const std::string& cluster, Commitment commitment) {
-  TRIBUTARY_ASSIGN(const Json items, read_archived_settings(session, cluster));
-  if (items.empty()) return {};
-  TRIBUTARY_ASSIGN(const auto present, describe_configs(session, {kAllBrokers}, {}));
-  size_t others = 0;
-  for (const Json& item : items) {
-    if (item["type"] != "config") {
-      ++others;
-      continue;
-    }
-    const ConfigChange change{ConfigOperation::kSet, text_in(item, "name"), text_in(item, "value")};
-    TRIBUTARY_TRY(restore_setting(session, change, present.front(), commitment));
+  const auto items = read_archived_settings(session, cluster);
+  if (!items && items.error().code == Errc::kCancelled) return tl::unexpected<Error>(items.error());
+  if (!items) {
+    session.out.failure("the settings of the brokers are not restored, so check the topics' retention",
+                        items.error().message);
+    return {};
   }
-  if (others > 0)
+  std::vector<ConfigChange> changes;
+  for (const Json& item : *items) {
+    if (item["type"] == "config")
+      changes.push_back({ConfigOperation::kSet, text_in(item, "name"), text_in(item, "value")});
+  }
+  if (items->size() > changes.size())
     session.out.note(fmt::format(
         "{} users, quotas and access rules are not restored, because these brokers do not enforce "
         "them; save them with 'tributary archive settings --cluster {} --output json > FILE'",
-        others, cluster));
-  return {};
+        items->size() - changes.size(), cluster));
+  return changes.empty() ? Status{} : restore_configs(session, changes, commitment);
 }
 
 }  // namespace tributary::cli

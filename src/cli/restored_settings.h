@@ -6,7 +6,8 @@
 
 namespace tributary::cli {
 
-// Settings that this cluster has already stay as they are. Remarks tell what was set, and what cannot be.
+// Changes nothing if this cluster has topics, and no setting for which it has a value of its own. Remarks
+// tell what was set, and what was not.
 Status restore_settings(Session& session, const std::string& cluster, Commitment commitment);
 
 }  // namespace tributary::cli

@@ -38,6 +38,7 @@ Result<GatherFlow> GatherFlow::make(const FlowDefinition& definition) {
   flow.end = definition.end;
   flow.timestamps = definition.timestamps;
   flow.lost = definition.lost;
+  flow.archive = definition.archive;
   return flow;
 }
 
@@ -151,7 +152,10 @@ FetchAction GatherSource::on_source_offsets(Offset start, Offset end, Offset at_
     go_on_from(end, kNoLeaderEpoch);
     return {Kind::kBackOff, -1, why};
   }
-  if (next_ >= start) return {};
+  return next_ >= start ? FetchAction{} : skip_to(start);
+}
+
+FetchAction GatherSource::skip_to(Offset start) {
   const std::string why =
       fmt::format("the source deleted offsets {} to {} before they were read", next_, start - 1);
   if (flow_->lost == Lost::kStop) return fail(why);
@@ -160,12 +164,18 @@ FetchAction GatherSource::on_source_offsets(Offset start, Offset end, Offset at_
   return {Kind::kBackOff, -1, why};
 }
 
-FetchAction GatherSource::refused(ErrorCode code) {
-  const std::string why = fmt::format("the source answers {}", wire::error_name(code));
-  if (code != ErrorCode::kOffsetOutOfRange) return {Kind::kBackOff, -1, why};
-  if (fetch_from_ == next_) return {Kind::kAskOffsets, -1, why};
-  fetch_from_ = next_;  // the batches before it have been deleted
-  return {};
+FetchAction GatherSource::refused(const Answer& answer) {
+  const std::string why = fmt::format("the source answers {}", wire::error_name(answer.error_code));
+  if (answer.error_code != ErrorCode::kOffsetOutOfRange) return {Kind::kBackOff, -1, why};
+  if (fetch_from_ != next_) {  // the batches before it have been deleted, so they are not asked for again
+    fetch_from_ = next_;
+    has_seen_ = true;
+    return {};
+  }
+  // An archive can have gaps. The answer then tells where the records go on.
+  if (flow_->archive && answer.log_start_offset > next_)
+    return skip_to(std::min(answer.log_start_offset, end_));
+  return {Kind::kAskOffsets, -1, why};
 }
 
 // Gathered records cannot be removed. The source continues where the logs diverge, and reads the new records.
@@ -182,7 +192,7 @@ FetchAction GatherSource::go_back(const wire::FetchResponse::EpochEndOffset& div
 // ---- what came
 
 FetchAction GatherSource::on_answer(const Answer& answer) {
-  if (answer.error_code != ErrorCode::kNone) return refused(answer.error_code);
+  if (answer.error_code != ErrorCode::kNone) return refused(answer);
   if (answer.diverging_epoch.end_offset >= 0) return go_back(answer.diverging_epoch);
   source_end_ = answer.last_stable_offset >= 0 ? answer.last_stable_offset : answer.high_watermark;
   source_start_ = answer.log_start_offset;

@@ -2,6 +2,7 @@
 
 #include "log_impl.h"
 #include "log_validator.h"
+#include "producer_snapshot.h"
 
 namespace tributary::storage {
 
@@ -85,7 +86,9 @@ Status Log::Impl::append_as_follower(ByteView batches, LeaderEpoch newest) {
     if (views.empty() && staged.empty() && start_offset == end_offset && header.base_offset < next &&
         header.last_offset >= next) {
       // The leader's log may begin within a batch (DeleteRecords): of an empty log that one is the first.
+      const auto known = encode_snapshot(producers, {});
       TRIBUTARY_TRY(truncate_fully_and_start_at(header.base_offset));
+      TRIBUTARY_TRY(take_producers(known));
       next = header.base_offset;
     }
     if (header.base_offset < next) {

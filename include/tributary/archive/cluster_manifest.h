@@ -1,7 +1,7 @@
-// The settings of a cluster (control/describe_settings.h) are stored whenever they have changed. The offset
-// is that of the metadata log, so the highest one counts:
+// The settings of a cluster (control/describe_settings.h) are stored whenever they have changed, under a name
+// that is never used again. The newest one counts:
 //
-//   CLUSTER/settings-OFFSET-UNIQUE.json
+//   CLUSTER/settings-TIME-UNIQUE.json
 #pragma once
 #include <string>
 
@@ -10,9 +10,24 @@
 
 namespace tributary::archive {
 
-Status store_cluster(ObjectStore& store, const std::string& cluster_id, Offset offset, uint64_t unique,
-                     std::string_view description);
 // Returns the newest description, or an empty array if there is none.
 Result<std::string> read_cluster(ObjectStore& store, const std::string& cluster_id);
+
+// Each broker has one of these. Blocks; one thread at a time.
+class ClusterManifest {
+ public:
+  ClusterManifest(ObjectStore& store, std::string cluster_id)
+      : store_(store), cluster_id_(std::move(cluster_id)) {}
+
+  // Stores the description unless it is the newest one there. While it stays the same, the store is asked
+  // only now and then: another broker may have stored one that this one never saw.
+  Status keep(std::string description, TimestampMs now, uint64_t unique);
+
+ private:
+  ObjectStore& store_;
+  const std::string cluster_id_;
+  std::string stored_;
+  TimestampMs compared_ = 0;
+};
 
 }  // namespace tributary::archive

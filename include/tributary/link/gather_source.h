@@ -31,6 +31,7 @@ struct GatherFlow {
   std::optional<TimestampMs> end;
   Timestamps timestamps = Timestamps::kKeep;
   Lost lost = Lost::kStop;
+  bool archive = false;
 };
 
 // The counters of one flow on one shard. Records that are read again after a failed write count again.
@@ -105,7 +106,8 @@ class GatherSource final : public SourceTarget {
  private:
   void go_on_from(Offset next, LeaderEpoch epoch);
   replica::FetchAction fail(std::string why);
-  replica::FetchAction refused(wire::ErrorCode code);
+  replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
+  replica::FetchAction skip_to(Offset start);
   replica::FetchAction go_back(const wire::FetchResponse::EpochEndOffset& diverged);
   bool is_done() const { return flow_->end == done_until_ || (end_ >= 0 && next_ >= end_); }
   replica::FetchAction go_on();

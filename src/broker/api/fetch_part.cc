@@ -179,6 +179,10 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
   if (!found) {
     item.answer.error_code = found.error().code == Errc::kOutOfRange ? ErrorCode::kOffsetOutOfRange
                                                                      : ErrorCode::kKafkaStorageError;
+    if (item.has_old_records && terms_.reach == replica::ArchiveReach::kWhole) {
+      item.has_old_records = false;
+      item.answer.log_start_offset = here.archive().old_records().end_of_gap(partition, from);
+    }
     answer_now_ = true;
     return;
   }

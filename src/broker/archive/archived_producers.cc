@@ -16,15 +16,18 @@ void find_archived_producers(Shard& shard, const replica::Partition& partition, 
   if (cache == nullptr || !partition.log().config().remote_storage || start == 0) return done({});
   const archive::PartitionAddress address{shard.context().cluster_id, partition.name().topic,
                                           partition.topic_id(), partition.name().partition};
-  const std::function take = [&shard, address, done](const Result<std::vector<uint8_t>>& found) {
-    if (!found && shard.context().storage_log.allow(shard.now_ns()))
+  const auto is_over = std::make_shared<std::atomic<bool>>(false);
+  const std::function take = [address, done, is_over](const Result<std::vector<uint8_t>>& found) {
+    *is_over = true;
+    if (!found)
       spdlog::warn("{}-{}: this new replica starts without the producers that only the archive knows: {}",
                    address.topic, address.partition, found.error().message);
     done(found.value_or(std::vector<uint8_t>{}));
   };
-  cache->run([&shard, cache, address, start,
-              once = within(shard, kPatienceForProducers, take,
-                            fail(Errc::kIo, "the store did not answer in time"))] {
+  const auto once =
+      within(shard, kPatienceForProducers, take, fail(Errc::kIo, "the store did not answer in time"));
+  cache->run([&shard, cache, address, start, is_over, once] {
+    if (*is_over) return;
     shard.post([once, found = archive::read_producers(cache->store(), address, start)] { once(found); });
   });
 }

@@ -7,7 +7,6 @@
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
-#include "tributary/archive/cluster_manifest.h"
 #include "tributary/archive/succession.h"
 #include "tributary/base/random.h"
 #include "tributary/control/describe_settings.h"
@@ -153,8 +152,9 @@ Result<bool> Archiver::store(const ArchivePlace& place, ArchiveTask& task) {
           place, task.address, object,
           {task.complete, records->next >= task.seen_end ? task.seen : task.complete});
     stored_objects_.add();
-    stored_bytes_.add(records->bytes.size());
-    (void)throttle_.delay_ns(records->bytes.size(), context_.clock.monotonic_ns());
+    const size_t sent = records->bytes.size() + records->txn_index.size() + records->producers.size();
+    stored_bytes_.add(sent);
+    (void)throttle_.delay_ns(sent, context_.clock.monotonic_ns());
   }
   const size_t bytes = records->bytes.size();
   shard.post([&shard, place, next = records->next, bytes] { shard.archive().on_stored(place, next, bytes); });
@@ -182,14 +182,9 @@ Status Archiver::store_manifest(const ArchiveTask& task) {
 
 Status Archiver::store_cluster(const control::Image& image) {
   const std::unique_lock lock(cluster_mutex_, std::try_to_lock);  // otherwise another thread is storing it
-  if (!lock || image.offset() <= cluster_offset_) return {};
-  std::string described = control::describe_settings(image);
-  if (described != cluster_)
-    TRIBUTARY_TRY(archive::store_cluster(store_, context_.cluster_id, image.offset(),
-                                         Random::from_system().next(), described));
-  cluster_ = std::move(described);
-  cluster_offset_ = image.offset();
-  return {};
+  if (!lock) return {};
+  return cluster_.keep(control::describe_settings(image), context_.clock.wall_ms(),
+                       Random::from_system().next());
 }
 
 void Archiver::note_success() {

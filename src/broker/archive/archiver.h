@@ -13,7 +13,7 @@
 
 #include "archive/archive_context.h"
 #include "archive/shard_archive.h"
-#include "tributary/archive/object_store.h"
+#include "tributary/archive/cluster_manifest.h"
 #include "tributary/base/metrics.h"
 #include "tributary/net/io_throttle.h"
 
@@ -21,7 +21,8 @@ namespace tributary::broker {
 
 class Archiver {
  public:
-  Archiver(ArchiveContext& context, archive::ObjectStore& store) : context_(context), store_(store) {}
+  Archiver(ArchiveContext& context, archive::ObjectStore& store)
+      : context_(context), store_(store), cluster_(store, context.cluster_id) {}
 
   void start(int threads);                 // to be called when the shards run
   void stop();                             // while they still run
@@ -55,9 +56,8 @@ class Archiver {
   std::map<Uuid, archive::TopicManifest> manifests_;  // that this broker has stored
   std::string fault_;
   int failed_in_a_row_ = 0;
-  std::mutex cluster_mutex_;    // guards the next two, also while they are being stored
-  Offset cluster_offset_ = -1;  // of the newest metadata that was looked at
-  std::string cluster_;         // its description, as the store has it
+  std::mutex cluster_mutex_;
+  archive::ClusterManifest cluster_;  // guarded by its own mutex, also while it waits for the store
   Counter stored_bytes_, stored_objects_, failures_;
   std::vector<std::jthread> threads_;
 };

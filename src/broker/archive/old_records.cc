@@ -154,6 +154,13 @@ Offset OldRecords::first_readable(const replica::Partition& partition, Reach rea
   return std::min(std::max(first->from, is_whole ? 0 : timeline.within_bytes), log_start);
 }
 
+Offset OldRecords::end_of_gap(const replica::Partition& partition, Offset offset) const {
+  const auto known = partitions_.find({partition.topic_id(), partition.name().partition});
+  if (known == partitions_.end() || !known->second.timeline) return offset;
+  const archive::Piece* next = known->second.timeline->find(offset);
+  return std::max(offset, std::min(next == nullptr ? INT64_MAX : next->from, known->second.log_start));
+}
+
 void OldRecords::note_gap(const replica::Partition& partition, Offset from, Offset until) {
   if (from < until && shard_.context().storage_log.allow(shard_.now_ns()))
     spdlog::error("{}-{}: the archive does not have offsets {} to {}, consumers skip them",
@@ -167,7 +174,9 @@ Result<std::optional<storage::ReadPlan>> OldRecords::plan_read(const replica::Pa
   const Offset log_start = partition.log().start_offset();
   TRIBUTARY_ASSIGN(const TimelinePtr timeline, timeline_of(partition, ready));
   if (!timeline) return std::nullopt;
-  if (request.offset < first_readable(partition, reach, *timeline))
+  // Whoever reads the whole archive decides what to do about a gap, and counts it.
+  const bool is_lost = reach == Reach::kWhole && end_of_gap(partition, request.offset) > request.offset;
+  if (is_lost || request.offset < first_readable(partition, reach, *timeline))
     return fail(Errc::kOutOfRange, fmt::format("offset {} is no longer kept", request.offset));
   ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
   const auto loaded = [this, ready,

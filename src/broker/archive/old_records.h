@@ -31,6 +31,8 @@ class OldRecords {
   Result<std::optional<storage::ReadPlan>> plan_read(const replica::Partition& partition, Reach reach,
                                                      const storage::ReadRequest& request,
                                                      const std::function<void()>& ready);
+  // Returns where the records go on if the archive is known to lack `offset`, and otherwise `offset`.
+  Offset end_of_gap(const replica::Partition& partition, Offset offset) const;
   // `done` is called here, with the first offset that can be read.
   void find_start(const replica::Partition& partition, Reach reach, std::function<void(Result<Offset>)> done);
   // `done` is called here, with the first record from `timestamp` on that is below the log start, or with

@@ -1,6 +1,7 @@
 // An object store in memory, which tests can let fail.
 #pragma once
 #include <algorithm>
+#include <atomic>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -37,6 +38,7 @@ class MemoryStore final : public ObjectStore {
                                 part.begin() + static_cast<ptrdiff_t>(std::min<size_t>(size, part.size())));
   }
   Result<Listing> list(const ListRequest& request) override {
+    hangs_.wait(true);
     const std::lock_guard lock(mutex_);
     ++lists_;
     if (fault_) return tl::unexpected<Error>(*fault_);
@@ -71,6 +73,11 @@ class MemoryStore final : public ObjectStore {
     const std::lock_guard lock(mutex_);
     fault_ = std::move(fault);
   }
+  // Listings do not return until this is taken back.
+  void set_hanging(bool hangs) {
+    hangs_ = hangs;
+    hangs_.notify_all();
+  }
   void set_page(size_t keys) { page_ = keys; }
   // Objects with this in their keys cannot be removed.
   void set_locked(std::string part) { locked_ = std::move(part); }
@@ -91,6 +98,7 @@ class MemoryStore final : public ObjectStore {
   mutable std::mutex mutex_;
   std::map<std::string, std::vector<uint8_t>> objects_;
   std::optional<Error> fault_;
+  std::atomic<bool> hangs_ = false;
   std::string locked_;
   size_t page_ = 3;
   int puts_ = 0, lists_ = 0;

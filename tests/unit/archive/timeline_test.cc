@@ -79,6 +79,20 @@ TEST(Timeline, Producers_AreThoseBesideTheLastRecordBeforeTheLog) {
   EXPECT_EQ(read(31), "");
 }
 
+TEST(Timeline, Producers_AreFoundWithoutListingAllObjects) {
+  constexpr Offset kEach = 50'000, kObjects = 300;
+  test::MemoryStore store;
+  const PartitionAddress address{"cluster", "t", {}, 0};
+  SegmentObject last;
+  for (Offset first = 0; first < kObjects * kEach; first += kEach) {
+    last = object(first, first + kEach, 0);
+    ASSERT_TRUE(store.put(address.prefix() + last.name(), {}));
+  }
+  ASSERT_TRUE(store.put(address.prefix() + last.snapshot_name(), as_bytes("idle")));
+  EXPECT_EQ(as_text(read_producers(store, address, last.next).value()), "idle");
+  EXPECT_LT(store.lists(), 5);
+}
+
 TEST(Timeline, SameRecordsTwice_CountOnce) {
   EXPECT_EQ(ranges({object(0, 10, 1), object(0, 25, 1), object(10, 20, 1), object(20, 30, 1)}),
             (std::vector<Range>{{0, 10, 1}, {10, 25, 1}, {25, 30, 1}}));

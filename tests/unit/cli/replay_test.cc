@@ -66,12 +66,13 @@ class Replay : public testing::Test {
 
 TEST_F(Replay, RecordsThatOnlyTheArchiveHas_AreCounted) {
   EXPECT_EQ(remarks("2026-12-20T10:00:00Z"),
-            "the topic no longer has 30 of these offsets; they come from the archive\n");
+            "the topic no longer has 30 of these offsets; the brokers read them from the archive\n");
 }
 
 TEST_F(Replay, SpanThatTheDisksHave_NeedsNoArchive) {
   found_ = 60;
   EXPECT_EQ(remarks("2026-12-20T10:00:00Z"), "");
+  EXPECT_FALSE(has_asked_the_archive_);
 }
 
 TEST_F(Replay, WithoutATimeToBeginWith_TheBackupIsNotRead) {

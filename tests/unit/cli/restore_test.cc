@@ -11,6 +11,7 @@ namespace {
 
 using wire::ApiKey;
 
+constexpr int8_t kFromFile = 4, kByDefault = 5;
 constexpr std::string_view kTopics = R"({"items": ["t"]})";
 constexpr std::string_view kTopic = R"({"items": [
     {"topic_id": "old", "partitions": 1, "stored_until_ms": 1700000000000, "deleted_ms": 1700000500000},
@@ -26,14 +27,14 @@ class RestoreDryRun : public testing::Test {
     broker_.serve(ApiKey::kDescribeConfigs, 1, 4, [](int16_t version, wire::Reader& in, wire::Writer& out) {
       wire::DescribeConfigsRequest request;
       EXPECT_TRUE(request.decode(in, version));
-      const auto& keys = request.resources.at(0).configuration_keys;
-      const std::string_view key = keys && !keys->empty() ? keys->at(0) : "min.insync.replicas";
+      const std::string_view key = request.resources.at(0).configuration_keys->at(0);
       wire::DescribeConfigsResponse response;
       auto& result = response.results.emplace_back();
       result.resource_type = request.resources.at(0).resource_type;
       result.resource_name = request.resources.at(0).resource_name;
       auto& config = result.configs.emplace_back();
       config.name = key;
+      config.config_source = key == "min.insync.replicas" ? kFromFile : kByDefault;
       config.value = key.ends_with("/t")           ? kTopic
                      : key.ends_with("/@settings") ? kSettings
                      : key.ends_with("/")          ? kTopics
@@ -60,10 +61,10 @@ class RestoreDryRun : public testing::Test {
                     response.encode(out, version);
                     return true;
                   });
-    broker_.start();
   }
 
   Json run(RestoreOptions options) {
+    broker_.start();
     Session session;
     session.options.output = "json";
     options.cluster = "lost";
@@ -98,9 +99,26 @@ TEST_F(RestoreDryRun, WholeCluster_TellsWhatBecomesOfItsSettings) {
   options.all = true;
   run(options);
   for (const char* remark : {"all brokers would get log.retention.ms=-1",
-                             "min.insync.replicas stays 1 here; the archived cluster had 2",
+                             "min.insync.replicas=2 is not restored, because this cluster has its own value",
                              "2 users, quotas and access rules are not restored"})
     EXPECT_NE(remarks_.find(remark), std::string::npos) << remarks_;
+}
+
+TEST_F(RestoreDryRun, ClusterWithTopics_KeepsItsDefaults) {
+  broker_.serve(ApiKey::kMetadata, 0, 12, [this](int16_t version, wire::Reader&, wire::Writer& out) {
+    wire::MetadataResponse response;
+    response.controller_id = 1;
+    response.brokers.push_back({1, "127.0.0.1", broker_.address().port, std::nullopt, {}});
+    response.topics.emplace_back().name = "own";
+    response.encode(out, version);
+    return true;
+  });
+  RestoreOptions options;
+  options.all = true;
+  run(options);
+  EXPECT_NE(remarks_.find("log.retention.ms=-1 is not restored, because this cluster has topics already"),
+            std::string::npos)
+      << remarks_;
 }
 
 TEST_F(RestoreDryRun, ChosenSpan_EndsBeforeTheRecordsDo) {

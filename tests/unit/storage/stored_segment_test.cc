@@ -97,6 +97,19 @@ TEST(ProducersOfAnArchive, LogThatStartsLater_KnowsThoseThatItsBatchesDoNotShow)
   EXPECT_EQ(repeated->first_offset, 0);
 }
 
+TEST(ProducersOfAnArchive, LogThatStartsWithinABatch_KeepsThem) {
+  MemoryFileSystem old_disk, new_disk;
+  const auto leader = open_log(options_for(old_disk)), replica = open_log(options_for(new_disk));
+  ASSERT_TRUE(append(*leader, make_batch({.producer_id = 1})));
+  ASSERT_TRUE(append(*leader, make_batch({.records = 3})));
+  ASSERT_TRUE(replica->truncate_fully_and_start_at(2));
+  ASSERT_TRUE(replica->take_producers(leader->producer_snapshot()));
+  const auto fetched = read_from(*leader, 2);
+  ASSERT_TRUE(replica->append_as_follower(fetched.value().bytes));
+  ASSERT_TRUE(replica->write_staged());
+  EXPECT_EQ(replica->producer_count(), 1u);
+}
+
 TEST(ProducersOfAnArchive, DamagedSnapshot_IsRefused) {
   MemoryFileSystem disk;
   const auto log = open_log(options_for(disk));

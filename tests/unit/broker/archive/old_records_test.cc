@@ -70,6 +70,36 @@ class OldRecordsTest : public ArchiveTest {
                  .base_offset == common_end;
     }));
   }
+  void lose_object(Offset first) {
+    for (const auto& [key, content] : store_.objects()) {
+      if (key.find(fmt::format("/{:020}-", first)) == std::string::npos) continue;
+      ASSERT_TRUE(store_.remove(key));
+    }
+  }
+  // Copies `t` into `again`, and returns the timestamps of the copy.
+  static std::vector<TimestampMs> replay(RunningBroker& broker, TimestampMs from, TimestampMs until) {
+    Client client = broker.client();
+    const Topic again = create_topic(client, "again", 1, {{"retention.ms", "-1"}});
+    const std::string link = fmt::format(
+        R"({{"bootstrap": "127.0.0.1:{}", "flows": [{{"topics": "t", "mode": "gather", "into": "again",
+            "archive": true, "lost": "gap", "start": "{}", "end": "{}"}}]}})",
+        broker.port(), to_rfc3339(from), to_rfc3339(until));
+    set_configs(client, kBrokerConfigs, "", {{"tributary.link.replay", link}});
+    wire::DescribeConfigsRequest report;
+    report.resources.push_back({kBrokerConfigs, "1", {{"tributary.links"}}, {}});
+    EXPECT_TRUE(eventually([&] {
+      const auto reply = client.call<wire::DescribeConfigsResponse>(report, 4);
+      return reply->results.at(0).configs.at(0).value->find(R"("state":"done")") != std::string_view::npos;
+    }));
+    std::vector<TimestampMs> found;
+    const auto reply = client.call<wire::FetchResponse>(fetch_request(again), 17);
+    for (ByteView rest = only_partition(reply)->records.value_or(ByteView{}); !rest.empty();) {
+      const auto batch = wire::BatchView::parse(rest);
+      if (!batch->is_control()) found.insert(found.end(), {batch->base_timestamp(), batch->max_timestamp()});
+      rest = rest.subspan(batch->size());
+    }
+    return found;
+  }
   static auto delete_records(Client& client, Offset before) {
     wire::DeleteRecordsRequest request;
     request.timeout_ms = 20'000;
@@ -151,10 +181,11 @@ TEST_P(OldRecordsTest, EpochsThatHaveLeftTheDisk_EndWhereTheyDid) {
   EXPECT_EQ(end_of_epoch(client, 0), std::pair(0, Offset{10}));
   EXPECT_EQ(end_of_epoch(client, 1), std::pair(1, Offset{12}));
   EXPECT_EQ(end_of_epoch(client, 3), std::pair(3, Offset{16}));
-  store_.set_fault(Error{Errc::kIo, "out of order"});
   broker.restart();
+  store_.set_hanging(true);
   Client again = broker.client();
-  EXPECT_EQ(end_of_epoch(again, 0), std::pair(0, Offset{16})) << "no consumer goes back";
+  EXPECT_EQ(end_of_epoch(again, 0), std::pair(0, Offset{16})) << "no consumer waits for long, or goes back";
+  store_.set_hanging(false);
 }
 
 TEST_P(OldRecordsTest, LastObjectThatIsMissing_IsSkipped) {
@@ -163,10 +194,7 @@ TEST_P(OldRecordsTest, LastObjectThatIsMissing_IsSkipped) {
   const Topic topic = fill(client);
   ASSERT_TRUE(has_left(client, 10));
   set_configs(client, kTopicConfigs, "t", {{"local.retention.ms", "-2"}});
-  for (const auto& [key, content] : store_.objects())
-    if (key.ends_with(".log") && key.find("/00000000000000000008-") != std::string::npos) {
-      ASSERT_TRUE(store_.remove(key));
-    }
+  lose_object(8);
   ASSERT_EQ(produce(client, topic).base_offset, 10);
   EXPECT_EQ(fetch_offsets(client, topic, {.offset = 8, .max_wait_ms = 20'000}), std::vector<int64_t>{10});
 }
@@ -183,24 +211,24 @@ TEST_P(OldRecordsTest, Replay_ReadsATopicThatIsOnlyBackedUp) {
   set_configs(client, kTopicConfigs, "t", {{"retention.ms", "1"}});
   ASSERT_TRUE(has_left(client, 10));
   EXPECT_EQ(list(client, kEarliest).offset, 10) << "consumers do not see the backup";
-  const Topic again = create_topic(client, "again", 1, {{"retention.ms", "-1"}});
-  const std::string link = fmt::format(
-      R"({{"bootstrap": "127.0.0.1:{}", "flows": [{{"topics": "t", "mode": "gather", "into": "again",
-          "archive": true, "start": "{}", "end": "{}"}}]}})",
-      broker.port(), to_rfc3339(kBegin + kMinute), to_rfc3339(kBegin + 4 * kMinute));
-  set_configs(client, kBrokerConfigs, "", {{"tributary.link.replay", link}});
-  const auto times = [&] {
-    std::vector<TimestampMs> found;
-    const auto reply = client.call<wire::FetchResponse>(fetch_request(again), 17);
-    for (ByteView rest = only_partition(reply)->records.value_or(ByteView{}); !rest.empty();) {
-      const auto batch = wire::BatchView::parse(rest);
-      if (!batch->is_control()) found.insert(found.end(), {batch->base_timestamp(), batch->max_timestamp()});
-      rest = rest.subspan(batch->size());
-    }
-    return found;
-  };
-  ASSERT_TRUE(eventually([&] { return !times().empty() && times().back() == kBegin + 3 * kMinute + 1; }));
-  EXPECT_EQ(times().front(), kBegin + kMinute);
+  const auto times = replay(broker, kBegin + kMinute, kBegin + 4 * kMinute);
+  ASSERT_FALSE(times.empty());
+  EXPECT_EQ(times.front(), kBegin + kMinute);
+  EXPECT_EQ(times.back(), kBegin + 3 * kMinute + 1);
+}
+
+// It begins within the oldest batch that is left, and the log has no record behind the last gap.
+TEST_P(OldRecordsTest, Replay_CountsWhatTheArchiveLacks) {
+  RunningBroker broker(settings_, archive());
+  Client client = broker.client();
+  fill(client);
+  ASSERT_TRUE(has_left(client, 10));
+  for (const Offset first : {0, 4, 8}) lose_object(first);
+  const auto times = replay(broker, kBegin + kMinute + 1, kBegin + 10 * kMinute);
+  ASSERT_FALSE(times.empty());
+  EXPECT_EQ(times.front(), kBegin + kMinute + 1);
+  EXPECT_EQ(times.back(), kBegin + 3 * kMinute + 1);
+  EXPECT_EQ(broker.metric("tributary_link_lost_offsets_total"), 4);
 }
 
 TEST_P(OldRecordsTest, StoreThatFails_NothingIsDeletedHere) {
