@@ -23,6 +23,7 @@ void QuorumRun::note_leader(QuorumNode& node) {
                             raw(epoch)));
   if (!first) return;
   seen(QuorumSeen::kLeaders);
+  if (profile_.splits && !world_.healing) disturb_new_leader(node);
   if (node.raft().describe(0).nodes.size() == 1) seen(QuorumSeen::kSoleLeaders);
   trace(fmt::format("node {} leads epoch {} from {}", raw(node.id()), raw(epoch), node.raft().end_offset()));
   // Whatever older leaders committed. A newer one may exist already.

@@ -107,6 +107,27 @@ void QuorumRun::cut_link() {
   if (random_.one_in(2)) cut_until_[{to, from}] = cut_until_[{from, to}];
 }
 
+// Mends all links, and cuts those between these nodes and the others.
+void QuorumRun::split(const std::vector<NodeId>& side) {
+  const int64_t until = now() + 200 + static_cast<int64_t>(random_.below(400));
+  cut_until_.clear();
+  for (const auto& other : nodes_) {
+    if (std::ranges::find(side, other->id()) != side.end()) continue;
+    for (const NodeId one : side) cut_until_[{one, other->id()}] = cut_until_[{other->id(), one}] = until;
+  }
+}
+
+// Leaves the leader with one other node, and asks it for changes while it may have committed nothing yet.
+void QuorumRun::disturb_new_leader(const QuorumNode& leader) {
+  if (random_.one_in(2)) return;
+  split({leader.id(), any_node().id()});
+  for (int64_t delay = 5; delay < 50; delay += 5) {
+    after(delay, [this] {
+      if (!world_.healing) change_voters();
+    });
+  }
+}
+
 // The voter whose disk is gone, if there is one.
 std::optional<quorum::Voter> QuorumRun::lost_voter(const std::vector<quorum::Voter>& voters) const {
   for (const quorum::Voter& voter : voters) {
@@ -154,7 +175,19 @@ void QuorumRun::change_voters() {
     add.ack_when_committed = random_.one_in(2);
     request = add;
   }
+  if (profile_.splits && random_.one_in(2))
+    return send_lonely_change(*leader, quorum::pack(request), removes, id);
   send_change(*leader, quorum::pack(request), removes, id);
+}
+
+// If the leader writes the change, it is cut off before anybody fetches it.
+void QuorumRun::send_lonely_change(QuorumNode& leader, const quorum::Frame& request, bool removes,
+                                   NodeId id) {
+  const auto cuts = cut_until_;
+  const Offset end = leader.raft().end_offset();
+  split({leader.id()});
+  send_change(leader, request, removes, id);
+  if (!leader.is_up() || leader.raft().end_offset() == end) cut_until_ = cuts;
 }
 
 void QuorumRun::send_change(QuorumNode& leader, const quorum::Frame& request, bool removes, NodeId id) {

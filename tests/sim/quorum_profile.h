@@ -35,6 +35,13 @@ struct QuorumProfile {
              .max_wait_ms = 30};
   }
 
+  // Two leaders can change the voters in ways that do not overlap only if their number is even.
+  void aim_at_voter_changes() {
+    founders = 4;
+    voter_change = 100;
+    splits = true;
+  }
+
   size_t founders, others;
   int64_t segment_bytes, retention_bytes;
   Offset snapshot_every;
@@ -46,6 +53,8 @@ struct QuorumProfile {
       voter_change, move, disk_lost;
   // One in so many messages; 0: never.
   uint64_t lost, late, repeated;
+  // The network splits when a leader is elected or changes the voters, and the operator does not wait for it.
+  bool splits = false;
 
  private:
   static uint64_t odds(Random& random, uint64_t usual) {

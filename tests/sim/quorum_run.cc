@@ -77,8 +77,8 @@ int64_t QuorumRun::latency() {
 }
 
 bool QuorumRun::is_cut(NodeId from, NodeId to) const {
-  const auto cut = cut_until_.find({from, to});
-  return cut != cut_until_.end() && cut->second > now();
+  const auto until = cut_until_.find({from, to});
+  return until != cut_until_.end() && until->second > now();
 }
 
 bool QuorumRun::is_lost(const QuorumNode& from, const QuorumNode& to) {

@@ -41,6 +41,7 @@ class QuorumRun : public SimPart {
   std::vector<Endpoint> bootstrap_for(const QuorumNode& node) const;
   void send(QuorumNode& from, uint64_t id, const Endpoint& to, const quorum::Frame& request);
   int64_t latency();
+  void cut(NodeId from, NodeId to, int64_t milliseconds) { cut_until_[{from, to}] = now() + milliseconds; }
   bool is_cut(NodeId from, NodeId to) const;
   bool is_lost(const QuorumNode& from, const QuorumNode& to);
   QuorumNode& node_of(NodeId id) { return *nodes_[static_cast<size_t>(raw(id)) - 1]; }
@@ -84,8 +85,11 @@ class QuorumRun : public SimPart {
   // quorum_faults.cc
   void play_faults();
   void cut_link();
+  void split(const std::vector<NodeId>& side);
+  void disturb_new_leader(const QuorumNode& leader);
   void change_voters();
   void send_change(QuorumNode& leader, const quorum::Frame& request, bool removes, NodeId id);
+  void send_lonely_change(QuorumNode& leader, const quorum::Frame& request, bool removes, NodeId id);
   bool may_lose_disk(const QuorumNode& node) const;
   std::optional<quorum::Voter> lost_voter(const std::vector<quorum::Voter>& voters) const;
 

@@ -9,7 +9,9 @@ int main(int argc, char** argv) {
   tributary::sim::QuorumCounts all;
   const uint64_t seeds = run_seeds(arguments, 200, [&](uint64_t seed) {
     tributary::sim::SimWorld world(seed, trace);
-    tributary::sim::QuorumRun run(world, tributary::sim::QuorumProfile(world.random));
+    tributary::sim::QuorumProfile profile(world.random);
+    if (seed % 4 == 3) profile.aim_at_voter_changes();
+    tributary::sim::QuorumRun run(world, profile);
     const bool good = run.run(milliseconds);
     all.add(run.counts());
     return good;
