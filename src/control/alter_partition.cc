@@ -75,6 +75,10 @@ AlterPartitionResponse::PartitionData alter(const OperationContext& context, Par
   const auto members = members_of(asked);
   result.error_code =
       topic ? check(context.image, sender, partition, asked, members) : ErrorCode::kUnknownTopicId;
+  // After this error the leader commits without the replicas that it has proposed. An earlier copy of the
+  // request may still arrive, when they are eligible again and lack records. The new epoch makes it invalid.
+  if (result.error_code == ErrorCode::kIneligibleReplica)
+    changes.raise_epoch(*topic, static_cast<size_t>(asked.partition_index));
   if (result.error_code != ErrorCode::kNone) return result;
   PartitionImage wanted = *partition;
   wanted.isr.clear();

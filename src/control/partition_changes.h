@@ -55,6 +55,10 @@ class PartitionChanges {
   // asks for an unclean election and no other replica can lead.
   std::optional<PartitionImage> apply(const TopicImage& topic, size_t index, PartitionImage wanted,
                                       std::optional<Election> election = std::nullopt);
+  // Adds a record that changes nothing but the partition epoch.
+  void raise_epoch(const TopicImage& topic, size_t index) {
+    add_record(topic, index, topic.partitions[index], false);
+  }
 
   RecordList take_records() { return std::move(records_); }
 

@@ -141,7 +141,7 @@ bool InSyncReplicas::on_answer(const IsrProposal& asked, ErrorCode error,
       break;
     case ErrorCode::kOperationNotAttempted:
     case ErrorCode::kIneligibleReplica:
-      // These errors mean that the controller has not changed the partition, so the proposal is over.
+      // These errors mean that the controller has not changed the ISR, so the proposal is over.
       pending_.reset();
       return false;
     case ErrorCode::kUnknownTopicOrPartition:

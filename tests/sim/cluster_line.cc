@@ -2,14 +2,11 @@
 
 namespace tributary::sim {
 
-void ClusterLine::deliver(uint64_t number, QuorumNode& to, const SimWorld::Event& serve) {
+void ClusterLine::deliver(QuorumNode& to, const SimWorld::Event& serve) {
   if (run_.is_lost(from_, to)) return;
-  const auto arrive = [this, number, serve] {
-    if (number < served_) return;
-    served_ = number;
-    serve();
-  };
-  run_.after(run_.latency(), [this, &to, arrive] { when_awake(to, arrive); });
+  const bool straggles = !run_.is_healing() && run_.happens(straggling_);
+  const auto held_up = static_cast<int64_t>(straggles ? run_.random().below(kLongestStraggleMs) : 0);
+  run_.after(run_.latency() + held_up, [this, &to, serve] { when_awake(to, serve); });
 }
 
 void ClusterLine::finish(uint64_t number, const SimWorld::Event& take) {

@@ -1,6 +1,6 @@
 // The way from a broker to the controller that its own node follows, for one request at a time. Requests and
 // responses are late and get lost as the quorum's messages do. A request that was given up may still be
-// served, but not after a later one.
+// served, also after later ones.
 #pragma once
 #include "controller_run.h"
 
@@ -8,7 +8,11 @@ namespace tributary::sim {
 
 class ClusterLine {
  public:
-  ClusterLine(ControllerRun& run, QuorumNode& from) : run_(run), from_(from) {}
+  static constexpr int64_t kTimeoutMs = 120, kLongestStraggleMs = 700;
+
+  // One in `straggling` requests is held up for far longer than its sender waits; 0: none.
+  ClusterLine(ControllerRun& run, QuorumNode& from, uint64_t straggling)
+      : run_(run), from_(from), straggling_(straggling) {}
 
   bool is_free() const { return !awaited_ && from_.raft().leader().leader != kNoNode; }
   void close() { awaited_.reset(); }  // the process has ended
@@ -22,21 +26,20 @@ class ClusterLine {
     const auto answer = [this, &to, number, take](const Response& response) {
       if (!run_.is_lost(to, from_)) finish(number, [take, response] { take(&response); });
     };
-    deliver(number, to, [this, &to, answer, bytes = std::make_shared<const Bytes>(encoded(request))] {
+    deliver(to, [this, &to, answer, bytes = std::make_shared<const Bytes>(encoded(request))] {
       run_.serve<Request, Response>(to, bytes, answer);
     });
   }
 
  private:
-  static constexpr int64_t kTimeoutMs = 120;
-
-  void deliver(uint64_t number, QuorumNode& to, const SimWorld::Event& serve);
+  void deliver(QuorumNode& to, const SimWorld::Event& serve);
   void finish(uint64_t number, const SimWorld::Event& take);
   void when_awake(QuorumNode& node, const SimWorld::Event& event);
 
   ControllerRun& run_;
   QuorumNode& from_;
-  uint64_t sent_ = 0, served_ = 0;  // numbers of requests
+  const uint64_t straggling_;
+  uint64_t sent_ = 0;  // the number of the last request
   std::optional<uint64_t> awaited_;
 };
 

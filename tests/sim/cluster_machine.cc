@@ -14,8 +14,8 @@ ClusterMachine::ClusterMachine(ClusterRun& run, QuorumNode& voter, ReplicationRu
       replicas_(replicas),
       rack_(fmt::format("rack-{}", run.random().below(run.setup().racks))),
       directory_(voter.directory_id()),
-      life_line_(run, voter),
-      directory_line_(run, voter),
+      life_line_(run, voter, run.setup().late),
+      directory_line_(run, voter, run.setup().late),
       proposals_(run, voter, replicas) {}
 
 void ClusterMachine::live() {

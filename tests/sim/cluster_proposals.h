@@ -9,7 +9,7 @@ namespace tributary::sim {
 class ClusterProposals {
  public:
   ClusterProposals(ControllerRun& run, QuorumNode& voter, ReplicationRun::Node& node)
-      : run_(run), node_(node), line_(run, voter) {}
+      : run_(run), node_(node), line_(run, voter, run.setup().late > 0 ? 3 : 0) {}
 
   void add(size_t partition, const replica::IsrProposal& proposal) { waiting_[partition] = proposal; }
   void send(const control::Image& image);  // if there is something, and the line is free

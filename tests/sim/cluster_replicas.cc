@@ -18,6 +18,7 @@ void ClusterReplicas::on_metadata(Node& node) {
 
 void ClusterReplicas::propose(Node& node, size_t partition, const replica::IsrProposal& proposal) {
   cluster_.machine(node.self()).proposals().add(partition, proposal);
+  cluster_.disturb_proposal(node.self(), proposal);
 }
 
 void ClusterReplicas::play_faults() {

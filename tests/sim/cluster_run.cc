@@ -43,6 +43,19 @@ void ClusterRun::read_commits() {
   }
 }
 
+// The replica that is proposed last falls behind, and is fenced for a moment when the request is repeated.
+void ClusterRun::disturb_proposal(NodeId leader, const replica::IsrProposal& proposal) {
+  const replica::IsrMember member = proposal.isr.back();
+  if (is_healing() || member.id == leader || !happens(setup().late / 3)) return;
+  cut(leader, member.id, ClusterLine::kLongestStraggleMs);
+  after(ClusterLine::kTimeoutMs - 10, [this, member] {
+    QuorumNode* active = any_leader();
+    if (is_healing() || active == nullptr) return;
+    controller_of(*active).controller().expire_broker(member.id, member.broker_epoch, active->moment());
+    active->pump();
+  });
+}
+
 // ---- the operator
 
 void ClusterRun::produce() {

@@ -25,6 +25,7 @@ class ClusterRun final : public ControllerRun {
   ClusterMetadata& metadata() { return metadata_; }
   const ClusterReplicas& replicas() const { return replicas_; }
   void read_commits();
+  void disturb_proposal(NodeId leader, const replica::IsrProposal& proposal);
 
  private:
   size_t partitions() const { return replicas_.profile().partitions; }
