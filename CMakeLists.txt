@@ -24,7 +24,7 @@ tributary_room(config COLD ALONE marathon settings_.* units LINKS tributary_base
 tributary_room(storage LINKS tributary_wire)
 tributary_room(quorum COLD LINKS tributary_storage)
 tributary_room(replica LINKS tributary_storage)
-tributary_room(control COLD LINKS tributary_quorum tributary_config)
+tributary_room(control COLD LINKS tributary_quorum tributary_config crypto)
 tributary_room(group LINKS tributary_wire rocksdb)
 tributary_room(link LINKS tributary_replica tributary_control simdjson nlohmann_json::nlohmann_json)
 tributary_room(archive COLD TOGETHER hourly_files json_encoder parquet_schema row_format row_writer value_schema

@@ -413,6 +413,7 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_quorum_node() {
     return control::read_formatted_records(fs, directories.metadata_path);
   };
   options.controller.on_note = [](const std::string& note) { spdlog::info("controller: {}", note); };
+  options.controller.on_warning = [](std::string_view warning) { spdlog::warn("controller: {}", warning); };
   auto node = std::make_unique<QuorumNode>(context.control, std::move(options), context.clock);
   context.quorum_node = node.get();
   return node;

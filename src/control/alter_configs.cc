@@ -9,6 +9,7 @@
 #include "config_checks.h"
 #include "config_view.h"
 #include "partition_changes.h"
+#include "record_strings.h"
 #include "tributary/config/validate.h"
 #include "tributary/control/controller.h"
 #include "tributary/wire/records/metadata.h"
@@ -98,6 +99,16 @@ Checked<void> check_keys(const Configs& configs, NeedsValue needs_value) {
   return refuse(ErrorCode::kInvalidRequest, "Null value not supported for : " + nulls);
 }
 
+Checked<void> check_strings(std::string_view resource, const ConfigMap& configs,
+                            const SettingNames& touched) {
+  const bool fit = std::ranges::all_of(configs, [&](const auto& config) {
+    return !touched.contains(config.first) || (fits_record(config.first) && fits_record(config.second));
+  });
+  if (fit && fits_record(resource)) return {};
+  return refuse(ErrorCode::kInvalidRequest,
+                fmt::format("Names and values must be at most {} bytes of UTF-8.", kMaxRecordString));
+}
+
 constexpr const char* kAllTopics = "";
 
 // In a cluster, each broker checks changes of its own settings, because only it knows its directories. The
@@ -120,6 +131,11 @@ class ConfigAlterer {
         if (brokers_ == Brokers::kOnlyThisOne) break;  // this program requests no metrics from its clients
         if (name.empty()) return refuse(ErrorCode::kInvalidRequest, "Subscription name can't be empty");
         return {};
+      case ResourceType::kGroup:
+        if (brokers_ == Brokers::kOnlyThisOne) break;
+        return refuse(
+            ErrorCode::kInvalidRequest,
+            "Groups have no settings in this cluster: it supports only the classic group protocol.");
       default:
         break;
     }
@@ -147,6 +163,7 @@ class ConfigAlterer {
   Checked<void> change(ResourceType type, std::string_view name, const ConfigMap& present, ConfigMap next,
                        const SettingNames& touched) {
     TRIBUTARY_TRY_API(check_configs(type, name, next, touched));
+    if (brokers_ == Brokers::kAll) TRIBUTARY_TRY_API(check_strings(name, next, touched));
     if (type == ResourceType::kTopic && !needs_archive(&present))
       TRIBUTARY_TRY_API(check_archive_readers(image_, &next, *image_.find_topic(name)));
     if (type == ResourceType::kBroker) {

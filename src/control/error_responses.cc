@@ -66,4 +66,12 @@ void refuse_all(wire::UpdateFeaturesResponse& response, ErrorCode code, std::str
   response.results.clear();
 }
 
+void refuse_all(wire::AlterClientQuotasResponse& response, ErrorCode code, std::string_view message) {
+  refuse_items(response.entries, code, message);
+}
+
+void refuse_all(wire::AlterUserScramCredentialsResponse& response, ErrorCode code, std::string_view message) {
+  refuse_items(response.results, code, message);
+}
+
 }  // namespace tributary::control

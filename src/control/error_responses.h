@@ -1,8 +1,10 @@
 // The responses of operations whose records were not committed.
 #pragma once
-#include "tributary/wire/error_code.h"
+#include "operation.h"
+#include "tributary/wire/messages/alter_client_quotas.h"
 #include "tributary/wire/messages/alter_configs.h"
 #include "tributary/wire/messages/alter_partition_reassignments.h"
+#include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/create_partitions.h"
 #include "tributary/wire/messages/create_topics.h"
 #include "tributary/wire/messages/delete_topics.h"
@@ -26,5 +28,16 @@ void refuse_all(wire::AlterPartitionReassignmentsResponse& response, wire::Error
                 std::string_view message);
 void refuse_all(wire::UpdateFeaturesResponse& response, wire::ErrorCode code, std::string_view message);
 void refuse_all(wire::UnregisterBrokerResponse& response, wire::ErrorCode code, std::string_view message);
+void refuse_all(wire::AlterClientQuotasResponse& response, wire::ErrorCode code, std::string_view message);
+void refuse_all(wire::AlterUserScramCredentialsResponse& response, wire::ErrorCode code,
+                std::string_view message);
+
+template <typename Response>
+void refuse_if_too_large(Planned<Response>& planned) {
+  if (planned.records.size() <= kMaxRecordsPerOperation) return;
+  planned.records = {};
+  refuse_all(planned.response, wire::ErrorCode::kPolicyViolation,
+             "The request has too many changes; split it.");
+}
 
 }  // namespace tributary::control

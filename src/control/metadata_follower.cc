@@ -5,7 +5,7 @@
 namespace tributary::control {
 namespace {
 
-constexpr int64_t kRetryMs = 60'000;
+constexpr int64_t kSnapshotRetryMs = 60'000;
 
 }  // namespace
 
@@ -47,7 +47,7 @@ Status MetadataFollower::keep_snapshots(quorum::Quorum& quorum, const config::Va
   if (snapshot_due(values, now)) kept = take_snapshot(quorum, now);
   if (!kept) {
     kept.error().message.insert(0, "cannot take a snapshot of the metadata: ");
-    retry_at_ = now + kRetryMs;
+    retry_at_ = now + kSnapshotRetryMs;
   }
   const Status cleaned = quorum.clean(now);
   return kept ? cleaned : kept;

@@ -4,8 +4,10 @@
 
 #include <deque>
 
+#include "alter_client_quotas.h"
 #include "alter_configs.h"
 #include "alter_partition.h"
+#include "alter_scram_credentials.h"
 #include "broker_changes.h"
 #include "broker_sessions.h"
 #include "config_view.h"
@@ -14,6 +16,7 @@
 #include "delete_topics.h"
 #include "elect_leaders.h"
 #include "error_responses.h"
+#include "kept_records.h"
 #include "lost_brokers.h"
 #include "node_ids.h"
 #include "producer_id_blocks.h"
@@ -36,6 +39,11 @@ constexpr size_t kMostElections = 1000;  // at a time, as in Kafka
 constexpr int64_t kSpreadPauseMs = 1000;
 constexpr size_t kMostSpreading = 10;  // partitions at a time, so that the others stay fast
 constexpr int64_t kRetryMs = 100;
+constexpr std::string_view kQuotasWarning =
+    "a client changes quotas. Only brokers of Apache Kafka enforce them; Tributary's brokers do not";
+constexpr std::string_view kScramWarning =
+    "a client changes SCRAM users. Only brokers of Apache Kafka check them; Tributary's brokers let "
+    "everybody in";
 
 // For responses that have one error code and no items.
 template <typename Response>
@@ -50,6 +58,12 @@ ErrorCode code_of(const Error& error) {
 }
 
 // ---- responses of a standby controller. Some responses have no error code of their own, only one per item.
+
+template <typename Response>
+Response not_controller(Response response) {
+  control::refuse_all(response, ErrorCode::kNotController, "This is not the active controller.");
+  return response;
+}
 
 template <typename Response, typename Items>
 Response refuse_items(const Items& items) {
@@ -67,8 +81,7 @@ Response refuse_items(const Items& items) {
       }
     }
   }
-  control::refuse_all(response, ErrorCode::kNotController, "This is not the active controller.");
-  return response;
+  return not_controller(std::move(response));
 }
 
 wire::CreateTopicsResponse standby_answer(const wire::CreateTopicsRequest& request) {
@@ -83,6 +96,13 @@ wire::AlterConfigsResponse standby_answer(const wire::AlterConfigsRequest& reque
 wire::IncrementalAlterConfigsResponse standby_answer(const wire::IncrementalAlterConfigsRequest& request) {
   return refuse_items<wire::IncrementalAlterConfigsResponse>(request.resources);
 }
+wire::AlterClientQuotasResponse standby_answer(const wire::AlterClientQuotasRequest& request) {
+  return not_controller(entities_of(request));
+}
+wire::AlterUserScramCredentialsResponse standby_answer(
+    const wire::AlterUserScramCredentialsRequest& request) {
+  return not_controller(users_of(request));
+}
 wire::DeleteTopicsResponse standby_answer(const wire::DeleteTopicsRequest& request) {
   wire::DeleteTopicsResponse response;
   for (const std::string_view name : request.topic_names) response.responses.emplace_back().name = name;
@@ -91,8 +111,7 @@ wire::DeleteTopicsResponse standby_answer(const wire::DeleteTopicsRequest& reque
     result.name = topic.name;
     result.topic_id = topic.topic_id;
   }
-  control::refuse_all(response, ErrorCode::kNotController, "This is not the active controller.");
-  return response;
+  return not_controller(std::move(response));
 }
 
 Planned<wire::AllocateProducerIdsResponse> plan_producer_ids(
@@ -437,6 +456,24 @@ void QuorumController::handle(const wire::IncrementalAlterConfigsRequest& reques
   });
 }
 
+void QuorumController::handle(const wire::AlterClientQuotasRequest& request, Call call,
+                              Reply<wire::AlterClientQuotasResponse> reply) {
+  impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
+    auto planned = plan_alter_client_quotas(context, request);
+    if (!planned.records.empty()) impl_->options.on_warning(kQuotasWarning);
+    return planned;
+  });
+}
+
+void QuorumController::handle(const wire::AlterUserScramCredentialsRequest& request, Call call,
+                              Reply<wire::AlterUserScramCredentialsResponse> reply) {
+  impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
+    auto planned = plan_alter_scram_credentials(context, request);
+    if (!planned.records.empty()) impl_->options.on_warning(kScramWarning);
+    return planned;
+  });
+}
+
 void QuorumController::handle(const wire::ElectLeadersRequest& request, Call call,
                               Reply<wire::ElectLeadersResponse> reply) {
   impl_->run(request, call, std::move(reply),
@@ -584,11 +621,8 @@ int64_t QuorumController::wake_time() const {
 
 std::optional<Uuid> registered_controller(const Image& image, NodeId controller) {
   using Record = wire::metadata::RegisterControllerRecord;
-  const std::string* kept =
-      image.kept_records().find(KeptKey{Record::kType, std::to_string(raw(controller))});
-  if (kept == nullptr) return std::nullopt;
-  return decode_record<Record>(*parse_frame(as_bytes(*kept)))
-      ->incarnation_id;  // this cannot fail: the record was decoded before it was stored
+  const auto record = find_kept<Record>(image, {Record::kType, std::to_string(raw(controller))});
+  return record ? std::optional(record->incarnation_id) : std::nullopt;
 }
 
 }  // namespace tributary::control

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "kept_records.h"
 #include "replay_handlers.h"
 
 namespace tributary::control {
@@ -30,10 +31,6 @@ std::string identity(const md::ClientQuotaRecord& record) {
   return whole;
 }
 
-std::string scram_identity(int8_t mechanism, std::string_view user) {
-  return std::to_string(mechanism) + ":" + std::string(user);
-}
-
 // What a record does to the stored records: it sets the one with this key, or removes it.
 struct KeptChange {
   KeptKey key;
@@ -42,7 +39,7 @@ struct KeptChange {
 
 Result<KeptChange> quota_change(const RecordFrame& frame) {
   TRIBUTARY_ASSIGN(const auto record, decode_record<md::ClientQuotaRecord>(frame));
-  return KeptChange{{frame.type, identity(record)}, record.remove};
+  return KeptChange{quota_key(record), record.remove};
 }
 
 Result<KeptChange> controller_change(const RecordFrame& frame) {
@@ -62,11 +59,10 @@ Result<KeptChange> acl_change(const RecordFrame& frame) {
 Result<KeptChange> scram_change(const RecordFrame& frame) {
   if (frame.type == md::UserScramCredentialRecord::kType) {
     TRIBUTARY_ASSIGN(const auto record, decode_record<md::UserScramCredentialRecord>(frame));
-    return KeptChange{{frame.type, scram_identity(record.mechanism, record.name)}};
+    return KeptChange{scram_key(record.mechanism, record.name)};
   }
   TRIBUTARY_ASSIGN(const auto record, decode_record<md::RemoveUserScramCredentialRecord>(frame));
-  return KeptChange{{md::UserScramCredentialRecord::kType, scram_identity(record.mechanism, record.name)},
-                    true};
+  return KeptChange{scram_key(record.mechanism, record.name), true};
 }
 
 Result<KeptChange> token_change(const RecordFrame& frame) {
@@ -101,6 +97,14 @@ ChangeOf change_of(uint16_t type) {
 }
 
 }  // namespace
+
+KeptKey quota_key(const md::ClientQuotaRecord& record) {
+  return {md::ClientQuotaRecord::kType, identity(record)};
+}
+
+KeptKey scram_key(int8_t mechanism, std::string_view user) {
+  return {md::UserScramCredentialRecord::kType, fmt::format("{}:{}", int{mechanism}, user)};
+}
 
 bool is_kept_type(uint16_t type) { return change_of(type) != nullptr; }
 

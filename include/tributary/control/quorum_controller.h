@@ -12,7 +12,9 @@
 #include "tributary/control/image_builder.h"
 #include "tributary/quorum/raft_node.h"
 #include "tributary/wire/messages/allocate_producer_ids.h"
+#include "tributary/wire/messages/alter_client_quotas.h"
 #include "tributary/wire/messages/alter_partition.h"
+#include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/assign_replicas_to_dirs.h"
 #include "tributary/wire/messages/broker_heartbeat.h"
 #include "tributary/wire/messages/broker_registration.h"
@@ -33,6 +35,8 @@ struct QuorumControllerOptions {
   int64_t replace_after_ms = 600'000;  // a broker that is gone for so long is replaced by an empty one
   Random* random = nullptr;            // outlives the controller
   std::function<void(const std::string&)> on_note;  // gets what an operator should know, for the log
+  std::function<void(std::string_view)> on_warning = [](std::string_view) {
+  };  // gets what may surprise an operator
 };
 
 class QuorumController {
@@ -89,6 +93,10 @@ class QuorumController {
   void handle(const wire::AlterConfigsRequest& request, Call call, Reply<wire::AlterConfigsResponse> reply);
   void handle(const wire::IncrementalAlterConfigsRequest& request, Call call,
               Reply<wire::IncrementalAlterConfigsResponse> reply);
+  void handle(const wire::AlterClientQuotasRequest& request, Call call,
+              Reply<wire::AlterClientQuotasResponse> reply);
+  void handle(const wire::AlterUserScramCredentialsRequest& request, Call call,
+              Reply<wire::AlterUserScramCredentialsResponse> reply);
   void handle(const wire::ElectLeadersRequest& request, Call call, Reply<wire::ElectLeadersResponse> reply);
   void handle(const wire::AlterPartitionReassignmentsRequest& request, Call call,
               Reply<wire::AlterPartitionReassignmentsResponse> reply);

@@ -1,6 +1,5 @@
-// Shows admin clients the quotas and SCRAM users in the metadata of a cluster that Apache Kafka's controllers
-// manage. Access control lists are not served: a user who sets or reads them here would believe that this
-// broker enforces them.
+// Shows admin clients the quotas and SCRAM users in the metadata of a cluster. Access control lists are not
+// served: a user who sets or reads them here would believe that this broker enforces them.
 #include "tributary/control/kept_settings.h"
 
 #include "api/handlers.h"

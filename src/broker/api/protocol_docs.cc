@@ -19,10 +19,14 @@ std::string protocol_docs_markdown() {
                         api.in_clusters ? " *" : "", api.min_version, api.max_version);
   }
   text +=
-      "\n\\* Only under Apache Kafka's controllers, which keep quotas and SCRAM users.\n"
+      "\n\\* Only in a [cluster](clusters.md), whether its controllers are Tributary's or Apache Kafka's. "
+      "The controllers store "
+      "quotas and SCRAM users,\nbut [only brokers of Apache Kafka enforce "
+      "them](clusters.md#quotas-users-and-access-control).\n"
       "\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED: the broker does not enforce ACLs "
       "(see "
-      "[clusters.md](clusters.md)).\nConsumerGroupHeartbeat answers UNSUPPORTED_VERSION: consumers need "
+      "[clusters.md](clusters.md#quotas-users-and-access-control)).\nConsumerGroupHeartbeat answers "
+      "UNSUPPORTED_VERSION: consumers need "
       "`group.protocol=classic`.\nProduce is advertised from version 0, as Apache Kafka does for old "
       "librdkafka "
       "(KAFKA-18659), and served from 3.\n";

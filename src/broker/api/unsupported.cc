@@ -1,43 +1,22 @@
 // Requests for features that this broker does not support. It answers as Apache Kafka does if the feature is
 // turned off. Without a response, clients would wait or retry forever.
 #include "api/handlers.h"
+#include "tributary/control/disabled_security.h"
 
 namespace tributary::broker {
 
 using wire::ErrorCode;
 
-namespace {
-
-constexpr std::string_view kNoAuthorizer = "No authorizer is configured: this broker does not enforce ACLs.";
-
-template <typename Result>
-void refuse_each(std::vector<Result>& results, size_t count) {
-  results.resize(count);
-  for (Result& result : results) {
-    result.error_code = ErrorCode::kSecurityDisabled;
-    result.error_message = kNoAuthorizer;
-  }
-}
-
-}  // namespace
-
-wire::DescribeAclsResponse describe_acls(Request&, const wire::DescribeAclsRequest&) {
-  wire::DescribeAclsResponse response;
-  response.error_code = ErrorCode::kSecurityDisabled;
-  response.error_message = kNoAuthorizer;
-  return response;
+wire::DescribeAclsResponse describe_acls(Request&, const wire::DescribeAclsRequest& message) {
+  return control::disabled_response(message);
 }
 
 wire::CreateAclsResponse create_acls(Request&, const wire::CreateAclsRequest& message) {
-  wire::CreateAclsResponse response;
-  refuse_each(response.results, message.creations.size());
-  return response;
+  return control::disabled_response(message);
 }
 
 wire::DeleteAclsResponse delete_acls(Request&, const wire::DeleteAclsRequest& message) {
-  wire::DeleteAclsResponse response;
-  refuse_each(response.filter_results, message.filters.size());
-  return response;
+  return control::disabled_response(message);
 }
 
 // Consumers with group.protocol=consumer stop with this error. The message names the setting to change.

@@ -6,6 +6,7 @@
 #include "controller/introductions.h"
 #include "controller/quorum_node.h"
 #include "shard/request.h"
+#include "tributary/control/disabled_security.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/describe_cluster.h"
@@ -63,6 +64,11 @@ void ask_quorum(QuorumNode& node, const AskedPtr& asked) {
   node.ask(*message, [asked, message](const RaftNode::Response& response) {
     std::visit([&](const auto& one) { respond(*asked, one); }, response);
   });
+}
+
+template <typename Message>
+void refuse_disabled(QuorumNode&, const AskedPtr& asked) {
+  if (const auto message = decode<Message>(asked)) respond(*asked, control::disabled_response(*message));
 }
 
 void find_founders(QuorumNode& node, const AskedPtr& asked) {
@@ -143,6 +149,10 @@ template <typename Message>
 constexpr Row forwarded() {
   return forwarded(row<Message>(&ask_controller<Message>));
 }
+template <typename Message>
+constexpr Row disabled() {
+  return row<Message>(&refuse_disabled<Message>);
+}
 
 constexpr int16_t kFirstFetchWithDirectories = 17;
 
@@ -151,13 +161,21 @@ constexpr auto kServed = std::to_array<Row>({
     row<wire::ApiVersionsRequest>(&api_versions),
     forwarded<wire::CreateTopicsRequest>(),
     forwarded<wire::DeleteTopicsRequest>(),
+    disabled<wire::DescribeAclsRequest>(),
+    forwarded(disabled<wire::CreateAclsRequest>()),
+    forwarded(disabled<wire::DeleteAclsRequest>()),
     row<wire::DescribeConfigsRequest>(&describe_configs),
     forwarded<wire::AlterConfigsRequest>(),
     forwarded<wire::CreatePartitionsRequest>(),
+    forwarded(disabled<wire::CreateDelegationTokenRequest>()),
+    forwarded(disabled<wire::RenewDelegationTokenRequest>()),
+    forwarded(disabled<wire::ExpireDelegationTokenRequest>()),
     forwarded<wire::ElectLeadersRequest>(),
     forwarded<wire::IncrementalAlterConfigsRequest>(),
     forwarded<wire::AlterPartitionReassignmentsRequest>(),
     forwarded<wire::ListPartitionReassignmentsRequest>(),
+    forwarded<wire::AlterClientQuotasRequest>(),
+    forwarded<wire::AlterUserScramCredentialsRequest>(),
     row<wire::VoteRequest>(&ask_quorum<wire::VoteRequest>),
     row<wire::BeginQuorumEpochRequest>(&ask_quorum<wire::BeginQuorumEpochRequest>),
     row<wire::EndQuorumEpochRequest>(&ask_quorum<wire::EndQuorumEpochRequest>),
@@ -170,7 +188,7 @@ constexpr auto kServed = std::to_array<Row>({
     row<wire::BrokerRegistrationRequest>(&ask_controller<wire::BrokerRegistrationRequest>),
     row<wire::BrokerHeartbeatRequest>(&ask_controller<wire::BrokerHeartbeatRequest>),
     forwarded<wire::UnregisterBrokerRequest>(),
-    row<wire::AllocateProducerIdsRequest>(&ask_controller<wire::AllocateProducerIdsRequest>),
+    forwarded<wire::AllocateProducerIdsRequest>(),
     row<wire::ControllerRegistrationRequest>(&ask_controller<wire::ControllerRegistrationRequest>),
     row<wire::AssignReplicasToDirsRequest>(&ask_controller<wire::AssignReplicasToDirsRequest>),
     forwarded(row<wire::AddRaftVoterRequest>(&ask_quorum<wire::AddRaftVoterRequest>)),

@@ -46,7 +46,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  *
  * Access control and tokens go over SASL_BOOTSTRAP, which only Apache Kafka's brokers listen on (user admin, password secret): ours do
  * not take them, and an admin client asks any broker that it knows. "-" stands for our controllers, which refuse these two, and also
- * quotas, users and configs of groups.
+ * configs of groups.
  */
 public class MetadataHistory {
     static Admin admin;
@@ -163,8 +163,6 @@ public class MetadataHistory {
 
     static void onlyWithKafka(String bootstrap) throws Exception {
         config(ConfigResource.Type.GROUP, "group-" + n, OpType.SET, "consumer.session.timeout.ms", "46000");
-        quotas();
-        users();
         try (Admin one = loggedIn(bootstrap)) {
             kafka = one;
             acls();
@@ -180,6 +178,8 @@ public class MetadataHistory {
             topics();
             replicas();
             configs();
+            quotas();
+            users();
             if (!args[1].equals("-")) onlyWithKafka(args[1]);
             producers(args[0]);
             level(FeatureUpdate.UpgradeType.SAFE_DOWNGRADE, 0);

@@ -23,6 +23,7 @@ class QuorumControllerTest : public ::testing::Test {
     made.values = std::make_shared<const config::Values>();
     made.random = &random;
     made.on_note = [&note](const std::string& text) { note = text; };
+    made.on_warning = [&note](std::string_view text) { note = "warning: " + std::string(text); };
     return made;
   }
 

@@ -157,6 +157,35 @@ TEST_F(QuorumControllerTest, ClientMetrics_AreCheckedAndKept) {
   EXPECT_EQ(image()->find_config(ResourceType::kClientMetrics, "subscription")->size(), 2u);
 }
 
+// Java reads a byte that is not UTF-8 as a character of three bytes. A snapshot cannot hold so long a string.
+TEST_F(QuorumControllerTest, ConfigThatKafkaCannotStore_IsRefused) {
+  const auto set = [&](ResourceType type, std::string_view name, std::string_view key,
+                       std::string_view value) {
+    wire::IncrementalAlterConfigsRequest request;
+    request.resources.push_back({static_cast<int8_t>(type), name, {{key, 0, value, {}}}, {}});
+    return ask<wire::IncrementalAlterConfigsResponse>(request)->responses.at(0).error_code;
+  };
+  const std::string longest(32'767, 'x'), megabyte(1 << 20, 'x');
+  const size_t before = log_.records().size();
+  EXPECT_EQ(set(ResourceType::kBroker, "", "note", megabyte), ErrorCode::kInvalidConfig);
+  EXPECT_EQ(set(ResourceType::kBroker, "", "\xff", "1"), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(set(ResourceType::kBroker, "", "note", std::string(20'000, '\xff')), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(set(ResourceType::kClientMetrics, "\xff", "interval.ms", "100"), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(log_.records().size(), before);
+  EXPECT_EQ(set(ResourceType::kBroker, "", longest, longest), ErrorCode::kNone);
+}
+
+TEST_F(QuorumControllerTest, SettingsOfAGroup_AreRefusedWithTheReason) {
+  wire::IncrementalAlterConfigsRequest request;
+  request.resources.push_back({static_cast<int8_t>(ResourceType::kGroup),
+                               "g",
+                               {{"consumer.session.timeout.ms", 0, "46000", {}}},
+                               {}});
+  const auto result = ask<wire::IncrementalAlterConfigsResponse>(request)->responses.at(0);
+  EXPECT_EQ(result.error_code, ErrorCode::kInvalidRequest);
+  EXPECT_THAT(std::string(result.error_message.value_or("")), testing::HasSubstr("classic group protocol"));
+}
+
 TEST_F(QuorumControllerTest, OldEpoch_HasToRegisterAgain) {
   start_brokers(1);
   --epochs_[1];
@@ -373,6 +402,22 @@ TEST_F(QuorumControllerTest, IsrThatCannotBe_IsRefusedWithKafkasError) {
   EXPECT_EQ(refused([](auto& part) { part.partition_epoch = 0; }), ErrorCode::kInvalidUpdateVersion);
   controller_.expire_broker(NodeId{2}, epochs_[2], now());
   EXPECT_EQ(refused([](auto&) {}), ErrorCode::kIneligibleReplica);
+}
+
+// The leader has given the first request up, and commits without broker 3 since its retry was refused.
+TEST_F(QuorumControllerTest, ProposalThatArrivesAfterItsRefusedRetry_AdmitsNobody) {
+  start_brokers(3);
+  create("t");
+  altered(alter(1, "t", {1, 2}));
+  const auto late = alter(1, "t", {1, 2, 3});
+  ASSERT_TRUE(beat(3, Wants::kStayFenced).is_fenced);
+  const LeaderEpoch leader_epoch = partition("t").leader_epoch;
+  ASSERT_EQ(altered(late).error_code, ErrorCode::kIneligibleReplica);
+  ASSERT_FALSE(beat(3).is_fenced);
+  EXPECT_EQ(altered(late).error_code, ErrorCode::kInvalidUpdateVersion);
+  EXPECT_EQ(partition("t").isr, nodes({1, 2}));
+  EXPECT_EQ(partition("t").leader_epoch, leader_epoch);
+  EXPECT_EQ(altered(alter(1, "t", {1, 2, 3})).error_code, ErrorCode::kNone);
 }
 
 // Until the controller knows where the new log is, it would not let this replica lead.

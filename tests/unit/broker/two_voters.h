@@ -1,0 +1,40 @@
+// Two brokers in this process that are the controllers of their cluster.
+#pragma once
+#include <fmt/format.h>
+
+#include <array>
+
+#include "running_broker.h"
+
+namespace tributary::broker::test {
+
+inline uint16_t free_port() {
+  const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  socklen_t size = sizeof address;
+  EXPECT_EQ(::bind(socket, reinterpret_cast<sockaddr*>(&address), size), 0);
+  ::getsockname(socket, reinterpret_cast<sockaddr*>(&address), &size);
+  ::close(socket);
+  return ntohs(address.sin_port);
+}
+
+struct TwoVoters {
+  TwoVoters() {
+    const std::jthread other([&] { nodes[1] = start(1); });
+    nodes[0] = start(0);
+  }
+  std::unique_ptr<RunningBroker> start(size_t index) const {
+    return std::make_unique<RunningBroker>(RunningBroker::Overrides{
+        fmt::format("node.id={}", index + 1), "process.roles=broker,controller",
+        fmt::format("listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{}", ports[index]),
+        "controller.listener.names=CONTROLLER",
+        fmt::format("controller.quorum.bootstrap.servers=127.0.0.1:{},127.0.0.1:{}", ports[0], ports[1])});
+  }
+
+  const std::array<uint16_t, 2> ports{free_port(), free_port()};  // of the controllers
+  std::array<std::unique_ptr<RunningBroker>, 2> nodes;
+};
+
+}  // namespace tributary::broker::test
