@@ -144,6 +144,11 @@ bool BrokerConnection::decode_header(wire::Reader& in, wire::ApiKey key, int16_t
          header.correlation_id == correlation_;
 }
 
+tl::unexpected<Error> BrokerConnection::too_long(size_t bytes) {
+  return fail(Errc::kInvalidArgument,
+              fmt::format("a name or value has {} bytes, but Kafka's protocol allows {}", bytes, INT16_MAX));
+}
+
 tl::unexpected<Error> BrokerConnection::undecodable(wire::ApiKey key, int16_t version) const {
   return fail(Errc::kCorruption, fmt::format("{}: the answer to {} v{} is malformed", address().to_string(),
                                              wire::api_name(key), version));

@@ -9,6 +9,7 @@
 
 #include "socket.h"
 #include "tributary/wire/api_key.h"
+#include "tributary/wire/long_string_watch.h"
 #include "tributary/wire/reader.h"
 #include "tributary/wire/writer.h"
 
@@ -63,7 +64,9 @@ class BrokerConnection {
   template <typename Response, typename Request>
   Result<Answer<Response>> call_at(const Request& request, int16_t version, Deadline deadline) {
     wire::Writer body;
+    wire::LongStringWatch strings;
     request.encode(body, version);
+    if (strings.too_long() > 0) return too_long(strings.too_long());
     Answer<Response> answer;
     answer.version = version;
     TRIBUTARY_ASSIGN(answer.bytes, exchange(Request::kKey, version, body, deadline));
@@ -85,6 +88,7 @@ class BrokerConnection {
   // `otherwise` is the message if the port does not show what it speaks.
   tl::unexpected<Error> not_kafka(
       std::string_view otherwise = "this port does not speak the Kafka protocol") const;
+  static tl::unexpected<Error> too_long(size_t bytes);
   tl::unexpected<Error> closed(wire::ApiKey key) const;
 
   Socket socket_;

@@ -3,8 +3,16 @@
 #include <algorithm>
 
 #include "tributary/base/assert.h"
+#include "tributary/wire/long_string_watch.h"
 
 namespace tributary::wire {
+
+namespace {
+thread_local size_t* watched_size = nullptr;
+}
+
+LongStringWatch::LongStringWatch() : outer_(std::exchange(watched_size, &too_long_)) {}
+LongStringWatch::~LongStringWatch() { watched_size = outer_; }
 
 void Writer::grow(size_t size) {
   constexpr size_t kFirst = 256;
@@ -26,7 +34,11 @@ void Writer::write_length(int64_t length, bool flexible, int width) {
 }
 
 void Writer::write_string(std::string_view v, bool flexible) {
-  TRIBUTARY_ASSERT(v.size() <= INT16_MAX);
+  if (v.size() > INT16_MAX) [[unlikely]] {
+    TRIBUTARY_ASSERT(watched_size != nullptr, "a string of {} bytes cannot be encoded", v.size());
+    *watched_size = v.size();
+    return;
+  }
   write_length(static_cast<int64_t>(v.size()), flexible, 2);
   write_raw(as_bytes(v));
 }

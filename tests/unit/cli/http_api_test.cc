@@ -83,6 +83,13 @@ TEST_F(HttpApi, WrongRequests_SayWhatIsWrong) {
   }
 }
 
+// The broker runs the command in its own process.
+TEST_F(HttpApi, NameThatNoRequestCanCarry_IsRefused) {
+  const Json options{{"topics", {std::string(40'000, 'a')}}};
+  EXPECT_EQ(call("POST", "/v1/topics/reassign", options.dump()),
+            std::pair(400U, Json("a name or value has 40000 bytes, but Kafka's protocol allows 32767")));
+}
+
 TEST(HttpApiAlone, NoBroker_IsUnavailable) {
   EXPECT_EQ(call_api("", {"GET", "/v1/quorum", ""}).status, 503U);
   EXPECT_EQ(call_api("", {"GET", "/v1/nosuch", ""}).status, 404U);
