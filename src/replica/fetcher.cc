@@ -153,6 +153,7 @@ std::optional<wire::FetchRequest> Fetcher::next(int64_t now_ms) {
   wake_resting(now_ms);
   if (ready_ == 0) return std::nullopt;
   if (comes_back_untold()) begin_session();
+  if (added_since_ && now_ms < hasty_until_) hasty_until_ = now_ms + kHasteMs;
   wire::FetchRequest request;
   request.replica_state.replica_id = raw(options_.self);
   if (options_.self != kNoNode) request.replica_state.replica_epoch = options_.broker_epoch;
@@ -259,7 +260,8 @@ bool Fetcher::take_partition(const Key& key, const wire::FetchResponse::Partitio
 
 int64_t Fetcher::give_up_time() const { return awaiting_ && added_since_ ? held_back_at_ : INT64_MAX; }
 
-// More partitions often follow soon. For a while, fetches wait so briefly that none has to be given up.
+// More partitions often follow soon. Until they stop coming, fetches wait so briefly that none has to be
+// given up.
 void Fetcher::give_up(int64_t now_ms) {
   awaiting_ = false;
   hasty_until_ = now_ms + kHasteMs;

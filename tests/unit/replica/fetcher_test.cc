@@ -457,6 +457,27 @@ TEST_F(FetcherTest, AddedWhileAFetchIsHeldBack_ThatIsGivenUpOnce) {
   EXPECT_EQ(fetcher.give_up_time(), INT64_MAX) << "however many are added, every other fetch is answered";
 }
 
+// A fetch that is given up ends the session, and the next one names all partitions.
+TEST_F(FetcherTest, PartitionsThatKeepComing_MakeItGiveUpOnlyOnce) {
+  Replica own("f");
+  FollowerState follower(*own.log, LeaderEpoch{1}, 0);
+  Fetcher fetcher = make();
+  fetcher.add(key_, follower);
+  ASSERT_TRUE(fetcher.next(now_));
+  fetcher.give_up(now_);
+  wire::FetchResponse nothing;
+  nothing.session_id = 7;
+  for (int32_t partition = 0; partition < 100; ++partition) {
+    ASSERT_TRUE(fetcher.next(now_));
+    fetcher.add({topic_id(2), partition}, follower);
+    ASSERT_EQ(fetcher.give_up_time(), INT64_MAX) << "partition " << partition;
+    fetcher.on_answer(nothing, now_ += 100);
+  }
+  ASSERT_TRUE(fetcher.next(now_));
+  fetcher.on_answer(nothing, now_ += 1000);
+  EXPECT_EQ(fetcher.next(now_)->max_wait_ms, 500) << "no more have come";
+}
+
 TEST_F(FetcherTest, ConnectionThatBreaks_IsTriedAgainSoonAndThenLessOften) {
   Replica own("f");
   FollowerState follower(*own.log, LeaderEpoch{1}, 0);
