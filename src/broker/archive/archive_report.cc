@@ -47,6 +47,11 @@ std::map<std::string, TopicLag> by_topic(const ArchiveContext& context, const st
   return topics;
 }
 
+std::vector<std::string> as_fault(std::string_view message) {
+  constexpr size_t kMostOfFault = 2'000;  // it can have the client's text, and each byte can take six in JSON
+  return {json_text(json{{"fault", message.substr(0, kMostOfFault)}})};
+}
+
 // With `head` in each of them.
 std::vector<std::string> in_parts(const json& head, const char* name, const json& items) {
   std::vector<std::string> texts;
@@ -59,6 +64,8 @@ std::vector<std::string> in_parts(const json& head, const char* name, const json
       taken.push_back(items[i]);
     }
     texts.push_back(json_text(part));
+    if (texts.back().size() > INT16_MAX)
+      return as_fault("an item of the archive is too large for a response");
   }
   return texts;
 }
@@ -131,13 +138,12 @@ Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
 
 void ask_archive(ArchiveContext& context, std::string key,
                  std::function<void(std::vector<std::string>)> done) {
-  if (!context.archiver)
-    return done({json_text(json{{"fault", "there is no archive; set tributary.archive.s3.bucket"}})});
+  if (!context.archiver) return done(as_fault("there is no archive; set tributary.archive.s3.bucket"));
   if (key == kArchiveStatusKey)
     return net::post(context.disk_pool, [&context, done = std::move(done)] { done(status_of(context)); });
   context.archive_cache->run([&context, key = std::move(key), done = std::move(done)] {
     const auto contents = contents_of(*context.archive_store, key.substr(kArchiveContentsKey.size()));
-    if (!contents) return done({json_text(json{{"fault", contents.error().message}})});
+    if (!contents) return done(as_fault(contents.error().message));
     done(in_parts(json::object(), "items", *contents));
   });
 }

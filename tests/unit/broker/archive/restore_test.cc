@@ -122,6 +122,23 @@ TEST_P(RestoreTest, Contents_TellUntilWhenThereAreRecords) {
   EXPECT_NE(contents.find(R"("stored_until_ms":170000000900)"), std::string_view::npos) << contents;
 }
 
+TEST_P(RestoreTest, ContentsThatNoStringCanCarry_AreAFault) {
+  RunningBroker broker(settings(""), archive());
+  Client client = broker.client();
+  const auto fault_of = [&](const std::string& path) {
+    const std::string key = "tributary.archive.contents/" + path;
+    wire::DescribeConfigsRequest request;
+    request.resources.push_back({kBrokerConfigs, "1", {{key}}, {}});
+    const auto reply = client.call<wire::DescribeConfigsResponse>(request, 4);
+    return std::string(reply->results.at(0).configs.at(0).value.value_or("").substr(0, 20));
+  };
+  const std::string long_text(40'000, 'x');
+  ASSERT_TRUE(store_.put("other/settings-1-1.json", as_bytes("[\"" + long_text + "\"]")));
+  EXPECT_EQ(fault_of("other/@settings"), R"({"fault":"an item of)");
+  store_.set_fault(Error{Errc::kIo, long_text});
+  EXPECT_EQ(fault_of("other/t"), R"({"fault":"xxxxxxxxxx)");
+}
+
 // Offset 7 is the second one of a batch.
 TEST_P(RestoreTest, DeletedRecords_StayDeleted) {
   ASSERT_TRUE(archive::delete_until(store_, {cluster_id_, "t", topic_id_, 1}, 7));
