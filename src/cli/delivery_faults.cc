@@ -56,7 +56,7 @@ Result<std::string> DeliveryFaults::find_obstacle(std::string topic, int32_t par
     if (partition >= 0 && info.index != partition) continue;
     const std::string name = fmt::format("{} partition {}", topic, info.index);
     if (info.leader < 0) return name + " has no leader";
-    if (info.isr.size() < needed) {
+    if (info.isr.size() < std::min(needed, info.replicas.size())) {
       return fmt::format("{} has {} in-sync replicas, but min.insync.replicas is {}", name, info.isr.size(),
                          needed);
     }

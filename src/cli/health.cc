@@ -13,7 +13,7 @@ size_t needed_by(const TopicInfo& topic, const MinInsyncReplicas& needed) {
 
 PartitionState state_of(const PartitionInfo& partition, size_t needed) {
   if (partition.leader < 0) return PartitionState::kLeaderless;
-  if (partition.isr.size() < needed) return PartitionState::kUnderMinIsr;
+  if (partition.isr.size() < std::min(needed, partition.replicas.size())) return PartitionState::kUnderMinIsr;
   return partition.isr.size() < partition.replicas.size() ? PartitionState::kUnderReplicated
                                                           : PartitionState::kHealthy;
 }

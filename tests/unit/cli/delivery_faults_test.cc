@@ -20,6 +20,7 @@ void serve_topic(test::FakeBroker& broker, int32_t leader, std::vector<int32_t> 
                  topic.is_internal = internal;
                  auto& partition = topic.partitions.emplace_back();
                  partition.leader_id = leader;
+                 partition.replica_nodes = {1, 2};
                  partition.isr_nodes = isr;
                  response.encode(out, version);
                  return true;

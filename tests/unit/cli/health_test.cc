@@ -35,6 +35,15 @@ TEST(Health, Partitions_AreToldByWhatClientsFeel) {
   EXPECT_EQ(check_partitions(metadata, {})[1].state, PartitionState::kUnderReplicated) << "one is enough";
 }
 
+// Brokers never ask for more in-sync replicas than a partition has replicas.
+TEST(Health, FewerReplicasThanMinIsr_AreEnoughIfAllAreInSync) {
+  const Metadata metadata = with_topic({partition(0, 1, {1}, {1}), partition(1, 1, {1, 2}, {1})});
+  const auto faults = check_partitions(metadata, {{"t", 3}});
+  ASSERT_EQ(faults.size(), 1U);
+  EXPECT_EQ(faults[0].partition, 1);
+  EXPECT_EQ(faults[0].state, PartitionState::kUnderMinIsr);
+}
+
 // The same cluster with all zones, with one lost and with two.
 TEST(Health, SpareRacks_CountDownToFailingWrites) {
   const MinInsyncReplicas needed = {{"t", 2}};
