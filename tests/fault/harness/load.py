@@ -1,5 +1,6 @@
 """The load of a run, and what its history says while it goes on."""
 import collections
+import contextlib
 import subprocess
 
 from harness.history import Tail, ids
@@ -109,9 +110,19 @@ class Load:
         return all(self.committed.get(partition, 0) >= end for partition, end in ends.items())
 
     def elect(self):
-        """The preferred leaders lead again, so that every fault begins from the same placement."""
-        self._say("elect")
-        until("the preferred leaders lead", 60, lambda: self.look() and all(s.leader == s.replicas[0] for s in self.states.values()))
+        """The preferred leaders lead again, so that every fault begins from the same placement.
+
+        A broker that was cut off may still show itself in sync when it is not, and is not elected then. So this asks more than once."""
+        def are_leaders():
+            return self.look() and all(s.leader == s.replicas[0] for s in self.states.values())
+
+        def ask():
+            self._say("elect")
+            with contextlib.suppress(Failure):
+                until("the election is seen", 5, are_leaders)
+            return are_leaders()
+
+        until("the preferred leaders lead", 60, ask)
 
     def _say(self, word):
         self.process.stdin.write(word + "\n")
