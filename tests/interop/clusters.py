@@ -30,9 +30,9 @@ class Cluster:
         environment = os.environ | {"TRIBUTARYD_WRAPPER": self.wrapper}
         subprocess.run([self.program, name, self.directory, *more], check=True, stdout=subprocess.DEVNULL, timeout=180, env=environment)
 
-    def tool(self, *arguments, records=None):
-        done = subprocess.run([BIN / "tributary", "-X", self.address, *arguments], input=records, capture_output=True, text=True,
-                              timeout=PATIENCE, check=False)
+    def tool(self, *arguments, records=None, address=None):
+        done = subprocess.run([BIN / "tributary", "-X", address or self.address, *arguments], input=records, capture_output=True,
+                              text=True, timeout=PATIENCE, check=False)
         if done.returncode != 0:
             raise AssertionError(f"tributary {' '.join(arguments)}: {done.stdout}{done.stderr}")
         return done.stdout
