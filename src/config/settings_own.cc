@@ -69,6 +69,10 @@ constexpr Setting kRows[] = {
      .own = true, .listed = false,
      .doc = "How to set `broker.rack` if it is not configured: `try` asks the environment, Mesos and the cloud; "
             "`require` does the same and refuses to start without a result."},
+    {.name = "rack.spread.max.bytes.per.second", .type = kLong, .unit = kBytes, .default_value = "52428800",
+     .allowed = "[1,]", .scope = kClusterWide, .reloadable = true, .own = true, .listed = false,
+     .doc = "How fast a broker copies the replicas that the controller moves to its rack, because they had to share "
+            "another one. It must be higher than the rate at which these partitions are written."},
     {.name = "region", .type = kString, .own = true, .listed = false,
      .doc = "Name of the region of this cluster, for logs and metrics."},
     {.name = "state.dir", .type = kString, .default_value = "", .own = true, .listed = false,

@@ -338,6 +338,7 @@ void PartitionManager::set_limits() {
   };
   context_.leader_throttle.set_rate(rate("leader.replication.throttled.rate"));
   context_.follower_throttle.set_rate(rate("follower.replication.throttled.rate"));
+  context_.spread_throttle.set_rate(rate("rack.spread.max.bytes.per.second"));
   std::string overrides =
       control::broker_text(*image_, *context_.values, context_.node_id, "max.connections.per.ip.overrides");
   // To apply them takes time, because they can have host names.

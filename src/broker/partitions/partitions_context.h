@@ -22,6 +22,7 @@ struct PartitionsContext : ControllerContext {
   // The throttles for replication (KIP-73): for what leaders here send, and for what followers here fetch.
   net::IoThrottle leader_throttle;
   net::IoThrottle follower_throttle;
+  net::IoThrottle spread_throttle;  // for replicas that the controller moves to this rack
   std::atomic<bool> start_cancelled{false};
 
   explicit PartitionsContext(const ContextOptions& options);

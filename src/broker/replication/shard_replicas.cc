@@ -159,10 +159,20 @@ bool ShardReplicas::holds_back(const replica::Partition& partition, NodeId follo
   return shard_.context<PartitionsContext>().leader_throttle.is_busy(shard_.now_ns());
 }
 
-bool ShardReplicas::holds_back(const replica::Partition& partition) const {
+net::IoThrottle* ShardReplicas::follower_throttle(const replica::Partition& partition) const {
+  auto& context = shard_.context<PartitionsContext>();
   const TopicThrottles* found = throttles(partition);
-  return found != nullptr && found->follower.contains(partition.name().partition) &&
-         shard_.context<PartitionsContext>().follower_throttle.is_busy(shard_.now_ns());
+  if (found != nullptr && found->follower.contains(partition.name().partition))
+    return &context.follower_throttle;
+  if (std::ranges::count(partition.state().isr, self()) > 0) return nullptr;
+  const control::TopicPtr topic = shard_.image()->find_topic(partition.topic_id());
+  const auto index = static_cast<size_t>(partition.name().partition);
+  return topic && is_spread_to(topic->partitions.at(index), self()) ? &context.spread_throttle : nullptr;
+}
+
+bool ShardReplicas::holds_back(const replica::Partition& partition) const {
+  net::IoThrottle* throttle = follower_throttle(partition);
+  return throttle != nullptr && throttle->is_busy(shard_.now_ns());
 }
 
 void ShardReplicas::note_sent(const replica::Partition& partition, size_t bytes) {
@@ -173,9 +183,7 @@ void ShardReplicas::note_sent(const replica::Partition& partition, size_t bytes)
 }
 
 void ShardReplicas::note_fetched(const replica::Partition& partition, size_t bytes) const {
-  const TopicThrottles* found = throttles(partition);
-  if (found != nullptr && found->follower.contains(partition.name().partition))
-    shard_.context<PartitionsContext>().follower_throttle.delay_ns(bytes, shard_.now_ns());
+  if (net::IoThrottle* throttle = follower_throttle(partition)) throttle->delay_ns(bytes, shard_.now_ns());
 }
 
 // A client whose connection to a leader has broken asks for metadata at once. The system may still be closing

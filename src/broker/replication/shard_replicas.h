@@ -12,6 +12,7 @@
 #include "replication/truncation_queue.h"
 #include "shard/replication_throttle.h"
 #include "shard/shard_part.h"
+#include "tributary/net/io_throttle.h"
 #include "tributary/net/rate_limit.h"
 #include "tributary/replica/partition.h"
 
@@ -74,6 +75,7 @@ class ShardReplicas final : public ReplicaRoles {
  private:
   void leave(replica::Partition& partition);
   const TopicThrottles* throttles(const replica::Partition& partition) const;
+  net::IoThrottle* follower_throttle(const replica::Partition& partition) const;  // null: it has none
   void say_role(const replica::Partition& partition);
   void check_isrs();
   bool has_just_lost_a_leader(const control::Image& image);

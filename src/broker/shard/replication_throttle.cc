@@ -50,4 +50,11 @@ TopicThrottles throttles_of(const control::Image& image, std::string_view topic,
   return {read("leader.replication.throttled.replicas"), read("follower.replication.throttled.replicas")};
 }
 
+bool is_spread_to(const control::PartitionImage& partition, NodeId self) {
+  const auto is_added = [&](NodeId id) { return std::ranges::count(partition.adding_replicas, id) > 0; };
+  const auto is_in_sync = [&](NodeId id) { return std::ranges::count(partition.isr, id) > 0; };
+  return partition.may_spread && is_added(self) &&
+         std::ranges::all_of(partition.replicas, [&](NodeId id) { return is_added(id) || is_in_sync(id); });
+}
+
 }  // namespace tributary::broker

@@ -30,4 +30,8 @@ struct TopicThrottles {
 };
 TopicThrottles throttles_of(const control::Image& image, std::string_view topic, NodeId self);
 
+// Returns whether the controller is moving a replica to `self` only to spread the partition over more racks.
+// A partition that lacks a copy must get it as fast as possible.
+bool is_spread_to(const control::PartitionImage& partition, NodeId self);
+
 }  // namespace tributary::broker

@@ -46,5 +46,18 @@ TEST(IoThrottle, IsBusyWhileMoreThanASecondsWorthIsAhead) {
   EXPECT_TRUE(throttle.is_busy(7'000'000'000));
 }
 
+TEST(SpreadReplica, IsThrottledOnlyWhileThePartitionHasAllItsCopies) {
+  control::PartitionImage partition;
+  partition.replicas = {NodeId{1}, NodeId{4}, NodeId{3}, NodeId{2}};
+  partition.isr = {NodeId{1}, NodeId{2}, NodeId{3}};
+  partition.adding_replicas = {NodeId{4}};
+  EXPECT_FALSE(is_spread_to(partition, NodeId{4})) << "an operator moves it";
+  partition.may_spread = true;
+  EXPECT_TRUE(is_spread_to(partition, NodeId{4}));
+  EXPECT_FALSE(is_spread_to(partition, NodeId{3}));
+  partition.isr.pop_back();
+  EXPECT_FALSE(is_spread_to(partition, NodeId{4}));
+}
+
 }  // namespace
 }  // namespace tributary::broker
