@@ -61,8 +61,9 @@ races: build    ## ThreadSanitizer: what has threads, then the daemon under load
 interop: build    ## data directories that are odd; where Apache Kafka lies beside this tree, its files and ours, moves both ways, configs, joining
 	@.ci/interop
 
-mixed: build    ## a cluster of Apache Kafka's brokers and ours, where Kafka lies beside this tree; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d
+mixed: build    ## clusters of Apache Kafka's brokers and controllers and ours, where Kafka lies beside this tree; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d
 	@tests/interop/mixed ../shared/checks/cluster/apache-kafka --seconds $(SECONDS_EACH) $(if $(PARTS),--only "$(PARTS)")
+	@$(if $(PARTS),true,.ci/interop kafka-brokers mixed-controllers)
 
 links: build    ## a cluster mirrored while both sides die, from this broker and, where it lies beside this tree, from Apache Kafka; rules and dashboard have data
 	@tests/interop/links tests/interop/cluster $(wildcard ../shared/checks/cluster/apache-kafka)
