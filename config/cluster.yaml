@@ -1,12 +1,13 @@
 # Three brokers on one machine that are one cluster: `make cluster`. All three read this file; NODE is 1, 2 or 3.
+# The ports are below 32768, where Linux begins to give ports to outgoing connections.
 region: local
 process.roles: broker,controller
 controller.listener.names: CONTROLLER
-controller.quorum.bootstrap.servers: [127.0.0.1:19093, 127.0.0.1:29093, 127.0.0.1:39093]
+controller.quorum.bootstrap.servers: [127.0.0.1:19193, 127.0.0.1:19293, 127.0.0.1:19393]
 listeners:
-  - {name: CLIENTS, host: 127.0.0.1, port: '${NODE}9092'}
-  - {name: CONTROLLER, host: 127.0.0.1, port: '${NODE}9093'}
-admin.listen: 127.0.0.1:${NODE}9644
+  - {name: CLIENTS, host: 127.0.0.1, port: '19${NODE}92'}
+  - {name: CONTROLLER, host: 127.0.0.1, port: '19${NODE}93'}
+admin.listen: 127.0.0.1:19${NODE}44
 
 # Each topic has a copy in every rack, and one broker may be lost without a pause.
 broker.rack: rack-${NODE}
