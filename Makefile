@@ -68,6 +68,7 @@ mixed: build    ## clusters of Apache Kafka's brokers and controllers and ours, 
 links: build    ## a cluster mirrored while both sides die, from this broker and, where it lies beside this tree, from Apache Kafka; rules and dashboard have data
 	@tests/interop/links tests/interop/cluster $(wildcard ../shared/checks/cluster/apache-kafka)
 	@if [ -x ../shared/checks/clients/matrix/run ]; then tests/interop/links --old tests/interop/old-kafka && tests/interop/gathered-clients; fi
+	@tests/interop/replay-commit
 	@tests/interop/monitoring
 
 wan: build    ## links over a long line: lag, width, a cut of a minute; then both sides killed for five minutes

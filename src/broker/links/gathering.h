@@ -40,6 +40,9 @@ class Gathering {
   using Found = std::function<void(std::optional<Offset>)>;
   void search(const link::SourceKey& source, Offset offset, Found found);
 
+  // Returns where the log ends if it has all that was gathered so far, and otherwise -1.
+  Offset written_end() const { return flush_due_ ? -1 : partition_.log().end_offset(); }
+
  private:
   void read_on();
   void search_on(std::shared_ptr<link::OffsetSearch> search, Found found);

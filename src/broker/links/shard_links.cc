@@ -191,6 +191,7 @@ void ShardLink::end(Copy& copy) {
   }
   copy.mirror.reset();
   copy.source = nullptr;
+  copy.done_end = -1;
   copy.lane = nullptr;
   copy.partition = nullptr;
 }
@@ -223,6 +224,12 @@ CopyReport ShardLink::report_offline(const Copy& copy) const {
   return report;
 }
 
+// Whoever hears that a copy is done deletes its link. Then nobody would copy what a new leader lacks.
+bool ShardLink::is_committed(const Copy& copy) const {
+  if (copy.done_end < 0) copy.done_end = gatherings_.of(*copy.partition).written_end();
+  return copy.done_end >= 0 && copy.partition->high_watermark() >= copy.done_end;
+}
+
 CopyReport ShardLink::report_of(const Copy& copy) const {
   CopyReport report;
   report.link = work_->link->name;
@@ -246,7 +253,13 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
     report.state = copy.mirror->has_come_to_the_end() ? link::kCopied : "promoting";
   report.position = target->next();
   report.source_end = target->source_end();
-  if (report.state == kDone) return report;
+  if (report.state == kDone) {
+    if (is_committed(copy)) return report;
+    report.state = name_of(link::GatherState::kGathering);
+    report.reason = "waiting for the in-sync replicas to get the last records";
+    return report;
+  }
+  copy.done_end = -1;
   report.reason = target->reason();
   if (report.reason.empty() && report.state != link::kCopied) {
     report.reason = copy.lane->stalled(copy.feed);

@@ -89,6 +89,7 @@ class ShardLink {
     link::GatherCounters gathered;
     link::SourceKey source_key;
     link::GatherSource* source = nullptr;  // of the partition's gathering
+    mutable Offset done_end = -1;          // of the log here, when a report first found the source done
     SourceFetch* lane = nullptr;           // null until the position in the source is known
   };
   static Key key_of(const link::Feed& feed);
@@ -100,6 +101,7 @@ class ShardLink {
   void gather(Copy& copy);
   void end(Copy& copy);
   CopyReport report_of(const Copy& copy) const;
+  bool is_committed(const Copy& copy) const;
   CopyReport report_offline(const Copy& copy) const;
   link::ReadRoute first_route(const link::Feed& feed) const;
   SourceFetch& lane_of(Copy& copy, const link::ReadRoute& route, bool is_behind = false);
