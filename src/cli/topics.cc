@@ -8,7 +8,7 @@
 #include "text.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/archive_tag.h"
 #include "tributary/wire/messages/list_offsets.h"
 
 namespace tributary::cli {
@@ -108,7 +108,7 @@ Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, Timest
   request.replica_id = -1;
   request.isolation_level = static_cast<int8_t>(isolation);
   request.timeout_ms = cluster.timeout_ms();
-  if (reach == Reach::kWholeArchive) request.unknown_tags.add(control::kWholeArchiveTag, {});
+  if (reach == Reach::kWholeArchive) request.unknown_tags.add(wire::kWholeArchiveTag, {});
   OffsetList offsets;
   Pending pending;
   std::set<std::string> names;

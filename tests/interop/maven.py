@@ -15,6 +15,7 @@ def fetch_jars(folder: str, dependencies: list[tuple[str, str, str]]) -> pathlib
             pathlib.Path(work, "pom.xml").write_text(
                 '<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion><groupId>peer</groupId>'
                 f"<artifactId>peer</artifactId><version>1</version><dependencies>{wanted}</dependencies></project>")
-            subprocess.run(["mvn", "-q", "-f", work, "dependency:copy-dependencies", f"-DoutputDirectory={jars}"], check=True, stdout=sys.stderr)
+            command = ["mvn", "-q", "-f", work, "dependency:copy-dependencies", f"-DoutputDirectory={jars}"]
+            subprocess.run(command, check=True, stdout=sys.stderr)
         (jars / ".done").touch()
     return jars

@@ -10,8 +10,6 @@ namespace tributary::control {
 
 inline constexpr uint32_t kOwnTag = 10'000;
 inline constexpr uint32_t kInodesTag = 10'001;  // in heartbeats
-// In Fetch and ListOffsets: the client wants all that the archive has, whatever the topic's retention.
-inline constexpr uint32_t kWholeArchiveTag = 10'010;
 
 inline std::optional<ByteView> find_own_tag(const wire::UnknownTags& tags, uint32_t tag = kOwnTag) {
   const auto all = tags.view();

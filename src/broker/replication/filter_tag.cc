@@ -1,6 +1,7 @@
 #include "replication/filter_tag.h"
 
 #include "tributary/control/own_tag.h"
+#include "tributary/wire/archive_tag.h"
 
 namespace tributary::broker {
 
@@ -14,12 +15,12 @@ std::string_view own_text(const wire::UnknownTags& tags) {
 }
 
 void add_reach(wire::UnknownTags& tags, replica::ArchiveReach reach) {
-  if (reach == replica::ArchiveReach::kWhole) tags.add(control::kWholeArchiveTag, {});
+  if (reach == replica::ArchiveReach::kWhole) tags.add(wire::kWholeArchiveTag, {});
 }
 
 replica::ArchiveReach reach_in(const wire::UnknownTags& tags) {
-  return control::find_own_tag(tags, control::kWholeArchiveTag) ? replica::ArchiveReach::kWhole
-                                                                : replica::ArchiveReach::kRetained;
+  return control::find_own_tag(tags, wire::kWholeArchiveTag) ? replica::ArchiveReach::kWhole
+                                                             : replica::ArchiveReach::kRetained;
 }
 
 }  // namespace tributary::broker

@@ -11,13 +11,13 @@ namespace tributary::broker {
 // Call both on the shard.
 template <typename... Values, typename... Late>
 std::function<void(Values...)> within(Shard& here, std::chrono::milliseconds time,
-                                      std::function<void(Values...)> done, Late... late) {
+                                      std::function<void(Values...)> done, const Late&... late) {
   struct Wait {
     std::function<void(Values...)> done;
     net::TimerQueue::Handle timer = {};
   };
   const auto wait = std::make_shared<Wait>(Wait{std::move(done)});
-  const auto once = [wait](Values... values) {
+  auto once = [wait](Values... values) {
     wait->timer.cancel();
     if (const auto first = std::exchange(wait->done, nullptr)) first(std::move(values)...);
   };

@@ -4,6 +4,7 @@
 #include "cli/topics.h"
 #include "fake_broker.h"
 #include "tributary/control/own_tag.h"
+#include "tributary/wire/archive_tag.h"
 #include "tributary/wire/messages/list_offsets.h"
 
 namespace tributary::cli {
@@ -34,8 +35,7 @@ class Replay : public testing::Test {
       auto& topic = response.topics.emplace_back();
       topic.name = "t";
       const TimestampMs time = request.topics.at(0).partitions.at(0).timestamp;
-      const bool is_whole =
-          control::find_own_tag(request.unknown_tags, control::kWholeArchiveTag).has_value();
+      const bool is_whole = control::find_own_tag(request.unknown_tags, wire::kWholeArchiveTag).has_value();
       if (is_whole) has_asked_the_archive_ = true;
       const Offset found = time == kEarliest ? 0 : time == kFrom ? found_ : 100;
       topic.partitions.emplace_back().offset = is_whole ? found : std::max<Offset>(found, 50);
