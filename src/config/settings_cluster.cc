@@ -21,8 +21,8 @@ constexpr Setting kRows[] = {
      .doc = "Rack or zone of this broker. Replicas are spread over racks; consumers can read from replicas in "
             "theirs."},
     {.name = "broker.session.timeout.ms", .type = kInt, .unit = kMilliseconds, .default_value = "9000",
-     .doc = "The controller fences a broker that sends no heartbeat for this long. Brokers of this program are fenced "
-            "after 2 s at most."},
+     .doc = "The controller fences a broker of Apache Kafka that sends no heartbeat for this long. For Tributary's brokers, "
+            "see `broker.silence.timeout.ms`."},
     {.name = "controlled.shutdown.enable", .type = kBoolean, .default_value = "true",
      .doc = "Hand over leadership before stopping."},
     {.name = "controller.listener.names", .type = kList, .default_value = "",

@@ -19,6 +19,10 @@ constexpr Setting kRows[] = {
     {.name = "allow_unserved_transactions", .type = kBoolean, .default_value = "false", .own = true,
      .listed = false,
      .doc = "Join a cluster with transactional ids, although this broker does not support transactions."},
+    {.name = "broker.silence.timeout.ms", .type = kInt, .unit = kMilliseconds, .default_value = "900",
+     .allowed = "[900,]", .own = true, .listed = false,
+     .doc = "Tributary's controllers fence a Tributary broker that sends no heartbeat for this long. A broker that still "
+            "answers requests has at least 2 s."},
     {.name = "cluster.id", .type = kString, .own = true, .listed = false,
      .doc = "Id of the cluster, 22 characters of base64. By default the first start creates one."},
     {.name = "controller.quorum.size", .type = kInt, .allowed = "[1,]", .own = true, .listed = false,

@@ -24,9 +24,9 @@ using wire::ErrorCode;
 // How long a broker that wants to stop waits for another broker that is stopping, and for replicas that must
 // catch up so that its partitions keep min.insync.replicas.
 constexpr int64_t kShutdownPatienceMs = 3000;
-// Brokers that send heartbeats often must send the first one to a new controller within this time.
-constexpr int64_t kFirstBeatMs = 1000;
-constexpr int64_t kSilenceMs = 700;
+constexpr int64_t kSuspectAfterMs = 500;
+// Heartbeats share a thread with the metadata log, so they wait when its disk is slow.
+constexpr int64_t kBusySessionMs = 2000;
 constexpr int64_t kSuspectAgainMs = 300;
 constexpr int64_t kLookAgainMs = 100;
 constexpr int64_t kLateMs = 200;
@@ -107,9 +107,7 @@ void BrokerSessions::begin(const Image& image, int64_t now_ms) {
   for (const auto& [id, broker] : image.brokers()) {
     Session& session = sessions_[id];
     session.heard_ms = now_ms;
-    if (!beats_often(*broker)) continue;
-    session.heard_ms -= std::max<int64_t>(timeout_of(*broker) - kFirstBeatMs, 0);
-    session.suspect_ms = now_ms;
+    if (beats_often(*broker)) session.suspect_ms = now_ms;
   }
 }
 
@@ -120,13 +118,14 @@ bool BrokerSessions::beats_often(const BrokerImage& broker) const {
   return own != broker.features.end() && own->max_level >= kFrequentHeartbeats;
 }
 
-int64_t BrokerSessions::timeout_of(const BrokerImage& broker) const {
-  return beats_often(broker) ? std::min(times_.own_session_ms, times_.session_ms) : times_.session_ms;
+int64_t BrokerSessions::timeout_of(const BrokerImage& broker, const Session& session) const {
+  if (!beats_often(broker)) return times_.session_ms;
+  return session.is_busy ? std::max(times_.silence_ms, kBusySessionMs) : times_.silence_ms;
 }
 
 int64_t BrokerSessions::end_of(const BrokerImage& broker) const {
   const auto session = sessions_.find(broker.id);
-  return session == sessions_.end() ? 0 : session->second.heard_ms + timeout_of(broker);
+  return session == sessions_.end() ? 0 : session->second.heard_ms + timeout_of(broker, session->second);
 }
 
 // Extends all sessions, because this thread was delayed and has not read the heartbeats that came meanwhile.
@@ -177,6 +176,10 @@ std::vector<std::shared_ptr<const BrokerImage>> BrokerSessions::take_suspects(co
 void BrokerSessions::expire(NodeId broker) {
   sessions_.erase(broker);
   quiet_until_ms_ = 0;
+}
+
+void BrokerSessions::note_busy(NodeId broker) {
+  if (const auto session = sessions_.find(broker); session != sessions_.end()) session->second.is_busy = true;
 }
 
 // ---- registration
@@ -241,7 +244,8 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
   }
   Session& session = sessions_[broker->id];
   session.heard_ms = now_ms;
-  session.suspect_ms = beats_often(*broker) ? now_ms + kSilenceMs : INT64_MAX;
+  session.is_busy = false;
+  session.suspect_ms = beats_often(*broker) ? now_ms + kSuspectAfterMs : INT64_MAX;
   quiet_until_ms_ = std::min({quiet_until_ms_, end_of(*broker), session.suspect_ms});
   session.applied = request.current_metadata_offset;
   if (const auto bytes = find_own_tag(request.unknown_tags))

@@ -13,8 +13,8 @@
 namespace tributary::control {
 
 struct SessionTimes {
-  int64_t session_ms = 9000;      // broker.session.timeout.ms
-  int64_t own_session_ms = 2000;  // for Tributary's brokers, which send heartbeats more often
+  int64_t session_ms = 9000;  // broker.session.timeout.ms
+  int64_t silence_ms = 900;  // broker.silence.timeout.ms: for Tributary's brokers, which send more heartbeats
 };
 
 class BrokerSessions {
@@ -40,6 +40,8 @@ class BrokerSessions {
   std::vector<std::shared_ptr<const BrokerImage>> take_suspects(const Image& image, int64_t now_ms);
   // The broker's process is known to be gone.
   void expire(NodeId broker);
+  // The broker still answers its clients, so its next heartbeat may come later.
+  void note_busy(NodeId broker);
   // Returns true if the broker's session has not ended: its process serves, or is about to.
   bool is_alive(const BrokerImage& broker, int64_t now_ms) const { return end_of(broker) > now_ms; }
   // When find_expired() or take_suspects() may next return a broker.
@@ -54,13 +56,14 @@ class BrokerSessions {
   struct Session {
     int64_t heard_ms = 0;
     int64_t suspect_ms = INT64_MAX;  // when the broker becomes a suspect
+    bool is_busy = false;            // it has answered a request since then
     Offset applied = -1;
     std::optional<int64_t> stopping_since;
     Offset handed_over = -1;  // from this offset on, the other brokers know that this one leads nothing
   };
 
   bool beats_often(const BrokerImage& broker) const;
-  int64_t timeout_of(const BrokerImage& broker) const;
+  int64_t timeout_of(const BrokerImage& broker, const Session& session) const;
   int64_t end_of(const BrokerImage& broker) const;
   bool is_quiet(const Image& image, int64_t now_ms);
   void prolong(int64_t by_ms);

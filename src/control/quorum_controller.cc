@@ -253,7 +253,9 @@ void QuorumController::activate(const ImagePtr& image, bool in_transaction, quor
   impl.head = image;
   impl.committed = impl.written = impl.log.high_watermark() - 1;
   impl.written_ms = now.monotonic_ms;
-  impl.sessions = BrokerSessions(SessionTimes{.session_ms = impl.number("broker.session.timeout.ms")});
+  impl.sessions =
+      BrokerSessions(SessionTimes{.session_ms = impl.number("broker.session.timeout.ms"),
+                                  .silence_ms = impl.options.values->get_long("broker.silence.timeout.ms")});
   impl.sessions.begin(*image, now.monotonic_ms);
   impl.next_balance_ms = now.monotonic_ms + impl.number("leader.imbalance.check.interval.seconds") * 1000;
   impl.lost_brokers = LostBrokers(impl.options.replace_after_ms);
@@ -547,6 +549,10 @@ void QuorumController::expire_broker(NodeId id, int64_t epoch, quorum::Moment no
   if (!broker || broker->epoch != epoch) return;
   impl_->sessions.expire(id);
   impl_->fence(*broker, "its process has ended", now);
+}
+
+void QuorumController::note_answer(NodeId id) {
+  if (is_active()) impl_->sessions.note_busy(id);
 }
 
 void QuorumController::tick(quorum::Moment now) {

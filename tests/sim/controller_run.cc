@@ -8,7 +8,8 @@ namespace {
 
 std::shared_ptr<const config::Values> values_for(const ControllerProfile& setup) {
   const auto values = std::make_shared<config::Values>();
-  values->set("broker.session.timeout.ms", std::to_string(setup.session_ms), {});
+  for (const char* name : {"broker.session.timeout.ms", "broker.silence.timeout.ms"})
+    values->set(name, std::to_string(setup.session_ms), {});
   values->set("auto.leader.rebalance.enable", setup.moves_leaders_back ? "true" : "false", {});
   values->set("leader.imbalance.check.interval.seconds", "1", {});
   values->set("unclean.leader.election.interval.ms", "500", {});

@@ -67,12 +67,15 @@ class QuorumController {
   // Fences brokers, and holds elections that are due.
   void tick(quorum::Moment now);
   int64_t wake_time() const;
-  // Returns brokers that may be gone. If nothing listens at their address, call expire_broker().
+  // Returns brokers that may be gone. If nothing listens at their address, call expire_broker(). If they
+  // answer a request there, call note_answer().
   std::vector<std::shared_ptr<const BrokerImage>> take_suspects(quorum::Moment now);
   // Returns the broker if it is not fenced, else null.
   std::shared_ptr<const BrokerImage> find_unfenced(NodeId broker) const;
   // The broker's process is known to be gone: fences it without waiting for its session to end.
   void expire_broker(NodeId broker, int64_t epoch, quorum::Moment now);
+  // The broker is only busy: it gets more time for its next heartbeat.
+  void note_answer(NodeId broker);
 
   void handle(const wire::BrokerRegistrationRequest& request, Call call,
               Reply<wire::BrokerRegistrationResponse> reply);

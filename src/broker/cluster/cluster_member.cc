@@ -11,9 +11,9 @@ namespace {
 
 constexpr int64_t kHeartbeatTimeoutMs =
     4500;  // half of the session, so that one lost response does not fence the broker
-constexpr int64_t kFrequentBeatMs = 400;
-// The controllers wait at least this long before they fence a broker that may still be alive.
-constexpr int64_t kLeaseMs = 1000;
+constexpr int64_t kFrequentBeatMs = 250;
+// The controllers wait longer before they fence a broker that may still be alive: broker.silence.timeout.ms.
+constexpr int64_t kLeaseMs = 800;
 // How long the last brokers wait when a whole cluster stops and the others are gone.
 constexpr int64_t kQuorumPatienceMs = 2000;
 constexpr int64_t kFaultEveryMs = 10'000;

@@ -5,6 +5,7 @@
 #include "shard/endpoint.h"
 #include "tributary/net/refusal.h"
 #include "tributary/quorum/founding.h"
+#include "tributary/wire/messages/api_versions.h"
 
 namespace tributary::broker {
 namespace {
@@ -14,7 +15,8 @@ using boost::system::error_code;
 using quorum::RaftNode;
 
 constexpr auto kHandoverLimit = std::chrono::milliseconds(500);
-constexpr size_t kMostChannels = 64;  // with more, some are for old addresses of voters
+constexpr int64_t kAnswerLimitMs = 1000;  // of a broker whose heartbeat is late
+constexpr size_t kMostChannels = 64;      // with more, some are for old addresses of voters
 
 template <typename T, typename... All>
 constexpr size_t place_in(std::type_identity<std::variant<All...>>) {
@@ -188,11 +190,19 @@ void QuorumNode::suspect(NodeId node) {
 void QuorumNode::call_at(const control::BrokerImage& broker) {
   const control::EndpointImage* to = endpoint_on(broker, options_.inter_broker_listener);
   if (to == nullptr) return;
-  net::when_refused(context_, {"", to->host, to->port}, [this, id = broker.id, epoch = broker.epoch] {
+  const Endpoint address{"", to->host, to->port};
+  net::when_refused(context_, address, [this, id = broker.id, epoch = broker.epoch] {
     if (ended_) return;
     controller_->expire_broker(id, epoch, now());
     run();
   });
+  static const wire::ApiVersionsRequest kAnyRequest{.client_software_name = "tributary",
+                                                    .client_software_version = "1"};
+  std::make_shared<net::PeerChannel>(context_, "controller")
+      ->call<wire::ApiVersionsResponse>(address, kAnyRequest, kAnswerLimitMs,
+                                        [this, id = broker.id](const auto* answer) {
+                                          if (answer != nullptr && !ended_) controller_->note_answer(id);
+                                        });
 }
 
 void QuorumNode::hand_over(std::function<void()> done) {

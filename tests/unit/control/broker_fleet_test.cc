@@ -29,7 +29,7 @@ class BrokerFleet : public QuorumControllerTest {
   void live(const std::vector<int32_t>& brokers, int64_t ms) {
     for (const int64_t end = now_ms_ + ms; now_ms_ < end;) {
       for (const int32_t id : brokers) beat(id);
-      pass(1000);
+      pass(500);
     }
   }
   // The next controller knows only what a snapshot has.
@@ -176,7 +176,7 @@ TEST_F(BrokerFleet, RackThatJoinsLater_TakesReplicasThatHadToShareOne) {
   create("assigned");
   const auto before = partition("placed").replicas;
   start_in(4, "c");
-  pass(1000);
+  live({1, 2, 3, 4}, 1000);
   const auto moving = partition("placed");
   ASSERT_EQ(moving.adding_replicas, nodes({4}));
   ASSERT_EQ(moving.removing_replicas.size(), 1u);
@@ -195,7 +195,7 @@ TEST_F(BrokerFleet, ReplicasThatAnOperatorHasAssignedSince_StayWhereTheyAre) {
   const NodeId first = partition("t").replicas[0], second = partition("t").replicas[1];
   reassign("t", {raw(second), raw(first)});
   start_in(4, "b");
-  pass(1000);
+  live({1, 2, 3, 4}, 1000);
   EXPECT_EQ(partition("t").replicas, (std::vector{second, first}));
 }
 
@@ -203,10 +203,9 @@ TEST_F(BrokerFleet, ManyPartitionsForANewRack_MoveAFewAtATime) {
   start_in(1, "a"), start_in(2, "a");
   place("t", 25, 2);
   start_in(3, "b");
-  pass(1000);
+  live({1, 2, 3}, 1000);
   EXPECT_EQ(count_moves("t"), 10u);
-  for (const int32_t id : {1, 2, 3}) beat(id);
-  pass(1000);
+  live({1, 2, 3}, 1000);
   EXPECT_EQ(count_moves("t"), 10u);
   for (size_t i = 0; i < 25; ++i) {
     if (partition("t", i).adding_replicas.empty()) continue;
@@ -218,8 +217,7 @@ TEST_F(BrokerFleet, ManyPartitionsForANewRack_MoveAFewAtATime) {
     ASSERT_EQ(altered(request).error_code, ErrorCode::kNone);
   }
   EXPECT_EQ(count_moves("t"), 0u);
-  for (const int32_t id : {1, 2, 3}) beat(id);
-  pass(1000);
+  live({1, 2, 3}, 1000);
   EXPECT_EQ(count_moves("t"), 10u);
 }
 

@@ -91,9 +91,10 @@ TEST_F(QuorumControllerTest, LevelThatABrokerLacks_IsRefused) {
 TEST_F(QuorumControllerTest, SilentBroker_IsFencedAndOthersLead) {
   start_brokers(3);
   create("t");
-  pass(1500);
+  pass(899);
   beat(2), beat(3);
-  pass(600);
+  EXPECT_FALSE(image()->find_broker(NodeId{1})->fenced);
+  pass(1);
   EXPECT_TRUE(image()->find_broker(NodeId{1})->fenced);
   EXPECT_FALSE(image()->find_broker(NodeId{2})->fenced);
   EXPECT_EQ(partition("t").leader, NodeId{2});
@@ -104,10 +105,25 @@ TEST_F(QuorumControllerTest, SilentBroker_IsFencedAndOthersLead) {
   EXPECT_FALSE(image()->find_broker(NodeId{1})->fenced);
 }
 
+TEST_F(QuorumControllerTest, BrokerThatStillAnswers_HasTwoSecondsForOneHeartbeat) {
+  start_brokers(2);
+  pass(600);
+  controller_.note_answer(NodeId{1});
+  controller_.note_answer(NodeId{2});
+  pass(1000);
+  beat(2);
+  pass(399);
+  EXPECT_FALSE(image()->find_broker(NodeId{1})->fenced);
+  pass(1);
+  EXPECT_TRUE(image()->find_broker(NodeId{1})->fenced);
+  pass(500);
+  EXPECT_TRUE(image()->find_broker(NodeId{2})->fenced) << "its heartbeat has used up the answer";
+}
+
 TEST_F(QuorumControllerTest, FullDisk_LetsTheControllerTryAgainLater) {
   start_brokers(1);
   log_.is_full = true;
-  pass(2001);
+  pass(901);
   EXPECT_NE(note_.find("cannot fence a broker"), std::string::npos);
   EXPECT_GT(controller_.wake_time(), now().monotonic_ms);
   log_.is_full = false;
@@ -502,7 +518,7 @@ TEST_F(QuorumControllerTest, ReplicaThatIsBeingAdded_LeadsOnlyByHand) {
   controller_.expire_broker(NodeId{1}, epochs_[1], now());
   ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", {{2}}));
   ASSERT_EQ(partition("t").adding_replicas, nodes({2}));
-  for (int i = 0; i < 400; ++i) beat(2), pass(1000);
+  for (int i = 0; i < 800; ++i) beat(2), pass(500);
   EXPECT_EQ(partition("t").leader, kNoNode) << "all records would be lost";
   wire::ElectLeadersRequest unclean;
   unclean.election_type = 1;
@@ -571,9 +587,9 @@ TEST_F(QuorumControllerTest, NewController_AbortsAnOpenTransactionAndGivesNewSes
   controller_.activate(before, true, now());
   ASSERT_EQ(log_.records().size(), written + 1);
   EXPECT_EQ(parse_frame(as_bytes(log_.records().back()))->type, md::AbortTransactionRecord::kType);
-  pass(900);
+  pass(899);
   EXPECT_EQ(log_.records().size(), written + 1) << "nobody is fenced yet";
-  pass(200);
+  pass(1);
   EXPECT_GT(log_.records().size(), written + 1);
 }
 
