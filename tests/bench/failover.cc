@@ -107,6 +107,7 @@ int run(const std::string& bootstrap, const std::string& topic, int interval_us)
   if (client == nullptr) throw std::runtime_error(error);
   rd_kafka_topic_t* topic_handle = rd_kafka_topic_new(client, topic.c_str(), nullptr);
   counts.partitions.resize(count_partitions(client, topic_handle));
+  auto next = Clock::now();
   for (long i = 0; take_input(counts); ++i) {
     const auto partition = static_cast<int32_t>(i % static_cast<long>(counts.partitions.size()));
     std::string value = std::to_string(i);
@@ -114,7 +115,7 @@ int run(const std::string& bootstrap, const std::string& topic, int interval_us)
                          nullptr) != 0)
       counts.fail(rd_kafka_last_error());
     rd_kafka_poll(client, 0);
-    const auto next = Clock::now() + std::chrono::microseconds(interval_us);
+    next += std::chrono::microseconds(interval_us);
     while (Clock::now() < next) rd_kafka_poll(client, 1);
   }
   rd_kafka_flush(client, 60'000);

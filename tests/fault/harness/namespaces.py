@@ -1,0 +1,21 @@
+"""Gives a program a network, mounts and processes of its own, which end with it."""
+import os
+import pathlib
+import subprocess
+import sys
+
+INSIDE = "FAULT_RUN_DIRECTORY"  # set for the process inside the namespaces
+
+
+def run_inside(work: pathlib.Path) -> int:
+    """Runs this program again in the namespaces, and returns its exit code."""
+    user = [] if os.geteuid() == 0 else ["--user", "--map-root-user"]
+    spaces = ["setpriv", "--pdeathsig", "KILL", "unshare", *user, "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+    # The shell is the first process there, and waits for those whose parents are gone. ip keeps its namespaces in /run.
+    shell = ["bash", "-c", 'mount -t tmpfs tmpfs /run && "$@"; exit $?', "bash"]
+    process = subprocess.Popen([*spaces, *shell, sys.executable, *sys.argv], env=os.environ | {INSIDE: str(work)})
+    try:
+        return process.wait()
+    finally:
+        process.kill()
+        process.wait()
