@@ -64,6 +64,7 @@ std::unique_ptr<archive::ObjectStore> open_archive(const config::Values& values,
   options.region = setting("region");
   options.endpoint = setting("endpoint");
   options.path_style = values.get_bool("tributary.archive.s3.path.style");
+  options.signs_payload = values.get_bool("tributary.archive.s3.payload.signing.enabled");
   options.ca_file = setting("ca.file");
   options.encryption = setting("encryption");
   options.encryption_key = setting("kms.key");

@@ -21,9 +21,10 @@ std::string signing_time(system_clock::time_point now) {
 
 // TLS protects what is sent. Elsewhere the signature has to, which takes a CPU longer than anything else
 // here.
-std::string content_sign(const http::Request& request, std::string_view scheme) {
-  const bool is_protected = scheme == "https" && !request.content.empty();
-  return is_protected ? "UNSIGNED-PAYLOAD" : sha256_hex(request.content);
+std::string content_sign(const http::Request& request, std::string_view scheme,
+                         const ClientOptions& options) {
+  const bool signs = request.content.empty() || (scheme != "https" && options.signs_payload);
+  return signs ? sha256_hex(request.content) : "UNSIGNED-PAYLOAD";
 }
 
 Failure failure_of(Error error) {
@@ -49,7 +50,7 @@ Result<http::Answer> Sender::send(http::Request request, const std::string& key)
   request.origin = address_->scheme + "://" + address_->host;
   request.path = address_->path + http::encode_path(key);
   request.headers["host"] = address_->host;
-  request.headers["x-amz-content-sha256"] = content_sign(request, address_->scheme);
+  request.headers["x-amz-content-sha256"] = content_sign(request, address_->scheme, options_);
   const http::Deadline deadline = std::chrono::steady_clock::now() + options_.patience;
   http::Pauses pauses(deadline, options_.cancelled);
   for (bool has_new_keys = false;;) {

@@ -26,6 +26,7 @@ struct ClientOptions {
   std::string region = "us-east-1";
   std::string endpoint;        // http(s)://host[:port]; empty: AWS
   bool path_style = false;     // the bucket stands in the path instead of the host name
+  bool signs_payload = true;   // only matters without TLS
   std::string ca_file;         // PEM; empty: the system's
   std::string encryption;      // x-amz-server-side-encryption: AES256, aws:kms; empty: the bucket's default
   std::string encryption_key;  // id of the KMS key

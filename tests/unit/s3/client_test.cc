@@ -31,6 +31,15 @@ TEST(Client, Put_SendsContentAndChecksums) {
   EXPECT_EQ(client.probe().sent_bytes.value(), 5u);
 }
 
+TEST(Client, PutWithoutPayloadSigning_StillHasAChecksum) {
+  FakeStore store({http("200 OK")});
+  ClientOptions options = store.options();
+  options.signs_payload = false;
+  ASSERT_TRUE(Client(options).put("k", as_bytes("hello")));
+  EXPECT_EQ(store.requests().at(0).header("x-amz-content-sha256"), "UNSIGNED-PAYLOAD");
+  EXPECT_EQ(store.requests().at(0).header("x-amz-checksum-crc32c"), "mnG7TA==");
+}
+
 TEST(Client, PutNew_DoesNotReplace) {
   FakeStore store(
       {http("200 OK"), http("412 Precondition Failed", "<Error><Code>PreconditionFailed</Code></Error>")});
