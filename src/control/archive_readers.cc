@@ -19,7 +19,7 @@ bool reads_archive(const Image& image, NodeId id) {
 
 bool needs_archive(const ConfigMap* configs) {
   const std::string* enabled = find_value(configs, "remote.storage.enable");
-  return enabled != nullptr && *enabled == "true";
+  return enabled != nullptr && is_true(*enabled);
 }
 
 Checked<void> check_archive_readers(const Image& image, const ConfigMap* configs,

@@ -97,4 +97,12 @@ std::vector<ConfigSynonym> ConfigView::synonyms(const std::vector<std::string_vi
   return all;
 }
 
+bool is_true(std::string_view text) {
+  constexpr std::string_view kTrue = "true";
+  const size_t first = text.find_first_not_of(" \t");
+  if (first == std::string_view::npos) return false;
+  text = text.substr(first, text.find_last_not_of(" \t") - first + 1);
+  return std::ranges::equal(text, kTrue, {}, [](unsigned char c) { return std::tolower(c); });
+}
+
 }  // namespace tributary::control
