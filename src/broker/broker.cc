@@ -12,6 +12,7 @@
 #include "api/producer_ids.h"
 #include "archive/archive_cache.h"
 #include "archive/archive_retention.h"
+#include "archive/archive_state.h"
 #include "archive/archived_producers.h"
 #include "archive/archiver.h"
 #include "archive/hour_marker.h"
@@ -444,6 +445,7 @@ Status Broker::Impl::open_archive(const BrokerOptions& options) {
                             static_cast<size_t>(values.get_int("remote.log.reader.threads"))};
   context.archive_store = options.open_archive(archive_cancelled);
   context.archive_cache = std::make_unique<ArchiveCache>(std::move(cache), *context.archive_store);
+  context.archive_state = std::make_unique<ArchiveState>(context);
   context.archiver = std::make_unique<Archiver>(context, *context.archive_store);
   if (options.open_hourly_store)
     context.hourly_store = options.open_hourly_store(context.node_id, archive_cancelled);
@@ -601,6 +603,7 @@ Status Broker::start() {
     impl.context.archiver->start(impl.values.get_int("remote.log.manager.copier.thread.pool.size"));
     impl.context.hourly_writer->start(impl.values.get_int("tributary.archive.hourly.threads"));
     impl.context.hour_marker->start();
+    impl.context.archive_state->start();
     impl.context.archive_retention->start();
   }
   impl.follow_metadata();
@@ -635,6 +638,7 @@ Status Broker::stop() {
     impl.context.archiver->stop();
     impl.context.hourly_writer->stop();
     impl.context.hour_marker->stop();
+    impl.context.archive_state->stop();
     impl.context.archive_retention->stop();
     impl.context.archive_cache->stop();
   }

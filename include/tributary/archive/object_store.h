@@ -45,6 +45,8 @@ class ObjectStore : public FileStore {
  public:
   // Fails with kExists if there is an object with this key.
   virtual Status put_new(const std::string& key, ByteView content) = 0;
+  // For the one kind of object that changes: archive/progress.h.
+  virtual Status replace(const std::string& key, ByteView content) { return put(key, content); }
   // Returns `size` bytes from `position` on, or fewer if the object ends before.
   virtual Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) = 0;
   virtual Result<Listing> list(const ListRequest& request) = 0;

@@ -3,7 +3,7 @@
 //
 //   CLUSTER/TOPIC/TOPIC-ID/PARTITION/FIRST-LAST-EPOCH-EARLIEST-LATEST-UNIQUE.log
 //
-// So a listing is the index: there is no other state that could be lost or contradict it. A name is never
+// So a listing is the index: nothing else is needed to find them. A name is never
 // used twice, and the numbers are padded so that a store lists the objects in the order of their first
 // offsets. If transactions were aborted, an object beside it has their index, and ends in .txnindex. One that
 // ends in .snapshot has the producers that had written nothing later when the records were stored.

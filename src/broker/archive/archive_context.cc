@@ -2,6 +2,7 @@
 
 #include "archive/archive_cache.h"
 #include "archive/archive_retention.h"
+#include "archive/archive_state.h"
 #include "archive/archiver.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"

@@ -7,6 +7,7 @@ namespace tributary::broker {
 
 class ArchiveCache;
 class ArchiveRetention;
+class ArchiveState;
 class Archiver;
 class HourMarker;
 class HourlyWriter;
@@ -15,6 +16,7 @@ struct ArchiveContext : LinksContext {
   // Null: there is no archive.
   std::unique_ptr<archive::ObjectStore> archive_store;
   std::unique_ptr<ArchiveCache> archive_cache;
+  std::unique_ptr<ArchiveState> archive_state;
   std::unique_ptr<Archiver> archiver;
   std::unique_ptr<archive::FileStore> hourly_store;  // null: the archive has the hourly files, too
   std::unique_ptr<HourlyWriter> hourly_writer;

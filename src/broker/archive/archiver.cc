@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
+#include "archive/archive_state.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
 #include "tributary/archive/succession.h"
 #include "tributary/base/random.h"
-#include "tributary/control/describe_settings.h"
 #include "tributary/storage/stored_segment.h"
 
 namespace tributary::broker {
@@ -79,13 +79,16 @@ Result<bool> Archiver::carry_out(const ArchivePlace& place) {
 
 // Only what the log may still have: the rest needs no comparison.
 Status Archiver::list(const ArchivePlace& place, const ArchiveTask& task) {
-  TRIBUTARY_ASSIGN(const auto stored, archive::take_over(store_, task.address, task.from, task.epochs));
-  if (task.is_hourly) {
-    context_.hourly_writer->begin(place, task.address, task.from);
-    if (place.partition == 0) context_.hour_marker->wake();
+  TRIBUTARY_ASSIGN(const bool is_archived, context_.archive_state->is_archived(task));
+  archive::SegmentListing stored;
+  if (!is_archived) {
+    TRIBUTARY_ASSIGN(stored, archive::take_over(store_, task.address, task.from, task.epochs));
+    if (task.is_hourly) context_.hourly_writer->begin(place, task.address, task.from);
   }
+  if (task.is_hourly && place.partition == 0) context_.hour_marker->wake();
   return ask_shard(*context_.shards[place.shard], [&](Shard& shard) {
-    shard.archive().on_listed(place, stored.objects);
+    is_archived ? shard.archive().on_found(place, task.log_end.offset)
+                : shard.archive().on_listed(place, stored.objects);
     return Status{};
   });
 }
@@ -142,8 +145,7 @@ Result<bool> Archiver::store(const ArchivePlace& place, ArchiveTask& task) {
     Random random = Random::from_system();
     TRIBUTARY_ASSIGN(auto object, archive::describe(records->bytes, task.from, records->next, random.next(),
                                                     context_.clock.wall_ms()));
-    TRIBUTARY_TRY(store_cluster(*task.cluster));
-    TRIBUTARY_TRY(store_manifest(task));
+    TRIBUTARY_TRY(context_.archive_state->keep_manifests(task));
     TRIBUTARY_TRY(archive::mark_epochs(store_, task.address, task.epochs));
     TRIBUTARY_TRY(put_records(store_, task.address.prefix(), object, *records));
     object.size = records->bytes.size();
@@ -159,32 +161,6 @@ Result<bool> Archiver::store(const ArchivePlace& place, ArchiveTask& task) {
   const size_t bytes = records->bytes.size();
   shard.post([&shard, place, next = records->next, bytes] { shard.archive().on_stored(place, next, bytes); });
   return bytes > 0;
-}
-
-// Others that store records of the topic at the same time need not store it, too.
-Status Archiver::store_manifest(const ArchiveTask& task) {
-  const Uuid& id = task.address.topic_id;
-  {
-    const std::lock_guard lock(mutex_);
-    if (const auto known = manifests_.find(id); known != manifests_.end() && known->second == task.topic)
-      return {};
-    manifests_[id] = task.topic;
-  }
-  Random random = Random::from_system();
-  const std::string key = archive::manifest_key(task.address.cluster_id, task.address.topic, id,
-                                                context_.clock.wall_ms(), random.next());
-  Status stored = store_.put(key, as_bytes(archive::to_json(task.topic)));
-  if (stored) return stored;
-  const std::lock_guard lock(mutex_);
-  manifests_.erase(id);
-  return stored;
-}
-
-Status Archiver::store_cluster(const control::Image& image) {
-  const std::unique_lock lock(cluster_mutex_, std::try_to_lock);  // otherwise another thread is storing it
-  if (!lock) return {};
-  return cluster_.keep(control::describe_settings(image), context_.clock.wall_ms(),
-                       Random::from_system().next());
 }
 
 void Archiver::note_success() {

@@ -4,7 +4,6 @@
 #pragma once
 #include <condition_variable>
 #include <deque>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -13,7 +12,6 @@
 
 #include "archive/archive_context.h"
 #include "archive/shard_archive.h"
-#include "tributary/archive/cluster_manifest.h"
 #include "tributary/base/metrics.h"
 #include "tributary/net/io_throttle.h"
 
@@ -21,8 +19,7 @@ namespace tributary::broker {
 
 class Archiver {
  public:
-  Archiver(ArchiveContext& context, archive::ObjectStore& store)
-      : context_(context), store_(store), cluster_(store, context.cluster_id) {}
+  Archiver(ArchiveContext& context, archive::ObjectStore& store) : context_(context), store_(store) {}
 
   void start(int threads);                 // to be called when the shards run
   void stop();                             // while they still run
@@ -41,8 +38,6 @@ class Archiver {
   Result<bool> carry_out(const ArchivePlace& place);
   Status list(const ArchivePlace& place, const ArchiveTask& task);
   Result<bool> store(const ArchivePlace& place, ArchiveTask& task);
-  Status store_manifest(const ArchiveTask& task);
-  Status store_cluster(const control::Image& image);
   void note_success();
   std::chrono::milliseconds note_failure(const Error& error);  // returns how long to wait
   void rest(const std::stop_token& stop, std::chrono::milliseconds pause);
@@ -52,12 +47,9 @@ class Archiver {
   archive::ObjectStore& store_;
   mutable std::mutex mutex_;
   std::condition_variable_any changed_;
-  std::deque<ArchivePlace> queue_;                    // guarded by the mutex, like the next three
-  std::map<Uuid, archive::TopicManifest> manifests_;  // that this broker has stored
+  std::deque<ArchivePlace> queue_;  // guarded by the mutex, like the next two
   std::string fault_;
   int failed_in_a_row_ = 0;
-  std::mutex cluster_mutex_;
-  archive::ClusterManifest cluster_;  // guarded by its own mutex, also while it waits for the store
   Counter stored_bytes_, stored_objects_, failures_;
   std::vector<std::jthread> threads_;
 };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "archive/archive_state.h"
 #include "shard/ask_shard.h"
 #include "tributary/config/load.h"
 
@@ -120,6 +121,12 @@ TimestampMs HourlyWriter::complete_until(const ArchiveLag& lag) const {
   return is_done ? lag.complete : known->second.complete;
 }
 
+bool HourlyWriter::is_done(const Uuid& topic_id, int32_t partition) const {
+  const std::lock_guard lock(mutex_);
+  const auto known = partitions_.find({topic_id, partition});
+  return known == partitions_.end() || known->second.is_done;
+}
+
 // With the mutex held. An earlier time stays.
 void HourlyWriter::schedule(const Key& key, Work& work, TimestampMs due) {
   due = std::max(due, work.retry);
@@ -208,6 +215,7 @@ void HourlyWriter::take_progress(const Key& key, const Work& work, const Positio
   if (rest) {
     fault_.clear();
     known.is_done = *rest == kNever && known.waiting.empty();
+    if (known.is_done) context_.archive_state->note_change();
     known.over = std::min(known.over, *rest);
     schedule(key, known, *rest);
     return;

@@ -40,6 +40,8 @@ class HourlyWriter {
   // Returns a time: the files have all records of the partition that were appended before. 0: not known yet.
   // Any thread.
   TimestampMs complete_until(const ArchiveLag& lag) const;
+  // Returns whether all that is stored of a partition that is led here has files. Any thread.
+  bool is_done(const Uuid& topic_id, int32_t partition) const;
 
   // Puts an empty file _SUCCESS into the folders of the hours that end after `after` and not later than
   // `until`.

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "archive/archive_state.h"
 #include "archive/archiver.h"
+#include "archive/hourly_writer.h"
 #include "groups/offsets_topic.h"
 #include "links/shard_links.h"
 #include "tributary/archive/succession.h"
@@ -26,6 +28,10 @@ std::vector<std::string> patterns_in(std::string_view list) {
   }
   return patterns;
 }
+
+archive::LogEnd end_of(const storage::Log& log) {
+  return {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)};
+}
 }  // namespace
 
 bool TopicChoice::set(std::string_view setting, std::string patterns) {
@@ -43,6 +49,7 @@ bool TopicChoice::set(std::string_view setting, std::string patterns) {
 void ShardArchive::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
   if (!shard_.context<ArchiveContext>().archiver) return;
   reconfigure(*now);
+  shard_.context<ArchiveContext>().archive_state->note_change();
   const auto defaults_of = [](const control::ImagePtr& of) {
     return of ? of->find_config(control::ResourceType::kBroker, "") : nullptr;
   };
@@ -123,6 +130,7 @@ void ShardArchive::begin(replica::Partition& partition) {
   partition.add_hook(held);
   const storage::Log& log = partition.log();
   held.begun = log.start_offset();
+  held.is_clean = is_cleanly_elected(partition);
   held.pending_since_ns = shard_.now_ns();
   look_at_end(held);
   held.is_hourly = hourly_.has(partition.name().topic);
@@ -145,6 +153,7 @@ void ShardArchive::set_next(Held& held, Offset next) {
     look_at_end(held);
   }
   held.partition->set_archived_end(next);
+  shard_.context<ArchiveContext>().archive_state->note_change();
 }
 
 void ShardArchive::look_at_end(Held& held) {
@@ -254,6 +263,12 @@ archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& parti
   return manifest;
 }
 
+bool ShardArchive::is_cleanly_elected(const replica::Partition& partition) const {
+  const auto topic = shard_.image()->find_topic(partition.topic_id());
+  const auto index = static_cast<size_t>(partition.name().partition);
+  return topic && index < topic->partitions.size() && !topic->partitions[index].recovering;
+}
+
 void ShardArchive::note_lost(Held& held) {
   const Offset start = held.partition->log().start_offset();
   if (!held.next || start <= *held.next) return;
@@ -280,7 +295,11 @@ std::optional<ArchiveTask> ShardArchive::next_task(const ArchivePlace& place) {
                    {},
                    std::nullopt};
   if (held->marked != partition.leader_epoch()) task.epochs = archive::epochs_of(partition.log());
-  if (!held->next) return task;
+  if (!held->next) {
+    task.log_end = end_of(partition.log());
+    if (held->is_clean) task.earlier_leaders = partition.state().replicas;
+    return task;
+  }
   if (task.from >= task.until) {
     held->is_submitted = false;
     if (task.until == partition.high_watermark()) held->pending_bytes = 0;
@@ -310,8 +329,15 @@ void ShardArchive::on_listed(const ArchivePlace& place, const std::vector<archiv
     for (const auto& object : objects) stored = std::max(stored, object.next);
     next = std::min(next, stored);
   }
+  on_found(place, next);
+}
+
+void ShardArchive::on_found(const ArchivePlace& place, Offset next) {
+  Held* held = find(place);
+  if (held == nullptr) return;
+  const storage::Log& log = held->partition->log();
   set_next(*held, next);
-  held->pending_bytes = *held->next < log.end_offset() ? log.size_from(*held->next) : 0;
+  held->pending_bytes = next < log.end_offset() ? log.size_from(next) : 0;
   held->pending_since_ns = shard_.now_ns();
 }
 
@@ -358,6 +384,19 @@ std::vector<ArchiveLag> ShardArchive::lags() const {
                     waits_ns / 1'000'000, is_idle ? wall : held->complete, held->is_hourly});
   }
   return lags;
+}
+
+void ShardArchive::add_progress(archive::Progress& progress, std::vector<LedTopic>& topics) const {
+  const HourlyWriter& hourly = *shard_.context<ArchiveContext>().hourly_writer;
+  for (const auto& [key, held] : partitions_) {
+    const replica::Partition& partition = *held->partition;
+    if (key.second == 0)
+      topics.push_back(
+          {partition.name().topic, key.first, manifest_of(partition), partition.state().replicas});
+    if (held->next != partition.log().end_offset() || held->next == 0) continue;
+    progress.partitions[key] = {end_of(partition.log()), partition.leader_epoch(),
+                                held->is_hourly && hourly.is_done(key.first, key.second)};
+  }
 }
 
 }  // namespace tributary::broker

@@ -13,6 +13,7 @@
 #include "archive/old_records.h"
 #include "archive/restore.h"
 #include "shard/shard.h"
+#include "tributary/archive/progress.h"
 #include "tributary/archive/segment_object.h"
 #include "tributary/archive/topic_manifest.h"
 #include "tributary/base/name_patterns.h"
@@ -45,6 +46,17 @@ struct ArchiveTask {
   std::optional<storage::ReadPlan> records;
   std::vector<uint8_t> producers = {};  // a snapshot of them; empty if no replica will need one
   control::ImagePtr cluster = {};
+  // Only without records.
+  archive::LogEnd log_end = {};
+  std::vector<NodeId> earlier_leaders = {};  // those whose progress may spare the listing
+};
+
+// A topic whose first partition is led here.
+struct LedTopic {
+  std::string name;
+  Uuid id;
+  archive::TopicManifest manifest;
+  std::vector<NodeId> replicas;  // of that partition
 };
 
 // How far a partition is behind.
@@ -94,6 +106,8 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
   // Called for the archiver. Returns null if there is nothing to do for the partition now.
   std::optional<ArchiveTask> next_task(const ArchivePlace& place);
   void on_listed(const ArchivePlace& place, const std::vector<archive::SegmentObject>& objects);
+  // Earlier leaders have stored everything below `next`.
+  void on_found(const ArchivePlace& place, Offset next);
   // Everything below `next` is stored now; it took `bytes`.
   void on_stored(const ArchivePlace& place, Offset next, uint64_t bytes);
   // The records could not be read. They are tried again later.
@@ -106,6 +120,9 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
   bool is_hourly(const std::string& topic) const { return hourly_.has(topic); }
   bool is_backed_up(const std::string& topic) const { return stored_.has(topic) || hourly_.has(topic); }
   std::vector<ArchiveLag> lags() const;
+  // Adds the partitions that are archived up to their ends, and the topics whose first partitions are led
+  // here.
+  void add_progress(archive::Progress& progress, std::vector<LedTopic>& topics) const;
   uint64_t lost_offsets() const { return lost_offsets_.value(); }  // any thread
 
  private:
@@ -126,6 +143,8 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
       Offset end = 0;
     } seen;  // where the log ended then
     bool is_hourly = false;
+    bool is_clean =
+        false;  // otherwise the store may have records that the log lacks, and only a listing shows them
     uint64_t pending_bytes = 0;  // too many at first: counted by whole segments
     int64_t pending_since_ns = 0;
     struct {
@@ -149,6 +168,7 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
   void follow(replica::Partition& partition);
   void begin(replica::Partition& partition);
   archive::TopicManifest manifest_of(const replica::Partition& partition) const;
+  bool is_cleanly_elected(const replica::Partition& partition) const;
   Held* find(const ArchivePlace& place);
   void submit(Held& held);
   static bool has_more(const Held& held);

@@ -27,6 +27,13 @@ class MemoryStore final : public ObjectStore {
     if (objects_.try_emplace(key, content.begin(), content.end()).second) return {};
     return fail(Errc::kExists, "there is such an object: " + key);
   }
+  Status replace(const std::string& key, ByteView content) override {
+    const std::lock_guard lock(mutex_);
+    ++puts_;
+    if (fault_) return tl::unexpected<Error>(*fault_);
+    objects_[key].assign(content.begin(), content.end());
+    return {};
+  }
   Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) override {
     const std::lock_guard lock(mutex_);
     if (fault_) return tl::unexpected<Error>(*fault_);
@@ -40,7 +47,7 @@ class MemoryStore final : public ObjectStore {
   Result<Listing> list(const ListRequest& request) override {
     hangs_.wait(true);
     const std::lock_guard lock(mutex_);
-    ++lists_;
+    listed_.push_back(request.prefix);
     if (fault_) return tl::unexpected<Error>(*fault_);
     Listing listing;
     for (auto at = objects_.upper_bound(std::max(request.after, request.prefix));
@@ -89,9 +96,11 @@ class MemoryStore final : public ObjectStore {
     const std::lock_guard lock(mutex_);
     return puts_;
   }
-  int lists() const {
+  // Counts the listings with this in their prefix.
+  int lists(std::string_view part = "") const {
     const std::lock_guard lock(mutex_);
-    return lists_;
+    return static_cast<int>(std::ranges::count_if(
+        listed_, [&](const std::string& prefix) { return prefix.find(part) != std::string::npos; }));
   }
 
  private:
@@ -101,7 +110,8 @@ class MemoryStore final : public ObjectStore {
   std::atomic<bool> hangs_ = false;
   std::string locked_;
   size_t page_ = 3;
-  int puts_ = 0, lists_ = 0;
+  int puts_ = 0;
+  std::vector<std::string> listed_;
 };
 
 }  // namespace tributary::archive::test

@@ -1,6 +1,7 @@
 // A broker with an archive in memory.
 #pragma once
 #include "running_broker.h"
+#include "tributary/archive/progress.h"
 #include "tributary/archive/segment_object.h"
 #include "unit/archive/memory_store.h"
 
@@ -14,6 +15,7 @@ class Door : public archive::ObjectStore {
   explicit Door(MemoryStore& store) : store_(store) {}
   Status put(const std::string& key, ByteView content) override { return store_.put(key, content); }
   Status put_new(const std::string& key, ByteView content) override { return store_.put_new(key, content); }
+  Status replace(const std::string& key, ByteView content) override { return store_.replace(key, content); }
   Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) override {
     return store_.get(key, position, size);
   }
@@ -56,6 +58,21 @@ class ArchiveTest : public BrokerTest {
   Offset archived(const std::string& topic, int32_t partition = 0) const {
     const auto objects = stored(topic, partition);
     return objects.empty() ? 0 : objects.back().next;
+  }
+  // The keys that have `part` in them.
+  std::vector<std::string> keys_with(std::string_view part) const {
+    std::vector<std::string> found;
+    for (const auto& [key, content] : store_.objects())
+      if (key.find(part) != std::string::npos) found.push_back(key);
+    return found;
+  }
+  // Of the only broker.
+  archive::Progress progress() {
+    const auto keys = keys_with("/progress-");
+    if (keys.empty()) return {};
+    const NodeId broker{std::stoi(keys[0].substr(keys[0].rfind('-') + 1))};
+    return archive::read_progress(store_, keys[0].substr(0, keys[0].find('/')), broker)
+        .value_or(archive::Progress{});
   }
   bool reaches(Offset end, const std::string& topic = "t", int32_t partition = 0) const {
     return eventually([&] { return archived(topic, partition) == end; });

@@ -41,6 +41,54 @@ TEST_P(ArchiverTest, Restart_StoresOnlyWhatIsNew) {
   EXPECT_EQ(stored("t").back().first, 5);
 }
 
+TEST_P(ArchiverTest, Restart_ListsNoIdlePartitionAndStoresNoManifestAgain) {
+  RunningBroker broker(settings(), archive());
+  {
+    Client client = broker.client();
+    const Topic topic = create_topic(client, "t", 20);
+    for (int32_t i = 0; i < 20; ++i)
+      ASSERT_EQ(produce(client, topic, BatchSpec{}, i).error, ErrorCode::kNone);
+    ASSERT_TRUE(eventually([&] { return progress().partitions.size() == 20; }));
+  }
+  const int listed = store_.lists("/t/");
+  const archive::Progress before = progress();
+  broker.restart();
+  ASSERT_TRUE(eventually([&] { return progress() != before && progress().partitions.size() == 20; }))
+      << "a new leader epoch";
+  EXPECT_EQ(store_.lists("/t/"), listed);
+  EXPECT_EQ(keys_with("/topic-").size(), 1u);
+  Client client = broker.client();
+  ASSERT_EQ(produce(client, Topic{"t", {}}, make_batch({.records = 3}), 7, -1, 9).error, ErrorCode::kNone);
+  ASSERT_TRUE(reaches(4, "t", 7));
+  EXPECT_EQ(stored("t", 7).back().first, 1);
+}
+
+TEST_P(ArchiverTest, ProgressThatIsOld_HidesNoRecords) {
+  RunningBroker broker(settings(), archive());
+  {
+    Client client = broker.client();
+    const Topic topic = create_topic(client, "t");
+    ASSERT_EQ(produce(client, topic).error, ErrorCode::kNone);
+    ASSERT_TRUE(eventually([&] { return progress().partitions.size() == 1; }));
+    store_.set_fault(Error{Errc::kIo, "out of order"});
+    ASSERT_EQ(produce(client, topic).error, ErrorCode::kNone);
+  }
+  broker.restart();
+  store_.set_fault(std::nullopt);
+  EXPECT_TRUE(reaches(2));
+}
+
+TEST_P(ArchiverTest, TopicWithoutRecords_HasAManifestThatFollowsItsSettings) {
+  RunningBroker broker(settings(), archive());
+  Client client = broker.client();
+  create_topic(client, "t", 3);
+  ASSERT_TRUE(eventually([&] { return keys_with("/topic-").size() == 1; }));
+  set_configs(client, kTopicConfigs, "t", {{"retention.ms", "77000"}});
+  ASSERT_TRUE(eventually([&] { return keys_with("/topic-").size() == 2; }));
+  const auto newest = store_.objects().at(keys_with("/topic-").back());
+  EXPECT_EQ(as_text(newest), R"({"configs":{"retention.ms":"77000"},"partitions":3})");
+}
+
 TEST_P(ArchiverTest, StoreThatFails_GetsEverythingLater) {
   RunningBroker broker(settings(), archive());
   Client client = broker.client();

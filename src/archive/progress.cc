@@ -1,0 +1,91 @@
+#include "tributary/archive/progress.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tributary/base/json.h"
+
+namespace tributary::archive {
+namespace {
+
+using nlohmann::json;
+
+constexpr uint64_t kLargestProgress = 64 << 20;  // a million partitions
+
+std::string progress_key(const std::string& cluster_id, NodeId broker) {
+  return fmt::format("{}/progress-{}.json", cluster_id, raw(broker));
+}
+
+// A row is the id of a topic, and `numbers` integers behind it.
+template <typename Visit>
+void for_each_row(const json& object, const char* name, size_t numbers, Visit visit) {
+  const auto rows = object.find(name);
+  if (rows == object.end()) return;
+  for (const json& row : *rows) {
+    if (!row.is_array() || row.size() != numbers + 1 || !row[0].is_string()) continue;
+    const auto topic = Uuid::parse(row[0].get_ref<const std::string&>());
+    if (topic &&
+        std::all_of(row.begin() + 1, row.end(), [](const json& one) { return one.is_number_integer(); }))
+      visit(*topic, row);
+  }
+}
+
+}  // namespace
+
+Status write_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker,
+                      const Progress& progress) {
+  json partitions = json::array(), manifests = json::array();
+  for (const auto& [key, partition] : progress.partitions) {
+    partitions.push_back(
+        json::array({key.first.to_string(), key.second, partition.end.offset, raw(partition.end.epoch),
+                     raw(partition.leader_epoch), partition.has_hourly_files ? 1 : 0}));
+  }
+  for (const auto& [topic, checksum] : progress.manifests)
+    manifests.push_back(json::array({topic.to_string(), checksum}));
+  return store.replace(progress_key(cluster_id, broker),
+                       as_bytes(json_text(json{{"partitions", partitions}, {"manifests", manifests}})));
+}
+
+Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker) {
+  Progress progress;
+  const auto content = store.get(progress_key(cluster_id, broker), 0, kLargestProgress);
+  if (!content && content.error().code == Errc::kNotFound) return progress;
+  if (!content) return tl::unexpected<Error>(content.error());
+  const json object = read_json(as_text(*content));
+  for_each_row(object, "partitions", 5, [&](const Uuid& topic, const json& row) {
+    progress.partitions[{topic, row[1].get<int32_t>()}] = {
+        {row[2].get<Offset>(), LeaderEpoch{row[3].get<int32_t>()}},
+        LeaderEpoch{row[4].get<int32_t>()},
+        row[5] == 1};
+  });
+  for_each_row(object, "manifests", 1, [&](const Uuid& topic, const json& row) {
+    progress.manifests[topic] = row[1].get<uint32_t>();
+  });
+  return progress;
+}
+
+bool is_archived(std::span<const Progress* const> all, const Progress::Key& partition, LogEnd end,
+                 bool needs_hourly_files) {
+  const Progress::Partition* newest = nullptr;
+  for (const Progress* progress : all) {
+    const auto told = progress->partitions.find(partition);
+    if (told != progress->partitions.end() &&
+        (newest == nullptr || told->second.leader_epoch > newest->leader_epoch))
+      newest = &told->second;
+  }
+  return newest != nullptr && newest->end == end && (newest->has_hourly_files || !needs_hourly_files);
+}
+
+bool has_manifest(std::span<const Progress* const> all, const Uuid& topic, uint32_t checksum) {
+  bool is_told = false;
+  for (const Progress* progress : all) {
+    const auto told = progress->manifests.find(topic);
+    if (told == progress->manifests.end()) continue;
+    if (told->second != checksum) return false;
+    is_told = true;
+  }
+  return is_told;
+}
+
+}  // namespace tributary::archive

@@ -1,0 +1,155 @@
+#include "archive/archive_state.h"
+
+#include "shard/ask_shard.h"
+#include "tributary/base/crc32c.h"
+#include "tributary/base/random.h"
+#include "tributary/control/describe_settings.h"
+
+namespace tributary::broker {
+namespace {
+
+uint32_t checksum_of(const archive::TopicManifest& manifest) {
+  return crc32c(as_bytes(archive::to_json(manifest)));
+}
+
+}  // namespace
+
+void ArchiveState::start() {
+  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+}
+
+void ArchiveState::stop() {
+  thread_.request_stop();
+  thread_ = {};
+}
+
+void ArchiveState::note_change() {
+  const std::lock_guard lock(mutex_);
+  if (!std::exchange(has_changed_, true)) changed_.notify_one();
+}
+
+void ArchiveState::run(const std::stop_token& stop) {
+  while (await_turn(stop)) {
+    const Status kept = keep_all();
+    const std::string fault = kept ? "" : kept.error().message;
+    if (std::exchange(fault_, fault) != fault && !kept && !stop.stop_requested())
+      spdlog::warn("cannot archive the settings of the cluster and its topics, trying again later: {}",
+                   fault);
+    if (!kept) note_change();
+  }
+}
+
+// Returns false if the broker stops.
+bool ArchiveState::await_turn(const std::stop_token& stop) {
+  std::unique_lock lock(mutex_);
+  if (!changed_.wait(lock, stop, [this] { return has_changed_; })) return false;
+  lock.unlock();  // the shard may call note_change()
+  const std::chrono::milliseconds interval{ask_shard(*context_.shards[0], [](Shard& shard) {
+    return shard.values().get_long("tributary.archive.interval.ms");
+  })};
+  lock.lock();
+  changed_.wait_for(lock, stop, interval, [] { return false; });
+  has_changed_ = false;
+  return !stop.stop_requested();
+}
+
+// Topics without records get their manifests only here.
+Status ArchiveState::keep_all() {
+  archive::Progress progress;
+  std::vector<LedTopic> topics;
+  control::ImagePtr image;
+  for (auto& shard : context_.shards) {
+    image = ask_shard(*shard, [&](Shard& here) {
+      here.archive().add_progress(progress, topics);
+      return here.image();
+    });
+  }
+  if (!topics.empty()) TRIBUTARY_TRY(keep_cluster(image));
+  for (const LedTopic& topic : topics) {
+    TRIBUTARY_TRY(learn_manifest(topic));
+    TRIBUTARY_TRY(keep_topic(topic.name, topic.id, topic.manifest));
+    progress.manifests[topic.id] = checksum_of(topic.manifest);
+  }
+  if (progress != written_)
+    TRIBUTARY_TRY(archive::write_progress(store_, context_.cluster_id, context_.node_id, progress));
+  written_ = std::move(progress);
+  const std::scoped_lock lock(progress_mutex_, mutex_);
+  read_.clear();
+  std::erase_if(manifests_, [&](const auto& known) { return !image->find_topic(known.first); });
+  return {};
+}
+
+// ---- what earlier leaders say
+
+// With progress_mutex_ held.
+Result<ArchiveState::Progresses> ArchiveState::progress_of(const std::vector<NodeId>& brokers) {
+  Progresses all;
+  for (const NodeId broker : brokers) {
+    if (!read_.contains(broker)) {
+      TRIBUTARY_ASSIGN(archive::Progress progress,
+                       archive::read_progress(store_, context_.cluster_id, broker));
+      read_.emplace(broker, std::move(progress));
+    }
+    all.push_back(&read_.at(broker));
+  }
+  return all;
+}
+
+Result<bool> ArchiveState::is_archived(const ArchiveTask& task) {
+  const std::lock_guard lock(progress_mutex_);
+  TRIBUTARY_ASSIGN(const Progresses all, progress_of(task.earlier_leaders));
+  return archive::is_archived(all, {task.address.topic_id, task.address.partition}, task.log_end,
+                              task.is_hourly);
+}
+
+Status ArchiveState::learn_manifest(const LedTopic& topic) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (manifests_.contains(topic.id)) return {};
+  }
+  const uint32_t checksum = checksum_of(topic.manifest);
+  const std::lock_guard reading(progress_mutex_);
+  TRIBUTARY_ASSIGN(const Progresses all, progress_of(topic.replicas));
+  const std::lock_guard lock(mutex_);
+  if (archive::has_manifest(all, topic.id, checksum)) manifests_.try_emplace(topic.id, checksum);
+  return {};
+}
+
+// ---- manifests
+
+Status ArchiveState::keep_manifests(const ArchiveTask& task) {
+  TRIBUTARY_TRY(keep_cluster(task.cluster));
+  return keep_topic(task.address.topic, task.address.topic_id, task.topic);
+}
+
+// Others that store records of the topic at the same time need not store it, too.
+Status ArchiveState::keep_topic(const std::string& topic, const Uuid& id,
+                                const archive::TopicManifest& manifest) {
+  const uint32_t checksum = checksum_of(manifest);
+  {
+    const std::lock_guard lock(mutex_);
+    if (const auto known = manifests_.find(id); known != manifests_.end() && known->second == checksum)
+      return {};
+    manifests_[id] = checksum;
+  }
+  const std::string key = archive::manifest_key(context_.cluster_id, topic, id, context_.clock.wall_ms(),
+                                                Random::from_system().next());
+  Status stored = store_.put(key, as_bytes(archive::to_json(manifest)));
+  if (stored) return stored;
+  const std::lock_guard lock(mutex_);
+  manifests_[id] = ~checksum;  // whichever is the newest now, it is not taken for this one
+  return stored;
+}
+
+Status ArchiveState::keep_cluster(const control::ImagePtr& image) {
+  const std::unique_lock lock(cluster_mutex_, std::try_to_lock);
+  if (!lock) {  // another thread is storing them, maybe of an older image
+    note_change();
+    return {};
+  }
+  if (described_.lock() != image) description_ = control::describe_settings(*image);
+  described_ = image;
+  return cluster_.keep(description_, context_.clock.wall_ms(), Random::from_system().next());
+}
+
+}  // namespace tributary::broker
