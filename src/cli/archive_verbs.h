@@ -31,6 +31,7 @@ struct RestoreOptions {
   std::string into;                  // name here; empty: the same
   std::string from, until;           // span of time; empty: everything
   std::vector<std::string> configs;  // instead of those that the topic had
+  std::string acl_file;              // for the access rules; empty: they are not saved
   int16_t replicas = -1;             // -1: the cluster's default
   bool dry_run = false;
 };

@@ -94,4 +94,10 @@ Result<Json> read_archived_settings(Session& session, const std::string& cluster
   return fail(Errc::kCorruption, fmt::format("the archived settings of cluster {} are malformed", cluster));
 }
 
+std::string_view text_in(const Json& item, const char* field) {
+  const auto value = item.find(field);
+  if (value == item.end() || !value->is_string()) return {};
+  return value->get_ref<const std::string&>();
+}
+
 }  // namespace tributary::cli

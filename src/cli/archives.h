@@ -31,5 +31,7 @@ Result<std::string> archiving_cluster(Session& session, const std::string& named
 Result<Json> read_archive_contents(Session& session, const std::string& path);
 // Returns the items that control/describe_settings.h describes.
 Result<Json> read_archived_settings(Session& session, const std::string& cluster);
+// Returns a view of a field of such an item; empty if it is no text.
+std::string_view text_in(const Json& item, const char* field);
 
 }  // namespace tributary::cli

@@ -32,9 +32,7 @@ Status restore(Session& session, const RestoreOptions& options) {
   TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, options));
   TRIBUTARY_ASSIGN(const auto topics, topics_of(session, options, source.cluster));
   // Before the topics, whose retention may depend on them.
-  if (options.all)
-    TRIBUTARY_TRY(restore_settings(session, source.cluster,
-                                   options.dry_run ? Commitment::kDryRun : Commitment::kReally));
+  if (options.all) TRIBUTARY_TRY(restore_settings(session, options, source.cluster));
   Table table({"TOPIC", "PARTITIONS", "FROM", "RECORDS-UNTIL", "DELETED", "STATUS"});
   Json json = Json::array();
   for (const std::string& topic : topics) {

@@ -5,15 +5,12 @@
 #include <algorithm>
 
 #include "archives.h"
+#include "configs.h"
 #include "links.h"
+#include "restored_users.h"
 
 namespace tributary::cli {
 namespace {
-
-std::string text_in(const Json& item, const char* field) {
-  const Json value = item.value(field, Json());
-  return value.is_string() ? value.get<std::string>() : "";
-}
 
 // Returns what a broker has in its files or was given at run time, under this name or a synonym.
 Result<std::optional<ConfigEntry>> own_value(Session& session, const ConfigResource& broker,
@@ -53,8 +50,10 @@ Status restore_configs(Session& session, const std::vector<ConfigChange>& change
     if (!own && !has_topics) {
       TRIBUTARY_TRY(set_for_all(session, change, commitment));
     } else {
-      session.out.note(fmt::format("{}={} is not restored, because this cluster has {}", change.name,
-                                   change.value, own ? "its own value" : "topics already"));
+      session.out.note(
+          fmt::format("{}={} is not restored, because this cluster has {}; 'tributary config set "
+                      "--broker-defaults' sets it",
+                      change.name, change.value, own ? "its own value" : "topics already"));
     }
   }
   return {};
@@ -62,7 +61,7 @@ Status restore_configs(Session& session, const std::vector<ConfigChange>& change
 
 }  // namespace
 
-Status restore_settings(Session& session, const std::string& cluster, Commitment commitment) {
+Status restore_settings(Session& session, const RestoreOptions& options, const std::string& cluster) {
   const auto items = read_archived_settings(session, cluster);
   if (!items && items.error().code == Errc::kCancelled) return tl::unexpected<Error>(items.error());
   if (!items) {
@@ -73,14 +72,13 @@ Status restore_settings(Session& session, const std::string& cluster, Commitment
   std::vector<ConfigChange> changes;
   for (const Json& item : *items) {
     if (item["type"] == "config")
-      changes.push_back({ConfigOperation::kSet, text_in(item, "name"), text_in(item, "value")});
+      changes.push_back(
+          {ConfigOperation::kSet, std::string(text_in(item, "name")), std::string(text_in(item, "value"))});
   }
-  if (items->size() > changes.size())
-    session.out.note(fmt::format(
-        "{} users, quotas and access rules are not restored, because these brokers do not enforce "
-        "them; save them with 'tributary archive settings --cluster {} --output json > FILE'",
-        items->size() - changes.size(), cluster));
-  return changes.empty() ? Status{} : restore_configs(session, changes, commitment);
+  if (!changes.empty())
+    TRIBUTARY_TRY(
+        restore_configs(session, changes, options.dry_run ? Commitment::kDryRun : Commitment::kReally));
+  return restore_users(session, options, cluster, *items);
 }
 
 }  // namespace tributary::cli

@@ -9,6 +9,7 @@
 #include "record_strings.h"
 #include "tributary/base/assert.h"
 #include "tributary/control/metadata_version.h"
+#include "tributary/control/own_tag.h"
 
 namespace tributary::control {
 namespace {
@@ -82,7 +83,8 @@ Checked<void> check_secret(const ScramUpsertion& upsertion) {
         fmt::format("A credential must have {} to {} iterations.", kFewestIterations, kMostIterations));
   }
   const size_t longest = std::max(upsertion.salt.size(), upsertion.salted_password.size());
-  if (!upsertion.salted_password.empty() && longest <= kMostSecretBytes) return {};
+  const bool has_secret = !upsertion.salted_password.empty() || find_own_tag(upsertion.unknown_tags);
+  if (has_secret && longest <= kMostSecretBytes) return {};
   return refuse(ErrorCode::kUnacceptableCredential,
                 fmt::format("The salted password must not be empty. It and the salt may have {} bytes each.",
                             kMostSecretBytes));
@@ -100,19 +102,32 @@ Checked<void> delete_credential(const Image& image, const ScramDeletion& deletio
   return {};
 }
 
+// Returns the stored key, and behind it the server key. A user from the archive has them in place of a
+// password.
+Checked<std::vector<uint8_t>> keys_of(const ScramUpsertion& upsertion) {
+  const EVP_MD* hash = upsertion.mechanism == kScramSha256 ? EVP_sha256() : EVP_sha512();
+  if (const auto archived = find_own_tag(upsertion.unknown_tags)) {
+    if (archived->size() != 2 * static_cast<size_t>(EVP_MD_get_size(hash)))
+      return refuse(ErrorCode::kUnacceptableCredential, "The keys are not as long as the mechanism's hash.");
+    return std::vector<uint8_t>(archived->begin(), archived->end());
+  }
+  auto keys = scram_hash(hash, scram_hmac(hash, upsertion.salted_password, "Client Key"));
+  std::ranges::copy(scram_hmac(hash, upsertion.salted_password, "Server Key"), std::back_inserter(keys));
+  return keys;
+}
+
 // The salted password would let anybody log in, so the record has only the keys that derive from it.
 Checked<void> set_credential(const ScramUpsertion& upsertion, RecordList& records) {
   TRIBUTARY_TRY_API(check_user(upsertion.name, upsertion.mechanism));
   TRIBUTARY_TRY_API(check_secret(upsertion));
-  const EVP_MD* hash = upsertion.mechanism == kScramSha256 ? EVP_sha256() : EVP_sha512();
-  const auto stored_key = scram_hash(hash, scram_hmac(hash, upsertion.salted_password, "Client Key"));
-  const auto server_key = scram_hmac(hash, upsertion.salted_password, "Server Key");
+  const auto keys = keys_of(upsertion);
+  TRIBUTARY_TRY_API(keys);
   wire::metadata::UserScramCredentialRecord record;
   record.name = upsertion.name;
   record.mechanism = upsertion.mechanism;
   record.salt = upsertion.salt;
-  record.stored_key = stored_key;
-  record.server_key = server_key;
+  record.stored_key = ByteView(*keys).first(keys->size() / 2);
+  record.server_key = ByteView(*keys).last(keys->size() / 2);
   record.iterations = upsertion.iterations;
   records.add(record);
   return {};

@@ -1,11 +1,15 @@
 #include "tributary/control/describe_settings.h"
 
+#include <fmt/format.h>
+
 #include <array>
+#include <charconv>
 
 #include "kept_records.h"
 #include "tributary/base/json.h"
 #include "tributary/config/setting.h"
 #include "tributary/control/kept_settings.h"
+#include "tributary/control/own_tag.h"
 #include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {
@@ -57,15 +61,20 @@ void add_configs(const Image& image, json& items) {
   }
 }
 
+std::string hex_of(ByteView bytes) { return fmt::format("{:02x}", fmt::join(bytes, "")); }
+
 void add_users(const Image& image, json& items) {
-  wire::Arena arena;
-  for (const auto& user : describe_user_scram_credentials(image, {}, arena).results) {
-    for (const auto& credential : user.credential_infos)
-      items.push_back({{"type", "user"},
-                       {"name", user.user},
-                       {"mechanism", name_at(kMechanismNames, credential.mechanism)},
-                       {"iterations", credential.iterations}});
-  }
+  using User = wire::metadata::UserScramCredentialRecord;
+  for_each_kept<User>(image, [&](const User& user) {
+    const json keys{{"salt", hex_of(user.salt)},
+                    {"stored_key", hex_of(user.stored_key)},
+                    {"server_key", hex_of(user.server_key)}};
+    items.push_back({{"type", "user"},
+                     {"name", user.name},
+                     {"mechanism", name_at(kMechanismNames, user.mechanism)},
+                     {"iterations", user.iterations},
+                     {kUserKeys, keys}});
+  });
 }
 
 // An entity without a name is the default of its type.
@@ -96,7 +105,62 @@ void add_access_rules(const Image& image, json& items) {
   });
 }
 
+// ---- reading a description
+
+json field_of(const json& object, const char* name) {
+  return object.is_object() ? object.value(name, json()) : json();
+}
+
+std::optional<std::string> bytes_of(const json& hex) {
+  if (!hex.is_string()) return std::nullopt;
+  const auto& text = hex.get_ref<const std::string&>();
+  std::string bytes;
+  for (size_t at = 0; at < text.size(); at += 2) {
+    uint8_t byte = 0;
+    const char* end = text.data() + std::min(at + 2, text.size());
+    if (std::from_chars(&text[at], end, byte, 16).ptr - &text[at] != 2) return std::nullopt;
+    bytes.push_back(static_cast<char>(byte));
+  }
+  return bytes;
+}
+
+using Upsertion = wire::AlterUserScramCredentialsRequest::ScramCredentialUpsertion;
+
+bool take_keys(const json& user, Upsertion& upsertion, wire::Arena& arena) {
+  const json keys = field_of(user, kUserKeys), iterations = field_of(user, "iterations");
+  const auto salt = bytes_of(field_of(keys, "salt"));
+  const auto stored_key = bytes_of(field_of(keys, "stored_key")),
+             server_key = bytes_of(field_of(keys, "server_key"));
+  if (!salt || !stored_key || !server_key || !iterations.is_number_integer()) return false;
+  upsertion = {
+      upsertion.name, upsertion.mechanism, iterations.get<int32_t>(), as_bytes(arena.keep(*salt)), {}, {}};
+  upsertion.unknown_tags.add(kOwnTag, as_bytes(arena.keep(*stored_key + *server_key)));
+  return true;
+}
+
 }  // namespace
+
+wire::AlterUserScramCredentialsResponse add_user_keys(std::string_view description,
+                                                      wire::AlterUserScramCredentialsRequest& request,
+                                                      wire::Arena& arena) {
+  std::map<std::pair<json, json>, json> users;  // by name and mechanism
+  for (const json& item : read_json(description)) {
+    if (field_of(item, "type") == "user") users[{field_of(item, "name"), field_of(item, "mechanism")}] = item;
+  }
+  wire::AlterUserScramCredentialsResponse refused;
+  for (Upsertion& upsertion : std::exchange(request.upsertions, {})) {
+    const auto user = users.find({upsertion.name, name_at(kMechanismNames, upsertion.mechanism)});
+    if (user != users.end() && take_keys(user->second, upsertion, arena)) {
+      request.upsertions.push_back(std::move(upsertion));
+    } else {
+      refused.results.push_back({upsertion.name,
+                                 wire::ErrorCode::kResourceNotFound,
+                                 "The archive has no keys of this user; create it again.",
+                                 {}});
+    }
+  }
+  return refused;
+}
 
 std::string describe_settings(const Image& image) {
   json items = json::array();

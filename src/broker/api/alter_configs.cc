@@ -4,11 +4,10 @@
 // and changes its log level. It forwards the other changes to the active controller.
 #include "api/broker_logger.h"
 #include "api/change_then_answer.h"
+#include "api/forwarding.h"
 #include "api/handlers.h"
-#include "cluster/remote_controller.h"
 #include "tributary/config/validate.h"
 #include "tributary/link/definition.h"
-#include "tributary/wire/api_versions_table.h"
 
 namespace tributary::broker {
 namespace {
@@ -67,21 +66,6 @@ void log_ignored(const Message& message) {
   }
 }
 
-template <typename Response>
-Response joined(Response all, Response more) {
-  std::ranges::move(more.responses, std::back_inserter(all.responses));
-  return all;
-}
-
-template <typename Message>
-wire::Writer frame_of(const Request& request, const Message& message) {
-  wire::Writer frame;
-  request.header().encode(
-      frame, wire::request_header_version(static_cast<int16_t>(request.api().key), request.version()));
-  message.encode(frame, request.version());
-  return frame;
-}
-
 template <typename Response, typename Message>
 void forward(const RequestPtr& request, const Message& message, Response refused) {
   Shard& shard = request->shard();
@@ -97,16 +81,8 @@ void forward(const RequestPtr& request, const Message& message, Response refused
   }
   change_own(own, *request, response);
   response = joined(std::move(response), std::move(refused));
-  if (rest.resources.empty()) return request->respond(response);
-  wire::Writer frame = frame_of(*request, rest);
-  shard.context<ClusterContext>().remote_controller->forward(
-      request, frame.buffer(), [response](Request& asked, ByteView body) mutable {
-        Response of_controller;
-        wire::Reader reader(body);
-        if (!of_controller.decode(reader, asked.version()))
-          return asked.close_connection("the controller's response is malformed");
-        asked.respond(joined(std::move(response), std::move(of_controller)));
-      });
+  response = joined(std::move(response), refuse_tiered(*request, rest));
+  forward_rest(request, rest, std::move(response));
 }
 
 }  // namespace

@@ -40,6 +40,11 @@ constexpr Api forwarded(Api api) {
   api.forwarded = true;
   return api;
 }
+template <typename Message, auto kFunction>
+constexpr Api forwarded_by(Api api) {
+  api.forward = &handle<Message, kFunction>;
+  return forwarded(api);
+}
 template <typename Message>
 constexpr Api only_forwarded() {
   return in_clusters(forwarded(row<Message>(nullptr)));
@@ -79,7 +84,8 @@ constexpr auto make_table() {
       handled<DescribeGroupsRequest, &describe_groups>(),
       handled<ListGroupsRequest, &list_groups>(),
       row<ApiVersionsRequest>(&api_versions),
-      forwarded(handled<CreateTopicsRequest, &create_topics>()),
+      forwarded_by<CreateTopicsRequest, &forward_create_topics>(
+          handled<CreateTopicsRequest, &create_topics>()),
       forwarded(handled<DeleteTopicsRequest, &delete_topics>()),
       handled<DeleteRecordsRequest, &delete_records>(),
       up_to(5, handled<InitProducerIdRequest, &init_producer_id>()),
@@ -95,17 +101,20 @@ constexpr auto make_table() {
       handled<AlterConfigsRequest, &alter_configs>(),
       controlled<AlterReplicaLogDirsRequest, &alter_replica_log_dirs>(),
       handled<DescribeLogDirsRequest, &describe_log_dirs>(),
-      forwarded(handled<CreatePartitionsRequest, &create_partitions>()),
+      forwarded_by<CreatePartitionsRequest, &forward_create_partitions>(
+          handled<CreatePartitionsRequest, &create_partitions>()),
       handled<DeleteGroupsRequest, &delete_groups>(),
       forwarded(controlled<ElectLeadersRequest, &elect_leaders>()),
       handled<IncrementalAlterConfigsRequest, &incremental_alter_configs>(),
-      forwarded(controlled<AlterPartitionReassignmentsRequest, &alter_partition_reassignments>()),
+      forwarded_by<AlterPartitionReassignmentsRequest, &forward_reassignments>(
+          controlled<AlterPartitionReassignmentsRequest, &alter_partition_reassignments>()),
       forwarded(answered<ListPartitionReassignmentsRequest, &list_partition_reassignments>()),
       handled<OffsetDeleteRequest, &offset_delete>(),
       in_clusters(answered<DescribeClientQuotasRequest, &describe_client_quotas>()),
       only_forwarded<AlterClientQuotasRequest>(),
       in_clusters(answered<DescribeUserScramCredentialsRequest, &describe_user_scram_credentials>()),
-      only_forwarded<AlterUserScramCredentialsRequest>(),
+      forwarded_by<AlterUserScramCredentialsRequest, &forward_users>(
+          only_forwarded<AlterUserScramCredentialsRequest>()),
       forwarded(controlled<DescribeQuorumRequest, &describe_quorum>()),
       forwarded(controlled<UpdateFeaturesRequest, &update_features>()),
       answered<DescribeClusterRequest, &describe_cluster>(),

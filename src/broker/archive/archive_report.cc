@@ -11,6 +11,7 @@
 #include "tributary/archive/cluster_manifest.h"
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/control/describe_settings.h"
 
 namespace tributary::broker {
 
@@ -19,6 +20,7 @@ namespace {
 using nlohmann::json;
 
 constexpr size_t kMostPartBytes = 16'000;  // unless a single item is larger
+constexpr size_t kShownOfItem = 100;
 
 // What is known of a topic's partitions that are led here.
 struct TopicLag {
@@ -65,7 +67,9 @@ std::vector<std::string> in_parts(const json& head, const char* name, const json
     }
     texts.push_back(json_text(part));
     if (texts.back().size() > INT16_MAX)
-      return as_fault("an item of the archive is too large for a response");
+      return as_fault(
+          "an item has more than 32 KiB, too much for a response; read it in the bucket. It begins with " +
+          json_text(taken.back()).substr(0, kShownOfItem));
   }
   return texts;
 }
@@ -110,6 +114,14 @@ Result<TimestampMs> stored_until(archive::ObjectStore& store, archive::Partition
   return 0;
 }
 
+json without_keys(const std::string& settings) {
+  json items = read_json(settings);
+  for (json& item : items) {
+    if (item.is_object()) item.erase(control::kUserKeys);
+  }
+  return items;
+}
+
 Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
   const size_t slash = path.find('/');
   if (slash == std::string::npos || slash + 1 == path.size()) {
@@ -118,8 +130,7 @@ Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
     return json(names);
   }
   const std::string cluster = path.substr(0, slash), name = path.substr(slash + 1);
-  if (name == "@settings")
-    return archive::read_cluster(store, cluster).map([](const std::string& text) { return read_json(text); });
+  if (name == "@settings") return archive::read_cluster(store, cluster).map(without_keys);
   TRIBUTARY_ASSIGN(const auto topics, archive::find_topic(store, cluster, name));
   json found = json::array();
   for (const archive::ArchivedTopic& topic : topics) {

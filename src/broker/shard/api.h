@@ -22,6 +22,7 @@ struct Api {
   bool in_clusters = false;  // only if a cluster's controllers keep the metadata
   bool forwarded = false;    // the cluster's controller answers it, whichever broker gets it
   bool pipelined = false;  // a connection's requests of this API run concurrently; others wait for each other
+  void (*forward)(std::shared_ptr<Request> request) = nullptr;  // null: a forwarded request goes on unread
 };
 
 class ApiTable {

@@ -104,7 +104,8 @@ void Shard::dispatch(std::shared_ptr<net::Connection> connection, uint64_t seque
   auto request = std::make_shared<Request>(std::move(connection), sequence, *api, std::move(header), body,
                                            owner, std::move(memory));
   if (context_.forward_to_controller && api->forwarded) {
-    context_.forward_to_controller(std::move(request), frame);
+    api->forward != nullptr ? api->forward(std::move(request))
+                            : context_.forward_to_controller(std::move(request), frame);
   } else {
     api->handle(std::move(request));
   }

@@ -21,18 +21,23 @@ inline uint16_t free_port() {
 }
 
 struct TwoVoters {
-  TwoVoters() {
+  explicit TwoVoters(RunningBroker::Overrides more = {}, RunningBroker::Adjust adjusted = nullptr)
+      : settings(std::move(more)), adjust(std::move(adjusted)) {
     const std::jthread other([&] { nodes[1] = start(1); });
     nodes[0] = start(0);
   }
   std::unique_ptr<RunningBroker> start(size_t index) const {
-    return std::make_unique<RunningBroker>(RunningBroker::Overrides{
+    RunningBroker::Overrides all{
         fmt::format("node.id={}", index + 1), "process.roles=broker,controller",
         fmt::format("listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{}", ports[index]),
         "controller.listener.names=CONTROLLER",
-        fmt::format("controller.quorum.bootstrap.servers=127.0.0.1:{},127.0.0.1:{}", ports[0], ports[1])});
+        fmt::format("controller.quorum.bootstrap.servers=127.0.0.1:{},127.0.0.1:{}", ports[0], ports[1])};
+    all.insert(all.end(), settings.begin(), settings.end());
+    return std::make_unique<RunningBroker>(all, adjust);
   }
 
+  const RunningBroker::Overrides settings;
+  const RunningBroker::Adjust adjust;
   const std::array<uint16_t, 2> ports{free_port(), free_port()};  // of the controllers
   std::array<std::unique_ptr<RunningBroker>, 2> nodes;
 };

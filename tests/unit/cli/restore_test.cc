@@ -97,10 +97,13 @@ TEST_F(RestoreDryRun, AllTopics_TellWhatWasDeleted) {
 TEST_F(RestoreDryRun, WholeCluster_TellsWhatBecomesOfItsSettings) {
   RestoreOptions options;
   options.all = true;
+  options.acl_file = "rules.json";
   run(options);
-  for (const char* remark : {"all brokers would get log.retention.ms=-1",
-                             "min.insync.replicas=2 is not restored, because this cluster has its own value",
-                             "2 users, quotas and access rules are not restored"})
+  for (const char* remark :
+       {"all brokers would get log.retention.ms=-1",
+        "min.insync.replicas=2 is not restored, because this cluster has its own value",
+        "users and quotas are not restored, because a single broker keeps none",
+        "do not enforce access rules; the 1 of the lost cluster would be saved in rules.json"})
     EXPECT_NE(remarks_.find(remark), std::string::npos) << remarks_;
 }
 

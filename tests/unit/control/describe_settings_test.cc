@@ -6,7 +6,7 @@
 namespace tributary::control {
 namespace {
 
-TEST(DescribeSettings, Description_HasNeitherSecretsNorLinks) {
+TEST(DescribeSettings, Description_HasNeitherSecretSettingsNorLinks) {
   Replay replay({.allow_unenforced_acls = true});
   for (const char* name : {"log.retention.ms", "ssl.key.password", "some.plugin.token",
                            "tributary.archive.topics", "tributary.link.eu", "tributary.mirror.orders"})
@@ -20,10 +20,26 @@ TEST(DescribeSettings, Description_HasNeitherSecretsNorLinks) {
   EXPECT_EQ(read_json(describe_settings(*replay.image())), read_json(R"([
       {"type": "config", "name": "log.retention.ms", "value": "7"},
       {"type": "config", "name": "tributary.archive.topics", "value": "7"},
-      {"type": "user", "name": "anna", "mechanism": "SCRAM-SHA-512", "iterations": 8192},
+      {"type": "user", "name": "anna", "mechanism": "SCRAM-SHA-512", "iterations": 8192,
+       "keys": {"salt": "736563726574", "stored_key": "736563726574", "server_key": "736563726574"}},
       {"type": "quota", "entity": {"user": null}, "name": "producer_byte_rate", "value": 1000},
       {"type": "acl", "principal": "User:anna", "host": "*", "operation": "READ", "permission": "ALLOW",
        "resource_type": "TOPIC", "resource_name": "orders", "pattern_type": "PREFIXED"}])"));
+}
+
+TEST(DescribeSettings, UserWithDamagedKeys_IsRefused) {
+  for (const char* keys : {"7", "{}", R"({"salt": "0", "stored_key": "", "server_key": ""})",
+                           R"({"salt": "0g", "stored_key": "", "server_key": ""})"}) {
+    const std::string description =
+        std::string(
+            R"([7, {"type": "user", "name": "anna", "mechanism": "SCRAM-SHA-256", "iterations": 4096, "keys": )") +
+        keys + "}]";
+    wire::AlterUserScramCredentialsRequest request;
+    request.upsertions = {{"anna", 1, 0, {}, {}, {}}};
+    wire::Arena arena;
+    EXPECT_EQ(add_user_keys(description, request, arena).results.size(), 1u) << keys;
+    EXPECT_TRUE(request.upsertions.empty());
+  }
 }
 
 }  // namespace

@@ -1,0 +1,75 @@
+// The requests for the cluster's controller that a broker looks into before it forwards them.
+#include "api/broker_context.h"
+#include "api/forwarding.h"
+#include "api/handlers.h"
+#include "archive/archive_cache.h"
+#include "tributary/archive/cluster_manifest.h"
+#include "tributary/control/describe_settings.h"
+#include "tributary/control/own_tag.h"
+#include "tributary/wire/archive_tag.h"
+
+namespace tributary::broker {
+namespace {
+
+using UsersRequest = wire::AlterUserScramCredentialsRequest;
+using UsersResponse = wire::AlterUserScramCredentialsResponse;
+
+template <typename Message>
+void forward_untiered(const RequestPtr& request, Message& message) {
+  auto refused = refuse_tiered(*request, message);
+  forward_rest(request, message, std::move(refused));
+}
+
+void refuse_users(Request& request, const UsersRequest& message, wire::ErrorCode code, std::string_view why) {
+  UsersResponse response;
+  for (const auto& user : message.upsertions) response.results.push_back({user.name, code, why, {}});
+  request.respond(response);
+}
+
+// The keys of the users go from the archive to the controller. The client never sees them.
+void restore_users(RequestPtr request, UsersRequest message, std::string cluster_id) {
+  ArchiveContext& context = request->context<ArchiveContext>();
+  if (!context.archiver)
+    return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
+                        "There is no archive; set tributary.archive.s3.bucket.");
+  if (is_under_kafkas_controllers(request->shard()))
+    return refuse_users(
+        *request, message, wire::ErrorCode::kInvalidRequest,
+        "Apache Kafka's controllers need the password; create the user again with kafka-configs.sh.");
+  context.archive_cache->run([&context, request = std::move(request), message = std::move(message),
+                              cluster_id = std::move(cluster_id)]() mutable {
+    auto refused =
+        archive::read_cluster(*context.archive_store, cluster_id).map([&](const std::string& description) {
+          return control::add_user_keys(description, message, request->arena());
+        });
+    Shard& home = request->shard();
+    home.post([request = std::move(request), message = std::move(message), refused = std::move(refused)] {
+      if (refused) return forward_rest(request, message, *refused);
+      refuse_users(*request, message, wire::ErrorCode::kKafkaStorageError,
+                   request->arena().keep(refused.error().message));
+    });
+  });
+}
+
+}  // namespace
+
+void forward_create_topics(const RequestPtr& request, wire::CreateTopicsRequest& message) {
+  forward_untiered(request, message);
+}
+
+void forward_create_partitions(const RequestPtr& request, wire::CreatePartitionsRequest& message) {
+  forward_untiered(request, message);
+}
+
+void forward_reassignments(const RequestPtr& request, wire::AlterPartitionReassignmentsRequest& message) {
+  forward_untiered(request, message);
+}
+
+void forward_users(RequestPtr request, UsersRequest& message) {
+  const auto cluster_id = control::find_own_tag(message.unknown_tags, wire::kArchivedUsersTag);
+  if (!cluster_id) return forward_rest(request, message, UsersResponse{});
+  message.deletions.clear();
+  restore_users(std::move(request), std::move(message), std::string(as_text(*cluster_id)));
+}
+
+}  // namespace tributary::broker

@@ -1,0 +1,12 @@
+// Gives a cluster the users, quotas and access rules that a lost one has archived.
+#pragma once
+#include "archive_verbs.h"
+
+namespace tributary::cli {
+
+// `items` are those of read_archived_settings(). Users and quotas that this cluster has stay as they are.
+// Access rules go into a file, because no broker here enforces them.
+Status restore_users(Session& session, const RestoreOptions& options, const std::string& cluster,
+                     const Json& items);
+
+}  // namespace tributary::cli
