@@ -50,8 +50,9 @@ Status write_progress(ObjectStore& store, const std::string& cluster_id, NodeId 
 Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker) {
   Progress progress;
   const auto content = store.get(progress_key(cluster_id, broker), 0, kLargestProgress);
-  if (!content && content.error().code == Errc::kNotFound) return progress;
-  if (!content) return tl::unexpected<Error>(content.error());
+  if (!content && (content.error().code == Errc::kIo || content.error().code == Errc::kCancelled))
+    return tl::unexpected<Error>(content.error());
+  if (!content) return progress;
   const json object = read_json(as_text(*content));
   for_each_row(object, "partitions", 5, [&](const Uuid& topic, const json& row) {
     progress.partitions[{topic, row[1].get<int32_t>()}] = {

@@ -38,8 +38,9 @@ void add_restore_command(CLI::App& program, Session& session) {
   command.add_option("--cluster", options.cluster, "Id of the cluster that archived them; default: this one")
       ->type_name("ID");
   command
-      .add_option("--topic-id", options.topic_id,
-                  "Id of the archived topic, if there were several of this name; default: the last one")
+      .add_option(
+          "--topic-id", options.topic_id,
+          "Id of the archived topic, if there were several of this name; default: the last one with records")
       ->type_name("UUID");
   command.add_option("--into", options.into, "Name of the new topic; default: the same")->type_name("NAME");
   command.add_option("--from", options.from, "Only records with this or a later timestamp")

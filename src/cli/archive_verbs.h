@@ -25,11 +25,11 @@ Status archive_settings(Session& session, const ArchiveSettingsOptions& options)
 
 struct RestoreOptions {
   std::vector<std::string> topics;
-  bool all = false;                  // all topics of `cluster`
-  std::string cluster;               // that archived them; empty: this one
-  std::string topic_id;              // if there were several topics of this name; empty: the last one
-  std::string into;                  // name here; empty: the same
-  std::string from, until;           // span of time; empty: everything
+  bool all = false;         // all topics of `cluster`
+  std::string cluster;      // that archived them; empty: this one
+  std::string topic_id;     // if there were several topics of this name; empty: the last with records
+  std::string into;         // name here; empty: the same
+  std::string from, until;  // span of time; empty: everything
   std::vector<std::string> configs;  // instead of those that the topic had
   std::string acl_file;              // for the access rules; empty: they are not saved
   int16_t replicas = -1;             // -1: the cluster's default

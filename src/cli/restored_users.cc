@@ -6,9 +6,11 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <set>
 
 #include "archives.h"
+#include "text_file.h"
 #include "tributary/wire/archive_tag.h"
 #include "tributary/wire/messages/alter_client_quotas.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
@@ -156,8 +158,11 @@ Status restore_users_and_quotas(Session& session, const std::string& cluster, It
 
 // ---- access rules
 
-// Never replaces a file.
+// Never replaces a file. An earlier run may have written the same.
 Status write_new_file(const std::string& path, const std::string& text) {
+  if (std::error_code unknown;
+      std::filesystem::is_regular_file(path, unknown) && read_text_file(path) == text)
+    return {};
   std::FILE* file = std::fopen(path.c_str(), "wx");
   if (file == nullptr) return fail(Errc::kIo, std::strerror(errno));
   const bool written = std::fwrite(text.data(), 1, text.size(), file) == text.size();

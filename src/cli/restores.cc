@@ -48,12 +48,20 @@ void note_others(Session& session, const std::string& topic, const Json& found, 
   }
 }
 
+// A client may have created a deleted topic again, just by asking for it. So the newest one with records
+// counts, if any has some.
+Json::const_reverse_iterator choose(const Json& found, const std::string& topic_id) {
+  const auto chosen = std::find_if(found.rbegin(), found.rend(), [&](const Json& one) {
+    return topic_id.empty() ? one.value("stored_until_ms", TimestampMs{-1}) != 0
+                            : one.value("topic_id", "") == topic_id;
+  });
+  return chosen == found.rend() && topic_id.empty() ? found.rbegin() : chosen;
+}
+
 Result<Order> find_archived(Session& session, const RestoreOptions& options, const std::string& cluster,
                             const std::string& topic) {
   TRIBUTARY_ASSIGN(const Json found, read_archive_contents(session, fmt::format("{}/{}", cluster, topic)));
-  const auto chosen = std::find_if(found.rbegin(), found.rend(), [&](const Json& one) {
-    return options.topic_id.empty() || one.value("topic_id", "") == options.topic_id;
-  });
+  const auto chosen = choose(found, options.topic_id);
   if (chosen == found.rend())
     return fail(
         Errc::kNotFound,

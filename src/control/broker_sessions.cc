@@ -29,7 +29,7 @@ constexpr int64_t kSuspectAfterMs = 500;
 constexpr int64_t kBusySessionMs = 2000;
 constexpr int64_t kSuspectAgainMs = 300;
 constexpr int64_t kLookAgainMs = 100;
-constexpr int64_t kLateMs = 200;
+constexpr int64_t kLateMs = 50;
 
 // Ids with only the last byte set are reserved: they say why no directory is known (KIP-858).
 bool is_reserved(const Uuid& id) {

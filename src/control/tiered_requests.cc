@@ -78,7 +78,8 @@ wire::CreateTopicsResponse refuse_tiered(const Image& image, wire::CreateTopicsR
                                          wire::Arena& arena) {
   wire::CreateTopicsResponse response;
   const auto check = [&](const auto& topic) {
-    return enables_archive(topic.configs) ? check_assignments(image, topic.assignments) : Checked<void>{};
+    const bool is_checked = enables_archive(topic.configs) && !image.find_topic(topic.name);
+    return is_checked ? check_assignments(image, topic.assignments) : Checked<void>{};
   };
   take_refused(request.topics, check, [&](const auto& topic, ApiFault fault) {
     response.topics.emplace_back().name = topic.name;

@@ -38,7 +38,7 @@ struct Progress {
 
 Status write_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker,
                       const Progress& progress);
-// Returns an empty one if there is none, or if it is damaged.
+// Returns an empty one if there is none, if it is damaged, or if the store refuses it.
 Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker);
 
 // These take the progress of all replicas' brokers.

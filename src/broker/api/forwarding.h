@@ -46,7 +46,7 @@ void name_tiering_setting(Item& item, wire::Arena& arena) {
   }
 }
 
-// The client gets the controller's response to `rest`, and the items of `own`.
+// The client gets the controller's response to `rest`, with the items of `own` in front.
 template <typename Message, typename Response>
 void forward_rest(const RequestPtr& request, const Message& rest, Response own) {
   if (items_of(rest).empty() && !items_of(own).empty()) return request->respond(own);
@@ -63,6 +63,7 @@ void forward_rest(const RequestPtr& request, const Message& rest, Response own) 
         if (is_under_kafkas_controllers(asked.shard())) {
           for (auto& item : items_of(of_controller)) name_tiering_setting(item, asked.arena());
         }
+        std::swap(items_of(own), items_of(of_controller));
         asked.respond(joined(std::move(of_controller), std::move(own)));
       });
 }

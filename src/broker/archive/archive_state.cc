@@ -28,6 +28,13 @@ void ArchiveState::note_change() {
   if (!std::exchange(has_changed_, true)) changed_.notify_one();
 }
 
+void ArchiveState::note_manifest(const Uuid& topic, const archive::TopicManifest& manifest) {
+  const uint32_t checksum = checksum_of(manifest);
+  const std::lock_guard lock(mutex_);
+  const auto known = manifests_.find(topic);
+  if (known != manifests_.end() && known->second != checksum) known->second.reset();
+}
+
 void ArchiveState::run(const std::stop_token& stop) {
   while (await_turn(stop)) {
     const Status kept = keep_all();
@@ -137,7 +144,7 @@ Status ArchiveState::keep_topic(const std::string& topic, const Uuid& id,
   Status stored = store_.put(key, as_bytes(archive::to_json(manifest)));
   if (stored) return stored;
   const std::lock_guard lock(mutex_);
-  manifests_[id] = ~checksum;  // whichever is the newest now, it is not taken for this one
+  manifests_[id].reset();
   return stored;
 }
 

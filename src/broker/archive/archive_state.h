@@ -23,6 +23,9 @@ class ArchiveState {
   void stop();   // while they still run
   // Any thread.
   void note_change();
+  // The settings of a topic may have changed. Another broker may store them, and they may be changed back
+  // before this one does.
+  void note_manifest(const Uuid& topic, const archive::TopicManifest& manifest);
 
   // These may wait for the store.
   // Returns whether an earlier leader says that there is nothing to do for the task's partition.
@@ -45,8 +48,9 @@ class ArchiveState {
   archive::ObjectStore& store_;
   std::mutex mutex_;
   std::condition_variable_any changed_;
-  bool has_changed_ = false;            // guarded by the mutex, like the next one
-  std::map<Uuid, uint32_t> manifests_;  // the checksums of those that are known to be stored
+  bool has_changed_ = false;  // guarded by the mutex, like the next one
+  std::map<Uuid, std::optional<uint32_t>>
+      manifests_;  // the checksums of the newest ones; null: it must be stored
   // The other two mutexes are held while the store is asked.
   std::mutex cluster_mutex_;
   archive::ClusterManifest cluster_;  // guarded by it, like the next two

@@ -109,7 +109,11 @@ void ShardArchive::on_role(replica::Partition& partition) {
 }
 
 void ShardArchive::on_config(replica::Partition& partition) {
-  if (shard_.context<ArchiveContext>().archiver) follow(partition);
+  const ArchiveContext& context = shard_.context<ArchiveContext>();
+  if (!context.archiver) return;
+  follow(partition);
+  if (partition.name().partition == 0)
+    context.archive_state->note_manifest(partition.topic_id(), manifest_of(partition));
 }
 
 void ShardArchive::follow(replica::Partition& partition) {

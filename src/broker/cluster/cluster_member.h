@@ -61,6 +61,8 @@ class ClusterMember {
   void begin_shutdown();
   Status close();
 
+  // Returns the newest image if Apache Kafka's controllers have written it, else null.
+  control::ImagePtr image_under_kafka() const { return greeted_by_ && !grants_leases_ ? acted_on_ : nullptr; }
   // Returns whether `image` has this process, and not an earlier one with the same id. Any thread.
   bool is_registered_in(const control::Image& image) const;
   const control::BrokerLifecycle& life() const { return life_; }

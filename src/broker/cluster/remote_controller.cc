@@ -6,6 +6,7 @@
 #include "cluster/metadata_source.h"
 #include "shard/shard.h"
 #include "tributary/control/describe_quorum.h"
+#include "tributary/control/tiered_requests.h"
 #include "tributary/net/connection.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/allocate_producer_ids.h"
@@ -227,8 +228,16 @@ void RemoteController::create_topics(wire::CreateTopicsRequest request, TopicsMa
 }
 
 void RemoteController::create_partitions(wire::CreatePartitionsRequest request, PartitionsMade done) {
-  attempt(make_call<wire::CreatePartitionsRequest, wire::CreatePartitionsResponse>(std::move(request),
-                                                                                   std::move(done)));
+  const auto arena = std::make_shared<wire::Arena>();
+  const control::ImagePtr image = member_.image_under_kafka();
+  auto refused = image ? control::refuse_tiered(*image, request, *arena) : wire::CreatePartitionsResponse{};
+  attempt(make_call<wire::CreatePartitionsRequest, wire::CreatePartitionsResponse>(
+      std::move(request),
+      [arena, all = std::move(refused), done = std::move(done)](const auto* response) mutable {
+        if (response == nullptr) return done(nullptr);
+        std::ranges::copy(response->results, std::back_inserter(all.results));
+        done(&all);
+      }));
 }
 
 void RemoteController::alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) {

@@ -25,6 +25,8 @@ TEST(Progress, WhatIsWritten_IsReadAndReplaced) {
     EXPECT_EQ(read_progress(store, "c", NodeId{1}), progress);
   }
   EXPECT_EQ(read_progress(store, "c", NodeId{2}), Progress{});
+  store.set_fault(Error{Errc::kInvalidArgument, "access denied"});
+  EXPECT_EQ(read_progress(store, "c", NodeId{1}), Progress{});
   store.set_fault(Error{Errc::kIo, "out of order"});
   EXPECT_FALSE(read_progress(store, "c", NodeId{1}));
 }

@@ -15,7 +15,8 @@ constexpr int8_t kFromFile = 4, kByDefault = 5;
 constexpr std::string_view kTopics = R"({"items": ["t"]})";
 constexpr std::string_view kTopic = R"({"items": [
     {"topic_id": "old", "partitions": 1, "stored_until_ms": 1700000000000, "deleted_ms": 1700000500000},
-    {"topic_id": "new", "partitions": 2, "stored_until_ms": 1700001000000, "deleted_ms": 1700002000000}]})";
+    {"topic_id": "new", "partitions": 2, "stored_until_ms": 1700001000000, "deleted_ms": 1700002000000},
+    {"topic_id": "empty", "partitions": 1, "stored_until_ms": 0, "deleted_ms": 0}]})";
 constexpr std::string_view kSettings = R"({"items": [
     {"type": "config", "name": "log.retention.ms", "value": "-1"},
     {"type": "config", "name": "min.insync.replicas", "value": "2"},

@@ -120,6 +120,17 @@ TEST_F(QuorumControllerTest, BrokerThatStillAnswers_HasTwoSecondsForOneHeartbeat
   EXPECT_TRUE(image()->find_broker(NodeId{2})->fenced) << "its heartbeat has used up the answer";
 }
 
+TEST_F(QuorumControllerTest, ControllerThatWaitsForItsDisk_DoesNotBlameTheBrokers) {
+  start_brokers(1);
+  pass(400);
+  for (const int64_t sync_ms : {290, 260}) {
+    now_ms_ += sync_ms;
+    controller_.tick(now());
+    controller_.take_suspects(now());
+  }
+  EXPECT_FALSE(image()->find_broker(NodeId{1})->fenced);
+}
+
 TEST_F(QuorumControllerTest, FullDisk_LetsTheControllerTryAgainLater) {
   start_brokers(1);
   log_.is_full = true;

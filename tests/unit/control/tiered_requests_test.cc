@@ -52,13 +52,14 @@ TEST_F(TieredRequests, NewTopics_NeedAnAssignmentWithoutKafkasBrokers) {
   add("on-kafka", "TRUE", {1, 3});
   add("on-ours", "true", {1, 2});
   add("plain", "false", {});
+  add("tiered", "true", {});  // the controller says that it exists
   const auto refused = refuse_tiered(*image_, request, arena_);
   ASSERT_EQ(refused.topics.size(), 2u);
   EXPECT_EQ(refused.topics[0].error_code, kRefused);
   EXPECT_THAT(std::string(refused.topics[0].error_message.value_or("")),
               HasSubstr("assign the replicas yourself"));
   EXPECT_THAT(std::string(refused.topics[1].error_message.value_or("")), HasSubstr("Broker 3 cannot"));
-  ASSERT_EQ(request.topics.size(), 2u);
+  ASSERT_EQ(request.topics.size(), 3u);
   EXPECT_EQ(request.topics[0].name, "on-ours");
 }
 

@@ -89,6 +89,18 @@ TEST_P(ArchiverTest, TopicWithoutRecords_HasAManifestThatFollowsItsSettings) {
   EXPECT_EQ(as_text(newest), R"({"configs":{"retention.ms":"77000"},"partitions":3})");
 }
 
+// Another broker may have stored the setting meanwhile.
+TEST_P(ArchiverTest, SettingThatIsChangedBack_IsStoredAgain) {
+  RunningBroker broker(with({"tributary.archive.s3.bucket=memory", "tributary.archive.interval.ms=1000",
+                             "tributary.archive.topics=t"}),
+                       archive());
+  Client client = broker.client();
+  create_topic(client, "t", 1, {{"retention.ms", "-1"}});
+  ASSERT_TRUE(eventually([&] { return keys_with("/topic-").size() == 1; }));
+  for (const char* value : {"1000", "-1"}) set_configs(client, kTopicConfigs, "t", {{"retention.ms", value}});
+  EXPECT_TRUE(eventually([&] { return keys_with("/topic-").size() > 1; }));
+}
+
 TEST_P(ArchiverTest, StoreThatFails_GetsEverythingLater) {
   RunningBroker broker(settings(), archive());
   Client client = broker.client();
