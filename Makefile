@@ -80,6 +80,7 @@ archive: build    ## records archived in a real object store while brokers and t
 	@tests/interop/archive
 	@tests/interop/archive-elections
 	@tests/interop/archive-replicas
+	@tests/interop/archive-idle
 
 archive-demo: programs    ## what the archive is good for, shown with real records and a real object store: backup, old records, replay, restore, hourly files
 	@.ci/install store

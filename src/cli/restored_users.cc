@@ -149,10 +149,8 @@ Status restore_users_and_quotas(Session& session, const std::string& cluster, It
   TRIBUTARY_ASSIGN(const size_t credentials,
                    dry_run ? Result<size_t>(users.size()) : add_users(session, cluster, users));
   TRIBUTARY_ASSIGN(const size_t entities, add_quotas(session, quotas, dry_run));
-  session.out.note(
-      fmt::format("credentials of users that {0} restored: {1}; users, clients and addresses whose quotas "
-                  "{0} restored: {2}",
-                  dry_run ? "would be" : "are", credentials, entities));
+  session.out.note(fmt::format("{} {} credentials of users and {} quotas",
+                               dry_run ? "would restore" : "restored", credentials, entities));
   return {};
 }
 

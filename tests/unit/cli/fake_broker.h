@@ -59,6 +59,17 @@ class FakeBroker {
   void serve(wire::ApiKey key, int16_t min, int16_t max, Handler handler) {
     apis_[static_cast<int16_t>(key)] = {min, max, std::move(handler)};
   }
+  // In all versions; `answer` returns the response to the request.
+  template <typename Request, typename Answer>
+  void serve(Answer answer) {
+    serve(Request::kKey, Request::kMinVersion, Request::kMaxVersion,
+          [answer](int16_t version, wire::Reader& in, wire::Writer& out) {
+            Request request;
+            if (!request.decode(in, version)) return false;
+            answer(request).encode(out, version);
+            return true;
+          });
+  }
   void start() {
     thread_ = std::thread([this] { run(); });
   }

@@ -43,25 +43,18 @@ class RestoreDryRun : public testing::Test {
       response.encode(out, version);
       return true;
     });
-    broker_.serve(ApiKey::kCreateTopics, 2, 7, [](int16_t version, wire::Reader& in, wire::Writer& out) {
-      wire::CreateTopicsRequest request;
-      EXPECT_TRUE(request.decode(in, version));
+    broker_.serve<wire::CreateTopicsRequest>([](const auto& request) {
       EXPECT_TRUE(request.validate_only);
       wire::CreateTopicsResponse response;
       response.topics.emplace_back().name = request.topics.at(0).name;
-      response.encode(out, version);
-      return true;
+      return response;
     });
-    broker_.serve(ApiKey::kIncrementalAlterConfigs, 0, 1,
-                  [](int16_t version, wire::Reader& in, wire::Writer& out) {
-                    wire::IncrementalAlterConfigsRequest request;
-                    EXPECT_TRUE(request.decode(in, version));
-                    EXPECT_TRUE(request.validate_only);
-                    wire::IncrementalAlterConfigsResponse response;
-                    response.responses.emplace_back().resource_type = request.resources.at(0).resource_type;
-                    response.encode(out, version);
-                    return true;
-                  });
+    broker_.serve<wire::IncrementalAlterConfigsRequest>([](const auto& request) {
+      EXPECT_TRUE(request.validate_only);
+      wire::IncrementalAlterConfigsResponse response;
+      response.responses.emplace_back().resource_type = request.resources.at(0).resource_type;
+      return response;
+    });
   }
 
   Json run(RestoreOptions options) {
