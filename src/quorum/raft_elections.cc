@@ -118,10 +118,21 @@ Status RaftNodeImpl::count_votes(Moment now) {
   return {};
 }
 
-// The random pause keeps two candidates apart. It grows, because usually a majority of voters is missing.
+// It grows, because usually a majority of voters is missing.
+int64_t RaftNodeImpl::election_pause() const {
+  return std::min(times().retry_backoff_ms << std::min(lost_elections_, 10), times().election_timeout_ms / 2);
+}
+
+// The vote that decides may be that of the old leader, which hangs. A new election is quicker than to wait
+// for it.
+void RaftNodeImpl::note_refusal(Moment now) {
+  deadline_ = std::min(deadline_, now.monotonic_ms + kPausesAfterRefusal * election_pause());
+}
+
+// The random pause keeps two candidates apart.
 void RaftNodeImpl::lose_election(Moment now) {
-  const int64_t pause =
-      std::min(times().retry_backoff_ms << std::min(lost_elections_++, 10), times().election_timeout_ms / 2);
+  const int64_t pause = election_pause();
+  ++lost_elections_;
   const int64_t again = now.monotonic_ms + pause + jitter(pause);
   const bool has_leader = state_.leader != kNoNode && state_.leader != self_.id;
   // Voters that refused may have said where the leader is now.

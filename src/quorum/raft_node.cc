@@ -355,6 +355,7 @@ Status RaftNodeImpl::take(const wire::VoteResponse& response, uint64_t, const Se
   TRIBUTARY_ASSIGN(Errands::Errand * errand, learn(response, sent, now));
   if (errand == nullptr) return {};
   errand->answer = only_partition(response)->vote_granted ? Errands::Answer::kYes : Errands::Answer::kNo;
+  if (errand->answer == Errands::Answer::kNo) note_refusal(now);
   return count_votes(now);
 }
 

@@ -88,6 +88,7 @@ class RaftNodeImpl final : public RaftNode {
 
   // Each successor waits this many back-offs longer than the one before it, to give that one time to win.
   static constexpr int64_t kSuccessorSteps = 5;
+  static constexpr int64_t kPausesAfterRefusal = 5;
 
   // ---- raft_node.cc
   std::vector<Endpoint> others_in(std::vector<Endpoint> servers) const;
@@ -142,6 +143,8 @@ class RaftNodeImpl final : public RaftNode {
   Status stand(Moment now);
   Status begin_candidacy(Moment now);
   Status count_votes(Moment now);
+  int64_t election_pause() const;
+  void note_refusal(Moment now);
   void lose_election(Moment now);
   void step_down(Moment now);
   bool grants(const wire::VoteRequest::PartitionData& ask, const QuorumState& state, bool newer) const;

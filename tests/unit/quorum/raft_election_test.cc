@@ -169,6 +169,18 @@ TEST_F(RaftElection, SplitVote_IsRepeatedSoon) {
   EXPECT_LT(now_ms_ - before, 100);
 }
 
+// The third voter is the old leader, which hangs or is cut off.
+TEST_F(RaftElection, RefusalAndSilence_AreNotWaitedOut) {
+  ASSERT_TRUE(open());
+  const auto votes = wake_for<wire::VoteRequest>();
+  const int64_t before = now_ms_;
+  wire::VoteResponse refusal;
+  refusal.topics.emplace_back().partitions.push_back({0, ErrorCode::kNone, -1, 0, false, {}});
+  ASSERT_TRUE(node_->on_response(votes[0].id, refusal, now()));
+  EXPECT_EQ(wake_for<wire::VoteRequest>().size(), 2u);
+  EXPECT_LT(now_ms_ - before, 200);
+}
+
 // Without a majority, it must not keep the others busy.
 TEST_F(RaftElection, LostElections_AreRepeatedLessOften) {
   ASSERT_TRUE(open());
