@@ -20,6 +20,8 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+constexpr int kGaveUp = 3;  // the exit code after a fatal error of the idempotent producer
+
 struct Partition {
   Clock::time_point last = Clock::now();
   Clock::duration longest{};
@@ -108,7 +110,11 @@ int run(const std::string& bootstrap, const std::string& topic, int interval_us)
   rd_kafka_topic_t* topic_handle = rd_kafka_topic_new(client, topic.c_str(), nullptr);
   counts.partitions.resize(count_partitions(client, topic_handle));
   auto next = Clock::now();
-  for (long i = 0; take_input(counts); ++i) {
+  char why[512];
+  const auto has_given_up = [&] {
+    return rd_kafka_fatal_error(client, why, sizeof why) != RD_KAFKA_RESP_ERR_NO_ERROR;
+  };
+  for (long i = 0; take_input(counts) && !has_given_up(); ++i) {
     const auto partition = static_cast<int32_t>(i % static_cast<long>(counts.partitions.size()));
     std::string value = std::to_string(i);
     if (rd_kafka_produce(topic_handle, partition, RD_KAFKA_MSG_F_COPY, value.data(), value.size(), nullptr, 0,
@@ -119,13 +125,12 @@ int run(const std::string& bootstrap, const std::string& topic, int interval_us)
     while (Clock::now() < next) rd_kafka_poll(client, 1);
   }
   rd_kafka_flush(client, 60'000);
-  char why[512];
-  if (rd_kafka_fatal_error(client, why, sizeof why) != RD_KAFKA_RESP_ERR_NO_ERROR)
-    std::fprintf(stderr, "failover: the producer gave up: %s\n", why);
+  const bool gave_up = has_given_up();
+  if (gave_up) std::fprintf(stderr, "failover: the producer gave up: %s\n", why);
   rd_kafka_topic_destroy(topic_handle);
   rd_kafka_destroy(client);
   counts.report();
-  return 0;
+  return gave_up ? kGaveUp : 0;
 }
 
 }  // namespace

@@ -196,13 +196,12 @@ void QuorumNode::call_at(const control::BrokerImage& broker) {
     controller_->expire_broker(id, epoch, now());
     run();
   });
-  static const wire::ApiVersionsRequest kAnyRequest{.client_software_name = "tributary",
-                                                    .client_software_version = "1"};
+  static const wire::ApiVersionsRequest kAnyRequest{"tributary", TRIBUTARY_VERSION, {}};
+  const auto take = [this, id = broker.id](const wire::ApiVersionsResponse* answer) {
+    if (answer != nullptr && !ended_) controller_->note_answer(id);
+  };
   std::make_shared<net::PeerChannel>(context_, "controller")
-      ->call<wire::ApiVersionsResponse>(address, kAnyRequest, kAnswerLimitMs,
-                                        [this, id = broker.id](const auto* answer) {
-                                          if (answer != nullptr && !ended_) controller_->note_answer(id);
-                                        });
+      ->call<wire::ApiVersionsResponse>(address, kAnyRequest, kAnswerLimitMs, take);
 }
 
 void QuorumNode::hand_over(std::function<void()> done) {

@@ -1,13 +1,14 @@
-"""The rows of three brokers that are their own controllers: how soon they take records."""
+"""The rows of three brokers that are their own controllers: how soon they take records, and what they need when idle."""
 import json
 import os
 import signal
 import subprocess
 import time
 
+from compare import machine
 from compare.broker import Broker
 from compare.cluster import Cluster
-from compare.rows import Figure, Row
+from compare.rows import Figure, Row, idle_cpu
 
 
 class Quorum(Cluster):
@@ -62,6 +63,11 @@ def restart_with_many(cluster: Quorum) -> dict:
     return {"creation": time.monotonic() - begin, "seconds": restart(cluster)}
 
 
+def idle(cluster: Quorum) -> dict:
+    cluster.create("bench", 100 if cluster.quick else 1000)
+    return idle_cpu(cluster) | {"rss_kb": sum(machine.memory_kb(pid)["rss_kb"] for pid in cluster.pids)}
+
+
 QUORUM_ROWS = [
     Row("quorum-start", "three empty nodes to the first acknowledged produce", first_start, [Figure("seconds", "s", absolute=1.5)],
         kind=Quorum, pin=False),
@@ -71,4 +77,6 @@ QUORUM_ROWS = [
         kind=Quorum, pin=False),
     Row("quorum-many", "the same with 10,000 partitions", restart_with_many,
         [Figure("seconds", "s", absolute=5), Figure("creation", "s to create them", absolute=20)], kind=Quorum, pin=False, alone=True),
+    Row("quorum-idle", "three idle brokers with 1,000 partitions", idle,
+        [Figure("cpu_ms_per_second", "CPU-ms/s", 0.06), Figure("rss_kb", "MB", 0.12, shift=1 / 1024)], kind=Quorum, pin=False),
 ]
