@@ -92,6 +92,11 @@ rgw frontends = beast {tls if self.certificate else f"endpoint=127.0.0.1:{port}"
         self.run("radosgw", "-n", "client.rgw")
         eventually("the object store answers", self.answers)
 
+    def yield_cpu(self) -> None:
+        """Other processes need not wait for the store's, as if it ran on other machines."""
+        for file in (self.directory / "run").glob("*.pid"):
+            subprocess.run(["chrt", "--idle", "--all-tasks", "--pid", "0", file.read_text().strip()], check=True)
+
     def interrupt(self) -> None:
         self.kill("client.rgw")
 

@@ -45,8 +45,9 @@ TEST_F(RestoredUsers, Keys_GoFromTheArchiveToTheControllerOnly) {
   restore.unknown_tags.add(wire::kArchivedUsersTag, as_bytes(lost));
   restore.upsertions = {{"anna", 2, 0, {}, {}, {}}, {"bert", 2, 0, {}, {}, {}}};
   const auto restored = client.call<wire::AlterUserScramCredentialsResponse>(restore, 0);
-  EXPECT_EQ(restored->results.at(0).error_code, ErrorCode::kNone);
-  EXPECT_EQ(restored->results.at(1).error_code, ErrorCode::kResourceNotFound);
+  ASSERT_EQ(restored->results.size(), 2u);
+  for (const auto& result : restored->results)
+    EXPECT_EQ(result.error_code, result.user == "anna" ? ErrorCode::kNone : ErrorCode::kResourceNotFound);
   EXPECT_TRUE(eventually([&] { return archived_settings(id_of(client)) == archived_settings(lost); }));
 
   const std::string key = "tributary.archive.contents/" + lost + "/@settings";
