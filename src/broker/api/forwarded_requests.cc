@@ -15,9 +15,9 @@ using UsersRequest = wire::AlterUserScramCredentialsRequest;
 using UsersResponse = wire::AlterUserScramCredentialsResponse;
 
 template <typename Message>
-void forward_untiered(const RequestPtr& request, Message& message) {
+void forward_untiered(RequestPtr request, Message& message) {
   auto refused = refuse_tiered(*request, message);
-  forward_rest(request, message, std::move(refused));
+  forward_rest(std::move(request), message, std::move(refused));
 }
 
 void refuse_users(Request& request, const UsersRequest& message, wire::ErrorCode code, std::string_view why) {
@@ -53,16 +53,16 @@ void restore_users(RequestPtr request, UsersRequest message, std::string cluster
 
 }  // namespace
 
-void forward_create_topics(const RequestPtr& request, wire::CreateTopicsRequest& message) {
-  forward_untiered(request, message);
+void forward_create_topics(RequestPtr request, wire::CreateTopicsRequest& message) {
+  forward_untiered(std::move(request), message);
 }
 
-void forward_create_partitions(const RequestPtr& request, wire::CreatePartitionsRequest& message) {
-  forward_untiered(request, message);
+void forward_create_partitions(RequestPtr request, wire::CreatePartitionsRequest& message) {
+  forward_untiered(std::move(request), message);
 }
 
-void forward_reassignments(const RequestPtr& request, wire::AlterPartitionReassignmentsRequest& message) {
-  forward_untiered(request, message);
+void forward_reassignments(RequestPtr request, wire::AlterPartitionReassignmentsRequest& message) {
+  forward_untiered(std::move(request), message);
 }
 
 void forward_users(RequestPtr request, UsersRequest& message) {

@@ -48,24 +48,25 @@ void name_tiering_setting(Item& item, wire::Arena& arena) {
 
 // The client gets the controller's response to `rest`, with the items of `own` in front.
 template <typename Message, typename Response>
-void forward_rest(const RequestPtr& request, const Message& rest, Response own) {
+void forward_rest(RequestPtr request, const Message& rest, Response own) {
   if (items_of(rest).empty() && !items_of(own).empty()) return request->respond(own);
   wire::Writer frame;
   request->header().encode(
       frame, wire::request_header_version(static_cast<int16_t>(request->api().key), request->version()));
   rest.encode(frame, request->version());
-  request->context<ClusterContext>().remote_controller->forward(
-      request, frame.buffer(), [own = std::move(own)](Request& asked, ByteView body) mutable {
-        Response of_controller;
-        wire::Reader reader(body);
-        if (!of_controller.decode(reader, asked.version()))
-          return asked.close_connection("the controller's response is malformed");
-        if (is_under_kafkas_controllers(asked.shard())) {
-          for (auto& item : items_of(of_controller)) name_tiering_setting(item, asked.arena());
-        }
-        std::swap(items_of(own), items_of(of_controller));
-        asked.respond(joined(std::move(of_controller), std::move(own)));
-      });
+  RemoteController& controller = *request->context<ClusterContext>().remote_controller;
+  controller.forward(std::move(request), frame.buffer(),
+                     [own = std::move(own)](Request& asked, ByteView body) mutable {
+                       Response of_controller;
+                       wire::Reader reader(body);
+                       if (!of_controller.decode(reader, asked.version()))
+                         return asked.close_connection("the controller's response is malformed");
+                       if (is_under_kafkas_controllers(asked.shard())) {
+                         for (auto& item : items_of(of_controller)) name_tiering_setting(item, asked.arena());
+                       }
+                       std::swap(items_of(own), items_of(of_controller));
+                       asked.respond(joined(std::move(of_controller), std::move(own)));
+                     });
 }
 
 // Removes the topics from the message that Apache Kafka's controllers would give a replica that cannot read

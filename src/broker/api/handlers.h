@@ -98,9 +98,9 @@ wire::ListConfigResourcesResponse list_config_resources(Request& request,
 wire::ListPartitionReassignmentsResponse list_partition_reassignments(
     Request& request, const wire::ListPartitionReassignmentsRequest& message);
 // In a cluster, these run in place of the handlers below.
-void forward_create_topics(const RequestPtr& request, wire::CreateTopicsRequest& message);
-void forward_create_partitions(const RequestPtr& request, wire::CreatePartitionsRequest& message);
-void forward_reassignments(const RequestPtr& request, wire::AlterPartitionReassignmentsRequest& message);
+void forward_create_topics(RequestPtr request, wire::CreateTopicsRequest& message);
+void forward_create_partitions(RequestPtr request, wire::CreatePartitionsRequest& message);
+void forward_reassignments(RequestPtr request, wire::AlterPartitionReassignmentsRequest& message);
 void forward_users(RequestPtr request, wire::AlterUserScramCredentialsRequest& message);
 // Run on the control thread, or use it.
 wire::AlterReplicaLogDirsResponse alter_replica_log_dirs(Request& request,
