@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tributary/config/validate.h"
 #include "tributary/control/controller.h"
 
 namespace tributary::control {
@@ -17,9 +18,13 @@ bool reads_archive(const Image& image, NodeId id) {
 
 }  // namespace
 
+bool enables_archive(std::string_view value) {
+  return config::normal_form(*config::find_topic_setting("remote.storage.enable"), value) == "true";
+}
+
 bool needs_archive(const ConfigMap* configs) {
   const std::string* enabled = find_value(configs, "remote.storage.enable");
-  return enabled != nullptr && is_true(*enabled);
+  return enabled != nullptr && enables_archive(*enabled);
 }
 
 Checked<void> check_archive_readers(const Image& image, const ConfigMap* configs,

@@ -9,6 +9,8 @@
 
 namespace tributary::control {
 
+// Takes a value of remote.storage.enable as a client has typed it.
+bool enables_archive(std::string_view value);
 // `configs` are the topic's, or null.
 bool needs_archive(const ConfigMap* configs);
 // Checks the brokers that are to have replicas of such a topic.

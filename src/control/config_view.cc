@@ -46,10 +46,10 @@ ConfigView::ConfigView(const Image& image, const config::Values& values, NodeId 
 ResolvedConfig ConfigView::topic_setting(const config::TopicSetting& setting, const ConfigMap* topic) const {
   if (const std::string* value = find_value(topic, setting.name))
     return {config::normal_form(setting, *value), ConfigSource::kTopic};
-  if (auto value = first_of(setting.synonyms, broker_))
-    return {std::move(value), ConfigSource::kDynamicBroker};
-  if (auto value = first_of(setting.synonyms, cluster_)) {
-    return {std::move(value), ConfigSource::kDynamicDefaultBroker};
+  if (const auto value = first_of(setting.synonyms, broker_))
+    return {config::normal_form(setting, *value), ConfigSource::kDynamicBroker};
+  if (const auto value = first_of(setting.synonyms, cluster_)) {
+    return {config::normal_form(setting, *value), ConfigSource::kDynamicDefaultBroker};
   }
   if (config::deciding_synonym(values_, setting)) {
     return {config::topic_default(values_, setting), ConfigSource::kStaticBroker};
@@ -95,14 +95,6 @@ std::vector<ConfigSynonym> ConfigView::synonyms(const std::vector<std::string_vi
       std::find_if(all.begin(), all.end(), [&](const auto& synonym) { return synonym.name == front; });
   all.erase(all.begin(), first);
   return all;
-}
-
-bool is_true(std::string_view text) {
-  constexpr std::string_view kTrue = "true";
-  const size_t first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return false;
-  text = text.substr(first, text.find_last_not_of(" \t") - first + 1);
-  return std::ranges::equal(text, kTrue, {}, [](unsigned char c) { return std::tolower(c); });
 }
 
 }  // namespace tributary::control

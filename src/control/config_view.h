@@ -59,7 +59,4 @@ class ConfigView {
 
 const std::string* find_value(const ConfigMap* map, std::string_view name);
 
-// Apache Kafka's controllers store a boolean as the client wrote it, for example " True".
-bool is_true(std::string_view text);
-
 }  // namespace tributary::control

@@ -27,7 +27,7 @@ class TopicReader {
   TopicReader(const ConfigView& view, const ConfigMap* topic) : view_(view), topic_(topic) {}
 
   std::string text(std::string_view name) const { return view_.topic_value(name, topic_).value_or(""); }
-  bool flag(std::string_view name) const { return is_true(text(name)); }
+  bool flag(std::string_view name) const { return trimmed(text(name)) == "true"; }
 
   template <typename Number>
   void number(std::string_view name, Number& to) const {

@@ -58,7 +58,7 @@ void PartitionRules::read(const TopicImage& topic) {
   const ConfigMap* configs = image_.find_config(ResourceType::kTopic, topic.name);
   const auto number = view_.topic_value(kMinInsyncReplicas, configs);
   min_insync_ = parse_number<size_t>(number.value_or("")).value_or(1);
-  unclean_election_ = is_true(view_.topic_value("unclean.leader.election.enable", configs).value_or(""));
+  unclean_election_ = view_.topic_value("unclean.leader.election.enable", configs) == "true";
 }
 
 size_t PartitionRules::min_insync(const TopicImage& topic, const PartitionImage& partition) {

@@ -8,12 +8,12 @@ namespace {
 const ConfigMap kTiered{{"remote.storage.enable", "true"}};
 
 template <typename Configs>
-bool enables_archive(const Configs& configs) {
+bool asks_for_archive(const Configs& configs) {
   return std::ranges::any_of(configs, [](const auto& config) {
     if constexpr (requires { config.config_operation; }) {
       if (config.config_operation != 0) return false;  // SET
     }
-    return config.name == "remote.storage.enable" && is_true(config.value.value_or(""));
+    return config.name == "remote.storage.enable" && enables_archive(config.value.value_or(""));
   });
 }
 
@@ -60,7 +60,7 @@ Response refuse_configs(const Image& image, Request& request, wire::Arena& arena
   const auto check = [&](const auto& resource) -> Checked<void> {
     if (ResourceType{resource.resource_type} != ResourceType::kTopic) return {};
     const TopicPtr topic = image.find_topic(resource.resource_name);
-    if (!topic || !enables_archive(resource.configs) || is_tiered(image, topic->name)) return {};
+    if (!topic || !asks_for_archive(resource.configs) || is_tiered(image, topic->name)) return {};
     return check_archive_readers(image, &kTiered, *topic);
   };
   take_refused(request.resources, check, [&](const auto& resource, ApiFault fault) {
@@ -78,7 +78,7 @@ wire::CreateTopicsResponse refuse_tiered(const Image& image, wire::CreateTopicsR
                                          wire::Arena& arena) {
   wire::CreateTopicsResponse response;
   const auto check = [&](const auto& topic) {
-    const bool is_checked = enables_archive(topic.configs) && !image.find_topic(topic.name);
+    const bool is_checked = asks_for_archive(topic.configs) && !image.find_topic(topic.name);
     return is_checked ? check_assignments(image, topic.assignments) : Checked<void>{};
   };
   take_refused(request.topics, check, [&](const auto& topic, ApiFault fault) {
