@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "text.h"
+#include "tributary/base/hex.h"
 #include "tributary/base/parse_number.h"
 
 namespace tributary::cli {

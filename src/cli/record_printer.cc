@@ -2,6 +2,7 @@
 
 #include "format.h"
 #include "text.h"
+#include "tributary/base/hex.h"
 #include "tributary/base/json.h"
 #include "tributary/base/time_text.h"
 

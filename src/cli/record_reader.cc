@@ -6,6 +6,7 @@
 #include <array>
 
 #include "text.h"
+#include "tributary/base/hex.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
 

@@ -20,9 +20,7 @@ std::optional<std::string> nearest(std::string_view name, const std::vector<std:
 std::string printable(std::string text);
 
 bool is_utf8(std::string_view text);
-std::string to_hex(std::string_view bytes);
 std::string to_base64(std::string_view bytes);
-std::optional<std::string> from_hex(std::string_view text);
 std::optional<std::string> from_base64(std::string_view text);
 
 }  // namespace tributary::cli

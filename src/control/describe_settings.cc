@@ -1,11 +1,9 @@
 #include "tributary/control/describe_settings.h"
 
-#include <fmt/format.h>
-
 #include <array>
-#include <charconv>
 
 #include "kept_records.h"
+#include "tributary/base/hex.h"
 #include "tributary/base/json.h"
 #include "tributary/config/setting.h"
 #include "tributary/control/kept_settings.h"
@@ -61,14 +59,12 @@ void add_configs(const Image& image, json& items) {
   }
 }
 
-std::string hex_of(ByteView bytes) { return fmt::format("{:02x}", fmt::join(bytes, "")); }
-
 void add_users(const Image& image, json& items) {
   using User = wire::metadata::UserScramCredentialRecord;
   for_each_kept<User>(image, [&](const User& user) {
-    const json keys{{"salt", hex_of(user.salt)},
-                    {"stored_key", hex_of(user.stored_key)},
-                    {"server_key", hex_of(user.server_key)}};
+    const json keys{{"salt", to_hex(as_text(user.salt))},
+                    {"stored_key", to_hex(as_text(user.stored_key))},
+                    {"server_key", to_hex(as_text(user.server_key))}};
     items.push_back({{"type", "user"},
                      {"name", user.name},
                      {"mechanism", name_at(kMechanismNames, user.mechanism)},
@@ -112,16 +108,7 @@ json field_of(const json& object, const char* name) {
 }
 
 std::optional<std::string> bytes_of(const json& hex) {
-  if (!hex.is_string()) return std::nullopt;
-  const auto& text = hex.get_ref<const std::string&>();
-  std::string bytes;
-  for (size_t at = 0; at < text.size(); at += 2) {
-    uint8_t byte = 0;
-    const char* end = text.data() + std::min(at + 2, text.size());
-    if (std::from_chars(&text[at], end, byte, 16).ptr - &text[at] != 2) return std::nullopt;
-    bytes.push_back(static_cast<char>(byte));
-  }
-  return bytes;
+  return hex.is_string() ? from_hex(hex.get_ref<const std::string&>()) : std::nullopt;
 }
 
 using Upsertion = wire::AlterUserScramCredentialsRequest::ScramCredentialUpsertion;

@@ -1,11 +1,11 @@
 #include "digest.h"
 
-#include <fmt/format.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
 #include "tributary/base/assert.h"
 #include "tributary/base/crc32c.h"
+#include "tributary/base/hex.h"
 
 namespace tributary::s3 {
 namespace {
@@ -37,7 +37,5 @@ std::string hmac_sha256(std::string_view key, std::string_view text) {
        code.data(), &size);
   return std::string(as_text({code.data(), size}));
 }
-
-std::string to_hex(std::string_view bytes) { return fmt::format("{:02x}", fmt::join(as_bytes(bytes), "")); }
 
 }  // namespace tributary::s3

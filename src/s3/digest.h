@@ -12,6 +12,5 @@ std::string sha256_hex(ByteView content);
 std::string crc32c_base64(ByteView content);
 // The 32 bytes of the code.
 std::string hmac_sha256(std::string_view key, std::string_view text);
-std::string to_hex(std::string_view bytes);
 
 }  // namespace tributary::s3

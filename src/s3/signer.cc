@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "digest.h"
+#include "tributary/base/hex.h"
 
 namespace tributary::s3 {
 

@@ -3,6 +3,7 @@
 #include "cli/address.h"
 #include "cli/offset_file.h"
 #include "cli/table.h"
+#include "tributary/base/hex.h"
 #include "tributary/base/name_patterns.h"
 
 namespace tributary::cli {

@@ -3,6 +3,7 @@
 
 #include "digest.h"
 #include "fake_store.h"
+#include "tributary/base/hex.h"
 #include "tributary/base/random.h"
 
 namespace tributary::s3 {

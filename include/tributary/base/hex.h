@@ -1,0 +1,14 @@
+// Bytes as hexadecimal text.
+#pragma once
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace tributary {
+
+// In lower case.
+std::string to_hex(std::string_view bytes);
+// Returns null unless the text has two digits for each byte.
+std::optional<std::string> from_hex(std::string_view text);
+
+}  // namespace tributary
