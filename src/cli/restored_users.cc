@@ -101,12 +101,15 @@ std::string name_of(const std::vector<Part>& entity) {
 }
 
 // By entity, because a request may name each only once. The result has views into `quotas`.
-std::map<std::string, QuotaEntry> entries_of(const Items& quotas) {
+std::map<std::string, QuotaEntry> entries_of(Session& session, const Items& quotas) {
   std::map<std::string, QuotaEntry> entries;
   for (const Json& quota : quotas) {
     const auto entity = quota.find("entity"), value = quota.find("value");
-    if (entity == quota.end() || !entity->is_object() || value == quota.end() || !value->is_number())
+    if (entity == quota.end() || !entity->is_object() || value == quota.end() || !value->is_number()) {
+      session.out.failure(json_text(quota),
+                          "this archived quota is damaged; set it again with kafka-configs.sh");
       continue;
+    }
     QuotaEntry entry;
     for (auto part = entity->begin(); part != entity->end(); ++part) {
       entry.entity.push_back({part.key(), std::nullopt, {}});
@@ -125,7 +128,7 @@ Result<size_t> add_quotas(Session& session, const Items& quotas, bool dry_run) {
   if (own->error_code != ErrorCode::kNone || !own->entries)
     return fail(Errc::kUnsupported,
                 fmt::format("cannot list this cluster's quotas: {}", wire::error_name(own->error_code)));
-  auto entries = entries_of(quotas);
+  auto entries = entries_of(session, quotas);
   for (const auto& entry : *own->entries) entries.erase(name_of(entry.entity));
   Request request;
   request.validate_only = dry_run;

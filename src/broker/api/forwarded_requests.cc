@@ -33,9 +33,9 @@ void restore_users(RequestPtr request, UsersRequest message, std::string cluster
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
                         "There is no archive; set tributary.archive.s3.bucket.");
   if (is_under_kafkas_controllers(request->shard()))
-    return refuse_users(
-        *request, message, wire::ErrorCode::kInvalidRequest,
-        "Apache Kafka's controllers need the password; create the user again with kafka-configs.sh.");
+    return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
+                        "Apache Kafka's controllers cannot take a user without its password. Create the user "
+                        "again with kafka-configs.sh.");
   context.archive_cache->run([&context, request = std::move(request), message = std::move(message),
                               cluster_id = std::move(cluster_id)]() mutable {
     auto refused =
@@ -68,7 +68,7 @@ void forward_reassignments(RequestPtr request, wire::AlterPartitionReassignments
 void forward_users(RequestPtr request, UsersRequest& message) {
   const auto cluster_id = control::find_own_tag(message.unknown_tags, wire::kArchivedUsersTag);
   if (!cluster_id) return forward_rest(request, message, UsersResponse{});
-  message.deletions.clear();
+  if (!message.deletions.empty()) return request->reject_malformed();
   restore_users(std::move(request), std::move(message), std::string(as_text(*cluster_id)));
 }
 

@@ -104,6 +104,11 @@ TEST_F(RestoredUsers, DryRun_ChangesNothing) {
   EXPECT_FALSE(std::filesystem::exists(options_.acl_file));
 }
 
+TEST_F(RestoredUsers, DamagedQuota_IsReported) {
+  EXPECT_FALSE(run(read_json<Json>(R"([{"type": "quota", "entity": 7}])")));
+  EXPECT_THAT(remarks_, HasSubstr("this archived quota is damaged"));
+}
+
 TEST_F(RestoredUsers, FileWithOtherRules_Stays) {
   ASSERT_TRUE(run()) << remarks_;
   EXPECT_TRUE(run()) << remarks_;
