@@ -21,8 +21,8 @@ constexpr Setting kRows[] = {
      .doc = "Rack or zone of this broker. Replicas are spread over racks; consumers can read from replicas in "
             "theirs."},
     {.name = "broker.session.timeout.ms", .type = kInt, .unit = kMilliseconds, .default_value = "9000",
-     .doc = "The controller fences a broker of Apache Kafka that sends no heartbeat for this long. For Tributary's brokers, "
-            "see `broker.silence.timeout.ms`."},
+     .doc = "The controller fences a broker that sends no heartbeat for this long. Between Tributary's controllers and "
+            "Tributary's brokers, `broker.silence.timeout.ms` applies instead."},
     {.name = "controlled.shutdown.enable", .type = kBoolean, .default_value = "true",
      .doc = "Hand over leadership before stopping."},
     {.name = "controller.listener.names", .type = kList, .default_value = "",

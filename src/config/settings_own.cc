@@ -156,8 +156,8 @@ constexpr Setting kRows[] = {
      .doc = "Put the bucket's name into the path instead of the host name, as most stores other than AWS need it."},
     {.name = "tributary.archive.s3.payload.signing.enabled", .type = kBoolean, .default_value = "true", .own = true,
      .listed = false,
-     .doc = "With an http:// endpoint, let the signature of an upload cover its content. `false` halves the CPU time of "
-            "archiving; then only a CRC protects the content on its way. With https://, TLS protects it."},
+     .doc = "With an http:// endpoint, sign the content of each upload. `false` saves a third of the CPU time of "
+            "archiving, but then only a CRC protects the content in transit. It has no effect with https://."},
     {.name = "tributary.archive.s3.prefix", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "What the names of all objects begin with, such as `kafka/`."},
     {.name = "tributary.archive.s3.region", .type = kString, .default_value = "us-east-1", .own = true, .listed = false,
