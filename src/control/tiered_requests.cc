@@ -49,8 +49,9 @@ template <typename Item>
 void take_refused(std::vector<Item>& items, const auto& check, const auto& answer) {
   std::erase_if(items, [&](const Item& item) {
     Checked<void> checked = check(item);
-    if (!checked) answer(item, std::move(checked).error());
-    return !checked;
+    if (checked) return false;
+    answer(item, std::move(checked).error());
+    return true;
   });
 }
 
