@@ -107,6 +107,7 @@ void BrokerSessions::begin(const Image& image, int64_t now_ms) {
   for (const auto& [id, broker] : image.brokers()) {
     Session& session = sessions_[id];
     session.heard_ms = now_ms;
+    if (broker->fenced) session.fenced_at = image.offset();
     if (beats_often(*broker)) session.suspect_ms = now_ms;
   }
 }
@@ -258,7 +259,8 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
     planned.response.should_shut_down = true;
   } else if (broker->in_controlled_shutdown && broker->fenced) {
     // The process has stopped, and this heartbeat is late. The next process registers.
-  } else if (broker->fenced && !request.want_fence && planned.response.is_caught_up) {
+  } else if (broker->fenced && !request.want_fence && planned.response.is_caught_up &&
+             knows_its_roles(*broker, session)) {
     planned.records = unfence_broker(context, *broker);
     planned.response.is_fenced = false;
   } else if (!broker->fenced && request.want_fence) {
@@ -275,6 +277,12 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
   // The session ends as soon as the broker may stop, so that its next process can register at once.
   if (planned.response.should_shut_down) sessions_.erase(broker->id);
   return planned;
+}
+
+// A Tributary broker that is not fenced answers as the leader of what its metadata says. After a cut, its
+// heartbeats can get through before the metadata does.
+bool BrokerSessions::knows_its_roles(const BrokerImage& broker, const Session& session) const {
+  return !beats_often(broker) || session.applied >= session.fenced_at;
 }
 
 // First the broker's partitions get other leaders. It may stop when all other brokers know them.

@@ -40,6 +40,8 @@ class BrokerSessions {
   std::vector<std::shared_ptr<const BrokerImage>> take_suspects(const Image& image, int64_t now_ms);
   // The broker's process is known to be gone.
   void expire(NodeId broker);
+  // The records up to `last` have given the broker's partitions to others.
+  void note_fenced(NodeId broker, Offset last) { sessions_[broker].fenced_at = last; }
   // The broker still answers its clients, so its next heartbeat may come later.
   void note_busy(NodeId broker);
   // Returns true if the broker's session has not ended: its process serves, or is about to.
@@ -58,11 +60,13 @@ class BrokerSessions {
     int64_t suspect_ms = INT64_MAX;  // when the broker becomes a suspect
     bool is_busy = false;            // it has answered a request since then
     Offset applied = -1;
+    Offset fenced_at = -1;  // from this offset on, the broker knows that it leads nothing
     std::optional<int64_t> stopping_since;
     Offset handed_over = -1;  // from this offset on, the other brokers know that this one leads nothing
   };
 
   bool beats_often(const BrokerImage& broker) const;
+  bool knows_its_roles(const BrokerImage& broker, const Session& session) const;
   int64_t timeout_of(const BrokerImage& broker, const Session& session) const;
   int64_t end_of(const BrokerImage& broker) const;
   bool is_quiet(const Image& image, int64_t now_ms);

@@ -532,6 +532,7 @@ void QuorumController::Impl::fence(const BrokerImage& broker, std::string_view w
   wire::Arena arena;
   const ImagePtr image = head;
   write_own(fence_broker(context(arena), broker), "fence a broker", now);
+  sessions.note_fenced(broker.id, written);
 }
 
 std::vector<std::shared_ptr<const BrokerImage>> QuorumController::take_suspects(quorum::Moment now) {

@@ -188,9 +188,12 @@ template <typename Response>
 void ClusterMember::take_life(const Response* answer) {
   if (ended_) return;
   life_asked_ = false;
-  if (std::is_same_v<Response, wire::BrokerHeartbeatResponse> && answer != nullptr &&
-      answer->error_code == wire::ErrorCode::kNone)
-    events_.on_lease(grants_leases_ ? asked_ms_ + kLeaseMs : INT64_MAX);
+  if constexpr (std::is_same_v<Response, wire::BrokerHeartbeatResponse>) {
+    if (answer != nullptr && answer->error_code == wire::ErrorCode::kNone) {
+      const int64_t until_ms = answer->is_fenced ? 0 : asked_ms_ + kLeaseMs;
+      events_.on_lease(grants_leases_ ? until_ms : INT64_MAX);
+    }
+  }
   Status taken = answer != nullptr ? life_.on_answer(*answer, now_ms()) : life_.on_failure(now_ms());
   if (answer != nullptr) probe_.beat_ms = now_ms();
   if (answer == nullptr) say(connection_faults_, controller_channel_->fault());

@@ -131,6 +131,23 @@ TEST_F(QuorumControllerTest, ControllerThatWaitsForItsDisk_DoesNotBlameTheBroker
   EXPECT_FALSE(image()->find_broker(NodeId{1})->fenced);
 }
 
+// Otherwise it would answer as the leader of partitions that others have taken over.
+TEST_F(QuorumControllerTest, FencedBroker_StaysFencedUntilItKnowsWhatItHasLost) {
+  start_brokers(3);
+  create("t");
+  const Offset before = log_.end_offset() - 1;
+  pass(899);
+  beat(2), beat(3);
+  pass(1);
+  EXPECT_TRUE(beat(1, Wants::kRun, before).is_fenced);
+  const Offset last = log_.end_offset() - 1;
+  ASSERT_TRUE(image()->find_broker(NodeId{1})->fenced);
+  controller_.deactivate();
+  controller_.activate(*replay_.builder().publish(last, LeaderEpoch{1}), false, now());
+  EXPECT_TRUE(beat(1, Wants::kRun, before).is_fenced) << "under the next controller, too";
+  EXPECT_FALSE(beat(1, Wants::kRun, last).is_fenced);
+}
+
 TEST_F(QuorumControllerTest, FullDisk_LetsTheControllerTryAgainLater) {
   start_brokers(1);
   log_.is_full = true;
