@@ -102,6 +102,19 @@ PartitionLocation FetchPart::place_of(Shard& here, const FetchItem& item) const 
   return terms_.by_id ? here.locate(key.topic_id, key.partition) : here.locate(key.topic, key.partition);
 }
 
+namespace {
+
+// A leader without a lease may have been replaced by one with more records. It must not tell a consumer that
+// its offset is too high, because the consumer would go back and read records again.
+bool may_mislead(Shard& here, const replica::Partition& partition, const FetchItem& item) {
+  const bool is_too_high = item.answer.error_code == ErrorCode::kOffsetOutOfRange &&
+                           item.of->ask.offset >= partition.log().start_offset();
+  return (is_too_high || item.answer.diverging_epoch.end_offset >= 0) &&
+         !here.context<ClusterContext>().may_lead(here.now_ns());
+}
+
+}  // namespace
+
 void FetchPart::read_item(Shard& here, FetchItem& item) {
   item.answer.partition_index = item.of->key->partition;
   item.answer.high_watermark = -1;
@@ -109,6 +122,10 @@ void FetchPart::read_item(Shard& here, FetchItem& item) {
   const PartitionLocation place = place_of(here, item);
   if (place.partition != nullptr) {
     watch_->look_at(*item.of, *place.partition, read_before_, item.answer);
+    if (!terms_.from_follower() && may_mislead(here, *place.partition, item)) {
+      item.answer.error_code = ErrorCode::kNotLeaderOrFollower;
+      item.answer.diverging_epoch = {};
+    }
     if (terms_.from_follower() && item.answer.error_code != ErrorCode::kNone)
       here.replicas().note_refused(place.partition->name(), terms_.follower, item.answer.error_code);
   } else {

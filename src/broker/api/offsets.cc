@@ -267,11 +267,16 @@ void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
 }
 
 void offset_for_leader_epoch(RequestPtr request, const wire::OffsetForLeaderEpochRequest& message) {
+  // A leader without a lease may not know where its own epoch has ended. A consumer would go back to that
+  // offset.
+  const bool may_answer =
+      message.replica_id >= 0 || request->context<ClusterContext>().may_lead(request->shard().now_ns());
   ask_partitions<wire::OffsetForLeaderEpochResponse>(
       std::move(request), message,
-      [](Shard& here, replica::Partition& partition, const auto& asked, auto& answer,
-         const FanOut::Done& done) {
-        answer.error_code = partition.check_epoch(asked.current_leader_epoch);
+      [may_answer](Shard& here, replica::Partition& partition, const auto& asked, auto& answer,
+                   const FanOut::Done& done) {
+        answer.error_code =
+            may_answer ? partition.check_epoch(asked.current_leader_epoch) : ErrorCode::kNotLeaderOrFollower;
         if (answer.error_code != ErrorCode::kNone) return done();
         answer_epoch_end(here, partition, LeaderEpoch{asked.leader_epoch}, answer, done);
       });

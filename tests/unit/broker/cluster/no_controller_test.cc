@@ -29,5 +29,33 @@ TEST_F(Abandoned, RequestThatNeedsTheController_IsAnsweredBeforeTheControllerIsG
   EXPECT_EQ(producer->error_code, ErrorCode::kCoordinatorLoadInProgress);
 }
 
+// Another broker may lead by now, and have this offset. After OFFSET_OUT_OF_RANGE the consumer would start
+// from the beginning.
+TEST(CutOffLeader, OffsetBeyondItsLog_IsNotCalledOutOfRange) {
+  TwoVoters cluster({"default.replication.factor=1"});
+  Client client = cluster.nodes[0]->client();
+  const Topic topic = create_topic(client, "t", 2);
+  int32_t led = 0;
+  ASSERT_TRUE(eventually(
+      [&] { return produce(client, topic, BatchSpec{}, led = 1 - led).error == ErrorCode::kNone; }));
+  const auto error_at = [&](Offset offset) {
+    const auto reply =
+        client.call<wire::FetchResponse>(fetch_request(topic, {.offset = offset, .partition = led}), 17);
+    return only_partition(reply) != nullptr ? only_partition(reply)->error_code
+                                            : ErrorCode::kUnknownServerError;
+  };
+  EXPECT_TRUE(eventually([&] { return error_at(100) == ErrorCode::kOffsetOutOfRange; }));
+  cluster.nodes[1].reset();
+  EXPECT_TRUE(eventually([&] { return error_at(100) == ErrorCode::kNotLeaderOrFollower; }));
+  EXPECT_EQ(error_at(0), ErrorCode::kNone);
+  wire::OffsetForLeaderEpochRequest epoch;
+  epoch.replica_id = -1;
+  epoch.topics.emplace_back().topic = "t";
+  epoch.topics[0].partitions.emplace_back().partition = led;
+  EXPECT_EQ(
+      client.call<wire::OffsetForLeaderEpochResponse>(epoch, 4)->topics.at(0).partitions.at(0).error_code,
+      ErrorCode::kNotLeaderOrFollower);
+}
+
 }  // namespace
 }  // namespace tributary::broker::test
