@@ -203,9 +203,12 @@ void FoundingHost::ask(const SeedPtr& seed) {
   seed->timer.cancel();
   seed->told = founding_->introduce();
   seed->request = message_of<wire::FindFoundersRequest>(seed->told);
+  // The seed owns the channel, so the call must not own the seed: the founding can end before the response.
   seed->channel->call<wire::FindFoundersResponse>(
       seed->endpoint, seed->request, kAskTimeoutMs,
-      [this, seed](const wire::FindFoundersResponse* response) { take(seed, response); });
+      [this, asked = std::weak_ptr(seed)](const wire::FindFoundersResponse* response) {
+        if (const SeedPtr alive = asked.lock()) take(alive, response);
+      });
 }
 
 void FoundingHost::ask_later(const SeedPtr& seed) {

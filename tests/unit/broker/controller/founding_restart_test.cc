@@ -1,4 +1,6 @@
 // Controllers that stop and start again before their cluster exists, and after it.
+#include <poll.h>
+
 #include <future>
 
 #include "running_broker.h"
@@ -8,7 +10,7 @@ namespace {
 
 using testing::HasSubstr;
 
-// A port of this machine at which nobody listens while the object lives.
+// A port of this machine at which nobody answers while the object lives.
 class SilentPort {
  public:
   SilentPort() : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
@@ -23,6 +25,7 @@ class SilentPort {
   SilentPort(const SilentPort&) = delete;
   ~SilentPort() { ::close(socket_); }
   std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
+  int socket() const { return socket_; }
 
  private:
   int socket_;
@@ -77,6 +80,17 @@ TEST(FoundingRestart, WrongSeedCorrected_FormsTheCluster) {
   ASSERT_EQ(waited.error().code, Errc::kCancelled) << waited.error().message;
   const Status formed = controller.run();
   EXPECT_TRUE(formed) << formed.error().message;
+}
+
+TEST(FoundingRestart, StopWhileASeedIsAsked_ClosesTheConnection) {
+  const SilentPort seed;
+  ASSERT_EQ(::listen(seed.socket(), 1), 0);
+  pollfd waiting{seed.socket(), POLLIN, 0};
+  ASSERT_FALSE(
+      LoneController().run(seed.address(), [&](const Broker&) { return ::poll(&waiting, 1, 0) == 1; }));
+  pollfd connection{::accept4(seed.socket(), nullptr, nullptr, SOCK_CLOEXEC), POLLRDHUP, 0};
+  EXPECT_TRUE(eventually([&] { return ::poll(&connection, 1, 0) == 1; }));
+  ::close(connection.fd);
 }
 
 TEST(FoundingRestart, LostMetadataLog_DoesNotFormTheClusterAgain) {
