@@ -23,6 +23,7 @@ using wire::ErrorCode;
 
 // How long a broker that wants to stop waits for another broker that is stopping, and for replicas that must
 // catch up so that its partitions keep min.insync.replicas.
+constexpr size_t kMostExamples = 10;
 constexpr int64_t kShutdownPatienceMs = 3000;
 constexpr int64_t kSuspectAfterMs = 500;
 // Heartbeats share a thread with the metadata log, so they wait when its disk is slow.
@@ -324,25 +325,26 @@ bool BrokerSessions::must_wait(const OperationContext& context, const BrokerImag
            (session == sessions_.end() || !session->second.stopping_since);
   };
   size_t suffering = 0;
-  std::string example;
+  std::vector<std::string> examples;
+  bool can_improve = false;
   PartitionRules rules(context);
   for_each_partition(context.image, [&](const TopicImage& topic, size_t i, const PartitionImage& partition) {
     if (!contains(partition.isr, broker.id) || partition.isr.size() > rules.min_insync(topic, partition))
       return;
-    const bool can_improve = std::ranges::any_of(partition.replicas, [&](NodeId replica) {
+    can_improve |= std::ranges::any_of(partition.replicas, [&](NodeId replica) {
       return !contains(partition.isr, replica) && stays(replica);
     });
-    if (can_improve && suffering++ == 0) example = fmt::format("{}-{}", topic.name, i);
+    if (suffering++ < kMostExamples) examples.push_back(fmt::format("{}-{}", topic.name, i));
   });
   const bool other_stops = std::ranges::any_of(context.image.brokers(), [&](const auto& entry) {
     return entry.first != broker.id && entry.second->in_controlled_shutdown && !entry.second->fenced;
   });
-  if (!is_late) return other_stops || suffering > 0;
+  if (!is_late && (other_stops || can_improve)) return true;
   if (suffering > 0) {
     note_ = fmt::format(
         "broker {} stops although {} partitions, for example {}, will have fewer in-sync replicas than "
         "min.insync.replicas",
-        raw(broker.id), suffering, example);
+        raw(broker.id), suffering, fmt::join(examples, ", "));
   }
   return false;
 }

@@ -206,6 +206,9 @@ struct QuorumController::Impl {
     return broker_number(*head, *options.values, options.node_id, name);
   }
 
+  // An active controller that is cut off may have a successor, and then its image is outdated.
+  bool may_answer(quorum::Moment now) const { return head && log.is_surely_leader(now); }
+
   template <typename Request, typename Response, typename Plan>
   void run(const Request& request, const Call& call, Reply<Response> reply, Plan plan);
   template <typename Response>
@@ -363,7 +366,7 @@ void QuorumController::Impl::submit(const ImagePtr& image, Planned<Response> pla
 
 template <typename Request, typename Response, typename Plan>
 void QuorumController::Impl::run(const Request& request, const Call& call, Reply<Response> reply, Plan plan) {
-  if (head) {
+  if (may_answer(call.now)) {
     const ImagePtr image = head;
     return submit<Response>(image, plan(context(call.arena)), call, std::move(reply));
   }
@@ -386,13 +389,6 @@ void QuorumController::handle(const wire::BrokerRegistrationRequest& request, Ca
 
 void QuorumController::handle(const wire::BrokerHeartbeatRequest& request, Call call,
                               Reply<wire::BrokerHeartbeatResponse> reply) {
-  // The response lets the broker serve as a leader for a while, so a node that is no longer the controller
-  // must not send it.
-  if (is_active() && !impl_->log.is_surely_leader(call.now)) {
-    wire::BrokerHeartbeatResponse response;
-    response.error_code = ErrorCode::kNotController;
-    return reply(response);
-  }
   impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
     auto planned =
         impl_->sessions.heartbeat(context, request, impl_->log.end_offset(), call.now.monotonic_ms);
@@ -511,7 +507,7 @@ void QuorumController::handle(const wire::UnregisterBrokerRequest& request, Call
 
 void QuorumController::handle(const wire::DescribeQuorumRequest& request, Call call,
                               const Reply<wire::DescribeQuorumResponse>& reply) {
-  if (is_active())
+  if (impl_->may_answer(call.now))
     return reply(describe_quorum_facts(impl_->log.describe(call.now.wall_ms), request, call.arena));
   wire::DescribeQuorumResponse response;
   response.error_code = ErrorCode::kNotLeaderOrFollower;

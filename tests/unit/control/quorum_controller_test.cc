@@ -243,6 +243,21 @@ TEST_F(QuorumControllerTest, ControllerThatMayBeReplaced_LetsNobodyServe) {
   EXPECT_EQ(beat(1).error_code, ErrorCode::kNotController);
 }
 
+// Its successor may have deleted the topic, or begun a reassignment.
+TEST_F(QuorumControllerTest, ControllerThatMayBeReplaced_AnswersNothingFromItsImage) {
+  start_brokers(3);
+  create("t");
+  log_.leads = false;
+  EXPECT_EQ(ask<wire::CreateTopicsResponse>(create_request("t", 1, 1)).value().topics.at(0).error_code,
+            ErrorCode::kNotController);
+  EXPECT_EQ(ask<wire::ListPartitionReassignmentsResponse>(wire::ListPartitionReassignmentsRequest{})
+                .value()
+                .error_code,
+            ErrorCode::kNotController);
+  EXPECT_EQ(ask<wire::DescribeQuorumResponse>(wire::DescribeQuorumRequest{}).value().error_code,
+            ErrorCode::kNotLeaderOrFollower);
+}
+
 // ---- eligible leader replicas
 
 TEST_F(QuorumControllerTest, ReplicasBelowMinIsr_StayEligible) {
@@ -385,6 +400,16 @@ TEST_F(QuorumControllerTest, BrokersStopOneAfterTheOther) {
   EXPECT_TRUE(beat(1, Wants::kStop).should_shut_down);
   beat(2, Wants::kStop);
   EXPECT_TRUE(image()->find_broker(NodeId{2})->in_controlled_shutdown);
+}
+
+TEST_F(QuorumControllerTest, StopBesideADeadBroker_NamesThePartitionsThatSuffer) {
+  start_brokers(3);
+  create("t"), create("modest", "1"), create("u");
+  controller_.expire_broker(NodeId{3}, epochs_[3], now());
+  beat(1, Wants::kStop);
+  EXPECT_TRUE(image()->find_broker(NodeId{1})->in_controlled_shutdown);
+  EXPECT_THAT(note_, testing::HasSubstr("although 2 partitions"));
+  EXPECT_THAT(note_, testing::AllOf(testing::HasSubstr("t-0"), testing::HasSubstr("u-0")));
 }
 
 TEST_F(QuorumControllerTest, StopThatLeavesTooFewReplicas_WaitsForThoseThatCatchUp) {
