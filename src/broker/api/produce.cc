@@ -4,6 +4,7 @@
 
 #include "api/handlers.h"
 #include "api/leader_hints.h"
+#include "cluster/cluster_context.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
 #include "tributary/control/controller.h"
@@ -71,11 +72,20 @@ std::optional<storage::AppendError> refuse_topic(const replica::Partition& parti
                               {}};
 }
 
+// A broker that is cut off from the controllers may not be the leader any more. Its successor has a record
+// only if all in-sync replicas have it.
+int16_t acks_to_wait_for(Request& request, int16_t asked) {
+  const bool is_unsure = asked == 1 && !request.context<ClusterContext>().may_lead(request.shard().now_ns());
+  return is_unsure ? int16_t{-1} : asked;
+}
+
 class ProduceOperation final : public replica::AppendObserver,
                                public std::enable_shared_from_this<ProduceOperation> {
  public:
   ProduceOperation(RequestPtr request, const wire::ProduceRequest& message)
-      : request_(std::move(request)), acks_(message.acks), timeout_ms_(message.timeout_ms) {}
+      : request_(std::move(request)),
+        acks_(acks_to_wait_for(*request_, message.acks)),
+        timeout_ms_(message.timeout_ms) {}
 
   void start(const wire::ProduceRequest& message);
   void on_append_done(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) override;

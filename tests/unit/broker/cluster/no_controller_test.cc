@@ -57,5 +57,21 @@ TEST(CutOffLeader, OffsetBeyondItsLog_IsNotCalledOutOfRange) {
       ErrorCode::kNotLeaderOrFollower);
 }
 
+// Another broker may lead by now. It would not have the record.
+TEST(CutOffLeader, RecordThatOnlyItHas_IsNotAcknowledged) {
+  TwoVoters cluster;
+  Client client = cluster.nodes[0]->client();
+  auto create = create_request("t", -1);
+  create.topics[0].replication_factor = -1;
+  create.topics[0].configs = {{"min.insync.replicas", "2", {}}};
+  create.topics[0].assignments = {{0, {1, 2}, {}}};
+  const Topic topic{"t", client.call<wire::CreateTopicsResponse>(create, 7)->topics.at(0).topic_id};
+  const auto batch = make_batch({});
+  ASSERT_TRUE(eventually([&] { return produce(client, topic, batch, 0, 1).error == ErrorCode::kNone; }));
+  cluster.nodes[1].reset();
+  EXPECT_TRUE(
+      eventually([&] { return produce(client, topic, batch, 0, 1).error == ErrorCode::kNotEnoughReplicas; }));
+}
+
 }  // namespace
 }  // namespace tributary::broker::test
