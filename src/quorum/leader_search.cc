@@ -19,11 +19,15 @@ std::optional<Endpoint> endpoint_on(const std::string& listener, const std::vect
   return at == endpoints.end() ? std::nullopt : std::optional(*at);
 }
 
-std::string other_cluster_at(const Endpoint& server, const std::string& own_cluster) {
+std::string other_cluster_at(const Endpoint& server, const wire::UnknownTags& tags,
+                             const std::string& own_cluster) {
+  const auto all = tags.view();
+  const auto told = std::ranges::find(all, kClusterIdTag, &wire::UnknownTag::tag);
   return fmt::format(
-      "the controller at {} belongs to another cluster; this node belongs to cluster {}. Correct "
+      "the controller at {} belongs to another cluster{}; this node belongs to cluster {}. Correct "
       "controller.quorum.bootstrap.servers",
-      join_address(server.host, server.port), own_cluster);
+      join_address(server.host, server.port),
+      told == all.end() ? "" : fmt::format(", {:.64}", as_text(told->value)), own_cluster);
 }
 
 std::optional<Endpoint> LeaderSearch::endpoint_of(NodeId node) const {

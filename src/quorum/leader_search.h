@@ -7,6 +7,7 @@
 
 #include "tributary/base/random.h"
 #include "tributary/quorum/quorum.h"
+#include "tributary/wire/unknown_tags.h"
 
 namespace tributary::quorum {
 
@@ -27,8 +28,11 @@ std::optional<Endpoint> endpoint_in(const Response& response, const Said& said) 
 // Returns null if there is none on this listener.
 std::optional<Endpoint> endpoint_on(const std::string& listener, const std::vector<Endpoint>& endpoints);
 
-// Says that a server refuses this node because of its cluster id. Responses do not have the server's id.
-std::string other_cluster_at(const Endpoint& server, const std::string& own_cluster);
+// A tagged field of our own in responses with INCONSISTENT_CLUSTER_ID: the id of the server's cluster.
+inline constexpr uint32_t kClusterIdTag = 10'020;
+// Says that a server refuses this node because of its cluster id. `tags` are those of its response.
+std::string other_cluster_at(const Endpoint& server, const wire::UnknownTags& tags,
+                             const std::string& own_cluster);
 
 class LeaderSearch {
  public:

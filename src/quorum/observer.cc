@@ -77,7 +77,7 @@ class ObserverImpl final : public Observer {
 
   Status on_answer(const wire::FetchResponse& response, int64_t now_ms) override {
     awaiting_ = false;
-    TRIBUTARY_TRY(check_cluster(response.error_code));
+    TRIBUTARY_TRY(check_cluster(response.error_code, response.unknown_tags));
     if (response.error_code != ErrorCode::kNone) return look_elsewhere(response.error_code, now_ms);
     if (response.responses.size() != 1 || response.responses[0].partitions.size() != 1)
       return try_again(
@@ -93,7 +93,7 @@ class ObserverImpl final : public Observer {
 
   Status on_answer(const wire::FetchSnapshotResponse& response, int64_t now_ms) override {
     awaiting_ = false;
-    TRIBUTARY_TRY(check_cluster(response.error_code));
+    TRIBUTARY_TRY(check_cluster(response.error_code, response.unknown_tags));
     if (response.error_code != ErrorCode::kNone) {
       replica_.drop_download();
       return look_elsewhere(response.error_code, now_ms);
@@ -129,10 +129,10 @@ class ObserverImpl final : public Observer {
     return try_again(fmt::format("a controller returned {}", wire::error_name(code)), now_ms);
   }
 
-  Status check_cluster(ErrorCode code) const {
+  Status check_cluster(ErrorCode code, const wire::UnknownTags& tags) const {
     // One wrong address among the servers must not end a node that has found its cluster.
     if (code != ErrorCode::kInconsistentClusterId || found_cluster_) return {};
-    return fail(Errc::kUnsupported, other_cluster_at(search_->asked(), options_.cluster_id));
+    return fail(Errc::kUnsupported, other_cluster_at(search_->asked(), tags, options_.cluster_id));
   }
 
   template <typename Said, typename Response>

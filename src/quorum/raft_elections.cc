@@ -178,7 +178,7 @@ Status RaftNodeImpl::serve(const wire::VoteRequest& request, const Answer& answe
     answer(epoch_response<wire::VoteResponse>(error, known));
     return Status{};
   };
-  if (is_foreign(request.cluster_id)) return refuse(ErrorCode::kInconsistentClusterId);
+  if (is_foreign(request.cluster_id)) return refuse_foreign<wire::VoteResponse>(answer);
   const auto* ask = only_partition(request);
   if (ask == nullptr || ask->last_offset < 0 || ask->last_offset_epoch < 0 || ask->replica_id < 0 ||
       ask->last_offset_epoch > ask->replica_epoch - (ask->pre_vote ? 0 : 1)) {
@@ -213,7 +213,7 @@ Status RaftNodeImpl::serve(const wire::BeginQuorumEpochRequest& request, const A
     answer(epoch_response<wire::BeginQuorumEpochResponse>(error, known));
     return Status{};
   };
-  if (is_foreign(request.cluster_id)) return reply(ErrorCode::kInconsistentClusterId);
+  if (is_foreign(request.cluster_id)) return refuse_foreign<wire::BeginQuorumEpochResponse>(answer);
   const auto* begun = only_partition(request);
   if (begun == nullptr || begun->leader_id < 0 || NodeId{begun->leader_id} == self_.id)
     return reply(ErrorCode::kInvalidRequest);
@@ -237,7 +237,7 @@ Status RaftNodeImpl::serve(const wire::EndQuorumEpochRequest& request, const Ans
     answer(epoch_response<wire::EndQuorumEpochResponse>(error, known));
     return Status{};
   };
-  if (is_foreign(request.cluster_id)) return reply(ErrorCode::kInconsistentClusterId);
+  if (is_foreign(request.cluster_id)) return refuse_foreign<wire::EndQuorumEpochResponse>(answer);
   const auto* ended = only_partition(request);
   if (ended == nullptr || ended->leader_id < 0 || NodeId{ended->leader_id} == self_.id)
     return reply(ErrorCode::kInvalidRequest);

@@ -171,12 +171,7 @@ void RaftNodeImpl::note_contact(const VoterKey& replica, Moment now) {
 }
 
 Status RaftNodeImpl::serve(const wire::FetchRequest& request, const Answer& answer, Moment now) {
-  if (is_foreign(request.cluster_id)) {
-    wire::FetchResponse response;
-    response.error_code = ErrorCode::kInconsistentClusterId;
-    answer(response);
-    return {};
-  }
+  if (is_foreign(request.cluster_id)) return refuse_foreign<wire::FetchResponse>(answer);
   const bool one = request.topics.size() == 1 && request.topics[0].partitions.size() == 1;
   if (!one || request.topics[0].topic_id != kMetadataTopicId) {
     refuse_fetch(ErrorCode::kUnknownTopicId, answer);

@@ -40,10 +40,6 @@ void name_endpoint(const KnownLeader& known, Response& response) {
 template <typename Response>
 Response epoch_response(wire::ErrorCode error, const KnownLeader& known) {
   Response response;
-  if (error == wire::ErrorCode::kInconsistentClusterId) {
-    response.error_code = error;
-    return response;
-  }
   auto& topic = response.topics.emplace_back();
   topic.topic_name = kMetadataTopic;
   auto& partition = topic.partitions.emplace_back();

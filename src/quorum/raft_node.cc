@@ -255,7 +255,7 @@ std::optional<RaftNode::OutgoingRequest> RaftNodeImpl::run_errand(Errands::Erran
   }
   errand.awaiting = true;
   Request request = errand_request(errand.to);
-  sent_[++last_id_] = {errand.to, role_number_, request.index()};
+  sent_[++last_id_] = {errand.to, role_number_, request.index(), *to};
   return OutgoingRequest{last_id_, *to, times().request_timeout_ms, std::move(request)};
 }
 
@@ -267,7 +267,7 @@ RaftNode::OutgoingRequest RaftNodeImpl::fetch() {
   const Endpoint& to = search_->target();
   Request request = std::visit([](auto&& one) { return Request(std::forward<decltype(one)>(one)); },
                                replica_.request(state_.epoch));
-  sent_[fetch_id_] = {{}, role_number_, request.index()};
+  sent_[fetch_id_] = {{}, role_number_, request.index(), to};
   return OutgoingRequest{fetch_id_, to, times().request_timeout_ms, std::move(request)};
 }
 
@@ -331,7 +331,9 @@ Status RaftNodeImpl::on_failure(uint64_t id, Failure why, Moment now) {
 template <typename R>
 Result<Errands::Errand*> RaftNodeImpl::learn(const R& response, const Sent& sent, Moment now) {
   const auto* partition = only_partition(response);
-  const bool to_other = partition != nullptr && partition->error_code == ErrorCode::kInvalidVoterKey;
+  const bool to_other_cluster = response.error_code == ErrorCode::kInconsistentClusterId;
+  const bool to_other =
+      to_other_cluster || (partition != nullptr && partition->error_code == ErrorCode::kInvalidVoterKey);
   const bool sound = response.error_code == ErrorCode::kNone && partition != nullptr && !to_other;
   if (to_other) {
     ++failed_routes_[sent.to];
@@ -340,6 +342,8 @@ Result<Errands::Errand*> RaftNodeImpl::learn(const R& response, const Sent& sent
   }
   if (sound) {
     TRIBUTARY_TRY(observe(leader_of(*partition), endpoint_in(response, *partition), now));
+  } else if (to_other_cluster) {
+    fault_ = other_cluster_at(sent.at, response.unknown_tags, options_.cluster_id);
   } else if (!to_other) {
     fault_ = fmt::format("node {} answered {}", raw(sent.to.id), wire::error_name(response.error_code));
   }
@@ -407,7 +411,7 @@ Status RaftNodeImpl::take_fetched(const R& response, Moment now) {
   if (response.error_code != ErrorCode::kNone || part == nullptr) {
     search_->forget_leader();
     return try_again(response.error_code == ErrorCode::kInconsistentClusterId
-                         ? other_cluster_at(search_->asked(), options_.cluster_id)
+                         ? other_cluster_at(search_->asked(), response.unknown_tags, options_.cluster_id)
                          : fmt::format("a controller answered {}", wire::error_name(response.error_code)),
                      now);
   }

@@ -84,6 +84,7 @@ class RaftNodeImpl final : public RaftNode {
     VoterKey to;
     uint64_t role_number = 0;
     size_t kind = 0;  // the index in Request, and of its response in Response
+    Endpoint at;
   };
 
   // Each successor waits this many back-offs longer than the one before it, to give that one time to win.
@@ -165,6 +166,14 @@ class RaftNodeImpl final : public RaftNode {
   Status serve(const wire::RemoveRaftVoterRequest& request, const Answer& answer, Moment now);
   Status serve(const wire::UpdateRaftVoterRequest& request, const Answer& answer, Moment now);
   bool is_foreign(const std::optional<std::string_view>& cluster_id) const;
+  template <typename R>
+  Status refuse_foreign(const Answer& answer) const {
+    R response;
+    response.error_code = wire::ErrorCode::kInconsistentClusterId;
+    response.unknown_tags.add(kClusterIdTag, as_bytes(options_.cluster_id));
+    answer(response);
+    return {};
+  }
 
   // ---- raft_leading.cc
   Status lead(Moment now);

@@ -208,6 +208,20 @@ TEST_F(RaftElection, VoterThatMoved_IsFoundThroughTheSeeds) {
   EXPECT_NE(std::ranges::find(asked, "seed"), asked.end());
 }
 
+TEST_F(RaftElection, VoterWhoseAddressAnotherClusterHas_IsFoundThroughTheSeeds) {
+  ASSERT_TRUE(open());
+  wire::VoteResponse refusal;
+  refusal.error_code = ErrorCode::kInconsistentClusterId;
+  std::vector<std::string> asked;
+  for (int turn = 0; turn < 3; ++turn) {
+    for (const auto& vote : wake_for<wire::VoteRequest>()) {
+      asked.push_back(vote.to.host);
+      ASSERT_TRUE(node_->on_response(vote.id, refusal, now()));
+    }
+  }
+  EXPECT_NE(std::ranges::find(asked, "seed"), asked.end());
+}
+
 TEST_F(RaftElection, VoteOfAnotherClusterOrForAnotherVoter_IsRefused) {
   ASSERT_TRUE(open());
   wire::VoteRequest request;
