@@ -202,7 +202,7 @@ struct Broker::Impl {
 
 Status Broker::Impl::open_directories() {
   NodeDirectories::FindIdentity find;
-  if (is_voter()) find = [this](const auto& path, const auto& known) { return find_cluster(path, known); };
+  if (is_member()) find = [this](const auto& path, const auto& known) { return find_cluster(path, known); };
   TRIBUTARY_ASSIGN(directories, NodeDirectories::open(fs, values, random, is_member(), find));
   context.cluster_id = directories.cluster_id;
   context.node_id = directories.node_id;
@@ -358,18 +358,14 @@ std::vector<Endpoint> Broker::Impl::controller_endpoints() const {
 // Called on the first start, before the listeners are open.
 Result<NodeIdentity> Broker::Impl::find_cluster(const std::string& metadata_path,
                                                 const NodeIdentity& configured) {
+  if (!is_voter() && !configured.cluster_id.empty() && raw(configured.node_id) >= 0) return configured;
   quorum::FoundingOptions options;
   options.fs = &fs;
   options.directory = metadata_path;
-  options.self = {configured.node_id, configured.metadata_id, {controller_endpoints().front()}};
+  options.self = {configured.node_id, configured.metadata_id, {}};
   if (!configured.cluster_id.empty()) options.cluster_id = configured.cluster_id;
-  TRIBUTARY_ASSIGN(Seeds seeds, Seeds::from(values));
-  options.size = config::quorum_size(values);
   options.random = &random;
-  const auto bind =
-      std::ranges::find(listeners.bind, options.self.endpoints[0].name, &config::Listener::name);
-  TRIBUTARY_ASSIGN(const auto found,
-                   founding.run({bind->name, bind->host, bind->port}, std::move(options), std::move(seeds)));
+  TRIBUTARY_ASSIGN(const auto found, founding.run(values, listeners, std::move(options)));
   spdlog::info("this is node {} of {} cluster {}", raw(found.self.id),
                found.founders.empty() ? "the existing" : "the new", found.cluster_id);
   return NodeIdentity{found.cluster_id, found.self.id, found.self.directory_id};

@@ -120,7 +120,8 @@ constexpr Setting kRows[] = {
     {.name = "metadata.max.retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "604800000",
      .doc = "Age at which old metadata log segments and snapshots are deleted."},
     {.name = "node.id", .type = kInt, .allowed = "[0,]",
-     .doc = "Id of this node in the cluster. It belongs to the data directory and cannot change."},
+     .doc = "Id of this node in the cluster. It belongs to the data directory and cannot change. "
+            "Tributary's controllers give a node without one the next free id."},
     {.name = "num.replica.fetchers", .type = kInt, .default_value = "1", .allowed = "[1,]",
      .scope = kClusterWide, .standing = kUnbuilt,
      .doc = "Fetchers per broker that this one replicates from."},

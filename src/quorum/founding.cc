@@ -134,6 +134,7 @@ Status end_founding(storage::FileSystem& fs, const std::string& directory) {
 
 Result<Founding> Founding::open(FoundingOptions options) {
   Founding founding(std::move(options));
+  if (founding.options_.size == 0) return founding;  // it promises nothing
   TRIBUTARY_ASSIGN(auto promise, read_promise(*founding.options_.fs, founding.options_.directory));
   Uuid& self = founding.options_.self.directory_id;
   if (promise && promise->started) {
@@ -337,6 +338,8 @@ std::string Founding::describe() const {
     return fmt::format("waiting for {} to form cluster {}", fmt::join(missing, ", "), promised_->cluster_id);
   }
   if (knows_cluster()) return "found a cluster; waiting for its controllers to answer";
+  if (options_.size == 0)
+    return "waiting for the controllers to tell the ids of the cluster and of this node";
   size_t known = 0;
   for (const Endpoint& seed : options_.seeds) {
     const bool is_service = seed.port == 0;  // DNS has not resolved this service

@@ -40,7 +40,7 @@ struct FoundingOptions {
   Voter self;                         // with one endpoint; without a directory id it gets one, and keeps it
   std::optional<std::string> cluster_id;
   std::vector<Endpoint> seeds;  // of all founders, as far as they are known
-  size_t size = 0;              // how many founders there are
+  size_t size = 0;              // how many founders there are; 0: this node is none of them, and only joins
   Random* random = nullptr;
 };
 

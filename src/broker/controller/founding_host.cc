@@ -93,22 +93,24 @@ class FoundingHost::Session : public std::enable_shared_from_this<Session> {
   std::vector<uint8_t> response_;
 };
 
-Result<quorum::Founding::Outcome> FoundingHost::run(Endpoint bind, quorum::FoundingOptions options,
-                                                    Seeds seeds) {
-  bind_ = std::move(bind);
+Result<quorum::Founding::Outcome> FoundingHost::run(const config::Values& values,
+                                                    const config::Listeners& listeners,
+                                                    quorum::FoundingOptions options) {
+  is_controller_ = config::is_cluster_controller(values);
+  if (is_controller_) {
+    const config::Listener& advertised = listeners.controller_advertised.front();
+    const auto bind = std::ranges::find(listeners.bind, advertised.name, &config::Listener::name);
+    bind_ = {bind->name, bind->host, bind->port};
+    options.self.endpoints = {{advertised.name, advertised.host, advertised.port}};
+    options.size = config::quorum_size(values);
+  }
+  TRIBUTARY_ASSIGN(Seeds seeds, Seeds::from(values));
   options.seeds = seeds.look_up().servers;
   const std::vector<Endpoint> endpoints = options.seeds;
   search_.emplace(context_, std::move(seeds), [this](const auto& found) { set_seeds(found); });
   TRIBUTARY_ASSIGN(founding_, quorum::Founding::open(std::move(options)));
   had_promised_ = !founding_->introduce().promised.empty();
-  TRIBUTARY_TRY(listen());
-  accept();
-  patience_.expires_after(kPatience);
-  patience_.async_wait([this](const error_code& error) {
-    if (error) return;
-    waiting_ = true;
-    on_waiting_();
-  });
+  if (is_controller_) TRIBUTARY_TRY(serve_founders());
   set_seeds(endpoints);
   context_.run();
   waiting_ = false;
@@ -119,6 +121,18 @@ Result<quorum::Founding::Outcome> FoundingHost::run(Endpoint bind, quorum::Found
 }
 
 void FoundingHost::cancel() { context_.stop(); }
+
+Status FoundingHost::serve_founders() {
+  TRIBUTARY_TRY(listen());
+  accept();
+  patience_.expires_after(kPatience);
+  patience_.async_wait([this](const error_code& error) {
+    if (error) return;
+    waiting_ = true;
+    on_waiting_();
+  });
+  return {};
+}
 
 Status FoundingHost::listen() {
   const auto complain = [&](Errc code, const std::string& why) {
@@ -171,11 +185,13 @@ FoundingHost::SeedPtr FoundingHost::make_seed(const Endpoint& endpoint) {
   auto seed = std::make_shared<Seed>(context_, endpoint);
   seed->channel->on_greeting([this, endpoint](const net::PeerChannel::Served& apis) {
     if (apis.contains(static_cast<int16_t>(wire::ApiKey::kFindFounders))) return;
-    settle(fail(Errc::kUnsupported,
-                fmt::format("{} belongs to an existing cluster of Apache Kafka. To join its controllers, "
-                            "remove controller.quorum.voters from the configuration and format "
-                            "the directory with kafka-storage.sh format --no-initial-controllers",
-                            join_address(endpoint.host, endpoint.port))));
+    const std::string_view advice =
+        is_controller_
+            ? "To join its controllers, remove controller.quorum.voters from the configuration and format "
+              "the directory with kafka-storage.sh format --no-initial-controllers"
+            : "To join it, set cluster.id and node.id, or format the log directory with them";
+    settle(fail(Errc::kUnsupported, fmt::format("{} belongs to an existing cluster of Apache Kafka. {}",
+                                                join_address(endpoint.host, endpoint.port), advice)));
   });
   return seed;
 }

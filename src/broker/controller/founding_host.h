@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cluster/seeds.h"
+#include "tributary/config/resolve.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/quorum/founding.h"
 #include "tributary/wire/messages/find_founders.h"
@@ -20,9 +21,10 @@ class FoundingHost {
   // `on_waiting` is called once if the other founders do not come soon.
   explicit FoundingHost(std::function<void()> on_waiting) : on_waiting_(std::move(on_waiting)) {}
 
-  // Returns when the cluster exists, or with kCancelled after cancel(). `bind` is where the controllers'
-  // listener will be. The addresses in `options` come from `seeds`.
-  Result<quorum::Founding::Outcome> run(Endpoint bind, quorum::FoundingOptions options, Seeds seeds);
+  // Returns when the cluster exists, or with kCancelled after cancel(). Fills in the addresses and the size
+  // of `options`. A node that is no controller only joins, and listens on no port.
+  Result<quorum::Founding::Outcome> run(const config::Values& values, const config::Listeners& listeners,
+                                        quorum::FoundingOptions options);
   void cancel();  // any thread
   // True once on_waiting was called, until run() ends. Any thread.
   bool waiting() const { return waiting_; }
@@ -45,6 +47,7 @@ class FoundingHost {
   using SeedPtr = std::shared_ptr<Seed>;
   class Session;
 
+  Status serve_founders();
   Status listen();
   void accept();
   // Returns the response to a frame, or nothing if it is none of the two requests that are served.
@@ -60,6 +63,7 @@ class FoundingHost {
 
   const std::function<void()> on_waiting_;
   std::atomic<bool> waiting_{false};
+  bool is_controller_ = false;
   Endpoint bind_;
   boost::asio::io_context context_;
   boost::asio::ip::tcp::acceptor acceptor_{context_};

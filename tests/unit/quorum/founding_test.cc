@@ -188,6 +188,7 @@ TEST(Founding, FormattedAfterItsPromise_IsRefused) {
     options.fs = nodes[i].disk.get();
     options.directory = "/d";
     options.self.directory_id.bytes.fill(7);
+    options.size = 3;
     options.random = &nodes.random();
     const auto opened = Founding::open(std::move(options));
     ASSERT_FALSE(opened);
