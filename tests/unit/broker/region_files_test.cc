@@ -97,10 +97,14 @@ TEST(RegionFiles, Regions_DifferOnlyInWhoTheyAre) {
 }
 
 TEST(RegionFiles, MarathonsEnvironment_IsEnough) {
-  const auto app = json_in("docker/marathon/eu-west.json");
-  const Environment environment = environment_by_marathon(app, 31005);
   for (const fs::path& file : files_in("config/regions")) {
-    const auto values = loaded(file, environment);
+    const std::string region = file.stem();
+    const auto app = json_in("docker/marathon/" + region + ".json");
+    EXPECT_EQ(app["id"], "/stream/" + region + "/broker");
+    EXPECT_EQ(app["args"][1], "/mnt/mesos/sandbox/" + region + ".yaml");
+    EXPECT_EQ(app["args"][3], "controller.quorum.bootstrap.servers=_controller._broker-" + region +
+                                  "-stream._tcp.marathon.mesos");
+    const auto values = loaded(file, environment_by_marathon(app, 31005));
     EXPECT_TRUE(config::is_cluster_controller(values));
     EXPECT_EQ(values.get_string("listeners"), "CLIENTS://:31005,INTERNAL://:31006,CONTROLLER://:31007");
     EXPECT_EQ(values.get_string("advertised.listeners"),
