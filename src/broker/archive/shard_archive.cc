@@ -17,6 +17,7 @@ constexpr std::string_view kTopics = "tributary.archive.topics";
 constexpr std::string_view kHourlyTopics = "tributary.archive.hourly.topics";
 constexpr std::string_view kInterval = "tributary.archive.interval.ms";
 constexpr uint64_t kMostAhead = uint64_t{2} << 30;  // bytes that a restore has written and the archive lacks
+constexpr std::chrono::milliseconds kUsualListing{10'000};  // the store answers new leaders within it
 constexpr std::string_view kRate = "remote.log.manager.copy.max.bytes.per.second";
 
 std::vector<std::string> patterns_in(std::string_view list) {
@@ -31,6 +32,14 @@ std::vector<std::string> patterns_in(std::string_view list) {
 
 archive::LogEnd end_of(const storage::Log& log) {
   return {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)};
+}
+
+// Returns the timestamp of the plan's first batch. May wait for the disk.
+Result<TimestampMs> first_timestamp(storage::ReadPlan& plan) {
+  TRIBUTARY_ASSIGN(const size_t size, plan.size(storage::ReadMode::kBlocking));
+  std::vector<uint8_t> bytes(size);
+  TRIBUTARY_TRY(plan.execute(bytes, storage::ReadMode::kBlocking));
+  return wire::BatchView::parse(bytes).map(&wire::BatchView::max_timestamp);
 }
 }  // namespace
 
@@ -145,7 +154,42 @@ void ShardArchive::begin(replica::Partition& partition) {
   } else {
     held.pending_bytes = log.size_bytes();
     submit(held);
+    find_age_later(held);
   }
+}
+
+// Most partitions turn out to be archived, and then their logs need not be read.
+void ShardArchive::find_age_later(const Held& held) {
+  of_unknown_age_.push_back(place_of(held));
+  if (of_unknown_age_.size() > 1) return;
+  const std::chrono::milliseconds interval{shard_.values().get_long(kInterval)};
+  age_timer_ = shard_.timers().after(std::min(interval, kUsualListing), [this] {
+    for (const ArchivePlace& place : std::exchange(of_unknown_age_, {})) {
+      if (const Held* one = find(place); one != nullptr && !one->next) find_age(*one);
+    }
+  });
+}
+
+// Only their timestamps tell how long records have waited for earlier leaders. Until the store says what it
+// has, the whole log counts.
+void ShardArchive::find_age(const Held& held) {
+  const storage::Log& log = held.partition->log();
+  const Offset from = std::max(held.next.value_or(0), log.start_offset());
+  if (from >= log.end_offset()) return;
+  auto plan = log.plan_read({from, 1, storage::Isolation::kLogEnd, true}, held.partition->high_watermark());
+  if (!plan) return;
+  net::post(shard_.context().disk_pool,
+            [this, plan = std::move(*plan), place = place_of(held), next = held.next]() mutable {
+              const TimestampMs time = first_timestamp(plan).value_or(kNoTimestamp);
+              if (time > 0) shard_.post([this, place, next, time] { take_age(place, next, time); });
+            });
+}
+
+void ShardArchive::take_age(const ArchivePlace& place, std::optional<Offset> next, TimestampMs oldest) {
+  Held* held = find(place);
+  const int64_t age_ms = shard_.context().clock.wall_ms() - oldest;
+  if (held == nullptr || held->next != next || age_ms <= 0) return;
+  held->pending_since_ns = std::min(held->pending_since_ns, shard_.now_ns() - age_ms * 1'000'000);
 }
 
 // Retention waits for it.
@@ -216,8 +260,11 @@ void ShardArchive::go_on(Held& held) {
 
 void ShardArchive::submit(Held& held) {
   held.is_submitted = true;
-  shard_.context<ArchiveContext>().archiver->submit(
-      {shard_.index(), held.partition->topic_id(), held.partition->name().partition, held.term});
+  shard_.context<ArchiveContext>().archiver->submit(place_of(held));
+}
+
+ArchivePlace ShardArchive::place_of(const Held& held) const {
+  return {shard_.index(), held.partition->topic_id(), held.partition->name().partition, held.term};
 }
 
 void ShardArchive::submit_later(Held& held) {
@@ -343,6 +390,7 @@ void ShardArchive::on_found(const ArchivePlace& place, Offset next) {
   set_next(*held, next);
   held->pending_bytes = next < log.end_offset() ? log.size_from(next) : 0;
   held->pending_since_ns = shard_.now_ns();
+  find_age(*held);
 }
 
 void ShardArchive::on_stored(const ArchivePlace& place, Offset next, uint64_t bytes) {
@@ -384,8 +432,8 @@ std::vector<ArchiveLag> ShardArchive::lags() const {
     const replica::Partition& partition = *held->partition;
     const bool is_idle = held->next == partition.log().end_offset();
     lags.push_back({partition.name().topic, key.first, key.second, held->next.value_or(-1),
-                    partition.last_stable_offset(), held->next ? held->pending_bytes : 0,
-                    waits_ns / 1'000'000, is_idle ? wall : held->complete, held->is_hourly});
+                    partition.last_stable_offset(), held->pending_bytes, waits_ns / 1'000'000,
+                    is_idle ? wall : held->complete, held->is_hourly});
   }
   return lags;
 }

@@ -169,6 +169,10 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
   void begin(replica::Partition& partition);
   archive::TopicManifest manifest_of(const replica::Partition& partition) const;
   bool is_cleanly_elected(const replica::Partition& partition) const;
+  void find_age_later(const Held& held);
+  void find_age(const Held& held);
+  void take_age(const ArchivePlace& place, std::optional<Offset> next, TimestampMs oldest);
+  ArchivePlace place_of(const Held& held) const;
   Held* find(const ArchivePlace& place);
   void submit(Held& held);
   static bool has_more(const Held& held);
@@ -195,6 +199,8 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
   };
   std::deque<Turn> turns_;  // the earliest first
   net::TimerQueue::Handle timer_;
+  std::vector<ArchivePlace> of_unknown_age_;  // they wait for age_timer_
+  net::TimerQueue::Handle age_timer_;
 };
 
 }  // namespace tributary::broker

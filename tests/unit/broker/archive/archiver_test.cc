@@ -5,6 +5,25 @@ namespace tributary::broker::test {
 namespace {
 
 const std::string kLagBytes = "kafka_server_brokertopicmetrics_remotecopylagbytes";
+const std::string kLagSeconds = "tributary_archive_lag_seconds";
+
+TimestampMs hours_ago(int hours) { return SystemClock().wall_ms() - hours * TimestampMs{3'600'000}; }
+int lag_hours(const RunningBroker& broker) {
+  return static_cast<int>((broker.metric(kLagSeconds) + 60) / 3600);
+}
+
+class LockableStore final : public Door {
+ public:
+  LockableStore(MemoryStore& store, const std::atomic<bool>& is_read_only)
+      : Door(store), is_read_only_(is_read_only) {}
+  Status put(const std::string& key, ByteView content) override {
+    if (is_read_only_) return fail(Errc::kInvalidArgument, "access denied");
+    return Door::put(key, content);
+  }
+
+ private:
+  const std::atomic<bool>& is_read_only_;
+};
 
 class ArchiverTest : public ArchiveTest {};
 TRIBUTARY_ON_SHARDS(ArchiverTest);
@@ -202,6 +221,40 @@ TEST_P(ArchiverTest, DeletedTopic_KeepsItsObjects) {
     ASSERT_TRUE(eventually([&] { return segments().size() == static_cast<size_t>(round); }));
     ASSERT_TRUE(client.call<wire::DeleteTopicsResponse>(delete_request("t"), 6));
   }
+}
+
+// The restart must not silence the alert.
+TEST_P(ArchiverTest, StoreThatFailsOverARestart_KeepsTheAgeOfTheLag) {
+  RunningBroker broker(settings(), archive());
+  store_.set_fault(Error{Errc::kIo, "out of order"});
+  {
+    Client client = broker.client();
+    ASSERT_EQ(produce(client, create_topic(client, "t"), {.timestamp = hours_ago(2)}).error,
+              ErrorCode::kNone);
+  }
+  broker.restart();
+  EXPECT_TRUE(eventually([&] { return broker.metric(kLagBytes) > 0; }));
+  EXPECT_TRUE(eventually([&] { return lag_hours(broker) == 2; }));
+  store_.set_fault(std::nullopt);
+  EXPECT_TRUE(eventually([&] { return broker.metric(kLagBytes) + broker.metric(kLagSeconds) == 0; }));
+}
+
+TEST_P(ArchiverTest, ReadOnlyStoreAfterARestart_LagBeginsBehindWhatItHas) {
+  std::atomic<bool> is_read_only = false;
+  RunningBroker broker(settings(), [&](BrokerOptions& options) {
+    options.open_archive = [&](const auto&) { return std::make_unique<LockableStore>(store_, is_read_only); };
+  });
+  {
+    Client client = broker.client();
+    const Topic topic = create_topic(client, "t");
+    ASSERT_EQ(produce(client, topic, {.timestamp = hours_ago(5)}).error, ErrorCode::kNone);
+    ASSERT_TRUE(reaches(1));
+    is_read_only = true;
+    for (const int hours : {3, 1})
+      ASSERT_EQ(produce(client, topic, {.timestamp = hours_ago(hours)}).error, ErrorCode::kNone);
+  }
+  broker.restart();
+  EXPECT_TRUE(eventually([&] { return lag_hours(broker) == 3; }));
 }
 
 }  // namespace
