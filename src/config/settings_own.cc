@@ -150,6 +150,9 @@ constexpr Setting kRows[] = {
      .doc = "Encryption that the store is asked for. By default what the bucket is configured for."},
     {.name = "tributary.archive.s3.endpoint", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Address of the object store, such as https://s3.example:9000. By default the one of AWS in the region."},
+    {.name = "tributary.archive.s3.expected.owner", .type = kString, .default_value = "", .own = true, .listed = false,
+     .doc = "Id of the AWS account that owns the bucket. AWS then refuses all requests if the bucket belongs to another "
+            "account. Other stores may ignore it."},
     {.name = "tributary.archive.s3.kms.key", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Id of the key for `aws:kms`. By default the bucket's."},
     {.name = "tributary.archive.s3.path.style", .type = kBoolean, .default_value = "false", .own = true, .listed = false,

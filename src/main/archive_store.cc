@@ -61,6 +61,7 @@ std::unique_ptr<archive::ObjectStore> open_archive(const config::Values& values,
   };
   s3::ClientOptions options;
   options.bucket = setting("bucket");
+  options.owner = setting("expected.owner");
   options.region = setting("region");
   options.endpoint = setting("endpoint");
   options.path_style = values.get_bool("tributary.archive.s3.path.style");

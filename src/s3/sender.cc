@@ -1,5 +1,7 @@
 #include "sender.h"
 
+#include <fmt/format.h>
+
 #include "digest.h"
 #include "signer.h"
 #include "tributary/base/time_text.h"
@@ -11,6 +13,8 @@ namespace {
 
 using std::chrono::milliseconds;
 using std::chrono::system_clock;
+
+constexpr long kForbidden = 403;
 
 // 20150830T123600Z
 std::string signing_time(system_clock::time_point now) {
@@ -50,6 +54,7 @@ Result<http::Answer> Sender::send(http::Request request, const std::string& key)
   request.origin = address_->scheme + "://" + address_->host;
   request.path = address_->path + http::encode_path(key);
   request.headers["host"] = address_->host;
+  if (!options_.owner.empty()) request.headers["x-amz-expected-bucket-owner"] = options_.owner;
   request.headers["x-amz-content-sha256"] = content_sign(request, address_->scheme, options_);
   const http::Deadline deadline = std::chrono::steady_clock::now() + options_.patience;
   http::Pauses pauses(deadline, options_.cancelled);
@@ -78,8 +83,12 @@ Sender::Attempt Sender::attempt(http::Request request, http::Deadline deadline) 
       authorization(request, request.headers["x-amz-content-sha256"], *keys, {options_.region});
   auto answer = exchange(request, deadline);
   if (!answer) return tl::unexpected(failure_of(answer.error()));
-  if (auto failure = find_failure(*answer, options_.region, now)) return tl::unexpected(std::move(*failure));
-  return std::move(*answer);
+  auto failure = find_failure(*answer, options_.region, now);
+  if (!failure) return std::move(*answer);
+  // The store denies access to the bucket of another account in the same words as to keys that lack a right.
+  if (answer->status == kForbidden && !options_.owner.empty())
+    failure->error.message += fmt::format("; also check that account {} owns the bucket", options_.owner);
+  return tl::unexpected(std::move(*failure));
 }
 
 Result<http::Answer> Sender::exchange(const http::Request& request, http::Deadline deadline) {

@@ -30,6 +30,7 @@ struct ClientOptions {
   std::string ca_file;         // PEM; empty: the system's
   std::string encryption;      // x-amz-server-side-encryption: AES256, aws:kms; empty: the bucket's default
   std::string encryption_key;  // id of the KMS key
+  std::string owner;           // id of the account that must own the bucket; empty: any
   CredentialSource credentials;
   std::chrono::milliseconds patience{60'000};  // for one call with all its repetitions
   // For one attempt: the longest time to connect, and without progress (less than 1 KiB per second).

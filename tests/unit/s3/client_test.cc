@@ -40,6 +40,24 @@ TEST(Client, PutWithoutPayloadSigning_StillHasAChecksum) {
   EXPECT_EQ(store.requests().at(0).header("x-amz-checksum-crc32c"), "mnG7TA==");
 }
 
+TEST(Client, ExpectedOwner_IsInEachRequest) {
+  FakeStore store({http("403 Forbidden", "<Error><Code>AccessDenied</Code></Error>")});
+  ClientOptions options = store.options();
+  options.owner = "111122223333";
+  Client client(options);
+  EXPECT_FALSE(client.put("k", as_bytes("x")));
+  EXPECT_FALSE(client.list({}));
+  EXPECT_FALSE(client.remove("k"));
+  EXPECT_TRUE(text_of(client.get("k")).ends_with("; also check that account 111122223333 owns the bucket"));
+  ASSERT_EQ(store.requests().size(), 4u);
+  for (const Recorded& request : store.requests()) {
+    EXPECT_EQ(request.header("x-amz-expected-bucket-owner"), "111122223333");
+    EXPECT_NE(request.header("authorization").find("x-amz-expected-bucket-owner"), std::string::npos);
+  }
+  EXPECT_FALSE(Client(store.options()).remove("k"));
+  EXPECT_EQ(store.requests().back().head.find("bucket-owner"), std::string::npos);
+}
+
 TEST(Client, PutNew_DoesNotReplace) {
   FakeStore store(
       {http("200 OK"), http("412 Precondition Failed", "<Error><Code>PreconditionFailed</Code></Error>")});

@@ -18,6 +18,7 @@ TEST(Retry, PassingTroubles_AreNotSeen) {
       "HTTP/1.1 200 OK\r\nETag: e\r\nContent-Length: 9\r\n\r\nhalf" + std::string(kHangUp),
       http("408 Request Timeout"),
       http("429 Too Many Requests"),
+      error_answer("500 Internal Server Error", "InternalError"),
       http("502 Bad Gateway", "<html>"),
       error_answer("503 Slow Down", "SlowDown"),
       error_answer("400 Bad Request", "RequestTimeout"),
@@ -70,6 +71,22 @@ TEST(Retry, Refusal_IsFinal) {
     EXPECT_EQ(done.error().code, Errc::kInvalidArgument);
     EXPECT_EQ(store.requests().size(), 1u);
   }
+}
+
+// A missing bucket must not look like a missing object.
+TEST(Retry, NoSuchBucket_IsAConfigurationError) {
+  FakeStore store({error_answer("404 Not Found", "NoSuchBucket")});
+  Client client(store.options());
+  const auto content = client.get("k");
+  ASSERT_FALSE(content);
+  EXPECT_EQ(content.error().code, Errc::kInvalidArgument);
+  EXPECT_EQ(content.error().message,
+            "cannot read s3://archive/k: the store answered 404 NoSuchBucket (m): create the bucket, or "
+            "correct its name");
+  EXPECT_FALSE(client.put("k", as_bytes("x")));
+  EXPECT_FALSE(client.list({}));
+  EXPECT_FALSE(client.remove("k"));
+  EXPECT_EQ(store.requests().size(), 4u);
 }
 
 TEST(Retry, ExpiredKeys_AreRenewedOnce) {
