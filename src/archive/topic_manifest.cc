@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
@@ -26,7 +27,25 @@ Result<TopicManifest> parse_manifest(std::string_view text) {
   const json configs = object.value("configs", json::object());
   for (const auto& [name, value] : configs.items())
     if (value.is_string()) manifest.configs.emplace(name, value.get<std::string>());
+  if (const json origin = object.value("restored_from", json()); origin.is_string())
+    manifest.restored_from = origin;
   return manifest;
+}
+
+// Takes the newest one that can be read. `keys` has the oldest first.
+Status take_manifest(ObjectStore& store, const std::vector<std::string>& keys, ArchivedTopic& topic) {
+  for (const std::string& key : keys | std::views::reverse) {
+    TRIBUTARY_ASSIGN(const auto content, store.get(key, 0, kLargestManifest));
+    auto manifest = parse_manifest(as_text(content));
+    if (manifest) {
+      manifest->partitions = std::max(manifest->partitions, topic.manifest.partitions);
+      topic.manifest = std::move(*manifest);
+      topic.has_manifest = true;
+      break;
+    }
+    if (topic.damage.empty()) topic.damage = fmt::format("{} is damaged: {}", key, manifest.error().message);
+  }
+  return {};
 }
 
 // The part between the last two slashes, or behind the last one.
@@ -41,7 +60,7 @@ Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_
                                  const std::string& topic_name, const Uuid& id) {
   const std::string prefix = fmt::format("{}/{}/{}/", cluster_id, topic_name, id.to_string());
   ArchivedTopic topic{id, 0, 0, {}};
-  std::string newest;
+  std::vector<std::string> manifests;
   TRIBUTARY_TRY(list_all(store, {prefix, "", "/"}, [&](const Listing& part) {
     for (const std::string& partition : part.prefixes) {
       const auto number = parse_number<int32_t>(last_part(partition));
@@ -53,23 +72,21 @@ Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_
         if (topic.deleted == 0)
           topic.deleted = parse_number<TimestampMs>(name.substr(kDeletionMark.size())).value_or(0);
       } else if (name.starts_with(kManifest)) {
-        newest = object.key;
+        manifests.push_back(object.key);
       }
     }
   }));
-  if (newest.empty()) return topic;
-  TRIBUTARY_ASSIGN(const auto content, store.get(newest, 0, kLargestManifest));
-  auto manifest = parse_manifest({reinterpret_cast<const char*>(content.data()), content.size()});
-  if (!manifest) return fail(Errc::kCorruption, fmt::format("{}: {}", newest, manifest.error().message));
-  manifest->partitions = std::max(manifest->partitions, topic.manifest.partitions);
-  topic.manifest = std::move(*manifest);
-  const std::string name = newest.substr(prefix.size() + kManifest.size());
+  if (manifests.empty()) return topic;
+  TRIBUTARY_TRY(take_manifest(store, manifests, topic));
+  const std::string name = manifests.back().substr(prefix.size() + kManifest.size());
   topic.written = parse_number<TimestampMs>(std::string_view(name).substr(0, name.find('-'))).value_or(0);
   return topic;
 }
 
 std::string to_json(const TopicManifest& manifest) {
-  return json_text(json{{"partitions", manifest.partitions}, {"configs", manifest.configs}});
+  json object{{"partitions", manifest.partitions}, {"configs", manifest.configs}};
+  if (!manifest.restored_from.empty()) object["restored_from"] = manifest.restored_from;
+  return json_text(object);
 }
 
 std::string manifest_key(const std::string& cluster_id, const std::string& topic, const Uuid& id,

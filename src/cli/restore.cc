@@ -10,14 +10,21 @@
 namespace tributary::cli {
 namespace {
 
-// Internal topics belong to each cluster.
 Result<std::vector<std::string>> topics_of(Session& session, const RestoreOptions& options,
                                            const std::string& cluster) {
   if (!options.all) return options.topics;
   TRIBUTARY_ASSIGN(const Json names, read_archive_contents(session, cluster + "/"));
-  auto topics = names.get<std::vector<std::string>>();
-  std::erase_if(topics, [](const std::string& name) { return name.starts_with("__"); });
-  return topics;
+  return names.get<std::vector<std::string>>();
+}
+
+// The offsets must wait for the records, because no group gets one beyond the end of a partition.
+void note_groups(Session& session, const std::vector<std::string>& archived, const std::string& cluster) {
+  if (std::ranges::find(archived, "__consumer_offsets") == archived.end())
+    return session.out.note("the archive has no offsets of consumer groups; 'group seek' sets them");
+  session.out.note(
+      fmt::format("this restores no offsets of consumer groups. When all records are restored, and before "
+                  "consumers start, run 'tributary group restore --cluster {}'",
+                  cluster));
 }
 
 std::string time_text(TimestampMs time) { return time > 0 ? to_rfc3339(time) : ""; }
@@ -36,6 +43,7 @@ Status restore(Session& session, const RestoreOptions& options) {
   Table table({"TOPIC", "PARTITIONS", "FROM", "RECORDS-UNTIL", "DELETED", "STATUS"});
   Json json = Json::array();
   for (const std::string& topic : topics) {
+    if (options.all && topic.starts_with("__")) continue;  // internal topics belong to each cluster
     TRIBUTARY_ASSIGN(const auto restored, begin_restore(session, options, source, topic));
     if (!restored) continue;
     const std::string status = options.dry_run ? "VALID" : "RESTORING";
@@ -53,6 +61,7 @@ Status restore(Session& session, const RestoreOptions& options) {
                     {"status", status}});
   }
   session.out.show(table, json);
+  if (options.all && !json.empty()) note_groups(session, topics, source.cluster);
   if (options.dry_run || json.empty()) return {};
   session.out.note(
       "clients can write when all records are restored; 'link describe @archive' shows the progress");

@@ -24,6 +24,8 @@ struct Order {
   int32_t partitions = 0;
   TimestampMs until = 0, deleted = 0;  // as in Restored
   std::vector<std::pair<std::string, std::string>> configs;
+  bool has_settings = true;  // the archive has them
+  Uuid restored_id = {};     // of the new topic, once it exists
 };
 
 void set_config(Order& order, const std::string& name, const std::string& value) {
@@ -46,6 +48,17 @@ void note_others(Session& session, const std::string& topic, const Json& found, 
     session.out.note(fmt::format("{}: the archive also has {} topic of this name{}; --topic-id {} chooses it",
                                  topic, age, records, id));
   }
+}
+
+void note_lost_settings(Session& session, const Order& order, const std::string& damage) {
+  if (!damage.empty())
+    session.out.note(fmt::format("{}: {}{}", order.topic, damage,
+                                 order.has_settings ? "; the topic gets older settings, so check them" : ""));
+  if (!order.has_settings)
+    session.out.note(
+        fmt::format("{}: the archive has no settings of this topic. It gets the defaults, but its records "
+                    "do not expire; set retention.ms and cleanup.policy as it had them",
+                    order.topic));
 }
 
 // A client may have created a deleted topic again, just by asking for it. So the newest one with records
@@ -76,7 +89,9 @@ Result<Order> find_archived(Session& session, const RestoreOptions& options, con
               chosen->value("partitions", 0),
               chosen->value("stored_until_ms", TimestampMs{0}),
               chosen->value("deleted_ms", TimestampMs{0}),
-              {}};
+              {},
+              chosen->value("has_manifest", true)};
+  note_lost_settings(session, order, chosen->value("damage", ""));
   const Json configs = chosen->value("configs", Json::object());
   for (const auto& [name, value] : configs.items()) {
     if (std::ranges::find(kNotRestored, name) == std::end(kNotRestored))
@@ -91,6 +106,7 @@ std::string record_of(const Order& order, const ArchiveSource& source, const cha
               {"topic_id", order.topic_id},   {"state", state}};
   if (source.from > 0) record["from_ms"] = source.from;
   if (source.until < INT64_MAX) record["until_ms"] = source.until;
+  if (!order.restored_id.is_zero()) record["restored_id"] = order.restored_id.to_string();
   return json_text(record);
 }
 
@@ -123,7 +139,7 @@ Result<wire::CreateTopicsResponse::CreatableTopicResult> create(Session& session
 
 // The record comes first: it keeps clients from writing to the topic before its records are there. The
 // brokers begin when it says "promoting".
-Result<bool> carry_out(Session& session, const Order& order, const ArchiveSource& source,
+Result<bool> carry_out(Session& session, Order& order, const ArchiveSource& source,
                        const RestoreOptions& options) {
   const std::string key = mirror_key(order.into);
   if (!options.dry_run) {
@@ -144,6 +160,7 @@ Result<bool> carry_out(Session& session, const Order& order, const ArchiveSource
     TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));
   if (!created) return tl::unexpected<Error>(created.error());
   if (!ok || options.dry_run) return ok;
+  order.restored_id = created->topic_id;
   return change_records(session, order.into,
                         {{ConfigOperation::kSet, key, record_of(order, source, "promoting")}});
 }
@@ -167,8 +184,9 @@ Result<std::optional<Restored>> begin_restore(Session& session, const RestoreOpt
                                               const ArchiveSource& source, const std::string& topic) {
   TRIBUTARY_ASSIGN(const auto overrides, parse_assignments(options.configs, ConfigOperation::kSet));
   TRIBUTARY_ASSIGN(Order order, find_archived(session, options, source.cluster, topic));
-  // Whoever names a topic wants its records, also those that its retention would delete at once.
-  if (!options.all) {
+  // Whoever names a topic wants its records, also those that its retention would delete at once. The
+  // default retention may be shorter than one that is lost.
+  if (!options.all || !order.has_settings) {
     for (const char* limit : {"retention.ms", "retention.bytes"}) set_config(order, limit, "-1");
   }
   for (const ConfigChange& change : overrides) set_config(order, change.name, change.value);

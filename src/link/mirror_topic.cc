@@ -13,6 +13,17 @@ constexpr Choice<State> kStates[] = {{"mirror", State::kMirror},       {"paused"
                                      {"promoting", State::kPromoting}, {"detaching", State::kDetaching},
                                      {"promoted", State::kPromoted},   {"returning", State::kReturning}};
 
+// Leaves `id` as it is if the field is missing.
+Status read_topic_id(Fields& fields, const char* name, Uuid& id) {
+  std::string text;
+  TRIBUTARY_TRY(fields.read(name, text));
+  if (text.empty()) return {};
+  const auto parsed = Uuid::parse(text);
+  if (!parsed) return wrong(name, fmt::format("\"{}\" is not a topic id", text));
+  id = *parsed;
+  return {};
+}
+
 }  // namespace
 
 Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
@@ -20,12 +31,10 @@ Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
   if (!object.is_object()) return fail(Errc::kInvalidArgument, "expected a JSON object");
   Fields fields(object, "");
   MirrorTopic mirror;
-  std::string id;
   TRIBUTARY_TRY(fields.read("link", mirror.link));
   TRIBUTARY_TRY(fields.read("flow", mirror.flow));
   TRIBUTARY_TRY(fields.read("cluster_id", mirror.cluster_id));
   TRIBUTARY_TRY(fields.read("topic", mirror.topic));
-  TRIBUTARY_TRY(fields.read("topic_id", id));
   TRIBUTARY_TRY(fields.read("state", kStates, mirror.state));
   TRIBUTARY_TRY(fields.read("reason", mirror.reason));
   TRIBUTARY_TRY(fields.read("origins", mirror.origins));
@@ -33,9 +42,8 @@ Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
   TRIBUTARY_TRY(fields.read("from_ms", mirror.from_ms));
   TRIBUTARY_TRY(fields.read("until_ms", mirror.until_ms));
   if (mirror.link.empty() || mirror.topic.empty()) return wrong("link, topic", "required");
-  const auto parsed = id.empty() ? Uuid{} : Uuid::parse(id);
-  if (!parsed) return wrong("topic_id", fmt::format("\"{}\" is not a topic id", id));
-  mirror.topic_id = *parsed;
+  TRIBUTARY_TRY(read_topic_id(fields, "topic_id", mirror.topic_id));
+  TRIBUTARY_TRY(read_topic_id(fields, "restored_id", mirror.restored_id));
   return mirror;
 }
 
@@ -51,6 +59,7 @@ std::string to_json(const MirrorTopic& mirror) {
   if (!mirror.ends.empty()) object["ends"] = mirror.ends;
   if (mirror.from_ms > 0) object["from_ms"] = mirror.from_ms;
   if (mirror.until_ms < INT64_MAX) object["until_ms"] = mirror.until_ms;
+  if (!mirror.restored_id.is_zero()) object["restored_id"] = mirror.restored_id.to_string();
   std::string text = json_text(object);
   if (text.size() <= kLongestConfigValue) return text;
   object["ends"] = {-1};

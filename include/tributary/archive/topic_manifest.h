@@ -17,6 +17,7 @@ namespace tributary::archive {
 struct TopicManifest {
   int32_t partitions = 0;
   std::map<std::string, std::string, std::less<>> configs;
+  std::string restored_from = {};  // CLUSTER/TOPIC/TOPIC-ID; empty: it was not restored
   bool operator==(const TopicManifest&) const = default;
 };
 std::string to_json(const TopicManifest& manifest);
@@ -26,9 +27,11 @@ std::string manifest_key(const std::string& cluster_id, const std::string& topic
 // Topics of the same name that followed one another have different ids.
 struct ArchivedTopic {
   Uuid id;
-  TimestampMs written = 0;  // when its manifest was stored; 0: it has none
-  TimestampMs deleted = 0;  // since when it is known that the topic is no more; 0: that is not known
-  TopicManifest manifest;   // without one, as far as the stored partitions tell
+  TimestampMs written = 0;    // when its newest manifest was stored; 0: it has none
+  TimestampMs deleted = 0;    // since when it is known that the topic is no more; 0: that is not known
+  TopicManifest manifest;     // the newest one that can be read; without one, as far as the partitions tell
+  bool has_manifest = false;  // one could be read
+  std::string damage = {};    // why the newest one cannot be read; empty: it can
 };
 Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
                                  const Uuid& id);

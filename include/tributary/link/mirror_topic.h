@@ -60,6 +60,8 @@ struct MirrorTopic {
   std::vector<Offset> ends = {};
   // If it is restored from the archive: only the records of this span of time.
   TimestampMs from_ms = 0, until_ms = INT64_MAX;
+  // The id of the restored topic here: the record can outlive it, and another topic can take its name.
+  Uuid restored_id = {};
   bool operator==(const MirrorTopic&) const = default;
 };
 

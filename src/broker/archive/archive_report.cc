@@ -139,6 +139,8 @@ Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
                      {"written_ms", topic.written},
                      {"deleted_ms", topic.deleted},
                      {"stored_until_ms", until},
+                     {"has_manifest", topic.has_manifest},
+                     {"damage", topic.damage},
                      {"partitions", topic.manifest.partitions},
                      {"configs", topic.manifest.configs}});
   }

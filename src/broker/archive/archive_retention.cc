@@ -92,11 +92,11 @@ Result<ExpiryRule> ArchiveRetention::rule_for(const std::string& topic, const Uu
 Result<ExpiryRule> ArchiveRetention::rule_for_deleted(const std::string& topic, const Uuid& id) const {
   archive::ObjectStore& store = *context_.archive_store;
   const auto found = archive::read_topic(store, context_.cluster_id, topic, id);
-  if (!found && found.error().code == Errc::kCorruption) {
-    spdlog::warn("the archive keeps all records of {}: {}", topic, found.error().message);
+  if (!found) return tl::unexpected<Error>(found.error());
+  if (!found->damage.empty()) {  // the topic may have been compacted
+    spdlog::warn("the archive keeps all records of {}: {}", topic, found->damage);
     return kKeepDeleted;
   }
-  if (!found) return tl::unexpected<Error>(found.error());
   const TimestampMs now = context_.clock.wall_ms();
   if (found->deleted == 0) TRIBUTARY_TRY(archive::mark_deleted(store, context_.cluster_id, topic, id, now));
   const auto policy = found->manifest.configs.find("cleanup.policy");

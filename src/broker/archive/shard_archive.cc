@@ -311,6 +311,10 @@ archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& parti
   const storage::LogConfig& config = partition.log().config();
   if (config.compact_policy)
     manifest.configs.try_emplace("cleanup.policy", config.delete_policy ? "compact,delete" : "compact");
+  const link::MirrorTopic* source = shard_.links().mirror_of(partition.name().topic);
+  if (source != nullptr && source->restored_id == partition.topic_id())
+    manifest.restored_from =
+        fmt::format("{}/{}/{}", source->cluster_id, source->topic, source->topic_id.to_string());
   return manifest;
 }
 

@@ -128,6 +128,24 @@ TEST_F(TopicManifestTest, NewestOfEachTopic_IsFound) {
   EXPECT_EQ((*topics)[1].id, second_);
 }
 
+TEST_F(TopicManifestTest, DamagedManifest_GivesWayToAnOlderOne) {
+  put(first_, 900, {1, {}});
+  put(first_, 1000, {3, {{"retention.ms", "1"}}});
+  put(second_, 1500, {2, {}});
+  ASSERT_TRUE(store_.put(manifest_key("cluster", "t", first_, 2000, 1), as_bytes(R"({"partitions": )")));
+  const auto topics = find_topic(store_, "cluster", "t");
+  ASSERT_TRUE(topics && topics->size() == 2);
+  EXPECT_EQ(topics->back().id, first_) << "it is still the newer topic";
+  EXPECT_EQ(topics->back().manifest, (TopicManifest{3, {{"retention.ms", "1"}}}));
+}
+
+TEST_F(TopicManifestTest, Origin_IsStoredOnlyIfThereIsOne) {
+  const TopicManifest restored{1, {}, "lost/u/AAAAAAAAAAAAAAAAAAAAAg"};
+  put(first_, 1, restored);
+  EXPECT_EQ(read_topic(store_, "cluster", "t", first_).value().manifest, restored);
+  EXPECT_EQ(to_json({1, {}}), R"({"configs":{},"partitions":1})");
+}
+
 TEST_F(TopicManifestTest, LostManifest_IsMadeUpForByThePartitions) {
   ASSERT_TRUE(store_.put("cluster/t/AAAAAAAAAAAAAAAAAAAAAQ/0/x.log", {}));
   ASSERT_TRUE(store_.put("cluster/t/AAAAAAAAAAAAAAAAAAAAAQ/11/x.log", {}));

@@ -25,26 +25,29 @@ constexpr std::string_view kSettings = R"({"items": [
 class RestoreDryRun : public testing::Test {
  protected:
   void SetUp() override {
-    broker_.serve(ApiKey::kDescribeConfigs, 1, 4, [](int16_t version, wire::Reader& in, wire::Writer& out) {
-      wire::DescribeConfigsRequest request;
-      EXPECT_TRUE(request.decode(in, version));
-      const std::string_view key = request.resources.at(0).configuration_keys->at(0);
-      wire::DescribeConfigsResponse response;
-      auto& result = response.results.emplace_back();
-      result.resource_type = request.resources.at(0).resource_type;
-      result.resource_name = request.resources.at(0).resource_name;
-      auto& config = result.configs.emplace_back();
-      config.name = key;
-      config.config_source = key == "min.insync.replicas" ? kFromFile : kByDefault;
-      config.value = key.ends_with("/t")           ? kTopic
-                     : key.ends_with("/@settings") ? kSettings
-                     : key.ends_with("/")          ? kTopics
-                                                   : "1";
-      response.encode(out, version);
-      return true;
-    });
-    broker_.serve<wire::CreateTopicsRequest>([](const auto& request) {
+    broker_.serve(ApiKey::kDescribeConfigs, 1, 4,
+                  [this](int16_t version, wire::Reader& in, wire::Writer& out) {
+                    wire::DescribeConfigsRequest request;
+                    EXPECT_TRUE(request.decode(in, version));
+                    const std::string_view key = request.resources.at(0).configuration_keys->at(0);
+                    wire::DescribeConfigsResponse response;
+                    auto& result = response.results.emplace_back();
+                    result.resource_type = request.resources.at(0).resource_type;
+                    result.resource_name = request.resources.at(0).resource_name;
+                    auto& config = result.configs.emplace_back();
+                    config.name = key;
+                    config.config_source = key == "min.insync.replicas" ? kFromFile : kByDefault;
+                    config.value = key.ends_with("/t")           ? topic_
+                                   : key.ends_with("/@settings") ? kSettings
+                                   : key.ends_with("/")          ? topics_
+                                                                 : "1";
+                    response.encode(out, version);
+                    return true;
+                  });
+    broker_.serve<wire::CreateTopicsRequest>([this](const auto& request) {
       EXPECT_TRUE(request.validate_only);
+      for (const auto& config : request.topics.at(0).configs)
+        unlimited_ += config.name.starts_with("retention.") && config.value == "-1";
       wire::CreateTopicsResponse response;
       response.topics.emplace_back().name = request.topics.at(0).name;
       return response;
@@ -71,6 +74,8 @@ class RestoreDryRun : public testing::Test {
     return Json::parse(capture.data).at(0);
   }
 
+  std::string_view topics_ = kTopics, topic_ = kTopic;
+  std::atomic<int> unlimited_ = 0;  // limits of retention that the new topic does not have
   test::FakeBroker broker_;
   std::string remarks_;
 };
@@ -125,6 +130,40 @@ TEST_F(RestoreDryRun, ChosenSpan_EndsBeforeTheRecordsDo) {
   options.until = "2023-11-14T22:00:00Z";
   EXPECT_EQ(run(options)["records_until"], "2023-11-14T22:00:00.000Z");
   EXPECT_NE(remarks_.find("a newer topic"), std::string::npos) << remarks_;
+}
+
+TEST_F(RestoreDryRun, TopicWithoutSettings_KeepsItsOldRecords) {
+  topic_ = R"({"items": [{"topic_id": "a", "partitions": 1, "has_manifest": false}]})";
+  RestoreOptions options;
+  options.all = true;
+  run(options);
+  EXPECT_EQ(unlimited_, 2);
+  EXPECT_NE(remarks_.find("t: the archive has no settings of this topic"), std::string::npos) << remarks_;
+}
+
+TEST_F(RestoreDryRun, DamagedSettings_AreNamed) {
+  topic_ =
+      R"({"items": [{"topic_id": "a", "partitions": 1, "has_manifest": true, "damage": "x is damaged"}]})";
+  RestoreOptions options;
+  options.all = true;
+  run(options);
+  EXPECT_EQ(unlimited_, 0);
+  EXPECT_NE(remarks_.find("t: x is damaged; the topic gets older settings"), std::string::npos) << remarks_;
+}
+
+TEST_F(RestoreDryRun, WholeCluster_TellsHowGroupsGetTheirOffsets) {
+  topics_ = R"({"items": ["__consumer_offsets", "t"]})";
+  RestoreOptions options;
+  options.all = true;
+  EXPECT_EQ(run(options)["topic"], "t");
+  EXPECT_NE(remarks_.find("'tributary group restore --cluster lost'"), std::string::npos) << remarks_;
+}
+
+TEST_F(RestoreDryRun, WholeCluster_TellsThatNoOffsetsWereArchived) {
+  RestoreOptions options;
+  options.all = true;
+  run(options);
+  EXPECT_NE(remarks_.find("the archive has no offsets of consumer groups"), std::string::npos) << remarks_;
 }
 
 }  // namespace

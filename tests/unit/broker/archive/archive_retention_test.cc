@@ -1,5 +1,6 @@
 // The archive keeps records for as long as it is told, and never shorter than the topic does.
 #include "archive_test.h"
+#include "tributary/archive/topic_manifest.h"
 
 namespace tributary::broker::test {
 namespace {
@@ -41,6 +42,23 @@ TEST_P(ArchiveRetentionTest, OldRecords_AreDeletedWhereNothingKeepsThem) {
   EXPECT_TRUE(stored("e-deleted").empty());
   for (const char* name : {"a-for-ever", "b-compacted", "b-kept-by-topic", "c-deleted-compacted"})
     EXPECT_EQ(stored(name).size(), 1u) << name;
+}
+
+// Its older manifest does not tell whether it was compacted in the end.
+TEST_P(ArchiveRetentionTest, DeletedTopicWithADamagedManifest_IsKept) {
+  RunningBroker broker(keeping_a_second(), archive());
+  Client client = broker.client();
+  for (const std::string name : {"a-damaged", "b-whole"}) {
+    const Topic topic = create_topic(client, name, 1, {{"retention.ms", "-1"}});
+    ASSERT_EQ(produce(client, topic).error, ErrorCode::kNone);
+    ASSERT_TRUE(reaches(1, name));
+    const std::string newest =
+        archive::manifest_key(cluster_of(client), name, topic.id, 9'000'000'000'000, 0);
+    ASSERT_TRUE(name == "b-whole" || store_.put(newest, as_bytes("{")));
+    ASSERT_TRUE(client.call<wire::DeleteTopicsResponse>(delete_request(name), 6));
+  }
+  ASSERT_TRUE(eventually([&] { return stored("b-whole").empty(); }));
+  EXPECT_EQ(stored("a-damaged").size(), 1u);
 }
 
 }  // namespace

@@ -77,6 +77,25 @@ class ArchiveTest : public BrokerTest {
   bool reaches(Offset end, const std::string& topic = "t", int32_t partition = 0) const {
     return eventually([&] { return archived(topic, partition) == end; });
   }
+  static std::string cluster_of(Client& client) {
+    wire::MetadataRequest request;
+    return std::string(client.call<wire::MetadataResponse>(request, 12)->cluster_id.value_or(""));
+  }
+  // Restores `t` into `copy` as the command does it: a promotion does not wait for a topic that does not
+  // exist.
+  static Topic restore_copy(Client& client, const std::string& cluster_id, const Uuid& topic_id,
+                            const std::string& span = "", const Configs& configs = {}) {
+    const auto note = [&](std::string_view state, const std::string& more) {
+      const std::string record = fmt::format(
+          R"({{"link": "@archive", "cluster_id": "{}", "topic": "t", "topic_id": "{}", "state": "{}"{}}})",
+          cluster_id, topic_id.to_string(), state, more);
+      set_configs(client, kBrokerConfigs, "", {{"tributary.mirror.copy", record}});
+    };
+    note("paused", span);
+    Topic copy = create_topic(client, "copy", 2, configs);
+    note("promoting", fmt::format(R"({}, "restored_id": "{}")", span, copy.id.to_string()));
+    return copy;
+  }
 
   MemoryStore store_;
 };

@@ -1,9 +1,14 @@
 // A topic comes back from the archive: into another cluster, with its offsets, and writable once all of it is
 // there.
+#include <gmock/gmock.h>
+
 #include "archive_test.h"
 
 namespace tributary::broker::test {
 namespace {
+
+using testing::AllOf;
+using testing::HasSubstr;
 
 class RestoreTest : public ArchiveTest {
  protected:
@@ -21,21 +26,8 @@ class RestoreTest : public ArchiveTest {
     before_ = records(client, "t");
   }
 
-  static std::string cluster_of(Client& client) {
-    wire::MetadataRequest request;
-    return std::string(client.call<wire::MetadataResponse>(request, 12)->cluster_id.value_or(""));
-  }
-  // As the command does it: a promotion does not wait for a topic that does not exist.
   void restore(Client& client, const std::string& span = "", const Configs& configs = {}) const {
-    const auto note = [&](std::string_view state) {
-      const std::string record = fmt::format(
-          R"({{"link": "@archive", "cluster_id": "{}", "topic": "t", "topic_id": "{}", "state": "{}"{}}})",
-          cluster_id_, topic_id_.to_string(), state, span);
-      set_configs(client, kBrokerConfigs, "", {{"tributary.mirror.copy", record}});
-    };
-    note("paused");
-    create_topic(client, "copy", 2, configs);
-    note("promoting");
+    restore_copy(client, cluster_id_, topic_id_, span, configs);
   }
   // Of partition 1, without the leader epochs, which are those of each cluster.
   static std::vector<uint8_t> records(Client& client, const std::string& topic, Offset from = 0) {
@@ -54,11 +46,34 @@ class RestoreTest : public ArchiveTest {
     }
     return bytes;
   }
+  // The offsets of all batches, which have one record each. A fetch returns those of one segment.
+  static std::vector<int64_t> batches_of(Client& client, const std::string& topic) {
+    std::vector<int64_t> all;
+    for (;;) {
+      const auto some = base_offsets(records(client, topic, all.empty() ? 0 : all.back() + 1));
+      if (some.empty()) return all;
+      all.insert(all.end(), some.begin(), some.end());
+    }
+  }
+  std::string newest_manifest(const Uuid& copy) const {
+    const auto keys = keys_with(fmt::format("/copy/{}/topic-", copy.to_string()));
+    return keys.empty() ? "" : std::string(as_text(store_.objects().at(keys.back())));
+  }
   static bool becomes_writable(Client& client, Produced& written) {
     return eventually([&] {
       written = produce(client, Topic{"copy", {}}, make_batch(), 1, -1, 9);
       return written.error == ErrorCode::kNone;
     });
+  }
+  // What the broker tells the command about the archived topic.
+  std::string contents(Client& client) const {
+    const std::string id = std::to_string(
+        client.call<wire::MetadataResponse>(wire::MetadataRequest{}, 12)->brokers.at(0).node_id);
+    const std::string key = fmt::format("tributary.archive.contents/{}/t", cluster_id_);
+    wire::DescribeConfigsRequest request;
+    request.resources.push_back({kBrokerConfigs, id, {{key}}, {}});
+    const auto reply = client.call<wire::DescribeConfigsResponse>(request, 4);
+    return std::string(reply->results.at(0).configs.at(0).value.value_or(""));
   }
 
   static constexpr TimestampMs kBegin = 1'700'000'000'000;
@@ -94,6 +109,49 @@ TEST_P(RestoreTest, SpanOfTime_BeginsAboveOffsetZero) {
   EXPECT_EQ(broker.metric("tributary_archive_lost_offsets_total"), 0) << "there were no earlier ones";
 }
 
+TEST_P(RestoreTest, ManifestOfTheCopy_NamesItsOrigin) {
+  RunningBroker broker(settings("copy"), archive());
+  Client client = broker.client();
+  const Topic copy = restore_copy(client, cluster_id_, topic_id_);
+  const std::string origin = fmt::format(R"("restored_from":"{}/t/{}")", cluster_id_, topic_id_.to_string());
+  ASSERT_TRUE(eventually([&] { return newest_manifest(copy.id).find(origin) != std::string::npos; }));
+  Produced written;
+  ASSERT_TRUE(becomes_writable(client, written));
+  ASSERT_TRUE(client.call<wire::DeleteTopicsResponse>(delete_request("copy"), 6));
+  const Topic other = create_topic(client, "copy");
+  ASSERT_TRUE(eventually([&] { return !newest_manifest(other.id).empty(); }));
+  EXPECT_EQ(newest_manifest(other.id), R"({"configs":{},"partitions":1})") << "it only has the same name";
+}
+
+// The topic is archived after the cleaner has removed offsets 0 and 1, and 3 and 4.
+TEST_P(RestoreTest, CompactedTopic_KeepsItsGaps) {
+  const Configs compacted{
+      {"cleanup.policy", "compact"}, {"segment.ms", "1000"}, {"min.cleanable.dirty.ratio", "0.01"}};
+  const std::vector<int64_t> left{2, 5, 6};
+  auto quick = settings("");
+  quick.push_back("log.cleaner.backoff.ms=20");
+  RunningBroker broker(quick, archive());
+  Client client = broker.client();
+  const Topic topic = create_topic(client, "t", 2, compacted);
+  TimestampMs time = kBegin;
+  for (const char* key : {"a", "a", "b", "a", "a", "a", "c"}) {
+    wire::BatchBuilder builder({});
+    builder.append(time += 60'000, as_bytes(key), as_bytes("value"));
+    ASSERT_EQ(produce(client, topic, builder.build(), 1).error, ErrorCode::kNone);
+  }
+  ASSERT_TRUE(eventually([&] { return batches_of(client, "t") == left; }));
+  set_configs(client, kBrokerConfigs, "", {{"tributary.archive.topics", "t"}});
+  ASSERT_TRUE(
+      eventually([&] { return !keys_with(fmt::format("{}/1/{:020}-", topic.id.to_string(), 6)).empty(); }));
+  restore_copy(client, cluster_of(client), topic.id, "", {{"cleanup.policy", "compact"}});
+  EXPECT_TRUE(eventually([&] { return batches_of(client, "copy") == left; }));
+  wire::BatchBuilder next({});
+  next.append(time, as_bytes("d"), as_bytes("value"));
+  const auto batch = next.build();
+  EXPECT_TRUE(
+      eventually([&] { return produce(client, Topic{"copy", {}}, batch, 1, -1, 9).base_offset == 7; }));
+}
+
 TEST_P(RestoreTest, StoreThatFails_DelaysIt) {
   RunningBroker broker(settings(""), archive());
   Client client = broker.client();
@@ -111,15 +169,19 @@ TEST_P(RestoreTest, StoreThatFails_DelaysIt) {
 TEST_P(RestoreTest, Contents_TellUntilWhenThereAreRecords) {
   RunningBroker broker(settings(""), archive());
   Client client = broker.client();
-  const std::string id =
-      std::to_string(client.call<wire::MetadataResponse>(wire::MetadataRequest{}, 12)->brokers.at(0).node_id);
-  const std::string key = fmt::format("tributary.archive.contents/{}/t", cluster_id_);
-  wire::DescribeConfigsRequest request;
-  request.resources.push_back({kBrokerConfigs, id, {{key}}, {}});
-  const auto reply = client.call<wire::DescribeConfigsResponse>(request, 4);
-  ASSERT_TRUE(reply && !reply->results.at(0).configs.empty());
-  const std::string_view contents = reply->results.at(0).configs.at(0).value.value_or("");
-  EXPECT_NE(contents.find(R"("stored_until_ms":170000000900)"), std::string_view::npos) << contents;
+  EXPECT_THAT(contents(client), HasSubstr(R"("stored_until_ms":170000000900)"));
+}
+
+TEST_P(RestoreTest, Contents_NameADamagedManifest) {
+  RunningBroker broker(settings(""), archive());
+  Client client = broker.client();
+  const std::string damaged =
+      fmt::format("{}/t/{}/topic-9999999999999-0.json", cluster_id_, topic_id_.to_string());
+  ASSERT_TRUE(store_.put(damaged, as_bytes("{")));
+  EXPECT_THAT(contents(client),
+              AllOf(HasSubstr(R"("damage":")" + damaged), HasSubstr(R"("has_manifest":true)")));
+  for (const std::string& key : keys_with("/topic-")) ASSERT_TRUE(store_.replace(key, {}));
+  EXPECT_THAT(contents(client), AllOf(HasSubstr(R"("has_manifest":false)"), HasSubstr(R"("partitions":2)")));
 }
 
 TEST_P(RestoreTest, ContentsThatNoStringCanCarry_AreAFault) {
