@@ -43,9 +43,12 @@ void add_restore_command(CLI::App& program, Session& session) {
           "Id of the archived topic, if there were several of this name; default: the last one with records")
       ->type_name("UUID");
   command.add_option("--into", options.into, "Name of the new topic; default: the same")->type_name("NAME");
-  command.add_option("--from", options.from, "Only records with this or a later timestamp")
+  command
+      .add_option("--from", options.from,
+                  "Begin at the first batch that has a record with this or a later timestamp")
       ->type_name("TIME");
-  command.add_option("--to", options.until, "Only records with an earlier timestamp")->type_name("TIME");
+  command.add_option("--to", options.until, "End after the last batch that begins with an earlier timestamp")
+      ->type_name("TIME");
   add_list(command, "-c,--config", options.configs, "KEY=VALUE",
            "Setting to use instead of the archived one");
   command.add_option("-r,--replicas", options.replicas, "Copies of each partition; default: the cluster's")

@@ -117,7 +117,8 @@ void add_replay_command(CLI::App& program, Session& session) {
   command.add_option("--name", options.name, "Name of the link that copies the records; default: made up")
       ->type_name("NAME");
   command.add_flag("-w,--wait", options.wait, "Wait until all records are copied, then delete the link");
-  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show which offsets would be read");
+  command.add_flag("-d,--dry,--dry-run", options.dry_run,
+                   "Only show which offsets would be read, counted before the filter");
 }
 
 }  // namespace tributary::cli

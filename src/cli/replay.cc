@@ -85,6 +85,8 @@ void show_parts(Session& session, const ReplayOptions& options, const std::strin
                            {"into", options.into},
                            {"link", options.dry_run ? Json() : Json(link)},
                            {"partitions", std::move(list)}});
+  if (!options.filter.empty())
+    session.out.note("these offsets are counted before the filter; fewer records may be copied");
 }
 
 std::string name_for(const Session& session, const ReplayOptions& options) {

@@ -44,7 +44,7 @@ class Replay : public testing::Test {
     });
   }
 
-  std::string remarks(const std::string& from) {
+  std::string remarks(const std::string& from, const std::string& filter = "") {
     broker_.start();
     Session session;
     OutputCapture capture;
@@ -53,6 +53,7 @@ class Replay : public testing::Test {
     options.topic = "t";
     options.into = "again";
     options.from = from;
+    options.filter = filter;
     options.dry_run = true;
     const Status done = replay(session, options);
     EXPECT_TRUE(done) << done.error().message;
@@ -78,6 +79,11 @@ TEST_F(Replay, SpanThatTheDisksHave_NeedsNoArchive) {
 TEST_F(Replay, WithoutATimeToBeginWith_TheBackupIsNotRead) {
   EXPECT_EQ(remarks(""), "");
   EXPECT_FALSE(has_asked_the_archive_);
+}
+
+TEST_F(Replay, Filter_IsNotCounted) {
+  EXPECT_EQ(remarks("", R"(key == "a")"),
+            "these offsets are counted before the filter; fewer records may be copied\n");
 }
 
 }  // namespace
