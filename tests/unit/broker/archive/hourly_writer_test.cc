@@ -60,6 +60,36 @@ TEST_P(HourlyWriterTest, EachHour_GetsAFile) {
       << files().rbegin()->first;
 }
 
+TEST_P(HourlyWriterTest, FormatAndLayout_FollowTheSettings) {
+  auto all = hourly();
+  all.insert(all.end(), {"tributary.archive.hourly.format=parquet", "tributary.archive.hourly.layout=hive"});
+  RunningBroker broker(all, archive());
+  Client client = broker.client();
+  ASSERT_EQ(produce(client, create_topic(client, "t"), {.timestamp = kFirstHour}).error, ErrorCode::kNone);
+  ASSERT_TRUE(eventually([&] { return !files().empty(); }));
+  const auto [name, content] = *files().begin();
+  EXPECT_TRUE(name.starts_with("files/t/dt=2023-11-14/hr=22/t.0.0.") && name.ends_with(".parquet")) << name;
+  EXPECT_TRUE(as_text(content).starts_with("PAR1") && as_text(content).ends_with("PAR1"));
+}
+
+TEST_P(HourlyWriterTest, SchemaInTheDirectory_MakesTypedFields) {
+  const TempDirectory schemas;
+  std::ofstream(schemas.path() + "/t.avsc")
+      << R"({"type": "record", "name": "Flight", "fields": [{"name": "origin", "type": "string"}]})";
+  auto all = hourly();
+  all.push_back("tributary.archive.hourly.schema.dir=" + schemas.path());
+  RunningBroker broker(all, archive());
+  Client client = broker.client();
+  wire::BatchBuilder builder({});
+  for (const char* value : {R"({"origin": "Kennedy"})", "no object"})
+    builder.append(kFirstHour, std::nullopt, as_bytes(value));
+  ASSERT_EQ(produce(client, create_topic(client, "t"), builder.build()).error, ErrorCode::kNone);
+  ASSERT_TRUE(eventually([&] { return count("Kennedy") == 1; }));
+  EXPECT_EQ(count(R"("Kennedy")"), 0u) << "it is a field, and no JSON";
+  EXPECT_EQ(count("no object"), 1u);
+  EXPECT_TRUE(eventually([&] { return broker.metric("tributary_archive_hourly_unparsed_total") == 1; }));
+}
+
 TEST_P(HourlyWriterTest, Restart_WritesNoRecordTwice) {
   RunningBroker broker(hourly(), archive());
   const std::string value(20, 'v');

@@ -106,6 +106,17 @@ class OldRecordsTest : public ArchiveTest {
     return ask<wire::DeleteRecordsResponse>(client, request, 2,
                                             [&](auto& partition) { partition.offset = before; });
   }
+  // Counts the segments of at least `size` bytes. Returns -1 if files are removed meanwhile.
+  static int logs_below(const std::string& directory, size_t size) {
+    int logs = 0;
+    try {
+      for (const auto& file : std::filesystem::recursive_directory_iterator(directory))
+        logs += file.path().extension() == ".log" && file.file_size() >= size;
+    } catch (const std::filesystem::filesystem_error&) {
+      return -1;
+    }
+    return logs;
+  }
   static bool has_left(Client& client, Offset offset) {
     return eventually([&] { return list(client, kEarliestLocal).offset >= offset; });
   }
@@ -378,6 +389,38 @@ TEST_P(OldRecordsTest, WithoutAnArchive_TopicIsRefused) {
       client.call<wire::CreateTopicsResponse>(create_request("t", 1, {{"remote.storage.enable", "true"}}), 7);
   ASSERT_TRUE(reply);
   EXPECT_EQ(reply->topics.at(0).error_code, ErrorCode::kInvalidConfig);
+}
+
+TEST_P(OldRecordsTest, CompactedTopic_IsRefused) {
+  RunningBroker broker(settings_, archive());
+  Client client = broker.client();
+  for (const char* policy : {"compact", "compact,delete"}) {
+    const Configs configs{{"remote.storage.enable", "true"}, {"cleanup.policy", policy}};
+    const auto reply = client.call<wire::CreateTopicsResponse>(create_request("t", 1, configs), 7);
+    ASSERT_TRUE(reply);
+    EXPECT_EQ(reply->topics.at(0).error_code, ErrorCode::kInvalidConfig);
+    EXPECT_EQ(reply->topics.at(0).error_message,
+              "Remote log storage is unsupported for the compacted topics");
+  }
+}
+
+TEST_P(OldRecordsTest, Cache_StaysWithinItsLimit) {
+  constexpr size_t kValue = 100'000, kLimit = 250'000;
+  settings_.push_back(fmt::format("tributary.archive.cache.bytes={}", kLimit));
+  RunningBroker broker(settings_, archive());
+  Client client = broker.client();
+  const Topic topic = fill(client, 0);
+  for (int i = 0; i < 6; ++i)
+    ASSERT_EQ(produce(client, topic, {.value_size = kValue, .timestamp = kBegin + i * kMinute}).error,
+              ErrorCode::kNone);
+  ASSERT_TRUE(has_left(client, 6));
+  for (const Offset offset : {0, 1, 2, 3, 4, 5, 0}) {
+    EXPECT_EQ(fetch_offsets(client, topic, {.offset = offset, .max_wait_ms = 20'000}),
+              std::vector<int64_t>{offset});
+    EXPECT_GT(broker.metric("tributary_archive_cache_bytes"), kValue);
+    EXPECT_LE(broker.metric("tributary_archive_cache_bytes"), kLimit);
+  }
+  EXPECT_TRUE(eventually([&] { return logs_below(broker.state_directory(), kValue) == 2; }));
 }
 
 }  // namespace
