@@ -196,6 +196,8 @@ TEST_P(HourlyWriterTest, AfterAnUncleanElection_NewRecordsGetFiles) {
   const auto object = archive::describe(batch, 1, 3, 7);
   const std::string folder = folder_of(stored("t").front());
   ASSERT_TRUE(object && store_.put(folder + object->name(), batch));
+  // The other leader is not among the replicas, so nobody would read that it has replaced this progress.
+  for (const std::string& key : keys_with("/progress-")) ASSERT_TRUE(store_.remove(key));
   broker.restart();
   EXPECT_TRUE(eventually([&] { return count("of the new leader") == 2; }));
   EXPECT_EQ(count(std::string(20, 'v')), 3u) << "what was written stays";
