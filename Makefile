@@ -61,8 +61,12 @@ races: build    ## ThreadSanitizer: what has threads, then the daemon under load
 interop: build    ## data directories that are odd; where Apache Kafka lies beside this tree, its files and ours, moves both ways, configs, joining
 	@.ci/interop
 
+upgrade: build    ## data and clusters of the released broker go on with this build; builds that broker first
+	@tests/interop/upgrade $(wildcard ../shared/checks/cluster/apache-kafka)
+
 mixed: build    ## clusters of Apache Kafka's brokers and controllers and ours, where Kafka lies beside this tree; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d
 	@tests/interop/mixed ../shared/checks/cluster/apache-kafka --seconds $(SECONDS_EACH) $(if $(PARTS),--only "$(PARTS)")
+	@$(if $(PARTS),true,tests/interop/mixed ../shared/checks/cluster/apache-kafka --seconds $(SECONDS_EACH) --controllers ours)
 	@$(if $(PARTS),true,.ci/interop kafka-brokers mixed-controllers)
 
 links: build    ## a cluster mirrored while both sides die, from this broker and, where it lies beside this tree, from Apache Kafka; rules and dashboard have data
@@ -128,4 +132,4 @@ tools:
 clean:    ## remove the builds; data stays
 	rm -rf build
 
-.PHONY: help run programs cluster demo install package build test asan tsan races interop links wan mixed archive archive-demo transactions fault disks compaction fuzz sim planted bench checks lint format tools clean
+.PHONY: help run programs cluster demo install package build test asan tsan races interop links wan upgrade mixed archive archive-demo transactions fault disks compaction fuzz sim planted bench checks lint format tools clean
