@@ -54,6 +54,15 @@ start_cluster() {
   start_ours "$OURS" --brokers 2 --first-id 2 --port $((PORT + 100)) --quorum "$QUORUM" --properties "$WORK/properties" ||
     { cat "$OURS.start" >&2; exit 1; }
 }
+replace_controllers() { # one after the other, on their directories
+  local id
+  for id in 3000 3001 3002; do
+    "$KAFKA" kill "$QUORUM" $id TERM; gone "$QUORUM/$id.pid"
+    echo admin.listen= >>"$QUORUM/$id.properties"
+    "$HERE/cluster" resume "$QUORUM" $id
+    verdict $? "our controller takes the place of $id"
+  done
+}
 program_of() { case $1 in 1) echo "$KAFKA";; *) echo "$HERE/cluster";; esac; }
 place_of() { case $1 in 1) echo "$QUORUM";; *) echo "$OURS";; esac; }
 directory_of() { echo "$(place_of "$1")/$1"; }
