@@ -137,7 +137,7 @@ def idle_cpu(broker):
     """CPU milliseconds a second of who has had nothing to do for a while."""
     time.sleep(2 if broker.quick else 10)
     before, begin = broker.cpu_seconds(), time.monotonic()
-    time.sleep(3 if broker.quick else 20)
+    time.sleep(3 if broker.quick else 10)
     return {"cpu_ms_per_second": (broker.cpu_seconds() - before) * 1000 / (time.monotonic() - begin)}
 
 

@@ -26,7 +26,7 @@ class Quorum:
     cluster = None  # of brokers under these controllers
 
     def __init__(self, directory, network, jars, port):
-        self.directory, self.command = directory, network.command(NODE)
+        self.directory, self.network = directory, network
         self.ids = list(range(FIRST_ID, FIRST_ID + CONTROLLERS))
         self.endpoints = {one: f"{address(NODE)}:{port + i}" for i, one in enumerate(self.ids)}
         self.java = ["java", "-Xms128m", "-Xmx384m", "-XX:+UseSerialGC", f"-Dlog4j2.configurationFile={directory}/log4j2.xml", "-cp", f"{jars}/*"]
@@ -56,9 +56,15 @@ class Quorum:
         for one in self.ids:
             self._wait_ready(one)
 
+    def _node(self, _):
+        return NODE
+
+    def _roles(self, one):
+        return ["process.roles=controller", f"listeners=CONTROLLER://{self.endpoints[one]}"]
+
     def _format(self, one, voters):
         self._file(one, "properties").write_text("\n".join([
-            "process.roles=controller", f"node.id={one}", f"listeners=CONTROLLER://{self.endpoints[one]}",
+            *self._roles(one), f"node.id={one}",
             f"controller.quorum.bootstrap.servers={','.join(self.endpoints.values())}", "controller.listener.names=CONTROLLER",
             "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT", f"log.dirs={self.directory}/{one}",
             "default.replication.factor=3", "min.insync.replicas=2", "offsets.topic.replication.factor=3", ""]))
@@ -72,8 +78,8 @@ class Quorum:
 
     def _launch(self, one):
         with open(self._file(one, "out"), "ab") as out:
-            self.processes[one] = subprocess.Popen([*self.command, *self.java, "kafka.Kafka", str(self._file(one, "properties"))],
-                                                   stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+            command = [*self.network.command(self._node(one)), *self.java, "kafka.Kafka", str(self._file(one, "properties"))]
+            self.processes[one] = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
 
     def _ready(self, one):
         if self.processes[one].poll() is not None:
