@@ -168,9 +168,9 @@ FOUND_BY = {
     "a leader changes the voters before its first commit": 647,
     "a leader's epoch can get a second leader": 48,
     "a voter is removed that the others need": 152,
-    "who leaves a small ISR is not eligible": 45,
-    "a replica joins by what its last process had": 36,
+    "who leaves a small ISR is not eligible": 52,
+    "a replica joins by what its last process had": 128,
     "a late heartbeat brings a stopped broker back": 59,
-    "an outdated proposal is refused as if it had never been applied": 309,
+    "an outdated proposal is refused as if it had never been applied": 952,
     "a late copy of a refused proposal is applied": 146,
 }
