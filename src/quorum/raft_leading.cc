@@ -165,6 +165,7 @@ void RaftNodeImpl::refuse_fetch(ErrorCode error, const Answer& answer) const {
 
 void RaftNodeImpl::note_contact(const VoterKey& replica, Moment now) {
   leading_->progress.heard(replica, now);
+  failed_routes_.erase(replica);
   leading_->progress.forget_observers(voters(), now.monotonic_ms);
   if (Errands::Errand* errand = errands_.find(replica))
     errand->due = now.monotonic_ms + times().fetch_timeout_ms / 2;

@@ -433,6 +433,7 @@ Status RaftNodeImpl::take_fetched(const R& response, Moment now) {
       role_ == Role::kFollower && said.leader == state_.leader && said.epoch == state_.epoch;
   if (!from_leader || replica_.is_downloading() != kOfSnapshot) return {};
   search_->succeeded();
+  failed_routes_.clear();  // a leader keeps the addresses in the log up to date
   fetched_from_leader_ = true;
   deadline_ = now.monotonic_ms + times().fetch_timeout_ms + jitter(times().fetch_timeout_ms / 8);
   Result<LogReplica::Setback> taken;

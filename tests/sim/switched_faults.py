@@ -162,15 +162,15 @@ FAULTS = {
 
 # The first seed that finds it, where the search from 1 on takes a while. `planted-switches search` prints them.
 FOUND_BY = {
-    "records of older epochs are committed by counting": 315,
+    "records of older epochs are committed by counting": 394,
     "a diverging log is taken for the leader's": 49,
-    "two changes of the voters at once": 145,
-    "a leader changes the voters before its first commit": 647,
+    "two changes of the voters at once": 175,
+    "a leader changes the voters before its first commit": 1291,
     "a leader's epoch can get a second leader": 48,
     "a voter is removed that the others need": 152,
-    "who leaves a small ISR is not eligible": 52,
-    "a replica joins by what its last process had": 128,
-    "a late heartbeat brings a stopped broker back": 59,
-    "an outdated proposal is refused as if it had never been applied": 952,
-    "a late copy of a refused proposal is applied": 146,
+    "who leaves a small ISR is not eligible": 90,
+    "a replica joins by what its last process had": 346,
+    "a late heartbeat brings a stopped broker back": 219,
+    "an outdated proposal is refused as if it had never been applied": 1044,
+    "a late copy of a refused proposal is applied": 1234,
 }

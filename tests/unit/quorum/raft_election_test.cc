@@ -208,6 +208,18 @@ TEST_F(RaftElection, VoterThatMoved_IsFoundThroughTheSeeds) {
   EXPECT_NE(std::ranges::find(asked, "seed"), asked.end());
 }
 
+// The seed may be the leader that has just fallen silent. Then the election would take a timeout longer.
+TEST_F(RaftElection, VoterThatWasSilentUnderAnEarlierLeader_IsAskedAtItsOwnAddress) {
+  ASSERT_TRUE(open());
+  for (const auto& vote : wake_for<wire::VoteRequest>())
+    ASSERT_TRUE(node_->on_failure(vote.id, RaftNode::Failure::kSilent, now()));
+  begin_epoch(2, 1);
+  answer_fetch(2, 1, 0, {});
+  const auto votes = wake_for<wire::VoteRequest>();
+  ASSERT_EQ(votes.size(), 2u);
+  for (const auto& vote : votes) EXPECT_NE(vote.to.host, "seed");
+}
+
 TEST_F(RaftElection, VoterWhoseAddressAnotherClusterHas_IsFoundThroughTheSeeds) {
   ASSERT_TRUE(open());
   wire::VoteResponse refusal;
