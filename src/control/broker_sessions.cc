@@ -21,9 +21,9 @@ using wire::BrokerRegistrationRequest;
 using wire::BrokerRegistrationResponse;
 using wire::ErrorCode;
 
+constexpr size_t kMostExamples = 10;  // of partitions in a log line
 // How long a broker that wants to stop waits for another broker that is stopping, and for replicas that must
 // catch up so that its partitions keep min.insync.replicas.
-constexpr size_t kMostExamples = 10;
 constexpr int64_t kShutdownPatienceMs = 3000;
 constexpr int64_t kSuspectAfterMs = 500;
 // Heartbeats share a thread with the metadata log, so they wait when its disk is slow.

@@ -236,7 +236,7 @@ void answer_envelope(const Asked& envelope, ErrorCode error, ByteView frame) {
 void open_envelope(QuorumNode& node, const AskedPtr& asked) {
   const auto envelope = decode<wire::EnvelopeRequest>(asked);
   if (!envelope) return;
-  if (!node.leads()) return answer_envelope(*asked, ErrorCode::kNotController, {});
+  if (!node.is_sure_to_lead()) return answer_envelope(*asked, ErrorCode::kNotController, {});
   const ByteView frame = envelope->request_data;
   if (frame.size() < 8) return answer_envelope(*asked, ErrorCode::kInvalidRequest, {});
   const auto key = load_be<int16_t>(frame.data());

@@ -54,6 +54,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
 
   const quorum::RaftOptions& identity() const { return options_.raft; }
   bool leads() const { return leads_; }  // any thread
+  bool is_sure_to_lead() const { return leads_ && raft_->is_surely_leader(now()); }
   const QuorumProbe& probe() const { return probe_; }
 
   // This node's connection may be lost because its process has ended.
