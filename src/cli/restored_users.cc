@@ -11,11 +11,11 @@
 
 #include "archives.h"
 #include "text_file.h"
-#include "tributary/wire/archive_tag.h"
 #include "tributary/wire/messages/alter_client_quotas.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/describe_client_quotas.h"
 #include "tributary/wire/messages/describe_user_scram_credentials.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::cli {
 namespace {

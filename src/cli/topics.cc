@@ -8,8 +8,8 @@
 #include "text.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/wire/archive_tag.h"
 #include "tributary/wire/messages/list_offsets.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::cli {
 namespace {

@@ -9,7 +9,7 @@
 #include "record_strings.h"
 #include "tributary/base/assert.h"
 #include "tributary/control/metadata_version.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
 namespace {
@@ -83,7 +83,7 @@ Checked<void> check_secret(const ScramUpsertion& upsertion) {
         fmt::format("A credential must have {} to {} iterations.", kFewestIterations, kMostIterations));
   }
   const size_t longest = std::max(upsertion.salt.size(), upsertion.salted_password.size());
-  const bool has_secret = !upsertion.salted_password.empty() || find_own_tag(upsertion.unknown_tags);
+  const bool has_secret = !upsertion.salted_password.empty() || wire::find_own_tag(upsertion.unknown_tags);
   if (has_secret && longest <= kMostSecretBytes) return {};
   return refuse(ErrorCode::kUnacceptableCredential,
                 fmt::format("The salted password must not be empty. It and the salt may have {} bytes each.",
@@ -106,7 +106,7 @@ Checked<void> delete_credential(const Image& image, const ScramDeletion& deletio
 // password.
 Checked<std::vector<uint8_t>> keys_of(const ScramUpsertion& upsertion) {
   const EVP_MD* hash = upsertion.mechanism == kScramSha256 ? EVP_sha256() : EVP_sha512();
-  if (const auto archived = find_own_tag(upsertion.unknown_tags)) {
+  if (const auto archived = wire::find_own_tag(upsertion.unknown_tags)) {
     if (archived->size() != 2 * static_cast<size_t>(EVP_MD_get_size(hash)))
       return refuse(ErrorCode::kUnacceptableCredential, "The keys are not as long as the mechanism's hash.");
     return std::vector<uint8_t>(archived->begin(), archived->end());

@@ -2,7 +2,7 @@
 
 #include "node_ids.h"
 #include "partition_changes.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {
@@ -127,7 +127,7 @@ RecordList cordon_directories(const OperationContext& context, const BrokerImage
 
 RecordList mark_replaced(const BrokerImage& broker) {
   Change change = change_of(broker);
-  change.unknown_tags.add(kOwnTag, {});
+  change.unknown_tags.add(wire::kOwnTag, {});
   RecordList records;
   records.add(change, kFencingVersion);
   return records;

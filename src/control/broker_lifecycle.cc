@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "tributary/control/controller.h"
-#include "tributary/control/own_tag.h"
 #include "tributary/wire/error_code.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
 namespace {
@@ -73,9 +73,9 @@ wire::BrokerHeartbeatRequest BrokerLifecycle::heartbeat() {
   // The controller keeps the previous list until the broker reports its cordoned directories.
   if (state_ != BrokerLife::kStarting) request.cordoned_log_dirs = cordoned_;  // null until they are known
   told_bytes_ = std::to_string(bytes_);
-  request.unknown_tags.add(kOwnTag, as_bytes(told_bytes_));
+  request.unknown_tags.add(wire::kOwnTag, as_bytes(told_bytes_));
   told_inodes_ = std::to_string(inodes_);
-  request.unknown_tags.add(kInodesTag, as_bytes(told_inodes_));
+  request.unknown_tags.add(wire::kInodesTag, as_bytes(told_inodes_));
   return request;
 }
 

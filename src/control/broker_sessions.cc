@@ -8,7 +8,7 @@
 #include "partition_changes.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/control/controller.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 #include "update_features.h"
 
@@ -250,9 +250,9 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
   session.suspect_ms = beats_often(*broker) ? now_ms + kSuspectAfterMs : INT64_MAX;
   quiet_until_ms_ = std::min({quiet_until_ms_, end_of(*broker), session.suspect_ms});
   session.applied = request.current_metadata_offset;
-  if (const auto bytes = find_own_tag(request.unknown_tags))
+  if (const auto bytes = wire::find_own_tag(request.unknown_tags))
     disks_[broker->id].bytes = parse_number<int64_t>(as_text(*bytes)).value_or(0);
-  if (const auto inodes = find_own_tag(request.unknown_tags, kInodesTag))
+  if (const auto inodes = wire::find_own_tag(request.unknown_tags, wire::kInodesTag))
     disks_[broker->id].inodes = parse_number<uint64_t>(as_text(*inodes)).value_or(UINT64_MAX);
   planned.response.is_caught_up = session.applied >= broker->epoch;
   planned.response.is_fenced = broker->fenced;
@@ -342,8 +342,7 @@ bool BrokerSessions::must_wait(const OperationContext& context, const BrokerImag
   if (!is_late && (other_stops || can_improve)) return true;
   if (suffering > 0) {
     note_ = fmt::format(
-        "broker {} stops although {} partitions, for example {}, will have fewer in-sync replicas than "
-        "min.insync.replicas",
+        "broker {} stops and leaves partitions below min.insync.replicas: {} in all, for example {}",
         raw(broker.id), suffering, fmt::join(examples, ", "));
   }
   return false;

@@ -7,7 +7,7 @@
 #include "tributary/base/json.h"
 #include "tributary/config/setting.h"
 #include "tributary/control/kept_settings.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {
@@ -121,7 +121,7 @@ bool take_keys(const json& user, Upsertion& upsertion, wire::Arena& arena) {
   if (!salt || !stored_key || !server_key || !iterations.is_number_integer()) return false;
   upsertion = {
       upsertion.name, upsertion.mechanism, iterations.get<int32_t>(), as_bytes(arena.keep(*salt)), {}, {}};
-  upsertion.unknown_tags.add(kOwnTag, as_bytes(arena.keep(*stored_key + *server_key)));
+  upsertion.unknown_tags.add(wire::kOwnTag, as_bytes(arena.keep(*stored_key + *server_key)));
   return true;
 }
 

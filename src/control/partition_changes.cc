@@ -1,7 +1,7 @@
 #include "partition_changes.h"
 
 #include "tributary/base/parse_number.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 #include "update_features.h"
 
@@ -199,7 +199,7 @@ void PartitionChanges::add_record(const TopicImage& topic, size_t index, const P
   set_if_changed(before.last_known_elr, next.last_known_elr, change.last_known_elr);
   if (before.recovering != next.recovering) change.leader_recovery_state = next.recovering ? 1 : 0;
   if (versions_.directories && before.directories != next.directories) change.directories = next.directories;
-  if (change.replicas && next.may_spread) change.unknown_tags.add(kOwnTag, {});
+  if (change.replicas && next.may_spread) change.unknown_tags.add(wire::kOwnTag, {});
   records_.add(change, versions_.partition);
 }
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "placement.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
 namespace {
@@ -59,7 +59,7 @@ wire::metadata::PartitionRecord partition_record(const Uuid& topic, int32_t part
   if (versions.directories) record.directories = state.directories;
   record.eligible_leader_replicas = raw_ids_or_null(state.eligible_leader_replicas);
   record.last_known_elr = raw_ids_or_null(state.last_known_elr);
-  if (state.may_spread) record.unknown_tags.add(kOwnTag, {});
+  if (state.may_spread) record.unknown_tags.add(wire::kOwnTag, {});
   return record;
 }
 

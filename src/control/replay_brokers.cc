@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
 #include "replay_handlers.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
 namespace {
@@ -31,7 +31,7 @@ std::shared_ptr<BrokerImage> broker_of(const wire::metadata::RegisterBrokerRecor
   }
   broker->cordoned_directories = record.cordoned_log_dirs;
   broker->is_migrating_zk_broker = record.is_migrating_zk_broker;
-  broker->replaced = find_own_tag(record.unknown_tags).has_value();
+  broker->replaced = wire::find_own_tag(record.unknown_tags).has_value();
   return broker;
 }
 
@@ -77,7 +77,7 @@ Status ImageBuilder::Handlers::on(ImageBuilder& builder,
   if (!record.log_dirs.empty()) broker->log_directories = record.log_dirs;
   if (record.cordoned_log_dirs) broker->cordoned_directories = record.cordoned_log_dirs;
   // A broker that is unfenced has come back.
-  broker->replaced = broker->fenced && (broker->replaced || find_own_tag(record.unknown_tags));
+  broker->replaced = broker->fenced && (broker->replaced || wire::find_own_tag(record.unknown_tags));
   const NodeId id = broker->id;
   builder.put_broker(id, std::move(broker));
   return {};

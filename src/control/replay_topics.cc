@@ -2,7 +2,7 @@
 
 #include "replay_handlers.h"
 #include "topic_name.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
 namespace {
@@ -49,7 +49,7 @@ PartitionImage partition_of(const wire::metadata::PartitionRecord& record) {
   partition.leader_epoch = LeaderEpoch{record.leader_epoch};
   partition.partition_epoch = record.partition_epoch;
   partition.recovering = record.leader_recovery_state == 1;
-  partition.may_spread = find_own_tag(record.unknown_tags).has_value();
+  partition.may_spread = wire::find_own_tag(record.unknown_tags).has_value();
   fit_directories(partition);
   return partition;
 }
@@ -63,7 +63,7 @@ Number next_epoch(Number epoch) {
 
 void change_partition(PartitionImage& partition, const wire::metadata::PartitionChangeRecord& record) {
   assign_if(record.replicas, partition.replicas);
-  if (record.replicas) partition.may_spread = find_own_tag(record.unknown_tags).has_value();
+  if (record.replicas) partition.may_spread = wire::find_own_tag(record.unknown_tags).has_value();
   assign_if(record.isr, partition.isr);
   assign_if(record.removing_replicas, partition.removing_replicas);
   assign_if(record.adding_replicas, partition.adding_replicas);

@@ -3,7 +3,7 @@
 #include "partition_records.h"
 #include "record_codec.h"
 #include "record_versions.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {
@@ -78,7 +78,7 @@ class ImageWriter {
     record.in_controlled_shutdown = broker.in_controlled_shutdown;
     record.log_dirs = broker.log_directories;
     record.cordoned_log_dirs = broker.cordoned_directories;
-    if (broker.replaced) record.unknown_tags.add(kOwnTag, {});
+    if (broker.replaced) record.unknown_tags.add(wire::kOwnTag, {});
     return put(record, versions_.register_broker);
   }
 

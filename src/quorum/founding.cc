@@ -338,8 +338,7 @@ std::string Founding::describe() const {
     return fmt::format("waiting for {} to form cluster {}", fmt::join(missing, ", "), promised_->cluster_id);
   }
   if (knows_cluster()) return "found a cluster; waiting for its controllers to answer";
-  if (options_.size == 0)
-    return "waiting for the controllers to tell the ids of the cluster and of this node";
+  if (options_.size == 0) return "waiting for a controller to send the cluster id and the node id";
   size_t known = 0;
   for (const Endpoint& seed : options_.seeds) {
     const bool is_service = seed.port == 0;  // DNS has not resolved this service

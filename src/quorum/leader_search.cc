@@ -1,5 +1,7 @@
 #include "leader_search.h"
 
+#include "tributary/wire/own_tags.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,13 +23,12 @@ std::optional<Endpoint> endpoint_on(const std::string& listener, const std::vect
 
 std::string other_cluster_at(const Endpoint& server, const wire::UnknownTags& tags,
                              const std::string& own_cluster) {
-  const auto all = tags.view();
-  const auto told = std::ranges::find(all, kClusterIdTag, &wire::UnknownTag::tag);
+  const auto told = wire::find_own_tag(tags, wire::kClusterIdTag);
   return fmt::format(
       "the controller at {} belongs to another cluster{}; this node belongs to cluster {}. Correct "
       "controller.quorum.bootstrap.servers",
-      join_address(server.host, server.port),
-      told == all.end() ? "" : fmt::format(", {:.64}", as_text(told->value)), own_cluster);
+      join_address(server.host, server.port), told ? fmt::format(", {:.64}", as_text(*told)) : "",
+      own_cluster);
 }
 
 std::optional<Endpoint> LeaderSearch::endpoint_of(NodeId node) const {

@@ -28,8 +28,6 @@ std::optional<Endpoint> endpoint_in(const Response& response, const Said& said) 
 // Returns null if there is none on this listener.
 std::optional<Endpoint> endpoint_on(const std::string& listener, const std::vector<Endpoint>& endpoints);
 
-// A tagged field of our own in responses with INCONSISTENT_CLUSTER_ID: the id of the server's cluster.
-inline constexpr uint32_t kClusterIdTag = 10'020;
 // Says that a server refuses this node because of its cluster id. `tags` are those of its response.
 std::string other_cluster_at(const Endpoint& server, const wire::UnknownTags& tags,
                              const std::string& own_cluster);

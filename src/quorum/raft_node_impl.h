@@ -13,6 +13,7 @@
 #include "quorum_state.h"
 #include "raft_messages.h"
 #include "replica_progress.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::quorum {
 
@@ -170,7 +171,7 @@ class RaftNodeImpl final : public RaftNode {
   Status refuse_foreign(const Answer& answer) const {
     R response;
     response.error_code = wire::ErrorCode::kInconsistentClusterId;
-    response.unknown_tags.add(kClusterIdTag, as_bytes(options_.cluster_id));
+    response.unknown_tags.add(wire::kClusterIdTag, as_bytes(options_.cluster_id));
     answer(response);
     return {};
   }

@@ -5,8 +5,7 @@
 #include "archive/archive_cache.h"
 #include "tributary/archive/cluster_manifest.h"
 #include "tributary/control/describe_settings.h"
-#include "tributary/control/own_tag.h"
-#include "tributary/wire/archive_tag.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 namespace {
@@ -66,7 +65,7 @@ void forward_reassignments(RequestPtr request, wire::AlterPartitionReassignments
 }
 
 void forward_users(RequestPtr request, UsersRequest& message) {
-  const auto cluster_id = control::find_own_tag(message.unknown_tags, wire::kArchivedUsersTag);
+  const auto cluster_id = wire::find_own_tag(message.unknown_tags, wire::kArchivedUsersTag);
   if (!cluster_id) return forward_rest(request, message, UsersResponse{});
   if (!message.deletions.empty()) return request->reject_malformed();
   restore_users(std::move(request), std::move(message), std::string(as_text(*cluster_id)));

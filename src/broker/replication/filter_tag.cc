@@ -1,16 +1,15 @@
 #include "replication/filter_tag.h"
 
-#include "tributary/control/own_tag.h"
-#include "tributary/wire/archive_tag.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 
 void add_own_text(wire::UnknownTags& tags, std::string_view text) {
-  if (!text.empty()) tags.add(control::kOwnTag, as_bytes(text));
+  if (!text.empty()) tags.add(wire::kOwnTag, as_bytes(text));
 }
 
 std::string_view own_text(const wire::UnknownTags& tags) {
-  const auto own = control::find_own_tag(tags);
+  const auto own = wire::find_own_tag(tags);
   return own ? as_text(*own) : std::string_view();
 }
 
@@ -19,8 +18,8 @@ void add_reach(wire::UnknownTags& tags, replica::ArchiveReach reach) {
 }
 
 replica::ArchiveReach reach_in(const wire::UnknownTags& tags) {
-  return control::find_own_tag(tags, wire::kWholeArchiveTag) ? replica::ArchiveReach::kWhole
-                                                             : replica::ArchiveReach::kRetained;
+  return wire::find_own_tag(tags, wire::kWholeArchiveTag) ? replica::ArchiveReach::kWhole
+                                                          : replica::ArchiveReach::kRetained;
 }
 
 }  // namespace tributary::broker

@@ -1,7 +1,7 @@
 // Many brokers at once, brokers that are lost, and racks that come.
 #include "control/placement.h"
 #include "control/snapshot_records.h"
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 
 #include "quorum_controller_fixture.h"
 
@@ -229,7 +229,7 @@ TEST_F(BrokerFleet, NewPartition_GoesToTheBrokerWithTheFewestBytes) {
     wire::BrokerHeartbeatRequest request;
     request.broker_id = id;
     request.broker_epoch = epochs_[id];
-    request.unknown_tags.add(kOwnTag, as_bytes(id == 4 ? "70" : "5000"));
+    request.unknown_tags.add(wire::kOwnTag, as_bytes(id == 4 ? "70" : "5000"));
     ASSERT_EQ(ask<wire::BrokerHeartbeatResponse>(request)->error_code, ErrorCode::kNone);
   }
   place("t", 1, 1);
@@ -242,7 +242,7 @@ TEST_F(BrokerFleet, MorePartitionsThanABrokerHasInodesFor_AreRefused) {
   wire::BrokerHeartbeatRequest request;
   request.broker_id = 2;
   request.broker_epoch = epochs_[2];
-  request.unknown_tags.add(kInodesTag, as_bytes("40"));
+  request.unknown_tags.add(wire::kInodesTag, as_bytes("40"));
   ASSERT_EQ(ask<wire::BrokerHeartbeatResponse>(request)->error_code, ErrorCode::kNone);
   place("fits", 3, 3);
   const auto refused = ask<wire::CreateTopicsResponse>(create_request("does-not", 3, 1));

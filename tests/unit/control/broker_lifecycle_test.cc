@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tributary/control/own_tag.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
 namespace {
@@ -133,8 +133,8 @@ TEST_F(BrokerLifecycleTest, Heartbeat_SaysHowFullTheDisksAre) {
   run();
   life_.set_disk_use(7000, 50);
   const auto beat = ask_heartbeat();
-  EXPECT_EQ(as_text(find_own_tag(beat.unknown_tags).value()), "7000");
-  EXPECT_EQ(as_text(find_own_tag(beat.unknown_tags, kInodesTag).value()), "50");
+  EXPECT_EQ(as_text(wire::find_own_tag(beat.unknown_tags).value()), "7000");
+  EXPECT_EQ(as_text(wire::find_own_tag(beat.unknown_tags, wire::kInodesTag).value()), "50");
 }
 
 TEST_F(BrokerLifecycleTest, NewsWhileAnAnswerIsAwaited_IsToldRightAfterIt) {

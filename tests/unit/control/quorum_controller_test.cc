@@ -408,7 +408,7 @@ TEST_F(QuorumControllerTest, StopBesideADeadBroker_NamesThePartitionsThatSuffer)
   controller_.expire_broker(NodeId{3}, epochs_[3], now());
   beat(1, Wants::kStop);
   EXPECT_TRUE(image()->find_broker(NodeId{1})->in_controlled_shutdown);
-  EXPECT_THAT(note_, testing::HasSubstr("although 2 partitions"));
+  EXPECT_THAT(note_, testing::HasSubstr("below min.insync.replicas: 2 in all"));
   EXPECT_THAT(note_, testing::AllOf(testing::HasSubstr("t-0"), testing::HasSubstr("u-0")));
 }
 
@@ -432,7 +432,7 @@ TEST_F(QuorumControllerTest, StopWithoutHope_GoesOnAfterAWhileAndSaysWhatSuffers
     beat(1), beat(3), beat(2, Wants::kStop);
   }
   EXPECT_TRUE(image()->find_broker(NodeId{2})->in_controlled_shutdown);
-  EXPECT_NE(note_.find("1 partitions, for example t-0"), std::string::npos) << note_;
+  EXPECT_NE(note_.find("1 in all, for example t-0"), std::string::npos) << note_;
 }
 
 // ---- AlterPartition

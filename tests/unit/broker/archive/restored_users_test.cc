@@ -1,6 +1,6 @@
 // The users of a lost cluster come back with their passwords, and no client sees their keys.
 #include "archive_test.h"
-#include "tributary/wire/archive_tag.h"
+#include "tributary/wire/own_tags.h"
 #include "two_voters.h"
 
 namespace tributary::broker::test {
