@@ -34,7 +34,7 @@ tributary_room(http COLD LINKS tributary_base curl)
 tributary_room(s3 COLD LINKS tributary_http crypto pugixml nlohmann_json::nlohmann_json)
 tributary_room(hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
 tributary_room(cli COLD TOGETHER .*_commands completion daemon_arguments man_page program run
-               LINKS tributary_wire rdkafka nlohmann_json::nlohmann_json)
+               LINKS tributary_link rdkafka nlohmann_json::nlohmann_json)
 tributary_room(net LINKS tributary_storage tributary_config tributary_asio spdlog::spdlog resolv)
 # Its folders too, lowest first; what stands in the room itself may include them all.
 tributary_room(broker FOLDERS shard cluster controller partitions groups replication links archive api

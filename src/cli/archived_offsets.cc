@@ -1,12 +1,12 @@
 #include "archived_offsets.h"
 
+#include "batches.h"
 #include "tributary/wire/control_record.h"
 #include "tributary/wire/records/group.h"
 
 namespace tributary::cli {
 namespace {
 
-constexpr size_t kInflatedLimit = 512 << 20;
 constexpr int16_t kOffsetCommitKeys = 1;  // of higher types are the groups' members
 
 }  // namespace

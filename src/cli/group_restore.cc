@@ -6,6 +6,7 @@
 
 #include "archived_offsets.h"
 #include "archives.h"
+#include "batches.h"
 #include "configs.h"
 #include "group_verbs.h"
 #include "groups.h"
@@ -14,50 +15,12 @@
 #include "topics.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/wire/messages/delete_topics.h"
-#include "tributary/wire/messages/fetch.h"
 
 namespace tributary::cli {
 namespace {
 
 constexpr const char* kOffsets = "__consumer_offsets";
 constexpr const char* kCopy = "tributary.restored-offsets";
-constexpr int16_t kFetchByName = 12;
-constexpr int32_t kBytesAtOnce = 4 << 20;
-
-Status take_batches(ByteView batches, Offset& next, ArchivedOffsets& offsets) {
-  while (!batches.empty()) {
-    const auto batch = wire::BatchView::parse(batches);
-    if (!batch) return {};  // the last one may be cut off
-    TRIBUTARY_TRY(offsets.take(*batch));
-    next = batch->next_offset();
-    batches = batches.subspan(batch->size());
-  }
-  return {};
-}
-
-Status read_partition(Cluster& cluster, const PartitionInfo& from, Offset next, Offset end,
-                      ArchivedOffsets& offsets) {
-  while (next < end) {
-    wire::FetchRequest request;
-    request.max_bytes = kBytesAtOnce;
-    auto& topic = request.topics.emplace_back();
-    topic.topic = kCopy;
-    auto& partition = topic.partitions.emplace_back();
-    partition.partition = from.index;
-    partition.fetch_offset = next;
-    partition.partition_max_bytes = kBytesAtOnce;
-    TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::FetchResponse>(from.leader, request, kFetchByName));
-    const auto* part = answer->responses.empty() || answer->responses.front().partitions.empty()
-                           ? nullptr
-                           : &answer->responses.front().partitions.front();
-    const Offset before = next;
-    if (part != nullptr && part->records) TRIBUTARY_TRY(take_batches(*part->records, next, offsets));
-    if (next == before)
-      return fail(Errc::kBusy,
-                  fmt::format("{} partition {} cannot be read at offset {}", kCopy, from.index, next));
-  }
-  return {};
-}
 
 Result<ArchivedOffsets> read_copy(Cluster& cluster) {
   TRIBUTARY_ASSIGN(const Metadata copy, cluster.metadata(std::vector<std::string>{kCopy}));
@@ -66,7 +29,8 @@ Result<ArchivedOffsets> read_copy(Cluster& cluster) {
   ArchivedOffsets offsets;
   for (const PartitionInfo& partition : copy.topics.front().partitions) {
     const PartitionId id{kCopy, partition.index};
-    TRIBUTARY_TRY(read_partition(cluster, partition, starts.at(id).offset, ends.at(id).offset, offsets));
+    TRIBUTARY_TRY(read_batches(cluster, {id, partition.leader, starts.at(id).offset, ends.at(id).offset},
+                               [&](const wire::BatchView& batch) { return offsets.take(batch); }));
   }
   return offsets;
 }

@@ -94,6 +94,7 @@ void read_options(Call& call, ReplayOptions& options) {
   call.take("from", options.from).take("to", options.until).take("filter", options.filter);
   call.take("partitions", options.partitions).take("keep_timestamps", options.keep_timestamps);
   call.take("dry_run", options.dry_run);
+  options.counts_matches = false;  // it would hold up the admin port
 }
 void read_options(Call& call, BrokerDrainOptions& options) { call.node(options.broker); }
 void read_options(Call& call, BrokerMoveOptions& options) {

@@ -118,7 +118,7 @@ void add_replay_command(CLI::App& program, Session& session) {
       ->type_name("NAME");
   command.add_flag("-w,--wait", options.wait, "Wait until all records are copied, then delete the link");
   command.add_flag("-d,--dry,--dry-run", options.dry_run,
-                   "Only show which offsets would be read, counted before the filter");
+                   "Only show which offsets would be read, and count the records that match --filter");
 }
 
 }  // namespace tributary::cli

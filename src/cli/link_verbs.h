@@ -74,6 +74,7 @@ struct ReplayOptions {
   bool keep_timestamps = false;
   bool wait = false;
   bool dry_run = false;
+  bool counts_matches = true;  // a dry run with a filter reads all records, which can take long
 };
 // Copies records into another topic of the same cluster, by a link that the brokers carry out.
 Status replay(Session& session, const ReplayOptions& options);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "configs.h"
+#include "filter_count.h"
 #include "link_verbs.h"
 #include "links.h"
 #include "spans.h"
@@ -37,6 +38,7 @@ struct ReplayPart {
   int32_t partition;
   Offset start, end;
   bool is_cut = false;  // the span may have earlier records, which the topic no longer keeps
+  std::optional<uint64_t> matching = {};  // records; only a dry run with a filter counts them
 };
 
 // Finds the offsets that the brokers will find. A partition that does not answer is reported.
@@ -72,20 +74,54 @@ Result<std::vector<ReplayPart>> add_archived(Session& session, const Metadata& t
   return parts;
 }
 
+Status count_matching(Session& session, const ReplayOptions& options, const TopicInfo& topic, Reach reach,
+                      std::vector<ReplayPart>& parts) {
+  TRIBUTARY_ASSIGN(const link::Filter filter, link::Filter::compile(options.filter));
+  uint64_t unparsable = 0;
+  for (ReplayPart& part : parts) {
+    const BatchRange range{{topic.name, part.partition},
+                           topic.find(part.partition)->leader,
+                           part.start,
+                           part.end,
+                           Isolation::kReadCommitted,
+                           reach,
+                           options.filter};
+    TRIBUTARY_ASSIGN(const FilterCount count, count_kept(session.cluster(), range, filter));
+    part.matching = count.kept;
+    unparsable += count.unparsable;
+    if (count.end < part.end)
+      session.out.note(
+          fmt::format("partition {} is counted up to offset {}, where an open transaction begins",
+                      part.partition, count.end));
+  }
+  if (unparsable > 0)
+    session.out.note(
+        fmt::format("records that do not match because their value is not JSON: {}", unparsable));
+  return {};
+}
+
 void show_parts(Session& session, const ReplayOptions& options, const std::string& link,
                 const std::vector<ReplayPart>& parts) {
-  Table table({"PARTITION", "START", "END", "OFFSETS"});
+  std::vector<std::string> columns{"PARTITION", "START", "END", "OFFSETS"};
+  const bool is_counted = !parts.empty() && parts.front().matching;
+  if (is_counted) columns.emplace_back("MATCHING");
+  Table table(std::move(columns));
   Json list = Json::array();
   for (const ReplayPart& part : parts) {
-    table.add({std::to_string(part.partition), std::to_string(part.start), std::to_string(part.end),
-               std::to_string(part.end - part.start)});
+    std::vector<std::string> row{std::to_string(part.partition), std::to_string(part.start),
+                                 std::to_string(part.end), std::to_string(part.end - part.start)};
     list.push_back({{"partition", part.partition}, {"start_offset", part.start}, {"end_offset", part.end}});
+    if (part.matching) {
+      row.push_back(std::to_string(*part.matching));
+      list.back()["matching_records"] = *part.matching;
+    }
+    table.add(std::move(row));
   }
   session.out.show(table, {{"topic", options.topic},
                            {"into", options.into},
                            {"link", options.dry_run ? Json() : Json(link)},
                            {"partitions", std::move(list)}});
-  if (!options.filter.empty())
+  if (!options.filter.empty() && !is_counted)
     session.out.note("these offsets are counted before the filter; fewer records may be copied");
 }
 
@@ -222,6 +258,8 @@ Status replay(Session& session, const ReplayOptions& options) {
   if (!options.dry_run) {
     TRIBUTARY_ASSIGN(const bool begun, begin_replay(session, name, options, metadata, span));
     if (!begun) return {};
+  } else if (!options.filter.empty() && options.counts_matches) {
+    TRIBUTARY_TRY(count_matching(session, options, chosen.topics.front(), span.reach, parts));
   }
   show_parts(session, options, name, parts);
   if (options.dry_run) return {};
