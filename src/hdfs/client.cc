@@ -92,9 +92,10 @@ Status Client::put(const std::string& path, ByteView content) {
     if (done) return {};
     // If the hidden file is not found, another writer may have renamed it.
     const bool passes = done.error().code == Errc::kIo || done.error().code == Errc::kNotFound;
-    if (passes && pauses.wait()) continue;
-    return fail(passes ? Errc::kIo : done.error().code,
-                fmt::format("cannot write {} to HDFS: {}", path, done.error().message));
+    if (passes && pauses.wait_after(done.error())) continue;
+    const Error& cause = passes ? pauses.cause() : done.error();
+    return fail(passes ? Errc::kIo : cause.code,
+                fmt::format("cannot write {} to HDFS: {}", path, cause.message));
   }
 }
 

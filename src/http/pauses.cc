@@ -4,9 +4,10 @@
 
 namespace tributary::http {
 
-bool Pauses::wait() {
+bool Pauses::wait_after(const Error& failure) {
   using std::chrono::milliseconds;
   constexpr milliseconds kSlice{50};
+  if (cause_.message.empty() || std::chrono::steady_clock::now() < deadline_) cause_ = failure;
   longest_ = std::min(2 * longest_, milliseconds(20'000));
   milliseconds time(random_.below(static_cast<uint64_t>(longest_.count())));
   if (std::chrono::steady_clock::now() + time >= deadline_) return false;

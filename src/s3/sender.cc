@@ -67,7 +67,8 @@ Result<http::Answer> Sender::send(http::Request request, const std::string& key)
       keys_.forget();
       continue;
     }
-    if (remedy != Remedy::kWait || !pauses.wait()) return tl::unexpected(error);
+    if (remedy != Remedy::kWait) return tl::unexpected(error);
+    if (!pauses.wait_after(error)) return tl::unexpected(pauses.cause());
   }
 }
 

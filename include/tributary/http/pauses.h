@@ -16,11 +16,14 @@ class Pauses {
       : deadline_(deadline), cancelled_(cancelled) {}
 
   // Returns false at once if the next attempt would begin too late. Ends early if the client is cancelled.
-  bool wait();
+  bool wait_after(const Error& failure);
+  // Why the attempts failed. One that the deadline has cut short tells less than the one before it.
+  const Error& cause() const { return cause_; }
 
  private:
   const Deadline deadline_;
   const std::atomic<bool>* const cancelled_;
+  Error cause_{Errc::kIo, ""};
   Random random_ = Random::from_system();
   std::chrono::milliseconds longest_{50};
 };

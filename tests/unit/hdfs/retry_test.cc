@@ -70,7 +70,7 @@ TEST(Retry, EndsWithPatience_AndNamesAllNameNodes) {
   FakeHdfs gone;
   ClientOptions options = gone.options();
   options.name_nodes = {other.url(), http::FakeServer({""}).url()};
-  options.patience = milliseconds(100);
+  options.patience = milliseconds(500);
   const Status done = write(options);
   ASSERT_FALSE(done);
   EXPECT_EQ(done.error().code, Errc::kIo);
@@ -108,7 +108,7 @@ TEST(Retry, OtherServers_AreNoticed) {
     http::FakeServer server({answer_text("200 OK", body)});
     ClientOptions options;
     options.name_nodes = {server.url()};
-    options.patience = milliseconds(1);
+    options.patience = milliseconds(500);
     const Status done = write(options);
     ASSERT_FALSE(done);
     EXPECT_EQ(done.error().message, "cannot write /d/f to HDFS: the answer does not come from a name node");
