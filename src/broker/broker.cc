@@ -563,7 +563,8 @@ Status Broker::start() {
   TRIBUTARY_TRY(impl.open_metadata());
   impl.context.rack = impl.values.get_string("broker.rack");
   impl.context.knows_cluster = true;
-  impl.context.producer_ids = std::make_unique<ProducerIds>(*impl.context.metadata, impl.context.cluster_id);
+  impl.context.producer_ids = std::make_unique<ProducerIds>(*impl.context.metadata, impl.context.cluster_id,
+                                                            impl.directories.metadata_id);
   impl.context.partitions =
       std::make_unique<PartitionManager>(impl.context, impl.fs, std::move(impl.directories.logs));
   // After a crash, a view that is behind what was cleaned would have to be built anew.

@@ -4,8 +4,10 @@
 
 namespace tributary::broker {
 
-ProducerIds::ProducerIds(ControllerAccess& controller, std::string_view cluster_id)
-    : controller_(controller), base_(int64_t{crc32c(as_bytes(cluster_id))} << 20) {}
+ProducerIds::ProducerIds(ControllerAccess& controller, std::string_view cluster_id, const Uuid& directory_id)
+    : controller_(controller),
+      base_((int64_t{crc32c(as_bytes(cluster_id))} << 20) +
+            (int64_t{crc32c(directory_id.bytes) >> 12} << 32)) {}
 
 // The ids are below 2^53, so that JSON parsers do not round them.
 int64_t ProducerIds::id_of(int64_t number) const {

@@ -5,8 +5,14 @@
 // batches keep the producer ids of their source, and all replicas remember the last batches of each producer.
 // If a client here had the same id, its first batches would be taken for duplicates and be lost. Because the
 // ids differ from the start, a promotion does not have to deal with ids that clients already have, and a
-// producer that moves here with its id still has its duplicates detected. If two clusters have assigned ten
-// million ids each, one pair in 200 million overlaps. Brokers of Apache Kafka count from 0.
+// producer that moves here with its id still has its duplicates detected. Brokers of Apache Kafka count from
+// 0.
+//
+// A cluster that is restored from an archive may have the id of the lost one, and a controller that counts
+// from 0 again. So the upper 20 bits also depend on the broker's directory id. The lower 32 keep the ids of
+// one cluster's brokers apart: only ids that are a multiple of 2^32 allocations apart could be equal. If two
+// clusters of three brokers have assigned ten million ids each, one pair of clusters in 20 million has an id
+// in common.
 #pragma once
 #include <deque>
 
@@ -16,7 +22,7 @@ namespace tributary::broker {
 
 class ProducerIds {
  public:
-  ProducerIds(ControllerAccess& controller, std::string_view cluster_id);
+  ProducerIds(ControllerAccess& controller, std::string_view cluster_id, const Uuid& directory_id);
   // `done` is called at once, or when the controller has allocated another block.
   using Done = std::function<void(Result<int64_t>)>;
   void next(Done done);
