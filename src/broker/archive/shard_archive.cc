@@ -198,6 +198,7 @@ void ShardArchive::set_next(Held& held, Offset next) {
   held.is_over_limit = false;
   if (next >= held.seen.end) {
     held.complete = held.seen.time;
+    held.pending_since_ns = std::max(held.pending_since_ns, held.seen.ns);
     look_at_end(held);
   }
   held.partition->set_archived_end(next);
@@ -205,7 +206,7 @@ void ShardArchive::set_next(Held& held, Offset next) {
 }
 
 void ShardArchive::look_at_end(Held& held) {
-  held.seen = {shard_.context().clock.wall_ms(), held.partition->log().end_offset()};
+  held.seen = {shard_.context().clock.wall_ms(), shard_.now_ns(), held.partition->log().end_offset()};
 }
 
 void ShardArchive::skip_until(replica::Partition& partition, Offset offset) {

@@ -140,6 +140,7 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
     TimestampMs complete = 0;    // the archive has all records that were appended before
     struct {
       TimestampMs time = 0;
+      int64_t ns = 0;  // the same by the monotonic clock
       Offset end = 0;
     } seen;  // where the log ended then
     bool is_hourly = false;

@@ -257,5 +257,29 @@ TEST_P(ArchiverTest, ReadOnlyStoreAfterARestart_LagBeginsBehindWhatItHas) {
   EXPECT_TRUE(eventually([&] { return lag_hours(broker) == 3; }));
 }
 
+// Under a steady flow there may always be a whole object that waits.
+TEST_P(ArchiverTest, OldRecordsThatAreStored_DoNotCountInTheLagOfNewOnes) {
+  auto all = settings();
+  all.emplace_back("remote.log.manager.copy.max.bytes.per.second=100000");
+  RunningBroker broker(all, archive());
+  store_.set_fault(Error{Errc::kIo, "out of order"});
+  {
+    Client client = broker.client();
+    ASSERT_EQ(produce(client, create_topic(client, "t"), {.timestamp = hours_ago(2)}).error,
+              ErrorCode::kNone);
+  }
+  broker.restart();
+  ASSERT_TRUE(eventually([&] { return lag_hours(broker) == 2; }));
+  Client client = broker.client();
+  for (int i = 0; i < 18; ++i) {
+    const auto batch = make_batch({.value_size = 1'000'000, .timestamp = hours_ago(0)});
+    ASSERT_EQ(produce(client, Topic{"t", {}}, batch, 0, -1, 9).error, ErrorCode::kNone);
+  }
+  store_.set_fault(std::nullopt);
+  ASSERT_TRUE(eventually([&] { return archived("t") > 0; }));
+  EXPECT_TRUE(eventually([&] { return lag_hours(broker) == 0; }));
+  EXPECT_EQ(segments().size(), 1u) << "the limit holds back the next object";
+}
+
 }  // namespace
 }  // namespace tributary::broker::test
