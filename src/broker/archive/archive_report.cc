@@ -191,6 +191,8 @@ void collect_archive(MetricSink& sink, const ArchiveContext& context, const std:
   count("tributary_archive_lost_offsets_total", "Offsets that were deleted here before they were archived.",
         lost);
   count("tributary_archive_hourly_files_total", "Hourly files written.", context.hourly_writer->files());
+  count("tributary_archive_hourly_errors_total", "Failed attempts to write hourly files.",
+        context.hourly_writer->failures());
   count("tributary_archive_hourly_unparsed_total",
         "Values in hourly files that did not fit the topic's schema.", context.hourly_writer->unparsed());
   const ArchiveReadProbe& reads = context.archive_cache->probe();

@@ -220,6 +220,7 @@ void HourlyWriter::take_progress(const Key& key, const Work& work, const Positio
     schedule(key, known, *rest);
     return;
   }
+  failures_.add();
   known.over = std::min(known.over, work.over);
   known.first_new = std::min(known.first_new, work.first_new);
   schedule(key, known, known.retry);
@@ -315,7 +316,15 @@ Status HourlyWriter::mark_hours(const std::string& topic, TimestampMs after, Tim
 Result<archive::HourlyOptions> HourlyWriter::options_for(const std::string& topic) const {
   archive::HourlyOptions options = options_;
   const std::string path = fmt::format("{}/{}.avsc", schemas_, topic);
-  if (schemas_.empty() || !std::filesystem::exists(path)) return options;
+  if (schemas_.empty()) return options;
+  // Without the directory, this broker would write untyped files among the typed ones of the others.
+  std::error_code error;
+  const bool has_schema =
+      std::filesystem::is_directory(schemas_ + "/", error) && std::filesystem::exists(path, error);
+  if (error)
+    return fail(Errc::kIo, fmt::format("cannot look for {}: {}; check tributary.archive.hourly.schema.dir",
+                                       path, error.message()));
+  if (!has_schema) return options;
   TRIBUTARY_ASSIGN(const std::string text, config::real_surroundings().read_file(path));
   auto schema = archive::ValueSchema::read(text);
   if (!schema) return fail(schema.error().code, fmt::format("{}: {}", path, schema.error().message));

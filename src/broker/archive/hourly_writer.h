@@ -51,6 +51,7 @@ class HourlyWriter {
   TimestampMs begun() const { return begun_; }  // when start() was called
   uint64_t files() const { return files_.value(); }
   uint64_t unparsed() const { return unparsed_.value(); }
+  uint64_t failures() const { return failures_.value(); }
 
  private:
   using Key = std::pair<Uuid, int32_t>;
@@ -107,7 +108,7 @@ class HourlyWriter {
   std::map<Key, Work> partitions_;  // guarded by the mutex, like the next one
   std::set<std::pair<TimestampMs, Key>> order_;
   std::string fault_;  // the last one that was logged
-  Counter files_, unparsed_;
+  Counter files_, unparsed_, failures_;
   std::vector<std::jthread> threads_;
 };
 

@@ -90,6 +90,28 @@ TEST_P(HourlyWriterTest, SchemaInTheDirectory_MakesTypedFields) {
   EXPECT_TRUE(eventually([&] { return broker.metric("tributary_archive_hourly_unparsed_total") == 1; }));
 }
 
+TEST_P(HourlyWriterTest, SchemaThatCannotBeLookedFor_HoldsTheFilesBack) {
+  for (const bool is_loop : {false, true}) {
+    const TempDirectory root;
+    const std::string schemas = root.path() + "/schemas", topic = is_loop ? "t" : "u";
+    if (is_loop) std::filesystem::create_symlink("schemas", schemas);
+    auto all = hourly();
+    all.insert(all.end(),
+               {"tributary.archive.hourly.schema.dir=" + schemas, "tributary.archive.hourly.topics=t,u"});
+    const size_t written = files().size();
+    RunningBroker broker(all, archive());
+    Client client = broker.client();
+    ASSERT_EQ(produce(client, create_topic(client, topic), {.timestamp = kFirstHour}).error,
+              ErrorCode::kNone);
+    ASSERT_TRUE(eventually([&] { return broker.metric("tributary_archive_hourly_errors_total") > 0; }));
+    EXPECT_EQ(files().size(), written);
+    std::filesystem::remove(schemas);
+    std::filesystem::create_directory(schemas);
+    broker.restart();  // the next attempt would come a minute later
+    EXPECT_TRUE(eventually([&] { return files().size() == written + 1; }));
+  }
+}
+
 TEST_P(HourlyWriterTest, Restart_WritesNoRecordTwice) {
   RunningBroker broker(hourly(), archive());
   const std::string value(20, 'v');
