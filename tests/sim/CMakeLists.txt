@@ -11,6 +11,7 @@ foreach(name storage cleaner)
   tributary_precompiled(${name}_crash)
   add_test(NAME ${name}_crash COMMAND ${name}_crash --first 1 --seeds ${${name}_seeds})
 endforeach()
+add_test(NAME storage_crash_in_doubt COMMAND storage_crash --first 1798260113431 --seeds 1)
 
 file(GLOB group_sources CONFIGURE_DEPENDS group_*.cc)
 add_executable(group_sim ${CMAKE_SOURCE_DIR}/tests/unit/group/memory_environment.cc)
@@ -88,6 +89,13 @@ tributary_compile(gather_sim 6 ${gather_sources})
 target_link_libraries(gather_sim PRIVATE tributary_link)
 tributary_precompiled(gather_sim)
 add_test(NAME gather_sim COMMAND gather_sim --first 1 --seeds 1000)
+
+add_executable(archive_sim archive_sim.cc)
+target_link_libraries(archive_sim PRIVATE tributary_archive)
+target_include_directories(archive_sim PRIVATE ${CMAKE_SOURCE_DIR}/tests)
+tributary_precompiled(archive_sim)
+add_test(NAME archive_sim COMMAND archive_sim --first 0 --seeds 150)
+add_test(NAME archive_planted COMMAND archive_sim --planted all)
 
 # Writes a log for Kafka's own tool to check: tests/interop/dump_log.sh.
 add_executable(write_sample_log ${CMAKE_SOURCE_DIR}/tests/interop/write_sample_log.cc)

@@ -177,7 +177,11 @@ void StorageRun::finish_write(const std::vector<Batch>& staged) {
       ghosts_.push_back(bytes);
     }
   }
-  if (log_->end_offset() != model_.end) fail(fmt::format("end {} is not {}", log_->end_offset(), model_.end));
+  if (log_->end_offset() != model_.end)
+    return fail(fmt::format("end {} is not {}", log_->end_offset(), model_.end));
+  // If the sync of a repaired tail has failed, the log refuses everything until the broker starts again.
+  if (!written && !log_->plan_read({model_.end, 1, Isolation::kLogEnd, true}, model_.end))
+    power_cut({}, false);
 }
 
 void StorageRun::append_follower() {

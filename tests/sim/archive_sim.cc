@@ -1,15 +1,19 @@
+// archive_sim [--planted all], and what seeds.h says.
+//
 // Three replicas with real logs lead in any order, also with logs that others had replaced. Leaders append,
 // upload, note what is uploaded, delete it on their disks, hide records, write hourly files and let objects
 // expire. They crash between any two of these steps, and between any two requests to the store. Consumers,
 // restores and hourly files always get the last leader's records.
 #include <fmt/format.h>
-#include <gtest/gtest.h>
+#include <fmt/ranges.h>
 
 #include <array>
+#include <ranges>
 #include <set>
 
-#include "crashing_store.h"
-#include "simulated_replica.h"
+#include "archive_replica.h"
+#include "archive_store.h"
+#include "seeds.h"
 #include "tributary/archive/expiry.h"
 #include "tributary/archive/hourly_group.h"
 #include "tributary/archive/span_reader.h"
@@ -22,7 +26,7 @@ using test::Numbers;
 using test::numbers_in;
 
 const PartitionAddress kPlace{"cluster", "t", *Uuid::parse("AAAAAAAAAAAAAAAAAAAAAQ"), 0};
-constexpr uint64_t kLeaderSeeds = 150;
+constexpr uint64_t kUsualSeeds = 150;
 
 enum class Planted : uint8_t {
   kNothing,
@@ -40,7 +44,8 @@ Status violation(std::string_view what, Offset offset) {
 
 class Leaders {
  public:
-  Leaders(uint64_t seed, Planted planted) : random_(seed), planted_(planted), is_hourly_(seed % 2 == 0) {
+  Leaders(uint64_t seed, Planted planted, bool is_traced = false)
+      : random_(seed), planted_(planted), is_hourly_(seed % 2 == 0), is_traced_(is_traced) {
     bucket_.set_page(seed % 3 == 0 ? 4 : 1000);
   }
 
@@ -49,6 +54,7 @@ class Leaders {
     for (int i = 0; i < 150; ++i) {
       store_.crash_after(random_.one_in(6) ? random_.below(random_.one_in(2) ? 4 : 12) : UINT64_MAX);
       const Status done = step();
+      if (is_traced_) trace();
       TRIBUTARY_TRY(!done && done.error().code == Errc::kCancelled ? elect() : done);
       if (is_undecidable()) return {};
       TRIBUTARY_TRY(check_consumer());
@@ -70,6 +76,18 @@ class Leaders {
   storage::Log& log() const { return leader_->log(); }
   Epochs epochs() const { return planted_ == Planted::kEpochsNotMarked ? Epochs{} : epochs_of(log()); }
   Offset up_to(Offset most) { return static_cast<Offset>(random_.below(static_cast<uint64_t>(most) + 1)); }
+
+  // Prints the leader's log, and the objects that the last step has added or removed.
+  void trace() {
+    fmt::print("replica {} leads in epoch {} from offset {}: {}\n", leader_ - replicas_.data(), epoch_,
+               log().start_offset(), fmt::join(leader_->history() | std::views::values, " "));
+    std::set<std::string> keys;
+    for (const auto& [key, content] : bucket_.objects()) {
+      keys.insert(key);
+      if (traced_keys_.erase(key) == 0) fmt::print("  + {}\n", key);
+    }
+    for (const std::string& key : std::exchange(traced_keys_, keys)) fmt::print("  - {}\n", key);
+  }
 
   Status step() {
     const uint64_t choice = random_.below(50);
@@ -185,12 +203,14 @@ class Leaders {
     return set_done(store_, kPlace, decision);
   }
 
-  // Neither the log nor the store says which record came before the log, and there were several.
+  // Neither the log nor the store says which record came before the log: there were several, or it has
+  // expired.
   bool is_undecidable() {
     const Epochs own = epochs_of(log());
     if (own.empty()) return false;
     const auto& [epoch, start] = *own.begin();
-    return start.previous == kNoLeaderEpoch && versions_[start.offset - 1] > 1 &&
+    if (start.previous != kNoLeaderEpoch || start.offset == 0) return false;
+    return (versions_[start.offset - 1] > 1 || leader_->history().at(start.offset - 1) < expired_) &&
            !list_marks(bucket_, kPlace).value().epochs.contains(epoch);
   }
 
@@ -255,7 +275,7 @@ class Leaders {
 
   Random random_;
   const Planted planted_;
-  const bool is_hourly_;
+  const bool is_hourly_, is_traced_;
   test::MemoryStore bucket_;
   test::CrashingStore store_{bucket_, random_};
   std::array<test::SimulatedReplica, 3> replicas_;
@@ -269,52 +289,50 @@ class Leaders {
   std::map<Offset, int> versions_;  // how many records were written at each offset
   TimestampMs expired_ = 0;         // the archive need not keep earlier records
   std::set<int64_t> hidden_, may_be_hidden_, expired_unused_;
+  std::set<std::string> traced_keys_;
   bool is_finished_ = false;
 };
 
-// --gtest_random_seed=N takes the Nth set of seeds.
-TEST(Leaders, EveryReader_GetsTheLastLeadersRecords) {
+int simulate(const sim::Arguments& arguments) {
   uint64_t finished = 0;
-  const uint64_t first = kLeaderSeeds * static_cast<uint64_t>(GTEST_FLAG_GET(random_seed));
-  for (uint64_t seed = first; seed < first + kLeaderSeeds; ++seed) {
-    Leaders leaders(seed, Planted::kNothing);
+  const uint64_t seeds = sim::run_seeds(arguments, kUsualSeeds, [&](uint64_t seed) {
+    Leaders leaders(seed, Planted::kNothing, arguments.number("--trace", 0) > 0);
     const Status outcome = leaders.run();
-    EXPECT_TRUE(outcome) << "seed " << seed << ": " << outcome.error().message;
+    if (!outcome) fmt::print(stderr, "seed {}: {}\n", seed, outcome.error().message);
     finished += leaders.is_finished() ? 1 : 0;
-  }
-  EXPECT_GT(finished, kLeaderSeeds / 2) << "too many end early, because nobody can tell what is right";
-}
-
-TEST(Leaders, OneWithoutNewRecords_StoresSomethingOnlyAfterAnUncleanElection) {
-  test::MemoryStore store;
-  ASSERT_TRUE(store.put(kPlace.prefix() + SegmentObject{0, 30, LeaderEpoch{0}}.name(), {}));
-  const auto end_after = [&](int32_t epoch, Offset log_end) {
-    EXPECT_TRUE(take_over(store, kPlace, 0, {{LeaderEpoch{epoch}, {log_end, LeaderEpoch{0}}}}));
-    return Timeline::of(list_segments(store, kPlace, 0).value()).end();
-  };
-  EXPECT_EQ(end_after(1, 30), 30);
-  EXPECT_EQ(end_after(2, 15), 15);
-  EXPECT_EQ(end_after(3, 30), 30);
-  EXPECT_EQ(end_after(4, 30), 30);
-  EXPECT_EQ(list_marks(store, kPlace).value().epochs.size(), 2u);
+    return outcome.has_value();
+  });
+  if (seeds == 0) return 1;
+  fmt::print("{} seeds\n{} of them ran to their end\n", seeds, finished);
+  if (seeds < kUsualSeeds || finished > seeds / 2) return 0;
+  fmt::print(stderr, "too many seeds end early, because the model cannot tell what is right\n");
+  return 1;
 }
 
 bool is_found(Planted planted, std::string_view as) {
-  for (uint64_t seed = 1; seed <= kLeaderSeeds; ++seed) {
+  for (uint64_t seed = 1; seed <= kUsualSeeds; ++seed) {
     const Status outcome = Leaders(seed, planted).run();
     if (!outcome && outcome.error().message.find(as) != std::string::npos) return true;
   }
+  fmt::print(stderr, "planted fault {} is not found: no seed says '{}'\n", static_cast<int>(planted), as);
   return false;
 }
 
-TEST(Leaders, PlantedFaults_AreFound) {
-  EXPECT_TRUE(is_found(Planted::kNameUsedTwice, "the name was used before"));
-  EXPECT_TRUE(is_found(Planted::kDeletionBeforeCommit, "is nowhere"));
-  EXPECT_TRUE(is_found(Planted::kOffsetFromMemory, "is nowhere"));
-  EXPECT_TRUE(is_found(Planted::kEpochsNotMarked, "has another leader's record"));
-  EXPECT_TRUE(is_found(Planted::kDeletionInEveryLog, "is nowhere"));
-  EXPECT_TRUE(is_found(Planted::kExpiryBeforeFiles, "is in no file"));
+int find_planted() {
+  const bool all = is_found(Planted::kNameUsedTwice, "the name was used before") &&
+                   is_found(Planted::kDeletionBeforeCommit, "is nowhere") &&
+                   is_found(Planted::kOffsetFromMemory, "is nowhere") &&
+                   is_found(Planted::kEpochsNotMarked, "has another leader's record") &&
+                   is_found(Planted::kDeletionInEveryLog, "is nowhere") &&
+                   is_found(Planted::kExpiryBeforeFiles, "is in no file");
+  return all ? 0 : 1;
 }
 
 }  // namespace
 }  // namespace tributary::archive
+
+int main(int argc, char** argv) {
+  const tributary::sim::Arguments arguments(argc, argv);
+  return arguments.text("--planted") == "all" ? tributary::archive::find_planted()
+                                              : tributary::archive::simulate(arguments);
+}

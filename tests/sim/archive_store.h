@@ -3,8 +3,8 @@
 #pragma once
 #include <functional>
 
-#include "memory_store.h"
 #include "tributary/base/random.h"
+#include "unit/archive/memory_store.h"
 
 namespace tributary::archive::test {
 
