@@ -172,8 +172,10 @@ bool Log::is_settled() const { return impl_->tail_settled || impl_->recovery_poi
 bool Log::is_being_cleaned() const { return impl_->cleaning != nullptr; }
 void Log::cancel_cleaning() { impl_->cancel_cleaning(); }
 
-std::vector<SegmentCheck> Log::closed_segments() const {
-  return {impl_->sealed->begin(), impl_->sealed->end()};
+std::optional<SegmentCheck> Log::closed_segment_from(Offset offset) const {
+  const auto found =
+      std::ranges::lower_bound(*impl_->sealed, offset, {}, [](const auto& one) { return one->base; });
+  return found == impl_->sealed->end() ? std::nullopt : std::optional(SegmentCheck(*found));
 }
 std::vector<ActiveProducer> Log::active_producers() const { return impl_->producers.active(); }
 size_t Log::producer_count() const { return impl_->producers.size(); }

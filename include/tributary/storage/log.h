@@ -367,7 +367,8 @@ class Log {
   // Ends the current pass, if there is one, at its next step.
   void cancel_cleaning();
 
-  std::vector<SegmentCheck> closed_segments() const;
+  // Returns the first closed segment that begins at `offset` or later.
+  std::optional<SegmentCheck> closed_segment_from(Offset offset) const;
 
   std::vector<ActiveProducer> active_producers() const;
   size_t producer_count() const;

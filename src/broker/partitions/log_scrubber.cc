@@ -3,8 +3,10 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <random>
 
 #include "shard/ask_shard.h"
+#include "tributary/base/random.h"
 
 namespace tributary::broker {
 
@@ -44,39 +46,45 @@ std::vector<LogScrubber::Place> LogScrubber::partitions() {
       std::vector<Place> places;
       asked.for_each_partition([&](const replica::Partition& partition) {
         if (partition.log().segment_count() > 1)
-          places.push_back({asked.index(), partition.topic_id(), partition.name().partition});
+          places.push_back({asked.index(), partition.topic_id(), partition.name().partition,
+                            partition.log().end_offset()});
       });
       return places;
     });
     all.insert(all.end(), here.begin(), here.end());
   }
+  // Otherwise frequent restarts would always leave the same partitions unchecked.
+  std::ranges::shuffle(all, std::mt19937_64(Random::from_system().next()));
   return all;
 }
 
-LogScrubber::Segments LogScrubber::closed_segments(const Place& place) {
-  return ask_shard(*context_.shards[place.shard], [&place](Shard& here) {
+std::optional<SegmentCheck> LogScrubber::closed_segment_from(const Place& place, Offset offset) {
+  return ask_shard(*context_.shards[place.shard], [&](Shard& here) {
     const auto* partition = here.find_partition(place.topic_id, place.partition);
-    return partition == nullptr ? Segments{} : partition->log().closed_segments();
+    return partition == nullptr ? std::nullopt : partition->log().closed_segment_from(offset);
   });
 }
 
+// It holds one segment at a time, because a segment that is held keeps its disk space when it is deleted.
 void LogScrubber::check(const Place& place, const std::stop_token& stop) {
-  if (stop.stop_requested()) return;
-  for (SegmentCheck& segment : closed_segments(place)) {
+  for (Offset from = 0; !stop.stop_requested();) {
+    auto segment = closed_segment_from(place, from);
+    if (!segment || segment->base_offset() >= place.end) return;
+    from = segment->base_offset() + 1;
     Result<uint64_t> checked = 0;
     do {
       wait_after(*checked, stop);
       if (stop.stop_requested()) return;
-      checked = segment.step();
+      checked = segment->step();
       checked_bytes_.add(checked.value_or(0));
     } while (checked && *checked > 0);
-    if (!checked && checked.error().code == Errc::kCorruption) report(place, segment, checked.error());
+    if (!checked && checked.error().code == Errc::kCorruption) report(place, *segment, checked.error());
   }
 }
 
 void LogScrubber::report(const Place& place, const SegmentCheck& segment, const Error& error) {
-  const Segments now = closed_segments(place);
-  if (std::ranges::none_of(now, [&](const SegmentCheck& one) { return one.is_same(segment); })) return;
+  const auto now = closed_segment_from(place, segment.base_offset());
+  if (!now || !now->is_same(segment)) return;
   Shard& shard = *context_.shards[place.shard];
   shard.probe().log.corrupt_batches.add();
   shard.post([&shard, place, base = segment.base_offset(), error] {

@@ -4,6 +4,7 @@
 #pragma once
 #include <condition_variable>
 #include <mutex>
+#include <optional>
 #include <thread>
 #include <vector>
 
@@ -25,16 +26,16 @@ class LogScrubber {
   uint64_t checked_bytes() const { return checked_bytes_.value(); }  // any thread
 
  private:
-  using Segments = std::vector<storage::SegmentCheck>;
   struct Place {
     size_t shard;
     Uuid topic_id;
     int32_t partition;
+    Offset end;  // when the pass began: a log may grow faster than it is checked
   };
 
   void run(const std::stop_token& stop);
   std::vector<Place> partitions();
-  Segments closed_segments(const Place& place);
+  std::optional<storage::SegmentCheck> closed_segment_from(const Place& place, Offset offset);
   void check(const Place& place, const std::stop_token& stop);
   void report(const Place& place, const storage::SegmentCheck& segment, const Error& error);
   // Waits as long as the rate demands after reading so much.

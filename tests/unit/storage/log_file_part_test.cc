@@ -203,7 +203,7 @@ TEST_F(LogFilePartTest, SegmentCheck_LeavesThePageCacheAsItWas) {
   const std::string path = "/logs/t-0/00000000000000000000.log";
   for (const bool is_cached : {true, false}) {
     if (!is_cached) fs_.evict(path);
-    SegmentCheck check = log_->closed_segments().front();
+    SegmentCheck check = log_->closed_segment_from(0).value();
     for (Result<uint64_t> checked = 1; *checked > 0;) {
       checked = check.step();
       ASSERT_TRUE(checked) << checked.error().message;
