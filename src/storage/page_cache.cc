@@ -30,14 +30,23 @@ long cachestat(int descriptor, const CachestatRange& range, Cachestat& result) {
   return ::syscall(kCachestat, descriptor, &range, &result, 0);
 }
 
-// A seccomp filter that does not know this call may kill the process. So a child process tries it first.
 bool try_cachestat() {
+  Cachestat result;
+  return cachestat(-1, {0, 0}, result) < 0 && errno == EBADF;
+}
+
+bool try_mincore() {
+  unsigned char resident = 0;
+  return ::mincore(nullptr, 0, &resident) == 0;
+}
+
+// A seccomp filter that does not allow a call may kill the process. So a child process tries it first.
+bool works(bool (*attempt)()) {
   const pid_t child = ::fork();
   if (child == 0) {
     const rlimit no_core{0, 0};
     ::setrlimit(RLIMIT_CORE, &no_core);
-    Cachestat result;
-    ::_exit(cachestat(-1, {0, 0}, result) < 0 && errno == EBADF ? 0 : 1);
+    ::_exit(attempt() ? 0 : 1);
   }
   int status = 1;
   while (child > 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
@@ -45,9 +54,13 @@ bool try_cachestat() {
   return child > 0 && WIFEXITED(status) && WEXITSTATUS(status) == 0;
 }
 
-bool has_cachestat() {
-  static const bool has = try_cachestat();
-  return has;
+struct Calls {
+  bool cachestat, mincore;
+};
+
+const Calls& usable() {
+  static const Calls calls{works(try_cachestat), works(try_mincore)};
+  return calls;
 }
 
 struct Pages {
@@ -64,6 +77,7 @@ Pages pages_of(uint64_t position, uint64_t size) {
 }
 
 Residency ask_mincore(int descriptor, const Pages& pages) {
+  if (!usable().mincore) return Residency::kUnknown;
   void* mapped =
       ::mmap(nullptr, pages.size, PROT_READ, MAP_SHARED, descriptor, static_cast<off_t>(pages.position));
   if (mapped == MAP_FAILED) return Residency::kUnknown;
@@ -75,7 +89,17 @@ Residency ask_mincore(int descriptor, const Pages& pages) {
   return all ? Residency::kCached : Residency::kNotCached;
 }
 
-// Pages also count as cached while the kernel's readahead still waits for them.
+Residency ask_kernel(int descriptor, const Pages& pages) {
+  Cachestat result;
+  // On overlayfs, cachestat never sees a page.
+  if (!usable().cachestat || cachestat(descriptor, {pages.position, pages.size}, result) != 0 ||
+      result.cached_pages == 0)
+    return ask_mincore(descriptor, pages);
+  return result.cached_pages == pages.count ? Residency::kCached : Residency::kNotCached;
+}
+
+// cachestat also counts pages that the kernel's readahead still waits for, and mincore counts all pages of a
+// file that the process may not write.
 bool is_read(int descriptor, uint64_t position) {
   char byte;
   const iovec piece{&byte, 1};
@@ -84,15 +108,12 @@ bool is_read(int descriptor, uint64_t position) {
 
 }  // namespace
 
-void probe_page_cache() { has_cachestat(); }
+void probe_page_cache() { usable(); }
 
 Residency residency_of(int descriptor, uint64_t position, uint64_t size) {
-  const Pages pages = pages_of(position, size);
-  if (!has_cachestat()) return ask_mincore(descriptor, pages);
-  Cachestat result;
-  if (cachestat(descriptor, {pages.position, pages.size}, result) != 0) return Residency::kUnknown;
-  const bool all = result.cached_pages == pages.count && is_read(descriptor, position) &&
-                   is_read(descriptor, position + size - 1);
+  const Residency said = ask_kernel(descriptor, pages_of(position, size));
+  if (said != Residency::kCached) return said;
+  const bool all = is_read(descriptor, position) && is_read(descriptor, position + size - 1);
   return all ? Residency::kCached : Residency::kNotCached;
 }
 

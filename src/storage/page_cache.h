@@ -4,7 +4,7 @@
 
 namespace tributary::storage {
 
-// Finds out how to ask. Call it once before other threads run; it starts a child process.
+// Finds out how to ask. Call it once before other threads run; it starts child processes.
 void probe_page_cache();
 Residency residency_of(int descriptor, uint64_t position, uint64_t size);
 // Includes the whole first page, but not the last one if the range ends inside it.
