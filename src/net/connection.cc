@@ -44,6 +44,12 @@ ssize_t receive(int socket, std::span<iovec> pieces) {
   return ::recvmsg(socket, &message, MSG_DONTWAIT);
 }
 
+// The last close of a deleted segment frees its blocks, which can take long.
+void release(FilePart& part, WorkerPool& disk_pool) {
+  auto file = std::move(part.file);
+  if (file.use_count() == 1) post(disk_pool, [file = std::move(file)] {});
+}
+
 }  // namespace
 
 Connection::Connection(IoThread& thread, Descriptor socket, const boost::asio::ip::tcp::endpoint& peer,
@@ -83,6 +89,9 @@ void Connection::close(std::string_view why) {
   if (is_linked()) unlink();
   for (Slot& slot : std::exchange(slots_, {})) {
     if (slot.cancel) slot.cancel();
+  }
+  for (Unsent& unsent : outbox_) {
+    for (FilePart& part : unsent.answer->files) release(part, thread_.net_context().disk_pool);
   }
   outbox_.clear();
   partial_.reset();
@@ -409,12 +418,12 @@ bool Connection::send_from_file() {
   FilePart& part = unsent.answer->files[unsent.files_sent];
   const size_t left = unsent.pieces.front().size();
   const size_t size = std::min(left, kFileWindow);
-  if (!std::exchange(read_ahead_, false) &&
+  const int64_t begun_ns = thread_.now_ns();
+  if (!std::exchange(read_ahead_, false) && begun_ns >= part.cached_until_ns &&
       part.file->residency(part.position, size) != storage::Residency::kCached) {
     read_ahead(part, size);
     return false;
   }
-  const int64_t begun_ns = thread_.now_ns();
   const Result<size_t> sent = part.file->send_to(socket_.get(), part.position, size);
   if (thread_.now_ns() - begun_ns > kStallNs) thread_.net_probe().sendfile_stalls.add_unshared();
   if (!sent) {
@@ -428,7 +437,7 @@ bool Connection::send_from_file() {
   thread_.net_probe().sendfile_bytes.add_unshared(*sent);
   part.position += *sent;
   if (*sent == left) {
-    part.file.reset();
+    release(part, thread_.net_context().disk_pool);
     ++unsent.files_sent;
   }
   forget_sent(*sent);

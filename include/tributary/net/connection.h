@@ -26,6 +26,7 @@ class IoThread;
 struct FilePart {
   std::shared_ptr<const storage::File> file;
   uint64_t position = 0;
+  int64_t cached_until_ns = 0;  // it was just seen in the page cache, so nobody asks again until then
 };
 
 // An encoded response with its length prefix. `owners` keep data alive that the writer only refers to.

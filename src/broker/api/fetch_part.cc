@@ -15,6 +15,7 @@ using wire::ErrorCode;
 
 namespace {
 constexpr size_t kSlabSize = 64 * 1024;
+constexpr int64_t kStillCachedNs = 1'000'000;
 
 // Consumers stop if they get CORRUPT_MESSAGE. A file that was deleted or cannot be opened does not mean that
 // the records are corrupt, so they get an error after which they retry.
@@ -212,6 +213,7 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
   }
   if (size && !filter_) {
     const auto taken = take_records(item, *plan, *size, ReadMode::kCached);
+    if (item.file.file) item.file.cached_until_ns = here.now_ns() + kStillCachedNs;
     if (taken) return note_sent(here, partition, *taken);
     if (taken.error().code != Errc::kWouldBlock) {
       item.answer.error_code = code_of(taken.error());

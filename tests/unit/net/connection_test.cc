@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 
+#include <future>
+#include <optional>
 #include <thread>
 
 #include "tributary/net/io_thread.h"
@@ -13,7 +15,7 @@ namespace {
 
 constexpr size_t kPartSize = 1000;
 
-// Answers every request with a part of `file`.
+// Answers one request with a part of `file`.
 class FileServer final : public IoThread {
  public:
   FileServer(NetContext& context, std::shared_ptr<const storage::File> file)
@@ -26,18 +28,18 @@ class FileServer final : public IoThread {
     Outgoing answer;
     answer.writer.write_int32(kPartSize);
     answer.writer.write_raw_by_reference(wire::bytes_to_add(kPartSize));
-    answer.files.push_back({file_, 0});
+    answer.files.push_back({std::move(file_), 0});
     connection->complete(sequence, std::move(answer));
   }
 
  private:
   void end_turn() override { flush_connections(); }
 
-  const std::shared_ptr<const storage::File> file_;
+  std::shared_ptr<const storage::File> file_;
 };
 
 // Lies on a bad sector: who sends it waits for the disk.
-class UnreadableFile final : public storage::File {
+class UnreadableFile : public storage::File {
  public:
   Result<size_t> read_at(uint64_t, MutableBytes, storage::ReadMode) const override {
     return fail(Errc::kIo, "bad sector");
@@ -54,29 +56,59 @@ class UnreadableFile final : public storage::File {
   }
 };
 
-TEST(ConnectionTest, FileThatCannotBeRead_ClosesItWithoutSending) {
-  const SystemClock clock;
-  NetContext context(clock, {}, 1 << 20, 1);
-  const BoundListener listener;
-  FileServer server(context, std::make_shared<UnreadableFile>());
-  ASSERT_TRUE(server.open());
-  int ends[2];
-  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
-  const Descriptor client(ends[1]);
-  auto place = context.connection_counts.take({}, 1, 1);
-  server.adopt(Descriptor(ends[0]), {}, listener, std::move(*place));
-  std::thread running([&server] { server.loop().run(); });
+// Sending it takes longer than the page cache would. It notes the thread that closes it.
+class SlowFile final : public UnreadableFile {
+ public:
+  SlowFile(ManualClock& clock, std::promise<std::thread::id>& closer) : clock_(clock), closer_(closer) {}
+  ~SlowFile() override { closer_.set_value(std::this_thread::get_id()); }
+  storage::Residency residency(uint64_t, uint64_t) const override { return storage::Residency::kCached; }
+  Result<size_t> send_to(int socket, uint64_t, size_t size) const override {
+    clock_.advance_ms(20);
+    return static_cast<size_t>(::send(socket, std::string(size, 'x').data(), size, 0));
+  }
 
-  const uint8_t request[8] = {0, 0, 0, 4};
-  EXPECT_EQ(::send(client.get(), request, sizeof request, 0), 8);
-  uint8_t bytes[kPartSize];
-  ssize_t received = 0, last = 0;
-  while ((last = ::recv(client.get(), bytes, sizeof bytes, 0)) > 0) received += last;
-  EXPECT_EQ(last, 0) << "the server has closed the connection";
-  EXPECT_EQ(received, 4) << "only the length";
-  server.post([&server] { server.loop().stop(); });
-  running.join();
-  context.disk_pool.drop_handlers();
+ private:
+  ManualClock& clock_;
+  std::promise<std::thread::id>& closer_;
+};
+
+class ConnectionTest : public testing::Test {
+ protected:
+  // Sends one request. Returns the number of bytes until the response or the connection ends.
+  ssize_t ask_for(std::shared_ptr<const storage::File> file) {
+    server_.emplace(context_, std::move(file));
+    int ends[2];
+    if (!server_->open() || ::socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0) return -1;
+    const Descriptor client(ends[1]);
+    server_->adopt(Descriptor(ends[0]), {}, listener_, std::move(*context_.connection_counts.take({}, 1, 1)));
+    running_ = std::thread([this] { server_->loop().run(); });
+    const uint8_t request[8] = {0, 0, 0, 4};
+    EXPECT_EQ(::send(client.get(), request, sizeof request, 0), 8);
+    uint8_t bytes[4 + kPartSize];
+    return ::recv(client.get(), bytes, sizeof bytes, MSG_WAITALL);
+  }
+  void TearDown() override {
+    server_->post([this] { server_->loop().stop(); });
+    running_.join();
+    context_.disk_pool.drop_handlers();
+  }
+
+  ManualClock clock_;
+  std::promise<std::thread::id> closer_;
+  NetContext context_{clock_, {}, 1 << 20, 1};
+  const BoundListener listener_{};
+  std::optional<FileServer> server_;
+  std::thread running_;
+};
+
+TEST_F(ConnectionTest, FileThatCannotBeRead_ClosesItWithoutSending) {
+  EXPECT_EQ(ask_for(std::make_shared<UnreadableFile>()), 4) << "only the length";
+}
+
+TEST_F(ConnectionTest, FileThatIsSlow_CountsAsAStallAndIsClosedByAnotherThread) {
+  EXPECT_EQ(ask_for(std::make_shared<SlowFile>(clock_, closer_)), 4 + kPartSize);
+  EXPECT_NE(closer_.get_future().get(), running_.get_id());
+  EXPECT_EQ(server_->net_probe().sendfile_stalls.value(), 1u);
 }
 
 }  // namespace

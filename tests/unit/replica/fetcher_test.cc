@@ -200,6 +200,25 @@ TEST_F(FetcherTest, Records_AreAppendedAsTheyAreAndTheHighWatermarkFollows) {
   EXPECT_EQ(own.log->latest_epoch(), LeaderEpoch{3});
 }
 
+TEST_F(FetcherTest, BatchWithAWrongChecksum_IsReportedAndFetchedAgain) {
+  Replica leader("l"), own("f");
+  leader.append(LeaderEpoch{3}, "value");
+  FollowerState follower(*own.log, LeaderEpoch{3}, 0);
+  Fetcher fetcher = make();
+  fetcher.add(key_, follower);
+  const auto request = fetcher.next(now_);
+  ASSERT_NE(asked_in(request), nullptr);
+  FetchAnswer damaged(*leader.log, LeaderEpoch{3}, *asked_in(request), 1);
+  damaged.records.at(damaged.records.size() - 2) ^= 1;
+  const auto tasks = fetcher.on_answer(damaged.response, now_);
+  ASSERT_EQ(tasks.size(), 1u);
+  EXPECT_EQ(tasks[0].action.kind, Kind::kBackOff);
+  EXPECT_FALSE(tasks[0].action.why.empty());
+  EXPECT_EQ(own.log->end_offset(), 0);
+  EXPECT_GT(catch_up(fetcher, follower, *leader.log, LeaderEpoch{3}), 0);
+  EXPECT_EQ(own.content(), leader.content());
+}
+
 // The leader takes the high watermark in it for known, and a cut log does not have all below.
 TEST_F(FetcherTest, DivergingAnswer_ANewSessionHearsOfTheHighWatermark) {
   Replica leader("l"), own("f");
