@@ -86,6 +86,12 @@ archive: build    ## records archived in a real object store while brokers and t
 	@tests/interop/archive-replicas
 	@tests/interop/archive-idle
 
+hourly: build    ## hourly files read by Java's Avro, Apache Arrow and DuckDB, and written into Apache Hadoop
+	@.ci/install store
+	@tests/interop/avro-java
+	@tests/interop/parquet
+	@tests/interop/hdfs
+
 archive-demo: programs    ## what the archive is good for, shown with real records and a real object store: backup, old records, replay, restore, hourly files
 	@.ci/install store
 	@tests/interop/archive-demo
@@ -120,6 +126,10 @@ bench: build    ## this broker and Apache Kafka in turns; ROWS and PAIRS choose 
 checks: build    ## the clients' own suites that lie beside this tree, as far as tests/interop/allow lists them
 	@.ci/checks --all
 
+tiered: build    ## the scenario of every client family, with topics whose records are only in a real object store
+	@.ci/install store
+	@CLUSTER=$(CURDIR)/tests/interop/tiered-cluster .ci/checks --all --report build/checks-tiered matrix
+
 lint: tools    ## structure, format, new scripts and, for files that differ from main, clang-tidy
 	@.ci/lint
 
@@ -132,4 +142,4 @@ tools:
 clean:    ## remove the builds; data stays
 	rm -rf build
 
-.PHONY: help run programs cluster demo install package build test asan tsan races interop links wan upgrade mixed archive archive-demo transactions fault disks compaction fuzz sim planted bench checks lint format tools clean
+.PHONY: help run programs cluster demo install package build test asan tsan races interop links wan upgrade mixed archive hourly archive-demo transactions fault disks compaction fuzz sim planted bench checks tiered lint format tools clean
