@@ -71,5 +71,10 @@ def forget_pages(directory, topic):
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
+def yield_cpu() -> None:
+    """Others need not wait for this thread and the processes that it starts, as if those ran on another machine."""
+    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+
+
 def flush_disks():
     os.sync()  # so that one broker's dirty pages are not written out during the other's measurement

@@ -64,11 +64,12 @@ def beside_old_records(broker: Broker) -> dict:
                    depth=5)
     live = {"partitions": 4, "connections": 5, "rate": 2000, "consumers": 2}
     warm_up(broker, "tail", 100_000, **live)
-    alone = broker.loadgen("tail", topic="live", create=1, seconds=seconds, **live)
     machine.flush_disks()
+    alone = broker.loadgen("tail", topic="live", create=1, seconds=seconds, **live)
     over = threading.Event()
 
     def read_again_and_again() -> int:
+        machine.yield_cpu()
         rounds = 0
         while not over.is_set():
             machine.forget_pages(broker.directory, "old")
