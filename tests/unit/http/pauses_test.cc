@@ -5,10 +5,8 @@
 namespace tributary::http {
 namespace {
 
-using std::chrono::steady_clock;
-
 TEST(Pauses, AttemptThatTheDeadlineCutsShort_LeavesTheEarlierCause) {
-  Pauses pauses(steady_clock::now(), nullptr);
+  Pauses pauses(Deadline::min(), nullptr);
   EXPECT_FALSE(pauses.wait_after({Errc::kIo, "503 SlowDown"}));
   EXPECT_FALSE(pauses.wait_after({Errc::kIo, "no answer in time"}));
   EXPECT_EQ(pauses.cause().message, "503 SlowDown");
@@ -16,7 +14,7 @@ TEST(Pauses, AttemptThatTheDeadlineCutsShort_LeavesTheEarlierCause) {
 
 TEST(Pauses, AttemptThatFailsInTime_IsTheCause) {
   const std::atomic<bool> cancelled = true;  // so it does not sleep
-  Pauses pauses(steady_clock::now() + std::chrono::hours(1), &cancelled);
+  Pauses pauses(Deadline::max(), &cancelled);
   EXPECT_TRUE(pauses.wait_after({Errc::kIo, "503 SlowDown"}));
   EXPECT_TRUE(pauses.wait_after({Errc::kIo, "connection refused"}));
   EXPECT_EQ(pauses.cause().message, "connection refused");
