@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "shard/api.h"
+#include "shard/health_problems.h"
 #include "tributary/base/uuid.h"
 #include "tributary/config/values.h"
 #include "tributary/net/net_context.h"
@@ -45,6 +46,7 @@ struct ShardContext : net::NetContext {
   // The control thread, which runs the controller and may block on its disk.
   net::EventLoop control;
   net::RateLimit storage_log;
+  HealthProblems problems;
 
   explicit ShardContext(const ContextOptions& options);
   ~ShardContext();
