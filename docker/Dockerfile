@@ -1,6 +1,6 @@
 # tributaryd and tributary on Debian 12, from a build on Debian 12. In the root of the tree, after `make build`:
-#   docker build -f docker/Dockerfile -t tributary:0.1.0 .        (or buildah bud, with the same arguments)
-#   docker run -p 9092:9092 -p 9644:9644 -v tributary:/var/lib/tributary tributary:0.1.0
+#   docker build -f docker/Dockerfile -t tributary:0.2.0 .        (or buildah bud, with the same arguments)
+#   docker run -p 9092:9092 -p 9644:9644 -v tributary:/var/lib/tributary tributary:0.2.0
 # Clients on other machines need its address: add -e HOST=ADDRESS.
 FROM docker.io/library/debian:bookworm-slim AS stripped
 RUN apt-get update && apt-get install -y --no-install-recommends binutils
