@@ -10,13 +10,9 @@
 #include "api/broker_context.h"
 #include "api/fetch_session.h"
 #include "api/producer_ids.h"
-#include "archive/archive_cache.h"
-#include "archive/archive_retention.h"
-#include "archive/archive_state.h"
+#include "archive/archive_services.h"
 #include "archive/archived_producers.h"
-#include "archive/archiver.h"
-#include "archive/hour_marker.h"
-#include "archive/hourly_writer.h"
+#include "archive/shard_archive.h"
 #include "cluster/catch_up.h"
 #include "cluster/cluster_membership.h"
 #include "cluster/controller_access.h"
@@ -162,7 +158,6 @@ struct Broker::Impl {
   Result<NodeIdentity> find_cluster(const std::string& metadata_path, const NodeIdentity& configured);
   std::vector<Endpoint> controller_endpoints() const;
   Status start_acceptors(bool for_controllers);
-  Status open_archive(const BrokerOptions& options);
   Result<control::ImagePtr> first_image();
   void hand_over_quorum();
   void run_threads();
@@ -186,6 +181,7 @@ struct Broker::Impl {
   BoundedFileSystem fs;  // the same, for all that is kept open
   BrokerContext context;
   CatchUp catch_up{context};
+  ArchiveServices archive_services{context, values};
   config::Listeners listeners;
   NodeDirectories directories;
   std::vector<std::unique_ptr<net::Acceptor>> acceptors;
@@ -194,7 +190,6 @@ struct Broker::Impl {
   std::unique_ptr<ClusterMembership> membership;
   std::vector<std::shared_ptr<boost::asio::steady_timer>> timers;
   int64_t broker_epoch = -1;
-  std::atomic<bool> archive_cancelled{false};
   bool stopped = false;
 };
 
@@ -434,24 +429,6 @@ Status Broker::Impl::open_membership() {
   return membership->open(std::move(options), std::move(source));
 }
 
-Status Broker::Impl::open_archive(const BrokerOptions& options) {
-  if (!options.open_archive) return {};
-  ArchiveCacheOptions cache{state_directory(values) + "/archive",
-                            static_cast<uint64_t>(values.get_long("tributary.archive.cache.bytes")),
-                            static_cast<size_t>(values.get_int("remote.log.reader.threads"))};
-  context.archive_store = options.open_archive(archive_cancelled);
-  context.archive_cache = std::make_unique<ArchiveCache>(std::move(cache), *context.archive_store);
-  context.archive_state = std::make_unique<ArchiveState>(context);
-  context.archiver = std::make_unique<Archiver>(context, *context.archive_store);
-  if (options.open_hourly_store)
-    context.hourly_store = options.open_hourly_store(context.node_id, archive_cancelled);
-  context.hourly_writer = std::make_unique<HourlyWriter>(context);
-  context.hour_marker = std::make_unique<HourMarker>(context);
-  context.archive_retention = std::make_unique<ArchiveRetention>(context, values);
-  TRIBUTARY_TRY(context.hourly_writer->open(values));
-  return context.archive_cache->open();
-}
-
 Result<control::ImagePtr> Broker::Impl::first_image() {
   if (membership) return membership->join();
   return context.controller->image();
@@ -578,7 +555,7 @@ Status Broker::start() {
   impl.context.scrubber = std::make_unique<LogScrubber>(impl.context);
   impl.context.replica_moves = std::make_unique<ReplicaMoves>(impl.context);
   impl.context.links = std::make_unique<Links>(impl.context);
-  TRIBUTARY_TRY(impl.open_archive(options_));
+  TRIBUTARY_TRY(impl.archive_services.open(options_, state_directory(impl.values) + "/archive"));
   impl.run_threads();
   impl.run_control();
   TRIBUTARY_TRY(impl.start_acceptors(true));
@@ -596,13 +573,7 @@ Status Broker::start() {
   }
   TRIBUTARY_TRY(impl.context.cleaner->start());
   impl.context.scrubber->start(impl.context.values->get_long(kScrubRate));
-  if (impl.context.archiver) {
-    impl.context.archiver->start(impl.values.get_int("remote.log.manager.copier.thread.pool.size"));
-    impl.context.hourly_writer->start(impl.values.get_int("tributary.archive.hourly.threads"));
-    impl.context.hour_marker->start();
-    impl.context.archive_state->start();
-    impl.context.archive_retention->start();
-  }
+  impl.archive_services.start();
   impl.follow_metadata();
   impl.context.log_dir_failures->start();
   net::post(impl.context.control, [&impl] { impl.schedule_upkeep(); });
@@ -630,15 +601,7 @@ Status Broker::stop() {
   if (impl.context.quorum_node != nullptr && served) impl.hand_over_quorum();
   for (auto& acceptor : impl.acceptors) acceptor->stop();
   if (impl.context.scrubber) impl.context.scrubber->stop();
-  impl.archive_cancelled = true;
-  if (impl.context.archiver) {
-    impl.context.archiver->stop();
-    impl.context.hourly_writer->stop();
-    impl.context.hour_marker->stop();
-    impl.context.archive_state->stop();
-    impl.context.archive_retention->stop();
-    impl.context.archive_cache->stop();
-  }
+  impl.archive_services.stop();
   impl.context.control.stop();
   if (impl.control_thread.joinable()) impl.control_thread.join();
   impl.context.links.reset();

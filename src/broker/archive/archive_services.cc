@@ -1,0 +1,50 @@
+#include "archive/archive_services.h"
+
+#include "archive/archive_cache.h"
+#include "archive/archive_retention.h"
+#include "archive/archive_state.h"
+#include "archive/archiver.h"
+#include "archive/hour_marker.h"
+#include "archive/hourly_writer.h"
+
+namespace tributary::broker {
+
+Status ArchiveServices::open(const BrokerOptions& options, std::string cache_directory) {
+  if (!options.open_archive) return {};
+  ArchiveCacheOptions cache{std::move(cache_directory),
+                            static_cast<uint64_t>(values_.get_long("tributary.archive.cache.bytes")),
+                            static_cast<size_t>(values_.get_int("remote.log.reader.threads"))};
+  context_.archive_store = options.open_archive(cancelled_);
+  context_.archive_cache = std::make_unique<ArchiveCache>(std::move(cache), *context_.archive_store);
+  context_.archive_state = std::make_unique<ArchiveState>(context_);
+  context_.archiver = std::make_unique<Archiver>(context_, *context_.archive_store);
+  if (options.open_hourly_store)
+    context_.hourly_store = options.open_hourly_store(context_.node_id, cancelled_);
+  context_.hourly_writer = std::make_unique<HourlyWriter>(context_);
+  context_.hour_marker = std::make_unique<HourMarker>(context_);
+  context_.archive_retention = std::make_unique<ArchiveRetention>(context_, values_);
+  TRIBUTARY_TRY(context_.hourly_writer->open(values_));
+  return context_.archive_cache->open();
+}
+
+void ArchiveServices::start() {
+  if (!context_.archiver) return;
+  context_.archiver->start(values_.get_int("remote.log.manager.copier.thread.pool.size"));
+  context_.hourly_writer->start(values_.get_int("tributary.archive.hourly.threads"));
+  context_.hour_marker->start();
+  context_.archive_state->start();
+  context_.archive_retention->start();
+}
+
+void ArchiveServices::stop() {
+  cancelled_ = true;
+  if (!context_.archiver) return;
+  context_.archiver->stop();
+  context_.hourly_writer->stop();
+  context_.hour_marker->stop();
+  context_.archive_state->stop();
+  context_.archive_retention->stop();
+  context_.archive_cache->stop();
+}
+
+}  // namespace tributary::broker
