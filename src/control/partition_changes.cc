@@ -25,12 +25,14 @@ bool contains_all(const Nodes& nodes, const Nodes& wanted) {
   return std::ranges::all_of(wanted, [&](NodeId node) { return contains(nodes, node); });
 }
 
-// The replicas to remove stay until all other replicas are in sync.
+// The replicas to remove stay until the new ones are in sync, so the ISR does not shrink. If the partition
+// will have fewer replicas than before, all that remain must be in sync.
 void complete_reassignment(PartitionImage& next) {
   if (next.adding_replicas.empty() && next.removing_replicas.empty()) return;
   Nodes isr = without(next.isr, next.removing_replicas);
   Nodes replicas = without(next.replicas, next.removing_replicas);
-  if (isr.empty() || replicas.empty() || !contains_all(isr, replicas)) return;
+  const bool shrinks = next.adding_replicas.size() < next.removing_replicas.size();
+  if (isr.empty() || !contains_all(isr, shrinks ? replicas : next.adding_replicas)) return;
   std::vector<Uuid> directories;
   for (size_t i = 0; i < next.replicas.size() && i < next.directories.size(); ++i) {
     if (!contains(next.removing_replicas, next.replicas[i])) directories.push_back(next.directories[i]);

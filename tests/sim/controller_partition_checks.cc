@@ -34,13 +34,17 @@ size_t min_isr(const Image& image, const TopicImage& topic, const PartitionImage
   return std::min(configured, partition.replicas.size());
 }
 
-// One change drops a replica, other than by cancelling a move, though not all that stay are in sync.
+// One change drops a replica, other than by cancelling a move, though a new one is not in sync. If fewer
+// replicas stay than there were, all of them must be in sync.
 bool drops_replica_early(const PartitionImage& before, const PartitionImage& after) {
-  const auto is_dropped = [&](NodeId node) {
-    return !contains(after.replicas, node) && !contains(before.adding_replicas, node);
+  const auto is_old = [&](NodeId node) {
+    return contains(before.replicas, node) && !contains(before.adding_replicas, node);
   };
+  const bool fewer = after.replicas.size() < before.replicas.size() - before.adding_replicas.size();
+  const auto is_dropped = [&](NodeId node) { return is_old(node) && !contains(after.replicas, node); };
+  const auto is_missed = [&](NodeId node) { return (fewer || !is_old(node)) && !contains(after.isr, node); };
   return after.partition_epoch == before.partition_epoch + 1 &&
-         std::ranges::any_of(before.replicas, is_dropped) && !is_subset(after.replicas, after.isr);
+         std::ranges::any_of(before.replicas, is_dropped) && std::ranges::any_of(after.replicas, is_missed);
 }
 
 }  // namespace

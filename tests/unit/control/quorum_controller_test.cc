@@ -537,6 +537,17 @@ TEST_F(QuorumControllerTest, Reassignment_EndsWhenTheNewReplicasAreInSync) {
             (std::vector<Uuid>{directory_of(4), directory_of(2), directory_of(3)}));
 }
 
+TEST_F(QuorumControllerTest, Reassignment_WaitsForAReplicaThatStaysOnlyIfThereWillBeFewer) {
+  start_brokers(4);
+  create("t");
+  controller_.expire_broker(NodeId{2}, epochs_[2], now());
+  ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", {{1, 2, 4}}));
+  altered(alter(1, "t", {1, 3, 4}));
+  EXPECT_EQ(partition("t").replicas, nodes({1, 2, 4}));
+  ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", {{1, 2}}));
+  EXPECT_EQ(partition("t").removing_replicas, nodes({4}));
+}
+
 TEST_F(QuorumControllerTest, CancelledReassignment_GoesBack) {
   start_brokers(4);
   create("t");
