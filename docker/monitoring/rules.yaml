@@ -177,6 +177,21 @@ groups:
           description: >-
             The controllers lose each other, or one of them hangs. Their logs say who gave up and why: look at the network,
             and at disks that are slow to sync
+      # A node without problems has no such metric, and counts as 0.
+      - alert: NodeUnhealthy
+        expr: (tributary_health_problems{severity="unhealthy"} or 0 * tributary_node_info) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} has {{ $value }} problems of the kind {{ $labels.kind }}"
+          description: "Stop no other node. tributary cluster health and the node's log name the cause and the next step"
+      - alert: NodeNeedsAttention
+        expr: (tributary_health_problems{severity="warning"} or 0 * tributary_node_info) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} has {{ $value }} warnings of the kind {{ $labels.kind }}"
+          description: "Clients are served. tributary cluster health and the node's log name the cause and the next step"
       - alert: BrokersOffline
         expr: >-
           max by (region, cluster) (kafka_controller_kafkacontroller_fencedbrokercount

@@ -18,6 +18,7 @@
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
 #include "replication/shard_replicas.h"
+#include "shard/health_report.h"
 #include "shard/shard.h"
 #include "tributary/admin/prometheus.h"
 
@@ -463,6 +464,7 @@ std::string render_broker_metrics(BrokerContext& context, const BoundedFileSyste
     sink.gauge("kafka_server_kafkaserver_brokerstate",
                "State of the broker as in Apache Kafka; 3 means running.", {}, state_number(state));
     admin::collect_process(sink);
+    collect_health(sink, context.problems);
     show_requests(sink, context);
     show_network(sink, context);
     show_storage(sink, context);

@@ -8,6 +8,15 @@ void add_id(CLI::App& command, const std::string& name, int32_t& id, const std::
   command.add_option(name, id, description)->type_name("ID")->check(at_least(0))->required();
 }
 
+void add_can_stop(CLI::App& broker, Session& session) {
+  CLI::App& command = *broker.add_subcommand(
+      "can-stop", "Say whether a broker can stop now, or which partitions and voters would suffer");
+  auto& options = bind(command, session, broker_can_stop);
+  add_id(command, "broker", options.broker, "Broker, or node that is only a controller");
+  command.add_option("-w,--wait", options.wait, "Wait up to this long for a yes, such as 30s or 5m")
+      ->type_name("DURATION");
+}
+
 void add_drains(CLI::App& broker, Session& session) {
   CLI::App& drain = *broker.add_subcommand(
       "drain", "Let other brokers lead all partitions, and place no new replicas on this broker");
@@ -43,6 +52,7 @@ void add_broker_commands(CLI::App& program, Session& session) {
   broker.require_subcommand(1);
   bind(*broker.add_subcommand("list", "List all brokers, also those that are not running"), session,
        broker_list);
+  add_can_stop(broker, session);
   add_drains(broker, session);
   add_moves(broker, session);
 }

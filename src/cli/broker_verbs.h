@@ -9,6 +9,13 @@ namespace tributary::cli {
 struct BrokerListOptions {};
 Status broker_list(Session& session, const BrokerListOptions& options);
 
+struct BrokerCanStopOptions {
+  int32_t broker = -1;  // or a node that is only a controller
+  std::string wait;     // how long it may take until the answer is yes
+};
+// Fails the run (exit code 1) if partitions or the quorum would suffer without this broker.
+Status broker_can_stop(Session& session, const BrokerCanStopOptions& options);
+
 struct BrokerDrainOptions {
   int32_t broker = -1;
 };

@@ -33,12 +33,16 @@ Result<std::vector<RegisteredBroker>> registered_brokers(Cluster& cluster, const
   return list;
 }
 
+bool is_drained(Cluster& cluster, int32_t broker) {
+  const auto cordoned =
+      read_config(cluster, {ConfigResource::Type::kBroker, std::to_string(broker)}, kCordonedDirs);
+  return cordoned && *cordoned == "*";
+}
+
 std::vector<int32_t> drained_brokers(Cluster& cluster, const Metadata& metadata) {
   std::vector<int32_t> drained;
   for (const BrokerInfo& broker : metadata.brokers) {
-    const ConfigResource resource{ConfigResource::Type::kBroker, std::to_string(broker.id)};
-    const auto cordoned = read_config(cluster, resource, kCordonedDirs);
-    if (cordoned && *cordoned == "*") drained.push_back(broker.id);
+    if (is_drained(cluster, broker.id)) drained.push_back(broker.id);
   }
   return drained;
 }

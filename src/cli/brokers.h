@@ -14,6 +14,7 @@ inline constexpr const char* kCordonedDirs = "cordoned.log.dirs";
 // By id. Servers without DescribeCluster still name offline brokers as replicas.
 Result<std::vector<RegisteredBroker>> registered_brokers(Cluster& cluster, const Metadata& metadata);
 
+bool is_drained(Cluster& cluster, int32_t broker);
 // Returns those that `broker drain` has drained.
 std::vector<int32_t> drained_brokers(Cluster& cluster, const Metadata& metadata);
 

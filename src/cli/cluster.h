@@ -71,6 +71,10 @@ class Cluster {
   Cluster with_timeout(std::chrono::milliseconds at_most) const {
     return Cluster(ClusterOptions{options_.bootstrap, std::min(at_most, options_.timeout), options_.trace});
   }
+  // Returns another one that asks this server first.
+  Cluster with_bootstrap(const Address& address) const {
+    return Cluster(ClusterOptions{{address}, options_.timeout, options_.trace});
+  }
   int32_t timeout_ms() const { return static_cast<int32_t>(options_.timeout.count()); }
   Deadline deadline() const { return std::chrono::steady_clock::now() + options_.timeout; }
   const std::vector<Address>& bootstrap() const { return options_.bootstrap; }

@@ -10,7 +10,8 @@ void add_cluster_commands(CLI::App& program, Session& session) {
             ->alias("metadata"),
        session, cluster_info);
   CLI::App& health = *cluster.add_subcommand(
-      "health", "Check that clients can read and write, that replicas are in sync and disks have room");
+      "health",
+      "Check that clients can read and write, replicas are in sync, voters work and disks have room");
   health
       .add_option("-w,--wait", bind(health, session, cluster_health).wait,
                   "Wait up to this long for the cluster to become healthy, such as 30s or 5m")

@@ -3,32 +3,22 @@
 
 #include <algorithm>
 
-#include "brokers.h"
 #include "cluster_verbs.h"
-#include "configs.h"
-#include "health.h"
-#include "quorum_facts.h"
-#include "tributary/base/parse_number.h"
+#include "problems.h"
+#include "text.h"
 #include "tributary/base/time_text.h"
-#include "tributary/wire/messages/list_groups.h"
+#include "wait_notes.h"
 
 namespace tributary::cli {
 namespace {
 
-constexpr const char* kMinIsr = "min.insync.replicas";
-// Without an active controller brokers answer late. An election takes less than this.
-constexpr std::chrono::seconds kControllerPatience{5};
+constexpr size_t kMostPrintedProblems = 50;
 
-struct Health {
-  size_t alive = 0;  // brokers
-  std::vector<int32_t> offline_brokers;
-  std::vector<PartitionHealth> partitions;  // only those that are not healthy
-  Racks racks;
-  std::vector<LogDir> log_dirs;                   // all of them
-  std::vector<int32_t> failed_coordinators;       // brokers that cannot serve all their consumer groups
-  std::map<int32_t, std::string> silent_brokers;  // did not tell about themselves, and why
-  std::optional<int32_t> controller;              // the active one, if it is known
-  std::string controller_fault;                   // why none is known to be active; empty if all is well
+struct Health : Survey {
+  std::vector<int32_t> offline_brokers = {};
+  std::vector<PartitionHealth> partitions = {};  // only those that are not healthy
+  Racks racks = {};
+  std::vector<Problem> problems = {};
 
   size_t count(PartitionState state) const {
     return static_cast<size_t>(std::ranges::count(partitions, state, &PartitionHealth::state));
@@ -37,61 +27,13 @@ struct Health {
   size_t offline() const { return static_cast<size_t>(std::ranges::count(log_dirs, false, &LogDir::online)); }
 };
 
-Result<MinInsyncReplicas> min_insync_replicas(Session& session, const Metadata& metadata) {
-  std::vector<ConfigResource> topics;
-  topics.reserve(metadata.topics.size());
-  for (const TopicInfo& topic : metadata.topics) topics.push_back({ConfigResource::Type::kTopic, topic.name});
-  if (topics.empty()) return MinInsyncReplicas();
-  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, topics, {kMinIsr}));
-  MinInsyncReplicas needed;
-  for (size_t i = 0; i < topics.size(); ++i) {
-    for (const ConfigEntry& entry : lists[i])
-      if (entry.name == kMinIsr)
-        needed[topics[i].name] = parse_number<size_t>(entry.value.value_or("")).value_or(1);
-  }
-  return needed;
+std::string_view severity_of(const Problem& problem) {
+  return problem.is_unhealthy() ? "UNHEALTHY" : "WARNING";
 }
 
-Status add_log_dirs(Cluster& cluster, int32_t broker, Health& health) {
-  wire::DescribeLogDirsRequest request;
-  request.topics.emplace();  // asks for no partitions
-  TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeLogDirsResponse>(broker, request));
-  for (const auto& found : answer->results) health.log_dirs.push_back(to_log_dir(broker, found));
-  return {};
-}
-
-// Asks for groups that hardly exist, because only the error counts.
-Status add_coordinator(Cluster& cluster, int32_t broker, Health& health) {
-  wire::ListGroupsRequest request;
-  request.states_filter = {"Dead"};
-  request.types_filter = {"share"};
-  const auto answer = cluster.ask<wire::ListGroupsResponse>(broker, request);
-  if (!answer) return answer.error().code == Errc::kUnsupported ? Status{} : tl::unexpected(answer.error());
-  if ((*answer)->error_code != wire::ErrorCode::kNone) health.failed_coordinators.push_back(broker);
-  return {};
-}
-
-void add_brokers(Cluster& cluster, const Metadata& metadata, Health& health) {
-  for (const BrokerInfo& broker : metadata.brokers) {
-    Status told = add_log_dirs(cluster, broker.id, health);
-    if (told) told = add_coordinator(cluster, broker.id, health);
-    if (!told) health.silent_brokers[broker.id] = told.error().message;
-  }
-}
-
-Status add_controller(Cluster& cluster, Health& health) {
-  TRIBUTARY_ASSIGN(const bool served, cluster.serves(wire::ApiKey::kDescribeQuorum));
-  if (!served) return {};
-  Cluster impatient = cluster.with_timeout(kControllerPatience);
-  const auto quorum = ask_quorum(impatient);
-  if (quorum && quorum->log().leader_id >= 0) {
-    health.controller = quorum->log().leader_id;
-  } else if (quorum || quorum.error().code == Errc::kIo) {
-    health.controller_fault = quorum ? "the broker that was asked cannot reach one" : quorum.error().message;
-  } else if (quorum.error().code == Errc::kCancelled) {
-    return tl::unexpected(quorum.error());
-  }
-  return {};
+std::string text_of(const Problem& problem) {
+  return problem.node == kWholeCluster ? problem.text
+                                       : fmt::format("node {}: {}", problem.node, problem.text);
 }
 
 std::string_view state_of(const LogDir& log_dir) {
@@ -103,14 +45,25 @@ Json bytes_json(int64_t bytes) { return bytes < 0 ? Json(nullptr) : Json(bytes);
 
 Json to_json(const Health& health, bool healthy) {
   Json json = {{"healthy", healthy},
-               {"brokers", health.alive},
+               {"brokers", health.metadata.brokers.size()},
                {"controller", health.controller ? Json(*health.controller) : Json(nullptr)},
                {"partitions", Json::array()},
                {"offline_brokers", health.offline_brokers},
                {"failed_coordinators", health.failed_coordinators},
                {"lost_racks", health.racks.lost},
                {"spare_racks", health.racks.spare ? Json(*health.racks.spare) : Json(nullptr)},
-               {"log_dirs", Json::array()}};
+               {"log_dirs", Json::array()},
+               {"voters", Json::array()},
+               {"problems", Json::array()}};
+  for (const Voter& voter : health.voters)
+    json["voters"].push_back({{"id", voter.id}, {"working", voter.state == Voter::State::kWorking}});
+  for (const Problem& problem : health.problems) {
+    json["problems"].push_back({{"node", problem.node == kWholeCluster ? Json(nullptr) : Json(problem.node)},
+                                {"kind", problem.kind},
+                                {"severity", severity_of(problem)},
+                                {"subject", problem.subject.empty() ? Json(nullptr) : Json(problem.subject)},
+                                {"text", problem.text}});
+  }
   for (const PartitionHealth& partition : health.partitions) {
     json["partitions"].push_back({{"topic", partition.topic},
                                   {"partition", partition.partition},
@@ -126,13 +79,28 @@ Json to_json(const Health& health, bool healthy) {
   return json;
 }
 
+std::string working_voters(const Health& health) {
+  if (health.voters.empty()) return "-";
+  return fmt::format("{} of {}", std::ranges::count(health.voters, Voter::State::kWorking, &Voter::state),
+                     health.voters.size());
+}
+
+void print_problems(Output& out, const std::vector<Problem>& problems) {
+  if (!problems.empty()) out.print("\n");
+  const size_t printed = std::min(problems.size(), kMostPrintedProblems);
+  for (size_t i = 0; i < printed; ++i)
+    out.print(fmt::format("{:<9}  {}\n", severity_of(problems[i]), printable(text_of(problems[i]))));
+  if (printed < problems.size())
+    out.print(fmt::format("and {} more; --output json lists them\n", problems.size() - printed));
+}
+
 void print_tables(Output& out, const Health& health, bool healthy) {
   const auto list = [](const auto& items) {
     return items.empty() ? "-" : fmt::format("{}", fmt::join(items, ","));
   };
   const auto count = [&](PartitionState state) { return std::to_string(health.count(state)); };
   out.print(to_lines({{"HEALTHY", healthy ? "true" : "false"},
-                      {"BROKERS", std::to_string(health.alive)},
+                      {"BROKERS", std::to_string(health.metadata.brokers.size())},
                       {"CONTROLLER", health.controller ? std::to_string(*health.controller) : "-"},
                       {"OFFLINE-BROKERS", list(health.offline_brokers)},
                       {"FAILED-COORDINATORS", list(health.failed_coordinators)},
@@ -140,7 +108,8 @@ void print_tables(Output& out, const Health& health, bool healthy) {
                       {"SPARE-RACKS", health.racks.spare ? std::to_string(*health.racks.spare) : "-"},
                       {"LEADERLESS", count(PartitionState::kLeaderless)},
                       {"UNDER-MIN-ISR", count(PartitionState::kUnderMinIsr)},
-                      {"UNDER-REPLICATED", count(PartitionState::kUnderReplicated)}}));
+                      {"UNDER-REPLICATED", count(PartitionState::kUnderReplicated)},
+                      {"WORKING-VOTERS", working_voters(health)}}));
   if (!health.partitions.empty()) {
     out.print("\n");
     Table table({"TOPIC", "PARTITION", "STATE"});
@@ -173,21 +142,20 @@ std::string faults_of(const Health& health) {
   add(health.offline(), "offline log directories");
   add(health.failed_coordinators.size(), "brokers that cannot serve their consumer groups");
   add(health.count(PartitionState::kUnderReplicated), "under-replicated partitions");
+  const auto problems = static_cast<size_t>(std::ranges::count_if(health.problems, &Problem::is_unhealthy));
+  if (problems == 1) faults.push_back(text_of(health.problems.front()));
+  if (problems > 1)
+    faults.push_back(fmt::format("{} problems, such as: {}", problems, text_of(health.problems.front())));
   return fmt::format("{}", fmt::join(faults, ", "));
 }
 
 Result<Health> check(Session& session) {
-  Cluster& cluster = session.cluster();
-  TRIBUTARY_ASSIGN(const Metadata metadata, cluster.metadata(std::nullopt));
-  TRIBUTARY_ASSIGN(const MinInsyncReplicas needed, min_insync_replicas(session, metadata));
-  TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(cluster, metadata));
-  Health health;
-  health.alive = metadata.brokers.size();
-  health.partitions = check_partitions(metadata, needed);
-  health.racks = check_racks(metadata, brokers, needed);
-  add_brokers(cluster, metadata, health);
-  TRIBUTARY_TRY(add_controller(cluster, health));
-  for (const RegisteredBroker& broker : brokers) {
+  TRIBUTARY_ASSIGN(Survey survey, take_survey(session));
+  Health health{std::move(survey)};
+  health.partitions = check_partitions(health.metadata, health.needed);
+  health.racks = check_racks(health.metadata, health.brokers, health.needed);
+  health.problems = find_problems(health);
+  for (const RegisteredBroker& broker : health.brokers) {
     if (!broker.alive) health.offline_brokers.push_back(broker.id);
   }
   return health;
@@ -197,13 +165,21 @@ bool is_healthy(const Result<Health>& health) {
   return health && faults_of(*health).empty() && health->silent_brokers.empty();
 }
 
+std::string awaited(const Result<Health>& health) {
+  if (!health) return health.error().message;
+  if (health->silent_brokers.empty()) return faults_of(*health);
+  const auto& [broker, reason] = *health->silent_brokers.begin();
+  return fmt::format("broker {}: {}", broker, reason);
+}
+
 // Checks again until all is well. Brokers that start or stop meanwhile may be out of reach.
 Result<Health> wait_for_health(Session& session, std::chrono::milliseconds at_most) {
   const Deadline end = std::chrono::steady_clock::now() + at_most;
-  for (;;) {
+  for (WaitNotes notes(session.out);;) {
     auto health = check(session);
     const bool interrupted = !health && health.error().code == Errc::kCancelled;
     if (is_healthy(health) || interrupted || !Cluster::pause(end)) return health;
+    notes.say("waiting: " + awaited(health));
   }
 }
 
@@ -221,6 +197,7 @@ Status cluster_health(Session& session, const ClusterHealthOptions& options) {
     session.out.print_json(to_json(*health, healthy));
   } else {
     print_tables(session.out, *health, healthy);
+    print_problems(session.out, health->problems);
   }
   for (const auto& [broker, reason] : health->silent_brokers)
     session.out.failure(fmt::format("broker {}", broker), reason);

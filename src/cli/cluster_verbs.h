@@ -9,8 +9,8 @@ namespace tributary::cli {
 struct ClusterInfoOptions {};
 Status cluster_info(Session& session, const ClusterInfoOptions& options);
 
-// Fails the run (exit code 1) if a partition has no leader or a replica out of sync, or a log directory is
-// full or offline.
+// Fails the run (exit code 1) if a partition has no leader or a replica out of sync, a log directory is
+// full or offline, a voter does not work, or there is another problem that is more than a warning.
 struct ClusterHealthOptions {
   std::string wait;  // how long the cluster may take to become healthy
 };

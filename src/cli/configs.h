@@ -8,6 +8,8 @@
 
 namespace tributary::cli {
 
+inline constexpr std::string_view kDefaultReplicationFactor = "default.replication.factor";
+
 struct ConfigResource {
   enum class Type : int8_t { kTopic = 2, kBroker = 4 };
   Type type = Type::kTopic;

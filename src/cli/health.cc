@@ -6,18 +6,6 @@
 namespace tributary::cli {
 namespace {
 
-size_t needed_by(const TopicInfo& topic, const MinInsyncReplicas& needed) {
-  const auto found = needed.find(topic.name);
-  return found == needed.end() ? 1 : found->second;
-}
-
-PartitionState state_of(const PartitionInfo& partition, size_t needed) {
-  if (partition.leader < 0) return PartitionState::kLeaderless;
-  if (partition.isr.size() < std::min(needed, partition.replicas.size())) return PartitionState::kUnderMinIsr;
-  return partition.isr.size() < partition.replicas.size() ? PartitionState::kUnderReplicated
-                                                          : PartitionState::kHealthy;
-}
-
 // Returns how many racks the partition can lose if those with the most in-sync replicas fail first.
 int spare_racks(const PartitionInfo& partition, size_t needed, const std::map<int32_t, std::string>& racks) {
   std::map<std::string, size_t> in_sync;
@@ -59,6 +47,18 @@ std::string_view name_of(PartitionState state) {
 LogDir to_log_dir(int32_t broker, const wire::DescribeLogDirsResponse::DescribeLogDirsResult& result) {
   return {broker, std::string(result.log_dir), result.error_code == wire::ErrorCode::kNone,
           result.total_bytes, result.usable_bytes};
+}
+
+size_t needed_by(const TopicInfo& topic, const MinInsyncReplicas& needed) {
+  const auto found = needed.find(topic.name);
+  return found == needed.end() ? 1 : found->second;
+}
+
+PartitionState state_of(const PartitionInfo& partition, size_t needed) {
+  if (partition.leader < 0) return PartitionState::kLeaderless;
+  if (partition.isr.size() < std::min(needed, partition.replicas.size())) return PartitionState::kUnderMinIsr;
+  return partition.isr.size() < partition.replicas.size() ? PartitionState::kUnderReplicated
+                                                          : PartitionState::kHealthy;
 }
 
 std::vector<PartitionHealth> check_partitions(const Metadata& metadata, const MinInsyncReplicas& needed) {

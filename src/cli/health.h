@@ -28,6 +28,20 @@ struct PartitionHealth {
   PartitionState state = PartitionState::kHealthy;
 };
 
+enum class Severity { kWarning, kUnhealthy };
+
+inline constexpr int32_t kWholeCluster = -1;
+
+struct Problem {
+  int32_t node = kWholeCluster;
+  std::string kind;
+  Severity severity = Severity::kUnhealthy;
+  std::string text;          // the cause and the next step
+  std::string subject = {};  // such as a partition or a directory
+
+  bool is_unhealthy() const { return severity == Severity::kUnhealthy; }
+};
+
 struct RegisteredBroker {
   int32_t id = -1;
   std::string rack;  // empty: none
@@ -60,6 +74,8 @@ struct Racks {
 // Maps topics to their min.insync.replicas. A missing topic has 1.
 using MinInsyncReplicas = std::map<std::string, size_t, std::less<>>;
 
+size_t needed_by(const TopicInfo& topic, const MinInsyncReplicas& needed);
+PartitionState state_of(const PartitionInfo& partition, size_t needed);
 // Returns the partitions that are not healthy.
 std::vector<PartitionHealth> check_partitions(const Metadata& metadata, const MinInsyncReplicas& needed);
 Racks check_racks(const Metadata& metadata, const std::vector<RegisteredBroker>& brokers,

@@ -96,6 +96,7 @@ void read_options(Call& call, ReplayOptions& options) {
   call.take("dry_run", options.dry_run);
   options.counts_matches = false;  // it would hold up the admin port
 }
+void read_options(Call& call, BrokerCanStopOptions& options) { call.node(options.broker); }
 void read_options(Call& call, BrokerDrainOptions& options) { call.node(options.broker); }
 void read_options(Call& call, BrokerMoveOptions& options) {
   call.node(options.broker).take("dry_run", options.dry_run);
@@ -142,6 +143,7 @@ constexpr Route kRoutes[] = {
     {"GET", "/v1/cluster", run<cluster_info>},
     {"GET", "/v1/health", run<cluster_health>},
     {"GET", "/v1/brokers", run<broker_list>},
+    {"GET", "/v1/brokers/*/can-stop", run<broker_can_stop>},
     {"POST", "/v1/brokers/*/drain", run<broker_drain>},
     {"POST", "/v1/brokers/*/undrain", run<broker_undrain>},
     {"POST", "/v1/brokers/*/decommission", run<broker_decommission>},
@@ -196,15 +198,18 @@ ApiResponse refuse(unsigned status, const std::string& why) {
   return {status, json_text(Json{{"error", why}}) + "\n"};
 }
 
-// A cluster that is not healthy is an answer; any other part that fails is an error.
-Result<std::string> run_route(const std::string& brokers, const Route& route, Call& call) {
+// A cluster that is not healthy is an answer. So is a broker that cannot stop, but a script that looks only
+// at the status must not go on. Any other part that fails is an error.
+Result<ApiResponse> run_route(const std::string& brokers, const Route& route, Call& call) {
   Session session;
   session.options.brokers = brokers;
   session.options.output = "json";
   OutputCapture capture;
   TRIBUTARY_TRY(session.open());
   TRIBUTARY_TRY(route.run(session, call));
-  if (!session.out.failed() || route.run == run<cluster_health>) return std::move(capture.data);
+  if (!session.out.failed() || route.run == run<cluster_health>)
+    return ApiResponse{200, std::move(capture.data)};
+  if (route.run == run<broker_can_stop>) return ApiResponse{409, std::move(capture.data)};
   return fail(Errc::kInvalidArgument, capture.remarks.substr(0, capture.remarks.find_last_not_of('\n') + 1));
 }
 
@@ -224,7 +229,7 @@ ApiResponse call_api(const std::string& brokers, const ApiRequest& request) {
     Call call(std::move(*name), std::move(*options));
     auto printed = run_route(brokers, route, call);
     if (!printed) return refuse(status_of(printed.error()), printed.error().message);
-    return {200, std::move(*printed)};
+    return std::move(*printed);
   }
   return refuse(missing, fmt::format("{} {} is not supported", request.method, request.path));
 }

@@ -4,6 +4,7 @@
 #include "api/handlers.h"
 #include "archive/archive_report.h"
 #include "links/link_report.h"
+#include "shard/health_report.h"
 #include "shard/shard.h"
 #include "tributary/control/controller.h"
 
@@ -102,6 +103,8 @@ wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeCon
   auto response = control::describe_configs(*request.shard().image(), request.shard().values(),
                                             context.node_id, message, request.version(), request.arena());
   describe_log_levels(message, context.node_id, request.arena(), response);
+  describe_health(context.problems, request.shard().values(), context.node_id, message, request.arena(),
+                  response);
   return response;
 }
 

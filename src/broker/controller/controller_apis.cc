@@ -5,6 +5,7 @@
 #include "cluster/supported_features.h"
 #include "controller/introductions.h"
 #include "controller/quorum_node.h"
+#include "shard/health_report.h"
 #include "shard/request.h"
 #include "tributary/control/disabled_security.h"
 #include "tributary/wire/api_versions_table.h"
@@ -27,6 +28,7 @@ struct Asked {
   wire::Arena arena;
   std::function<void(std::vector<uint8_t>)> respond;  // with the encoded response
   std::function<void()> reject;                       // the request is malformed
+  const HealthProblems* problems = nullptr;           // of this node; null inside an envelope
 };
 using AskedPtr = std::shared_ptr<Asked>;
 
@@ -117,9 +119,12 @@ void describe_configs(QuorumNode& node, const AskedPtr& asked) {
   const auto message = decode<wire::DescribeConfigsRequest>(asked);
   if (!message) return;
   const control::ImagePtr image = node.follower().image();
-  respond(*asked,
-          control::describe_configs(image ? *image : control::Image{}, node.active_controller().values(),
-                                    node.identity().self.id, *message, asked->version, asked->arena));
+  const config::Values& values = node.active_controller().values();
+  const NodeId self = node.identity().self.id;
+  auto response = control::describe_configs(image ? *image : control::Image{}, values, self, *message,
+                                            asked->version, asked->arena);
+  describe_health(*asked->problems, values, self, *message, asked->arena, response);
+  respond(*asked, response);
 }
 
 void api_versions(QuorumNode& node, const AskedPtr& asked);
@@ -288,6 +293,7 @@ void answer_on_control_thread(RequestPtr request) {
     const auto asked = std::make_shared<Asked>();
     asked->version = request->version();
     asked->body = request->body();
+    asked->problems = &context.problems;
     asked->respond = [request](std::vector<uint8_t> body) {
       const auto bytes = std::make_shared<const std::vector<uint8_t>>(std::move(body));
       request->shard().post([request, bytes] { request->respond_encoded(*bytes, bytes); });

@@ -1,0 +1,95 @@
+#include "shard/health_report.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "tributary/base/json.h"
+#include "tributary/config/resolve.h"
+
+namespace tributary::broker {
+namespace {
+
+constexpr size_t kMostListedOfKind = 10;
+constexpr size_t kLongestProblemText = 2000;
+constexpr int8_t kBrokerResource = 4;
+
+std::string_view severity_name(HealthProblem::Severity severity) {
+  return severity == HealthProblem::Severity::kWarning ? "warning" : "unhealthy";
+}
+
+using ProblemGroups = std::map<std::pair<std::string, HealthProblem::Severity>, std::vector<HealthProblem>>;
+
+ProblemGroups by_kind_and_severity(const HealthProblems& problems) {
+  ProblemGroups groups;
+  for (HealthProblem& problem : problems.list())
+    groups[{problem.kind, problem.severity}].push_back(std::move(problem));
+  return groups;
+}
+
+std::string problem_json(const HealthProblem& problem) {
+  return json_text(nlohmann::json{{"kind", problem.kind},
+                                  {"severity", severity_name(problem.severity)},
+                                  {"subject", problem.subject.substr(0, kLongestProblemText)},
+                                  {"text", problem.text.substr(0, kLongestProblemText)}});
+}
+
+std::vector<std::string> health_entries(const HealthProblems& problems, const config::Values& values) {
+  std::vector<std::string> entries;
+  if (config::is_cluster_controller(values))
+    entries.push_back(json_text(nlohmann::json{{"quorum_size", config::quorum_size(values)}}));
+  for (const auto& [key, group] : by_kind_and_severity(problems)) {
+    const size_t listed = std::min(group.size(), kMostListedOfKind);
+    for (size_t i = 0; i < listed; ++i) entries.push_back(problem_json(group[i]));
+    if (listed == group.size()) continue;
+    const std::string more =
+        fmt::format("{} more of this kind; the node's log names them", group.size() - listed);
+    entries.push_back(problem_json({key.first, "", more, key.second}));
+  }
+  return entries;
+}
+
+}  // namespace
+
+void describe_health(const HealthProblems& problems, const config::Values& values, NodeId self,
+                     const wire::DescribeConfigsRequest& request, wire::Arena& arena,
+                     wire::DescribeConfigsResponse& response) {
+  const std::string name = std::to_string(raw(self));
+  const auto is_own = [&](const auto& resource) {
+    return resource.resource_type == kBrokerResource && resource.resource_name == name;
+  };
+  const auto asked = std::ranges::find_if(request.resources, is_own);
+  const auto own = std::ranges::find_if(response.results, is_own);
+  if (asked == request.resources.end() || own == response.results.end() || !asked->configuration_keys ||
+      std::ranges::count(*asked->configuration_keys, kHealthKey) == 0)
+    return;
+  for (std::string& text : health_entries(problems, values)) {
+    auto& entry = own->configs.emplace_back();
+    entry.name = kHealthKey;
+    entry.value = arena.keep(std::move(text));
+    entry.read_only = true;
+  }
+}
+
+void collect_health(MetricSink& sink, const HealthProblems& problems) {
+  for (const auto& [key, group] : by_kind_and_severity(problems)) {
+    sink.gauge("tributary_health_problems",
+               "Problems that hold this node up; its log and tributary cluster health describe them.",
+               {{"kind", key.first}, {"severity", severity_name(key.second)}},
+               static_cast<double>(group.size()));
+  }
+}
+
+void replace_problems(HealthProblems& problems, std::string_view kind, std::vector<HealthProblem> found) {
+  std::set<std::string> subjects;
+  for (HealthProblem& problem : found) {
+    subjects.insert(problem.subject);
+    problems.raise(std::move(problem));
+  }
+  for (const HealthProblem& problem : problems.list()) {
+    if (problem.kind == kind && !subjects.contains(problem.subject)) problems.clear(kind, problem.subject);
+  }
+}
+
+}  // namespace tributary::broker

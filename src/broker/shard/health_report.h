@@ -1,0 +1,30 @@
+// Shows the problems of this node (health_problems.h) to `tributary cluster health` and to Prometheus.
+#pragma once
+#include <string_view>
+#include <vector>
+
+#include "shard/health_problems.h"
+#include "tributary/base/ids.h"
+#include "tributary/base/metrics.h"
+#include "tributary/config/values.h"
+#include "tributary/wire/arena.h"
+#include "tributary/wire/messages/describe_configs.h"
+
+namespace tributary::broker {
+
+// Clients get the report by asking a broker or a controller for its configuration with this name.
+inline constexpr std::string_view kHealthKey = "tributary.health";
+
+// Adds the report to the response if the request names it. Each entry is a JSON object: a problem, or on a
+// controller the number of voters that the cluster should have. Of each kind, the first problems are listed
+// and the others counted.
+void describe_health(const HealthProblems& problems, const config::Values& values, NodeId self,
+                     const wire::DescribeConfigsRequest& request, wire::Arena& arena,
+                     wire::DescribeConfigsResponse& response);
+
+void collect_health(MetricSink& sink, const HealthProblems& problems);
+
+// Raises the problems in `found`, and clears all others of this kind.
+void replace_problems(HealthProblems& problems, std::string_view kind, std::vector<HealthProblem> found);
+
+}  // namespace tributary::broker

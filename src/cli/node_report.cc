@@ -1,0 +1,68 @@
+#include "node_report.h"
+
+#include "configs.h"
+#include "tributary/base/parse_number.h"
+
+namespace tributary::cli {
+namespace {
+
+constexpr std::string_view kHealthReport = "tributary.health";
+constexpr std::string_view kProcessRoles = "process.roles";
+// A firewall may drop what is sent to a controller, and a broker that is fenced may be switched off.
+constexpr std::chrono::seconds kNodePatience{2};
+
+void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
+  const Json entry = read_json<Json>(text);
+  if (!entry.is_object()) return;
+  if (const auto size = entry.find("quorum_size"); size != entry.end() && size->is_number_unsigned())
+    report.quorum_size = size->get<size_t>();
+  const auto field = [&](const char* name) {
+    const auto found = entry.find(name);
+    return found != entry.end() && found->is_string() ? found->get<std::string>() : std::string();
+  };
+  if (field("kind").empty()) return;
+  const Severity severity = field("severity") == "warning" ? Severity::kWarning : Severity::kUnhealthy;
+  report.problems.push_back({node, field("kind"), severity, field("text"), field("subject")});
+}
+
+Result<NodeReport> ask_report(Cluster& cluster, int32_t connection, int32_t node) {
+  const std::string name = std::to_string(node);
+  wire::DescribeConfigsRequest request;
+  auto& resource = request.resources.emplace_back();
+  resource.resource_type = static_cast<int8_t>(ConfigResource::Type::kBroker);
+  resource.resource_name = name;
+  resource.configuration_keys = std::vector{kHealthReport, kProcessRoles, kDefaultReplicationFactor};
+  TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeConfigsResponse>(connection, request));
+  return to_node_report(node, *answer);
+}
+
+}  // namespace
+
+Result<NodeReport> ask_broker_report(Cluster& cluster, int32_t broker) {
+  return ask_report(cluster, broker, broker);
+}
+
+Result<NodeReport> ask_node_report(Cluster& cluster, int32_t node, const Address& address) {
+  Cluster there = cluster.with_timeout(kNodePatience).with_bootstrap(address);
+  return ask_report(there, kAnyBroker, node);
+}
+
+NodeReport to_node_report(int32_t node, const wire::DescribeConfigsResponse& response) {
+  NodeReport report;
+  for (const auto& result : response.results) {
+    report.is_other_node = result.error_code == wire::ErrorCode::kInvalidRequest &&
+                           result.error_message.value_or("").starts_with("Unexpected broker id");
+    for (const auto& entry : result.configs) {
+      const std::string_view value = entry.value.value_or("");
+      if (entry.name == kHealthReport) add_health_entry(node, value, report);
+      if (entry.name == kDefaultReplicationFactor)
+        report.default_replication_factor = parse_number<size_t>(value);
+      if (entry.name != kProcessRoles || value.empty()) continue;
+      report.is_broker = value.find("broker") != std::string_view::npos;
+      report.is_controller = value.find("controller") != std::string_view::npos;
+    }
+  }
+  return report;
+}
+
+}  // namespace tributary::cli

@@ -1,0 +1,50 @@
+// Asks the brokers and the controllers for all that decides whether the cluster is healthy, and whether a
+// node may stop.
+#pragma once
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "health.h"
+#include "node_report.h"
+#include "session.h"
+
+namespace tributary::cli {
+
+struct Voter {
+  enum class State {
+    kWorking,  // has fetched since the survey began, and has all that was committed before
+    kBehind,
+    kSilent,
+    kNewDisk,  // the node runs with another directory, which has no vote
+    kNoRole,   // the node runs, but not as a controller
+  };
+  int32_t id = -1;
+  State state = State::kWorking;
+};
+
+struct Survey {
+  Metadata metadata;
+  MinInsyncReplicas needed;
+  std::vector<RegisteredBroker> brokers;
+  std::vector<int32_t> drained;
+  std::vector<LogDir> log_dirs;                       // all of them
+  std::vector<int32_t> failed_coordinators;           // brokers that cannot serve all their consumer groups
+  std::map<int32_t, std::string> silent_brokers;      // run, but did not tell about themselves, and why
+  std::map<int32_t, std::string> silent_controllers;  // the same for voters that are no running brokers
+  std::map<int32_t, NodeReport> reports;              // by node
+  std::optional<int32_t> controller;                  // the active one, if it is known
+  std::string controller_fault;                       // why none is known to be active; empty if all is well
+  std::vector<Voter> voters;                          // empty without an active controller
+
+  const RegisteredBroker* find_broker(int32_t id) const;  // returns null if there is none
+  const NodeReport& report_of(int32_t node) const;        // an empty one if the node has not answered
+};
+
+Result<Survey> take_survey(Session& session);
+
+// Returns whether the voters that work, apart from `node`, are a majority of `of` voters.
+bool has_majority_without(const std::vector<Voter>& voters, int32_t node, size_t of);
+
+}  // namespace tributary::cli
