@@ -253,7 +253,8 @@ class Cluster:
         self.tool("produce", topic, "-p", partition, via=via, text="".join(f"{n}\n" for n in numbers))
 
     def read(self, topic: str, partition: int = 0, via: int | None = None) -> list[int]:
-        return [int(n) for n in self.tool("consume", topic, "-p", partition, "-o", ":end", "-f", r"%v\n", "--timeout", "5s", via=via).split()]
+        values = self.tool("consume", topic, "-p", partition, "-o", ":end", "-f", r"%v\n", "--timeout", "5s", via=via)
+        return [int(n) for n in values.split()]
 
     def expect_records(self, topic: str, numbers: Iterable[int], partition: int = 0) -> None:
         """Waits until the partition has exactly these."""
