@@ -1,0 +1,47 @@
+"""The clusters that a day can begin with."""
+import pathlib
+
+from load import BUSY, PARTITIONS, QUIET
+from machines import Machines
+from nodes import eventually
+
+BOTH = "broker,controller"
+ROLES = {
+    "three": dict.fromkeys((1, 2, 3), BOTH),
+    "grown": dict.fromkeys((1, 2, 3), BOTH),  # from a single broker
+    "five": dict.fromkeys((1, 2, 3), BOTH) | dict.fromkeys((4, 5), "broker"),
+    "apart": dict.fromkeys((1, 2, 3), "controller") | dict.fromkeys((4, 5, 6, 7), "broker"),
+}
+
+
+def count_brokers(layout: str) -> int:
+    return sum("broker" in roles for roles in ROLES[layout].values())
+
+
+def build(layout: str, directory: pathlib.Path) -> Machines:
+    """A healthy cluster with the two topics of the load."""
+    machines = Machines(directory, ROLES[layout])
+    if layout == "grown":
+        run_alone(machines)
+    machines.start(*(n for n in machines.members if not machines[n].runs()))
+    machines.wait_for_brokers(len(machines.brokers))
+    eventually("three nodes vote", lambda: sum(one["role"] != "OBSERVER" for one in machines.json("quorum", "describe")["nodes"]) == 3)
+    if layout == "grown":
+        machines.tool("topic", "reassign", "--all", "--replicas", 3, "--wait")
+    else:
+        machines.tool("topic", "create", BUSY, QUIET, "-p", PARTITIONS)
+    machines.wait_until_healthy()
+    return machines
+
+
+def run_alone(machines: Machines) -> None:
+    """The steps of docs/clusters.md, "Turn a single broker into a cluster"."""
+    first = machines[1]
+    first.settings = dict.fromkeys(machines.settings.keys() - {"network.threads"} | {"process.roles"})
+    first.settings["listeners"] = f"PLAINTEXT://{first.address}"
+    machines.form(1)
+    machines.tool("topic", "create", BUSY, QUIET, "-p", PARTITIONS)
+    machines.stop(1)
+    first.settings = {}
+    machines.start(1)
+    machines.wait_for_brokers(1)

@@ -1,0 +1,28 @@
+"""What a seed chooses: a cluster, and a sequence of steps."""
+import random
+from collections.abc import Callable
+
+import commands
+import disks
+import faults
+import layouts
+from day import Day
+
+Step = Callable[[Day], None]
+STEPS: dict[str, Step] = {step.__name__.replace("_", "-"): step for step in (
+    faults.kill_together, faults.kill_in_turn, faults.rolling_restart, faults.stop_a_second, faults.hang, faults.cut,
+    faults.change_roles, faults.clone, disks.swap_disks, disks.one_full_disk, disks.all_disks_full, disks.slow_disks,
+    commands.change_replicas, commands.drain, commands.decommission, commands.delete_topic)}
+STEPS |= {damage.__name__.replace("_", "-"): disks.losing(damage) for damage in disks.DAMAGES}
+
+
+def choose(seed: int, count: int, only: list[str] | None, layout: str | None) -> tuple[str, list[str]]:
+    """A longer plan of a seed begins with its shorter ones."""
+    chance = random.Random(seed)
+    drawn = chance.choice([one for one in layouts.ROLES if possible(only or list(STEPS), one)])
+    layout = layout or drawn
+    return layout, [chance.choice(possible(only or list(STEPS), layout)) for _ in range(count)]
+
+
+def possible(names: list[str], layout: str) -> list[str]:
+    return [name for name in names if name != "decommission" or layouts.count_brokers(layout) > 3]
