@@ -58,7 +58,7 @@ replace_controllers() { # one after the other, on their directories
   local id
   for id in 3000 3001 3002; do
     "$KAFKA" kill "$QUORUM" $id TERM; gone "$QUORUM/$id.pid"
-    echo admin.listen= >>"$QUORUM/$id.properties"
+    printf '%s\n' admin.listen= network.threads=3 >>"$QUORUM/$id.properties"
     "$HERE/cluster" resume "$QUORUM" $id
     verdict $? "our controller takes the place of $id"
   done
