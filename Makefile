@@ -3,7 +3,7 @@ JOBS ?= $(shell nproc)
 CONFIGURE = cmake -S . -G Ninja -DCMAKE_CXX_COMPILER=clang++-19 --log-level=WARNING
 ASAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=address,undefined
 TSAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=thread
-CTEST = ctest --output-on-failure --no-tests=error -j $(JOBS) --test-dir
+KAFKA = tests/interop/apache-kafka
 SECONDS_EACH ?= 60
 CONFIG ?= config/laptop.yaml
 PREFIX ?= /usr/local
@@ -11,22 +11,34 @@ export ASAN_OPTIONS = detect_stack_use_after_return=1:strict_string_checks=1
 export UBSAN_OPTIONS = print_stacktrace=1
 export TSAN_OPTIONS = halt_on_error=1:exitcode=66:suppressions=$(CURDIR)/tests/tsan.supp
 
-help:    ## this list
-	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' Makefile | expand -t 10
+help:
+	@sed -n -e 's/^## \(.*\)/\n\1/p' -e 's/^\([a-z-]*\):.*## /  \1	/p' Makefile | expand -t 16
+
+## Try it
 
 run: programs    ## build, start one broker with config/laptop.yaml and data in ./data; installs missing Debian packages first
 	@echo "The command-line tool is build/release/bin/tributary. Ctrl-C stops the broker."
 	@exec build/release/bin/tributaryd --config $(CONFIG)
-
-programs: tools    ## build the broker and the command-line tool, in build/release/bin
-	@$(CONFIGURE) -B build/release >/dev/null
-	@cmake --build build/release -j $(JOBS) --target tributaryd tributary
 
 cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
 	@tests/interop/three-brokers
 
 demo: programs    ## two regions and a centre on this machine, three brokers each: real records gathered while a broker dies, and counted
 	@tests/interop/demo
+
+archive-demo: programs    ## what the archive is good for, shown with real records and a real object store: backup, old records, replay, restore, hourly files
+	@.ci/install store
+	@tests/interop/archive-demo
+
+## Build and install
+
+programs: tools    ## build the broker and the command-line tool, in build/release/bin
+	@$(CONFIGURE) -B build/release >/dev/null
+	@cmake --build build/release -j $(JOBS) --target tributaryd tributary
+
+build: tools    ## release build of everything, in build/release
+	@$(CONFIGURE) -B build/release >/dev/null
+	@cmake --build build/release -j $(JOBS)
 
 install: programs    ## copy the programs, manual pages, completions and the unit file to PREFIX (/usr/local), below DESTDIR
 	@.ci/install package
@@ -38,40 +50,74 @@ package: programs    ## make a Debian package, build/tributary_*.deb
 	@cmake --build build/release --target installed
 	@packaging/deb
 
-build: tools    ## release build of everything, in build/release
-	@$(CONFIGURE) -B build/release >/dev/null
-	@cmake --build build/release -j $(JOBS)
+clean:    ## remove the builds; data stays
+	rm -rf build
+
+## Check a change
 
 test: build    ## all tests
-	@$(CTEST) build/release
+	@JOBS=$(JOBS) .ci/unit build/release
 
-asan: tools    ## all tests with AddressSanitizer and UndefinedBehaviorSanitizer, in build/asan
-	@$(CONFIGURE) -B build/asan $(ASAN) >/dev/null
-	@cmake --build build/asan -j $(JOBS)
-	@$(CTEST) build/asan
+lint: tools    ## structure, format, new scripts and, for files that differ from main, clang-tidy
+	@.ci/lint
 
-tsan: tools    ## all tests with ThreadSanitizer, in build/tsan
-	@$(CONFIGURE) -B build/tsan $(TSAN) >/dev/null
-	@cmake --build build/tsan -j $(JOBS)
-	@$(CTEST) build/tsan
+format: tools    ## lay out all sources
+	@git ls-files '*.cc' '*.h' | xargs -r clang-format-19 -i
 
 races: build    ## ThreadSanitizer: what has threads, then the daemon under load
 	@.ci/races
 
-interop: build    ## data directories that are odd; where Apache Kafka lies beside this tree, its files and ours, moves both ways, configs, joining
-	@.ci/interop
+asan: tools    ## all tests with AddressSanitizer and UndefinedBehaviorSanitizer, in build/asan
+	@$(CONFIGURE) -B build/asan $(ASAN) >/dev/null
+	@cmake --build build/asan -j $(JOBS)
+	@JOBS=$(JOBS) .ci/unit build/asan
 
-upgrade: build    ## data and clusters of the released broker go on with this build; builds that broker first
-	@tests/interop/upgrade $(wildcard ../shared/checks/cluster/apache-kafka)
+tsan: tools    ## all tests with ThreadSanitizer, in build/tsan
+	@$(CONFIGURE) -B build/tsan $(TSAN) >/dev/null
+	@cmake --build build/tsan -j $(JOBS)
+	@JOBS=$(JOBS) .ci/unit build/tsan
 
-mixed: build    ## clusters of Apache Kafka's brokers and controllers and ours, where Kafka lies beside this tree; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d
-	@tests/interop/mixed ../shared/checks/cluster/apache-kafka --seconds $(SECONDS_EACH) $(if $(PARTS),--only "$(PARTS)")
-	@$(if $(PARTS),true,tests/interop/mixed ../shared/checks/cluster/apache-kafka --seconds $(SECONDS_EACH) --controllers ours)
-	@$(if $(PARTS),true,.ci/interop kafka-brokers mixed-controllers)
+## Search for faults
 
-links: build    ## a cluster mirrored while both sides die, from this broker and, where it lies beside this tree, from Apache Kafka; rules and dashboard have data
-	@tests/interop/links tests/interop/cluster $(wildcard ../shared/checks/cluster/apache-kafka)
-	@if [ -x ../shared/checks/clients/matrix/run ]; then tests/interop/links --old tests/interop/old-kafka && tests/interop/gathered-clients; fi
+sim: build    ## the simulations, with fresh seeds
+	@.ci/simulate --seconds $(SECONDS_EACH)
+
+planted: build    ## whether the simulations find faults that are planted in the quorum and the controller
+	@tests/sim/planted-switches search build/release/bin
+
+fuzz: tools    ## every fuzz target for SECONDS_EACH seconds, in build/fuzz
+	@.ci/fuzz --seconds $(SECONDS_EACH)
+
+bad-days: programs    ## random sequences of faults and operator commands, for SECONDS_EACH seconds; or SEEDS
+	@.ci/install network
+	@tests/bad_days/run --self-test
+	@tests/bad_days/run $(if $(SEEDS),--seeds $(SEEDS),--seconds $(SECONDS_EACH))
+
+fault: build java    ## faults of real processes and networks under load; SECONDS_EACH: go on that long
+	@.ci/install network
+	@tests/fault/run --self-test
+	@tests/fault/run --seconds $(SECONDS_EACH)
+	@tests/fault/run --seconds $(SECONDS_EACH) --controllers kafka
+
+## Test with real processes
+
+recovery: build    ## each way out of docs/recovery.md, with real brokers
+	@.ci/run $$(.ci/plan all | grep -o 'recovery-[^ ]*')
+
+interop: build    ## odd data directories, clusters that grow and have bad luck, the archive; Apache Kafka's files, configs and controllers
+	@.ci/run data-directories grow new-rack unclean-election many-topics demo bad-luck archive dns-seeds kafka-directories \
+	  client-compatibility adoption compare-configs joining kafka-brokers mixed-controllers replace-controllers racks tiered-under-kafka
+
+upgrade: build java    ## a rolling upgrade under load, and the data of released brokers; builds those brokers first
+	@tests/interop/upgrade $(KAFKA)
+
+disks: build java    ## a disk of a broker dies in a cluster
+	@tests/interop/broken-disk
+
+links: build java    ## a cluster mirrored while both sides die, from this broker and from Apache Kafka; rules and dashboard have data
+	@tests/interop/links tests/interop/cluster $(KAFKA)
+	@tests/interop/links --old tests/interop/old-kafka
+	@if [ -d ../shared/checks ]; then tests/interop/gathered-clients; else echo "not checked: gathered-clients needs the clients' suites"; fi
 	@tests/interop/replay-commit
 	@tests/interop/monitoring
 
@@ -86,60 +132,42 @@ archive: build    ## records archived in a real object store while brokers and t
 	@tests/interop/archive-replicas
 	@tests/interop/archive-idle
 
-hourly: build    ## hourly files read by Java's Avro, Apache Arrow and DuckDB, and written into Apache Hadoop
+hourly: build java    ## hourly files read by Java's Avro, Apache Arrow and DuckDB, and written into Apache Hadoop
 	@.ci/install store
 	@tests/interop/avro-java
 	@tests/interop/parquet
 	@tests/interop/hdfs
 
-archive-demo: programs    ## what the archive is good for, shown with real records and a real object store: backup, old records, replay, restore, hourly files
-	@.ci/install store
-	@tests/interop/archive-demo
+## Test with Apache Kafka and its clients
 
-transactions: build    ## transactions of Apache Kafka's coordinator that end here, where Kafka lies beside this tree
-	@tests/interop/transactions ../shared/checks/cluster/apache-kafka
+mixed: build java    ## clusters of Apache Kafka's brokers and controllers and ours; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d
+	@tests/interop/mixed $(KAFKA) --seconds $(SECONDS_EACH) $(if $(PARTS),--only "$(PARTS)")
+	@$(if $(PARTS),true,tests/interop/mixed $(KAFKA) --seconds $(SECONDS_EACH) --controllers ours)
+	@$(if $(PARTS),true,.ci/run kafka-brokers mixed-controllers)
 
-fault: build    ## faults of real processes and networks under load, where Kafka lies beside this tree; SECONDS_EACH: go on that long
-	@tests/fault/run --self-test
-	@tests/fault/run --seconds $(SECONDS_EACH)
-	@tests/fault/run --seconds $(SECONDS_EACH) --controllers kafka
+transactions: build java    ## transactions of Apache Kafka's coordinator that end here
+	@tests/interop/transactions $(KAFKA)
 
-disks: build    ## a disk of a broker dies in a cluster, where Kafka lies beside this tree
-	@tests/interop/broken-disk
+compaction: build java    ## compacted topics by Apache Kafka's own tester and dump
+	@tests/interop/compaction --jars "$$($(KAFKA) jars)" --kafka $(KAFKA)
 
-compaction: build    ## compacted topics by Apache Kafka's own tester and dump, where Kafka lies beside this tree
-	@../shared/checks/cluster/apache-kafka jars >/dev/null
-	@tests/interop/compaction --jars "$$(../shared/checks/cluster/apache-kafka jars)" --kafka ../shared/checks/cluster/apache-kafka
-
-fuzz: tools    ## every fuzz target for SECONDS_EACH seconds, in build/fuzz
-	@.ci/fuzz --seconds $(SECONDS_EACH)
-
-sim: build    ## the simulations, with fresh seeds
-	@.ci/simulate --seconds $(SECONDS_EACH)
-
-planted: build    ## whether the simulations find faults that are planted in the quorum and the controller
-	@tests/sim/planted-switches search build/release/bin
-
-bench: build    ## this broker and Apache Kafka in turns; ROWS and PAIRS choose what and how often
-	@tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(PAIRS),--pairs $(PAIRS))
-
-checks: build    ## the clients' own suites that lie beside this tree, as far as tests/interop/allow lists them
+checks: build java    ## the clients' own suites, as far as tests/interop/allow lists them; CHECKS is their folder
 	@.ci/checks --all
 
 tiered: build    ## the scenario of every client family, with topics whose records are only in a real object store
 	@.ci/install store
 	@CLUSTER=$(CURDIR)/tests/interop/tiered-cluster .ci/checks --all --report build/checks-tiered matrix
 
-lint: tools    ## structure, format, new scripts and, for files that differ from main, clang-tidy
-	@.ci/lint
+## Measure
 
-format: tools    ## lay out all sources
-	@git ls-files '*.cc' '*.h' | xargs -r clang-format-19 -i
+bench: build java    ## this broker and Apache Kafka in turns; ROWS and PAIRS choose what and how often
+	@tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(PAIRS),--pairs $(PAIRS))
 
 tools:
 	@.ci/install
 
-clean:    ## remove the builds; data stays
-	rm -rf build
+java:
+	@.ci/install java
 
-.PHONY: help run programs cluster demo install package build test asan tsan races interop links wan upgrade mixed archive hourly archive-demo transactions fault disks compaction fuzz sim planted bench checks tiered lint format tools clean
+.PHONY: help run cluster demo archive-demo programs build install package clean test lint format races asan tsan sim planted fuzz bad-days
+.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed transactions compaction checks tiered bench tools java
