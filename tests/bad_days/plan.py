@@ -17,11 +17,14 @@ STEPS |= {damage.__name__.replace("_", "-"): disks.losing(damage) for damage in 
 
 
 def choose(seed: int, count: int, only: list[str] | None, layout: str | None) -> tuple[str, list[str]]:
-    """A longer plan of a seed begins with its shorter ones."""
+    """No step comes again before all have come. A longer plan of a seed begins with its shorter ones."""
     chance = random.Random(seed)
     drawn = chance.choice([one for one in layouts.ROLES if possible(only or list(STEPS), one)])
     layout = layout or drawn
-    return layout, [chance.choice(possible(only or list(STEPS), layout)) for _ in range(count)]
+    names, steps = possible(only or list(STEPS), layout), []
+    while names and len(steps) < count:
+        steps += chance.sample(names, len(names))
+    return layout, steps[:count]
 
 
 def possible(names: list[str], layout: str) -> list[str]:
