@@ -92,6 +92,23 @@ def decommission(day: Day) -> None:
     day.tool("broker", "undrain", other)
 
 
+def move_to_dead_broker(day: Day) -> None:
+    """The target of a move dies. The move is cancelled, or gets another target."""
+    machines = day.machines
+    with slow_moves(day):
+        before = machines.partitions(BALLAST)[0]["replicas"]
+        target, *others = day.random.sample([n for n in machines.brokers if n not in before], len(machines.brokers) - 3)
+        day.tool("topic", "reassign", BALLAST, "-p", 0, "--to", ",".join(map(str, [*before[:2], target])))
+        day.kill(target)
+        day.expect_controller()
+        if others and day.random.random() < 0.5:
+            day.tool("topic", "reassign", BALLAST, "-p", 0, "--to", ",".join(map(str, [*before[:2], others[0]])))
+        else:
+            day.tool("topic", "cancel-moves", BALLAST)
+    day.expect("no way out", "the move ends without its dead target", lambda: machines.json("topic", "moves") == [], RECOVERY)
+    day.start(target)
+
+
 def delete_topic(day: Day) -> None:
     """A topic is deleted while a node is away, and created again."""
     topic, node = f"again{day.load.mark()}", day.random.choice(day.machines.members)

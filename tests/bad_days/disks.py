@@ -76,6 +76,10 @@ def losing(damage: Damage) -> Callable[[Day], None]:
         damage(day, victim, snapshot)
         day.damaged = victim
         dead = [victim, *behind, *others]
+        if damage is restored_snapshot and {victim, *behind} <= set(machines.controllers) and behind:
+            day.start(*dead[1:])  # the manual: nobody else may know that this controller had more, so it starts last
+            day.expect_controller()
+            dead = [victim]
         for node in day.random.choice([dead, day.random.sample(dead, len(dead))]):
             day.start(node)
             day.wait(0, 0, 1, 4)
@@ -107,6 +111,22 @@ def swap_disks(day: Day) -> None:
         day.say(f"node {node} gets an empty disk")
         day.machines.erase(node)
         day.start(node)
+
+
+def lose_majority(day: Day) -> None:
+    """Two controllers lose their disks at once. That is more than the promise, but the third has everything: docs/recovery.md."""
+    machines = day.machines
+    survivor, *lost = day.random.sample(machines.controllers, 3)
+    day.kill(*machines.members)
+    day.say(f"the nodes {lost} get empty disks; the quorum is rebuilt on {survivor}")
+    for node in lost:
+        machines.erase(node)
+    for options in (["--dry-run"], []):
+        machines.run_daemon(survivor, "--rebuild-quorum", *options)
+    day.start(survivor, *(n for n in machines.members if n != survivor))
+    machines.wait_for_brokers(len(machines.brokers))
+    if machines.attempt("cluster", "health", "--wait", "10s").returncode != 0:
+        day.tool("topic", "elect", "--all", "--unclean")
 
 
 def one_full_disk(day: Day) -> None:

@@ -32,6 +32,11 @@ class Machines(Cluster):
             subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={DISK_MIB}m", "tmpfs", self.disk(n)], check=True)
         self.list_controllers(*self.controllers)
 
+    def run_daemon(self, n: int, *options: str) -> None:
+        """With the node's usual settings, for a task that ends by itself."""
+        done = subprocess.run([*self[n].command(self.settings), *options], capture_output=True, text=True)
+        assert done.returncode == 0, f"tributaryd {' '.join(options)}: exit code {done.returncode}: {done.stdout}{done.stderr}"
+
     def disk(self, n: int) -> pathlib.Path:
         return self[n].data.parent
 

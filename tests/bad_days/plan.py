@@ -11,9 +11,10 @@ from day import Day
 Step = Callable[[Day], None]
 STEPS: dict[str, Step] = {step.__name__.replace("_", "-"): step for step in (
     faults.kill_together, faults.kill_in_turn, faults.rolling_restart, faults.stop_a_second, faults.hang, faults.cut,
-    faults.change_roles, faults.clone, disks.swap_disks, disks.one_full_disk, disks.all_disks_full, disks.slow_disks,
-    commands.change_replicas, commands.drain, commands.decommission, commands.delete_topic)}
+    faults.change_roles, faults.clone, disks.swap_disks, disks.lose_majority, disks.one_full_disk, disks.all_disks_full, disks.slow_disks,
+    commands.change_replicas, commands.drain, commands.decommission, commands.move_to_dead_broker, commands.delete_topic)}
 STEPS |= {damage.__name__.replace("_", "-"): disks.losing(damage) for damage in disks.DAMAGES}
+NEED_A_FOURTH_BROKER = ("decommission", "move-to-dead-broker")
 
 
 def choose(seed: int, count: int, only: list[str] | None, layout: str | None) -> tuple[str, list[str]]:
@@ -28,4 +29,4 @@ def choose(seed: int, count: int, only: list[str] | None, layout: str | None) ->
 
 
 def possible(names: list[str], layout: str) -> list[str]:
-    return [name for name in names if name != "decommission" or layouts.count_brokers(layout) > 3]
+    return [name for name in names if name not in NEED_A_FOURTH_BROKER or layouts.count_brokers(layout) > 3]

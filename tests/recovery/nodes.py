@@ -85,16 +85,19 @@ class Node:
     def admin_address(self) -> str:
         return f"{self.host}:{self.port + 2}"
 
-    def start(self, shared: Settings) -> None:
-        assert not self.runs(), f"node {self.number} runs already"
+    def command(self, shared: Settings) -> list[str]:
         listeners = {"broker": f"CLIENTS://{self.address}", "controller": f"CONTROLLER://{self.controller_address}"}
         own = {"node.id": self.number, "process.roles": self.roles, "log.dirs": self.data, "admin.listen": self.admin_address,
                "listeners": ",".join(listeners[role] for role in self.roles.split(","))}
         options = [f"--set={name}={value}" for name, value in (own | shared | self.settings).items() if value is not None]
+        return [*self.wrapper, str(self.daemon), *options]
+
+    def start(self, shared: Settings) -> None:
+        assert not self.runs(), f"node {self.number} runs already"
         self.data.parent.mkdir(exist_ok=True)
         with self.output.open("ab") as output:
-            self.process = subprocess.Popen([*self.wrapper, self.daemon, *options], stdin=subprocess.DEVNULL, stdout=output,
-                                            stderr=output, env=os.environ | self.environment)
+            self.process = subprocess.Popen(self.command(shared), stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                                            env=os.environ | self.environment)
 
     def runs(self) -> bool:
         return self.process is not None and self.process.poll() is None
