@@ -105,7 +105,7 @@ class PartitionCreator {
 
   Checked<std::vector<std::vector<NodeId>>> assigned(const CreatePartitionsTopic& topic,
                                                      const TopicImage& existing) const {
-    const size_t factor = existing.partitions.front().replicas.size();
+    const size_t factor = factor_of(existing);
     std::vector<std::vector<NodeId>> all;
     for (const auto& assignment : *topic.assignments) {
       auto replicas = check_assignment(context_.image, assignment.broker_ids, factor);
@@ -125,12 +125,20 @@ class PartitionCreator {
 
   Checked<std::vector<std::vector<NodeId>>> placed(const CreatePartitionsTopic& topic,
                                                    const TopicImage& existing) {
-    const auto factor = static_cast<int16_t>(existing.partitions.front().replicas.size());
+    const auto factor = static_cast<int16_t>(factor_of(existing));
     const auto additional = topic.count - static_cast<int32_t>(existing.partitions.size());
     auto placed = place_replicas(archive_readers(context_.image, configs_of(existing), brokers_), additional,
                                  factor, context_.random);
-    if (!placed) return refuse(ErrorCode::kInvalidReplicationFactor, placed.error().message);
+    if (!placed)
+      return refuse(ErrorCode::kInvalidReplicationFactor,
+                    placed.error().message + name_drained(context_.image));
     return std::move(*placed);
+  }
+
+  // While a partition moves, it has its old and its new replicas.
+  static size_t factor_of(const TopicImage& topic) {
+    const PartitionImage& first = topic.partitions.front();
+    return first.replicas.size() - first.removing_replicas.size();
   }
 
   const ConfigMap* configs_of(const TopicImage& topic) const {

@@ -217,9 +217,9 @@ class TopicCreator {
     auto placed =
         place_replicas(archive_readers(context_.image, &configs_, brokers_), count, factor, context_.random);
     if (!placed) {
-      return refuse(
-          ErrorCode::kInvalidReplicationFactor,
-          fmt::format("Unable to replicate the partition {} time(s): {}", factor, placed.error().message));
+      return refuse(ErrorCode::kInvalidReplicationFactor,
+                    fmt::format("Unable to replicate the partition {} time(s): {}{}", factor,
+                                placed.error().message, name_drained(context_.image)));
     }
     std::vector<PartitionImage> partitions;
     for (auto& replicas : *placed) partitions.push_back(placed_partition(context_, std::move(replicas)));

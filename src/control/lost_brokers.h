@@ -1,5 +1,6 @@
-// Replaces brokers that are gone for good. An empty broker in the same rack takes over all replicas. When it
-// has them, the lost broker leaves the cluster. All `now_ms` are monotonic.
+// Replaces brokers that are gone for good. A broker in the same rack that is empty, or was empty at some time
+// since the loss, takes over all replicas. When it has them, the lost broker leaves the cluster. All `now_ms`
+// are monotonic.
 #pragma once
 #include <map>
 #include <string>
@@ -30,6 +31,7 @@ class LostBrokers {
 
   int64_t delay_ms_;
   int64_t next_ms_ = 0;
+  Offset spares_offset_ = -1;  // of the last image in which all spare brokers were marked
   std::map<NodeId, int64_t> gone_since_ms_;
 };
 

@@ -1,6 +1,7 @@
 #include "placement.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <set>
 #include <tuple>
@@ -110,6 +111,17 @@ std::vector<PlacementBroker> placement_brokers(const OperationContext& context) 
                        disk == context.disks.end() ? DiskUse{} : disk->second});
   }
   return brokers;
+}
+
+std::string name_drained(const Image& image) {
+  std::vector<int32_t> drained;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (is_cordoned(*broker)) drained.push_back(raw(id));
+  }
+  if (drained.empty()) return "";
+  return fmt::format(
+      " Drained brokers get no new replicas: {}. Ask for fewer replicas, or run: tributary broker undrain {}",
+      fmt::join(drained, ","), drained.front());
 }
 
 Result<std::vector<Replicas>> place_replicas(std::span<PlacementBroker> brokers, int32_t partitions,

@@ -29,6 +29,9 @@ struct PlacementBroker {
 // and lost ones that are being replaced.
 std::vector<PlacementBroker> placement_brokers(const OperationContext& context);
 
+// Returns a sentence to append to a refusal, with the brokers that are drained. Empty if there are none.
+std::string name_drained(const Image& image);
+
 // Returns the replicas of each partition, the preferred leader first, and adds their load to `brokers` for
 // the next call. Fails with kInvalidArgument and the text for the response if the replication factor cannot
 // be met.

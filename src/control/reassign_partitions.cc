@@ -28,6 +28,15 @@ std::vector<NodeId> difference(const std::vector<NodeId>& a, const std::vector<N
   return only;
 }
 
+// Returns the replicas that were being added for a target that no longer holds. Those that may have records
+// which an original replica lacks are not among them: they stay until the move ends.
+std::vector<NodeId> needless_replicas(const PartitionImage& partition, const std::vector<NodeId>& origin,
+                                      const std::vector<NodeId>& target) {
+  std::vector<NodeId> needless = difference(partition.adding_replicas, target);
+  if (difference(origin, partition.isr).empty()) return needless;
+  return difference(difference(needless, partition.isr), partition.eligible_leader_replicas);
+}
+
 class Reassigner {
  public:
   enum class By { kOperator, kController };
@@ -56,7 +65,7 @@ class Reassigner {
     const PartitionImage& partition = topic.partitions[index];
     auto target = check_assignment(context_.image, asked, std::nullopt);
     TRIBUTARY_TRY_API(target);
-    const size_t factor = partition.replicas.size() - partition.adding_replicas.size();
+    const size_t factor = partition.replicas.size() - partition.removing_replicas.size();
     if (!factor_may_change_ && target->size() != factor) {
       return refuse(ErrorCode::kInvalidReplicationFactor,
                     fmt::format("The replication factor changed from {} to {}", factor, target->size()));
@@ -68,8 +77,13 @@ class Reassigner {
     }
     PartitionImage wanted = partition;
     wanted.may_spread = partition.may_spread && by_ == By::kController;
-    wanted.removing_replicas = difference(partition.replicas, *target);
-    wanted.adding_replicas = difference(*target, partition.replicas);
+    // A move that replaces another one begins with the replicas from before that, so it can be cancelled,
+    // too.
+    const std::vector<NodeId> origin = difference(partition.replicas, partition.adding_replicas);
+    const std::vector<NodeId> dropped = needless_replicas(partition, origin, *target);
+    std::erase_if(wanted.isr, [&](NodeId node) { return contains(dropped, node); });
+    wanted.removing_replicas = difference(difference(partition.replicas, dropped), *target);
+    wanted.adding_replicas = difference(*target, origin);
     TRIBUTARY_TRY_API(check_archive_readers(context_.image,
                                             context_.image.find_config(ResourceType::kTopic, topic.name),
                                             wanted.adding_replicas));

@@ -108,6 +108,29 @@ TEST_F(BrokerFleet, LostBrokerWithoutARack_IsReplacedByAnotherOne) {
   EXPECT_EQ(partition("t").adding_replicas, nodes({4}));
 }
 
+TEST_F(BrokerFleet, NewBroker_TakesOverAlthoughItGotReplicasOfANewTopic) {
+  start_in(1, "a"), start_in(2, "b"), start_in(3, "c");
+  create("t");
+  live({2, 3}, 5000);
+  start_in(4, "a");
+  pass(1);
+  place("meanwhile", 1, 3);
+  ASSERT_TRUE(contains(partition("meanwhile").replicas, NodeId{4}));
+  change_controller();
+  live({2, 3, 4}, kLossMs);
+  EXPECT_EQ(partition("t").adding_replicas, nodes({4}));
+}
+
+TEST_F(BrokerFleet, BrokerThatWasEmptyDuringAnEarlierAbsence_TakesNothingOver) {
+  start_in(1, "a"), start_in(2, "b"), start_in(3, "c"), start_in(4, "a");
+  create("t");
+  live({2, 3, 4}, 5000);
+  place("meanwhile", 1, 3);
+  live({1, 2, 3, 4}, 5000);
+  live({2, 3, 4}, kLossMs);
+  EXPECT_TRUE(partition("t").adding_replicas.empty());
+}
+
 TEST_F(BrokerFleet, DrainedBroker_TakesNothingOver) {
   start_brokers(5);
   create("t");

@@ -565,6 +565,30 @@ TEST_F(QuorumControllerTest, CancelledReassignment_GoesBack) {
   EXPECT_EQ(error(std::optional(std::vector<int32_t>{4, 9})), ErrorCode::kInvalidReplicaAssignment);
 }
 
+TEST_F(QuorumControllerTest, RepeatedOrRedirectedReassignment_BeginsWithTheOriginalReplicas) {
+  start_brokers(5);
+  create("t");
+  ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", {{1, 2, 4}}));
+  const PartitionImage moving = partition("t");
+  ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", {{1, 2, 4}}));
+  EXPECT_EQ(partition("t"), moving);
+  ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", {{1, 2, 5}}));
+  EXPECT_EQ(partition("t").replicas, nodes({1, 2, 5, 3}));
+  ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", std::nullopt));
+  EXPECT_EQ(partition("t").replicas, nodes({1, 2, 3}));
+}
+
+TEST_F(QuorumControllerTest, RedirectedReassignment_KeepsANewReplicaThatStandsInForAnOldOne) {
+  start_brokers(6);
+  create("t");
+  controller_.expire_broker(NodeId{3}, epochs_[3], now());
+  ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", {{1, 4, 5}}));
+  altered(alter(1, "t", {1, 2, 4}));
+  ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", {{1, 6, 5}}));
+  EXPECT_EQ(partition("t").isr, nodes({1, 2, 4}));
+  EXPECT_EQ(partition("t").removing_replicas, nodes({2, 3, 4}));
+}
+
 TEST_F(QuorumControllerTest, RemovedReplicas_AreNotEligible) {
   start_brokers(3);
   create("t");
