@@ -34,7 +34,7 @@ void add_move_options(CLI::App& command, BrokerMoveOptions& options) {
 void add_moves(CLI::App& broker, Session& session) {
   CLI::App& decommission = *broker.add_subcommand(
       "decommission",
-      "Move all replicas of a broker to others; once it is stopped, remove it from the cluster");
+      "Move all replicas of a broker to others and take its vote; once it is stopped, remove it");
   auto& leaving = bind(decommission, session, broker_decommission);
   add_id(decommission, "broker", leaving.broker, "Broker to remove");
   add_move_options(decommission, leaving);
@@ -43,6 +43,22 @@ void add_moves(CLI::App& broker, Session& session) {
   add_id(replace, "broker", replaced.broker, "Broker to replace");
   add_id(replace, "successor", replaced.successor, "Broker that takes its replicas");
   add_move_options(replace, replaced);
+}
+
+void add_logs(CLI::App& broker, Session& session) {
+  CLI::App& logs =
+      *broker.add_subcommand("logs", "List the replicas of a broker, with their directories and sizes");
+  add_id(logs, "broker", bind(logs, session, broker_logs).broker, "Broker to ask");
+  CLI::App& move =
+      *broker.add_subcommand("move-log", "Move a replica to another log directory of its broker");
+  auto& options = bind(move, session, broker_move_log);
+  add_id(move, "broker", options.broker, "Broker that has the replica");
+  move.add_option("topic", options.topic, "Topic")->type_name("TOPIC")->required();
+  move.add_option("partition", options.partition, "Partition")
+      ->type_name("N")
+      ->check(at_least(0))
+      ->required();
+  move.add_option("log-dir", options.log_dir, "One of the broker's log.dirs")->type_name("PATH")->required();
 }
 
 }  // namespace
@@ -55,6 +71,7 @@ void add_broker_commands(CLI::App& program, Session& session) {
   add_can_stop(broker, session);
   add_drains(broker, session);
   add_moves(broker, session);
+  add_logs(broker, session);
 }
 
 }  // namespace tributary::cli

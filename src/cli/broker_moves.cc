@@ -1,106 +1,62 @@
-// Implements drain, undrain, decommission and replace.
+// Implements drain, undrain and replace.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "broker_verbs.h"
 #include "brokers.h"
-#include "configs.h"
-#include "kafka_error.h"
+#include "moves.h"
 #include "reassign.h"
-#include "tributary/wire/messages/unregister_broker.h"
+#include "tributary/base/parse_number.h"
 
 namespace tributary::cli {
 namespace {
 
-bool contains(const std::vector<int32_t>& ids, int32_t id) { return std::ranges::find(ids, id) != ids.end(); }
-
-Result<RegisteredBroker> find_broker(Session& session, const Metadata& metadata, int32_t id) {
-  TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(session.cluster(), metadata));
-  const auto found = std::ranges::find(brokers, id, &RegisteredBroker::id);
-  if (found == brokers.end())
-    return fail(Errc::kNotFound, fmt::format("there is no broker {}; see: tributary broker list", id));
-  return *found;
-}
-
-// At lower levels of metadata.version, the controllers do not know which directories are cordoned (KIP-1066).
-Status check_level(Cluster& cluster) {
-  constexpr int16_t kFirstLevel = 30;
-  TRIBUTARY_ASSIGN(const auto features, cluster.features());
-  const auto level = std::ranges::find(features, "metadata.version", &Feature::name);
-  if (level == features.end() || level->finalized >= kFirstLevel) return {};
-  return fail(
-      Errc::kUnsupported,
-      fmt::format(
-          "draining a broker needs metadata.version {0} or later, but the cluster has {1}. Once all brokers "
-          "and controllers support it, run kafka-features.sh --bootstrap-server {2} upgrade --feature "
-          "metadata.version={0}. It may not be possible to lower it again",
-          kFirstLevel, level->finalized, cluster.bootstrap().front().to_string()));
-}
-
-// New replicas stay away from a broker whose log directories are all cordoned.
-Status set_cordon(Session& session, int32_t broker, ConfigOperation operation) {
-  if (operation == ConfigOperation::kSet) TRIBUTARY_TRY(check_level(session.cluster()));
-  const ConfigResource resource{ConfigResource::Type::kBroker, std::to_string(broker)};
-  const ConfigChange change{operation, kCordonedDirs, operation == ConfigOperation::kSet ? "*" : ""};
-  std::vector<ConfigOutcome> outcomes;
-  TRIBUTARY_TRY(change_configs(session.cluster(), {resource}, {change}, Commitment::kReally, outcomes));
-  for (const ConfigOutcome& outcome : outcomes) {
-    if (outcome.error != wire::ErrorCode::kNone)
-      return fail(Errc::kUnsupported, fmt::format("cannot change {} of broker {}: {}", kCordonedDirs, broker,
-                                                  describe(outcome.error, outcome.message)));
-  }
+// New topics are likely to ask for as many replicas as the default, or as existing topics have.
+Status warn_of_too_few_brokers(Session& session, const Metadata& metadata, int32_t broker) {
+  Cluster& cluster = session.cluster();
+  TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(cluster, metadata));
+  std::vector<int32_t> drained = drained_brokers(cluster, metadata);
+  if (std::ranges::count(drained, broker) == 0) drained.push_back(broker);  // it may not know yet
+  const size_t left = brokers.size() - std::min(brokers.size(), drained.size());
+  TRIBUTARY_ASSIGN(const std::string setting,
+                   read_config(cluster, {ConfigResource::Type::kBroker, std::to_string(broker)},
+                               std::string(kDefaultReplicationFactor)));
+  size_t factor = parse_number<size_t>(setting).value_or(1);
+  for (const TopicInfo& topic : metadata.topics) factor = std::max(factor, topic.replication_factor());
+  if (left >= factor) return {};
+  session.out.note(fmt::format(
+      "warning: a drained broker gets no new replicas, so topics and partitions with more than {} replica(s) "
+      "cannot be created until you run: tributary broker undrain {}",
+      left, broker));
   return {};
-}
-
-template <typename Plan>
-Result<std::vector<ReplicaMove>> moves_of(const Metadata& metadata, int32_t broker, Plan plan) {
-  std::vector<ReplicaMove> moves;
-  for (const TopicInfo& topic : metadata.topics) {
-    for (const PartitionInfo& partition : topic.partitions) {
-      if (!contains(partition.replicas, broker)) continue;
-      TRIBUTARY_ASSIGN(auto target, plan(partition));
-      moves.push_back({topic.name, partition.index, partition.replicas, std::move(target)});
-    }
-  }
-  return moves;
 }
 
 // Changes who leads the partitions of a broker. No record is copied.
 Status move_leaders(Session& session, int32_t broker, ConfigOperation cordon) {
-  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::nullopt));
-  TRIBUTARY_ASSIGN(const RegisteredBroker found, find_broker(session, metadata, broker));
+  Cluster& cluster = session.cluster();
+  const bool drains = cordon == ConfigOperation::kSet;
+  TRIBUTARY_ASSIGN(const Metadata metadata, read_targets(cluster));
+  TRIBUTARY_ASSIGN(const RegisteredBroker found, find_broker(cluster, metadata, broker));
   if (!found.alive) return fail(Errc::kUnsupported, fmt::format("broker {} is not running", broker));
-  TRIBUTARY_TRY(set_cordon(session, broker, cordon));
-  ReplicaPlanner planner = make_planner(session.cluster(), metadata, broker);
-  if (cordon == ConfigOperation::kSet) planner.avoid(broker);
-  TRIBUTARY_ASSIGN(const auto moves, moves_of(metadata, broker, [&](const PartitionInfo& partition) {
+  TRIBUTARY_TRY(set_cordon(cluster, broker, cordon));
+  ReplicaPlanner planner = make_planner(cluster, metadata, broker);
+  if (drains) planner.avoid(broker);
+  TRIBUTARY_ASSIGN(auto moves, moves_of(metadata, broker, [&](const PartitionInfo& partition) {
                      return Result<std::vector<int32_t>>(planner.plan_leader(partition));
                    }));
-  const auto alone =
-      std::ranges::count_if(moves, [](const ReplicaMove& move) { return move.from.size() == 1; });
   TRIBUTARY_TRY(reassign(session, moves, {}));
+  const size_t alone = std::erase_if(moves, [&](const ReplicaMove& move) {
+    const PartitionInfo& partition = *metadata.find(move.topic)->find(move.partition);
+    return origin_of(partition).size() == 1 || std::ranges::count(partition.adding, move.to.front()) > 0;
+  });
   TRIBUTARY_TRY(elect_preferred_leaders(session, moves));
-  if (cordon == ConfigOperation::kSet && alone > 0) {
+  if (!drains) return {};
+  if (alone > 0) {
     session.out.note(fmt::format(
         "partitions that broker {} still leads, because they have no other replica: {}", broker, alone));
   }
-  return {};
-}
-
-Status unregister(Session& session, int32_t broker) {
-  wire::UnregisterBrokerRequest request;
-  request.broker_id = broker;
-  const auto code_of = [](const auto& response) { return response.error_code; };
-  TRIBUTARY_ASSIGN(const auto answer,
-                   session.cluster().ask_controller<wire::UnregisterBrokerResponse>(request, code_of));
-  if (answer->error_code != wire::ErrorCode::kNone) {
-    session.out.failure(fmt::format("broker {}", broker), answer->error_code,
-                        answer->error_message.value_or(""));
-  } else {
-    session.out.note(fmt::format("broker {} is no longer part of the cluster", broker));
-  }
-  return {};
+  return warn_of_too_few_brokers(session, metadata, broker);
 }
 
 }  // namespace
@@ -113,45 +69,18 @@ Status broker_undrain(Session& session, const BrokerDrainOptions& options) {
   return move_leaders(session, options.broker, ConfigOperation::kDelete);
 }
 
-Status broker_decommission(Session& session, const BrokerMoveOptions& options) {
-  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::nullopt));
-  TRIBUTARY_ASSIGN(const RegisteredBroker broker, find_broker(session, metadata, options.broker));
-  ReplicaPlanner planner = make_planner(session.cluster(), metadata);
-  planner.clear(broker.id);
-  TRIBUTARY_ASSIGN(const auto moves, moves_of(metadata, broker.id, [&](const PartitionInfo& partition) {
-                     return planner.plan(partition, partition.replicas.size());
-                   }));
-  if (broker.alive && !options.dry_run) TRIBUTARY_TRY(set_cordon(session, broker.id, ConfigOperation::kSet));
-  if (!moves.empty()) {
-    TRIBUTARY_TRY(reassign(session, moves, {options.dry_run, options.wait}));
-    if (!options.wait || options.dry_run || session.out.failed()) return {};
-  } else if (session.out.json()) {
-    session.out.print_json(Json::array());
-  }
-  if (!broker.alive && !options.dry_run) return unregister(session, broker.id);
-  if (broker.alive) {
-    session.out.note(
-        fmt::format("broker {} has no replicas; stop it, and run this again to remove it", broker.id));
-  }
-  return {};
-}
-
 Status broker_replace(Session& session, const BrokerReplaceOptions& options) {
-  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::nullopt));
-  TRIBUTARY_ASSIGN(const RegisteredBroker broker, find_broker(session, metadata, options.broker));
-  TRIBUTARY_ASSIGN(const RegisteredBroker successor, find_broker(session, metadata, options.successor));
+  Cluster& cluster = session.cluster();
+  TRIBUTARY_ASSIGN(const Metadata metadata, read_targets(cluster));
+  TRIBUTARY_ASSIGN(const RegisteredBroker broker, find_broker(cluster, metadata, options.broker));
+  TRIBUTARY_ASSIGN(const RegisteredBroker successor, find_broker(cluster, metadata, options.successor));
   if (!successor.alive)
     return fail(Errc::kUnsupported, fmt::format("broker {} is not running", successor.id));
   if (broker.id == successor.id) return fail(Errc::kInvalidArgument, "a broker cannot replace itself");
-  ReplicaPlanner planner = make_planner(session.cluster(), metadata);
+  ReplicaPlanner planner = make_planner(cluster, metadata);
   planner.clear(broker.id);
   TRIBUTARY_ASSIGN(const auto moves, moves_of(metadata, broker.id, [&](const PartitionInfo& partition) {
-                     // The successor may have a replica already; then another broker takes this one.
-                     if (contains(partition.replicas, successor.id))
-                       return planner.plan(partition, partition.replicas.size());
-                     std::vector<int32_t> target = partition.replicas;
-                     std::ranges::replace(target, broker.id, successor.id);
-                     return Result<std::vector<int32_t>>(std::move(target));
+                     return planner.plan_successor(partition, broker.id, successor.id);
                    }));
   return reassign(session, moves, {options.dry_run, options.wait});
 }

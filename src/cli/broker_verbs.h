@@ -28,7 +28,8 @@ struct BrokerMoveOptions {
   bool dry_run = false;
   bool wait = false;
 };
-// Moves all replicas to other brokers. Removes the registration once the broker has none left and is stopped.
+// Moves all replicas to other brokers. Once the broker has none left, removes its vote, and if it is stopped,
+// its registration.
 Status broker_decommission(Session& session, const BrokerMoveOptions& options);
 
 struct BrokerReplaceOptions : BrokerMoveOptions {
@@ -36,5 +37,19 @@ struct BrokerReplaceOptions : BrokerMoveOptions {
 };
 // Moves all replicas to one other broker.
 Status broker_replace(Session& session, const BrokerReplaceOptions& options);
+
+struct BrokerLogsOptions {
+  int32_t broker = -1;
+};
+Status broker_logs(Session& session, const BrokerLogsOptions& options);
+
+struct BrokerMoveLogOptions {
+  int32_t broker = -1;
+  std::string topic;
+  int32_t partition = -1;
+  std::string log_dir;
+};
+// Begins to move a replica to another log directory of its broker.
+Status broker_move_log(Session& session, const BrokerMoveLogOptions& options);
 
 }  // namespace tributary::cli

@@ -1,11 +1,32 @@
 #include "brokers.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <map>
 
-#include "configs.h"
+#include "kafka_error.h"
 #include "tributary/wire/messages/describe_cluster.h"
 
 namespace tributary::cli {
+namespace {
+
+// At lower levels of metadata.version, the controllers do not know which directories are cordoned (KIP-1066).
+Status check_level(Cluster& cluster) {
+  constexpr int16_t kFirstLevel = 30;
+  TRIBUTARY_ASSIGN(const auto features, cluster.features());
+  const auto level = std::ranges::find(features, "metadata.version", &Feature::name);
+  if (level == features.end() || level->finalized >= kFirstLevel) return {};
+  return fail(
+      Errc::kUnsupported,
+      fmt::format(
+          "draining a broker needs metadata.version {0} or later, but the cluster has {1}. Once all brokers "
+          "and controllers support it, run: tributary cluster set-feature "
+          "metadata.version {0}. It may not be possible to lower it again",
+          kFirstLevel, level->finalized));
+}
+
+}  // namespace
 
 Result<std::vector<RegisteredBroker>> registered_brokers(Cluster& cluster, const Metadata& metadata) {
   std::map<int32_t, RegisteredBroker> brokers;
@@ -31,6 +52,28 @@ Result<std::vector<RegisteredBroker>> registered_brokers(Cluster& cluster, const
   list.reserve(brokers.size());
   for (auto& [id, broker] : brokers) list.push_back(std::move(broker));
   return list;
+}
+
+Result<RegisteredBroker> find_broker(Cluster& cluster, const Metadata& metadata, int32_t id) {
+  TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(cluster, metadata));
+  const auto found = std::ranges::find(brokers, id, &RegisteredBroker::id);
+  if (found == brokers.end())
+    return fail(Errc::kNotFound, fmt::format("there is no broker {}; see: tributary broker list", id));
+  return *found;
+}
+
+Status set_cordon(Cluster& cluster, int32_t broker, ConfigOperation operation) {
+  if (operation == ConfigOperation::kSet) TRIBUTARY_TRY(check_level(cluster));
+  const ConfigResource resource{ConfigResource::Type::kBroker, std::to_string(broker)};
+  const ConfigChange change{operation, kCordonedDirs, operation == ConfigOperation::kSet ? "*" : ""};
+  std::vector<ConfigOutcome> outcomes;
+  TRIBUTARY_TRY(change_configs(cluster, {resource}, {change}, Commitment::kReally, outcomes));
+  for (const ConfigOutcome& outcome : outcomes) {
+    if (outcome.error != wire::ErrorCode::kNone)
+      return fail(Errc::kUnsupported, fmt::format("cannot change {} of broker {}: {}", kCordonedDirs, broker,
+                                                  describe(outcome.error, outcome.message)));
+  }
+  return {};
 }
 
 bool is_drained(Cluster& cluster, int32_t broker) {

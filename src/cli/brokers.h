@@ -3,6 +3,7 @@
 #include <string_view>
 #include <vector>
 
+#include "configs.h"
 #include "health.h"
 #include "session.h"
 
@@ -14,6 +15,10 @@ inline constexpr const char* kCordonedDirs = "cordoned.log.dirs";
 // By id. Servers without DescribeCluster still name offline brokers as replicas.
 Result<std::vector<RegisteredBroker>> registered_brokers(Cluster& cluster, const Metadata& metadata);
 
+Result<RegisteredBroker> find_broker(Cluster& cluster, const Metadata& metadata, int32_t id);
+
+// Sets or deletes the cordon of all log directories of a broker. New replicas stay away from such a broker.
+Status set_cordon(Cluster& cluster, int32_t broker, ConfigOperation operation);
 bool is_drained(Cluster& cluster, int32_t broker);
 // Returns those that `broker drain` has drained.
 std::vector<int32_t> drained_brokers(Cluster& cluster, const Metadata& metadata);

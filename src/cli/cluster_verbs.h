@@ -16,4 +16,11 @@ struct ClusterHealthOptions {
 };
 Status cluster_health(Session& session, const ClusterHealthOptions& options);
 
+struct ClusterFeatureOptions {
+  std::string name;
+  int16_t level = 0;
+  bool downgrade = false;
+};
+Status cluster_set_feature(Session& session, const ClusterFeatureOptions& options);
+
 }  // namespace tributary::cli

@@ -119,6 +119,12 @@ void read_options(Call& call, RestoreOptions& options) {
 void read_options(Call& call, TopicReassignOptions& options) {
   call.take("topics", options.topics.names).take("regex", options.topics.regex).take("all", options.all);
   call.take("replicas", options.replicas).take("dry_run", options.dry_run);
+  call.take("partitions", options.partitions).take("to", options.to);
+}
+void read_options(Call&, TopicMovesOptions&) {}
+void read_options(Call& call, TopicCancelMovesOptions& options) {
+  call.take("topics", options.topics.names).take("regex", options.topics.regex).take("all", options.all);
+  call.take("partitions", options.partitions).take("dry_run", options.dry_run);
 }
 
 template <typename Options>
@@ -152,6 +158,8 @@ constexpr Route kRoutes[] = {
     {"POST", "/v1/quorum/voters", run<quorum_add>},
     {"DELETE", "/v1/quorum/voters/*", run<quorum_remove>},
     {"POST", "/v1/topics/reassign", run<topic_reassign>},
+    {"GET", "/v1/topics/moves", run<topic_moves>},
+    {"POST", "/v1/topics/cancel-moves", run<topic_cancel_moves>},
     {"GET", "/v1/archive", run<archive_status>},
     {"POST", "/v1/restore", run<restore>},
     {"POST", "/v1/replay", run<replay>},

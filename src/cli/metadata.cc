@@ -35,6 +35,10 @@ Metadata to_metadata(const wire::MetadataResponse& response) {
   return metadata;
 }
 
+bool PartitionInfo::involves(int32_t broker) const {
+  return std::ranges::count(replicas, broker) + std::ranges::count(removing, broker) > 0;
+}
+
 const PartitionInfo* TopicInfo::find(int32_t partition) const {
   const auto found = std::ranges::lower_bound(partitions, partition, {}, &PartitionInfo::index);
   return found != partitions.end() && found->index == partition ? &*found : nullptr;

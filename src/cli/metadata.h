@@ -24,6 +24,11 @@ struct PartitionInfo {
   int32_t leader = -1;  // -1: none
   int32_t epoch = -1;   // -1: the broker does not say
   std::vector<int32_t> replicas, isr, offline;
+  // Of a move that is under way. Only read_targets() knows them; `replicas` is the move's target then.
+  std::vector<int32_t> adding = {}, removing = {};
+
+  bool is_moving() const { return !adding.empty() || !removing.empty(); }
+  bool involves(int32_t broker) const;  // it has a replica, or is getting one
 };
 
 struct TopicInfo {

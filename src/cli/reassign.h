@@ -4,19 +4,31 @@
 
 #include "replica_plan.h"
 #include "session.h"
+#include "topic_verbs.h"
 
 namespace tributary::cli {
 
 // Returns a planner that avoids drained brokers, except one that is about to serve again.
 ReplicaPlanner make_planner(Cluster& cluster, const Metadata& metadata, int32_t returning = -1);
 
+// Returns the named topics of `all`, or all if there are no names. `partitions` is a list such as 0,1 or
+// empty.
+Result<Metadata> choose_topics(Session& session, const Metadata& all, const TopicNames& names,
+                               const std::string& partitions = {});
+
 struct ReassignOptions {
   bool dry_run = false;
   bool wait = false;  // until the new replicas are in sync
+  // Otherwise the controller refuses moves that change the number of replicas, as those planned from outdated
+  // metadata may.
+  bool changes_factor = false;
 };
 
-// Starts the moves and prints a row for each. Moves that change nothing are left out.
+// Starts the moves and prints a row for each. Moves that change nothing are left out, but waited for if they
+// are under way.
 Status reassign(Session& session, const std::vector<ReplicaMove>& moves, const ReassignOptions& options);
+// Cancels the moves of these partitions and prints a row for each. `to` has the replicas from before.
+Status cancel_moves(Session& session, const std::vector<ReplicaMove>& moves, bool dry_run);
 
 // Lets the first replica of each partition lead, if it is in sync. Partitions that cannot are reported.
 Status elect_preferred_leaders(Session& session, const std::vector<ReplicaMove>& partitions);

@@ -124,7 +124,8 @@ Status watch_voters(Cluster& cluster, const Quorum& first, Survey& survey) {
     survey.voters.clear();
     for (const QuorumReplica& voter : last.log().current_voters) {
       const int32_t id = voter.replica_id;
-      survey.voters.push_back({id, state_of(voter, first.log(), last.log(), survey.report_of(id))});
+      survey.voters.push_back({id, state_of(voter, first.log(), last.log(), survey.report_of(id)),
+                               voter.replica_directory_id == Uuid{}});
     }
   } while (!std::ranges::all_of(survey.voters, works) && Cluster::pause(end));
   return {};

@@ -22,6 +22,7 @@ struct Voter {
   };
   int32_t id = -1;
   State state = State::kWorking;
+  bool is_fixed = false;  // the quorum's voters cannot be changed
 };
 
 struct Survey {

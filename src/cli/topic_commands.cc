@@ -84,21 +84,46 @@ void add_add_partitions(CLI::App& topic, Session& session) {
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only check the request; change nothing");
 }
 
+void add_optional_names(CLI::App& command, TopicNames& topics) {
+  add_names_or_regex(command, topics);
+  command.get_option("--topic")->required(false);
+}
+void add_partition_list(CLI::App& command, std::string& partitions) {
+  command.add_option("-p,--partitions", partitions, "Only these partitions, such as 0,1; default: all")
+      ->type_name("LIST");
+}
+
 void add_reassign(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand(
       "reassign", "Change the number of replicas, or spread them over racks and brokers");
   auto& options = bind(command, session, topic_reassign);
-  command.add_option("topics,--topic", options.topics.names, "Topics")->type_name("TOPIC");
-  command.add_flag("-r,--regex", options.topics.regex,
-                   "Treat the topics as regular expressions that match whole names");
+  add_optional_names(command, options.topics);
   command.add_flag("-a,--all", options.all, "All topics, including internal ones");
   command
       .add_option("--replicas,--replication-factor", options.replicas,
                   "Number of replicas of each partition; default: as many as now")
       ->type_name("N")
       ->check(at_least(1));
+  add_partition_list(command, options.partitions);
+  command
+      .add_option("--to", options.to,
+                  "Put the replicas on these brokers, the preferred leader first, such as 1,2,3")
+      ->type_name("LIST");
   command.add_flag("-w,--wait", options.wait, "Wait until the new replicas are in sync");
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would move");
+}
+
+void add_topic_moves(CLI::App& topic, Session& session) {
+  CLI::App& moves = *topic.add_subcommand("moves", "List the moves of replicas, and what each waits for");
+  auto& listed = bind(moves, session, topic_moves);
+  add_optional_names(moves, listed.topics);
+  moves.add_flag("-w,--wait", listed.wait, "Wait until these moves have ended");
+  CLI::App& cancel = *topic.add_subcommand("cancel-moves", "Cancel moves, and keep the replicas from before");
+  auto& cancelled = bind(cancel, session, topic_cancel_moves);
+  add_optional_names(cancel, cancelled.topics);
+  cancel.add_flag("-a,--all", cancelled.all, "All topics, including internal ones");
+  add_partition_list(cancel, cancelled.partitions);
+  cancel.add_flag("-d,--dry,--dry-run", cancelled.dry_run, "Only show what would be cancelled");
 }
 
 void add_trim_prefix(CLI::App& topic, Session& session) {
@@ -127,6 +152,7 @@ void add_topic_commands(CLI::App& program, Session& session) {
   add_alter_config(topic, session);
   add_add_partitions(topic, session);
   add_reassign(topic, session);
+  add_topic_moves(topic, session);
   add_trim_prefix(topic, session);
 }
 

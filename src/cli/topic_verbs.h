@@ -59,13 +59,31 @@ Status topic_add_partitions(Session& session, const TopicAddPartitionsOptions& o
 
 struct TopicReassignOptions {
   TopicNames topics;
-  bool all = false;      // internal topics, too
-  int32_t replicas = 0;  // 0: as many as now
+  bool all = false;        // internal topics, too
+  int32_t replicas = 0;    // 0: as many as now
+  std::string partitions;  // empty: all
+  std::string to;          // the brokers, such as 1,2,3; empty: the verb chooses them
   bool dry_run = false;
   bool wait = false;
 };
 // Spreads the replicas of partitions over racks and brokers, or changes their number.
 Status topic_reassign(Session& session, const TopicReassignOptions& options);
+
+struct TopicMovesOptions {
+  TopicNames topics;  // none: all
+  bool wait = false;
+};
+// Lists the moves of replicas that are under way, with their progress and what they wait for.
+Status topic_moves(Session& session, const TopicMovesOptions& options);
+
+struct TopicCancelMovesOptions {
+  TopicNames topics;
+  bool all = false;
+  std::string partitions;  // empty: all
+  bool dry_run = false;
+};
+// The partitions keep the replicas that they had before.
+Status topic_cancel_moves(Session& session, const TopicCancelMovesOptions& options);
 
 struct TopicTrimOptions {
   TopicNames topics;

@@ -44,10 +44,9 @@ TEST(BrokerDrain, WhereControllersIgnoreIt_NamesTheCommandThatChangesThat) {
   ASSERT_FALSE(drained);
   EXPECT_EQ(
       drained.error().message,
-      fmt::format("draining a broker needs metadata.version 30 or later, but the cluster has 29. Once all "
-                  "brokers and controllers support it, run kafka-features.sh --bootstrap-server {} upgrade "
-                  "--feature metadata.version=30. It may not be possible to lower it again",
-                  broker.address().to_string()));
+      "draining a broker needs metadata.version 30 or later, but the cluster has 29. Once all brokers and "
+      "controllers support it, run: tributary cluster set-feature metadata.version 30. It may not be "
+      "possible to lower it again");
 }
 
 }  // namespace

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tributary/base/random.h"
+
 namespace tributary::cli {
 namespace {
 
@@ -136,6 +138,63 @@ TEST(ReplicaPlanner, StoppedBroker_KeepsItsPlace) {
   ReplicaPlanner planner(metadata);
   for (const PartitionInfo& partition : metadata.topics.front().partitions)
     EXPECT_EQ(planner.plan(partition, 2).value().front(), 1);
+}
+
+// Broker 3 gives its replica of t-0 to `target`.
+Metadata moving_to(int32_t target) {
+  Metadata metadata = brokers(5);
+  add(metadata, "t", {{1, 2, target}});
+  metadata.topics[0].partitions[0].adding = {target};
+  metadata.topics[0].partitions[0].removing = {3};
+  return metadata;
+}
+
+TEST(ReplicaPlanner, MoveThatIsUnderWay_StaysAsItIs) {
+  const Metadata metadata = moving_to(4);
+  const PartitionInfo& partition = metadata.topics[0].partitions[0];
+  ReplicaPlanner planner(metadata);
+  planner.clear(3);
+  EXPECT_EQ(planner.plan_without(partition, 3), Replicas({1, 2, 4}));
+  EXPECT_EQ(planner.plan_successor(partition, 3, 4), Replicas({1, 2, 4}));
+  EXPECT_EQ(ReplicaPlanner(metadata).plan_all(metadata, 0).value()[0].to, Replicas({1, 2, 4}))
+      << "broker 3 would be in a better rack, but somebody wants it to leave";
+}
+
+TEST(ReplicaPlanner, MoveToABrokerThatDoesNotRun_IsRedirected) {
+  const Metadata metadata = moving_to(9);
+  const PartitionInfo& partition = metadata.topics[0].partitions[0];
+  EXPECT_EQ(ReplicaPlanner(metadata).plan_successor(partition, 3, 5), Replicas({1, 2, 5}));
+  EXPECT_EQ(ReplicaPlanner(metadata).plan_without(partition, 3), Replicas({1, 2, 4}));
+}
+
+TEST(ReplicaPlanner, ReplicaThatIsBeingAdded_DoesNotLeadForADrainedBroker) {
+  Metadata metadata = moving_to(4);
+  add(metadata, "u", {{2}, {2}});
+  ReplicaPlanner planner(metadata);
+  planner.avoid(1);
+  EXPECT_EQ(planner.plan_leader(metadata.topics[0].partitions[0]).front(), 2);
+}
+
+TEST(ReplicaPlanner, SecondPlan_ChangesNothing) {
+  for (uint64_t seed = 1; seed <= 300; ++seed) {
+    Random random(seed);
+    Metadata metadata = brokers(3 + static_cast<int32_t>(random.below(5)));
+    std::vector<Replicas> partitions;
+    for (uint64_t left = 1 + random.below(30); left > 0; --left) {
+      Replicas& replicas = partitions.emplace_back();
+      for (int32_t id = 1; id <= 3; ++id) {
+        if (random.one_in(2) || (id == 3 && replicas.empty())) replicas.push_back(id);
+      }
+    }
+    add(metadata, "t", partitions);
+    const auto first = ReplicaPlanner(metadata).plan_all(metadata, 0).value();
+    for (size_t i = 0; i < first.size(); ++i) {
+      ASSERT_EQ(first[i].to.size(), partitions[i].size()) << "seed " << seed;
+      metadata.topics[0].partitions[i].replicas = first[i].to;
+    }
+    const auto second = ReplicaPlanner(metadata).plan_all(metadata, 0).value();
+    for (const ReplicaMove& move : second) ASSERT_EQ(move.to, move.from) << "seed " << seed;
+  }
 }
 
 TEST(ReplicaPlanner, TooFewBrokers_AreReported) {

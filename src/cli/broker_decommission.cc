@@ -1,0 +1,117 @@
+// Takes a broker out of the cluster: its replicas first, then its vote, and at last its registration.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "broker_verbs.h"
+#include "brokers.h"
+#include "moves.h"
+#include "quorum_verbs.h"
+#include "reassign.h"
+#include "survey.h"
+#include "tributary/wire/messages/unregister_broker.h"
+
+namespace tributary::cli {
+namespace {
+
+Status unregister(Session& session, int32_t broker) {
+  wire::UnregisterBrokerRequest request;
+  request.broker_id = broker;
+  const auto code_of = [](const auto& response) { return response.error_code; };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask_controller<wire::UnregisterBrokerResponse>(request, code_of));
+  if (answer->error_code != wire::ErrorCode::kNone) {
+    session.out.failure(fmt::format("broker {}", broker), answer->error_code,
+                        answer->error_message.value_or(""));
+  } else {
+    session.out.note(fmt::format("broker {} is no longer part of the cluster", broker));
+  }
+  return {};
+}
+
+// A broker that still runs loses its vote before it stops, because the last but one voter could not be
+// removed afterwards.
+Status take_vote(Session& session, const Survey& survey, int32_t node) {
+  if (!survey.controller_fault.empty())
+    return fail(Errc::kBusy, fmt::format("there is no active controller ({})", survey.controller_fault));
+  const auto voter = std::ranges::find(survey.voters, node, &Voter::id);
+  if (voter == survey.voters.end()) return {};
+  const RegisteredBroker* broker = survey.find_broker(node);
+  const bool is_broker = survey.report_of(node).is_broker.value_or(broker != nullptr && broker->alive);
+  if (voter->is_fixed || (voter->state == Voter::State::kWorking && !is_broker)) {
+    session.out.note(fmt::format("node {} keeps its vote: {}", node,
+                                 voter->is_fixed ? "the cluster has a fixed set of voters (kraft.version 0)"
+                                                 : "it runs as a controller"));
+    return {};
+  }
+  if (!has_majority_without(survey.voters, node, survey.voters.size() - 1)) {
+    return fail(Errc::kUnsupported,
+                fmt::format("broker {} keeps its vote, because too few other voters work. Start them, or add "
+                            "one, and run this again; see: tributary cluster health",
+                            node));
+  }
+  Session quiet;  // its JSON would be a second document
+  quiet.options = session.options;
+  quiet.options.output = "table";
+  TRIBUTARY_TRY(quiet.open());
+  TRIBUTARY_TRY(quorum_remove(quiet, {.node = node, .directory_id = ""}));
+  if (!quiet.out.failed()) return {};
+  return fail(Errc::kBusy, fmt::format("broker {} still has its vote; run this again", node));
+}
+
+Status remove_empty_broker(Session& session, int32_t id) {
+  TRIBUTARY_ASSIGN(const Survey survey, take_survey(session));
+  for (const TopicInfo& topic : survey.metadata.topics) {
+    for (const PartitionInfo& partition : topic.partitions) {
+      if (!partition.involves(id)) continue;
+      return fail(Errc::kBusy, fmt::format("broker {} has got a replica of {}-{} meanwhile; run this again",
+                                           id, topic.name, partition.index));
+    }
+  }
+  TRIBUTARY_TRY(take_vote(session, survey, id));
+  const RegisteredBroker* broker = survey.find_broker(id);
+  if (broker == nullptr) return {};
+  if (!broker->alive) return unregister(session, id);
+  session.out.note(fmt::format("broker {} has no replicas; stop it, and run this again to remove it", id));
+  return {};
+}
+
+// Earlier versions removed brokers without their votes.
+Status remove_former_broker(Session& session, const BrokerMoveOptions& options, const Error& not_found) {
+  TRIBUTARY_ASSIGN(const Survey survey, take_survey(session));
+  const auto voter = std::ranges::find(survey.voters, options.broker, &Voter::id);
+  if (voter == survey.voters.end() || voter->state != Voter::State::kSilent) return tl::unexpected(not_found);
+  if (session.out.json()) session.out.print_json(Json::array());
+  return options.dry_run ? Status{} : take_vote(session, survey, options.broker);
+}
+
+}  // namespace
+
+Status broker_decommission(Session& session, const BrokerMoveOptions& options) {
+  Cluster& cluster = session.cluster();
+  const int32_t id = options.broker;
+  TRIBUTARY_ASSIGN(const Metadata metadata, read_targets(cluster));
+  const auto broker = find_broker(cluster, metadata, id);
+  if (!broker && broker.error().code == Errc::kNotFound)
+    return remove_former_broker(session, options, broker.error());
+  if (!broker) return tl::unexpected(broker.error());
+  ReplicaPlanner planner = make_planner(cluster, metadata);
+  planner.clear(id);
+  TRIBUTARY_ASSIGN(const auto moves, moves_of(metadata, id, [&](const PartitionInfo& partition) {
+                     return planner.plan_without(partition, id);
+                   }));
+  if (broker->alive && !options.dry_run) TRIBUTARY_TRY(set_cordon(cluster, id, ConfigOperation::kSet));
+  if (!moves.empty()) {
+    TRIBUTARY_TRY(reassign(session, moves, {options.dry_run, options.wait}));
+    if (options.dry_run || session.out.failed()) return {};
+    if (options.wait) return remove_empty_broker(session, id);
+    session.out.note(fmt::format("when the moves have ended, run this again to remove broker {}", id));
+    return {};
+  }
+  if (session.out.json()) session.out.print_json(Json::array());
+  if (!options.dry_run) return remove_empty_broker(session, id);
+  session.out.note(fmt::format("broker {} has no replicas", id));
+  return {};
+}
+
+}  // namespace tributary::cli

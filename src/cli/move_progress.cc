@@ -1,0 +1,158 @@
+#include "move_progress.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "brokers.h"
+#include "replica_logs.h"
+#include "text.h"
+#include "wait_notes.h"
+
+namespace tributary::cli {
+namespace {
+
+using SteadyClock = std::chrono::steady_clock;
+
+constexpr std::chrono::seconds kSizePatience{2};
+// A broker that restarts is back after this time, and one that is behind has read the end of a move.
+constexpr std::chrono::seconds kStuckPatience{10};
+constexpr size_t kMostNamedMoves = 10;
+
+std::string name_of_partition(const PartitionId& id) { return fmt::format("{}-{}", id.first, id.second); }
+
+void add_sizes(Cluster& cluster, std::vector<MoveProgress>& moves) {
+  std::map<int32_t, std::vector<PartitionId>> asked;
+  for (const MoveProgress& move : moves) {
+    if (move.partition.leader < 0) continue;
+    for (const int32_t broker : move.partition.adding) {
+      if (broker != move.partition.leader) asked[broker].push_back(move.id);
+    }
+    asked[move.partition.leader].push_back(move.id);
+  }
+  Cluster impatient = cluster.with_timeout(kSizePatience);
+  std::map<std::pair<int32_t, PartitionId>, int64_t> sizes;
+  for (const auto& [broker, partitions] : asked) {
+    const auto logs = ask_replica_logs(impatient, broker, partitions);
+    if (!logs) continue;
+    for (const ReplicaLog& log : *logs) {
+      if (!log.is_copy) sizes[{broker, log.partition}] = log.bytes;
+    }
+  }
+  for (MoveProgress& move : moves) {
+    const int64_t whole = sizes[{move.partition.leader, move.id}];
+    for (const int32_t broker : move.partition.adding) {
+      move.total_bytes += whole;
+      move.copied_bytes += std::min(whole, sizes[{broker, move.id}]);
+    }
+  }
+}
+
+// Names a move that does not copy, if there is one.
+std::string progress_text(const std::vector<MoveProgress>& left, size_t all) {
+  constexpr double kMebibyte = 1 << 20;
+  int64_t copied = 0, total = 0;
+  for (const MoveProgress& move : left) {
+    copied += move.copied_bytes;
+    total += move.total_bytes;
+  }
+  const MoveProgress& worst =
+      *std::ranges::max_element(left, {}, [](const MoveProgress& move) { return move.state.kind; });
+  const std::string copying = fmt::format("waits until {} are in sync", join(worst.partition.replicas, ","));
+  return fmt::format("{} of {} move(s) done; of the others {:.1f} of {:.1f} MiB copied; {} {}",
+                     all - left.size(), all, static_cast<double>(copied) / kMebibyte,
+                     static_cast<double>(total) / kMebibyte, name_of_partition(worst.id),
+                     worst.state.reason.empty() ? copying : worst.state.reason);
+}
+
+class MoveWait {
+ public:
+  MoveWait(Session& session, const std::vector<ReplicaMove>& moves) : session_(session), moves_(moves) {}
+
+  // Goes on while brokers and controllers restart, as long as somebody answers within the timeout.
+  Status run() {
+    for (Deadline silent_until = session_.cluster().deadline();; Cluster::pause(Deadline::max())) {
+      const auto ended = look();
+      if (ended && *ended) return {};
+      if (ended) {
+        silent_until = session_.cluster().deadline();
+      } else if (ended.error().code == Errc::kCancelled || SteadyClock::now() > silent_until) {
+        session_.out.close_with("the moves go on; see: tributary topic moves");
+        return tl::unexpected(ended.error());
+      } else {
+        notes_.say("waiting: " + ended.error().message);
+      }
+    }
+  }
+
+ private:
+  // Returns true if there is nothing more to wait for.
+  Result<bool> look() {
+    TRIBUTARY_ASSIGN(const Metadata targets, read_targets(session_.cluster()));
+    std::vector<MoveProgress> left;
+    std::vector<std::pair<PartitionId, std::string>> failures;
+    for (const ReplicaMove& move : moves_) {
+      const TopicInfo* topic = targets.find(move.topic);
+      const PartitionInfo* partition = topic == nullptr ? nullptr : topic->find(move.partition);
+      if (partition == nullptr) continue;  // it was deleted
+      const PartitionId id{move.topic, move.partition};
+      if (partition->is_moving()) {
+        left.push_back({id, *partition});
+      } else if (!std::ranges::is_permutation(partition->replicas, move.to)) {
+        failures.emplace_back(id,
+                              fmt::format("the move was cancelled or changed: the replicas are {}, not {}",
+                                          join(partition->replicas, ","), join(move.to, ",")));
+      }
+    }
+    if (left.empty() && failures.empty()) return true;
+    if (!notes_.is_due()) return false;
+    TRIBUTARY_TRY(measure_moves(session_.cluster(), targets, left));
+    if (!left.empty()) notes_.say(progress_text(left, moves_.size()));
+    for (const MoveProgress& move : left) {
+      if (move.state.kind != MoveState::Kind::kStuck) hopeful_at_ = SteadyClock::now();
+      failures.emplace_back(move.id, "the move " + move.state.reason);
+    }
+    if (SteadyClock::now() < hopeful_at_ + kStuckPatience) return false;
+    report(failures);
+    return true;
+  }
+
+  void report(const std::vector<std::pair<PartitionId, std::string>>& failures) {
+    for (size_t i = 0; i < std::min(failures.size(), kMostNamedMoves); ++i)
+      session_.out.failure(name_of_partition(failures[i].first), failures[i].second);
+    session_.out.close_with(
+        fmt::format("{} of {} move(s) have not reached their target; see: tributary topic moves",
+                    failures.size(), moves_.size()));
+  }
+
+  Session& session_;
+  const std::vector<ReplicaMove>& moves_;
+  WaitNotes notes_{session_.out};
+  SteadyClock::time_point hopeful_at_ = SteadyClock::now();
+};
+
+}  // namespace
+
+std::vector<MoveProgress> moves_under_way(const Metadata& targets) {
+  std::vector<MoveProgress> moves;
+  for (const TopicInfo& topic : targets.topics) {
+    for (const PartitionInfo& partition : topic.partitions) {
+      if (partition.is_moving()) moves.push_back({{topic.name, partition.index}, partition});
+    }
+  }
+  return moves;
+}
+
+Status measure_moves(Cluster& cluster, const Metadata& targets, std::vector<MoveProgress>& moves) {
+  if (moves.empty()) return {};
+  TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(cluster, targets));
+  for (MoveProgress& move : moves) move.state = state_of_move(move.id.first, move.partition, brokers);
+  add_sizes(cluster, moves);
+  return {};
+}
+
+Status wait_for_moves(Session& session, const std::vector<ReplicaMove>& moves) {
+  return moves.empty() ? Status{} : MoveWait(session, moves).run();
+}
+
+}  // namespace tributary::cli

@@ -1,0 +1,30 @@
+// Measures how far moves of replicas are, and waits for their end.
+#pragma once
+#include <map>
+#include <vector>
+
+#include "moves.h"
+#include "replica_plan.h"
+#include "session.h"
+#include "topics.h"
+
+namespace tributary::cli {
+
+struct MoveProgress {
+  PartitionId id;
+  PartitionInfo partition;  // as read_targets() returns it
+  MoveState state = {};
+  // Of all new replicas together. A broker that does not answer counts as empty.
+  int64_t copied_bytes = 0, total_bytes = 0;
+};
+
+// Returns the partitions of `targets` that move.
+std::vector<MoveProgress> moves_under_way(const Metadata& targets);
+// Fills in states and sizes.
+Status measure_moves(Cluster& cluster, const Metadata& targets, std::vector<MoveProgress>& moves);
+
+// Returns when these moves have ended, or when those that are left can never end. Reports each partition
+// that has not reached its target as a failure.
+Status wait_for_moves(Session& session, const std::vector<ReplicaMove>& moves);
+
+}  // namespace tributary::cli

@@ -1,0 +1,138 @@
+#include "cli/problems.h"
+
+#include "cli/moves.h"
+#include "cli/stop_check.h"
+
+namespace tributary::cli {
+namespace {
+
+using Kinds = std::vector<std::string>;
+
+// Three brokers that are also the voters, and topic t with a replica on each.
+Survey sound_cluster() {
+  Survey survey;
+  for (int32_t id = 1; id <= 3; ++id) {
+    survey.brokers.push_back({id, "", true, {"host", 9092}});
+    survey.voters.push_back({id});
+    survey.reports[id].default_replication_factor = 3;
+    survey.reports[id].quorum_size = 3;
+  }
+  survey.controller = 1;
+  TopicInfo& topic = survey.metadata.topics.emplace_back();
+  topic.name = "t";
+  PartitionInfo& partition = topic.partitions.emplace_back();
+  partition.leader = 1;
+  partition.replicas = partition.isr = {1, 2, 3};
+  survey.needed["t"] = 2;
+  return survey;
+}
+
+Kinds kinds_of(const Survey& survey, Severity severity) {
+  Kinds kinds;
+  for (const Problem& problem : find_problems(survey)) {
+    if (problem.severity == severity) kinds.push_back(problem.kind);
+  }
+  return kinds;
+}
+
+TEST(Problems, SoundCluster_HasNoneAndLetsAnyBrokerStop) {
+  const Survey survey = sound_cluster();
+  EXPECT_TRUE(find_problems(survey).empty());
+  for (int32_t id = 1; id <= 3; ++id) EXPECT_TRUE(check_stop(survey, id).reasons.empty());
+}
+
+TEST(Problems, VoterThatDoesNotWork_KeepsTheOthersFromStopping) {
+  using enum Voter::State;
+  for (const Voter::State state : {kBehind, kSilent, kNewDisk, kNoRole}) {
+    Survey survey = sound_cluster();
+    survey.voters[2].state = state;
+    EXPECT_EQ(kinds_of(survey, Severity::kUnhealthy), Kinds{"voter_not_working"});
+    const StopCheck check = check_stop(survey, 1);
+    ASSERT_EQ(check.voters.size(), 1U);
+    EXPECT_EQ(check.voters[0].id, 3);
+    EXPECT_TRUE(check_stop(survey, 3).reasons.empty());
+  }
+}
+
+TEST(Problems, MissingVoter_IsAWarningOnlyIfAnotherMayFail) {
+  Survey survey = sound_cluster();
+  survey.reports[1].quorum_size = 5;
+  EXPECT_EQ(kinds_of(survey, Severity::kWarning), Kinds{"too_few_voters"});
+  survey.voters.pop_back();
+  EXPECT_EQ(kinds_of(survey, Severity::kUnhealthy), Kinds{"too_few_voters"});
+  EXPECT_FALSE(check_stop(survey, 2).reasons.empty());
+}
+
+TEST(Problems, DefaultReplicationFactor_IsThatOfTheActiveController) {
+  Survey survey = sound_cluster();
+  survey.reports[2].default_replication_factor = 4;
+  survey.drained = {3};
+  EXPECT_EQ(kinds_of(survey, Severity::kWarning), Kinds{"too_many_drained"});
+  survey.controller = 2;
+  EXPECT_EQ(kinds_of(survey, Severity::kUnhealthy), Kinds{"too_few_brokers"});
+}
+
+TEST(StopCheck, NamesPartitionsThatWouldSuffer) {
+  Survey survey = sound_cluster();
+  survey.metadata.topics[0].partitions[0].isr = {1, 2};
+  EXPECT_EQ(check_stop(survey, 2).partitions.at(0).state, PartitionState::kUnderMinIsr);
+  EXPECT_TRUE(check_stop(survey, 3).reasons.empty());
+  survey.metadata.topics[0].partitions[0].isr = {1};
+  EXPECT_EQ(check_stop(survey, 1).partitions.at(0).state, PartitionState::kLeaderless);
+  EXPECT_FALSE(check_stop(survey, 3).reasons.empty()) << "writes wait until it has caught up";
+}
+
+TEST(StopCheck, DoesNotCountOnBrokersThatAreSilentOrUnhealthy) {
+  Survey survey = sound_cluster();
+  survey.reports[2].problems = {{2, "any", Severity::kWarning, "text"}};
+  EXPECT_TRUE(check_stop(survey, 1).reasons.empty());
+  survey.reports[2].problems[0].severity = Severity::kUnhealthy;
+  EXPECT_EQ(check_stop(survey, 1).partitions.size(), 1U);
+  survey = sound_cluster();
+  survey.silent_brokers[2] = "refused";
+  EXPECT_EQ(check_stop(survey, 1).partitions.size(), 1U);
+}
+
+TEST(StopCheck, WithoutAnActiveController_SaysNo) {
+  Survey survey = sound_cluster();
+  survey.voters.clear();
+  survey.controller_fault = "none";
+  EXPECT_FALSE(check_stop(survey, 1).reasons.empty());
+}
+
+TEST(NodeReport, SkipsEntriesThatItDoesNotUnderstand) {
+  wire::DescribeConfigsResponse response;
+  auto& entries = response.results.emplace_back().configs;
+  for (const std::string_view text :
+       {"", "[1", "7", R"({"kind":1,"quorum_size":"x"})", R"({"quorum_size":5})",
+        R"({"kind":"k","severity":"later","text":"t"})"}) {
+    entries.emplace_back().name = "tributary.health";
+    entries.back().value = text;
+  }
+  const NodeReport report = to_node_report(4, response);
+  EXPECT_EQ(report.quorum_size, 5U);
+  ASSERT_EQ(report.problems.size(), 1U);
+  EXPECT_TRUE(report.problems[0].is_unhealthy()) << "an unknown severity is no reason to go on";
+}
+
+TEST(MoveState, SaysWhetherTheMoveCanEnd) {
+  using enum MoveState::Kind;
+  std::vector<RegisteredBroker> brokers = sound_cluster().brokers;
+  PartitionInfo partition;
+  partition.leader = 1;
+  partition.isr = partition.removing = {1};
+  partition.replicas = partition.adding = {3};
+  const auto kind = [&] { return state_of_move("t", partition, brokers).kind; };
+  EXPECT_EQ(kind(), kCopying);
+  brokers[2].alive = false;
+  EXPECT_EQ(kind(), kWaiting);
+  brokers.pop_back();
+  EXPECT_EQ(kind(), kStuck);
+  partition.leader = -1;
+  EXPECT_EQ(kind(), kWaiting) << "broker 1 runs, and may be elected";
+  brokers[0].alive = false;
+  EXPECT_EQ(kind(), kStuck);
+}
+
+}  // namespace
+}  // namespace tributary::cli
