@@ -178,7 +178,8 @@ Status HttpServer::start(const std::string& address) {
   const auto found = resolver.resolve(host, *parts.port, tcp::resolver::passive, error);
   const auto complain = [&](bool lasts) {
     return fail(lasts ? Errc::kInvalidArgument : Errc::kIo,
-                "admin.listen: " + address + ": " + error.message());
+                "admin.listen: " + address + ": " + error.message() +
+                    "; stop the process that has this port, or choose another address");
   };
   if (error) return complain(error != boost::asio::error::host_not_found_try_again);
   const tcp::endpoint endpoint = found.begin()->endpoint();

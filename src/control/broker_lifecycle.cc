@@ -92,17 +92,20 @@ Status BrokerLifecycle::on_answer(const wire::BrokerRegistrationResponse& respon
     case ErrorCode::kInconsistentClusterId:
       return cannot_register(Errc::kUnsupported,
                              fmt::format("the controllers belong to another cluster; the data directory of "
-                                         "this node belongs to cluster {}",
+                                         "this node belongs to cluster {}; correct "
+                                         "controller.quorum.bootstrap.servers, or mount the right disk",
                                          options_.cluster_id),
                              now_ms);
     case ErrorCode::kUnsupportedVersion:
-      return cannot_register(Errc::kUnsupported,
-                             "the cluster uses a feature level that this version does not support", now_ms);
-    case ErrorCode::kInvalidRegistration:
       return cannot_register(
-          Errc::kInvalidArgument,
-          "the controller rejected the registration: another broker has registered the same log directory",
+          Errc::kUnsupported,
+          "the cluster uses a feature level that this version does not support; start a newer version",
           now_ms);
+    case ErrorCode::kInvalidRegistration:
+      return cannot_register(Errc::kInvalidArgument,
+                             "the controller rejected the registration: another broker has registered the "
+                             "same log directory; if this one is a copy, start with an empty directory",
+                             now_ms);
     case ErrorCode::kDuplicateBrokerRegistration:
       // If two live processes have the same id, the one that registered last stays.
       if (was_registered_) {

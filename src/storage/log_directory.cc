@@ -87,14 +87,22 @@ Result<std::unique_ptr<LogDirectory>> LogDirectory::open(FileSystem& fs, std::st
   const auto meta = read_file(fs, meta_path);
   if (!meta && meta.error().code != Errc::kNotFound) return tl::unexpected<Error>(meta.error());
   if (meta) {
-    TRIBUTARY_ASSIGN(opened->identity_, parse_identity(*meta, meta_path));
+    const auto identity = parse_identity(*meta, meta_path);
+    if (!identity) {
+      const Error& why = identity.error();
+      return fail(why.code, why.message + (why.code == Errc::kUnsupported
+                                               ? "; start the newer version that has written it"
+                                               : "; correct the file, or restore it from a backup"));
+    }
+    opened->identity_ = *identity;
   } else {
     TRIBUTARY_ASSIGN(const auto entries, fs.list(opened->path_));
     const auto foreign = std::ranges::find_if(entries, counts_as_content);
     if (foreign != entries.end()) {
       return fail(Errc::kInvalidArgument,
-                  fmt::format("{} has no meta.properties but is not empty: it holds {}", opened->path_,
-                              foreign->name));
+                  fmt::format("{} has no meta.properties but is not empty: it holds {}; restore that file if "
+                              "the directory is this node's, or name an empty directory in log.dirs",
+                              opened->path_, foreign->name));
     }
   }
   const auto marker = read_file(fs, join_path(opened->path_, kCleanMarker));

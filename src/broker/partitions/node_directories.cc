@@ -13,6 +13,18 @@ using storage::LogDirectory;
 
 tl::unexpected<Error> wrong(std::string text) { return fail(Errc::kInvalidArgument, std::move(text)); }
 
+// Adds the next step to what the file system says.
+Error with_next_step(Error error) {
+  if (error.code == Errc::kBusy) {
+    error.message += "; stop the broker that runs on this directory, or give this one other log.dirs";
+  } else if (error.code == Errc::kDenied) {
+    error.message += "; let this user write to the directory (chown), or correct log.dirs";
+  } else if (error.code == Errc::kIo) {
+    error.message += "; check that the disk is mounted and works, or correct log.dirs";
+  }
+  return error;
+}
+
 class Opener {
  public:
   Opener(storage::FileSystem& fs, const config::Values& values, Random& random, bool member,
@@ -31,7 +43,7 @@ class Opener {
   // Leaves out a directory whose disk fails, as long as there is another one.
   Status open_logs() {
     for (const std::string& path : config::log_dirs(values_)) {
-      if (auto directory = LogDirectory::open(fs_, path)) {
+      if (auto directory = LogDirectory::open(fs_, path).map_error(with_next_step)) {
         found_.logs.push_back(std::move(*directory));
       } else if (storage::is_disk_failure(directory.error())) {
         spdlog::critical("log directory {} is offline: {}", path, directory.error().message);
@@ -50,12 +62,16 @@ class Opener {
     if (found_.metadata_path.empty()) found_.metadata_path = config::log_dirs(values_).front();
     if (const auto at = std::ranges::find(found_.unreadable, found_.metadata_path);
         at != found_.unreadable.end()) {
-      return fail(faults_[static_cast<size_t>(at - found_.unreadable.begin())].code,
-                  fmt::format("cannot read {}, which holds the metadata log", found_.metadata_path));
+      return fail(
+          faults_[static_cast<size_t>(at - found_.unreadable.begin())].code,
+          fmt::format(
+              "cannot read {}, which holds the metadata log; repair or mount its disk, and start again",
+              found_.metadata_path));
     }
     if (std::ranges::find(found_.logs, found_.metadata_path, &LogDirectory::path) != found_.logs.end())
       return {};
-    TRIBUTARY_ASSIGN(found_.metadata, LogDirectory::open(fs_, found_.metadata_path));
+    TRIBUTARY_ASSIGN(found_.metadata,
+                     LogDirectory::open(fs_, found_.metadata_path).map_error(with_next_step));
     return {};
   }
 
@@ -133,15 +149,22 @@ class Opener {
     if (!directory.identity()) return {};
     const auto& identity = *directory.identity();
     if (identity.cluster_id.empty()) {
-      return wrong(fmt::format("{}/meta.properties has no cluster.id", directory.path()));
+      return wrong(
+          fmt::format("{}/meta.properties has no cluster.id; add the line, with the id that the other "
+                      "directories or nodes have",
+                      directory.path()));
     }
     if (!found_.cluster_id.empty() && found_.cluster_id != identity.cluster_id) {
-      return wrong(fmt::format("{} belongs to cluster {}, not {}", directory.path(), identity.cluster_id,
-                               found_.cluster_id));
+      return wrong(
+          fmt::format("{} belongs to cluster {}, not {}; mount the right disk or correct cluster.id. To give "
+                      "up its records, empty the directory",
+                      directory.path(), identity.cluster_id, found_.cluster_id));
     }
     if (raw(found_.node_id) >= 0 && found_.node_id != identity.node_id) {
-      return wrong(fmt::format("{} belongs to node {}, but node.id is {}", directory.path(),
-                               raw(identity.node_id), raw(found_.node_id)));
+      return wrong(
+          fmt::format("{} belongs to node {}, but node.id is {}; mount the right disk or correct node.id. To "
+                      "give up its records, empty the directory",
+                      directory.path(), raw(identity.node_id), raw(found_.node_id)));
     }
     found_.cluster_id = identity.cluster_id;
     found_.node_id = identity.node_id;
