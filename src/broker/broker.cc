@@ -20,6 +20,7 @@
 #include "cluster/isr_proposals.h"
 #include "cluster/observer_source.h"
 #include "cluster/remote_controller.h"
+#include "cluster/standing.h"
 #include "controller/controller_apis.h"
 #include "controller/founding_host.h"
 #include "controller/quorum_node.h"
@@ -34,6 +35,7 @@
 #include "partitions/directory_cordons.h"
 #include "partitions/log_cleaner.h"
 #include "partitions/log_dir_failures.h"
+#include "partitions/log_problems.h"
 #include "partitions/log_scrubber.h"
 #include "partitions/node_directories.h"
 #include "partitions/partition_manager.h"
@@ -52,6 +54,7 @@ namespace tributary::broker {
 namespace {
 
 constexpr int64_t kSessionEvictionMs = 120'000;
+constexpr int64_t kStrayCheckMs = 10'000;
 constexpr size_t kBytesOfSessionPartition = 1024;  // about a quarter of that with a short name
 constexpr std::string_view kScrubRate = "log.scrub.max.bytes.per.second";
 constexpr int64_t kControllerTickMs = 60'000;
@@ -471,6 +474,7 @@ void Broker::Impl::follow_metadata() {
     context.cleaner->reconfigure();
     context.directory_cordons->reconfigure(*image);
     context.links->reconfigure(image);
+    find_shared_addresses(*image, context.node_id, context.problems);
   };
   if (membership) return membership->follow(act);
   net::post(context.control, [this, act] {
@@ -509,6 +513,10 @@ void Broker::Impl::schedule_upkeep() {
                membership ? values.get_long("replica.high.watermark.checkpoint.interval.ms") : INT64_MAX);
   every(checkpoints, [&] { partitions.checkpoint([](const Status&) {}); });
   every(values.get_long("log.retention.check.interval.ms"), [&] { partitions.apply_retention(); });
+  every(values.get_long("log.retention.check.interval.ms"), [this] { find_future_timestamps(context); });
+  const auto strays = std::make_shared<StrayLogs>(context);
+  strays->find();
+  every(kStrayCheckMs, [strays] { strays->find(); });
   every(values.get_long("producer.id.expiration.check.interval.ms"), [&] { partitions.expire_producers(); });
   every(values.get_long("log.flush.offset.checkpoint.interval.ms"),
         [this] { context.group_view->flush_soon(); });
@@ -685,6 +693,14 @@ bool Broker::ready() const {
   const GroupView& groups = *impl_->context.group_view;
   return state_ == BrokerState::kServing && (groups.opened() != nullptr || groups.fault().empty()) &&
          impl_->catch_up.missing().empty();
+}
+
+std::string Broker::why_not_serving() const {
+  if (!config::has_role(impl_->values, "broker")) return "this node is only a controller";
+  const GroupView& groups = *impl_->context.group_view;
+  if (state_ != BrokerState::kServing || (groups.opened() == nullptr && !groups.fault().empty()))
+    return describe_state();
+  return alive() ? why_fenced(impl_->context) : "a thread does not answer";
 }
 
 bool Broker::alive() const {

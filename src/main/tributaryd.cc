@@ -129,6 +129,11 @@ void add_routes(admin::HttpServer& http, broker::Broker& broker) {
     return admin::HttpResponse{broker.ready() ? 200u : 503u, "text/plain; charset=utf-8",
                                broker.describe_state() + "\n"};
   });
+  http.route("GET", "/servingz", [&](const auto&) {
+    const std::string why_not = broker.why_not_serving();
+    return admin::HttpResponse{why_not.empty() ? 200u : 503u, "text/plain; charset=utf-8",
+                               (why_not.empty() ? "serving" : why_not) + "\n"};
+  });
   http.route("GET", "/version", [](const auto&) {
     return admin::HttpResponse{200, "application/json", fmt::format("{{\"version\":\"{}\"}}\n", kVersion)};
   });

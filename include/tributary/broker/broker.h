@@ -64,6 +64,8 @@ class Broker {
   // since its start, so that one of them may be stopped (cluster/catch_up.h). Also true while it waits for
   // other nodes to form a cluster: tools that start one machine after the other would never start them.
   bool ready() const;
+  // Returns what keeps this broker from serving clients right now. Empty if it serves them.
+  std::string why_not_serving() const;
   // Returns the text for /readyz: "serving", the progress of recovery, or what is missing.
   std::string describe_state() const;
   // The state of a partition that this broker has, as text. Empty if it does not have it, or if the

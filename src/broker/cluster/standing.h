@@ -1,0 +1,15 @@
+// Checks this broker's place in the cluster: whether clients are sent to it, and whether they arrive.
+#pragma once
+#include <string>
+
+#include "cluster/cluster_context.h"
+
+namespace tributary::broker {
+
+// Raises a problem for each advertised address that another running broker has, too.
+void find_shared_addresses(const control::Image& image, NodeId self, HealthProblems& problems);
+
+// Returns why this broker, which has started, may not lead partitions. Empty if it may. Admin thread.
+std::string why_fenced(ClusterContext& context);
+
+}  // namespace tributary::broker

@@ -1,0 +1,122 @@
+#include "partitions/log_problems.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <mutex>
+
+#include "partitions/log_dir_failures.h"
+#include "partitions/partition_manager.h"
+#include "shard/health_report.h"
+#include "shard/shard.h"
+#include "tributary/base/time_text.h"
+
+namespace tributary::broker {
+namespace {
+
+constexpr const char* kFutureTimestamp = "future_timestamp";
+constexpr const char* kStrayLogs = "stray_logs";
+
+// Clocks differ a little. What counts is a record that doubles the retention, or adds more than an hour.
+std::optional<HealthProblem> future_timestamp_in(const storage::Log& log, TimestampMs now) {
+  constexpr int64_t kMinuteMs = 60'000;
+  constexpr TimestampMs kEndOf9999 = 253'402'300'799'999;  // later times have no such text
+  const storage::LogConfig& config = log.config();
+  if (!config.delete_policy || config.retention_ms < 0) return std::nullopt;
+  const TimestampMs newest = log.max_timestamp_so_far();
+  if (newest <= now + std::clamp(config.retention_ms, kMinuteMs, 60 * kMinuteMs)) return std::nullopt;
+  const auto& [topic, index] = log.name();
+  return HealthProblem{
+      kFutureTimestamp, fmt::format("{}-{}", topic, index),
+      fmt::format(
+          "{0}-{1} has a record with a timestamp in the future ({2}), so retention by time deletes "
+          "neither its segment nor later ones. Correct the producer's clock, and set retention.bytes, or "
+          "delete the records up to that one: tributary topic trim-prefix {0} -p {1} -o OFFSET",
+          topic, index, to_rfc3339(std::min(newest, kEndOf9999))),
+      HealthProblem::Severity::kWarning};
+}
+
+struct FutureTimestamps {
+  std::mutex mutex;
+  size_t shards_left = 0;
+  std::vector<HealthProblem> found;
+};
+
+// An operator may be deleting it just now. Errors are not those of the disk then, so this does not use the
+// file system that the logs use.
+std::vector<std::filesystem::directory_entry> entries_of(const std::string& folder) {
+  std::vector<std::filesystem::directory_entry> entries;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
+    entries.push_back(*at);
+  return entries;
+}
+
+uint64_t size_of_folder(const std::string& folder) {
+  uint64_t bytes = 0;
+  for (const auto& entry : entries_of(folder)) {
+    std::error_code error;
+    const uint64_t size = entry.file_size(error);
+    if (!error) bytes += size;
+  }
+  return bytes;
+}
+
+}  // namespace
+
+void find_future_timestamps(PartitionsContext& context) {
+  const auto all = std::make_shared<FutureTimestamps>();
+  all->shards_left = context.shards.size();
+  for (auto& shard : context.shards) {
+    shard->post([&context, all, &shard = *shard] {
+      const TimestampMs now = context.clock.wall_ms();
+      std::vector<HealthProblem> found;
+      shard.for_each_partition([&](replica::Partition& partition) {
+        if (auto problem = future_timestamp_in(partition.log(), now)) found.push_back(std::move(*problem));
+      });
+      const std::lock_guard lock(all->mutex);
+      std::ranges::move(found, std::back_inserter(all->found));
+      if (--all->shards_left == 0)
+        replace_problems(context.problems, kFutureTimestamp, std::move(all->found));
+    });
+  }
+}
+
+void StrayLogs::find() {
+  if (is_busy_.exchange(true)) return;
+  std::vector<std::string> log_dirs;
+  const auto& directories = context_.partitions->directories();
+  for (size_t i = 0; i < directories.size(); ++i) {
+    if (!context_.log_dir_failures->has_failed(i)) log_dirs.push_back(directories[i]->path());
+  }
+  net::post(context_.disk_pool, [self = shared_from_this(), log_dirs = std::move(log_dirs)] {
+    self->measure(log_dirs);
+    self->is_busy_ = false;
+  });
+}
+
+void StrayLogs::measure(const std::vector<std::string>& log_dirs) {
+  const std::map<std::string, uint64_t> known = std::exchange(sizes_, {});
+  std::vector<HealthProblem> found;
+  for (const std::string& log_dir : log_dirs) {
+    uint64_t folders = 0, bytes = 0;
+    for (const auto& entry : entries_of(log_dir)) {
+      const std::string& path = entry.path().native();
+      if (!path.ends_with("-stray")) continue;
+      const auto size = known.find(path);
+      bytes += sizes_[path] = size == known.end() ? size_of_folder(path) : size->second;
+      ++folders;
+    }
+    if (folders == 0) continue;
+    found.push_back(
+        {kStrayLogs, log_dir,
+         fmt::format("{} folder(s) {}/*-stray take {:.1f} MiB. They hold logs that the cluster no longer "
+                     "assigns to this broker, and nothing deletes them. Delete them if you do not "
+                     "need their records; the broker may run meanwhile",
+                     folders, log_dir, static_cast<double>(bytes) / (1 << 20)),
+         HealthProblem::Severity::kWarning});
+  }
+  replace_problems(context_.problems, kStrayLogs, std::move(found));
+}
+
+}  // namespace tributary::broker

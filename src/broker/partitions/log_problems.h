@@ -1,0 +1,30 @@
+// Finds what takes space on the disks although nobody may want it, and raises it as a warning.
+#pragma once
+#include <atomic>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "partitions/partitions_context.h"
+
+namespace tributary::broker {
+
+// Retention by time stops at a segment with a record from the future. Control thread; the shards do the work.
+void find_future_timestamps(PartitionsContext& context);
+
+// Counts the folders in log.dirs whose names end in -stray.
+class StrayLogs : public std::enable_shared_from_this<StrayLogs> {
+ public:
+  explicit StrayLogs(PartitionsContext& context) : context_(context) {}
+
+  void find();  // control thread; the disk pool does the work
+
+ private:
+  void measure(const std::vector<std::string>& log_dirs);
+
+  PartitionsContext& context_;
+  std::atomic<bool> is_busy_{false};
+  std::map<std::string, uint64_t> sizes_;  // by path; nothing writes to these folders
+};
+
+}  // namespace tributary::broker
