@@ -33,6 +33,7 @@
 #include "metrics.h"
 #include "partitions/bounded_file_system.h"
 #include "partitions/directory_cordons.h"
+#include "partitions/full_disks.h"
 #include "partitions/log_cleaner.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/log_problems.h"
@@ -40,6 +41,7 @@
 #include "partitions/node_directories.h"
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
+#include "partitions/reserving_file_system.h"
 #include "replication/shard_replicas.h"
 #include "shard/shard.h"
 #include "tributary/base/endpoint.h"
@@ -119,7 +121,8 @@ struct Broker::Impl {
         on_fault(options.on_fault),
         founding(options.on_waiting),
         random(Random::from_system()),
-        disk(watched(options.make_file_system())),
+        reserves(options.make_file_system(), values),
+        disk(watched(reserves.make_file_system())),
         fs(*disk, open_log_files_of(options.machine)),
         context({*options.values, api_table(), controller_api_table(), *options.clock,
                  net::limits_of(*options.values, options.machine),
@@ -180,6 +183,7 @@ struct Broker::Impl {
   const std::function<void(const Error&)> on_fault;
   FoundingHost founding;
   Random random;
+  DiskReserves reserves;
   const std::unique_ptr<storage::FileSystem> disk;
   BoundedFileSystem fs;  // the same, for all that is kept open
   BrokerContext context;
@@ -205,6 +209,7 @@ Status Broker::Impl::open_directories() {
   context.cluster_id = directories.cluster_id;
   context.node_id = directories.node_id;
   context.log_dir_failures = std::make_unique<LogDirFailures>(context, directories, on_fault);
+  context.full_disks = std::make_unique<FullDisks>(context, reserves, directories);
   context.directory_cordons = std::make_unique<DirectoryCordons>(context, directories);
   return {};
 }
@@ -584,6 +589,7 @@ Status Broker::start() {
   impl.archive_services.start();
   impl.follow_metadata();
   impl.context.log_dir_failures->start();
+  impl.context.full_disks->start();
   net::post(impl.context.control, [&impl] { impl.schedule_upkeep(); });
   TRIBUTARY_TRY(impl.start_acceptors(false));
   if (impl.membership) TRIBUTARY_TRY(impl.membership->wait_until_running());

@@ -151,9 +151,21 @@ struct Reading {
   Positions from;
 };
 
+// A leader that is cut off may not know where a partition ends, but it knows where it starts.
+Result<Spans> list_starts(Cluster& cluster, const Metadata& topics, Isolation isolation) {
+  TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(cluster, topics, kEarliest, isolation));
+  Spans spans;
+  for (const auto& [id, start] : starts)
+    spans[id] = {start.error, {start.offset, start.offset, std::nullopt}};
+  return spans;
+}
+
 Result<Reading> plan_reading(Session& session, const Metadata& topics, const OffsetRange& range,
                              Isolation isolation) {
-  TRIBUTARY_ASSIGN(const Spans begin, list_spans(session.cluster(), topics, range.from, isolation));
+  const bool needs_ends = range.from.kind != OffsetBound::Kind::kStart || range.until;
+  TRIBUTARY_ASSIGN(const Spans begin, needs_ends
+                                          ? list_spans(session.cluster(), topics, range.from, isolation)
+                                          : list_starts(session.cluster(), topics, isolation));
   Spans end = begin;
   if (range.until && range.until->kind == OffsetBound::Kind::kTimestamp) {
     TRIBUTARY_ASSIGN(end, list_spans(session.cluster(), topics, *range.until, isolation));

@@ -31,6 +31,10 @@ constexpr Setting kRows[] = {
     {.name = "io.threads", .type = kInt, .default_value = "0", .allowed = "[0,1024]", .own = true,
      .listed = false,
      .doc = "Threads for blocking disk operations; 0 derives the number from the CPUs."},
+    {.name = "log.dir.reserve.bytes", .type = kLong, .unit = kBytes, .default_value = "33554432", .allowed = "[0,]",
+     .own = true, .listed = false,
+     .doc = "Space that a file in each log directory and in `metadata.log.dir` holds for the day when the disk is full; "
+            "at most a sixteenth of the disk. Records are refused when less than this is free beside it."},
     {.name = "log.scrub.max.bytes.per.second", .type = kLong, .unit = kBytesPerSecond,
      .default_value = "4194304", .allowed = "[0,]", .reloadable = true, .own = true, .listed = false,
      .doc = "Rate at which closed segments are read again to check their checksums. 0: never."},

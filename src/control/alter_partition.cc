@@ -2,6 +2,7 @@
 
 #include "broker_changes.h"
 #include "partition_changes.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
 namespace {
@@ -66,9 +67,17 @@ ErrorCode check(const Image& image, NodeId sender, const PartitionImage* partiti
   return all_eligible ? ErrorCode::kNone : ErrorCode::kIneligibleReplica;
 }
 
+// A leader that cannot reach its followers offers to leave the ISR. They take over only if they surely run.
+bool takes_hand_over(const AlterPartitionRequest::PartitionData& asked, const PartitionImage& partition,
+                     const IsRunning& is_running) {
+  return wire::find_own_tag(asked.unknown_tags, wire::kHandOverTag) && partition.isr.size() > 1 &&
+         std::ranges::all_of(partition.isr, is_running);
+}
+
 AlterPartitionResponse::PartitionData alter(const OperationContext& context, PartitionChanges& changes,
                                             NodeId sender, const TopicPtr& topic,
-                                            const AlterPartitionRequest::PartitionData& asked) {
+                                            const AlterPartitionRequest::PartitionData& asked,
+                                            const IsRunning& is_running) {
   AlterPartitionResponse::PartitionData result;
   result.partition_index = asked.partition_index;
   const PartitionImage* partition = find_partition(topic, asked.partition_index);
@@ -81,14 +90,18 @@ AlterPartitionResponse::PartitionData alter(const OperationContext& context, Par
     changes.raise_epoch(*topic, static_cast<size_t>(asked.partition_index));
   if (result.error_code != ErrorCode::kNone) return result;
   PartitionImage wanted = *partition;
-  wanted.isr.clear();
-  for (const BrokerState& member : members) wanted.isr.push_back(NodeId{member.broker_id});
+  if (takes_hand_over(asked, *partition, is_running)) {
+    std::erase(wanted.isr, sender);
+  } else {
+    wanted.isr.clear();
+    for (const BrokerState& member : members) wanted.isr.push_back(NodeId{member.broker_id});
+  }
   wanted.recovering = asked.leader_recovery_state == 1;
   const PartitionImage next =
       changes.apply(*topic, static_cast<size_t>(asked.partition_index), std::move(wanted))
           .value_or(*partition);
   if (next.leader != sender) {
-    // The new ISR completed a reassignment that removes the sender.
+    // The sender has handed over, its disk is full, or the new ISR completed a reassignment that removes it.
     result.error_code = ErrorCode::kNewLeaderElected;
     return result;
   }
@@ -140,7 +153,8 @@ ErrorCode DirectoryAssigner::assign(const TopicPtr& topic, int32_t index, const 
 }  // namespace
 
 Planned<AlterPartitionResponse> plan_alter_partition(const OperationContext& context,
-                                                     const AlterPartitionRequest& request) {
+                                                     const AlterPartitionRequest& request,
+                                                     const IsRunning& is_running) {
   Planned<AlterPartitionResponse> planned;
   if (!has_epoch(context.image, request.broker_id, request.broker_epoch)) {
     planned.response.error_code = ErrorCode::kStaleBrokerEpoch;
@@ -152,7 +166,8 @@ Planned<AlterPartitionResponse> plan_alter_partition(const OperationContext& con
     auto& results = planned.response.topics.emplace_back();
     results.topic_id = asked.topic_id;
     for (const auto& partition : asked.partitions)
-      results.partitions.push_back(alter(context, changes, NodeId{request.broker_id}, topic, partition));
+      results.partitions.push_back(
+          alter(context, changes, NodeId{request.broker_id}, topic, partition, is_running));
   }
   planned.records = changes.take_records();
   return planned;

@@ -7,8 +7,12 @@
 
 namespace tributary::control {
 
+// Returns whether a heartbeat of the broker has just arrived.
+using IsRunning = std::function<bool(NodeId)>;
+
 Planned<wire::AlterPartitionResponse> plan_alter_partition(const OperationContext& context,
-                                                           const wire::AlterPartitionRequest& request);
+                                                           const wire::AlterPartitionRequest& request,
+                                                           const IsRunning& is_running);
 Planned<wire::AssignReplicasToDirsResponse> plan_assign_directories(
     const OperationContext& context, const wire::AssignReplicasToDirsRequest& request);
 

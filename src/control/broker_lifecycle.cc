@@ -76,6 +76,8 @@ wire::BrokerHeartbeatRequest BrokerLifecycle::heartbeat() {
   request.unknown_tags.add(wire::kOwnTag, as_bytes(told_bytes_));
   told_inodes_ = std::to_string(inodes_);
   request.unknown_tags.add(wire::kInodesTag, as_bytes(told_inodes_));
+  told_full_ = full_;
+  if (!told_full_.empty()) request.unknown_tags.add(wire::kFullDirectoriesTag, told_full_);
   return request;
 }
 
@@ -239,6 +241,12 @@ void BrokerLifecycle::set_offline_directories(std::vector<Uuid> ids, int64_t now
 
 void BrokerLifecycle::set_cordoned_directories(std::vector<Uuid> ids, int64_t now_ms) {
   cordoned_ = std::move(ids);
+  hurry(now_ms);
+}
+
+void BrokerLifecycle::set_full_directories(const std::vector<Uuid>& ids, int64_t now_ms) {
+  full_.clear();
+  for (const Uuid& id : ids) full_.insert(full_.end(), id.bytes.begin(), id.bytes.end());
   hurry(now_ms);
 }
 

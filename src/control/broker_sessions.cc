@@ -5,6 +5,7 @@
 #include <set>
 
 #include "broker_changes.h"
+#include "full_disks.h"
 #include "partition_changes.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/control/controller.h"
@@ -180,6 +181,13 @@ void BrokerSessions::expire(NodeId broker) {
   quiet_until_ms_ = 0;
 }
 
+bool BrokerSessions::has_just_beaten(NodeId broker, int64_t now_ms) const {
+  constexpr int64_t kJustMs = 2500;  // Apache Kafka's brokers send a heartbeat every two seconds
+  const auto session = sessions_.find(broker);
+  return session != sessions_.end() && session->second.applied >= 0 &&
+         now_ms - session->second.heard_ms < kJustMs;
+}
+
 void BrokerSessions::note_busy(NodeId broker) {
   if (const auto session = sessions_.find(broker); session != sessions_.end()) session->second.is_busy = true;
 }
@@ -254,6 +262,8 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
     disks_[broker->id].bytes = parse_number<int64_t>(as_text(*bytes)).value_or(0);
   if (const auto inodes = wire::find_own_tag(request.unknown_tags, wire::kInodesTag))
     disks_[broker->id].inodes = parse_number<uint64_t>(as_text(*inodes)).value_or(UINT64_MAX);
+  if (const auto disk = disks_.find(broker->id); disk != disks_.end())
+    disk->second.full_directories = full_directories_in(request);
   planned.response.is_caught_up = session.applied >= broker->epoch;
   planned.response.is_fenced = broker->fenced;
   if (broker->fenced && request.want_shut_down) {
@@ -275,6 +285,7 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
     planned.records = lose_directories(context, *broker, request.offline_log_dirs);
   if (planned.records.empty() && request.cordoned_log_dirs)
     planned.records = cordon_directories(context, *broker, *request.cordoned_log_dirs);
+  if (planned.records.empty()) planned.records = leave_full_disks(context, broker->id);
   // The session ends as soon as the broker may stop, so that its next process can register at once.
   if (planned.response.should_shut_down) sessions_.erase(broker->id);
   return planned;

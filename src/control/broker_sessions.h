@@ -46,6 +46,7 @@ class BrokerSessions {
   void note_busy(NodeId broker);
   // Returns true if the broker's session has not ended: its process serves, or is about to.
   bool is_alive(const BrokerImage& broker, int64_t now_ms) const { return end_of(broker) > now_ms; }
+  bool has_just_beaten(NodeId broker, int64_t now_ms) const;
   // When find_expired() or take_suspects() may next return a broker.
   int64_t wake_time() const { return quiet_until_ms_; }
 

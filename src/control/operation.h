@@ -17,6 +17,7 @@ namespace tributary::control {
 struct DiskUse {
   int64_t bytes = 0;             // of its logs
   uint64_t inodes = UINT64_MAX;  // free ones and those of its logs, see count_inodes()
+  std::vector<Uuid> full_directories = {};
 };
 inline const std::map<NodeId, DiskUse> kNoDisks;
 

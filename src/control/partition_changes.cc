@@ -1,5 +1,6 @@
 #include "partition_changes.h"
 
+#include "full_disks.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
@@ -160,6 +161,7 @@ void PartitionChanges::elect(const PartitionImage& before, PartitionImage& next,
   };
   const bool prefers = asked == Election::kPreferred && is_clean(next.replicas.front());
   NodeId winner = is_clean(before.leader) && !prefers ? before.leader : first(is_clean);
+  winner = prefer_room(context_, next, winner, is_clean);
   if (winner == kNoNode) {
     winner = find_last_resort(next, asked, unclean_allowed);
     if (winner != kNoNode) {

@@ -406,8 +406,11 @@ void QuorumController::handle(const wire::ControllerRegistrationRequest& request
 
 void QuorumController::handle(const wire::AlterPartitionRequest& request, Call call,
                               Reply<wire::AlterPartitionResponse> reply) {
-  impl_->run(request, call, std::move(reply),
-             [&](const OperationContext& context) { return plan_alter_partition(context, request); });
+  impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
+    return plan_alter_partition(context, request, [&](NodeId broker) {
+      return impl_->sessions.has_just_beaten(broker, call.now.monotonic_ms);
+    });
+  });
 }
 
 void QuorumController::handle(const wire::AssignReplicasToDirsRequest& request, Call call,

@@ -52,7 +52,7 @@ void FetchWatch::look_at(FetchedPartition& one, Partition& partition, bool again
   const auto verdict =
       partition.check_fetch({one.ask.offset, one.ask.current_leader_epoch, one.ask.last_fetched_epoch,
                              terms_.only_leader, terms_.follower, terms_.follower_epoch, one.ask.log_start,
-                             again, terms_.reach == ArchiveReach::kWhole});
+                             again, terms_.reach == ArchiveReach::kWhole, one.ask.lacks_space});
   answer.error_code = verdict.error;
   if (verdict.error != ErrorCode::kNone) return;
   if (verdict.diverged)

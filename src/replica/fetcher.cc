@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tributary/wire/own_tags.h"
+
 namespace tributary::replica {
 
 using wire::ErrorCode;
@@ -186,6 +188,7 @@ void Fetcher::ask(wire::FetchRequest& request, const Key& key, Place& place) {
   partition.last_fetched_epoch = raw(position.last_epoch);
   partition.log_start_offset = position.log_start;
   partition.partition_max_bytes = options_.partition_max_bytes;
+  if (position.lacks_space) partition.unknown_tags.add(wire::kLacksSpaceTag, {});
 }
 
 void Fetcher::forget(wire::FetchRequest& request) {

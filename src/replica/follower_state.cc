@@ -28,7 +28,7 @@ FetchAction FollowerState::sync_action() const {
 }
 
 FetchPosition FollowerState::position() const {
-  return {log_.end_offset(), log_.latest_epoch(), leader_epoch_, log_.start_offset()};
+  return {log_.end_offset(), log_.latest_epoch(), leader_epoch_, log_.start_offset(), lacks_space_};
 }
 
 FetchAction FollowerState::on_answer(const wire::FetchResponse::PartitionData& answer) {
@@ -68,20 +68,21 @@ FetchAction FollowerState::take(const wire::FetchResponse::PartitionData& answer
   compared_ |= log_.start_offset() == log_.end_offset() || answer.log_start_offset < log_.end_offset();
   if (!compared_)
     return {Kind::kStartAt, log_.end_offset(), "the leader has deleted all records that are here"};
+  Status stored;
   if (answer.records && !answer.records->empty()) {
-    Status stored = log_.append_as_follower(*answer.records, leader_epoch_);
+    stored = log_.append_as_follower(*answer.records, leader_epoch_);
     if (stored) stored = log_.write_staged();
-    if (!stored) {
-      truncated();  // an empty log may start at a lower offset now
-      return {Kind::kBackOff, -1, stored.error().message};
-    }
+    if (!stored) truncated();  // an empty log may start at a lower offset now
   }
+  // A replica on a full disk still has to learn which records it may delete.
+  lacks_space_ = !stored && stored.error().code == Errc::kNoSpace;
+  if (!stored && !lacks_space_) return {Kind::kBackOff, -1, stored.error().message};
   high_watermark_ = std::max(high_watermark_, std::min(answer.high_watermark, log_.end_offset()));
   if (answer.log_start_offset > log_.start_offset() && answer.log_start_offset <= high_watermark_) {
     const auto moved = log_.advance_start_offset(answer.log_start_offset, high_watermark_);
     if (!moved) return {Kind::kBackOff, -1, moved.error().message};
   }
-  return sync_action();
+  return stored ? sync_action() : FetchAction{Kind::kBackOff, -1, stored.error().message};
 }
 
 // If the leader's log ends below this one, the leader was elected without all committed records, or its log

@@ -45,9 +45,13 @@ void InSyncReplicas::update(const PartitionRegistration& state, int64_t now_ms) 
   pending_.reset();  // the controller has refused the proposal, or `state` contains it
   const PartitionRegistration before = std::exchange(state_, state);
   place_followers(now_ms);
-  // A removed follower does not hold back the high watermark until it has caught up: it may be dead.
+  forget_removed(before.isr);
+}
+
+// A removed follower does not hold back the high watermark until it has caught up: it may be dead.
+void InSyncReplicas::forget_removed(const std::vector<NodeId>& isr_before) {
   for (RemoteReplica& follower : followers_) {
-    if (contains(before.isr, follower.id) && !is_member(follower.id)) follower.last_caught_up_ms = kNever;
+    if (contains(isr_before, follower.id) && !is_member(follower.id)) follower.last_caught_up_ms = kNever;
   }
 }
 
@@ -68,6 +72,7 @@ ErrorCode InSyncReplicas::on_fetch(const FetchPoint& point, int64_t now_ms) {
     // The follower has everything that the leader had at its previous fetch.
     follower->last_caught_up_ms = std::max(follower->last_caught_up_ms, follower->last_fetch_ms);
   }
+  if (point.lacks_space && !is_member(point.follower)) follower->last_caught_up_ms = kNever;
   follower->log_end = point.offset;
   follower->log_start = point.log_start;
   follower->last_fetch_ms = now_ms;
@@ -123,6 +128,20 @@ std::optional<IsrProposal> InSyncReplicas::propose_shrink(Offset own_end, int64_
   return pending_ = propose(isr);
 }
 
+std::optional<IsrProposal> InSyncReplicas::propose_without(const std::vector<NodeId>& stuck, int min_isr,
+                                                           bool may_hand_over) {
+  for (RemoteReplica& follower : followers_) {
+    if (contains(stuck, follower.id) && !is_member(follower.id)) follower.last_caught_up_ms = kNever;
+  }
+  std::vector<NodeId> isr = state_.isr;
+  if (pending_ || std::erase_if(isr, [&](NodeId id) { return contains(stuck, id); }) == 0)
+    return std::nullopt;
+  const size_t needed = effective_min(min_isr);
+  pending_ = propose(isr);
+  pending_->hands_over = may_hand_over && isr.size() < needed && state_.isr.size() > needed;
+  return pending_;
+}
+
 IsrProposal InSyncReplicas::propose(const std::vector<NodeId>& isr) const {
   IsrProposal made{state_.leader_epoch, state_.partition_epoch, {}};
   for (const NodeId id : isr) {
@@ -159,9 +178,10 @@ bool InSyncReplicas::on_answer(const IsrProposal& asked, ErrorCode error,
   if (now_valid.leader_epoch != state_.leader_epoch || now_valid.partition_epoch < state_.partition_epoch)
     return false;
   pending_.reset();
-  state_.isr = now_valid.isr;
+  const std::vector<NodeId> isr_before = std::exchange(state_.isr, now_valid.isr);
   state_.partition_epoch = now_valid.partition_epoch;
   place_followers(now_ms);
+  forget_removed(isr_before);
   return false;
 }
 

@@ -35,6 +35,8 @@ tl::expected<void, storage::AppendError> Partition::append(MutableBytes batch, A
                                                            uint32_t slot, storage::AppendOrigin origin) {
   TRIBUTARY_ASSERT(!abandoned_, "append to {}-{} after it was given up", name().topic, name().partition);
   if (!isr_) return tl::unexpected(storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}});
+  // The next leader will only have what all in-sync replicas have.
+  if (acks == Acks::kLeader && isr_->is_asking() && isr_->pending().hands_over) acks = Acks::kAll;
   if (acks == Acks::kAll) {
     const ErrorCode enough = isr_->check_before_append(log_->config().min_insync_replicas);
     if (enough != ErrorCode::kNone) return tl::unexpected(storage::AppendError{enough, {}, {}});
@@ -44,6 +46,7 @@ tl::expected<void, storage::AppendError> Partition::append(MutableBytes batch, A
     if (!hides_log_start(info.error().code)) info.error().log_start_offset = log_->start_offset();
     return tl::unexpected(std::move(info.error()));
   }
+  if (acks == Acks::kLeader) acknowledged_alone_ = std::max(acknowledged_alone_, info->last_offset + 1);
   const auto bytes = info->duplicate ? 0u : static_cast<uint32_t>(batch.size());
   if (!info->duplicate) {
     counters_.bytes_in.add_unshared(bytes);
@@ -280,6 +283,11 @@ void Partition::fail_all(std::deque<Waiting>& waiting, ErrorCode error) {
   for (auto failed = std::exchange(waiting, {}); Waiting & one : failed) {
     if (one.observer) one.observer->on_append_done(one.slot, error, {});
   }
+}
+
+void Partition::turn_clients_away() {
+  fail_all(uncommitted_, ErrorCode::kNotLeaderOrFollower);
+  notify_progress();
 }
 
 void Partition::abandon(ErrorCode error) {

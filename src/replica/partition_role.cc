@@ -47,6 +47,7 @@ Status Partition::follow(NodeId leader, const PartitionRegistration& state) {
     if (leader != kNoNode) follower_.emplace(*log_, leader_epoch_, high_watermark_);
   }
   state_ = state;
+  if (same_leader) notify_progress();  // the ISR has changed
   check_invariants();
   return {};
 }
@@ -63,6 +64,7 @@ void Partition::leave_role() {
   kept_from_ = INT64_MAX;
   archived_end_ = 0;
   asked_start_ = 0;
+  acknowledged_alone_ = 0;
   fail_all(uncommitted_, ErrorCode::kNotLeaderOrFollower);
   for (auto waiting = std::exchange(awaiting_sync_, {}); SyncWaiter & one : waiting) {
     if (one.as_leader) {
@@ -91,8 +93,8 @@ Partition::FetchVerdict Partition::check_fetch(const FetchQuestion& question) {
   if ((question.offset < log_->start_offset() && !may_be_stored) || question.offset > log_->end_offset())
     return {ErrorCode::kOffsetOutOfRange, {}};
   if (question.follower == kNoNode || question.again) return {};
-  const ErrorCode known = on_follower_fetch(
-      {question.follower, question.follower_epoch, question.offset, question.follower_log_start, 0});
+  const ErrorCode known = on_follower_fetch({question.follower, question.follower_epoch, question.offset,
+                                             question.follower_log_start, 0, question.follower_lacks_space});
   // A follower that names the current epoch will soon be known here as a replica, so it may try again.
   const bool stranger = known == ErrorCode::kUnknownLeaderEpoch && question.current_leader_epoch < 0;
   return {stranger ? ErrorCode::kNotLeaderOrFollower : known, {}};
@@ -105,9 +107,24 @@ ErrorCode Partition::on_follower_fetch(InSyncReplicas::FetchPoint point) {
   if (known != ErrorCode::kNone) return known;
   advance_high_watermark();
   answer_deleted();
-  if (const auto proposal = isr_->propose_expand(point.follower, high_watermark_, log_->start_offset()))
-    environment_.propose_isr(*this, *proposal);
+  const int min_isr = log_->config().min_insync_replicas;
+  std::optional<IsrProposal> proposal;
+  if (!point.lacks_space || point.offset >= point.leader_end) {
+    proposal = isr_->propose_expand(point.follower, high_watermark_, log_->start_offset());
+  } else if (isr_->isr().size() > isr_->effective_min(min_isr)) {
+    proposal = isr_->propose_without({point.follower}, min_isr, false);  // writes go on without it
+  }
+  if (proposal) environment_.propose_isr(*this, *proposal);
   return ErrorCode::kNone;
+}
+
+// Keeps the leadership if the followers lack records that were acknowledged with acks=1.
+void Partition::drop_unreachable(const std::vector<NodeId>& followers) {
+  if (!isr_) return;
+  const auto proposal = isr_->propose_without(followers, log_->config().min_insync_replicas,
+                                              acknowledged_alone_ <= high_watermark_);
+  if (proposal) environment_.propose_isr(*this, *proposal);
+  advance_high_watermark();
 }
 
 void Partition::on_follower_still_there(NodeId follower, int64_t broker_epoch, int64_t fetched_ms) {

@@ -69,7 +69,8 @@ size_t Log::Impl::count_expired(TimestampMs now, Offset high_watermark) const {
   }
   const bool whole =
       active->size > 0 && staged.empty() && high_watermark >= end_offset &&
-      expired(active->max_timestamp, active->size, segment_path(*directory, active->base, kLogSuffix));
+      (start_offset >= end_offset ||
+       expired(active->max_timestamp, active->size, segment_path(*directory, active->base, kLogSuffix)));
   return whole ? count + 1 : count;
 }
 
@@ -83,7 +84,11 @@ Result<SegmentRemoval> Log::Impl::apply_retention(TimestampMs now, Offset high_w
   const size_t count = count_expired(now, std::min(high_watermark, deletable_end));
   if (count > sealed->size()) {
     TRIBUTARY_TRY(repair_tail());
-    TRIBUTARY_TRY(roll(end_offset, 0));
+    const Status rolled = roll(end_offset, 0);
+    // On a full disk, the older segments make the space for this.
+    if (!rolled && rolled.error().code == Errc::kNoSpace && !sealed->empty())
+      return drop_oldest(sealed->size());
+    TRIBUTARY_TRY(rolled);
   }
   return drop_oldest(count);
 }

@@ -129,6 +129,12 @@ Status PosixFile::truncate(uint64_t size) {
   return {};
 }
 
+Status PosixFile::allocate(uint64_t size) {
+  if (::fallocate(descriptor_, 0, 0, static_cast<off_t>(size)) == 0) return {};
+  if (errno == EOPNOTSUPP || errno == ENOSYS) return File::allocate(size);
+  return system_error("allocate", path_);
+}
+
 Status PosixFile::sync() {
   if (::fdatasync(descriptor_) != 0) return sync_error("sync", path_);
   return {};

@@ -20,6 +20,7 @@ class PosixFile final : public File {
   Result<size_t> read_at(uint64_t position, MutableBytes buffer, ReadMode mode) const override;
   Status write_at(uint64_t position, std::span<const ByteView> pieces) override;
   Status truncate(uint64_t size) override;
+  Status allocate(uint64_t size) override;
   Status sync() override;
   void start_writeback(uint64_t position, uint64_t size) override;
   Status finish_writeback() override;

@@ -82,6 +82,8 @@ class BrokerLifecycle {
   // The controller places no new partitions in these directories. Heartbeats say nothing about them until the
   // first call.
   void set_cordoned_directories(std::vector<Uuid> ids, int64_t now_ms);
+  // The controller moves leaders away from these directories.
+  void set_full_directories(const std::vector<Uuid>& ids, int64_t now_ms);
   // What the logs hold: new partitions go to brokers that have less. And the result of count_inodes(): they
   // are refused if there are too few. The next heartbeat tells both.
   void set_disk_use(uint64_t bytes, uint64_t inodes) {
@@ -107,7 +109,8 @@ class BrokerLifecycle {
   int64_t epoch_ = -1;
   bool fenced_ = true;
   bool ready_ = false;
-  bool was_registered_ = false;  // this process has been registered before
+  std::vector<uint8_t> full_, told_full_;  // the ids of the full directories, and those in the last heartbeat
+  bool was_registered_ = false;            // this process has been registered before
   bool amends_ = false;
   bool awaiting_ = false;
   bool changed_ = false;  // since the outstanding request was sent

@@ -30,13 +30,14 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   // The listener is called for each new connection, with the APIs that the peer supports.
   void on_greeting(std::function<void(const Served&)> listener) { on_greeting_ = std::move(listener); }
 
-  // Sends a request in the newest version that both sides support, but at least `min_version`. `done` is
+  // Sends a request in the newest version that both sides support within the given range. `done` is
   // called once, later: with the response, whose views are valid during the call, or with null if there is
   // none. Until then, `request` and the data behind its views must live.
   template <typename Response, typename Request>
   void call(const Endpoint& to, const Request& request, int64_t timeout_ms,
-            std::function<void(const Response*)> done, int16_t min_version = Request::kMinVersion) {
-    Call made{to, Request::kKey, min_version, Request::kMaxVersion, timeout_ms, {}, {}};
+            std::function<void(const Response*)> done, int16_t min_version = Request::kMinVersion,
+            int16_t max_version = Request::kMaxVersion) {
+    Call made{to, Request::kKey, min_version, max_version, timeout_ms, {}, {}};
     made.encode = [&request](wire::Writer& out, int16_t version) { request.encode(out, version); };
     made.done = [done = std::move(done)](wire::Reader* in, int16_t version) {
       Response response;

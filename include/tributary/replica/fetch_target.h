@@ -33,6 +33,7 @@ struct FetchPosition {
   LeaderEpoch last_epoch = kNoLeaderEpoch;  // the epoch of the record before `offset`
   LeaderEpoch leader_epoch{0};
   Offset log_start = 0;
+  bool lacks_space = false;  // the disk did not take the last records
   bool operator==(const FetchPosition&) const = default;
 };
 

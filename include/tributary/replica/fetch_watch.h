@@ -47,6 +47,7 @@ struct FetchedPartition : ProgressHook {
     int32_t last_fetched_epoch = -1;
     Offset log_start = -1;  // the follower's log start
     size_t max_bytes = 0;
+    bool lacks_space = false;  // on the follower's disk
   };
   struct Bounds {  // -1: unknown, so any value is news
     Offset high_watermark = -1;

@@ -34,6 +34,7 @@ class FollowerState final : public FetchTarget {
   LeaderEpoch leader_epoch_;
   Offset high_watermark_;
   bool compared_ = false;  // the leader's log was compared and does not diverge
+  bool lacks_space_ = false;
 };
 
 }  // namespace tributary::replica

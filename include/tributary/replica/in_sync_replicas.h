@@ -32,6 +32,8 @@ struct IsrProposal {
   LeaderEpoch leader_epoch{0};
   int32_t partition_epoch = 0;
   std::vector<IsrMember> isr;
+  // `isr` is too small for writes, so the controller should rather remove the leader and keep the others.
+  bool hands_over = false;
   bool operator==(const IsrProposal&) const = default;
 };
 
@@ -56,6 +58,7 @@ class InSyncReplicas {
     Offset offset = 0;
     Offset log_start = 0;
     Offset leader_end = 0;
+    bool lacks_space = false;  // its disk did not take the last records
   };
   // Returns UNKNOWN_LEADER_EPOCH if this node does not know the follower as a replica (yet), and
   // NOT_LEADER_OR_FOLLOWER if the fetch is from an earlier run of the follower's process.
@@ -74,6 +77,10 @@ class InSyncReplicas {
   // been committed, and would reappear if it became the leader.
   std::optional<IsrProposal> propose_expand(NodeId follower, Offset high_watermark, Offset own_start);
   std::optional<IsrProposal> propose_shrink(Offset own_end, int64_t now_ms, int64_t max_lag_ms);
+  // Removes followers that cannot get records, without waiting for their lag to grow. If that leaves too few
+  // replicas for writes and the others are enough, and `may_hand_over`, it offers the leadership instead.
+  std::optional<IsrProposal> propose_without(const std::vector<NodeId>& stuck, int min_isr,
+                                             bool may_hand_over);
   // Takes the controller's response to `asked`, and ignores it if that is no longer the pending proposal.
   // Returns true if the proposal should be sent again.
   bool on_answer(const IsrProposal& asked, wire::ErrorCode error, const PartitionRegistration& now_valid,
@@ -116,6 +123,7 @@ class InSyncReplicas {
   const RemoteReplica* find(NodeId id) const;
   RemoteReplica* find(NodeId id);
   void place_followers(int64_t now_ms);
+  void forget_removed(const std::vector<NodeId>& isr_before);
   bool in_maximal(NodeId id) const;
   bool is_eligible(const RemoteReplica& follower) const;
   IsrProposal propose(const std::vector<NodeId>& isr) const;

@@ -87,6 +87,7 @@ class Partition {
     Offset follower_log_start = -1;
     bool again = false;          // the same fetch reads once more and reports nothing new
     bool whole_archive = false;  // the consumer also wants records that are only backed up
+    bool follower_lacks_space = false;
   };
   struct FetchVerdict {
     wire::ErrorCode error = wire::ErrorCode::kNone;
@@ -138,6 +139,9 @@ class Partition {
   // The follower's fetches up to the one at `fetched_ms` found nothing new.
   void on_follower_still_there(NodeId follower, int64_t broker_epoch, int64_t fetched_ms);
   void check_isr();  // removes followers that have fallen behind; to be called regularly
+  void drop_unreachable(const std::vector<NodeId>& followers);  // the network to them is cut
+  // Another broker may lead by now. Ends the waits of appends with NOT_LEADER_OR_FOLLOWER, and wakes fetches.
+  void turn_clients_away();
   void on_isr_answer(const IsrProposal& asked, wire::ErrorCode error, const PartitionRegistration& now_valid);
 
   // DeleteRecords; -1 means the high watermark, and OFFSET_OUT_OF_RANGE an offset above it.
@@ -234,6 +238,7 @@ class Partition {
   Offset kept_from_ = INT64_MAX;
   Offset archived_end_ = 0;
   Offset asked_start_ = 0;
+  Offset acknowledged_alone_ = 0;  // the end of what was appended with acks=1
   uint64_t visible_bytes_ = 0;
   uint64_t appended_bytes_ = 0;
   uint64_t bytes_in_sync_ = 0;  // appended when the running sync began

@@ -34,6 +34,8 @@ class File {
   // Writes all pieces. After an error the content above `position` is unknown.
   virtual Status write_at(uint64_t position, std::span<const ByteView> pieces) = 0;
   virtual Status truncate(uint64_t size) = 0;
+  // Makes the file `size` bytes long and takes the disk space for it, without writing (fallocate).
+  virtual Status allocate(uint64_t /*size*/) { return fail(Errc::kUnsupported, "cannot allocate space"); }
   virtual Status sync() = 0;  // fdatasync; after kIo, unsynced data may never reach the disk
   // Starts write-back of the range without waiting (sync_file_range SYNC_FILE_RANGE_WRITE), up to the end of
   // the file if `size` is 0. Best effort.

@@ -19,6 +19,13 @@ inline constexpr uint32_t kWholeArchiveTag = 10'010;
 inline constexpr uint32_t kArchivedUsersTag = 10'011;
 // In the quorum's responses with INCONSISTENT_CLUSTER_ID: the id of the server's cluster.
 inline constexpr uint32_t kClusterIdTag = 10'020;
+// In heartbeats: the ids of the log directories whose disks are full, one after the other.
+inline constexpr uint32_t kFullDirectoriesTag = 10'060;
+// For a partition in AlterPartition, without a value: the leader would rather leave the ISR itself than
+// remove the others.
+inline constexpr uint32_t kHandOverTag = 10'061;
+// For a partition in a follower's Fetch, without a value: its disk had no space for the last records.
+inline constexpr uint32_t kLacksSpaceTag = 10'062;
 
 inline std::optional<ByteView> find_own_tag(const UnknownTags& tags, uint32_t tag = kOwnTag) {
   const auto all = tags.view();

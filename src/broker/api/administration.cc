@@ -2,9 +2,11 @@
 // topics waits until the shards have applied it, so that a client can produce to a new partition at once.
 #include "api/answer_in_time.h"
 #include "api/change_then_answer.h"
+#include "api/cut_off.h"
 #include "api/handlers.h"
 #include "api/producer_ids.h"
 #include "partitions/partition_manager.h"
+#include "replication/shard_replicas.h"
 #include "shard/shard.h"
 
 namespace tributary::broker {
@@ -95,8 +97,9 @@ void init_producer_id(RequestPtr request, const wire::InitProducerIdRequest& mes
     return request->respond(response);
   }
   BrokerContext& context = request->context<BrokerContext>();
-  auto end = answer_in_time(std::move(request), answer_with(fail(Errc::kBusy, "no controller answered")));
-  net::post(context.control, [&context, end = std::move(end)] {
+  const Answer late = answer_with(fail(Errc::kBusy, "no controller answered"));
+  if (request->shard().replicas().is_replaced()) return relay_init_producer_id(std::move(request), late);
+  net::post(context.control, [&context, end = answer_in_time(std::move(request), late)] {
     context.producer_ids->next([end](const Result<int64_t>& id) { end(answer_with(id)); });
   });
 }

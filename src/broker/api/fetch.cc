@@ -4,12 +4,14 @@
 #include <map>
 
 #include "api/broker_context.h"
+#include "api/cut_off.h"
 #include "api/fetch_part.h"
 #include "api/fetch_session.h"
 #include "api/handlers.h"
 #include "api/leader_hints.h"
 #include "replication/filter_tag.h"
 #include "tributary/base/countdown.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 namespace {
@@ -213,7 +215,8 @@ void FetchOperation::divide_into_parts(const wire::FetchRequest& message) {
       part_on(shard_of(topic, asked.partition))
           .ask({std::string(topic.topic), topic.topic_id, asked.partition},
                {asked.fetch_offset, asked.current_leader_epoch, asked.last_fetched_epoch,
-                asked.log_start_offset, most});
+                asked.log_start_offset, most,
+                wire::find_own_tag(asked.unknown_tags, wire::kLacksSpaceTag).has_value()});
     }
   }
   for (const auto& topic : message.forgotten_topics_data) {
@@ -367,7 +370,9 @@ void FetchOperation::respond() {
   }
   if (failed) request_->count_error();
   const control::ImagePtr image = request_->shard().image();  // the hints have views into it
-  if (failed && request_->version() >= kFetchHintsSince) add_leader_hints(response, *image);
+  if (failed && request_->version() >= kFetchHintsSince && can_give_hints(request_->shard()))
+    add_leader_hints(response, *image);
+  if (bytes_ == 0 && std::ranges::any_of(parts_, &FetchPart::waits_in_vain)) send_away(*request_);
   std::vector<std::shared_ptr<const void>> owners;
   for (const auto& part : parts_) {
     if (part->buffers()) owners.push_back(part->buffers());

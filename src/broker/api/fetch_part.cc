@@ -65,6 +65,7 @@ void FetchPart::begin(Shard& here) {
   for (auto& [key, ask] : std::exchange(changes_, {}))
     ask ? watch_->ask(std::move(key), *ask) : watch_->forget(key);
   watch_->begin_fetch(terms_, here.now_ns() / 1'000'000);
+  if (terms_.from_follower()) here.replicas().followers().note_fetch(terms_.follower);
   partitions_ = watch_->size();
   wanted_bytes_ = watch_->wanted_bytes();
 }
@@ -114,6 +115,14 @@ bool may_mislead(Shard& here, const replica::Partition& partition, const FetchIt
          !here.context<ClusterContext>().may_lead(here.now_ns());
 }
 
+// A follower outside the ISR may never get further records. Clients that know no leader epochs stay with a
+// former leader for as long as it answers.
+bool has_fallen_behind(Shard& here, const replica::Partition& partition, const FetchItem& item) {
+  return !partition.is_leader() && item.answer.error_code == ErrorCode::kNone &&
+         item.of->ask.offset >= partition.high_watermark() &&
+         std::ranges::count(partition.state().isr, here.context().node_id) == 0;
+}
+
 }  // namespace
 
 void FetchPart::read_item(Shard& here, FetchItem& item) {
@@ -123,9 +132,13 @@ void FetchPart::read_item(Shard& here, FetchItem& item) {
   const PartitionLocation place = place_of(here, item);
   if (place.partition != nullptr) {
     watch_->look_at(*item.of, *place.partition, read_before_, item.answer);
-    if (!terms_.from_follower() && may_mislead(here, *place.partition, item)) {
-      item.answer.error_code = ErrorCode::kNotLeaderOrFollower;
-      item.answer.diverging_epoch = {};
+    if (!terms_.from_follower()) {
+      if (here.replicas().is_replaced() || may_mislead(here, *place.partition, item) ||
+          has_fallen_behind(here, *place.partition, item)) {
+        item.answer.error_code = ErrorCode::kNotLeaderOrFollower;
+        item.answer.diverging_epoch = {};
+      }
+      waits_in_vain_ |= here.replicas().may_be_replaced(*place.partition);
     }
     if (terms_.from_follower() && item.answer.error_code != ErrorCode::kNone)
       here.replicas().note_refused(place.partition->name(), terms_.follower, item.answer.error_code);

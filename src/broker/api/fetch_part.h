@@ -70,6 +70,8 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   bool answer_now() const { return answer_now_; }  // an error, a divergence or a full response: do not wait
   // True if a partition now belongs to another shard, because its topic was deleted and created again.
   bool has_strays() const { return has_strays_; }
+  // True if a consumer waits for records that another broker may be getting.
+  bool waits_in_vain() const { return waits_in_vain_; }
   size_t partitions() const { return partitions_; }  // including those that were not read
   size_t wanted_bytes() const { return wanted_bytes_; }
   std::shared_ptr<FetchBuffers> buffers() const { return buffers_; }
@@ -131,6 +133,7 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   bool nothing_yet_ = true;  // the first batch is returned whole, whatever its size
   bool answer_now_ = false;
   bool has_strays_ = false;
+  bool waits_in_vain_ = false;
   bool gain_told_ = false;
   bool read_before_ = false;
   uint64_t gained_ = 0;

@@ -2,8 +2,10 @@
 // creates that topic, and gets its response when the topic exists, if that does not take long.
 #include "api/answer_in_time.h"
 #include "api/broker_context.h"
+#include "api/cut_off.h"
 #include "api/handlers.h"
 #include "groups/offsets_topic.h"
+#include "replication/shard_replicas.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 
@@ -85,9 +87,10 @@ void answer(Request& request, const wire::FindCoordinatorRequest& message) {
 
 void find_coordinator(RequestPtr request, const wire::FindCoordinatorRequest& message) {
   BrokerContext& context = request->context<BrokerContext>();
+  const Answer found = [asked = message](Request& now) { answer(now, asked); };
+  if (request->shard().replicas().is_replaced()) return relay_find_coordinator(std::move(request), found);
   if (message.key_type != kGroup || request->shard().image()->find_topic(kOffsetsTopic))
     return answer(*request, message);
-  const Answer found = [asked = message](Request& now) { answer(now, asked); };
   context.offsets_topic->ensure([found, end = answer_in_time(std::move(request), found)] { end(found); });
 }
 

@@ -1,10 +1,16 @@
 // If a request fails because another broker leads the partition, the response names that leader, so that the
 // client need not ask for it (KIP-951).
 #pragma once
+#include "replication/shard_replicas.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 
 namespace tributary::broker {
+
+// The metadata of a broker that is cut off would send clients back to it.
+inline bool can_give_hints(Shard& shard) {
+  return !shard.replicas().is_replaced() && !shard.replicas().is_cut_off();
+}
 
 inline bool wants_hint(wire::ErrorCode error) {
   return error == wire::ErrorCode::kNotLeaderOrFollower || error == wire::ErrorCode::kFencedLeaderEpoch;

@@ -6,6 +6,7 @@
 #include "api/answer_in_time.h"
 #include "api/auto_created_topic.h"
 #include "api/broker_context.h"
+#include "api/cut_off.h"
 #include "api/handlers.h"
 #include "cluster/controller_access.h"
 #include "cluster/node_numbers.h"
@@ -282,11 +283,13 @@ void answer_with_leaders(RequestPtr request, const wire::MetadataRequest& messag
 void metadata(RequestPtr request, const wire::MetadataRequest& message) {
   BrokerContext& context = request->context<BrokerContext>();
   if (refused_by_version(message, request->version())) return refuse_all(*request, message);
+  const auto own_answer = [&]() -> Answer {
+    return [asked = wire::MetadataRequest(message)](Request& now) { answer_metadata(now, asked); };
+  };
+  if (request->shard().replicas().is_replaced()) return relay_metadata(std::move(request), own_answer());
   auto names = to_create(*request, *request->shard().image(), message, context.auto_create_topics);
   if (names.empty()) return answer_with_leaders(std::move(request), message);
-  const Answer answer = [asked = wire::MetadataRequest(message)](Request& now) {
-    answer_metadata(now, asked);
-  };
+  const Answer answer = own_answer();
   net::post(context.control, [&context, names, answer, end = answer_in_time(std::move(request), answer)] {
     create_missing(context, names, [answer, end] { end(answer); });
   });

@@ -3,9 +3,11 @@
 #include <set>
 
 #include "api/ask_partitions.h"
+#include "api/cut_off.h"
 #include "api/handlers.h"
 #include "archive/shard_archive.h"
 #include "replication/filter_tag.h"
+#include "replication/shard_replicas.h"
 #include "shard/within.h"
 #include "tributary/control/controller.h"
 #include "tributary/storage/log.h"
@@ -101,12 +103,20 @@ struct Question {
   bool from_follower;
   ErrorCode not_available;  // depends on the version
   OldRecords::Reach reach;
+  bool may_be_outdated;  // another broker may lead the partition by now, and have more records
 };
+
+bool asks_for_start(int64_t timestamp) { return timestamp == kEarliest || timestamp == kEarliestLocal; }
+
+bool may_be_outdated(Shard& here, const replica::Partition& partition, bool has_lease) {
+  return has_lease ? here.replicas().is_replaced() : !here.replicas().is_confirmed(partition);
+}
 
 Visible visible_to(const Question& question, const replica::Partition& partition) {
   const Offset end = question.from_follower ? partition.log().end_offset()
                      : question.committed   ? partition.last_stable_offset()
                                             : partition.high_watermark();
+  if (question.may_be_outdated) return {end, ErrorCode::kNotLeaderOrFollower};
   // The high watermark of a new leader may be lower than the one that clients got from the previous leader,
   // until it reaches the start of the new leader's epoch (KIP-207).
   const bool lags = !question.from_follower && partition.high_watermark_below_epoch_start();
@@ -187,6 +197,12 @@ void answer_offset(Shard& here, replica::Partition& partition, const Question& q
                    ListedPartition& answer, FanOut::Done done) {
   answer.error_code = partition.check_epoch(question.current_leader_epoch);
   if (answer.error_code != ErrorCode::kNone) return done();
+  // The start of the log and committed records are the same on the next leader.
+  const bool holds_anyway = asks_for_start(question.timestamp) || question.timestamp >= 0;
+  if (question.may_be_outdated && (!holds_anyway || here.replicas().is_replaced())) {
+    answer.error_code = ErrorCode::kNotLeaderOrFollower;
+    return done();
+  }
   const Visible visible = visible_to(question, partition);
   const bool reads_archive =
       !question.from_follower && here.archive().old_records().has_some(partition, question.reach);
@@ -238,48 +254,64 @@ void answer_epoch_end(Shard& here, const replica::Partition& partition, LeaderEp
   old_records.find_epoch_end(partition, asked, within(here, kPatienceForEpochs, respond, std::nullopt));
 }
 
-}  // namespace
-
-void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
+void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message, bool has_lease) {
   const int16_t version = request->version();
   const TopicPartitionSet repeated = asked_twice(message);
-  const bool may_lead = request->context<ClusterContext>().may_lead(request->shard().now_ns());
   ask_partitions<wire::ListOffsetsResponse>(
       std::move(request), message,
       [committed = message.isolation_level == 1, from_follower = message.replica_id >= 0,
-       reach = reach_in(message.unknown_tags),
+       reach = reach_in(message.unknown_tags), has_lease,
        not_available = version >= kFirstVersionOfNotAvailable ? ErrorCode::kOffsetNotAvailable
                                                               : ErrorCode::kLeaderNotAvailable](
           Shard& here, replica::Partition& partition, const auto& asked, ListedPartition& answer,
           FanOut::Done done) {
-        answer_offset(
-            here, partition,
-            {asked.timestamp, asked.current_leader_epoch, committed, from_follower, not_available, reach},
-            answer, std::move(done));
+        answer_offset(here, partition,
+                      {asked.timestamp, asked.current_leader_epoch, committed, from_follower, not_available,
+                       reach, may_be_outdated(here, partition, has_lease)},
+                      answer, std::move(done));
       },
       [&](const auto& topic, const auto& asked) {
         if (repeated.contains({topic.name, asked.partition_index})) return ErrorCode::kInvalidRequest;
-        // Another broker may lead the partition by now. The end offset of this one would then be outdated.
-        if (!may_lead) return ErrorCode::kNotLeaderOrFollower;
         return version < first_version_of(asked.timestamp) ? ErrorCode::kUnsupportedVersion
                                                            : ErrorCode::kNone;
       });
 }
 
-void offset_for_leader_epoch(RequestPtr request, const wire::OffsetForLeaderEpochRequest& message) {
-  // A leader without a lease may not know where its own epoch has ended. A consumer would go back to that
-  // offset.
-  const bool may_answer =
-      message.replica_id >= 0 || request->context<ClusterContext>().may_lead(request->shard().now_ns());
+// A leader that may have been replaced does not know where its own epoch has ended. A consumer would go back
+// to that offset.
+void answer_epochs(RequestPtr request, const wire::OffsetForLeaderEpochRequest& message, bool has_lease) {
   ask_partitions<wire::OffsetForLeaderEpochResponse>(
       std::move(request), message,
-      [may_answer](Shard& here, replica::Partition& partition, const auto& asked, auto& answer,
-                   const FanOut::Done& done) {
+      [has_lease, from_follower = message.replica_id >= 0](Shard& here, replica::Partition& partition,
+                                                           const auto& asked, auto& answer,
+                                                           const FanOut::Done& done) {
+        const bool may_answer = from_follower || !may_be_outdated(here, partition, has_lease);
         answer.error_code =
             may_answer ? partition.check_epoch(asked.current_leader_epoch) : ErrorCode::kNotLeaderOrFollower;
         if (answer.error_code != ErrorCode::kNone) return done();
         answer_epoch_end(here, partition, LeaderEpoch{asked.leader_epoch}, answer, done);
       });
+}
+
+}  // namespace
+
+void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
+  const bool has_lease = request->context<ClusterContext>().may_lead(request->shard().now_ns());
+  const auto only_starts = [](const auto& topic) {
+    return std::ranges::all_of(topic.partitions,
+                               [](const auto& one) { return asks_for_start(one.timestamp); });
+  };
+  if (has_lease || std::ranges::all_of(message.topics, only_starts))
+    return answer_offsets(std::move(request), message, has_lease);
+  after_survey(std::move(request),
+               [message](RequestPtr now) { answer_offsets(std::move(now), message, false); });
+}
+
+void offset_for_leader_epoch(RequestPtr request, const wire::OffsetForLeaderEpochRequest& message) {
+  const bool has_lease = request->context<ClusterContext>().may_lead(request->shard().now_ns());
+  if (has_lease || message.replica_id >= 0) return answer_epochs(std::move(request), message, has_lease);
+  after_survey(std::move(request),
+               [message](RequestPtr now) { answer_epochs(std::move(now), message, false); });
 }
 
 void describe_producers(RequestPtr request, const wire::DescribeProducersRequest& message) {

@@ -2,9 +2,11 @@
 // is done.
 #include <memory>
 
+#include "api/cut_off.h"
 #include "api/handlers.h"
 #include "api/leader_hints.h"
-#include "cluster/cluster_context.h"
+#include "partitions/full_disks.h"
+#include "partitions/partitions_context.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
 #include "tributary/control/controller.h"
@@ -72,6 +74,20 @@ std::optional<storage::AppendError> refuse_topic(const replica::Partition& parti
                               {}};
 }
 
+std::optional<storage::AppendError> refuse_append(Shard& owner, const replica::Partition& partition,
+                                                  bool may_write_internal) {
+  if (auto fault = refuse_topic(partition, may_write_internal)) return fault;
+  if (owner.replicas().is_replaced() || owner.replicas().may_be_replaced(partition))
+    return storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}};
+  if (!partition.is_leader() || owner.context<PartitionsContext>().full_disks->has_room(partition.log()))
+    return std::nullopt;
+  return storage::AppendError{
+      ErrorCode::kKafkaStorageError,
+      fmt::format("The disk of broker {} is full; it takes records again when there is space",
+                  raw(owner.context().node_id)),
+      {}};
+}
+
 // A broker that is cut off from the controllers may not be the leader any more. Its successor has a record
 // only if all in-sync replicas have it.
 int16_t acks_to_wait_for(Request& request, int16_t asked) {
@@ -109,6 +125,7 @@ class ProduceOperation final : public replica::AppendObserver,
   std::vector<Answer*> answers_;  // by slot, into response_; null when it is final
   Countdown pending_;
   bool failed_ = false;
+  bool misdirected_ = false;  // this broker does not lead one of the partitions
   net::TimerQueue::Handle timeout_;
 };
 
@@ -173,7 +190,7 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
   const MutableBytes batch = mutable_bytes(*data.records);
   if (place.partition == nullptr)
     return append_remotely(place.shard, place.topic_id, data.index, batch, slot);
-  if (auto fault = refuse_topic(*place.partition, may_write_internal())) return refuse(slot, *fault);
+  if (auto fault = refuse_append(shard, *place.partition, may_write_internal())) return refuse(slot, *fault);
   const auto accepted = place.partition->append(batch, replica::Acks{acks_}, shard.context().clock.wall_ms(),
                                                 shared_from_this(), slot);
   if (!accepted) return refuse(slot, accepted.error());
@@ -187,7 +204,7 @@ void ProduceOperation::append_remotely(size_t shard, Uuid topic, int32_t index, 
                                    internal = may_write_internal()](Shard& owner) {
     replica::Partition* partition = owner.find_partition(topic, index);
     if (partition == nullptr) return remote->refuse(slot, {owner.why_absent(topic, index), {}, {}});
-    if (auto fault = refuse_topic(*partition, internal)) return remote->refuse(slot, *fault);
+    if (auto fault = refuse_append(owner, *partition, internal)) return remote->refuse(slot, *fault);
     const auto accepted =
         partition->append(batch, replica::Acks{acks}, owner.context().clock.wall_ms(), remote, slot);
     if (!accepted) return remote->refuse(slot, accepted.error());
@@ -222,6 +239,7 @@ void ProduceOperation::refuse(uint32_t slot, const storage::AppendError& error) 
     if (!record.message.empty()) shown.batch_index_error_message = arena.keep(record.message);
   }
   failed_ = true;
+  misdirected_ |= error.code == ErrorCode::kNotLeaderOrFollower;
   done_one();
 }
 
@@ -233,7 +251,9 @@ void ProduceOperation::finish() {
   timeout_.cancel();
   if (failed_) request_->count_error();
   const control::ImagePtr image = request_->shard().image();  // what hints point into
-  if (failed_ && request_->version() >= kProduceHintsSince) add_leader_hints(*image);
+  if (failed_ && request_->version() >= kProduceHintsSince && can_give_hints(request_->shard()))
+    add_leader_hints(*image);
+  if (misdirected_ && request_->shard().replicas().is_cut_off()) send_away(*request_);
   if (acks_ != 0) return request_->respond(response_);
   // The client of acks=0 reads no answer; a closed connection is the only sign it can get (KIP-4's rule in
   // Kafka).

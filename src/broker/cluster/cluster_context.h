@@ -11,6 +11,7 @@ class ControllerAccess;
 class DirectoryReports;
 class IsrProposals;
 class MetadataSource;
+class PeerSurvey;
 class RemoteController;
 
 struct ClusterContext : ShardContext {
@@ -22,6 +23,7 @@ struct ClusterContext : ShardContext {
   std::unique_ptr<RemoteController> remote_controller;
   std::unique_ptr<IsrProposals> isr_proposals;
   std::unique_ptr<DirectoryReports> directory_reports;
+  std::unique_ptr<PeerSurvey> peer_survey;
   std::unique_ptr<ControllerAccess> own_controller;  // only set with `controller`
   ControllerAccess* metadata = nullptr;              // the own or the remote controller
   // The epoch of this process's registration with the controllers; -1: none. It is never that of another

@@ -64,6 +64,11 @@ void ClusterMember::set_cordoned_directories(std::vector<Uuid> ids) {
   live();
 }
 
+void ClusterMember::set_full_directories(const std::vector<Uuid>& ids) {
+  life_.set_full_directories(ids, now_ms());
+  live();
+}
+
 void ClusterMember::set_offline_directories(std::vector<Uuid> ids) {
   life_.set_offline_directories(std::move(ids), now_ms());
   live();

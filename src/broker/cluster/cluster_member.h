@@ -56,6 +56,7 @@ class ClusterMember {
   void set_ready();
   void set_offline_directories(std::vector<Uuid> ids);
   void set_cordoned_directories(std::vector<Uuid> ids);
+  void set_full_directories(const std::vector<Uuid>& ids);
   void set_disk_use(uint64_t bytes, uint64_t inodes) { life_.set_disk_use(bytes, inodes); }
   // Begins a controlled shutdown, which moves the leadership to other brokers; on_end follows.
   void begin_shutdown();
@@ -63,6 +64,7 @@ class ClusterMember {
 
   // Returns the newest image if Apache Kafka's controllers have written it, else null.
   control::ImagePtr image_under_kafka() const { return greeted_by_ && !grants_leases_ ? acted_on_ : nullptr; }
+  const control::ImagePtr& image() const { return acted_on_; }  // the newest; null before the first
   // Returns whether `image` has this process, and not an earlier one with the same id. Any thread.
   bool is_registered_in(const control::Image& image) const;
   const control::BrokerLifecycle& life() const { return life_; }

@@ -2,8 +2,10 @@
 
 #include "cluster/directory_reports.h"
 #include "cluster/isr_proposals.h"
+#include "cluster/peer_survey.h"
 #include "cluster/remote_controller.h"
 #include "shard/shard.h"
+#include "tributary/config/resolve.h"
 
 namespace tributary::broker {
 
@@ -54,6 +56,7 @@ Status ClusterMembership::open(ClusterMemberOptions options, std::unique_ptr<Met
     context_.remote_controller->forward(std::move(request), frame);
   };
   context_.isr_proposals = std::make_unique<IsrProposals>(context_, *context_.member);
+  context_.peer_survey = std::make_unique<PeerSurvey>(context_, *context_.member);
   context_.directory_reports = std::make_unique<DirectoryReports>(context_, *context_.member);
   context_.metadata = context_.remote_controller.get();
   return {};
@@ -79,6 +82,7 @@ void ClusterMembership::follow(std::function<void(const control::ImagePtr&)> act
     act_ = std::move(act);
     if (newest_ != first_) act_(newest_);
     context_.member->set_ready();
+    if (config::has_role(*context_.values, "broker")) context_.peer_survey->start();
   });
 }
 
@@ -106,6 +110,7 @@ void ClusterMembership::leave() {
 Status ClusterMembership::close() {
   if (!context_.directory_reports) return {};  // it was never open
   context_.isr_proposals->close();
+  context_.peer_survey->close();
   context_.directory_reports->close();
   context_.remote_controller->close();
   return context_.member->close();

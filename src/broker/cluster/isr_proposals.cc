@@ -1,6 +1,7 @@
 #include "cluster/isr_proposals.h"
 
 #include "shard/shard.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 
@@ -42,6 +43,7 @@ wire::AlterPartitionRequest IsrProposals::request_of_sent() const {
     partition.partition_index = key.second;
     partition.leader_epoch = raw(proposal.isr.leader_epoch);
     partition.partition_epoch = proposal.isr.partition_epoch;
+    if (proposal.isr.hands_over) partition.unknown_tags.add(wire::kHandOverTag, {});
     for (const auto& member : proposal.isr.isr) {
       partition.new_isr.push_back(raw(member.id));
       auto& state = partition.new_isr_with_epochs.emplace_back();

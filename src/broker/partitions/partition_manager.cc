@@ -6,6 +6,7 @@
 #include "cluster/cluster_member.h"
 #include "cluster/directory_reports.h"
 #include "partitions/directory_cordons.h"
+#include "partitions/full_disks.h"
 #include "partitions/log_cleaner.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/read_checkpoint.h"
@@ -190,6 +191,12 @@ Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index,
       directories_[directory]->was_clean() && log_starts && !copies_taken_.contains(name);
   options.cancelled = &context_.start_cancelled;
   auto log = Log::open(std::move(options));
+  // A full disk has not let this log be created so far. It must not keep the others from being deleted.
+  if (!log && log.error().code == Errc::kNoSpace && context_.full_disks->is_full(directory) && !(id && *id) &&
+      !recovery_points_[directory].contains(name)) {
+    net::post(context_.control, [this, fresh = NewPartition{topic, index, directory}] { try_again(fresh); });
+    return {};
+  }
   if (!log && context_.log_dir_failures->has_failed(directory)) {
     say_offline({topic->id, index});
     return {};
@@ -241,7 +248,8 @@ void PartitionManager::set_aside(const TopicPartition& name, size_t directory) c
 size_t PartitionManager::emptiest_directory() const {
   size_t emptiest = LogDirFailures::kNowhere;
   const auto cost = [&](size_t i) {
-    return std::pair(context_.directory_cordons->is_cordoned(i), partitions_in_[i]);
+    return std::tuple(context_.directory_cordons->is_cordoned(i), context_.full_disks->is_full(i),
+                      partitions_in_[i]);
   };
   for (size_t i = 0; i < directories_.size(); ++i) {
     if (context_.log_dir_failures->has_failed(i)) continue;
@@ -526,7 +534,7 @@ void PartitionManager::finish_removal(std::unique_ptr<Log> log) {
   const int64_t delay = log->config().file_delete_delay_ms;
   const auto aside = log->mark_deleted(Uuid::generate(random));
   if (aside) {
-    after(context_, delay, [this, path = *aside] { delete_later(path); });
+    context_.full_disks->remove_after(delay, [this, path = *aside] { delete_later(path); });
   } else {
     spdlog::error("cannot delete {}: {}", log->directory(), aside.error().message);
   }

@@ -1,7 +1,7 @@
 // The part of PartitionManager for periodic work and for the shutdown.
-#include <boost/asio/steady_timer.hpp>
 #include <future>
 
+#include "partitions/full_disks.h"
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
 
@@ -15,8 +15,9 @@ void PartitionManager::apply_retention() {
                                                        partition.deletable_end());
         shard.watch_sync(partition);  // a segment may have been closed
         if (!removal) {
-          spdlog::error("cannot apply retention to {}: {}", partition.log().directory(),
-                        removal.error().message);
+          if (context_.storage_log.allow(shard.now_ns()))
+            spdlog::error("cannot apply retention to {}: {}", partition.log().directory(),
+                          removal.error().message);
           return;
         }
         if (removal->empty()) return;
@@ -29,13 +30,9 @@ void PartitionManager::apply_retention() {
 
 void PartitionManager::remove_segments(storage::SegmentRemoval removal, int64_t delay_ms) {
   net::post(context_.control, [this, delay_ms, removal = std::move(removal)]() mutable {
-    auto timer =
-        std::make_shared<boost::asio::steady_timer>(context_.control, std::chrono::milliseconds(delay_ms));
-    timer->async_wait(
-        [this, timer, removal = std::move(removal)](const boost::system::error_code& error) mutable {
-          if (error) return;
-          net::post(context_.disk_pool, [removal = std::move(removal)]() mutable { removal.run(); });
-        });
+    context_.full_disks->remove_after(delay_ms, [this, removal = std::move(removal)]() mutable {
+      net::post(context_.disk_pool, [removal = std::move(removal)]() mutable { removal.run(); });
+    });
   });
 }
 
@@ -49,6 +46,7 @@ void PartitionManager::expire_producers() {
 }
 
 Status PartitionManager::close() {
+  context_.full_disks->begin_shutdown();
   std::vector<std::future<Status>> results;
   for (auto& shard : context_.shards) {
     shard->for_each_partition([&](replica::Partition& partition) {

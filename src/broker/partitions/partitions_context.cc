@@ -1,6 +1,7 @@
 #include "partitions/partitions_context.h"
 
 #include "partitions/directory_cordons.h"
+#include "partitions/full_disks.h"
 #include "partitions/log_cleaner.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/log_scrubber.h"

@@ -6,6 +6,7 @@
 namespace tributary::broker {
 
 class DirectoryCordons;
+class FullDisks;
 class LogCleaner;
 class LogDirFailures;
 class LogScrubber;
@@ -15,6 +16,7 @@ class ReplicaMoves;
 struct PartitionsContext : ControllerContext {
   std::unique_ptr<LogDirFailures> log_dir_failures;
   std::unique_ptr<DirectoryCordons> directory_cordons;
+  std::unique_ptr<FullDisks> full_disks;
   std::unique_ptr<PartitionManager> partitions;
   std::unique_ptr<LogCleaner> cleaner;
   std::unique_ptr<LogScrubber> scrubber;

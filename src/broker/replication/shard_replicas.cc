@@ -38,7 +38,10 @@ ShardReplicas::ShardReplicas(Shard& shard, FindProducers find_producers)
       max_lag_ms_(shard.context().values->get_long("replica.lag.time.max.ms")) {}
 ShardReplicas::~ShardReplicas() = default;
 
-void ShardReplicas::start() { check_isrs(); }
+void ShardReplicas::start() {
+  check_isrs();
+  followers_.start();
+}
 
 void ShardReplicas::stop() {
   isr_check_.cancel();
@@ -48,6 +51,7 @@ void ShardReplicas::stop() {
   asking_for_leaders_.clear();
   awaiting_leaders_.clear();
   truncations_.stop();
+  followers_.stop();
   links_.clear();
 }
 
@@ -87,6 +91,9 @@ void ShardReplicas::set_role(replica::Partition& partition, const ReplicaRole& r
     link->add(partition);
   } else if (partition.is_leader()) {
     shard_.appended(partition);
+    for (const NodeId replica : role.state.replicas) {
+      if (replica != self()) followers_.expect(replica);
+    }
     if (!led && partition.name().topic == kOffsetsTopic) shard_.groups().add(partition);
     if (!led && partition.name().topic == control::kTransactionStateTopic) {
       spdlog::warn(
@@ -129,12 +136,44 @@ void ShardReplicas::propose_isr(replica::Partition& partition, const replica::Is
   std::vector<int32_t> wanted;
   wanted.reserve(proposal.isr.size());
   for (const auto& member : proposal.isr) wanted.push_back(raw(member.id));
-  spdlog::info("{}-{}: {} ISR from {} to {}, high watermark {}, log end {}", partition.name().topic,
+  spdlog::info("{}-{}: {} ISR from {} to {}{}, high watermark {}, log end {}", partition.name().topic,
                partition.name().partition, grows ? "expanding" : "shrinking",
                fmt::join(raw_ids(partition.state().isr), ","), fmt::join(wanted, ","),
-               partition.high_watermark(), partition.log().end_offset());
+               proposal.hands_over ? " unless the others take over" : "", partition.high_watermark(),
+               partition.log().end_offset());
   if (IsrProposals* proposals = shard_.context<ClusterContext>().isr_proposals.get())
     proposals->propose(shard_.index(), partition.topic_id(), partition.name().partition, proposal);
+}
+
+// The coordinators of groups end their own waits.
+void ShardReplicas::set_standing(replica::Standing standing) {
+  standing_ = std::move(standing);
+  if (!is_replaced() && !is_cut_off()) return;
+  shard_.for_each_partition([this](replica::Partition& partition) {
+    if (partition.name().topic != kOffsetsTopic && (is_replaced() || may_be_replaced(partition)))
+      partition.turn_clients_away();
+  });
+}
+
+bool ShardReplicas::is_replaced() const {
+  return standing_.fenced_at >= 0 && standing_.fenced_at > shard_.image()->offset();
+}
+
+bool ShardReplicas::is_cut_off() const {
+  return !standing_.silent.empty() && !is_replaced() &&
+         !shard_.context<ClusterContext>().may_lead(shard_.now_ns());
+}
+
+bool ShardReplicas::may_be_replaced(const replica::Partition& partition) const {
+  return is_cut_off() && partition.is_leader() &&
+         replica::could_take_over(standing_.silent, *partition.in_sync(),
+                                  partition.log().config().min_insync_replicas);
+}
+
+bool ShardReplicas::is_confirmed(const replica::Partition& partition) const {
+  return !is_replaced() && partition.is_leader() &&
+         !replica::could_take_over(standing_.unheard, *partition.in_sync(),
+                                   partition.log().config().min_insync_replicas);
 }
 
 void ShardReplicas::set_throttles(const Uuid& topic, TopicThrottles throttles) {

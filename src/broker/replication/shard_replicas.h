@@ -8,6 +8,7 @@
 #include <memory>
 #include <unordered_map>
 
+#include "replication/follower_watch.h"
 #include "replication/replica_fetcher.h"
 #include "replication/truncation_queue.h"
 #include "shard/replication_throttle.h"
@@ -53,6 +54,16 @@ class ShardReplicas final : public ReplicaRoles {
   void note_refused(const storage::TopicPartition& name, NodeId follower, wire::ErrorCode error);
   void note_fetched(const replica::Partition& partition, size_t bytes) const;
 
+  void set_standing(replica::Standing standing) override;
+  // True if other brokers know that this one is fenced, and its own metadata does not say so yet.
+  bool is_replaced() const;
+  // True if this broker has no controller, and others have not answered for seconds.
+  bool is_cut_off() const;
+  // True if those brokers may have taken over the partition. Its clients should ask them.
+  bool may_be_replaced(const replica::Partition& partition) const;
+  // True if the last survey has shown that no other broker leads the partition.
+  bool is_confirmed(const replica::Partition& partition) const;
+
   NodeId self() const override;
   int64_t now_ms() const override;
   int64_t max_lag_ms() const override { return max_lag_ms_; }
@@ -66,6 +77,7 @@ class ShardReplicas final : public ReplicaRoles {
   void find_producers(const replica::Partition& partition, Offset start, const FoundProducers& done) {
     find_producers_(shard_, partition, start, done);
   }
+  FollowerWatch& followers() { return followers_; }
   TruncationQueue& truncations() { return truncations_; }
   FetchProbe& fetches() { return probe_.fetches; }
   const ReplicaProbe& probe() const { return probe_; }
@@ -91,6 +103,8 @@ class ShardReplicas final : public ReplicaRoles {
   std::unordered_map<Uuid, TopicThrottles, UuidHash> throttles_;  // topics that have any
   net::TimerQueue::Handle isr_check_;
   TruncationQueue truncations_{shard_};
+  FollowerWatch followers_{shard_};
+  replica::Standing standing_;
   std::vector<pollfd> sockets_;
   std::vector<std::function<void()>> asking_for_leaders_, awaiting_leaders_;
   net::TimerQueue::Handle next_look_, end_of_wait_;

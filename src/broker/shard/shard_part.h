@@ -7,6 +7,7 @@
 
 #include "tributary/control/image.h"
 #include "tributary/replica/partition.h"
+#include "tributary/replica/standing.h"
 
 namespace tributary::broker {
 
@@ -39,6 +40,7 @@ class ReplicaRoles : public ShardPart, public replica::ReplicaEnvironment {
  public:
   virtual void set_role(replica::Partition& partition, const ReplicaRole& role) = 0;
   virtual void set_throttles(const Uuid& topic, TopicThrottles throttles) = 0;
+  virtual void set_standing(replica::Standing standing) = 0;
 };
 
 }  // namespace tributary::broker

@@ -54,7 +54,8 @@ TEST(CutOffLeader, OffsetBeyondItsLog_IsNotCalledOutOfRange) {
   epoch.topics[0].partitions.emplace_back().partition = led;
   EXPECT_EQ(
       client.call<wire::OffsetForLeaderEpochResponse>(epoch, 4)->topics.at(0).partitions.at(0).error_code,
-      ErrorCode::kNotLeaderOrFollower);
+      ErrorCode::kNone)
+      << "no other broker has a replica";
 }
 
 // Another broker may lead by now. It would not have the record.

@@ -1,0 +1,23 @@
+// What a broker that has lost its controller knows from the other brokers. It decides whether another broker
+// may lead a partition that this one still seems to lead. It does no IO and reads no clock.
+#pragma once
+#include <vector>
+
+#include "tributary/replica/in_sync_replicas.h"
+
+namespace tributary::replica {
+
+struct Standing {
+  // The metadata up to this offset has fenced this broker, so that it leads nothing; -1: no broker says so.
+  Offset fenced_at = -1;
+  // These did not answer when they were last asked, and may still run.
+  std::vector<NodeId> unheard;
+  // Those of them that have not answered for some seconds.
+  std::vector<NodeId> silent;
+};
+
+// Returns whether the brokers in `unknown` could have elected one of them and committed records. That takes a
+// replica that is in sync or eligible, and min.insync.replicas of them together.
+bool could_take_over(const std::vector<NodeId>& unknown, const InSyncReplicas& replicas, int min_isr);
+
+}  // namespace tributary::replica

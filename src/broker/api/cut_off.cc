@@ -1,0 +1,116 @@
+#include "api/cut_off.h"
+
+#include "cluster/peer_survey.h"
+#include "shard/endpoint.h"
+#include "tributary/wire/messages/find_coordinator.h"
+#include "tributary/wire/messages/init_producer_id.h"
+#include "tributary/wire/messages/metadata.h"
+
+namespace tributary::broker {
+namespace {
+
+// The other broker has answered with addresses on the listener of the brokers. The client needs its own.
+struct ClientAddresses {
+  control::ImagePtr image;
+  std::string listener;
+
+  // Returns false if the node's address is not known here.
+  template <typename Node>
+  bool fill(Node& node) const {
+    const auto broker = image->find_broker(NodeId{node.node_id});
+    const auto* at = broker ? endpoint_on(*broker, listener) : nullptr;
+    if (at == nullptr) return false;
+    node.host = at->host;
+    node.port = at->port;
+    return true;
+  }
+
+  template <typename Coordinator>
+  void fill_coordinator(Coordinator& found) const {
+    if (found.error_code == wire::ErrorCode::kNone && !fill(found))
+      found.error_code = wire::ErrorCode::kCoordinatorNotAvailable;
+  }
+
+  void replace_in(wire::MetadataResponse& response) const {
+    for (auto& broker : std::exchange(response.brokers, {})) {
+      if (fill(broker)) response.brokers.push_back(std::move(broker));
+    }
+  }
+
+  void replace_in(wire::FindCoordinatorResponse& response) const {
+    if (response.coordinators.empty()) fill_coordinator(response);
+    for (auto& found : response.coordinators) fill_coordinator(found);
+  }
+};
+
+template <typename Message, typename Response>
+void relay_request(RequestPtr request, Answer own) {
+  // The request may be answered before the other broker answers, so the message has its own bytes.
+  struct Copy {
+    std::vector<uint8_t> body;
+    Message message;
+  };
+  const auto copy = std::make_shared<Copy>();
+  copy->body.assign(request->body().begin(), request->body().end());
+  const int16_t version = request->version();
+  wire::Reader reader(copy->body);
+  if (!copy->message.decode(reader, version)) return request->reject_malformed();
+  auto& context = request->context<ClusterContext>();
+  const ClientAddresses addresses{request->shard().image(), request->connection().listener().name};
+  const Answer unhelped = [own = std::move(own)](Request& now) {
+    own(now);
+    send_away(now);
+  };
+  const auto take = [brokers_listener = context.inter_broker_listener, copy, version, addresses, unhelped,
+                     end = answer_in_time(std::move(request), unhelped)](const Response* answer) {
+    if (answer == nullptr) return end(unhelped);
+    Response response = *answer;
+    if constexpr (requires { addresses.replace_in(response); }) {
+      if (addresses.listener != brokers_listener) addresses.replace_in(response);
+    }
+    wire::Writer writer;
+    response.encode(writer, version);
+    end([bytes = std::make_shared<const std::vector<uint8_t>>(std::move(writer.buffer()))](Request& now) {
+      now.respond_encoded(*bytes, bytes);
+    });
+  };
+  net::post(context.control, [&context, copy, version, take] {
+    context.peer_survey->relay<Response>(copy->message, version, take);
+  });
+}
+
+}  // namespace
+
+void relay_metadata(RequestPtr request, Answer own) {
+  relay_request<wire::MetadataRequest, wire::MetadataResponse>(std::move(request), std::move(own));
+}
+
+void relay_find_coordinator(RequestPtr request, Answer own) {
+  relay_request<wire::FindCoordinatorRequest, wire::FindCoordinatorResponse>(std::move(request),
+                                                                             std::move(own));
+}
+
+void relay_init_producer_id(RequestPtr request, Answer own) {
+  relay_request<wire::InitProducerIdRequest, wire::InitProducerIdResponse>(std::move(request),
+                                                                           std::move(own));
+}
+
+// Responses are sent at the end of the turn.
+void send_away(Request& request) {
+  Shard& shard = request.shard();
+  shard.schedule([&shard, connection = request.connection().shared_from_this()] {
+    shard.post([connection] { connection->close("other brokers may lead its partitions"); });
+  });
+}
+
+void after_survey(RequestPtr request, std::function<void(RequestPtr)> then) {
+  Shard& home = request->shard();
+  auto& context = request->context<ClusterContext>();
+  auto go_on = [request = std::move(request), then = std::move(then)] { then(request); };
+  net::post(context.control, [&context, &home, go_on = std::move(go_on)]() mutable {
+    context.peer_survey->when_renewed(
+        [&home, go_on = std::move(go_on)]() mutable { home.post(std::move(go_on)); });
+  });
+}
+
+}  // namespace tributary::broker

@@ -1,0 +1,22 @@
+// How a broker that has lost its controller gets its clients to the brokers that lead now. Call these on the
+// request's shard.
+#pragma once
+#include "api/answer_in_time.h"
+
+namespace tributary::broker {
+
+// These pass on the response of a broker with newer metadata. If there is none, `own` answers, and the client
+// is sent away.
+void relay_metadata(RequestPtr request, Answer own);
+void relay_find_coordinator(RequestPtr request, Answer own);
+void relay_init_producer_id(RequestPtr request, Answer own);
+
+// Closes the connection after this turn, when the response has left. Clients ask for metadata on a connection
+// that they have. Only if they lose it do they ask another broker.
+void send_away(Request& request);
+
+// Asks the other brokers whether they have taken over, and then calls `then`: see
+// ShardReplicas::is_confirmed().
+void after_survey(RequestPtr request, std::function<void(RequestPtr)> then);
+
+}  // namespace tributary::broker

@@ -1,0 +1,160 @@
+#include "cluster/peer_survey.h"
+
+#include <fmt/ranges.h>
+
+#include "cluster/node_numbers.h"
+#include "shard/endpoint.h"
+#include "shard/shard.h"
+#include "tributary/wire/messages/api_versions.h"
+#include "tributary/wire/messages/metadata.h"
+
+namespace tributary::broker {
+namespace {
+
+constexpr std::chrono::milliseconds kSurveyEvery{500};
+constexpr int64_t kSurveyTimeoutMs = 700;
+constexpr int64_t kSilentAfterMs = 2000;
+// Apache Kafka's controllers grant no lease. They fence a broker after 9 s.
+constexpr int64_t kLongestBeatPauseMs = 5000;
+constexpr std::string_view kCutOff = "cut_off";
+
+}  // namespace
+
+void PeerSurvey::close() {
+  closed_ = true;
+  timer_.cancel();
+  forget_peers();
+}
+
+bool PeerSurvey::has_controller() const {
+  return context_.may_lead(context_.clock.monotonic_ns()) &&
+         member_.now_ms() - member_.probe().beat_ms < kLongestBeatPauseMs;
+}
+
+void PeerSurvey::look() {
+  if (questions_.is_done() && !has_controller()) {
+    begin_round();
+  } else if (questions_.is_done() && !peers_.empty()) {
+    forget_peers();
+    publish();
+  }
+  timer_.expires_after(kSurveyEvery);
+  timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error && !closed_) look();
+  });
+}
+
+void PeerSurvey::forget_peers() {
+  for (auto& [id, peer] : std::exchange(peers_, {})) {
+    peer.survey->close();
+    peer.relay->close();
+  }
+}
+
+void PeerSurvey::when_renewed(std::function<void()> then) {
+  for_next_round_.push_back(std::move(then));
+  if (questions_.is_done()) begin_round();
+}
+
+// Fenced brokers are asked too: they may have come back.
+void PeerSurvey::begin_round() {
+  in_round_ = std::exchange(for_next_round_, {});
+  const control::Image& image = *member_.image();
+  std::erase_if(peers_, [&](const auto& peer) { return !image.find_broker(peer.first); });
+  questions_.add();
+  for (const auto& [id, broker] : image.brokers()) {
+    const auto* at = endpoint_on(*broker, context_.inter_broker_listener);
+    if (id == context_.node_id || at == nullptr) continue;
+    Peer& peer = peers_[id];
+    peer.address = {"", at->host, at->port};
+    for (auto* channel : {&peer.survey, &peer.relay}) {
+      if (!*channel) *channel = std::make_shared<net::PeerChannel>(context_.control, "survey");
+    }
+    questions_.add();
+    ask_offset(id);
+  }
+  if (questions_.finish_one()) end_round();
+}
+
+// ApiVersions tells how far a broker has read the metadata log. A process that has ended leads nothing.
+void PeerSurvey::ask_offset(NodeId id) {
+  static const wire::ApiVersionsRequest kQuestion{"tributary", TRIBUTARY_VERSION, {}};
+  const Peer& peer = peers_.at(id);
+  peer.survey->call<wire::ApiVersionsResponse>(
+      peer.address, kQuestion, kSurveyTimeoutMs, [this, id](const wire::ApiVersionsResponse* answer) {
+        if (closed_) return;
+        const bool is_ahead =
+            answer != nullptr && answer->finalized_features_epoch > member_.image()->offset();
+        if (is_ahead) return ask_brokers(id, answer->finalized_features_epoch);
+        if (informed_ == id) informed_ = kNoNode;
+        end_question(id, answer != nullptr || peers_.at(id).survey->was_refused());
+      });
+}
+
+// Metadata lists the brokers that are not fenced.
+void PeerSurvey::ask_brokers(NodeId id, Offset offset) {
+  static const auto kQuestion = [] {
+    wire::MetadataRequest no_topics;
+    no_topics.topics.emplace();
+    return no_topics;
+  }();
+  const Peer& peer = peers_.at(id);
+  peer.survey->call<wire::MetadataResponse>(
+      peer.address, kQuestion, kSurveyTimeoutMs, [this, id, offset](const wire::MetadataResponse* answer) {
+        if (closed_) return;
+        const bool answered = answer != nullptr && answer->cluster_id == context_.cluster_id;
+        const auto is_self = [this](const auto& broker) { return broker.node_id == raw(context_.node_id); };
+        if (answered && offset >= fenced_at_ && std::ranges::none_of(answer->brokers, is_self)) {
+          informed_ = id;
+          if (std::exchange(fenced_at_, offset) != offset)
+            publish();  // at once: silent brokers delay the round
+        }
+        end_question(id, answered);
+      });
+}
+
+void PeerSurvey::end_question(NodeId id, bool answered) {
+  auto& since_ms = peers_.at(id).unheard_since_ms;
+  if (answered) {
+    since_ms.reset();
+  } else if (!since_ms) {
+    since_ms = member_.now_ms();
+  }
+  if (questions_.finish_one()) end_round();
+}
+
+void PeerSurvey::end_round() {
+  publish();
+  for (auto& then : std::exchange(in_round_, {})) then();
+  if (!for_next_round_.empty()) begin_round();
+}
+
+void PeerSurvey::publish() {
+  replica::Standing standing{fenced_at_, {}, {}};
+  for (const auto& [id, peer] : peers_) {
+    if (!peer.unheard_since_ms) continue;
+    standing.unheard.push_back(id);
+    if (member_.now_ms() - *peer.unheard_since_ms >= kSilentAfterMs) standing.silent.push_back(id);
+  }
+  for (auto& shard : context_.shards)
+    shard->post([&shard = *shard, standing] { shard.roles().set_standing(standing); });
+  report(standing);
+}
+
+void PeerSurvey::report(const replica::Standing& standing) {
+  std::string text;
+  if (standing.fenced_at > member_.image()->offset() && !peers_.empty()) {
+    text =
+        "this broker does not reach the active controller, which has fenced it; it sends its clients to the "
+        "other brokers; check the network between it and the controllers in both directions";
+  } else if (!standing.silent.empty()) {
+    text = fmt::format(
+        "this broker reaches no active controller, and these brokers do not answer: {}; check their machines "
+        "and the network to them",
+        fmt::join(node_numbers(standing.silent), ", "));
+  }
+  if (text.empty()) return context_.problems.clear(kCutOff);
+  context_.problems.raise({std::string(kCutOff), "", std::move(text)});
+}
+
+}  // namespace tributary::broker

@@ -1,0 +1,94 @@
+#include "partitions/full_disks.h"
+
+#include "cluster/cluster_member.h"
+#include "partitions/log_dir_failures.h"
+#include "partitions/node_directories.h"
+#include "partitions/partition_manager.h"
+#include "partitions/reserving_file_system.h"
+
+namespace tributary::broker {
+namespace {
+
+constexpr std::chrono::seconds kDiskLookEvery{1};
+constexpr std::string_view kDiskFull = "disk_full";
+
+}  // namespace
+
+// The cache of the consumer groups is usually on one of these disks, and needs space to open.
+FullDisks::FullDisks(PartitionsContext& context, DiskReserves& reserves, const NodeDirectories& directories)
+    : context_(context), timer_(context.control) {
+  for (size_t i = 0; i < directories.logs.size(); ++i)
+    disks_.push_back({&reserves.of(directories.logs[i]->path()), directories.ids[i]});
+  if (directories.metadata) disks_.push_back({&reserves.of(directories.metadata_path), std::nullopt});
+  for (const Disk& disk : disks_) disk.reserve->release_slack();
+}
+
+void FullDisks::begin_shutdown() {
+  for (const Disk& disk : disks_) disk.reserve->begin_shutdown();
+}
+
+bool FullDisks::is_full(size_t directory) const { return disks_[directory].reserve->is_full(); }
+
+bool FullDisks::has_room(const storage::Log& log) const {
+  return std::ranges::none_of(disks_, [&](const Disk& disk) {
+    return disk.reserve->is_full() && disk.reserve->contains(log.directory());
+  });
+}
+
+bool FullDisks::any_is_full() const {
+  return std::ranges::any_of(disks_, [](const Disk& disk) { return disk.id && disk.reserve->is_full(); });
+}
+
+void FullDisks::remove_after(int64_t delay_ms, std::function<void()> removal) {
+  const auto timer = removals_.emplace(removals_.end(), context_.control,
+                                       std::chrono::milliseconds(any_is_full() ? 0 : delay_ms));
+  timer->async_wait([this, timer, removal = std::move(removal)](const boost::system::error_code&) {
+    removals_.erase(timer);
+    removal();
+  });
+}
+
+void FullDisks::refill() {
+  net::post(context_.disk_pool, [this] {
+    for (size_t i = 0; i < disks_.size(); ++i) {
+      if (!disks_[i].id || !context_.log_dir_failures->has_failed(i)) disks_[i].reserve->refill();
+    }
+    net::post(context_.control, [this] { look(); });
+  });
+}
+
+// The controller hears of a disk at the second look. By then the followers have the last records, and
+// retention may have made room.
+void FullDisks::look() {
+  std::vector<Uuid> full;
+  for (Disk& disk : disks_) {
+    const bool is_full = disk.reserve->is_full();
+    if (is_full && disk.was_full && disk.id) full.push_back(*disk.id);
+    if (std::exchange(disk.was_full, is_full) != is_full) report(disk, is_full);
+  }
+  if (std::exchange(told_, full) != full && context_.member) context_.member->set_full_directories(full);
+  if (any_is_full()) {
+    for (auto& timer : removals_) timer.cancel();
+    context_.partitions->apply_retention();
+  }
+  timer_.expires_after(kDiskLookEvery);
+  timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) refill();
+  });
+}
+
+void FullDisks::report(const Disk& disk, bool is_full) {
+  const std::string& directory = disk.reserve->directory();
+  if (!is_full) {
+    spdlog::info("the disk of {} has space again", directory);
+    return context_.problems.clear(kDiskFull, directory);
+  }
+  const std::string_view next_step =
+      disk.id ? "it takes no records; delete other files or enlarge it, or make space with `tributary topic "
+                "trim-prefix`, `tributary topic delete` or a lower retention.ms"
+              : "the metadata log lives on the reserve; delete other files or enlarge the disk";
+  context_.problems.raise(
+      {std::string(kDiskFull), directory, fmt::format("the disk of {} is full: {}", directory, next_step)});
+}
+
+}  // namespace tributary::broker

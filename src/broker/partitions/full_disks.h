@@ -1,0 +1,55 @@
+// What the node does about full disks. It looks at them every second. While one is full, it applies retention
+// as often, removes deleted files without the usual delay, and has the controller move leaders away. Control
+// thread, unless stated otherwise.
+#pragma once
+#include <boost/asio/steady_timer.hpp>
+#include <functional>
+#include <list>
+#include <vector>
+
+#include "tributary/base/uuid.h"
+#include "tributary/storage/log.h"
+
+namespace tributary::broker {
+
+class DiskReserve;
+class DiskReserves;
+struct NodeDirectories;
+struct PartitionsContext;
+
+class FullDisks {
+ public:
+  // Main thread, when the directories are locked. `context` and `reserves` must outlive this object.
+  FullDisks(PartitionsContext& context, DiskReserves& reserves, const NodeDirectories& directories);
+
+  void start() { refill(); }  // the logs are open
+  void begin_shutdown();      // the logs are about to be closed; any thread
+
+  // Any thread. `directory` is an index into PartitionManager's directories.
+  bool is_full(size_t directory) const;
+  bool has_room(const storage::Log& log) const;
+
+  // Runs `removal` after the delay, or sooner if a disk is full. If the process stops before that, the next
+  // start removes the files.
+  void remove_after(int64_t delay_ms, std::function<void()> removal);
+
+ private:
+  struct Disk {
+    DiskReserve* reserve;
+    std::optional<Uuid> id;  // null: it only has the metadata log
+    bool was_full = false;   // at the last look
+  };
+
+  bool any_is_full() const;
+  void refill();
+  void look();
+  void report(const Disk& disk, bool is_full);
+
+  PartitionsContext& context_;
+  std::vector<Disk> disks_;
+  std::vector<Uuid> told_;  // to the controller
+  boost::asio::steady_timer timer_;
+  std::list<boost::asio::steady_timer> removals_;
+};
+
+}  // namespace tributary::broker
