@@ -1,0 +1,116 @@
+"""Brokers in network namespaces of their own, and clients with default settings that write and read while a line is cut."""
+import contextlib
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
+
+from nodes import ROOT, Cluster, eventually
+
+sys.path.insert(0, str(ROOT / "tests/fault"))
+from harness.namespaces import INSIDE, run_inside  # noqa: E402
+from harness.network import Network, address  # noqa: E402
+
+CONTROLLER, BROKERS = 4, (1, 2, 3)
+
+
+def enter_network() -> Network:
+    """Runs this program again in namespaces of its own, and returns only there."""
+    if INSIDE not in os.environ:
+        sys.exit(run_inside(pathlib.Path(tempfile.gettempdir())))
+    return Network([*BROKERS, CONTROLLER])
+
+
+def form(cluster: Cluster, network: Network, own_controller: bool = False) -> None:
+    """Three brokers. They are their own controllers, or node 4 is."""
+    network.heal()
+    numbers = (*BROKERS, CONTROLLER) if own_controller else BROKERS
+    for n in numbers:
+        cluster[n].host, cluster[n].wrapper = address(n), network.command(n)
+        if own_controller:
+            cluster[n].roles = "controller" if n == CONTROLLER else "broker"
+    cluster.list_controllers(*([CONTROLLER] if own_controller else BROKERS))
+    cluster.form(*numbers)
+
+
+def create_led_by(cluster: Cluster, topic: str, leader: int) -> int:
+    """Returns the partition that this broker leads."""
+    cluster.tool("topic", "create", topic, "-p", 3)
+    return [one["leader"] for one in cluster.partitions(topic)].index(leader)
+
+
+class Client:
+    """A process that prints a line with `mark` for each record that it has written or read."""
+
+    def __init__(self, command: Sequence[object], mark: bytes) -> None:
+        self.process = subprocess.Popen([str(word) for word in command], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                        stderr=subprocess.STDOUT, bufsize=0)
+        self.times: list[float] = []
+        self.said = b""
+        threading.Thread(target=self._listen, args=(mark,), daemon=True).start()
+
+    def _listen(self, mark: bytes) -> None:
+        assert self.process.stdout
+        for line in self.process.stdout:
+            if mark in line:
+                self.times.append(time.monotonic())
+            else:
+                self.said = line
+
+    def time_of(self, number: int, what: str, patience: float) -> float:
+        """When it had that record."""
+        def has_it() -> bool:
+            assert len(self.times) > number, f"it has {len(self.times)} of {number + 1} records, and said {self.said!r}"
+            return True
+        eventually(what, has_it, patience)
+        return self.times[number]
+
+
+class Traffic:
+    """A producer that gets ten records a second, and a consumer of them."""
+
+    def __init__(self, producer: Client, consumer: Client) -> None:
+        self.producer, self.consumer = producer, consumer
+        self.sent = 0
+        threading.Thread(target=self._feed, daemon=True).start()
+
+    def _feed(self) -> None:
+        assert self.producer.process.stdin
+        with contextlib.suppress(BrokenPipeError):
+            while True:
+                self.producer.process.stdin.write(b"%01100d\n" % self.sent)  # kcat waits for 1,024 bytes
+                self.sent += 1
+                time.sleep(0.1)
+
+    def wait_for(self, number: int, patience: float) -> tuple[float, float]:
+        """Returns when that record was acknowledged, and when it was read."""
+        return (self.producer.time_of(number, "the producer writes", patience),
+                self.consumer.time_of(number, "the consumer reads", patience))
+
+
+Clients = Callable[[str, str, int], tuple[Client, Client]]  # for an address, a topic and a partition
+
+
+def kcat(bootstrap: str, topic: str, partition: int) -> tuple[Client, Client]:
+    """-E: kcat itself would end when it has lost all its connections."""
+    common = ["kcat", "-E", "-b", bootstrap, "-t", topic, "-p", partition]
+    return (Client([*common, "-P", "-vvv"], b"Message delivered"),
+            Client([*common, "-C", "-u", "-o", "beginning", "-f", r"record %o\n"], b"record "))
+
+
+@contextlib.contextmanager
+def traffic(clients: Clients, bootstrap: str, topic: str, partition: int) -> Iterator[Traffic]:
+    """Begins when both clients work."""
+    running = Traffic(*clients(bootstrap, topic, partition))
+    try:
+        running.wait_for(0, 120)
+        running.wait_for(running.sent, 120)
+        yield running
+    finally:
+        for client in (running.producer, running.consumer):
+            client.process.kill()
+            client.process.wait()
