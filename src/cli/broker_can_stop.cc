@@ -41,7 +41,7 @@ Status broker_can_stop(Session& session, const BrokerCanStopOptions& options) {
   const Deadline end = std::chrono::steady_clock::now() + wait;
   const int32_t id = options.broker;
   for (WaitNotes notes(session.out);;) {
-    const auto survey = take_survey(session);
+    const auto survey = take_survey(session.cluster());
     if (!survey) {
       if (survey.error().code == Errc::kCancelled || !Cluster::pause(end))
         return tl::unexpected(survey.error());

@@ -53,6 +53,13 @@ std::vector<Feature> features_of(const wire::ApiVersionsResponse& response) {
 }  // namespace
 
 Result<BrokerConnection> BrokerConnection::open(const Address& address, Deadline deadline, bool trace) {
+  TRIBUTARY_ASSIGN(BrokerConnection connection, open_any(address, deadline, trace));
+  if (connection.serves(wire::ApiKey::kMetadata)) return connection;
+  return fail(Errc::kIo, fmt::format("{} is a controller listener; give the address of a client listener",
+                                     connection.address().to_string()));
+}
+
+Result<BrokerConnection> BrokerConnection::open_any(const Address& address, Deadline deadline, bool trace) {
   TRIBUTARY_ASSIGN(Socket socket, Socket::connect(address, deadline));
   BrokerConnection connection(std::move(socket), trace);
   TRIBUTARY_TRY(connection.handshake(deadline));
@@ -85,10 +92,6 @@ Status BrokerConnection::handshake(Deadline deadline) {
   }
   for (const auto& api : response.api_keys) served_[api.api_key] = {api.min_version, api.max_version};
   features_ = features_of(response);
-  if (!serves(wire::ApiKey::kMetadata)) {
-    return fail(Errc::kIo, fmt::format("{} is a controller listener; give the address of a client listener",
-                                       address().to_string()));
-  }
   return {};
 }
 

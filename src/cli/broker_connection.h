@@ -46,6 +46,8 @@ class BrokerConnection {
  public:
   // `trace` prints requests to stderr.
   static Result<BrokerConnection> open(const Address& address, Deadline deadline, bool trace);
+  // Also accepts the listener of a controller.
+  static Result<BrokerConnection> open_any(const Address& address, Deadline deadline, bool trace);
 
   template <typename Response, typename Request>
   Result<Answer<Response>> call(const Request& request, Deadline deadline,

@@ -60,7 +60,7 @@ Status take_vote(Session& session, const Survey& survey, int32_t node) {
 }
 
 Status remove_empty_broker(Session& session, int32_t id) {
-  TRIBUTARY_ASSIGN(const Survey survey, take_survey(session));
+  TRIBUTARY_ASSIGN(const Survey survey, take_survey(session.cluster()));
   for (const TopicInfo& topic : survey.metadata.topics) {
     for (const PartitionInfo& partition : topic.partitions) {
       if (!partition.involves(id)) continue;
@@ -78,7 +78,7 @@ Status remove_empty_broker(Session& session, int32_t id) {
 
 // Earlier versions removed brokers without their votes.
 Status remove_former_broker(Session& session, const BrokerMoveOptions& options, const Error& not_found) {
-  TRIBUTARY_ASSIGN(const Survey survey, take_survey(session));
+  TRIBUTARY_ASSIGN(const Survey survey, take_survey(session.cluster()));
   const auto voter = std::ranges::find(survey.voters, options.broker, &Voter::id);
   if (voter == survey.voters.end() || voter->state != Voter::State::kSilent) return tl::unexpected(not_found);
   if (session.out.json()) session.out.print_json(Json::array());

@@ -45,6 +45,14 @@ class Cluster {
     });
   }
 
+  // Asks the broker or the controller at this address, over a connection of its own.
+  template <typename Response, typename Request>
+  Result<Answer<Response>> ask_at(const Address& address, const Request& request) const {
+    const Deadline end = deadline();
+    TRIBUTARY_ASSIGN(BrokerConnection connection, BrokerConnection::open_any(address, end, options_.trace));
+    return connection.call<Response>(request, end);
+  }
+
   // Asks the controller, and the new one if it has moved. code_of(response) returns its error
   // code.
   template <typename Response, typename Request, typename CodeOf>
@@ -70,10 +78,6 @@ class Cluster {
   // Returns another one for the same cluster that waits no longer than this for each response.
   Cluster with_timeout(std::chrono::milliseconds at_most) const {
     return Cluster(ClusterOptions{options_.bootstrap, std::min(at_most, options_.timeout), options_.trace});
-  }
-  // Returns another one that asks this server first.
-  Cluster with_bootstrap(const Address& address) const {
-    return Cluster(ClusterOptions{{address}, options_.timeout, options_.trace});
   }
   int32_t timeout_ms() const { return static_cast<int32_t>(options_.timeout.count()); }
   Deadline deadline() const { return std::chrono::steady_clock::now() + options_.timeout; }

@@ -71,7 +71,8 @@ class MoveWait {
 
   // Goes on while brokers and controllers restart, as long as somebody answers within the timeout.
   Status run() {
-    for (Deadline silent_until = session_.cluster().deadline();; Cluster::pause(Deadline::max())) {
+    for (Deadline silent_until = session_.cluster().deadline();;) {
+      const auto began = SteadyClock::now();
       const auto ended = look();
       if (ended && *ended) return {};
       if (ended) {
@@ -82,6 +83,12 @@ class MoveWait {
       } else {
         notes_.say("waiting: " + ended.error().message);
       }
+      // The metadata of a large cluster is costly, so the brokers get as long a rest as they have worked.
+      const Deadline next =
+          SteadyClock::now() + std::min<SteadyClock::duration>(SteadyClock::now() - began, kSizePatience);
+      do {
+        Cluster::pause(Deadline::max());
+      } while (SteadyClock::now() < next);
     }
   }
 

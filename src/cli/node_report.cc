@@ -25,26 +25,31 @@ void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
   report.problems.push_back({node, field("kind"), severity, field("text"), field("subject")});
 }
 
-Result<NodeReport> ask_report(Cluster& cluster, int32_t connection, int32_t node) {
-  const std::string name = std::to_string(node);
+// The request has a view of `node`.
+wire::DescribeConfigsRequest report_request(std::string_view node) {
   wire::DescribeConfigsRequest request;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(ConfigResource::Type::kBroker);
-  resource.resource_name = name;
+  resource.resource_name = node;
   resource.configuration_keys = std::vector{kHealthReport, kProcessRoles, kDefaultReplicationFactor};
-  TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeConfigsResponse>(connection, request));
-  return to_node_report(node, *answer);
+  return request;
 }
 
 }  // namespace
 
 Result<NodeReport> ask_broker_report(Cluster& cluster, int32_t broker) {
-  return ask_report(cluster, broker, broker);
+  const std::string name = std::to_string(broker);
+  TRIBUTARY_ASSIGN(const auto answer,
+                   cluster.ask<wire::DescribeConfigsResponse>(broker, report_request(name)));
+  return to_node_report(broker, *answer);
 }
 
 Result<NodeReport> ask_node_report(Cluster& cluster, int32_t node, const Address& address) {
-  Cluster there = cluster.with_timeout(kNodePatience).with_bootstrap(address);
-  return ask_report(there, kAnyBroker, node);
+  const std::string name = std::to_string(node);
+  const Cluster impatient = cluster.with_timeout(kNodePatience);
+  TRIBUTARY_ASSIGN(const auto answer,
+                   impatient.ask_at<wire::DescribeConfigsResponse>(address, report_request(name)));
+  return to_node_report(node, *answer);
 }
 
 NodeReport to_node_report(int32_t node, const wire::DescribeConfigsResponse& response) {

@@ -25,6 +25,24 @@ void add_voter_problems(const Survey& survey, Problems& problems) {
   }
 }
 
+// Such voters fetch, but only one of them can be asked for its vote. A successor may have the address of a
+// voter that is lost.
+void add_shared_voter_addresses(const Survey& survey, Problems& problems) {
+  for (const auto& [address, ids] : survey.voters_at) {
+    std::vector<int32_t> working;
+    for (const Voter& voter : survey.voters) {
+      if (voter.state == Voter::State::kWorking && std::ranges::count(ids, voter.id) > 0)
+        working.push_back(voter.id);
+    }
+    if (working.size() < 2) continue;
+    problems.push_back(
+        {working.back(), "wrong_address", Severity::kUnhealthy,
+         fmt::format("the voters {} advertise the same address, {}, so an election may fail. Give each "
+                     "its own address in advertised.listeners, and restart it",
+                     join(working, ","), address)});
+  }
+}
+
 // The cluster goes on with fewer voters than it should have, as long as one of them may fail.
 void add_missing_voters(const Survey& survey, Problems& problems) {
   constexpr size_t kFewestWithReserve = 3;
@@ -44,7 +62,13 @@ void add_missing_voters(const Survey& survey, Problems& problems) {
 
 void add_broker_problems(const Survey& survey, Problems& problems) {
   for (const RegisteredBroker& broker : survey.brokers) {
-    if (!broker.alive) {
+    if (!broker.alive && !survey.report_of(broker.id).is_broker.value_or(true)) {
+      problems.push_back(
+          {broker.id, "broker_offline", Severity::kWarning,
+           fmt::format("node {0} runs without the role broker. Add the role to its process.roles and "
+                       "restart it, or run: tributary broker decommission {0}",
+                       broker.id)});
+    } else if (!broker.alive) {
       problems.push_back(
           {broker.id, "broker_offline", Severity::kWarning,
            fmt::format("broker {0} does not run, or cannot reach the controllers. Start it; if it is lost, "
@@ -123,6 +147,7 @@ std::vector<Problem> find_problems(const Survey& survey) {
   for (const auto& [node, report] : survey.reports)
     problems.insert(problems.end(), report.problems.begin(), report.problems.end());
   add_voter_problems(survey, problems);
+  add_shared_voter_addresses(survey, problems);
   add_missing_voters(survey, problems);
   add_broker_problems(survey, problems);
   add_missing_brokers(survey, problems);

@@ -1,9 +1,12 @@
 #include "survey.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "brokers.h"
 #include "configs.h"
+#include "kafka_error.h"
 #include "quorum_facts.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/wire/messages/list_groups.h"
@@ -14,23 +17,34 @@ namespace {
 using QuorumLog = wire::DescribeQuorumResponse::PartitionData;
 using QuorumReplica = wire::DescribeQuorumResponse::ReplicaState;
 
-constexpr const char* kMinIsr = "min.insync.replicas";
+constexpr std::string_view kMinIsr = "min.insync.replicas";
 // Without an active controller brokers answer late. An election takes less than this.
 constexpr std::chrono::seconds kControllerPatience{5};
 // Voters fetch twice a second, also if there is nothing new.
 constexpr std::chrono::milliseconds kVoterPatience{2000};
 
-Result<MinInsyncReplicas> min_insync_replicas(Session& session, const Metadata& metadata) {
-  std::vector<ConfigResource> topics;
-  topics.reserve(metadata.topics.size());
-  for (const TopicInfo& topic : metadata.topics) topics.push_back({ConfigResource::Type::kTopic, topic.name});
-  if (topics.empty()) return MinInsyncReplicas();
-  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, topics, {kMinIsr}));
+Result<MinInsyncReplicas> min_insync_replicas(Cluster& cluster, const Metadata& metadata) {
   MinInsyncReplicas needed;
-  for (size_t i = 0; i < topics.size(); ++i) {
-    for (const ConfigEntry& entry : lists[i])
+  if (metadata.topics.empty()) return needed;
+  wire::DescribeConfigsRequest request;
+  for (const TopicInfo& topic : metadata.topics) {
+    auto& resource = request.resources.emplace_back();
+    resource.resource_type = static_cast<int8_t>(ConfigResource::Type::kTopic);
+    resource.resource_name = topic.name;
+    resource.configuration_keys = std::vector{kMinIsr};
+  }
+  TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeConfigsResponse>(kAnyBroker, request));
+  for (const auto& topic : answer->results) {
+    if (topic.error_code == wire::ErrorCode::kUnknownTopicOrPartition) continue;  // it was just deleted
+    if (topic.error_code != wire::ErrorCode::kNone) {
+      return fail(Errc::kUnsupported,
+                  fmt::format("topic {}: {}", topic.resource_name,
+                              describe(topic.error_code, topic.error_message.value_or(""))));
+    }
+    for (const auto& entry : topic.configs) {
       if (entry.name == kMinIsr)
-        needed[topics[i].name] = parse_number<size_t>(entry.value.value_or("")).value_or(1);
+        needed[std::string(topic.resource_name)] = parse_number<size_t>(entry.value.value_or("")).value_or(1);
+    }
   }
   return needed;
 }
@@ -77,10 +91,12 @@ void add_brokers(Cluster& cluster, Survey& survey) {
 
 void add_controller_reports(Cluster& cluster, const Quorum& quorum, Survey& survey) {
   for (const auto& node : quorum.answer->nodes) {
+    if (node.listeners.empty()) continue;
     const int32_t id = node.node_id;
-    if (node.listeners.empty() || survey.reports.contains(id) || survey.silent_brokers.contains(id)) continue;
-    const auto& listener = node.listeners.front();
-    auto report = ask_node_report(cluster, id, {std::string(listener.host), listener.port});
+    const Address address{std::string(node.listeners.front().host), node.listeners.front().port};
+    survey.voters_at[address.to_string()].push_back(id);
+    if (survey.reports.contains(id) || survey.silent_brokers.contains(id)) continue;
+    auto report = ask_node_report(cluster, id, address);
     if (report && !report->is_other_node) {
       survey.reports[id] = std::move(*report);
     } else {
@@ -151,11 +167,10 @@ const NodeReport& Survey::report_of(int32_t node) const {
   return found == reports.end() ? kNone : found->second;
 }
 
-Result<Survey> take_survey(Session& session) {
-  Cluster& cluster = session.cluster();
+Result<Survey> take_survey(Cluster& cluster) {
   Survey survey;
   TRIBUTARY_ASSIGN(survey.metadata, cluster.metadata(std::nullopt));
-  TRIBUTARY_ASSIGN(survey.needed, min_insync_replicas(session, survey.metadata));
+  TRIBUTARY_ASSIGN(survey.needed, min_insync_replicas(cluster, survey.metadata));
   TRIBUTARY_ASSIGN(survey.brokers, registered_brokers(cluster, survey.metadata));
   add_brokers(cluster, survey);
   TRIBUTARY_ASSIGN(const bool has_quorum, cluster.serves(wire::ApiKey::kDescribeQuorum));

@@ -8,7 +8,6 @@
 
 #include "health.h"
 #include "node_report.h"
-#include "session.h"
 
 namespace tributary::cli {
 
@@ -38,12 +37,13 @@ struct Survey {
   std::optional<int32_t> controller;                  // the active one, if it is known
   std::string controller_fault;                       // why none is known to be active; empty if all is well
   std::vector<Voter> voters;                          // empty without an active controller
+  std::map<std::string, std::vector<int32_t>> voters_at;  // by the address that they advertise
 
   const RegisteredBroker* find_broker(int32_t id) const;  // returns null if there is none
   const NodeReport& report_of(int32_t node) const;        // an empty one if the node has not answered
 };
 
-Result<Survey> take_survey(Session& session);
+Result<Survey> take_survey(Cluster& cluster);
 
 // Returns whether the voters that work, apart from `node`, are a majority of `of` voters.
 bool has_majority_without(const std::vector<Voter>& voters, int32_t node, size_t of);

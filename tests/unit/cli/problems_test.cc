@@ -54,6 +54,12 @@ TEST(Problems, VoterThatDoesNotWork_KeepsTheOthersFromStopping) {
   }
 }
 
+TEST(Problems, VotersWithOneAddress_AreNotHealthy) {
+  Survey survey = sound_cluster();
+  survey.voters_at = {{"a:9093", {1}}, {"b:9093", {2, 3}}};
+  EXPECT_EQ(kinds_of(survey, Severity::kUnhealthy), Kinds{"wrong_address"});
+}
+
 TEST(Problems, MissingVoter_IsAWarningOnlyIfAnotherMayFail) {
   Survey survey = sound_cluster();
   survey.reports[1].quorum_size = 5;
