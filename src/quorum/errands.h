@@ -10,7 +10,7 @@ namespace tributary::quorum {
 
 class Errands {
  public:
-  enum class Answer { kNone, kYes, kNo };
+  enum class Answer { kNone, kYes, kConsent /* counts if nobody disagrees */, kNo };
   struct Errand {
     VoterKey to;
     int64_t due = 0;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tributary/base/json.h"
+#include "voter_checkpoint.h"
 #include "voter_history.h"
 
 namespace tributary::quorum {
@@ -18,6 +19,10 @@ std::string promise_path(const std::string& directory) { return directory + "/fo
 // The name of a DNS service has no port.
 std::string address(const Endpoint& endpoint) {
   return endpoint.port == 0 ? endpoint.host : join_address(endpoint.host, endpoint.port);
+}
+
+bool has_directory(const std::vector<Voter>& voters, const Uuid& id) {
+  return std::ranges::find(voters, id, &Voter::directory_id) != voters.end();
 }
 
 // ---- the file
@@ -90,8 +95,10 @@ std::string log_path(const std::string& directory) {
 }
 
 // Refuses a node that has lost its log. If it began again under its old directory id, it could vote twice in
-// an epoch, and others would count on records that it no longer has.
-Status require_log(storage::FileSystem& fs, const std::string& directory) {
+// an epoch, and others would count on records that it no longer has. A checkpoint prevents both.
+Status require_log(storage::FileSystem& fs, const std::string& directory, const Uuid& id) {
+  TRIBUTARY_ASSIGN(const auto checkpoint, read_voter_checkpoint(fs, directory, id));
+  if (checkpoint && checkpoint->stored.size() > 1) return {};
   const std::string path = log_path(directory);
   if (fs.exists(path)) {
     TRIBUTARY_ASSIGN(const auto files, fs.list(path));
@@ -116,11 +123,16 @@ bool was_founded(storage::FileSystem& fs, const std::string& directory) {
 Result<std::optional<FoundingSet>> read_founding_set(storage::FileSystem& fs, const std::string& directory) {
   TRIBUTARY_ASSIGN(auto promise, read_promise(fs, directory));
   if (promise && promise->started) {
-    TRIBUTARY_TRY(require_log(fs, directory));
+    TRIBUTARY_TRY(require_log(fs, directory, promise->self));
     return std::nullopt;
   }
   if (!promise || promise->set.founders.empty()) return std::nullopt;
   return std::move(promise->set);
+}
+
+Result<std::vector<Voter>> read_founders(storage::FileSystem& fs, const std::string& directory) {
+  TRIBUTARY_ASSIGN(auto promise, read_promise(fs, directory));
+  return promise ? std::move(promise->set.founders) : std::vector<Voter>{};
 }
 
 Status end_founding(storage::FileSystem& fs, const std::string& directory) {
@@ -138,7 +150,8 @@ Result<Founding> Founding::open(FoundingOptions options) {
   TRIBUTARY_ASSIGN(auto promise, read_promise(*founding.options_.fs, founding.options_.directory));
   Uuid& self = founding.options_.self.directory_id;
   if (promise && promise->started) {
-    if (self == promise->self) TRIBUTARY_TRY(require_log(*founding.options_.fs, founding.options_.directory));
+    if (self == promise->self)
+      TRIBUTARY_TRY(require_log(*founding.options_.fs, founding.options_.directory, self));
     promise.reset();  // the node was removed from this directory, except for the file
   }
   if (promise && (self.is_zero() || self == promise->self)) {
@@ -198,8 +211,7 @@ Status Founding::consider() {
   if (!promised_) {
     if (knows_cluster()) return join();
     for (const auto& [directory, other] : known_) {
-      if (std::ranges::find(other.promised, options_.self.directory_id, &Voter::directory_id) !=
-          other.promised.end())
+      if (has_directory(other.promised, options_.self.directory_id))
         return promise({other.cluster_id.value_or(""), other.promised});
     }
     // A disk was replaced after others had promised themselves to a set with the old one. Another set could
@@ -217,14 +229,37 @@ Status Founding::consider() {
   }
   if (const auto conflict = find_conflict()) return fail(Errc::kUnsupported, *conflict);
   // A member exists only if all founders had promised. Some of them may be gone by now.
-  const bool exists = std::ranges::any_of(known_, [this](const auto& entry) {
-    return entry.second.is_member && entry.second.cluster_id == promised_->cluster_id;
-  });
+  bool exists = false, is_void = false;
+  for (const auto& [directory, member] : known_) {
+    if (!member.is_member || member.cluster_id != promised_->cluster_id) continue;
+    exists = exists || confirms_promise(member);
+    is_void = is_void || voids_promise(member);
+  }
+  if (!exists && is_void) return withdraw();
   const auto promises = [this](const Voter& founder) { return has_promised(founder); };
   if (!exists && !std::ranges::all_of(promised_->founders, promises)) return {};
   const auto self = std::ranges::find(promised_->founders, options_.self.directory_id, &Voter::directory_id);
   outcome_ = Outcome{promised_->cluster_id, *self, promised_->founders};
   return {};
+}
+
+// The cluster id proves nothing, because other founders may have the same one in their configuration.
+bool Founding::confirms_promise(const Introduction& member) const {
+  if (!member.promised.empty()) return has_directory(member.promised, options_.self.directory_id);
+  // Version 0.1 does not name the founders.
+  return std::ranges::find(promised_->founders, key_of(member.node), key_of) != promised_->founders.end();
+}
+
+// A member that names only itself has just joined, and knows nothing yet.
+bool Founding::voids_promise(const Introduction& member) const {
+  return member.promised.size() > 1 || has_directory(promised_->founders, member.node.directory_id);
+}
+
+// The cluster exists without this node, so the node joins it like any other.
+Status Founding::withdraw() {
+  TRIBUTARY_TRY(write_promise(*options_.fs, options_.directory, {options_.self.directory_id, {}}));
+  promised_.reset();
+  return join();
 }
 
 bool Founding::knows_cluster() const {

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "tributary/quorum/rebuild.h"
+#include "tributary/wire/own_tags.h"
+
 namespace tributary::quorum {
 namespace {
 
@@ -12,8 +15,10 @@ LogReplica::Setback setback(const Status& outcome) {
 }  // namespace
 
 LogReplica::Request LogReplica::request(LeaderEpoch epoch) const {
-  if (download_) return snapshot_request(epoch);
-  return fetch_request(epoch);
+  Request request = download_ ? Request(snapshot_request(epoch)) : Request(fetch_request(epoch));
+  if (!owner_.is_controller)
+    std::visit([](auto& one) { one.unknown_tags.add(wire::kNoControllerTag, {}); }, request);
+  return request;
 }
 
 wire::FetchRequest LogReplica::fetch_request(LeaderEpoch epoch) const {
@@ -55,6 +60,11 @@ wire::FetchSnapshotRequest LogReplica::snapshot_request(LeaderEpoch epoch) const
 Result<LogReplica::Setback> LogReplica::take(const wire::FetchResponse::PartitionData& answer,
                                              LeaderEpoch epoch) {
   said_ = -1;
+  // A running broker deletes the logs of topics that vanish from the metadata. A start only renames them.
+  if (was_current_ && is_rebuilt_between(store_.end().epoch, epoch)) {
+    return fail(Errc::kCorruption,
+                "the quorum was rebuilt while this node ran; start the node again to join the new quorum");
+  }
   if (answer.diverging_epoch.end_offset >= 0) return truncate(answer.diverging_epoch, epoch);
   if (answer.snapshot_id.end_offset >= 0)
     return begin_download({answer.snapshot_id.end_offset, LeaderEpoch{answer.snapshot_id.epoch}});
@@ -62,6 +72,7 @@ Result<LogReplica::Setback> LogReplica::take(const wire::FetchResponse::Partitio
     if (Setback failed = append(*answer.records, epoch)) return failed;
   }
   said_ = answer.high_watermark;
+  was_current_ = true;
   TRIBUTARY_TRY(commit_up_to(std::min(said_, store_.log().end_offset())));
   return std::nullopt;
 }

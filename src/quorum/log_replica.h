@@ -20,6 +20,7 @@ class LogReplica {
     std::string cluster_id;
     int32_t max_wait_ms = 500;
     int32_t max_bytes = 1 << 20;  // in one response
+    bool is_controller = true;
   };
   using Request = std::variant<wire::FetchRequest, wire::FetchSnapshotRequest>;
   // Why the answer did not help. The caller asks again later.
@@ -44,6 +45,8 @@ class LogReplica {
   Offset leader_high_watermark() const { return said_; }
   // Delivers what is committed. The high watermark never falls.
   Status commit_up_to(Offset end);
+  // This node has committed records as the leader.
+  void note_leading() { was_current_ = true; }
 
  private:
   static constexpr int kLostAnswers = 5;  // in a row
@@ -63,6 +66,7 @@ class LogReplica {
   int lost_answers_ = 0;
   Offset high_watermark_ = 0;
   Offset said_ = -1;
+  bool was_current_ = false;  // this process has followed a leader, or has been one
 };
 
 }  // namespace tributary::quorum

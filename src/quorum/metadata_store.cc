@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "tributary/base/parse_number.h"
+
 namespace tributary::quorum {
 namespace {
 
@@ -45,7 +47,32 @@ Status MetadataStore::open() {
   TRIBUTARY_TRY(options_.fs->sync_directory(options_.log_dir));
   TRIBUTARY_TRY(snapshots_.scan());
   TRIBUTARY_TRY(open_log());
+  TRIBUTARY_TRY(check_segments());
   return load_snapshot();
+}
+
+Result<std::string> MetadataStore::set_aside(const Error& why, Random& random) {
+  log_.reset();
+  damage_.clear();
+  const std::string aside = fmt::format("{}.{}-stray", directory_, Uuid::generate(random).to_string());
+  TRIBUTARY_TRY(options_.fs->rename(directory_, aside));
+  return fmt::format("the copy of the metadata log is damaged; kept it as {} and fetching a new one: {}",
+                     aside, why.message);
+}
+
+// Other logs may have gaps, so storage::Log reads past a segment that was deleted. This log has none.
+Status MetadataStore::check_segments() const {
+  TRIBUTARY_ASSIGN(const auto files, options_.fs->list(directory_));
+  for (const storage::DirectoryEntry& file : files) {
+    if (!file.name.ends_with(".log")) continue;
+    const Offset base = parse_number<Offset>(file.name.substr(0, file.name.find('.'))).value_or(0);
+    if (base <= log_->start_offset() || base > log_->end_offset()) continue;
+    TRIBUTARY_ASSIGN(const std::vector<uint8_t> bytes, read(base - 1, 1));
+    const auto batch = wire::BatchView::parse(bytes);
+    if (!batch || batch->next_offset() != base)
+      return fail(Errc::kCorruption, fmt::format("{} lacks the records before offset {}", directory_, base));
+  }
+  return {};
 }
 
 Status MetadataStore::open_log() {

@@ -9,6 +9,7 @@
 
 #include "control_records.h"
 #include "snapshot_store.h"
+#include "tributary/base/random.h"
 #include "tributary/storage/log.h"
 
 namespace tributary::quorum {
@@ -22,6 +23,8 @@ class MetadataStore {
   // Opens or creates the directory and delivers the newest intact snapshot. Returns kCorruption if snapshots
   // and log together do not give the whole state.
   Status open();
+  // Renames the directory after open() has failed with `why`. Returns a line for the log.
+  Result<std::string> set_aside(const Error& why, Random& random);
   // Delivers the log from delivered() to `end`, in whole batches. A batch that goes beyond `end` waits.
   Status deliver_up_to(Offset end);
   Offset delivered() const { return delivered_; }  // exclusive
@@ -55,6 +58,7 @@ class MetadataStore {
 
  private:
   Status open_log();
+  Status check_segments() const;
   Status load_snapshot();
   Status drop_log_before(const OffsetAndEpoch& snapshot);
   Status deliver_snapshot(const OffsetAndEpoch& end, SnapshotFile& file);

@@ -15,7 +15,11 @@ class ObserverImpl final : public Observer {
       : options_(std::move(options)),
         listener_(listener),
         store_(options_.store, listener),
-        replica_(*options_.store.fs, store_, {options_.self, options_.directory_id, options_.cluster_id}) {}
+        replica_(*options_.store.fs, store_,
+                 {.id = options_.self,
+                  .directory_id = options_.directory_id,
+                  .cluster_id = options_.cluster_id,
+                  .is_controller = false}) {}
 
   Status open() {
     TRIBUTARY_TRY(store_.open());
@@ -120,6 +124,7 @@ class ObserverImpl final : public Observer {
     search_->failed(now_ms);
   }
 
+  Result<std::string> set_aside(const Error& why) { return store_.set_aside(why, *options_.random); }
   void set_fault(std::string fault) { fault_ = std::move(fault); }
 
  private:
@@ -194,16 +199,10 @@ Result<std::unique_ptr<Observer>> open_observer(ObserverOptions options, Listene
   const Status opened = observer->open();
   if (opened) return observer;
   if (opened.error().code != Errc::kCorruption) return tl::unexpected<Error>(opened.error());
-  observer.reset();
-  const std::string directory = options.store.log_dir + "/" + std::string(kMetadataDirectory);
-  const std::string aside =
-      fmt::format("{}.{}-stray", directory, Uuid::generate(*options.random).to_string());
-  TRIBUTARY_TRY(options.store.fs->rename(directory, aside));
+  TRIBUTARY_ASSIGN(std::string fault, observer->set_aside(opened.error()));
   observer = std::make_unique<ObserverImpl>(std::move(options), listener);
   TRIBUTARY_TRY(observer->open());
-  observer->set_fault(
-      fmt::format("the copy of the metadata log is damaged; kept it as {} and fetching a new one: {}", aside,
-                  opened.error().message));
+  observer->set_fault(std::move(fault));
   return observer;
 }
 

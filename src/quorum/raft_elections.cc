@@ -1,7 +1,11 @@
 // Roles, votes, and how epochs begin and end.
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "raft_node_impl.h"
+#include "tributary/base/assert.h"
+#include "tributary/quorum/rebuild.h"
 
 namespace tributary::quorum {
 
@@ -20,7 +24,10 @@ bool RaftNodeImpl::is_only_voter() const { return voters().size() == 1 && is_vot
 
 // Also returns true for a node whose removal may not be committed: if only its own log has the record of
 // that, no other node can win an election.
-bool RaftNodeImpl::may_stand() const { return is_voter() || history_.may_hold(self_, high_watermark()); }
+bool RaftNodeImpl::may_stand() const {
+  if (proof_.has_loss() || is_rebuilt_between(store_.end().epoch, state_.epoch)) return false;
+  return is_voter() || history_.may_hold(self_, high_watermark());
+}
 
 std::vector<VoterKey> RaftNodeImpl::other_voters() const {
   std::vector<VoterKey> others;
@@ -47,16 +54,81 @@ int64_t RaftNodeImpl::jitter(int64_t up_to) const {
   return static_cast<int64_t>(options_.random->below(static_cast<uint64_t>(up_to) + 1));
 }
 
+int64_t RaftNodeImpl::random_election_timeout() const {
+  return (times().election_timeout_ms << std::min(late_votes_, kMostDoublings)) +
+         jitter(times().election_timeout_ms) + pace_.allowance(kSyncsOfElection);
+}
+
+// A follower has heard from its leader. The leader relies on what earlier fetches have told it, so the
+// deadline never moves closer.
+void RaftNodeImpl::wait_for_leader(Moment now) {
+  const int64_t allowance = pace_.allowance(kSyncsOfAnswer);
+  const int64_t timeout = times().fetch_timeout_ms + jitter(times().fetch_timeout_ms / 8) + allowance;
+  deadline_ = std::max(deadline_, now.monotonic_ms + timeout);
+  store_be(fetch_allowance_.data(), static_cast<int32_t>(allowance));
+}
+
 // ---- changes of role
 
 Status RaftNodeImpl::persist(const QuorumState& next) {
   if (next == state_) return {};
-  TRIBUTARY_TRY(write_quorum_state(*options_.store.fs, store_.directory(), next));
+  TRIBUTARY_TRY(
+      pace_.measure(2, [&] { return write_quorum_state(*options_.store.fs, store_.directory(), next); }));
   state_ = next;
   return {};
 }
 
+// If the node's candidate has won, the vote on the disk already keeps it from voting again in the epoch. A
+// slow disk is spared the second write, which would make each election twice as long.
+Status RaftNodeImpl::keep_leader(LeaderAndEpoch leader) {
+  const QuorumState next{leader.leader, leader.epoch, kNoNode, {}};
+  const bool has_voted_so = state_.epoch == leader.epoch && state_.voted == leader.leader;
+  if (!has_voted_so || pace_.sync_ms() == 0) return persist(next);
+  state_ = next;
+  return {};
+}
+
+std::string_view RaftNodeImpl::name_of(Role role) {
+  constexpr std::array<std::string_view, 6> kNames{"unattached", "prospective", "candidate",
+                                                   "leader",     "resigned",    "follower"};
+  return kNames.at(static_cast<size_t>(role));
+}
+
+// Any role can learn of a later epoch, with or without a leader. A node that has led resigns at its start.
+bool RaftNodeImpl::may_change(Role from, Role to) {
+  switch (to) {
+    case Role::kUnattached:
+    case Role::kFollower:
+      return true;
+    case Role::kProspective:
+      return from == Role::kUnattached || from == Role::kFollower || from == Role::kResigned;
+    case Role::kCandidate:
+      return from == Role::kProspective;
+    case Role::kLeader:
+      return from == Role::kCandidate;
+    case Role::kResigned:
+      return from == Role::kLeader || from == Role::kUnattached;
+  }
+  return false;
+}
+
+// Without a majority a node loses one pre-vote after another. Only the first is logged.
+void RaftNodeImpl::log_role(Role role) {
+  const bool is_news = logged_.epoch != state_.epoch || logged_.leader != state_.leader;
+  if (!is_news && (lost_elections_ > 0 || role == role_)) return;
+  logged_ = {state_.leader, state_.epoch};
+  std::string whom;
+  if (role == Role::kFollower) whom = fmt::format(" of node {}", raw(state_.leader));
+  if (role == Role::kUnattached && state_.voted != kNoNode)
+    whom = fmt::format(", voted for node {}", raw(state_.voted));
+  options_.on_note(fmt::format("{} -> {}{}, epoch {}, log end {}", name_of(role_), name_of(role), whom,
+                               raw(state_.epoch), end_offset()));
+}
+
 void RaftNodeImpl::enter(Role role, int64_t deadline) {
+  TRIBUTARY_ASSERT(may_change(role_, role), "from {} to {} in epoch {}", name_of(role_), name_of(role),
+                   raw(state_.epoch));
+  log_role(role);
   end_leading();
   role_ = role;
   ++role_number_;
@@ -64,15 +136,17 @@ void RaftNodeImpl::enter(Role role, int64_t deadline) {
   errands_.clear();
   fetch_id_ = 0;
   fetched_from_leader_ = false;
+  fetch_allowance_ = {};
   replica_.drop_download();
   search_->forget_leader();
   search_->learn({kNoNode, state_.epoch}, std::nullopt);
 }
 
 Status RaftNodeImpl::follow(LeaderAndEpoch leader, const std::optional<Endpoint>& at, Moment now) {
-  TRIBUTARY_TRY(persist({leader.leader, leader.epoch, kNoNode, {}}));
-  enter(Role::kFollower, now.monotonic_ms + times().fetch_timeout_ms + jitter(times().fetch_timeout_ms / 8));
-  lost_elections_ = 0;
+  TRIBUTARY_TRY(keep_leader(leader));
+  enter(Role::kFollower, now.monotonic_ms);
+  wait_for_leader(now);
+  lost_elections_ = late_votes_ = 0;
   search_->learn(leader, at);
   plan_voter_update(now);
   return {};
@@ -112,9 +186,16 @@ Status RaftNodeImpl::begin_candidacy(Moment now) {
 
 Status RaftNodeImpl::count_votes(Moment now) {
   const size_t all = voters().size(), needed = all / 2 + 1;
-  if ((is_voter() ? 1 : 0) + errands_.count(Errands::Answer::kYes) >= needed)
+  const size_t granted = (is_voter() ? 1 : 0) + errands_.count(Errands::Answer::kYes);
+  const size_t consents = errands_.count(Errands::Answer::kConsent);
+  const size_t refused = errands_.count(Errands::Answer::kNo);
+  if (proof_.has_loss()) {
+    lose_election(now);  // another voter has shown this since the election began
+  } else if (granted >= needed || granted + consents == all) {
     return role_ == Role::kProspective ? begin_candidacy(now) : lead(now);
-  if (all - errands_.count(Errands::Answer::kNo) < needed) lose_election(now);
+  } else if (refused > 0 && all - refused - consents < needed) {
+    lose_election(now);
+  }
   return {};
 }
 
@@ -126,7 +207,8 @@ int64_t RaftNodeImpl::election_pause() const {
 // The vote that decides may be that of the old leader, which hangs. A new election is quicker than to wait
 // for it.
 void RaftNodeImpl::note_refusal(Moment now) {
-  deadline_ = std::min(deadline_, now.monotonic_ms + kPausesAfterRefusal * election_pause());
+  deadline_ = std::min(
+      deadline_, now.monotonic_ms + kPausesAfterRefusal * election_pause() + pace_.allowance(kSyncsOfAnswer));
 }
 
 // The random pause keeps two candidates apart.
@@ -160,12 +242,17 @@ bool RaftNodeImpl::is_foreign(const std::optional<std::string_view>& cluster_id)
   return cluster_id && *cluster_id != options_.cluster_id;
 }
 
+bool RaftNodeImpl::accepts_log(const wire::VoteRequest::PartitionData& ask) const {
+  const OffsetAndEpoch theirs{ask.last_offset, LeaderEpoch{ask.last_offset_epoch}};
+  if (is_behind(theirs, store_.end())) return false;
+  return !proof_.lacks_records(ask.replica_directory_id, theirs) &&
+         !is_rebuilt_between(theirs.epoch, LeaderEpoch{ask.replica_epoch});
+}
+
 // `state` is the state of this node after it has taken over the candidate's epoch.
 bool RaftNodeImpl::grants(const wire::VoteRequest::PartitionData& ask, const QuorumState& state,
                           bool newer) const {
-  const OffsetAndEpoch own = store_.end();
-  const std::pair theirs{LeaderEpoch{ask.last_offset_epoch}, ask.last_offset};
-  if (theirs < std::pair{own.epoch, own.offset}) return false;
+  if (!accepts_log(ask)) return false;
   if (ask.pre_vote) return newer || (role_ != Role::kLeader && !fetched_from_leader_);
   const VoterKey candidate{NodeId{ask.replica_id}, ask.replica_directory_id};
   return state.leader == kNoNode &&
@@ -191,6 +278,8 @@ Status RaftNodeImpl::serve(const wire::VoteRequest& request, const Answer& answe
   if (asked < state_.epoch) return refuse(ErrorCode::kFencedLeaderEpoch);
   const bool newer = asked > state_.epoch;
   QuorumState next = newer ? QuorumState{kNoNode, asked, kNoNode, {}} : state_;
+  // A leader's log is what counts, whatever a candidate remembers.
+  if (newer || !leading_) learn_stored_offsets(request.unknown_tags);
   const bool granted = grants(*ask, next, newer);
   if (granted && !ask->pre_vote) {
     next.voted = NodeId{ask->replica_id};
@@ -200,9 +289,12 @@ Status RaftNodeImpl::serve(const wire::VoteRequest& request, const Answer& answe
     TRIBUTARY_TRY(persist(next));
     enter(Role::kUnattached, now.monotonic_ms + random_election_timeout());
   }
+  // The candidate needs time to store its own vote. A rival would split the votes meanwhile.
+  if (granted && ask->pre_vote) yields_until_ = now.monotonic_ms + pace_.allowance(kSyncsOfAnswer);
   const KnownLeader known = known_leader();
   auto response = epoch_response<wire::VoteResponse>(ErrorCode::kNone, known);
-  response.topics[0].partitions[0].vote_granted = granted;
+  response.topics[0].partitions[0].vote_granted = granted && proof_.knows_former_end();
+  if (granted && !proof_.knows_former_end()) response.unknown_tags.add(wire::kConsentTag, {});
   answer(response);
   return {};
 }
@@ -227,7 +319,7 @@ Status RaftNodeImpl::serve(const wire::BeginQuorumEpochRequest& request, const A
   if (said.leader != state_.leader) return reply(ErrorCode::kInvalidRequest);
   // This node had given up the leader, and now follows it again.
   if (role_ != Role::kFollower) TRIBUTARY_TRY(follow(said, at, now));
-  deadline_ = now.monotonic_ms + times().fetch_timeout_ms + jitter(times().fetch_timeout_ms / 8);
+  wait_for_leader(now);
   return reply(ErrorCode::kNone);
 }
 
@@ -259,14 +351,14 @@ Status RaftNodeImpl::serve(const wire::EndQuorumEpochRequest& request, const Ans
 
 // ---- what this node asks
 
-RaftNode::Request RaftNodeImpl::errand_request(const VoterKey& to) const {
+RaftNode::Request RaftNodeImpl::errand_request(const VoterKey& to) {
   if (role_ == Role::kLeader) return begin_epoch_request(to);
   if (role_ == Role::kResigned) return end_epoch_request();
   if (role_ == Role::kFollower) return update_voter_request();
   return vote_request(to);
 }
 
-wire::VoteRequest RaftNodeImpl::vote_request(const VoterKey& to) const {
+wire::VoteRequest RaftNodeImpl::vote_request(const VoterKey& to) {
   wire::VoteRequest request;
   auto& ask = begin_request(request, options_.cluster_id);
   const OffsetAndEpoch end = store_.end();
@@ -278,6 +370,7 @@ wire::VoteRequest RaftNodeImpl::vote_request(const VoterKey& to) const {
   ask.last_offset_epoch = raw(end.epoch);
   ask.last_offset = end.offset;
   ask.pre_vote = role_ == Role::kProspective;
+  request.unknown_tags.add(wire::kStoredOffsetsTag, proof_.offsets());
   return request;
 }
 

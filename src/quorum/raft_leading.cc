@@ -22,10 +22,13 @@ Status RaftNodeImpl::lead(Moment now) {
   for (const Errands::Errand& errand : errands_.all()) {
     if (errand.answer == Errands::Answer::kYes) granting.push_back(errand.to.id);
   }
-  TRIBUTARY_TRY(persist({self_.id, state_.epoch, kNoNode, {}}));
+  TRIBUTARY_TRY(keep_leader({self_.id, state_.epoch}));
   enter(Role::kLeader, INT64_MAX);
-  lost_elections_ = 0;
-  leading_.emplace(Leading{end_offset(), ReplicaProgress(self_, now), {}, {}});
+  // The voters store the new epoch before they fetch. That takes as long as the election did.
+  const int64_t first_fetch_ms = now.monotonic_ms + pace_.allowance(kSyncsOfElection) +
+                                 std::min(late_votes_, kMostDoublings) * times().request_timeout_ms;
+  lost_elections_ = late_votes_ = 0;
+  leading_.emplace(Leading{end_offset(), ReplicaProgress(self_, first_fetch_ms), {}, {}});
   for (const VoterKey& voter : other_voters()) errands_.add(voter, now.monotonic_ms);
   // The log must contain the voter set, with this node's current address.
   VoterSet set = history_.latest();
@@ -137,6 +140,7 @@ Status RaftNodeImpl::write(MutableBytes batch, TimestampMs now) {
 Status RaftNodeImpl::advance_high_watermark() {
   const Offset reached = leading_->progress.majority_end(voters(), store_.log().recovery_point());
   if (reached <= leading_->epoch_start || reached <= high_watermark()) return {};
+  replica_.note_leading();
   TRIBUTARY_TRY(replica_.commit_up_to(reached));
   if (leading_->change && leading_->change->end <= reached) finish_change(ErrorCode::kNone, {});
   return answer_parked(0);
@@ -163,8 +167,17 @@ void RaftNodeImpl::refuse_fetch(ErrorCode error, const Answer& answer) const {
   answer(response);
 }
 
-void RaftNodeImpl::note_contact(const VoterKey& replica, Moment now) {
-  leading_->progress.heard(replica, now);
+// A voter that runs without the role of a controller neither syncs nor votes, so it counts as an observer.
+VoterKey RaftNodeImpl::fetcher(const VoterKey& key, const wire::UnknownTags& tags) const {
+  const bool is_false_voter = wire::find_own_tag(tags, wire::kNoControllerTag) &&
+                              std::ranges::find(voters(), key, key_of) != voters().end();
+  return is_false_voter ? VoterKey{key.id, {}} : key;
+}
+
+void RaftNodeImpl::note_contact(const VoterKey& replica, const wire::UnknownTags& tags, Moment now) {
+  const auto slow = wire::find_own_tag(tags, wire::kSlowDiskTag);
+  const bool is_slow = slow && slow->size() == sizeof(int32_t);
+  leading_->progress.heard(replica, is_slow ? std::max(load_be<int32_t>(slow->data()), 0) : 0, now);
   failed_routes_.erase(replica);
   leading_->progress.forget_observers(voters(), now.monotonic_ms);
   if (Errands::Errand* errand = errands_.find(replica))
@@ -186,7 +199,8 @@ Status RaftNodeImpl::serve(const wire::FetchRequest& request, const Answer& answ
     refuse_fetch(error != ErrorCode::kNone ? error : ErrorCode::kInvalidRequest, answer);
     return {};
   }
-  ParkedFetch fetch{.replica = {NodeId{request.replica_state.replica_id}, ask.replica_directory_id},
+  ParkedFetch fetch{.replica = fetcher({NodeId{request.replica_state.replica_id}, ask.replica_directory_id},
+                                       request.unknown_tags),
                     .end = {ask.fetch_offset, LeaderEpoch{ask.last_fetched_epoch}},
                     .max_bytes = chunk_limit(std::min(request.max_bytes, ask.partition_max_bytes)),
                     .told = std::max<Offset>(ask.high_watermark, 0),
@@ -195,10 +209,12 @@ Status RaftNodeImpl::serve(const wire::FetchRequest& request, const Answer& answ
                     .answer = answer};
   // A replica that sends a new fetch has given up its earlier one.
   std::erase_if(leading_->parked, [&](const ParkedFetch& other) { return other.replica == fetch.replica; });
-  note_contact(fetch.replica, now);
+  note_contact(fetch.replica, request.unknown_tags, now);
   if (fetch_position(fetch.end) == FetchPosition::kValid) {
     leading_->progress.fetched(fetch.replica, fetch.end.offset, end_offset(), now);
     TRIBUTARY_TRY(advance_high_watermark());
+  } else {
+    leading_->progress.forget_end(fetch.replica);
   }
   TRIBUTARY_ASSIGN(const bool answered, answer_fetch(fetch, request.max_wait_ms <= 0));
   if (!answered) leading_->parked.push_back(std::move(fetch));
@@ -261,6 +277,8 @@ Result<bool> RaftNodeImpl::answer_fetch(const ParkedFetch& fetch, bool at_once) 
     TRIBUTARY_ASSIGN(records, store_.read(fetch.end.offset, fetch.max_bytes));
   }
   partition.records = ByteView(records);
+  if (std::ranges::find(voters(), fetch.replica, key_of) != voters().end())
+    response.unknown_tags.add(wire::kStoredOffsetsTag, proof_.offsets());
   fetch.answer(response);
   leading_->progress.answered(fetch.replica, now_ms_);
   return true;
@@ -285,7 +303,8 @@ Status RaftNodeImpl::serve(const wire::FetchSnapshotRequest& request, const Answ
       store_.snapshots().find({ask->snapshot_id.end_offset, LeaderEpoch{ask->snapshot_id.epoch}});
   part.error_code = check_reader(ask->current_leader_epoch);
   if (part.error_code == ErrorCode::kNone) {
-    note_contact({NodeId{request.replica_id}, ask->replica_directory_id}, now);
+    note_contact(fetcher({NodeId{request.replica_id}, ask->replica_directory_id}, request.unknown_tags),
+                 request.unknown_tags, now);
     const bool within =
         snapshot != nullptr && ask->position >= 0 && static_cast<uint64_t>(ask->position) < snapshot->size;
     if (!within)

@@ -1,7 +1,6 @@
 #include "tributary/quorum/raft_node.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "raft_node_impl.h"
 #include "tributary/base/assert.h"
@@ -17,7 +16,9 @@ RaftNodeImpl::RaftNodeImpl(RaftOptions options, Listener& listener)
       store_(options_.store, listener),
       replica_(*options_.store.fs, store_,
                {self_.id, self_.directory_id, options_.cluster_id, options_.times.max_wait_ms,
-                options_.max_fetch_bytes}) {
+                options_.max_fetch_bytes}),
+      proof_(*options_.store.fs, options_.store.log_dir, self_.directory_id),
+      pace_(options_.stopwatch) {
   options_.bootstrap = others_in(std::move(options_.bootstrap));
 }
 
@@ -37,136 +38,15 @@ void RaftNodeImpl::set_bootstrap(std::vector<Endpoint> servers) {
   search_->set_bootstrap(std::move(servers));
 }
 
-// ---- opening
-
-namespace {
-
-// A voter cannot fetch its log again by itself, because it must not forget how it has voted.
-tl::unexpected<Error> advise(Error error) {
-  if (error.code == Errc::kCorruption)
-    error.message +=
-        ". If most of the other controllers run, start this node with empty data directories; that also "
-        "deletes its partitions, so first make sure that each has another in-sync replica. Otherwise "
-        "restore the metadata from a backup";
-  return tl::unexpected(std::move(error));
-}
-
-}  // namespace
-
-Status RaftNodeImpl::open(Moment now) {
-  if (Status opened = store_.open(); !opened) return advise(std::move(opened.error()));
-  fault_ = store_.opening_fault();
-  history_.begin(store_.delivered(), store_.voters);
-  TRIBUTARY_TRY(history_.follow(store_));
-  const bool empty = end_offset() == 0 && store_.snapshots().entries().empty();
-  const bool takes_all = is_only_voter() || options_.only_reads;
-  TRIBUTARY_TRY(replica_.commit_up_to(takes_all ? end_offset() : store_.delivered()));
-  if (options_.bootstrap.empty() && !empty) TRIBUTARY_TRY(check_alone());
-  if (!options_.knows_quorum && end_offset() > 0) TRIBUTARY_TRY(check_controllers());
-  TRIBUTARY_TRY(listener_.on_read(history_.latest().kraft_version));
-  if (empty && !options_.founders.empty()) TRIBUTARY_TRY(format(now.wall_ms));
-  TRIBUTARY_TRY(sync());
-  TRIBUTARY_ASSIGN(state_, read_quorum_state(*options_.store.fs, store_.directory()));
-  // If the file is missing, the log still says which epoch was the last.
-  if (store_.end().epoch > state_.epoch) state_ = {kNoNode, store_.end().epoch, kNoNode, {}};
-  search_.emplace(options_.bootstrap, options_.listener, state_.epoch, *options_.random);
-  search_->set_voters(voters());
-  TRIBUTARY_TRY(begin_role(now));
-  return tell_listener();
-}
-
-// A node that knows no other servers must be the only voter. Otherwise it could commit records that the other
-// voters have not accepted.
-Status RaftNodeImpl::check_alone() const {
-  std::vector<NodeId> all;
-  if (!history_.latest().voters) all = store_.electorate;  // the last election's voters; some may be gone
-  for (const Voter& voter : voters()) {
-    if (voter.id == self_.id && voter.directory_id != self_.directory_id) {
-      return fail(Errc::kUnsupported,
-                  fmt::format("{} lists voter {} with directory id {}, but the id of this directory is {}",
-                              store_.directory(), raw(self_.id), voter.directory_id.to_string(),
-                              self_.directory_id.to_string()));
-    }
-    all.push_back(voter.id);
-  }
-  for (const NodeId voter : all) {
-    if (voter == self_.id) continue;
-    return fail(Errc::kUnsupported,
-                fmt::format("{} belongs to a quorum with node {} as a voter, but node {} knows no other "
-                            "controllers; set controller.quorum.bootstrap.servers",
-                            store_.directory(), raw(voter), raw(self_.id)));
-  }
-  return {};
-}
-
-Status RaftNodeImpl::check_controllers() const {
-  const auto is_named = [this](const Endpoint& endpoint) {
-    return std::ranges::any_of(options_.bootstrap, [&](const Endpoint& named) {
-      return named.host == endpoint.host && named.port == endpoint.port;
-    });
-  };
-  const auto is_reached = [&](const Voter& voter) { return std::ranges::any_of(voter.endpoints, is_named); };
-  if (is_voter() || std::ranges::any_of(voters(), is_reached)) return {};
-  if (voters().empty()) {
-    return fail(
-        Errc::kUnsupported,
-        fmt::format("{} does not name its voters (kraft.version 0). While Apache Kafka still runs the "
-                    "controllers, run kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature "
-                    "kraft.version=1",
-                    store_.directory()));
-  }
-  std::vector<std::string> known;
-  for (const Voter& voter : voters()) {
-    for (const Endpoint& endpoint : voter.endpoints)
-      known.push_back(fmt::format("{}@{}", raw(voter.id), join_address(endpoint.host, endpoint.port)));
-  }
-  return fail(
-      Errc::kUnsupported,
-      fmt::format("{} is a copy of the metadata log of other controllers ({}), but "
-                  "controller.quorum.bootstrap.servers names none of them. This broker cannot leave them "
-                  "with its data: set process.roles=broker and the addresses of these controllers",
-                  store_.directory(), fmt::join(known, ", ")));
-}
-
-// Does the same as formatting a directory: writes the voter set to a snapshot before the first offset.
-Status RaftNodeImpl::format(TimestampMs now) {
-  const VoterSet founders{1, options_.founders};
-  TRIBUTARY_TRY(store_.snapshots().write({{}, now, now, founders}, [](const auto&) -> Status { return {}; }));
-  history_.begin(0, founders);
-  return {};
-}
-
-Status RaftNodeImpl::begin_role(Moment now) {
-  if (is_only_voter()) return stand(now);
-  const QuorumState before = state_;
-  if (before.leader == self_.id) {
-    enter(Role::kResigned, now.monotonic_ms + random_election_timeout());
-    for (const VoterKey& voter : other_voters()) errands_.add(voter, now.monotonic_ms);
-    return {};
-  }
-  if (before.leader != kNoNode) {
-    TRIBUTARY_TRY(follow({before.leader, before.epoch}, std::nullopt, now));
-    // The leader may still rely on a fetch that this node's previous process has sent.
-    fetched_from_leader_ = true;
-    return {};
-  }
-  // This node may stand soon, because a pre-vote does not disturb a leader that others follow.
-  enter(Role::kUnattached, now.monotonic_ms + jitter(times().election_timeout_ms / 4));
-  return {};
-}
-
-Result<std::unique_ptr<RaftNode>> open_raft_node(RaftOptions options, Moment now, Listener& listener) {
-  options.store.keep_damaged = true;
-  auto node = std::make_unique<RaftNodeImpl>(std::move(options), listener);
-  TRIBUTARY_TRY(node->open(now));
-  return node;
-}
-
 // ---- the ends of calls
 
 Status RaftNodeImpl::settle(Status outcome) {
+  if (outcome) outcome = record_proof();
   if (outcome) outcome = tell_listener();
-  if (outcome) return {};
+  if (outcome) {
+    check_invariants();
+    return {};
+  }
   if (outcome.error().code == Errc::kNoSpace) {
     fault_ = std::move(outcome.error().message);
     disk_full_ = leading_.has_value();
@@ -174,6 +54,34 @@ Status RaftNodeImpl::settle(Status outcome) {
   }
   dead_ = outcome.error();
   return outcome;
+}
+
+Status RaftNodeImpl::record_proof() {
+  if (store_.log().recovery_point() < end_offset()) return {};
+  proof_.set_voters(voters());
+  if (leading_) {
+    for (const Voter& voter : voters()) {
+      const Offset end = leading_->progress.end_of(key_of(voter), end_offset());
+      proof_.note_stored(voter.directory_id, std::min(end, high_watermark()));
+    }
+  }
+  return proof_.record(state_.epoch, store_.end());
+}
+
+void RaftNodeImpl::check_invariants() const {
+  TRIBUTARY_ASSERT(store_.delivered() <= high_watermark() && high_watermark() <= end_offset(),
+                   "delivered up to {}, committed up to {}, log end {}", store_.delivered(), high_watermark(),
+                   end_offset());
+  TRIBUTARY_ASSERT(store_.end().epoch <= state_.epoch, "the log has epoch {}, the node is in epoch {}",
+                   raw(store_.end().epoch), raw(state_.epoch));
+  TRIBUTARY_ASSERT(leading_.has_value() == (role_ == Role::kLeader), "role {}", name_of(role_));
+  const bool has_led = role_ == Role::kLeader || role_ == Role::kResigned;
+  TRIBUTARY_ASSERT(!has_led || state_.leader == self_.id, "{} in the epoch of node {}", name_of(role_),
+                   raw(state_.leader));
+  TRIBUTARY_ASSERT(role_ != Role::kFollower || (state_.leader != kNoNode && state_.leader != self_.id),
+                   "follower of node {}", raw(state_.leader));
+  TRIBUTARY_ASSERT(role_ != Role::kCandidate || state_.voted == self_.id, "a candidate has voted for node {}",
+                   raw(state_.voted));
 }
 
 // Announces a new leader only when it has all records of earlier epochs. That is the case once its own first
@@ -188,7 +96,12 @@ Status RaftNodeImpl::tell_listener() {
 }
 
 Status RaftNodeImpl::sync() {
-  const Status synced = store_.sync();
+  const Offset from = store_.log().recovery_point();
+  const bool same_epoch = from > 0 && store_.log().epoch_for_offset(from - 1) == store_.log().latest_epoch();
+  const Status synced = from < end_offset()
+                            ? pace_.measure(
+                                  same_epoch ? 1 : kSyncsOfNewEpoch, [this] { return store_.sync(); })
+                            : store_.sync();
   if (synced && store_.log().recovery_point() >= end_offset()) return {};
   return fail(Errc::kIo,
               "cannot sync the metadata log: " +
@@ -215,12 +128,19 @@ Status RaftNodeImpl::tick(Moment now) {
 }
 
 Status RaftNodeImpl::on_deadline(Moment now) {
+  const bool stands = role_ == Role::kProspective || role_ == Role::kCandidate;
+  if (!stands && now.monotonic_ms < yields_until_) {
+    deadline_ = yields_until_;
+    return {};
+  }
   deadline_ = now.monotonic_ms + random_election_timeout();  // even if the code below fails
   if (!may_stand()) {
     enter(Role::kUnattached, deadline_);
     return {};
   }
-  if (role_ != Role::kProspective && role_ != Role::kCandidate) return stand(now);
+  if (!stands) return stand(now);
+  // The others have just granted a pre-vote, so they run. Their disks may be slower than this one.
+  if (role_ == Role::kCandidate && errands_.count(Errands::Answer::kNo) == 0) ++late_votes_;
   lose_election(now);
   return {};
 }
@@ -236,6 +156,11 @@ int64_t RaftNodeImpl::wake_time() const {
 
 bool RaftNodeImpl::fetches() const {
   return (role_ == Role::kFollower || role_ == Role::kUnattached) && search_->has_servers();
+}
+
+int64_t RaftNodeImpl::request_timeout() const {
+  return (times().request_timeout_ms << std::min(late_votes_, kMostDoublings)) +
+         pace_.allowance(kSyncsOfAnswer);
 }
 
 std::optional<RaftNode::OutgoingRequest> RaftNodeImpl::next(Moment now) {
@@ -256,7 +181,7 @@ std::optional<RaftNode::OutgoingRequest> RaftNodeImpl::run_errand(Errands::Erran
   errand.awaiting = true;
   Request request = errand_request(errand.to);
   sent_[++last_id_] = {errand.to, role_number_, request.index(), *to};
-  return OutgoingRequest{last_id_, *to, times().request_timeout_ms, std::move(request)};
+  return OutgoingRequest{last_id_, *to, request_timeout(), std::move(request)};
 }
 
 RaftNode::OutgoingRequest RaftNodeImpl::fetch() {
@@ -267,8 +192,10 @@ RaftNode::OutgoingRequest RaftNodeImpl::fetch() {
   const Endpoint& to = search_->target();
   Request request = std::visit([](auto&& one) { return Request(std::forward<decltype(one)>(one)); },
                                replica_.request(state_.epoch));
+  if (load_be<int32_t>(fetch_allowance_.data()) > 0)
+    std::visit([this](auto& one) { one.unknown_tags.add(wire::kSlowDiskTag, fetch_allowance_); }, request);
   sent_[fetch_id_] = {{}, role_number_, request.index(), to};
-  return OutgoingRequest{fetch_id_, to, times().request_timeout_ms, std::move(request)};
+  return OutgoingRequest{fetch_id_, to, request_timeout(), std::move(request)};
 }
 
 // A voter that does not answer may have moved to another address, and the log learns that address only from a
@@ -359,6 +286,8 @@ Status RaftNodeImpl::take(const wire::VoteResponse& response, uint64_t, const Se
   TRIBUTARY_ASSIGN(Errands::Errand * errand, learn(response, sent, now));
   if (errand == nullptr) return {};
   errand->answer = only_partition(response)->vote_granted ? Errands::Answer::kYes : Errands::Answer::kNo;
+  if (wire::find_own_tag(response.unknown_tags, wire::kConsentTag))
+    errand->answer = Errands::Answer::kConsent;
   if (errand->answer == Errands::Answer::kNo) note_refusal(now);
   return count_votes(now);
 }
@@ -429,27 +358,60 @@ Status RaftNodeImpl::take_fetched(const R& response, Moment now) {
     search_->failed(now.monotonic_ms);
     return {};
   }
+  if (said.leader == self_.id) {
+    has_met_namesake_ = true;
+    return try_again(fmt::format("another node with the node.id {} is the active controller; give this one "
+                                 "an id of its own",
+                                 raw(self_.id)),
+                     now);
+  }
   const bool from_leader =
       role_ == Role::kFollower && said.leader == state_.leader && said.epoch == state_.epoch;
   if (!from_leader || replica_.is_downloading() != kOfSnapshot) return {};
   search_->succeeded();
   failed_routes_.clear();  // a leader keeps the addresses in the log up to date
   fetched_from_leader_ = true;
-  deadline_ = now.monotonic_ms + times().fetch_timeout_ms + jitter(times().fetch_timeout_ms / 8);
-  Result<LogReplica::Setback> taken;
-  if constexpr (kOfSnapshot) {
-    taken = replica_.take(*part);
-    if (!replica_.is_downloading() && taken && !*taken) history_.begin(store_.delivered(), store_.voters);
-  } else {
-    taken = replica_.take(*part, state_.epoch);
-  }
+  learn_stored_offsets(response.unknown_tags);
+  Result<LogReplica::Setback> taken = copy(*part);
   if (taken && *taken && storage::is_disk_failure(**taken)) return tl::unexpected<Error>(**taken);
   // Sync even if the new records could not be read, because the next fetch says that they are synced.
   const Status ended = end_change_of_log();
+  wait_for_leader(now);
   TRIBUTARY_ASSIGN(const LogReplica::Setback setback, std::move(taken));
   TRIBUTARY_TRY(ended);
+  if (caught_up()) proof_.caught_up();
   plan_voter_update(now);
   return setback ? try_again(setback->message, now) : Status{};
+}
+
+// Changes the log as the leader's response says.
+template <typename Part>
+Result<LogReplica::Setback> RaftNodeImpl::copy(const Part& part) {
+  const Offset end = end_offset();
+  if constexpr (std::is_same_v<Part, wire::FetchResponse::PartitionData>) {
+    if (part.diverging_epoch.end_offset >= 0) TRIBUTARY_TRY(proof_.allow_truncation());
+    auto taken = replica_.take(part, state_.epoch);
+    if (end_offset() < end) {
+      options_.on_note(
+          fmt::format("truncated the metadata log from offset {} to {}, to match that of node {}", end,
+                      end_offset(), raw(state_.leader)));
+    }
+    return taken;
+  } else {
+    if (is_behind({part.snapshot_id.end_offset, LeaderEpoch{part.snapshot_id.epoch}}, store_.end()))
+      TRIBUTARY_TRY(proof_.allow_truncation());
+    auto taken = replica_.take(part);
+    if (replica_.is_downloading() || !taken || *taken) return taken;
+    history_.begin(store_.delivered(), store_.voters);
+    options_.on_note(fmt::format(
+        "replaced the metadata log, which ended at offset {}, by a snapshot up to {}", end, end_offset()));
+    return taken;
+  }
+}
+
+void RaftNodeImpl::learn_stored_offsets(const wire::UnknownTags& tags) {
+  if (const auto offsets = wire::find_own_tag(tags, wire::kStoredOffsetsTag))
+    proof_.learn(*offsets, end_offset());
 }
 
 Status RaftNodeImpl::try_again(std::string why, Moment now) {
@@ -483,6 +445,16 @@ bool RaftNodeImpl::caught_up() const {
   if (leading_) return store_.delivered() > leading_->epoch_start;
   const Offset said = replica_.leader_high_watermark();
   return fetched_from_leader_ && said >= 0 && store_.delivered() >= said;
+}
+
+VoterStatus RaftNodeImpl::status() const {
+  const auto& committed = history_.at(high_watermark()).voters;
+  const bool is_listed = !committed || std::ranges::find(*committed, self_, key_of) != committed->end();
+  return {.is_committed_voter = is_voter() && is_listed,
+          .hears_leader = leading_ || fetched_from_leader_,
+          .has_met_namesake = has_met_namesake_,
+          .loss = proof_.describe_loss(end_offset()),
+          .slow_sync_ms = pace_.sync_ms()};
 }
 
 QuorumFacts RaftNodeImpl::describe(TimestampMs now) const {

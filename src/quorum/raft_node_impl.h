@@ -1,5 +1,6 @@
 // The state machine behind raft_node.h. Its parts:
-//   raft_node.cc           opens it, keeps its timers, sends and receives
+//   raft_opening.cc        opens the directory, and checks that this node may take part with it
+//   raft_node.cc           keeps its timers, sends and receives
 //   raft_elections.cc      the roles, votes, and the beginning and end of epochs
 //   raft_leading.cc        appends, the high watermark, and what followers fetch
 //   raft_voter_changes.cc  voters that are added, removed or have moved
@@ -7,8 +8,10 @@
 #include <map>
 #include <utility>
 
+#include "disk_pace.h"
 #include "errands.h"
 #include "leader_search.h"
+#include "log_proof.h"
 #include "log_replica.h"
 #include "quorum_state.h"
 #include "raft_messages.h"
@@ -43,6 +46,8 @@ class RaftNodeImpl final : public RaftNode {
   std::optional<Endpoint> leader_endpoint() const override;
   bool is_voter() const override;
   size_t voter_count() const override { return voters().size(); }
+  const std::vector<Voter>& voters() const override;
+  VoterStatus status() const override;
   bool caught_up() const override;
   bool is_surely_leader(Moment now) const override;
   Offset end_offset() const override { return store_.log().end_offset(); }
@@ -91,14 +96,27 @@ class RaftNodeImpl final : public RaftNode {
   // Each successor waits this many back-offs longer than the one before it, to give that one time to win.
   static constexpr int64_t kSuccessorSteps = 5;
   static constexpr int64_t kPausesAfterRefusal = 5;
+  // The syncs that a timeout covers on a slow disk. Each write of quorum-state takes two.
+  static constexpr int kSyncsOfNewEpoch = 4;  // the log, its epochs, and two directories
+  static constexpr int kSyncsOfAnswer = kSyncsOfNewEpoch + 2;
+  static constexpr int kSyncsOfElection = 2 * kSyncsOfAnswer;
+  static constexpr int kMostDoublings = 3;  // of timeouts, if voters keep answering too late
 
-  // ---- raft_node.cc
-  std::vector<Endpoint> others_in(std::vector<Endpoint> servers) const;
+  // ---- raft_opening.cc
+  Status open_store();
+  Status check_loss();
+  Status read_state();
   Status check_alone() const;
   Status check_controllers() const;
   Status format(TimestampMs now);
   Status begin_role(Moment now);
+
+  // ---- raft_node.cc
+  std::vector<Endpoint> others_in(std::vector<Endpoint> servers) const;
   Status end_change_of_log();
+  Status record_proof();
+  void check_invariants() const;
+  int64_t request_timeout() const;
   // Ends a public call: tells the listener who leads, and decides what an error means.
   Status settle(Status outcome);
   Status tell_listener();
@@ -124,22 +142,27 @@ class RaftNodeImpl final : public RaftNode {
   Result<Errands::Errand*> learn(const R& response, const Sent& sent, Moment now);
   template <typename R>
   Status take_fetched(const R& response, Moment now);
+  template <typename Part>
+  Result<LogReplica::Setback> copy(const Part& part);
+  void learn_stored_offsets(const wire::UnknownTags& tags);
   Status try_again(std::string why, Moment now);
 
   // ---- raft_elections.cc
-  const std::vector<Voter>& voters() const;
   bool is_only_voter() const;
   bool may_stand() const;
   std::vector<VoterKey> other_voters() const;
-  int64_t random_election_timeout() {
-    return times().election_timeout_ms + jitter(times().election_timeout_ms);
-  }
+  int64_t random_election_timeout() const;
   int64_t jitter(int64_t up_to) const;
   const RaftTimes& times() const { return options_.times; }
   KnownLeader known_leader() const;
 
   Status persist(const QuorumState& next);
+  Status keep_leader(LeaderAndEpoch leader);
+  static std::string_view name_of(Role role);
+  static bool may_change(Role from, Role to);
   void enter(Role role, int64_t deadline);
+  void log_role(Role role);
+  void wait_for_leader(Moment now);
   Status observe(LeaderAndEpoch said, const std::optional<Endpoint>& at, Moment now);
   Status follow(LeaderAndEpoch leader, const std::optional<Endpoint>& at, Moment now);
   Status stand(Moment now);
@@ -149,10 +172,11 @@ class RaftNodeImpl final : public RaftNode {
   void note_refusal(Moment now);
   void lose_election(Moment now);
   void step_down(Moment now);
+  bool accepts_log(const wire::VoteRequest::PartitionData& ask) const;
   bool grants(const wire::VoteRequest::PartitionData& ask, const QuorumState& state, bool newer) const;
   void plan_voter_update(Moment now);
-  Request errand_request(const VoterKey& to) const;
-  wire::VoteRequest vote_request(const VoterKey& to) const;
+  Request errand_request(const VoterKey& to);
+  wire::VoteRequest vote_request(const VoterKey& to);
   wire::BeginQuorumEpochRequest begin_epoch_request(const VoterKey& to) const;
   wire::EndQuorumEpochRequest end_epoch_request() const;
   wire::UpdateRaftVoterRequest update_voter_request() const;
@@ -191,7 +215,8 @@ class RaftNodeImpl final : public RaftNode {
   FetchPosition fetch_position(const OffsetAndEpoch& end) const;
   Status check_leadership(Moment now);
   void refuse_fetch(wire::ErrorCode error, const Answer& answer) const;
-  void note_contact(const VoterKey& replica, Moment now);
+  VoterKey fetcher(const VoterKey& key, const wire::UnknownTags& tags) const;
+  void note_contact(const VoterKey& replica, const wire::UnknownTags& tags, Moment now);
   int64_t leader_wake_time() const;
 
   // ---- raft_voter_changes.cc
@@ -210,26 +235,33 @@ class RaftNodeImpl final : public RaftNode {
   MetadataStore store_;
   LogReplica replica_;
   VoterHistory history_;
+  LogProof proof_;
+  DiskPace pace_;
   std::optional<LeaderSearch> search_;
 
-  QuorumState state_;  // as it is on the disk
+  QuorumState state_;  // as it is on the disk, but see keep_leader()
   Role role_ = Role::kUnattached;
   uint64_t role_number_ = 0;  // tells responses to earlier roles apart
   int lost_elections_ = 0;    // in a row
+  int late_votes_ = 0;        // elections in a row in which a voter did not answer in time
   int64_t deadline_ = 0;      // of every role but the leader's
+  int64_t yields_until_ = 0;  // to a node that has got this one's pre-vote
   Errands errands_;
   std::optional<Leading> leading_;  // as long as the role is kLeader
   // True after a fetch in this role, or perhaps before a restart. Then this node grants no pre-vote.
   bool fetched_from_leader_ = false;
+  std::array<uint8_t, 4> fetch_allowance_{};  // what a slow disk has added to deadline_, as fetches tell it
+  LeaderAndEpoch logged_;                     // as of the last change of role in the log
 
   // How often requests to a voter failed. It decides which address is tried next, see route_to().
   std::map<VoterKey, size_t> failed_routes_;
   std::map<VoterKey, TimestampMs> answered_;  // when each voter last answered a request of this node
   std::map<uint64_t, Sent> sent_;
   uint64_t last_id_ = 0;
-  int64_t now_ms_ = 0;      // of the last call that told the time
-  uint64_t fetch_id_ = 0;   // of the fetch whose response is awaited, else 0
-  LeaderAndEpoch told_;     // to the listener
+  int64_t now_ms_ = 0;     // of the last call that told the time
+  uint64_t fetch_id_ = 0;  // of the fetch whose response is awaited, else 0
+  LeaderAndEpoch told_;    // to the listener
+  bool has_met_namesake_ = false;
   bool disk_full_ = false;  // the leader has to hand over
   std::optional<Error> dead_;
   std::string fault_;

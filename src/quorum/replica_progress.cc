@@ -35,10 +35,11 @@ void ReplicaProgress::forget_observers(const std::vector<Voter>& voters, int64_t
   });
 }
 
-void ReplicaProgress::heard(const VoterKey& replica, Moment now) {
+void ReplicaProgress::heard(const VoterKey& replica, int64_t allowance_ms, Moment now) {
   Entry& one = entry(replica);
   one.contact_ms = now.monotonic_ms;
-  one.heard_ms = one.answered_ms;
+  one.allowance_ms = allowance_ms;
+  one.heard_ms = one.answered_ms + allowance_ms;
 }
 
 void ReplicaProgress::answered(const VoterKey& replica, int64_t now_ms) {
@@ -88,8 +89,8 @@ int64_t ReplicaProgress::majority_contact(const std::vector<Voter>& voters, int6
   times.reserve(voters.size());
   for (const Voter& voter : voters) {
     const Entry* known = find(key_of(voter));
-    const int64_t since = known != nullptr ? known->contact_ms : begin_.monotonic_ms;
-    times.push_back(key_of(voter) == self_ ? now_ms : std::max(since, begin_.monotonic_ms));
+    const int64_t since = known != nullptr ? known->contact_ms + known->allowance_ms : begin_ms_;
+    times.push_back(key_of(voter) == self_ ? now_ms : std::max(since, begin_ms_));
   }
   return majority_value(std::move(times));
 }

@@ -11,17 +11,21 @@ namespace tributary::quorum {
 
 class ReplicaProgress {
  public:
-  // `begin` is when this node became the leader.
-  ReplicaProgress(VoterKey self, Moment begin) : self_(self), begin_(begin) {}
+  // The silence of voters counts from `begin_ms` on.
+  ReplicaProgress(VoterKey self, int64_t begin_ms) : self_(self), begin_ms_(begin_ms) {}
 
   // A follower's log reaches up to `end`, as its fetch says. The leader's reaches up to `leader_end`.
   void fetched(const VoterKey& replica, Offset end, Offset leader_end, Moment now);
-  // A follower has sent a request that does not say how far its log is valid.
-  void heard(const VoterKey& replica, Moment now);
+  // A follower has sent a request. Its slow disk has made it add `allowance_ms` to its fetch timeout.
+  void heard(const VoterKey& replica, int64_t allowance_ms, Moment now);
+  // A follower's log does not continue in the leader's. It may have lost what it had.
+  void forget_end(const VoterKey& replica) { entry(replica).end = -1; }
   void answered(const VoterKey& replica, int64_t now_ms);
   // Forgets observers that have been silent for long. It stays known since when a voter has been silent.
   void forget_observers(const std::vector<Voter>& voters, int64_t now_ms);
 
+  // Returns -1 if it is unknown.
+  Offset end_of(const VoterKey& key, Offset synced) const;
   // Returns the offset up to which a majority has the log on disk. The leader itself has it up to `synced`.
   Offset majority_end(const std::vector<Voter>& voters, Offset synced) const;
   // Returns the time since which a majority, including the leader, has been in contact.
@@ -44,6 +48,7 @@ class ReplicaProgress {
     Offset end = -1;
     Offset leader_end = 0;  // as of the last fetch
     int64_t contact_ms = 0;
+    int64_t allowance_ms = 0;
     int64_t answered_ms = kNever;  // when the last response was sent
     int64_t heard_ms = kNever;     // when the one before was sent, which has arrived
     std::optional<Moment> fetched = std::nullopt;
@@ -51,10 +56,9 @@ class ReplicaProgress {
   };
   const Entry* find(const VoterKey& key) const;
   Entry& entry(const VoterKey& key);
-  Offset end_of(const VoterKey& key, Offset synced) const;
 
   VoterKey self_;
-  Moment begin_;
+  int64_t begin_ms_;
   std::vector<Entry> entries_;
 };
 

@@ -27,6 +27,7 @@ constexpr std::array kQuorumNames = std::to_array<std::string_view>({
     "voter changes undone",
     "leaders removed",
     "voters whose disk is lost",
+    "nodes that lose files of the log",
     "leaders told to resign",
     "messages lost",
     "messages repeated",

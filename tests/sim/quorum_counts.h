@@ -28,6 +28,7 @@ enum class QuorumSeen : size_t {
   kVoterChangesUndone,
   kLeadersRemoved,
   kDisksLost,
+  kLogsLost,
   kResignations,
   kMessagesLost,
   kMessagesRepeated,

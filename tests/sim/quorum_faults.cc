@@ -76,12 +76,25 @@ void QuorumRun::play_faults() {
       restart(node);
     }
   }
+  if (happens(profile_.log_lost)) lose_files();
   if (happens(profile_.move)) {
     QuorumNode& node = any_node();
     if (!node.is_up()) return;
     end(node, QuorumNode::End::kKilled);
     node.move();
   }
+}
+
+void QuorumRun::lose_files() {
+  QuorumNode& node = any_node();
+  if (!may_lose_disk(node) || !node.raft().caught_up()) return;
+  seen(QuorumSeen::kLogsLost);
+  node.lose_files();
+  restart(node);
+}
+
+bool QuorumRun::somebody_lacks_records() const {
+  return std::ranges::any_of(nodes_, [](const auto& node) { return node->lacks_records(); });
 }
 
 void QuorumRun::end(QuorumNode& node, QuorumNode::End how) {
@@ -138,7 +151,7 @@ std::optional<quorum::Voter> QuorumRun::lost_voter(const std::vector<quorum::Vot
 
 // A quorum survives the loss of one disk at a time, while no change of the voters is under way.
 bool QuorumRun::may_lose_disk(const QuorumNode& node) const {
-  if (!node.is_up()) return false;
+  if (!node.is_up() || somebody_lacks_records()) return false;
   const auto voters = node.raft().describe(0).nodes;
   return voters.size() >= 3 && !lost_voter(voters) && std::ranges::all_of(nodes_, [&](const auto& one) {
            return one->is_up() && one->raft().describe(0).nodes == voters;
@@ -149,7 +162,7 @@ bool QuorumRun::may_lose_disk(const QuorumNode& node) const {
 // voter that the others need.
 void QuorumRun::change_voters() {
   QuorumNode* leader = any_leader();
-  if (leader == nullptr || now() < loss_seen_at_) return;
+  if (leader == nullptr || now() < loss_seen_at_ || somebody_lacks_records()) return;
   const QuorumNode& changed = any_node();
   const auto voters = leader->raft().describe(0).nodes;
   const auto voter = std::ranges::find(voters, changed.id(), &quorum::Voter::id);

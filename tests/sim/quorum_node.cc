@@ -107,6 +107,32 @@ void QuorumNode::lose_disk() {
   known_committed_ = 0;
 }
 
+void QuorumNode::lose_files() {
+  stop(End::kKilled);
+  storage::MemoryFileSystem& disk = disk_->memory();
+  disk.fail_operations(0, 0, Errc::kIo);
+  disk.crash_at(UINT64_MAX);
+  (void)disk.sync_file_system(std::string(kDirectory));
+  const std::string directory = fmt::format("{}/{}", kDirectory, quorum::kMetadataDirectory);
+  const uint64_t one_in = 1 + random_.below(6);
+  const auto files = disk.list(directory);
+  for (const storage::DirectoryEntry& file : *files) {
+    if (!random_.one_in(one_in)) continue;
+    const std::string path = directory + "/" + file.name;
+    run_.trace(fmt::format("node {} loses {}", raw(id_), file.name));
+    if (file.name.ends_with(".log") && random_.one_in(2)) {
+      const auto opened = disk.open(path, storage::OpenMode::kReadWrite);
+      (void)(*opened)->truncate(random_.below(*(*opened)->size() + 1));
+    } else {
+      (void)disk.remove(path);
+    }
+  }
+  (void)disk.sync_file_system(std::string(kDirectory));
+  lacks_records_ = true;
+  promised_end_ = 0;
+  known_committed_ = 0;
+}
+
 // An error is final for the process. Only a disk may cause one.
 bool QuorumNode::survives(const Status& outcome) {
   if (disk_->memory().is_down()) {
@@ -243,6 +269,7 @@ void QuorumNode::check_process() {
     if (before != voters_) run_.seen(QuorumSeen::kVoterChangesUndone);
     run_.trace(fmt::format("node {} truncates from {} to {}", raw(id_), end_, end));
   }
+  if (lacks_records_ && raft_->caught_up()) lacks_records_ = false;
   high_watermark_ = high_watermark;
   end_ = end;
   // A leader counts itself for what it commits.

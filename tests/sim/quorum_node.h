@@ -29,7 +29,10 @@ class QuorumNode final : public quorum::Listener {
   void pause_until(int64_t time) { paused_until_ = time; }
   // The machine comes back with an empty disk, so it is another voter.
   void lose_disk();
-  void live();  // a millisecond
+  // The process is killed, and files of its metadata log are deleted or cut.
+  void lose_files();
+  bool lacks_records() const { return lacks_records_; }  // since then
+  void live();                                           // a millisecond
   // After each call to the node or its state machine: does what has become due, and sends.
   void pump();
 
@@ -86,6 +89,7 @@ class QuorumNode final : public quorum::Listener {
   std::unique_ptr<StateMachine> state_;
   quorum::OffsetAndEpoch applied_;
   bool opening_ = false;
+  bool lacks_records_ = false;
 
   // What messages of this node said it has. A crash must not take it back.
   LeaderEpoch promised_epoch_{0};

@@ -51,6 +51,7 @@ struct QuorumProfile {
   // One in so many milliseconds; 0: never.
   uint64_t kill, power_cut, power_of_all, cut_within_call, link_cut, pause, full_disk, broken_disk, resign,
       voter_change, move, disk_lost;
+  uint64_t log_lost = 0;  // a node loses files of its metadata log
   // One in so many messages; 0: never.
   uint64_t lost, late, repeated;
   // The network splits when a leader is elected or changes the voters, and the operator does not wait for it.

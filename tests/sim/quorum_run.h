@@ -84,6 +84,8 @@ class QuorumRun : public SimPart {
 
   // quorum_faults.cc
   void play_faults();
+  void lose_files();
+  bool somebody_lacks_records() const;
   void cut_link();
   void split(const std::vector<NodeId>& side);
   void disturb_new_leader(const QuorumNode& leader);

@@ -11,6 +11,7 @@ int main(int argc, char** argv) {
     tributary::sim::SimWorld world(seed, trace);
     tributary::sim::QuorumProfile profile(world.random);
     if (seed % 4 == 3) profile.aim_at_voter_changes();
+    if (seed % 2 == 0) profile.log_lost = 150;
     tributary::sim::QuorumRun run(world, profile);
     const bool good = run.run(milliseconds);
     all.add(run.counts());

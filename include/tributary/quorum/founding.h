@@ -30,8 +30,9 @@ struct Introduction {
   Voter node;                             // its id may still be unknown
   std::optional<std::string> cluster_id;  // that it was configured with, or belongs to
   bool is_member = false;                 // of a cluster that exists
-  std::vector<Voter> promised;            // the founders of `cluster_id`; empty: none yet
-  NodeId offered = kNoNode;               // the id that the cluster has for the node that asked
+  // The founders of `cluster_id`; empty: none yet. A member that is no founder names the voters, or itself.
+  std::vector<Voter> promised;
+  NodeId offered = kNoNode;  // the id that the cluster has for the node that asked
 };
 
 struct FoundingOptions {
@@ -65,6 +66,8 @@ class Founding {
     std::vector<Voter> founders;  // empty: the cluster exists already
   };
   const std::optional<Outcome>& outcome() const { return outcome_; }
+  // True if a member of a cluster has answered.
+  bool knows_cluster() const;
   // Returns whom this node waits for, for a log line.
   std::string describe() const;
 
@@ -72,7 +75,9 @@ class Founding {
   explicit Founding(FoundingOptions options) : options_(std::move(options)) {}
 
   Status consider();
-  bool knows_cluster() const;
+  bool confirms_promise(const Introduction& member) const;
+  bool voids_promise(const Introduction& member) const;
+  Status withdraw();
   Status join();
   std::optional<std::string> find_conflict() const;
   bool knows_all_founders() const;
@@ -94,6 +99,8 @@ bool was_founded(storage::FileSystem& fs, const std::string& directory);
 // Returns the founders that a node has promised itself to, for the first start of the quorum. Null if there
 // was no founding here, or the quorum has started. Then it is an error if the metadata log is missing.
 Result<std::optional<FoundingSet>> read_founding_set(storage::FileSystem& fs, const std::string& directory);
+// Returns the founders of the node's cluster if the node is one of them.
+Result<std::vector<Voter>> read_founders(storage::FileSystem& fs, const std::string& directory);
 // Writes down that the quorum has started, so that this node never begins with the founders again.
 Status end_founding(storage::FileSystem& fs, const std::string& directory);
 

@@ -1,8 +1,8 @@
 // A member of a Raft quorum in KRaft's wire form (KIP-595, KIP-630, KIP-853, KIP-996, KIP-1166). It votes,
 // leads or follows, and as long as it is not in the voter set it only follows. It does no network IO and
-// reads no clock: the caller sends its requests, hands in what arrives, and hands in the time. It does its
-// disk IO within the calls, on the control thread. What a message promises is synced before the message is
-// handed out.
+// decides by no clock of its own: the caller sends its requests, hands in what arrives, and hands in the
+// time. It does its disk IO within the calls, on the control thread. What a message promises is synced before
+// the message is handed out.
 //
 // The caller's loop: after each call, and at wake_time(), call tick() and then next() until it returns null.
 //
@@ -15,6 +15,7 @@
 #include <optional>
 #include <variant>
 
+#include "tributary/base/clock.h"
 #include "tributary/base/random.h"
 #include "tributary/quorum/quorum.h"
 #include "tributary/wire/messages/add_raft_voter.h"
@@ -54,6 +55,18 @@ struct RaftOptions {
   RaftTimes times;
   int32_t max_fetch_bytes = 1 << 20;  // of records or of a snapshot, in one response
   Random* random = nullptr;           // outlives the node
+  const Clock* stopwatch = nullptr;   // measures syncs, so that timeouts allow for a slow disk; may be null
+  std::function<void(const std::string&)> on_note = [](const std::string&) {};  // gets lines for the log
+};
+
+// Whether this node does its part in the quorum.
+struct VoterStatus {
+  bool is_committed_voter = false;
+  bool hears_leader = false;      // or is the leader
+  bool has_met_namesake = false;  // another node with this one's id has led since it started
+  // Says what this node's log lacks, while it has less than it had once. It is no candidate then.
+  std::string loss;
+  int64_t slow_sync_ms = 0;  // what a sync takes; 0 unless the disk is slow
 };
 
 // The time of a call. Timeouts use the first, records and facts the second.
@@ -106,6 +119,8 @@ class RaftNode : public Quorum {
   virtual std::optional<Endpoint> leader_endpoint() const = 0;
   virtual bool is_voter() const = 0;
   virtual size_t voter_count() const = 0;
+  virtual const std::vector<Voter>& voters() const = 0;  // as this node's log names them
+  virtual VoterStatus status() const = 0;
   // True if the listener has received everything that was committed when this node last heard from the
   // leader.
   virtual bool caught_up() const = 0;
@@ -120,7 +135,8 @@ class RaftNode : public Quorum {
 // Opens or creates the directory and gives `listener` what is known to be committed: the newest intact
 // snapshot, and for the only voter of a quorum all of the log. That one also leads when this returns.
 // `listener` must outlive the node and must not call it from within a callback. Returns kCorruption if
-// snapshots and log together do not give the whole state, and errors of the listener unchanged.
+// snapshots and log together do not give the whole state and no other voter has it, and errors of the
+// listener unchanged.
 Result<std::unique_ptr<RaftNode>> open_raft_node(RaftOptions options, Moment now, Listener& listener);
 
 }  // namespace tributary::quorum

@@ -26,6 +26,19 @@ inline constexpr uint32_t kFullDirectoriesTag = 10'060;
 inline constexpr uint32_t kHandOverTag = 10'061;
 // For a partition in a follower's Fetch, without a value: its disk had no space for the last records.
 inline constexpr uint32_t kLacksSpaceTag = 10'062;
+// In fetches of the metadata log, without a value: the node is no controller, even if it is listed as a
+// voter.
+inline constexpr uint32_t kNoControllerTag = 10'040;
+// In fetches of the metadata log, an int32: the follower's slow disk adds so many ms to its fetch timeout.
+inline constexpr uint32_t kSlowDiskTag = 10'041;
+// In Vote and in responses to the fetches of voters: how much of the metadata log each voter has stored.
+inline constexpr uint32_t kStoredOffsetsTag = 10'042;
+// In a response to Vote, without a value: the voter has lost records. It agrees if all other voters do.
+inline constexpr uint32_t kConsentTag = 10'043;
+// In responses to FindFounders. Without a value: the node has lost records of the metadata log.
+inline constexpr uint32_t kShortLogTag = 10'044;
+// In the same, a text: why the controllers cannot elect a leader.
+inline constexpr uint32_t kNoMajorityTag = 10'045;
 
 inline std::optional<ByteView> find_own_tag(const UnknownTags& tags, uint32_t tag = kOwnTag) {
   const auto all = tags.view();

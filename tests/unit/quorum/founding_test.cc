@@ -279,6 +279,29 @@ TEST(Founding, OnlyTheFileLeftOfANode_IsAnEmptyDisk) {
   EXPECT_EQ(nodes[1].member_of, nodes[0].member_of);
 }
 
+// Other founders have the same cluster.id, and one node was in both sets.
+TEST(Founding, FounderBelongsToAnotherSet_TheOthersJoinIt) {
+  Founders nodes(3);
+  const auto promised = [&](size_t i) { return nodes[i].founding->introduce().promised; };
+  size_t first = 0;
+  for (; first < 3; ++first) {
+    for (size_t to = 0; to < 3; ++to) nodes.ask(first, to);
+    if (!promised(first).empty()) break;
+  }
+  ASSERT_LT(first, 3u);
+  Founding& founding = *nodes[first].founding;
+  Introduction member = founding.introduce();
+  member.is_member = true;
+  member.node = promised(first)[(first + 1) % 3];
+  member.promised = {member.node, Voter{NodeId{8}, Uuid::generate(nodes.random()), {}}};
+  member.offered = NodeId{9};
+  ASSERT_TRUE(founding.take(member));
+  ASSERT_TRUE(founding.outcome());
+  EXPECT_TRUE(founding.outcome()->founders.empty());
+  EXPECT_EQ(founding.outcome()->self.id, NodeId{9});
+  EXPECT_FALSE(read_founding_set(*nodes[first].disk, "/d").value().has_value());
+}
+
 // The old disk may come back: then both sets would have a majority.
 TEST(Founding, DiskReplacedAfterAPromise_GetsNoSetOfItsOwn) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {

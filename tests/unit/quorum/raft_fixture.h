@@ -42,6 +42,7 @@ class RaftFixture : public ::testing::Test, public Listener {
     options.knows_quorum = knows_quorum_;
     options.listener = "CONTROLLER";
     options.random = &random_;
+    options.stopwatch = stopwatch_;
     auto opened = open_raft_node(std::move(options), now(), *this);
     if (!opened) return tl::unexpected<Error>(opened.error());
     node_ = std::move(*opened);
@@ -213,6 +214,7 @@ class RaftFixture : public ::testing::Test, public Listener {
   Voter self_ = voter(1);
   Endpoint seed_{"", "seed", 1};
   bool knows_quorum_ = true;
+  const Clock* stopwatch_ = nullptr;
   std::vector<Voter> founders_{voter(1), voter(2), voter(3)};
   storage::MemoryFileSystem fs_;
   Random random_{1};

@@ -1,0 +1,110 @@
+#include "log_proof.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "quorum_state.h"
+
+namespace tributary::quorum {
+
+LogProof::LogProof(storage::FileSystem& fs, std::string log_dir, const Uuid& directory_id)
+    : fs_(fs), log_dir_(std::move(log_dir)) {
+  checkpoint_.directory_id = directory_id;
+}
+
+Status LogProof::read() {
+  TRIBUTARY_ASSIGN(written_, read_voter_checkpoint(fs_, log_dir_, checkpoint_.directory_id));
+  if (written_) {
+    checkpoint_ = *written_;
+    return {};
+  }
+  TRIBUTARY_ASSIGN(checkpoint_.end_unknown, has_lost_all_segments());
+  return {};
+}
+
+// Apache Kafka and version 0.1 write no checkpoint. But a node that has known a leader has had a segment.
+Result<bool> LogProof::has_lost_all_segments() const {
+  const std::string directory = fmt::format("{}/{}", log_dir_, kMetadataDirectory);
+  const auto state = read_quorum_state(fs_, directory);
+  if (!state || state->leader == kNoNode) return false;
+  TRIBUTARY_ASSIGN(const auto files, fs_.list(directory));
+  return std::ranges::none_of(files, [](const auto& file) { return file.name.ends_with(".log"); });
+}
+
+void LogProof::check(const OffsetAndEpoch& end) {
+  has_loss_ = checkpoint_.end_unknown || is_behind(end, checkpoint_.end);
+}
+
+std::string LogProof::describe_loss(Offset end) const {
+  if (!has_loss_) return "";
+  const std::string begin =
+      fmt::format("the metadata log {}/{} ends at offset {}", log_dir_, kMetadataDirectory, end);
+  if (knows_former_end()) {
+    return fmt::format("{}, but this node had synced it up to {}: files were deleted, cut or replaced", begin,
+                       checkpoint_.end.offset);
+  }
+  return begin + ", but it was longer: files were deleted, or the disk was restored from an older copy";
+}
+
+bool LogProof::lacks_records(const Uuid& owner, const OffsetAndEpoch& end) const {
+  const auto stored = checkpoint_.stored.find(owner);
+  if (stored != checkpoint_.stored.end() && end.offset < stored->second) return true;
+  return has_loss_ && is_behind(end, checkpoint_.end);
+}
+
+// A log that has lost records may name voters of the past.
+void LogProof::set_voters(const std::vector<Voter>& voters) {
+  if (has_loss_) return;
+  std::erase_if(checkpoint_.stored, [&](const auto& stored) {
+    return std::ranges::find(voters, stored.first, &Voter::directory_id) == voters.end();
+  });
+  for (const Voter& voter : voters) checkpoint_.stored.try_emplace(voter.directory_id, 0);
+}
+
+void LogProof::note_stored(const Uuid& voter, Offset offset) {
+  const auto stored = checkpoint_.stored.find(voter);
+  if (stored != checkpoint_.stored.end()) stored->second = std::max(stored->second, offset);
+}
+
+void LogProof::learn(ByteView offsets, Offset end) {
+  for (const auto& [voter, offset] : decode_stored_offsets(offsets)) {
+    note_stored(voter, offset);
+    if (voter == checkpoint_.directory_id && offset > std::max(end, checkpoint_.end.offset))
+      has_loss_ = checkpoint_.end_unknown = true;
+  }
+}
+
+Status LogProof::record(LeaderEpoch epoch, const OffsetAndEpoch& end) {
+  if (knows_former_end() && !is_behind(end, checkpoint_.end)) has_loss_ = false;
+  if (!has_loss_) checkpoint_.end = end;
+  checkpoint_.epoch = epoch;
+  const Status written = write();
+  return written || written.error().code == Errc::kNoSpace ? Status{} : written;
+}
+
+Status LogProof::allow_truncation() {
+  if (has_loss_) return {};
+  checkpoint_.end = {};
+  return written_ ? sync() : Status{};
+}
+
+Status LogProof::sync() {
+  written_ = VoterCheckpoint{};  // differs from any other, so that the file is opened and written
+  TRIBUTARY_TRY(write());
+  return file_->sync();
+}
+
+Status LogProof::write() {
+  if (written_ == checkpoint_) return {};
+  if (!file_) {
+    TRIBUTARY_ASSIGN(file_, fs_.open(voter_checkpoint_path(log_dir_), storage::OpenMode::kCreate));
+  }
+  const VoterCheckpointBytes bytes = encode_voter_checkpoint(checkpoint_);
+  const ByteView whole(bytes);
+  TRIBUTARY_TRY(file_->write_at(0, {&whole, 1}));
+  written_ = checkpoint_;
+  return {};
+}
+
+}  // namespace tributary::quorum
