@@ -729,11 +729,12 @@ std::string Broker::metrics() const {
 std::string Broker::describe_state() const {
   switch (state_.load()) {
     case BrokerState::kStarting:
-      return impl_->founding.waiting() ? "waiting for other nodes to form a cluster; the log names them"
-                                       : "starting";
+      return impl_->context.knows_cluster ? impl_->catch_up.describe_start("starting")
+                                          : impl_->founding.describe().value_or("starting");
     case BrokerState::kRecovering: {
       const auto& progress = impl_->context.partitions->progress();
-      return fmt::format("recovering: {} of {} logs open", progress.opened.load(), progress.total.load());
+      return impl_->catch_up.describe_start(
+          fmt::format("recovering: {} of {} logs open", progress.opened.load(), progress.total.load()));
     }
     case BrokerState::kServing: {
       const GroupView& groups = *impl_->context.group_view;

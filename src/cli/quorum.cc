@@ -39,11 +39,15 @@ class QuorumReport {
 
   void print(Output& out) const {
     const auto& log = quorum_.log();
-    if (log.leader_id < 0) {
+    const std::string cause(quorum_.answer->error_message.value_or(""));
+    if (log.leader_id < 0 && !cause.empty()) {
+      out.note(cause);
+    } else if (log.leader_id < 0) {
       out.note(
           "there is no active controller that this broker can reach: start the voters that are silent; if "
           "they run, check this broker's network, or ask another broker with -X");
     }
+    note_false_voters(out);
     if (out.json()) {
       return out.print_json({{"leader", log.leader_id < 0 ? Json(nullptr) : Json(log.leader_id)},
                              {"epoch", log.leader_epoch},
@@ -58,6 +62,20 @@ class QuorumReport {
   }
 
  private:
+  // The leader lists a voter that runs as a mere broker once more, as an observer without a directory.
+  void note_false_voters(Output& out) const {
+    const auto& voters = quorum_.log().current_voters;
+    for (const Replica& node : quorum_.log().observers) {
+      const auto voter = std::ranges::find(voters, node.replica_id, &Replica::replica_id);
+      if (voter == voters.end() || voter->last_fetch_timestamp >= node.last_fetch_timestamp) continue;
+      if (!node.replica_directory_id.is_zero()) continue;
+      out.note(
+          fmt::format("node {0} cannot vote, because it runs without the role controller; set "
+                      "process.roles=broker,controller, or run: tributary quorum remove {0}",
+                      node.replica_id));
+    }
+  }
+
   void add(const Replica& node, std::string_view role) {
     const std::string endpoints = endpoints_of(*quorum_.answer, node.replica_id);
     const std::string directory = node.replica_directory_id.to_string();

@@ -37,6 +37,7 @@ ClusterMemberOptions cluster_member_options(const config::Values& values) {
 
 Status ClusterMembership::open(ClusterMemberOptions options, std::unique_ptr<MetadataSource> source) {
   context_.metadata_source = std::move(source);
+  context_.metadata_source->health().report_to(context_.problems);
   TRIBUTARY_ASSIGN(Seeds seeds, Seeds::from(*options.values));
   seed_search_.emplace(context_.control, std::move(seeds), [this](std::vector<Endpoint> found) {
     context_.metadata_source->quorum().set_bootstrap(std::move(found));

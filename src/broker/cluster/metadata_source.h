@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "cluster/quorum_health.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/control/metadata_follower.h"
 #include "tributary/wire/messages/broker_heartbeat.h"
@@ -24,6 +25,7 @@ class MetadataSource {
 
   virtual ~MetadataSource() = default;
   void set_events(Events events) { events_ = std::move(events); }
+  QuorumHealth& health() { return health_; }
 
   // Opens the directory. Nothing is replayed into an image that others see.
   virtual Status open() = 0;
@@ -42,6 +44,7 @@ class MetadataSource {
 
  protected:
   Events events_;
+  QuorumHealth health_;
 };
 
 }  // namespace tributary::broker

@@ -1,5 +1,7 @@
 #include "cluster/observer_source.h"
 
+#include <fmt/format.h>
+
 namespace tributary::broker {
 namespace {
 
@@ -63,8 +65,20 @@ void ObserverSource::take(const Response* response) {
     events_.on_connection_fault(channel_->fault());
   }
   events_.on_log_fault(observer_->take_fault());
+  if (observer_->caught_up()) check_role();
   events_.on_progress();
   follow();
+}
+
+void ObserverSource::check_role() {
+  const std::vector<quorum::Voter> voters = observer_->describe(clock_.wall_ms()).nodes;
+  const bool is_listed = std::ranges::find(voters, options_.self, &quorum::Voter::id) != voters.end();
+  health_.set(QuorumHealth::Kind::kNoControllerRole,
+              is_listed
+                  ? fmt::format("node {0} is listed as a voter, but cannot vote without the role controller. "
+                                "Set process.roles=broker,controller, or run: tributary quorum remove {0}",
+                                raw(options_.self))
+                  : "");
 }
 
 }  // namespace tributary::broker

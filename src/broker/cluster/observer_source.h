@@ -25,6 +25,7 @@ class ObserverSource final : public MetadataSource {
 
  private:
   void follow();
+  void check_role();
   template <typename Response>
   void take(const Response* response);
   int64_t now_ms() const { return clock_.monotonic_ns() / 1'000'000; }

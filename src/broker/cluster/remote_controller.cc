@@ -178,11 +178,14 @@ bool RemoteController::describe_quorum(const RequestPtr& request) const {
   quorum::QuorumFacts facts = context_.metadata_source->quorum().describe(context_.clock.wall_ms());
   if (facts.voters.empty()) return false;
   facts.leader.leader = kNoNode;
-  request->shard().post([request, facts = std::move(facts)] {
+  std::string cause = context_.metadata_source->health().missing_controller();
+  request->shard().post([request, facts = std::move(facts), cause = std::move(cause)] {
     wire::DescribeQuorumRequest message;
     wire::Reader in(request->body());
     if (!message.decode(in, request->version())) return request->reject_malformed();
-    request->respond(control::describe_quorum_facts(facts, message, request->arena()));
+    auto response = control::describe_quorum_facts(facts, message, request->arena());
+    if (!cause.empty()) response.error_message = request->arena().keep(cause);
+    request->respond(response);
   });
   return true;
 }

@@ -13,6 +13,7 @@
 #include "tributary/wire/messages/describe_cluster.h"
 #include "tributary/wire/messages/envelope.h"
 #include "tributary/wire/messages/find_founders.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 namespace {
@@ -74,19 +75,22 @@ void refuse_disabled(QuorumNode&, const AskedPtr& asked) {
 }
 
 void find_founders(QuorumNode& node, const AskedPtr& asked) {
-  quorum::Introduction own;
-  own.node = node.identity().self;
-  own.cluster_id = node.identity().cluster_id;
-  own.is_member = true;
   const auto message = decode<wire::FindFoundersRequest>(asked);
   if (!message) return;
-  if (message->node_id >= 0) return respond(*asked, message_of<wire::FindFoundersResponse>(own));
-  node.active_controller().handle(*message, {asked->version, asked->arena, node.now()},
-                                  [asked, own](const wire::FindFoundersResponse& given) {
-                                    auto response = message_of<wire::FindFoundersResponse>(own);
-                                    response.offered_node_id = given.offered_node_id;
-                                    respond(*asked, response);
-                                  });
+  const auto answer = [asked, own = node.introduce(),
+                       has_short_log = !node.health().text(QuorumHealth::Kind::kShortLog).empty(),
+                       lost = node.health().text(QuorumHealth::Kind::kLostMajority)](
+                          const wire::FindFoundersResponse& given) {
+    auto response = message_of<wire::FindFoundersResponse>(own);
+    response.offered_node_id = given.offered_node_id;
+    if (has_short_log) response.unknown_tags.add(wire::kShortLogTag, {});
+    // Only a node that knows the voters tells it, or empty nodes would repeat it to each other for ever.
+    if (!lost.empty() && own.promised.size() > 1)
+      response.unknown_tags.add(wire::kNoMajorityTag, as_bytes(lost));
+    respond(*asked, response);
+  };
+  if (message->node_id >= 0) return answer({});
+  node.active_controller().handle(*message, {asked->version, asked->arena, node.now()}, answer);
 }
 
 // Returns the controllers to tools (KIP-919).

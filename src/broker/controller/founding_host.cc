@@ -13,6 +13,7 @@
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/header.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 namespace {
@@ -113,7 +114,7 @@ Result<quorum::Founding::Outcome> FoundingHost::run(const config::Values& values
   if (is_controller_) TRIBUTARY_TRY(serve_founders());
   set_seeds(endpoints);
   context_.run();
-  waiting_ = false;
+  set_waiting(false);
   error_code ignored;
   acceptor_.close(ignored);
   if (founding_->outcome()) return *founding_->outcome();
@@ -122,13 +123,29 @@ Result<quorum::Founding::Outcome> FoundingHost::run(const config::Values& values
 
 void FoundingHost::cancel() { context_.stop(); }
 
+void FoundingHost::set_waiting(bool waiting) {
+  const std::lock_guard lock(mutex_);
+  waiting_ = waiting;
+}
+
+bool FoundingHost::waiting() const {
+  const std::lock_guard lock(mutex_);
+  return waiting_ && joining_.empty();
+}
+
+std::optional<std::string> FoundingHost::describe() const {
+  const std::lock_guard lock(mutex_);
+  if (!waiting_) return std::nullopt;
+  return joining_.empty() ? "waiting for other nodes to form a cluster; the log names them" : joining_;
+}
+
 Status FoundingHost::serve_founders() {
   TRIBUTARY_TRY(listen());
   accept();
   patience_.expires_after(kPatience);
   patience_.async_wait([this](const error_code& error) {
     if (error) return;
-    waiting_ = true;
+    set_waiting(true);
     on_waiting_();
   });
   return {};
@@ -240,6 +257,10 @@ void FoundingHost::take(const SeedPtr& seed, const wire::FindFoundersResponse* r
   if (seed->gone) return;
   ask_later(seed);
   search_->search();
+  if (response != nullptr && response->is_member) {
+    const auto lost = wire::find_own_tag(response->unknown_tags, wire::kNoMajorityTag);
+    lost_majority_ = lost ? as_text(*lost) : "";
+  }
   settle(response != nullptr ? founding_->take(seed->endpoint, introduction_from(*response, bind_.name))
                              : founding_->miss(seed->endpoint));
 }
@@ -258,8 +279,12 @@ void FoundingHost::settle(Status taken) {
 }
 
 void FoundingHost::log_progress() {
-  std::string now = founding_->describe();
+  std::string now = lost_majority_.empty() ? founding_->describe() : lost_majority_;
   if (now == logged_) return;
+  if (founding_->knows_cluster()) {
+    const std::lock_guard lock(mutex_);
+    joining_ = now;
+  }
   spdlog::info("{}", now);
   logged_ = std::move(now);
 }

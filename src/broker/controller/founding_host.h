@@ -1,11 +1,11 @@
 // Forms or finds the cluster of a node with an empty disk (quorum/founding.h). Before the broker opens its
 // listeners, this serves the controllers' port and talks to the other founders.
 #pragma once
-#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <memory>
+#include <mutex>
 #include <vector>
 
 #include "cluster/seeds.h"
@@ -26,8 +26,10 @@ class FoundingHost {
   Result<quorum::Founding::Outcome> run(const config::Values& values, const config::Listeners& listeners,
                                         quorum::FoundingOptions options);
   void cancel();  // any thread
-  // True once on_waiting was called, until run() ends. Any thread.
-  bool waiting() const { return waiting_; }
+  // True once on_waiting was called, until run() ends or finds a cluster that exists. Any thread.
+  bool waiting() const;
+  // What run() waits for, once on_waiting was called. Any thread.
+  std::optional<std::string> describe() const;
 
  private:
   struct Seed {
@@ -60,9 +62,13 @@ class FoundingHost {
   // Ends the founding, or tells the others if this node has just promised something.
   void settle(Status taken);
   void log_progress();
+  void set_waiting(bool waiting);
 
   const std::function<void()> on_waiting_;
-  std::atomic<bool> waiting_{false};
+  mutable std::mutex mutex_;  // guards the next two
+  bool waiting_ = false;
+  std::string joining_;        // why the node cannot join the cluster that it has found
+  std::string lost_majority_;  // as a member of that cluster has explained it
   bool is_controller_ = false;
   Endpoint bind_;
   boost::asio::io_context context_;

@@ -43,6 +43,10 @@ QuorumNode::QuorumNode(boost::asio::io_context& context, QuorumNodeOptions optio
       options_(std::move(options)),
       clock_(clock),
       follower_(options_.controller.replay, clock.wall_ms()),
+      watch_(context, options_.raft, health_,
+             [this](Status checked) {
+               if (!end_if_failed(std::move(checked))) run();
+             }),
       seat_(context,
             {options_.raft.self, options_.rack, options_.voters, options_.controller.replace_after_ms},
             options_.raft.cluster_id, now().monotonic_ms),
@@ -53,7 +57,11 @@ QuorumNode::QuorumNode(boost::asio::io_context& context, QuorumNodeOptions optio
 quorum::Moment QuorumNode::now() const { return {clock_.monotonic_ns() / 1'000'000, clock_.wall_ms()}; }
 
 Status QuorumNode::open() {
-  TRIBUTARY_ASSIGN(raft_, quorum::open_raft_node(options_.raft, now(), *this));
+  quorum::RaftOptions raft = options_.raft;
+  raft.stopwatch = &clock_;
+  raft.on_note = [](const std::string& note) { spdlog::info("quorum: {}", note); };
+  TRIBUTARY_ASSIGN(founders_, quorum::read_founders(*raft.store.fs, raft.store.log_dir));
+  TRIBUTARY_ASSIGN(raft_, quorum::open_raft_node(std::move(raft), now(), *this));
   Status ended = quorum::end_founding(*options_.raft.store.fs, options_.raft.store.log_dir);
   if (!ended && ended.error().code != Errc::kNoSpace) return ended;  // a full disk does not stop a controller
   controller_ = std::make_unique<control::QuorumController>(options_.controller, *raft_);
@@ -66,6 +74,7 @@ Status QuorumNode::close() {
   if (!raft_) return {};
   ended_ = true;
   timer_.cancel();
+  watch_.close();
   seat_.close();
   registration_.close();
   for (auto& [to, channel] : channels_) channel->close();
@@ -75,6 +84,16 @@ Status QuorumNode::close() {
   controller_.reset();
   raft_.reset();
   return closed;
+}
+
+quorum::Introduction QuorumNode::introduce() const {
+  quorum::Introduction own;
+  own.node = options_.raft.self;
+  own.cluster_id = options_.raft.cluster_id;
+  own.is_member = true;
+  own.promised = founders_.size() > 1 ? founders_ : raft_->voters();
+  if (own.promised.empty()) own.promised = {own.node};
+  return own;
 }
 
 std::optional<Endpoint> QuorumNode::controller() const {
@@ -123,7 +142,7 @@ bool QuorumNode::end_if_failed(Status outcome) {
 }
 
 void QuorumNode::run() {
-  if (ended_ || std::exchange(running_, true)) return;
+  if (ended_ || !watch_.may_act(*raft_) || std::exchange(running_, true)) return;
   while (!ended_) {
     if (end_if_failed(raft_->tick(now()))) break;
     follow_leadership();
@@ -135,6 +154,7 @@ void QuorumNode::run() {
   }
   running_ = false;
   if (ended_) return;
+  watch_.look(*raft_, now().monotonic_ms);
   look_after_voters();
   update_probe();
   if (handed_over_ && raft_->leader_endpoint()) end_handover();
@@ -147,13 +167,32 @@ void QuorumNode::run() {
 // many if a node has replaced another one, but has not removed it yet.
 void QuorumNode::look_after_voters() {
   if (!raft_->caught_up()) return;
-  held_seat_ = held_seat_ || raft_->is_voter();
+  const quorum::VoterStatus status = raft_->status();
+  held_seat_ = held_seat_ || status.is_committed_voter;
+  if (status.has_met_namesake) seat_.note_rival();
+  report_vote();
   const bool too_many = leads_ && raft_->voter_count() > options_.voters;
   const auto leader = controller();
   if (leader && follower_.image()) registration_.renew(*follower_.image(), *leader, now().monotonic_ms);
   if (!held_seat_ || too_many) {
     seat_.claim(leader, {raft_->leader().epoch, raft_->voter_count()}, follower_.image(), now().monotonic_ms);
   }
+}
+
+// A node should vote if there is a free seat, or one that it has held under another directory id.
+void QuorumNode::report_vote() {
+  const quorum::Voter& self = options_.raft.self;
+  const auto is_own_seat = [&](const quorum::Voter& voter) {
+    return voter.id == self.id ||
+           (options_.controller.replace_after_ms > 0 && voter.endpoints == self.endpoints);
+  };
+  const bool should_vote = !held_seat_ && (raft_->voter_count() < options_.voters ||
+                                           std::ranges::any_of(raft_->voters(), is_own_seat));
+  health_.set(QuorumHealth::Kind::kNoVote,
+              should_vote ? fmt::format("node {} has no vote among the controllers yet: {}", raw(self.id),
+                                        seat_.obstacle())
+                          : "");
+  health_.set(QuorumHealth::Kind::kSilentVoter, held_seat_ ? "" : seat_.missing_voter());
 }
 
 void QuorumNode::update_probe() {

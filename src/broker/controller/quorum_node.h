@@ -11,9 +11,11 @@
 #include "cluster/metadata_source.h"
 #include "controller/controller_registration.h"
 #include "controller/voter_seat.h"
+#include "controller/voter_watch.h"
 #include "tributary/base/clock.h"
 #include "tributary/control/quorum_controller.h"
 #include "tributary/net/peer_channel.h"
+#include "tributary/quorum/founding.h"
 
 namespace tributary::broker {
 
@@ -53,6 +55,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   void run();
 
   const quorum::RaftOptions& identity() const { return options_.raft; }
+  quorum::Introduction introduce() const;
   bool leads() const { return leads_; }  // any thread
   bool is_sure_to_lead() const { return leads_ && raft_->is_surely_leader(now()); }
   const QuorumProbe& probe() const { return probe_; }
@@ -70,6 +73,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
 
   void follow_leadership();
   void look_after_voters();
+  void report_vote();
   void end_handover();
   void send(quorum::RaftNode::OutgoingRequest request);
   template <typename Response>
@@ -87,6 +91,8 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   control::MetadataFollower follower_;
   std::unique_ptr<quorum::RaftNode> raft_;
   std::unique_ptr<control::QuorumController> controller_;
+  std::vector<quorum::Voter> founders_;  // empty if this node has joined later
+  VoterWatch watch_;
   VoterSeat seat_;
   ControllerRegistration registration_;
   // By address. Fetches have their own, because they wait for news.

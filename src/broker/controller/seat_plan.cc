@@ -9,12 +9,17 @@ namespace {
 
 // A voter that has fetched within this time is alive.
 constexpr int64_t kAliveMs = 10'000;
+// The silence after which a new disk takes the seat of the old one. Voters fetch at least twice a second. Two
+// processes cannot listen at one address, unless they advertise the wrong one.
+constexpr int64_t kGoneFromAddressMs = 1000;
+constexpr int64_t kGoneMs = 3000;
 // How long a free seat is left to the racks that have fewer voters.
 constexpr int64_t kHeadStartMs = 10'000;
 
 }  // namespace
 
-SeatPlan::Step SeatPlan::decide(const Quorum& quorum, const Racks& racks, int64_t now_ms) {
+SeatPlan::Step SeatPlan::decide(const Quorum& quorum, const Racks& racks, int64_t now_ms,
+                                NodeId at_own_address) {
   const std::vector<Voter>& voters = quorum.current_voters;
   if (std::exchange(epoch_, quorum.leader_epoch) != quorum.leader_epoch) epoch_seen_ms_ = now_ms;
   // The leader's own entry has its present time.
@@ -23,7 +28,12 @@ SeatPlan::Step SeatPlan::decide(const Quorum& quorum, const Racks& racks, int64_
   clock_lead_ms_ = leader_now - now_ms;
   const auto own = std::ranges::find(voters, raw(options_.self.id), &Voter::replica_id);
   const bool votes = own != voters.end() && own->replica_directory_id == options_.self.directory_id;
-  if (own != voters.end() && !votes) return replace_own_disk(*own, now_ms);
+  if (own != voters.end() && !votes)
+    return replace_own_disk(voters, *own, at_own_address == options_.self.id, now_ms);
+  // A wiped node without node.id has got a new id.
+  const auto former = std::ranges::find(voters, raw(at_own_address), &Voter::replica_id);
+  if (!votes && former != voters.end() && options_.replace_after_ms > 0)
+    return replace_own_disk(voters, *former, true, now_ms);
   if (!votes && voters.size() < options_.voters) return take_free_seat(voters, racks, now_ms);
   free_since_ms_.reset();
   // If there are too many, a new voter has come in the place of a lost one, which the voters remove.
@@ -37,12 +47,35 @@ int64_t SeatPlan::silent_since(const Voter& voter) const {
   return voter.last_fetch_timestamp < 0 ? epoch_seen_ms_ : voter.last_fetch_timestamp - clock_lead_ms_;
 }
 
-// The voter is this node before it lost its disk, or another node with the same id.
-SeatPlan::Step SeatPlan::replace_own_disk(const Voter& old, int64_t now_ms) const {
+bool SeatPlan::is_heard(const Voter& voter) const {
+  return voter.last_fetch_timestamp >= 0 && silent_since(voter) >= started_ms_;
+}
+
+NodeId SeatPlan::unheard_voter(const Quorum& quorum) const {
+  for (const Voter& voter : quorum.current_voters) {
+    if (!is_heard(voter)) return NodeId{voter.replica_id};
+  }
+  return kNoNode;
+}
+
+// The voter is this node before it lost its disk, or another node with the same id. Such a rival keeps its
+// seat while it restarts, like any other voter.
+SeatPlan::Step SeatPlan::replace_own_disk(const std::vector<Voter>& voters, const Voter& old,
+                                          bool has_own_address, int64_t now_ms) {
   const int64_t since = silent_since(old);
-  if (now_ms - since >= kAliveMs) return {.changes = {Change::kRemove, Change::kAdd}, .old = old};
-  Step step{.again_ms = since + kAliveMs};
-  if (old.last_fetch_timestamp >= 0 && since > started_ms_)
+  has_met_rival_ = has_met_rival_ || (old.last_fetch_timestamp >= 0 && since > started_ms_);
+  int64_t due = since + (has_own_address ? kGoneFromAddressMs : kGoneMs);
+  if (has_met_rival_)
+    due = options_.replace_after_ms > 0 ? since + std::max(options_.replace_after_ms, kAliveMs) : INT64_MAX;
+  // The leader may not have noticed yet that other voters have ended together with the old disk.
+  const auto running =
+      std::ranges::count_if(voters, [&](const Voter& one) { return &one != &old && is_heard(one); });
+  if (static_cast<size_t>(running) <= (voters.size() - 1) / 2)
+    due = std::max(due, now_ms + kGoneFromAddressMs / 4);
+  if (now_ms >= due) return {.changes = {Change::kRemove, Change::kAdd}, .old = old};
+  // A rival is seen only if the leader is asked while it runs.
+  Step step{.again_ms = has_met_rival_ ? due : std::min(due, now_ms + kGoneFromAddressMs / 4)};
+  if (has_met_rival_)
     step.note = fmt::format("another node with the node.id {} is one of the controllers", old.replica_id);
   return step;
 }

@@ -34,14 +34,21 @@ class SeatPlan {
 
   SeatPlan(const SeatOptions& options, int64_t now_ms) : options_(options), started_ms_(now_ms) {}
 
-  // Takes the leader's description of the quorum.
-  Step decide(const Quorum& quorum, const Racks& racks, int64_t now_ms);
+  // Takes the leader's description of the quorum. `at_own_address` is the voter that it lists at the address
+  // of this node, if there is one.
+  Step decide(const Quorum& quorum, const Racks& racks, int64_t now_ms, NodeId at_own_address = kNoNode);
+  // Another node with this one's id has been seen running.
+  void note_rival() { has_met_rival_ = true; }
+  // Returns a voter that has not fetched since this node started, or kNoNode.
+  NodeId unheard_voter(const Quorum& quorum) const;
 
  private:
-  Step replace_own_disk(const Voter& old, int64_t now_ms) const;
+  Step replace_own_disk(const std::vector<Voter>& voters, const Voter& old, bool has_own_address,
+                        int64_t now_ms);
   Step take_free_seat(const std::vector<Voter>& voters, const Racks& racks, int64_t now_ms);
   Step replace_lost(const std::vector<Voter>& voters, bool too_many, const Racks& racks,
                     int64_t now_ms) const;
+  bool is_heard(const Voter& voter) const;
   int64_t silent_since(const Voter& voter) const;
   bool others_come_first(const std::vector<Voter>& voters, const Voter* lost, const Racks& racks) const;
 
@@ -51,6 +58,7 @@ class SeatPlan {
   int64_t epoch_seen_ms_ = 0;  // the first description by the leader of this epoch
   int64_t clock_lead_ms_ = 0;  // of the leader's clock before that of this node
   std::optional<int64_t> free_since_ms_;
+  bool has_met_rival_ = false;  // the voter with this node's id or address has run at the same time
 };
 
 }  // namespace tributary::broker

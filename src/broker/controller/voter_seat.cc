@@ -20,6 +20,16 @@ SeatPlan::Racks racks_of(const control::ImagePtr& image) {
   return racks;
 }
 
+NodeId voter_at(const wire::DescribeQuorumResponse& response, const std::vector<Endpoint>& addresses) {
+  for (const auto& node : response.nodes) {
+    for (const auto& listener : node.listeners) {
+      const Endpoint listed{std::string(listener.name), std::string(listener.host), listener.port};
+      if (std::ranges::find(addresses, listed) != addresses.end()) return NodeId{node.node_id};
+    }
+  }
+  return kNoNode;
+}
+
 }  // namespace
 
 VoterSeat::VoterSeat(boost::asio::io_context& context, SeatOptions options, std::string cluster_id,
@@ -61,9 +71,26 @@ void VoterSeat::take(const wire::DescribeQuorumResponse* response) {
       response != nullptr && !response->topics.empty() && !response->topics[0].partitions.empty();
   if (!whole || response->topics[0].partitions[0].error_code != wire::ErrorCode::kNone)
     return end(now_ms_ + kPauseMs);
-  step_ = plan_.decide(response->topics[0].partitions[0], racks_of(image), now_ms_);
+  const SeatPlan::Quorum& quorum = response->topics[0].partitions[0];
+  step_ = plan_.decide(quorum, racks_of(image), now_ms_, voter_at(*response, options_.self.endpoints));
+  if (!missing_voter_.empty()) note_missing_voter(plan_.unheard_voter(quorum));
   if (!step_.note.empty()) tell(step_.note);
   step_.changes.empty() ? end(step_.again_ms) : change_next();
+}
+
+void VoterSeat::note_missing_voter(NodeId unheard) {
+  missing_voter_.clear();
+  if (unheard == kNoNode) return;
+  missing_voter_ = fmt::format(
+      "this node has no vote, and voter {0} is silent. Start node {0}, or wait until this one takes its "
+      "place "
+      "(lost.broker.replacement.delay.ms), or run: tributary quorum remove {0}",
+      raw(unheard));
+  step_.again_ms = std::min(step_.again_ms, now_ms_ + kPauseMs);
+}
+
+std::string VoterSeat::obstacle() const {
+  return told_.empty() ? "it asks for one now; stop no other controller meanwhile" : told_;
 }
 
 void VoterSeat::change_next() {

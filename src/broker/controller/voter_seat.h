@@ -25,10 +25,17 @@ class VoterSeat {
   // case, a lost voter is removed.
   void claim(const std::optional<Endpoint>& leader, const Quorum& quorum, const control::ImagePtr& image,
              int64_t now_ms);
+  void note_rival() { plan_.note_rival(); }
   void close();
+
+  // Says why this node has not become a voter yet.
+  std::string obstacle() const;
+  // Empty once all voters have been seen running since this node started. Else it says which has not.
+  const std::string& missing_voter() const { return missing_voter_; }
 
  private:
   void take(const wire::DescribeQuorumResponse* response);
+  void note_missing_voter(NodeId unheard);
   void change_next();
   void add();
   void remove();
@@ -51,6 +58,7 @@ class VoterSeat {
   int64_t now_ms_ = 0;
   int64_t next_ms_ = 0;
   bool asking_ = false;
+  std::string missing_voter_ = "this node has no vote, and does not know yet whether all voters run";
   std::string told_;  // the last line in the log
 };
 

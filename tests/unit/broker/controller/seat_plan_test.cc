@@ -11,6 +11,7 @@ using Changes = std::vector<Change>;
 
 constexpr int64_t kDelayMs = 600'000;
 constexpr int64_t kAliveMs = 10'000;
+constexpr int64_t kGoneMs = 3000;
 constexpr int64_t kLeaderClock = 1'700'000'000'000;  // when the clock of this node is 0
 
 const SeatPlan::Racks kRacks{{1, "a"}, {2, "b"}, {3, "c"}, {4, "a"}, {5, "b"}, {6, "c"}};
@@ -149,7 +150,7 @@ TEST_F(SeatPlanTest, WipedDisk_IsReplaced_AndNotTakenForAnotherNode) {
   SeatPlan::Step step = decide(plan);
   EXPECT_EQ(step.changes, Changes{});
   EXPECT_EQ(step.note, "");
-  now_ms_ = step.again_ms;
+  now_ms_ = fetched_[2] + kGoneMs;
   step = decide(plan);
   EXPECT_EQ(step.changes, (Changes{Change::kRemove, Change::kAdd}));
   EXPECT_EQ(step.old->replica_directory_id, directory(2, 1));
@@ -162,7 +163,46 @@ TEST_F(SeatPlanTest, WipedDiskOfTheLeader_IsNotTakenForAnotherNode) {
   now_ms_ += 500;
   const SeatPlan::Step step = decide(plan);
   EXPECT_EQ(step.note, "");
-  EXPECT_EQ(step.again_ms, now_ms_ + kAliveMs);
+  EXPECT_EQ(step.changes, Changes{});
+  now_ms_ += kGoneMs;
+  EXPECT_EQ(decide(plan).changes, (Changes{Change::kRemove, Change::kAdd}));
+}
+
+TEST_F(SeatPlanTest, NewDiskAtTheAddressOfAVoter_TakesItsSeatAfterASecond_WhateverItsId) {
+  fetched_[2] = now_ms_ - 1;
+  wiped_ = 2;
+  for (const int32_t id : {2, 7}) {
+    SeatPlan plan(options(id, "b"), now_ms_);
+    EXPECT_EQ(plan.decide(quorum({1, 2, 3}), kRacks, now_ms_, NodeId{2}).changes, Changes{});
+    EXPECT_EQ(plan.unheard_voter(quorum({1, 2, 3})), NodeId{2});
+    now_ms_ += 1000;
+    const SeatPlan::Step step = plan.decide(quorum({1, 2, 3}), kRacks, now_ms_, NodeId{2});
+    ASSERT_EQ(step.changes, (Changes{Change::kRemove, Change::kAdd}));
+    EXPECT_EQ(step.old->replica_id, 2);
+    fetched_[2] = now_ms_ - 1;
+  }
+}
+
+TEST_F(SeatPlanTest, NewDisk_RemovesNobody_WhileAnotherVoterIsSilentToo) {
+  fetched_[2] = fetched_[3] = now_ms_ - 1;
+  wiped_ = 2;
+  SeatPlan plan(options(2, "b"), now_ms_);
+  now_ms_ += kGoneMs;
+  EXPECT_EQ(decide(plan).changes, Changes{});
+  fetched_.erase(3);
+  EXPECT_EQ(decide(plan).changes, (Changes{Change::kRemove, Change::kAdd}));
+}
+
+TEST_F(SeatPlanTest, OtherNodeWithTheSameId_KeepsItsSeatWhileItRestarts) {
+  SeatPlan plan(options(2, "b"), now_ms_);
+  wiped_ = 2;
+  now_ms_ += 500;
+  decide(plan);
+  fetched_[2] = now_ms_;
+  now_ms_ += kDelayMs - 1;
+  EXPECT_EQ(decide(plan).changes, Changes{});
+  now_ms_ += 1;
+  EXPECT_EQ(decide(plan).changes, (Changes{Change::kRemove, Change::kAdd}));
 }
 
 TEST_F(SeatPlanTest, OtherNodeWithTheSameId_IsReported) {

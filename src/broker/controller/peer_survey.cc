@@ -1,0 +1,66 @@
+#include "controller/peer_survey.h"
+
+#include <boost/asio/post.hpp>
+
+#include "controller/introductions.h"
+#include "tributary/wire/own_tags.h"
+
+namespace tributary::broker {
+namespace {
+
+constexpr int64_t kSurveyTimeoutMs = 1000;
+
+}  // namespace
+
+// The request names a node, so that the active controller hands out no id. It names no cluster, so that it
+// changes no decision of a node that is still forming one.
+PeerSurvey::PeerSurvey(boost::asio::io_context& context, std::string cluster_id, NodeId self)
+    : context_(context), cluster_id_(std::move(cluster_id)) {
+  request_.node_id = raw(self);
+}
+
+void PeerSurvey::ask(const std::vector<Endpoint>& addresses, Done done) {
+  done_ = std::move(done);
+  awaited_ = addresses.size() + 1;
+  boost::asio::post(context_, [this] { take({}, nullptr); });  // ends a survey without addresses
+  for (const Endpoint& address : addresses) {
+    channels_.push_back(std::make_shared<net::PeerChannel>(context_, "survey"));
+    channels_.back()->call<wire::FindFoundersResponse>(
+        address, request_, kSurveyTimeoutMs,
+        [this, address](const wire::FindFoundersResponse* response) { take(address, response); });
+  }
+}
+
+void PeerSurvey::take(const Endpoint& asked, const wire::FindFoundersResponse* response) {
+  if (!done_) return;
+  if (response != nullptr && (!response->is_member || response->cluster_id == cluster_id_)) {
+    const auto lost = wire::find_own_tag(response->unknown_tags, wire::kNoMajorityTag);
+    answers_.push_back({asked, introduction_from(*response, asked.name).node,
+                        wire::find_own_tag(response->unknown_tags, wire::kShortLogTag).has_value(),
+                        lost ? std::string(as_text(*lost)) : ""});
+  }
+  if (--awaited_ > 0) return;
+  channels_.clear();
+  std::exchange(done_, nullptr)(std::exchange(answers_, {}));
+}
+
+void PeerSurvey::close() {
+  done_ = nullptr;
+  for (const auto& channel : std::exchange(channels_, {})) channel->close();
+}
+
+std::vector<Endpoint> addresses_of(const std::vector<quorum::Voter>& voters,
+                                   const std::vector<Endpoint>& servers) {
+  std::vector<Endpoint> all;
+  const auto add = [&all](const Endpoint& address) {
+    const auto is_same = [&](const Endpoint& known) { return is_same_address(known, address); };
+    if (address.port != 0 && std::ranges::none_of(all, is_same)) all.push_back(address);
+  };
+  for (const quorum::Voter& voter : voters) {
+    if (!voter.endpoints.empty()) add(voter.endpoints.front());
+  }
+  std::ranges::for_each(servers, add);
+  return all;
+}
+
+}  // namespace tributary::broker
