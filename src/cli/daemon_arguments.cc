@@ -17,6 +17,13 @@ Result<DaemonArguments> parse_daemon_arguments(int argc, char** argv) {
   app.add_option("--adopt-check", arguments.adopt_check,
                  "check whether the broker can take over the data directory of a stopped Apache Kafka, and "
                  "exit; changes nothing");
+  CLI::Option* rebuild =
+      app.add_flag("--rebuild-quorum", arguments.rebuild_quorum,
+                   "make this stopped node the only controller that votes, and exit; for a "
+                   "cluster that has lost most of its controllers for good");
+  app.add_flag("--dry-run", arguments.dry_run,
+               "show what --rebuild-quorum would keep and lose; changes nothing")
+      ->needs(rebuild);
   app.add_flag("--print-defaults", arguments.print_defaults,
                "print all settings with their defaults as YAML and exit");
   app.add_flag("--print-config-docs", arguments.print_docs, "print docs/configuration.md and exit");

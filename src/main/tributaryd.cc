@@ -22,6 +22,7 @@
 #include "tributary/broker/broker.h"
 #include "tributary/broker/check_links.h"
 #include "tributary/broker/protocol_docs.h"
+#include "tributary/broker/rebuild_quorum.h"
 #include "tributary/cli/daemon_arguments.h"
 #include "tributary/cli/http_api.h"
 #include "tributary/config/document.h"
@@ -238,6 +239,14 @@ int check_adoption(const DaemonArguments& arguments) {
   return check.accepted && loaded.errors.empty() ? 0 : config::kExitConfigError;
 }
 
+int rebuild_quorum(const config::Values& values, bool dry_run) {
+  const auto report = broker::rebuild_quorum(values, SystemClock(), dry_run);
+  fmt::print("{}", report.text);
+  if (report.outcome) return 0;
+  fmt::print(stderr, "tributaryd: cannot rebuild the quorum: {}\n", report.outcome.error().message);
+  return exit_code_of(report.outcome.error());
+}
+
 int configure_and_run(const DaemonArguments& arguments) {
   if (arguments.print_defaults) {
     fmt::print("{}", config::print_defaults());
@@ -262,6 +271,7 @@ int configure_and_run(const DaemonArguments& arguments) {
     fmt::print("configuration is valid\n");
     return 0;
   }
+  if (arguments.rebuild_quorum) return rebuild_quorum(loaded.values, arguments.dry_run);
   if (const Status located = config::locate(loaded.values, real_neighbours()); !located) {
     fmt::print(stderr, "tributaryd: {}\n", located.error().message);
     return exit_code_of(located.error());

@@ -12,6 +12,8 @@ struct DaemonArguments {
   std::vector<std::string> yaml_files, properties_files, overrides;
   bool check_config = false;
   std::string adopt_check;
+  bool rebuild_quorum = false;
+  bool dry_run = false;
   bool print_defaults = false;
   bool print_docs = false;
   bool print_protocol = false;
