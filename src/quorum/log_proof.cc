@@ -78,6 +78,8 @@ void LogProof::learn(ByteView offsets, Offset end) {
 Status LogProof::record(LeaderEpoch epoch, const OffsetAndEpoch& end) {
   if (knows_former_end() && !is_behind(end, checkpoint_.end)) has_loss_ = false;
   if (!has_loss_) checkpoint_.end = end;
+  // A power cut may tear a write, and the checkpoint is all that is left of the lost records.
+  if (has_loss_ && written_ && written_->end_unknown == checkpoint_.end_unknown) return {};
   checkpoint_.epoch = epoch;
   const Status written = write();
   return written || written.error().code == Errc::kNoSpace ? Status{} : written;
@@ -90,16 +92,15 @@ Status LogProof::allow_truncation() {
 }
 
 Status LogProof::sync() {
-  written_ = VoterCheckpoint{};  // differs from any other, so that the file is opened and written
   TRIBUTARY_TRY(write());
   return file_->sync();
 }
 
 Status LogProof::write() {
-  if (written_ == checkpoint_) return {};
   if (!file_) {
     TRIBUTARY_ASSIGN(file_, fs_.open(voter_checkpoint_path(log_dir_), storage::OpenMode::kCreate));
   }
+  if (written_ == checkpoint_) return {};
   const VoterCheckpointBytes bytes = encode_voter_checkpoint(checkpoint_);
   const ByteView whole(bytes);
   TRIBUTARY_TRY(file_->write_at(0, {&whole, 1}));

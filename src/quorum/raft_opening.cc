@@ -97,7 +97,7 @@ Status RaftNodeImpl::read_state() {
   if (logged > state_.epoch) state_ = {kNoNode, logged, kNoNode, {}};
   // The node may have voted in a later one. A vote for itself keeps it from voting twice.
   if (proof_.last_epoch() > state_.epoch)
-    state_ = {kNoNode, proof_.last_epoch(), self_.id, self_.directory_id};
+    return persist({kNoNode, proof_.last_epoch(), self_.id, self_.directory_id});
   // The epoch has records, so it had a leader. See keep_leader().
   const bool kept_only_vote = read && state_ == *read && state_.leader == kNoNode && logged == state_.epoch;
   if (kept_only_vote) state_.leader = state_.voted;
