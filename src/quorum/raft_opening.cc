@@ -82,7 +82,10 @@ Status RaftNodeImpl::check_loss() {
                                        ". No other controller has it. Restore the directory from a backup, "
                                        "or empty all data directories to begin a new cluster");
   }
-  fault_ = loss + ". No other controller has the rest, so the last changes of topics and settings are lost";
+  fault_ = fmt::format(
+      "{}. No other controller has the rest, so the last changes of topics and settings are "
+      "lost{}{}",
+      loss, fault_.empty() ? "" : "; ", fault_);
   proof_.caught_up();
   return {};
 }
