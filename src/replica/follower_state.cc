@@ -16,6 +16,7 @@ FollowerState::FollowerState(storage::Log& log, LeaderEpoch leader_epoch, Offset
 
 // Without leader epochs here, the leader cannot find where the logs diverge. So only committed records stay.
 FetchAction FollowerState::begin() const {
+  if (gap() != nullptr) return {Kind::kAskOffsets, -1, "records are missing here"};
   if (log_.latest_epoch() == kNoLeaderEpoch && log_.end_offset() != high_watermark_)
     return {Kind::kTruncate, high_watermark_,
             "the log has no leader epochs, so only committed records are kept"};
@@ -25,6 +26,24 @@ FetchAction FollowerState::begin() const {
 FetchAction FollowerState::sync_action() const {
   if (log_.config().flush_messages != 1 || log_.recovery_point() >= log_.end_offset()) return {};
   return {Kind::kSync, log_.end_offset(), {}};
+}
+
+const storage::LogLoss* FollowerState::gap() const {
+  const auto& loss = log_.loss();
+  return loss && loss->is_gap() ? &*loss : nullptr;
+}
+
+// The leader must not hear of this replica before the gap is closed, or it would count as in sync. A leader
+// that lacks the same records has deleted them.
+FetchAction FollowerState::close_gap(const storage::LogLoss& gap, Offset leader_start, Offset leader_end) {
+  if (leader_start >= gap.to) {
+    log_.set_loss(gap.without_gap());
+    return {};
+  }
+  const bool keeps_beginning = log_.start_offset() < gap.from && leader_start < gap.from;
+  return {keeps_beginning ? Kind::kTruncate : Kind::kStartAt, keeps_beginning ? gap.from : leader_start,
+          storage::describe(gap) + " here, so the leader's records are copied again",
+          leader_end >= high_watermark_};
 }
 
 FetchPosition FollowerState::position() const {
@@ -88,6 +107,7 @@ FetchAction FollowerState::take(const wire::FetchResponse::PartitionData& answer
 // If the leader's log ends below this one, the leader was elected without all committed records, or its log
 // was created anew. The records that it does not have are lost.
 FetchAction FollowerState::on_leader_offsets(Offset start, Offset end) {
+  if (const storage::LogLoss* missing = gap()) return close_gap(*missing, start, end);
   if (end < log_.end_offset() && end >= log_.start_offset())
     return {Kind::kTruncate, end, fmt::format("the leader's log ends at {}", end)};
   if (start > log_.end_offset() || end < log_.start_offset())

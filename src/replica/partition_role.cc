@@ -28,6 +28,7 @@ Status Partition::lead(const PartitionRegistration& state) {
     leader_epoch_ = state.leader_epoch;
     // Before the first append of this epoch, so that followers can find where the epoch begins.
     TRIBUTARY_TRY(log_->begin_epoch(leader_epoch_));
+    log_->set_loss(std::nullopt);  // the leader's log is the valid one
     isr_.emplace(leader_, state, log_->end_offset(), environment_.now_ms(),
                  [this](NodeId id) { return environment_.active_epoch(id); });
   }
@@ -47,6 +48,8 @@ Status Partition::follow(NodeId leader, const PartitionRegistration& state) {
     if (leader != kNoNode) follower_.emplace(*log_, leader_epoch_, high_watermark_);
   }
   state_ = state;
+  const bool is_in_sync = follower_ && std::ranges::find(state.isr, environment_.self()) != state.isr.end();
+  if (is_in_sync && log_->loss() && !log_->loss()->is_gap()) log_->set_loss(std::nullopt);
   if (same_leader) notify_progress();  // the ISR has changed
   check_invariants();
   return {};

@@ -11,7 +11,7 @@ constexpr size_t kPiece = 1 << 20;
 }
 
 std::string future_directory_name(const TopicPartition& name, const Uuid& unique) {
-  return renamed_directory(name, unique, "-future");
+  return renamed_directory(name, unique.to_string(), "-future");
 }
 
 Result<std::unique_ptr<FutureLog>> FutureLog::open(LogOptions options) {

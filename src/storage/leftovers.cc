@@ -20,7 +20,7 @@ class Cleanup {
     TRIBUTARY_TRY(finish_swaps());
     return remove_orphans();
   }
-  std::vector<std::string> names() const { return {names_.begin(), names_.end()}; }
+  Leftovers result() const { return {{names_.begin(), names_.end()}, was_changing_, orphans_}; }
 
  private:
   Status remove(const std::string& name) {
@@ -38,6 +38,7 @@ class Cleanup {
       if (segment->suffix.ends_with(kCleanedSuffix)) first_cleaned = std::min(first_cleaned, segment->base);
       const bool temporary = segment->suffix.ends_with(kCleanedSuffix) ||
                              segment->suffix.ends_with(kDeletedSuffix) || segment->suffix.ends_with(".tmp");
+      was_changing_ |= segment->suffix.ends_with(kDeletedSuffix) || segment->suffix.ends_with(kSwapSuffix);
       if (temporary) {
         TRIBUTARY_TRY(remove(name));
       }
@@ -103,8 +104,9 @@ class Cleanup {
       const bool is_index =
           segment && (segment->suffix == kOffsetIndexSuffix || segment->suffix == kTimeIndexSuffix ||
                       segment->suffix == kTxnIndexSuffix);
-      if (is_index && !names_.contains(segment_path("", segment->base, kLogSuffix).substr(1)))
-        TRIBUTARY_TRY(remove(name));
+      if (!is_index || names_.contains(segment_path("", segment->base, kLogSuffix).substr(1))) continue;
+      orphans_.push_back(segment->base);
+      TRIBUTARY_TRY(remove(name));
     }
     return {};
   }
@@ -112,11 +114,13 @@ class Cleanup {
   FileSystem& fs_;
   const std::string& directory_;
   std::set<std::string> names_;
+  bool was_changing_ = false;
+  std::vector<Offset> orphans_;
 };
 
 }  // namespace
 
-Result<std::vector<std::string>> clear_leftovers(FileSystem& fs, const std::string& directory) {
+Result<Leftovers> clear_leftovers(FileSystem& fs, const std::string& directory) {
   TRIBUTARY_ASSIGN(const auto entries, fs.list(directory));
   std::set<std::string> names;
   for (const DirectoryEntry& entry : entries) {
@@ -124,7 +128,7 @@ Result<std::vector<std::string>> clear_leftovers(FileSystem& fs, const std::stri
   }
   Cleanup cleanup(fs, directory, std::move(names));
   TRIBUTARY_TRY(cleanup.run());
-  return cleanup.names();
+  return cleanup.result();
 }
 
 }  // namespace tributary::storage

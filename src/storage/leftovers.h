@@ -7,8 +7,14 @@
 
 namespace tributary::storage {
 
+struct Leftovers {
+  std::vector<std::string> remaining;  // the names of the files that stay
+  bool was_changing = false;           // retention or the cleaner was removing segments
+  std::vector<Offset> orphans;         // base offsets of indexes without a log, ascending
+};
+
 // Removes *.deleted and *.cleaned files, finishes swaps that can be finished, and removes indexes without a
-// log. Returns the names of the remaining files.
-Result<std::vector<std::string>> clear_leftovers(FileSystem& fs, const std::string& directory);
+// log.
+Result<Leftovers> clear_leftovers(FileSystem& fs, const std::string& directory);
 
 }  // namespace tributary::storage

@@ -100,6 +100,9 @@ TimestampMs Log::max_timestamp_so_far() const {
   return largest;
 }
 
+const std::optional<LogLoss>& Log::loss() const { return impl_->loss; }
+void Log::set_loss(const std::optional<LogLoss>& loss) { impl_->set_loss(loss); }
+
 Status Log::begin_epoch(LeaderEpoch epoch) {
   TRIBUTARY_TRY(impl_->check_open());
   impl_->epochs.assign(raw(epoch), impl_->next_offset());
@@ -129,8 +132,12 @@ EpochEndOffset Log::end_offset_for_epoch(LeaderEpoch asked) const {
 }
 LeaderEpoch Log::epoch_for_offset(Offset offset) const { return impl_->epochs.epoch_at(offset); }
 
-Status Log::truncate_to(Offset offset) { return impl_->truncate_to(offset); }
-Status Log::truncate_fully_and_start_at(Offset offset) { return impl_->truncate_fully_and_start_at(offset); }
+Status Log::truncate_to(Offset offset, const std::string& keep_in) {
+  return impl_->truncate_to(offset, keep_in);
+}
+Status Log::truncate_fully_and_start_at(Offset offset, const std::string& keep_in) {
+  return impl_->truncate_fully_and_start_at(offset, keep_in);
+}
 void Log::announce_truncation(Offset offset) {
   impl_->lower_recovery_point(offset);
   impl_->cut_expected = true;
@@ -188,8 +195,8 @@ size_t Log::expire_producers(TimestampMs now) {
 Status Log::close(CloseSync sync) { return impl_->close(sync); }
 
 Result<std::string> Log::mark_deleted(const Uuid& unique) {
-  std::string path =
-      join_path(parent_path(*impl_->directory), renamed_directory(impl_->name, unique, "-delete"));
+  std::string path = join_path(parent_path(*impl_->directory),
+                               renamed_directory(impl_->name, unique.to_string(), "-delete"));
   impl_->cancel_cleaning();
   TRIBUTARY_TRY(impl_->fs.rename(*impl_->directory, path));
   impl_->closed = true;

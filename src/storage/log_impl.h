@@ -75,23 +75,31 @@ struct Log::Impl {
   Offset first_unstable(Offset high_watermark) const;
 
   // log_truncate.cc
-  Status truncate_to(Offset offset);
-  Status truncate_fully_and_start_at(Offset offset);
+  Status truncate_to(Offset offset, const std::string& keep_in);
+  Status truncate_fully_and_start_at(Offset offset, const std::string& keep_in = {});
   Status take_producers(ByteView snapshot);
-  Status cut_files(const std::vector<Offset>& later, const BatchBoundary& end, bool copied);
+  Status cut_files(const std::vector<Offset>& later, const BatchBoundary& end, bool copied,
+                   const std::string& keep_in);
   Status cut_active(const BatchBoundary& end, bool copied);
   // `copied`: new records will take the place of the removed ones, but responses may still send those. So the
   // log continues in a copy of the segment's file, and the responses keep the old one.
   Status prepare_cut(const ActiveSegment& kept, const BatchBoundary& end, bool copied);
   Status continue_in_copy();
-  Status start_anew_at(Offset offset);
+  Status start_anew_at(Offset offset, const std::string& keep_in);
   Status cut_ended(const Status& outcome);
   Result<LoadedSegment> load_to_append(ptrdiff_t index) const;
   std::vector<Offset> reopen(LoadedSegment loaded);
   Status remove_file(const std::string& path);  // no error if it does not exist
-  Status remove_files(const std::vector<Offset>& bases);
+  // With `keep_in`, the .log files move to that folder.
+  Status remove_files(const std::vector<Offset>& bases, const std::string& keep_in = {});
+  Status create_folder(const std::string& path);
+  Status keep_tail(const ActiveSegment& kept, const BatchBoundary& end, const std::string& keep_in);
   void lower_recovery_point(Offset offset);
   Status forget_snapshots_above(Offset offset);
+
+  // log_loss.cc
+  void set_loss(const std::optional<LogLoss>& found);
+  void forget_gap_from(Offset offset);
 
   // log_retention.cc
   Result<bool> advance_start_offset(Offset offset, Offset high_watermark);
@@ -136,6 +144,7 @@ struct Log::Impl {
   LogProbe* probe;
   const Clock* clock;
   std::optional<Uuid> topic_id;
+  std::optional<LogLoss> loss;
 
   Offset start_offset = 0;
   Offset end_offset = 0;

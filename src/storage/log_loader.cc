@@ -24,10 +24,17 @@ Result<std::unique_ptr<Log::Impl>> LogLoader::load() {
     // If the directory has lost its segments, the log must not assign offsets again that were synced before.
     const Offset lost_below = had_files_ ? options_.recovery_point : 0;
     TRIBUTARY_TRY(begin_empty(std::max(options_.log_start_offset, lost_below)));
-    return std::move(log_);
+  } else {
+    TRIBUTARY_TRY(load_segments());
   }
+  TRIBUTARY_TRY(check_->finish(*log_));
+  return std::move(log_);
+}
+
+Status LogLoader::load_segments() {
   TRIBUTARY_TRY(drop_empty_segments());
   TRIBUTARY_TRY(read_epochs());
+  check_->note_epochs(log_->epochs);
   log_->start_offset = options_.log_start_offset;
   if (options_.clean_shutdown) {
     TRIBUTARY_TRY(load_clean());
@@ -41,18 +48,18 @@ Result<std::unique_ptr<Log::Impl>> LogLoader::load() {
     TRIBUTARY_TRY(recover(above == bases_.begin() ? 0 : static_cast<size_t>(above - bases_.begin()) - 1));
   }
   TRIBUTARY_TRY(bound_by_start());
-  TRIBUTARY_TRY(finish());
-  return std::move(log_);
+  return finish();
 }
 
 Status LogLoader::read_directory() {
-  auto names = clear_leftovers(log_->fs, *log_->directory);
-  if (!names && names.error().code == Errc::kNotFound) {
+  auto found = clear_leftovers(log_->fs, *log_->directory);
+  if (!found && found.error().code == Errc::kNotFound) {
     TRIBUTARY_TRY(log_->fs.create_directories(*log_->directory));
-    names = std::vector<std::string>{};
+    found = Leftovers{};
   }
-  if (!names) return tl::unexpected<Error>(names.error());
-  for (const std::string& name : *names) {
+  if (!found) return tl::unexpected<Error>(found.error());
+  check_.emplace(options_, *found);
+  for (const std::string& name : found->remaining) {
     const auto segment = parse_segment_name(name);
     if (!segment) continue;
     if (segment->suffix == kLogSuffix) bases_.push_back(segment->base);
@@ -61,7 +68,7 @@ Status LogLoader::read_directory() {
   std::ranges::sort(bases_);
   std::ranges::sort(log_->snapshots);
   is_new_ = bases_.empty();
-  had_files_ = !names->empty();
+  had_files_ = !found->remaining.empty();
   return {};
 }
 
@@ -146,8 +153,11 @@ Status LogLoader::load_clean() {
   auto last = load_segment(place(), bases_.back(), options_.now);
   if (!last && last.error().code == Errc::kCorruption) return recover(bases_.size() - 1);
   if (!last) return tl::unexpected<Error>(last.error());
+  // Followers and elections compare logs by their epochs, so these are read from the batches again.
+  const bool has_records = last->next_offset > std::max(options_.log_start_offset, bases_.front());
+  epochs_lost_ |= has_records && !log_->fs.exists(join_path(*log_->directory, kEpochsFile));
+  if (epochs_lost_) return recover(bases_.size() - 1);
   TRIBUTARY_TRY(load_sealed_below(bases_.size() - 1));
-  if (epochs_lost_) TRIBUTARY_TRY(replay_epochs_below(bases_.size() - 1));
   log_->end_offset = last->next_offset;
   log_->active = std::move(last->segment);
   log_->set_jitter();

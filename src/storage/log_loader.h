@@ -2,6 +2,7 @@
 // indexes, epochs and producers. Used once, on any thread.
 #pragma once
 #include "log_impl.h"
+#include "loss_check.h"
 #include "segment_loader.h"
 
 namespace tributary::storage {
@@ -13,6 +14,7 @@ class LogLoader {
 
  private:
   Status read_directory();
+  Status load_segments();
   Status drop_empty_segments();
   Result<bool> is_overtaken(size_t i);  // true if the segment before it reaches past its start
   Status read_metadata();
@@ -39,6 +41,7 @@ class LogLoader {
   LogOptions options_;
   std::unique_ptr<Log::Impl> log_;
   std::vector<Offset> bases_;  // of the segments found
+  std::optional<LossCheck> check_;
   bool is_new_ = false;
   bool had_files_ = false;
   bool epochs_lost_ = false;

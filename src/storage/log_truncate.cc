@@ -32,7 +32,7 @@ Result<BatchBoundary> boundary_at(const ActiveSegment& segment, Offset offset) {
   }
 }
 
-Status copy_first(uint64_t size, const File& from, FileSystem& fs, const std::string& path) {
+Status copy_part(uint64_t begin, uint64_t size, const File& from, FileSystem& fs, const std::string& path) {
   constexpr size_t kPiece = 1 << 20;
   // An attempt that fills the disk would make the appends to other logs fail.
   if (const auto space = fs.space(parent_path(path)); space && space->usable_bytes < size)
@@ -43,7 +43,7 @@ Status copy_first(uint64_t size, const File& from, FileSystem& fs, const std::st
   std::vector<uint8_t> buffer(static_cast<size_t>(std::min<uint64_t>(size, kPiece)));
   for (uint64_t at = 0; at < size;) {
     const MutableBytes piece(buffer.data(), std::min<uint64_t>(buffer.size(), size - at));
-    TRIBUTARY_ASSIGN(const size_t got, from.read_at(at, piece, ReadMode::kBlocking));
+    TRIBUTARY_ASSIGN(const size_t got, from.read_at(begin + at, piece, ReadMode::kBlocking));
     if (got == 0) return fail(Errc::kCorruption, "the segment is shorter than it was");
     const ByteView read = piece.first(got);
     TRIBUTARY_TRY(copy->write_at(at, {&read, 1}));
@@ -69,14 +69,32 @@ Status Log::Impl::remove_file(const std::string& path) {
   return removed;
 }
 
-Status Log::Impl::remove_files(const std::vector<Offset>& bases) {
-  static constexpr std::array kSuffixes{kOffsetIndexSuffix, kTimeIndexSuffix, kTxnIndexSuffix, kLogSuffix};
+Status Log::Impl::remove_files(const std::vector<Offset>& bases, const std::string& keep_in) {
+  static constexpr std::array kIndexSuffixes{kOffsetIndexSuffix, kTimeIndexSuffix, kTxnIndexSuffix};
   // Remove the newest segment first, so that a crash leaves the beginning of the log.
   for (auto base = bases.rbegin(); base != bases.rend(); ++base) {
-    for (const std::string_view suffix : kSuffixes)
+    for (const std::string_view suffix : kIndexSuffixes)
       TRIBUTARY_TRY(remove_file(segment_path(*directory, *base, suffix)));
+    const std::string path = segment_path(*directory, *base, kLogSuffix);
+    TRIBUTARY_TRY(keep_in.empty() ? remove_file(path)
+                                  : fs.rename(path, segment_path(keep_in, *base, kLogSuffix)));
   }
+  if (!keep_in.empty()) TRIBUTARY_TRY(fs.sync_directory(keep_in));
   return fs.sync_directory(*directory);
+}
+
+Status Log::Impl::create_folder(const std::string& path) {
+  TRIBUTARY_TRY(fs.create_directories(path));
+  return fs.sync_directory(parent_path(path));
+}
+
+// Copies what a truncation removes from the segment that stays. Later segments are moved instead.
+Status Log::Impl::keep_tail(const ActiveSegment& kept, const BatchBoundary& end, const std::string& keep_in) {
+  TRIBUTARY_TRY(create_folder(keep_in));
+  if (end.position == kept.size) return {};
+  TRIBUTARY_TRY(copy_part(end.position, kept.size - end.position, *kept.log, fs,
+                          segment_path(keep_in, end.offset, kLogSuffix)));
+  return fs.sync_directory(keep_in);
 }
 
 Status Log::Impl::forget_snapshots_above(Offset offset) {
@@ -88,7 +106,7 @@ Status Log::Impl::forget_snapshots_above(Offset offset) {
   return {};
 }
 
-Status Log::Impl::truncate_to(Offset offset) {
+Status Log::Impl::truncate_to(Offset offset, const std::string& keep_in) {
   TRIBUTARY_TRY(check_open());
   cut_expected = false;
   TRIBUTARY_ASSERT(staged.empty(), "{} is truncated with staged batches", *directory);
@@ -97,7 +115,7 @@ Status Log::Impl::truncate_to(Offset offset) {
     return {};
   }
   const Offset first_base = sealed->empty() ? active->base : sealed->front()->base;
-  if (offset < first_base) return truncate_fully_and_start_at(offset);
+  if (offset < first_base) return truncate_fully_and_start_at(offset, keep_in);
   TRIBUTARY_TRY(repair_tail());
   LoadedSegment earlier;  // a sealed segment that becomes active again
   if (offset < active->base) {
@@ -106,26 +124,30 @@ Status Log::Impl::truncate_to(Offset offset) {
   const ActiveSegment& kept = earlier.segment ? *earlier.segment : *active;
   TRIBUTARY_ASSIGN(const BatchBoundary end, boundary_at(kept, offset));
   const bool copied = end.position < kept.size && end.offset < lent_below;
-  TRIBUTARY_TRY(prepare_cut(kept, end, copied));
+  Status prepared = keep_in.empty() ? Status{} : keep_tail(kept, end, keep_in);
+  if (prepared) prepared = prepare_cut(kept, end, copied);
+  if (!prepared && !keep_in.empty()) (void)fs.remove_all(keep_in);
+  TRIBUTARY_TRY(prepared);
   // From here on, an error leaves the log half cut.
   lower_recovery_point(end.offset);
   const std::vector<Offset> later = earlier.segment ? reopen(std::move(earlier)) : std::vector<Offset>{};
-  return cut_ended(cut_files(later, end, copied));
+  return cut_ended(cut_files(later, end, copied, keep_in));
 }
 
 // Does what may fail while the log is still whole.
 Status Log::Impl::prepare_cut(const ActiveSegment& kept, const BatchBoundary& end, bool copied) {
   const std::string copy = segment_path(*directory, kept.base, kCopySuffix);
-  Status done = copied ? copy_first(end.position, *kept.log, fs, copy) : Status{};
+  Status done = copied ? copy_part(0, end.position, *kept.log, fs, copy) : Status{};
   // Remove snapshots before the batches that they describe. Recovery can do without snapshots.
   if (done) done = forget_snapshots_above(end.offset);
   if (!done && copied) (void)remove_file(copy);
   return done;
 }
 
-Status Log::Impl::cut_files(const std::vector<Offset>& later, const BatchBoundary& end, bool copied) {
+Status Log::Impl::cut_files(const std::vector<Offset>& later, const BatchBoundary& end, bool copied,
+                            const std::string& keep_in) {
   tail_settled = false;
-  if (!later.empty()) TRIBUTARY_TRY(remove_files(later));
+  if (!later.empty()) TRIBUTARY_TRY(remove_files(later, keep_in));
   TRIBUTARY_TRY(cut_active(end, copied));
   epochs.truncate_from_end(end_offset);
   (void)save_epochs();  // if the disk is full, the next append saves them, and recovery truncates them
@@ -186,13 +208,16 @@ Status Log::Impl::continue_in_copy() {
 
 Status Log::Impl::cut_ended(const Status& outcome) {
   start_offset = std::min(start_offset, end_offset);
-  return outcome ? outcome : give_up("a cut", outcome.error());
+  if (!outcome) return give_up("a cut", outcome.error());
+  forget_gap_from(start_offset == end_offset ? 0 : end_offset);
+  return {};
 }
 
-Status Log::Impl::truncate_fully_and_start_at(Offset offset) {
+Status Log::Impl::truncate_fully_and_start_at(Offset offset, const std::string& keep_in) {
   TRIBUTARY_TRY(check_open());
   cut_expected = false;
   TRIBUTARY_ASSERT(staged.empty(), "{} is truncated with staged batches", *directory);
+  if (!keep_in.empty()) TRIBUTARY_TRY(create_folder(keep_in));
   TRIBUTARY_TRY(forget_snapshots_above(-1));
   if (offset == end_offset) {
     const size_t going = unsynced.size();  // below, only files that the snapshot adds are synced
@@ -204,7 +229,7 @@ Status Log::Impl::truncate_fully_and_start_at(Offset offset) {
   }
   TRIBUTARY_TRY(
       remove_file(join_path(*directory, kEpochsFile)));  // or the old epochs could return after a crash
-  return cut_ended(start_anew_at(offset));
+  return cut_ended(start_anew_at(offset, keep_in));
 }
 
 Status Log::Impl::take_producers(ByteView snapshot) {
@@ -217,12 +242,12 @@ Status Log::Impl::take_producers(ByteView snapshot) {
   return write_snapshot(start_offset);
 }
 
-Status Log::Impl::start_anew_at(Offset offset) {
+Status Log::Impl::start_anew_at(Offset offset, const std::string& keep_in) {
   std::vector<Offset> bases;
   for (const auto& segment : *sealed) bases.push_back(segment->base);
   bases.push_back(active->base);
   tail_settled = false;
-  TRIBUTARY_TRY(remove_files(bases));
+  TRIBUTARY_TRY(remove_files(bases, keep_in));
   epochs.clear();
   TRIBUTARY_ASSIGN(auto file, create_segment_files(offset));
   lower_recovery_point(offset);

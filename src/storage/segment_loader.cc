@@ -163,4 +163,21 @@ Result<std::shared_ptr<Segment>> load_sealed(const SegmentPlaceInfo& place, Offs
   return segment;
 }
 
+Result<Offset> end_of_sealed(const Segment& segment) {
+  TRIBUTARY_ASSIGN(const auto log, segment.open(SegmentPart::kLog, ReadMode::kBlocking));
+  OffsetEntry last{segment.base, 0};
+  if (const auto index = segment.open(SegmentPart::kOffsetIndex, ReadMode::kBlocking))
+    last = last_offset_entry(**index, segment.base).value_or(last);
+  segment.release_files();
+  BatchScanner tail(*log, last.position, segment.size, BatchScanner::Depth::kHeaders, ReadMode::kBlocking,
+                    BatchScanner::kSmallChunk);
+  Offset end = last.offset;
+  while (true) {
+    const auto item = tail.next();
+    if (!item && item.error().code != Errc::kCorruption) return tl::unexpected<Error>(item.error());
+    if (!item || !*item) return end;
+    end = (*item)->header.last_offset + 1;
+  }
+}
+
 }  // namespace tributary::storage

@@ -40,6 +40,9 @@ Result<LoadedSegment> scan_segment(const SegmentPlaceInfo& place, Offset base, T
 // if its indexes are unusable.
 Result<std::shared_ptr<Segment>> load_sealed(const SegmentPlaceInfo& place, Offset base);
 
+// Returns the offset after the last complete batch. Reads the batch headers after the last index entry.
+Result<Offset> end_of_sealed(const Segment& segment);
+
 // Finds the largest timestamp and its batch, reading from the last time index entry on.
 Status find_max_timestamp(ActiveSegment& segment);
 

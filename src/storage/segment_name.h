@@ -30,7 +30,7 @@ std::string segment_path(std::string_view directory, Offset base, std::string_vi
 
 // Returns TOPIC-N.UNIQUE followed by `what`. The topic's name is shortened if that is too long for a file
 // name.
-std::string renamed_directory(const TopicPartition& name, const Uuid& unique, std::string_view what);
+std::string renamed_directory(const TopicPartition& name, std::string_view unique, std::string_view what);
 // Renames a partition's directory, whatever its name, to TOPIC-N.UNIQUE-stray beside it, which nothing opens
 // and no start removes. Returns the new path.
 Result<std::string> set_aside(FileSystem& fs, const std::string& directory, const TopicPartition& name,

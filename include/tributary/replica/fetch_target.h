@@ -26,6 +26,7 @@ struct FetchAction {
   Kind kind = Kind::kFetch;
   Offset offset = -1;
   std::string why;
+  bool refetches = false;  // the other log has the records that kTruncate or kStartAt removes
 };
 
 struct FetchPosition {

@@ -26,6 +26,8 @@ class FollowerState final : public FetchTarget {
 
  private:
   FetchAction sync_action() const;
+  const storage::LogLoss* gap() const;  // null if the log has none
+  FetchAction close_gap(const storage::LogLoss& gap, Offset leader_start, Offset leader_end);
   FetchAction refused(wire::ErrorCode code) const;
   FetchAction diverged(const wire::FetchResponse::EpochEndOffset& leader) const;
   FetchAction take(const wire::FetchResponse::PartitionData& answer);

@@ -25,6 +25,7 @@
 #include "tributary/base/uuid.h"
 #include "tributary/storage/file_system.h"
 #include "tributary/storage/log_config.h"
+#include "tributary/storage/log_loss.h"
 #include "tributary/storage/segment_check.h"
 #include "tributary/wire/error_code.h"
 #include "tributary/wire/record_batch.h"
@@ -238,6 +239,8 @@ struct LogOptions {
   // Everything below this offset was synced, so recovery reads only from here. 0 checks the whole log.
   Offset recovery_point = 0;
   Offset log_start_offset = 0;  // from the checkpoint
+  // From the checkpoint. If it is set, open() checks whether records are missing: see Log::loss().
+  std::optional<Offset> high_watermark;
   // From the cleaner's checkpoint. Null: nothing was ever cleaned. INT64_MAX: nobody knows what was.
   std::optional<Offset> first_dirty_offset;
   bool clean_shutdown = false;  // the clean-shutdown marker existed, so indexes and tail are trusted
@@ -276,6 +279,10 @@ class Log {
   size_t segment_count() const;
   TimestampMs max_timestamp_so_far() const;
 
+  // Returns the records that the log has lost, if any. The finding lasts across restarts until it is reset.
+  const std::optional<LogLoss>& loss() const;
+  void set_loss(const std::optional<LogLoss>& loss);
+
   // A new leader calls this before its first append. It records (epoch, end_offset) in the epoch cache.
   Status begin_epoch(LeaderEpoch epoch);
 
@@ -307,11 +314,12 @@ class Log {
   // below it. The truncation is durable on return. If it fails halfway (kIo), the log refuses further reads
   // and writes (see sync_failed) and reports its directory as failed. Call announce_truncation() and write
   // the checkpoint first: a checkpointed recovery point above `offset` would make recovery skip records that
-  // are appended afterwards.
-  Status truncate_to(Offset offset);
+  // are appended afterwards. With `keep_in`, the removed records become segments in that new folder, which
+  // must be on the log's disk.
+  Status truncate_to(Offset offset, const std::string& keep_in = {});
   // Removes all records, so that the log starts at `offset`. Producers are still known afterwards if `offset`
   // is the current log end.
-  Status truncate_fully_and_start_at(Offset offset);
+  Status truncate_fully_and_start_at(Offset offset, const std::string& keep_in = {});
   // From now on nothing above `offset` counts as synced, and no sync begins, until one of the two functions
   // above or call_off_cut() is called.
   void announce_truncation(Offset offset);

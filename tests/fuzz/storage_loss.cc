@@ -1,0 +1,16 @@
+// Any text as the file of a log's loss, and as the name of a folder: it is refused, or read consistently.
+#include "tributary/base/assert.h"
+#include "tributary/storage/log_loss.h"
+#include "tributary/storage/truncated_records.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  using namespace tributary;
+  const std::string_view text = as_text(ByteView(data, size));
+  if (const auto loss = storage::decode_loss(text)) {
+    TRIBUTARY_ASSERT(storage::decode_loss(storage::encode_loss(*loss)) == loss);
+    TRIBUTARY_ASSERT(!storage::describe(*loss).empty());
+  }
+  if (const auto folder = storage::parse_truncated_folder(text))
+    TRIBUTARY_ASSERT(text.starts_with(folder->partition.topic) && folder->created_ms >= 0);
+  return 0;
+}

@@ -1,0 +1,158 @@
+// Logs whose files were deleted or cut while the broker was down, and records that a truncation keeps.
+#include "log_support.h"
+#include "storage/segment_name.h"
+#include "tributary/storage/memory_file_system.h"
+#include "tributary/storage/truncated_records.h"
+
+namespace tributary::storage::test {
+namespace {
+
+using Kind = LogLoss::Kind;
+
+// Four segments with ten records each, closed cleanly.
+class LogLossTest : public ::testing::Test {
+ protected:
+  LogLossTest() {
+    EXPECT_TRUE(fs_.create_directories("/logs"));
+    options_.config.segment_bytes = static_cast<int64_t>(2 * make_batch({.records = 5}).size());
+    log_ = open_log(options_);
+    for (int i = 0; i < 8; ++i) EXPECT_TRUE(append(*log_, make_batch({.records = 5})));
+    EXPECT_EQ(log_->segment_count(), 4u);
+    EXPECT_TRUE(log_->close());
+    options_.recovery_point = 40;
+    options_.high_watermark = 35;
+    options_.clean_shutdown = true;
+  }
+  std::optional<LogLoss> reopen() {
+    log_.reset();
+    log_ = open_log(options_);
+    return log_->loss();
+  }
+  void remove(Offset base, std::initializer_list<std::string_view> suffixes = {kLogSuffix}) {
+    for (const std::string_view suffix : suffixes)
+      ASSERT_TRUE(fs_.remove(segment_path(options_.directory, base, suffix)));
+  }
+  std::vector<Offset> kept_in(const std::string& folder) {
+    std::vector<Offset> bases;
+    for (const DirectoryEntry& entry : fs_.list(folder).value()) {
+      const auto some = base_offsets(as_bytes(read_file(fs_, join_path(folder, entry.name)).value()));
+      bases.insert(bases.end(), some.begin(), some.end());
+    }
+    std::ranges::sort(bases);
+    return bases;
+  }
+
+  MemoryFileSystem fs_;
+  LogOptions options_ = options_for(fs_);
+  std::unique_ptr<Log> log_;
+};
+
+TEST_F(LogLossTest, WholeLog_HasNone) {
+  EXPECT_EQ(reopen(), std::nullopt);
+  options_.clean_shutdown = false;
+  EXPECT_EQ(reopen(), std::nullopt);
+}
+
+TEST_F(LogLossTest, LastSegmentDeleted_EndsTooEarly) {
+  remove(30);
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kEnd, 30, 40, 35}));
+}
+
+TEST_F(LogLossTest, FirstSegmentDeleted_IsAGap) {
+  remove(0, {kLogSuffix, kOffsetIndexSuffix, kTimeIndexSuffix});
+  options_.clean_shutdown = false;
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 0, 10, 35}));
+}
+
+TEST_F(LogLossTest, MiddleSegmentDeleted_IsAGap) {
+  remove(20, {kLogSuffix, kOffsetIndexSuffix, kTimeIndexSuffix});
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 20, 30, 35}));
+}
+
+TEST_F(LogLossTest, MiddleSegmentOfACompactedLog_IsMissedByItsIndexes) {
+  options_.config.compact_policy = true;
+  remove(10);
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 10, 20, 35}));
+}
+
+TEST_F(LogLossTest, AllSegmentsDeleted_IsAGapUpToTheEnd) {
+  for (const Offset base : {0, 10, 20, 30}) remove(base);
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 0, 40, 35}));
+}
+
+TEST_F(LogLossTest, RetentionJustBeforeACrash_IsNoLoss) {
+  options_.config.retention_bytes = 2 * options_.config.segment_bytes;
+  reopen();
+  ASSERT_FALSE(log_->apply_retention(kNow, 40).value().empty());
+  options_.clean_shutdown = false;
+  EXPECT_EQ(reopen(), std::nullopt);
+  EXPECT_EQ(log_->start_offset(), 20);
+}
+
+TEST_F(LogLossTest, DeletedEpochs_AreReadFromTheBatches) {
+  ASSERT_TRUE(fs_.remove(join_path(options_.directory, kEpochsFile)));
+  EXPECT_EQ(reopen(), std::nullopt);
+  EXPECT_EQ(log_->latest_epoch(), LeaderEpoch{0});
+  EXPECT_EQ(log_->epoch_for_offset(0), LeaderEpoch{0});
+}
+
+TEST_F(LogLossTest, Finding_OutlivesTheNextCheckpoint) {
+  remove(30);
+  const auto found = reopen();
+  options_.recovery_point = 30;
+  options_.high_watermark = 30;
+  EXPECT_EQ(reopen(), found);
+  log_->set_loss(std::nullopt);
+  EXPECT_EQ(reopen(), std::nullopt);
+}
+
+TEST_F(LogLossTest, TruncationAtTheGap_LeavesAShortLog) {
+  remove(20);
+  reopen();
+  ASSERT_TRUE(log_->truncate_to(35));
+  EXPECT_TRUE(log_->loss()->is_gap());
+  ASSERT_TRUE(log_->truncate_to(20));
+  EXPECT_EQ(log_->loss()->kind, Kind::kEnd);
+}
+
+TEST_F(LogLossTest, TruncationWithAFolder_KeepsWhatItRemoves) {
+  reopen();
+  const std::string folder = truncated_folder_of(*log_, 1234);
+  EXPECT_EQ(folder, "/logs/t-0.truncated-1234-stray");
+  ASSERT_TRUE(log_->truncate_to(15, folder));
+  EXPECT_EQ(log_->end_offset(), 15);
+  EXPECT_EQ(kept_in(folder), (std::vector<Offset>{15, 20, 25, 30, 35}));
+  ASSERT_TRUE(log_->truncate_fully_and_start_at(0, "/logs/all"));
+  EXPECT_EQ(kept_in("/logs/all"), (std::vector<Offset>{0, 5, 10}));
+}
+
+TEST_F(LogLossTest, NoSpaceForTheFolder_LeavesTheLogWhole) {
+  reopen();
+  fs_.limit_space(fs_.used_space());
+  EXPECT_FALSE(log_->truncate_to(15, "/logs/kept"));
+  EXPECT_EQ(log_->end_offset(), 40);
+  EXPECT_FALSE(fs_.exists("/logs/kept"));
+}
+
+// What is written reads back, and a text with one byte changed is refused or read as what it says.
+TEST(LogLossText, AnyText_IsRefusedOrConsistent) {
+  for (uint64_t seed = 1; seed <= 2000; ++seed) {
+    Random random(seed);
+    const auto any = [&] { return static_cast<Offset>(random.next() >> (1 + random.below(63))); };
+    const LogLoss loss{static_cast<Kind>(1 + random.below(3)), any(), any(), any()};
+    std::string text = encode_loss(loss);
+    ASSERT_EQ(decode_loss(text), loss);
+    text[random.below(text.size())] = static_cast<char>(random.below(128));
+    if (const auto other = decode_loss(text)) ASSERT_EQ(decode_loss(encode_loss(*other)), other);
+
+    const TruncatedFolder folder{{"a.b-c", static_cast<int32_t>(random.below(1000))}, any()};
+    std::string name =
+        fmt::format("a.b-c-{}.truncated-{}-stray", folder.partition.partition, folder.created_ms);
+    ASSERT_EQ(parse_truncated_folder(name), folder);
+    name.resize(random.below(name.size()));
+    ASSERT_EQ(parse_truncated_folder(name), std::nullopt);
+  }
+}
+
+}  // namespace
+}  // namespace tributary::storage::test
