@@ -192,6 +192,14 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} has {{ $value }} warnings of the kind {{ $labels.kind }}"
           description: "Clients are served. tributary cluster health and the node's log name the cause and the next step"
+      - alert: CommittedRecordsTruncated
+        expr: (tributary_health_problems{kind="truncated_records"} or 0 * tributary_node_info) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} has truncated {{ $value }} logs, because their leader lacks records"
+          description: >-
+            The node keeps the records for log.truncated.retention.ms. tributary cluster health names the folders; send the records
+            again with tributary topic resend
       - alert: BrokersOffline
         expr: >-
           max by (region, cluster) (kafka_controller_kafkacontroller_fencedbrokercount

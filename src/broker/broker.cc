@@ -580,10 +580,8 @@ Status Broker::start() {
   // Before its logs are open this broker may already be given new ones.
   net::post(impl.context.control, [&impl, image] { impl.context.directory_cordons->reconfigure(*image); });
   TRIBUTARY_TRY(impl.context.partitions->load(image));
-  if (!impl.was_clean()) {
-    impl.log_recovery();
-    impl.checkpoint_now();
-  }
+  if (!impl.was_clean()) impl.log_recovery();
+  if (!impl.was_clean() || impl.context.partitions->incomplete_logs().any()) impl.checkpoint_now();
   TRIBUTARY_TRY(impl.context.cleaner->start());
   impl.context.scrubber->start(impl.context.values->get_long(kScrubRate));
   impl.archive_services.start();
@@ -591,6 +589,8 @@ Status Broker::start() {
   impl.context.log_dir_failures->start();
   impl.context.full_disks->start();
   net::post(impl.context.control, [&impl] { impl.schedule_upkeep(); });
+  // An answer at this address tells the controller that the registered process lives.
+  if (impl.membership) TRIBUTARY_TRY(impl.membership->wait_until_registered());
   TRIBUTARY_TRY(impl.start_acceptors(false));
   if (impl.membership) TRIBUTARY_TRY(impl.membership->wait_until_running());
   impl.log_listeners();

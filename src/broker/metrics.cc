@@ -443,6 +443,8 @@ void show_cluster(MetricSink& sink, const BrokerContext& context, const control:
         static_cast<double>(count_unserved(image, context.node_id)));
   gauge("kafka_server_replicamanager_partitioncount", "Partitions with a replica on this broker.",
         static_cast<double>(open_partitions));
+  gauge("tributary_incomplete_logs_at_start", "Logs that lacked records when this broker started.",
+        static_cast<double>(context.partitions->incomplete_logs().count()));
   gauge("kafka_log_logmanager_offlinelogdirectorycount",
         "Log directories that are offline because of a disk error.",
         static_cast<double>(context.log_dir_failures->count()));

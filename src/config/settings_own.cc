@@ -38,6 +38,10 @@ constexpr Setting kRows[] = {
     {.name = "log.scrub.max.bytes.per.second", .type = kLong, .unit = kBytesPerSecond,
      .default_value = "4194304", .allowed = "[0,]", .reloadable = true, .own = true, .listed = false,
      .doc = "Rate at which closed segments are read again to check their checksums. 0: never."},
+    {.name = "log.truncated.retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "604800000",
+     .allowed = "[-1,]", .reloadable = true, .own = true, .listed = false,
+     .doc = "How long a replica keeps committed records that it had to truncate, in a folder beside the log. "
+            "-1: until you delete the folder; 0: it keeps none."},
     {.name = "logging.format", .type = kString, .default_value = "text", .allowed = "text|json", .own = true,
      .listed = false,
      .doc = "Format of the log on standard output."},

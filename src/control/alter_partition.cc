@@ -2,6 +2,7 @@
 
 #include "broker_changes.h"
 #include "partition_changes.h"
+#include "replica_logs.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -118,7 +119,9 @@ AlterPartitionResponse::PartitionData alter(const OperationContext& context, Par
 class DirectoryAssigner {
  public:
   DirectoryAssigner(const OperationContext& context, NodeId broker)
-      : broker_(context.image.find_broker(broker)), moved_(context), emptied_(context, {.emptied = broker}) {}
+      : broker_(context.image.find_broker(broker)),
+        moved_(context),
+        emptied_(context, {.emptied = broker, .reports_loss = reports_logs(context.image, broker)}) {}
 
   ErrorCode assign(const TopicPtr& topic, int32_t index, const Uuid& directory);
   RecordList take_records() {
@@ -143,8 +146,8 @@ ErrorCode DirectoryAssigner::assign(const TopicPtr& topic, int32_t index, const 
   const bool is_empty = !is_online(wanted.directories[replica], broker_->log_directories);
   wanted.directories[replica] = directory;
   if (is_empty) {
-    for (auto* nodes : {&wanted.isr, &wanted.eligible_leader_replicas, &wanted.last_known_elr})
-      std::erase(*nodes, broker);
+    std::erase(wanted.isr, broker);
+    std::erase(wanted.eligible_leader_replicas, broker);
   }
   (is_empty ? emptied_ : moved_).apply(*topic, static_cast<size_t>(index), std::move(wanted));
   return ErrorCode::kNone;

@@ -26,27 +26,30 @@ Change change_of(const BrokerImage& broker) {
   return change;
 }
 
-// Takes the broker out of the ISR of each partition for which `affects(partition)` is true.
+// Takes the brokers out of the ISR of each partition for which `affects(partition)` is true.
 template <typename Affects>
-RecordList leave_isrs(const OperationContext& context, NodeId broker, Affects affects) {
-  PartitionChanges changes(context, {.leaving = broker});
+RecordList leave_isrs(const OperationContext& context, const std::vector<NodeId>& brokers, Affects affects) {
+  PartitionChanges changes(context, {.leaving = brokers});
+  const auto leaves = [&](NodeId node) { return contains(brokers, node); };
   for_each_partition(context.image, [&](const TopicImage& topic, size_t i, const PartitionImage& partition) {
-    if (!contains(partition.isr, broker) || !affects(partition)) return;
+    if (std::ranges::none_of(partition.isr, leaves) || !affects(partition)) return;
     PartitionImage wanted = partition;
-    std::erase(wanted.isr, broker);
+    std::erase_if(wanted.isr, leaves);
     changes.apply(topic, i, std::move(wanted));
   });
   return changes.take_records();
 }
 
-RecordList leave_all_isrs(const OperationContext& context, NodeId broker) {
-  return leave_isrs(context, broker, [](const PartitionImage&) { return true; });
+RecordList leave_all_isrs(const OperationContext& context, const std::vector<NodeId>& brokers) {
+  return leave_isrs(context, brokers, [](const PartitionImage&) { return true; });
 }
 
-RecordList forget_replicas(const OperationContext& context, NodeId broker, ProcessEnd end) {
+RecordList forget_replicas(const OperationContext& context, NodeId broker, ProcessEnd end,
+                           bool reports_logs) {
   const bool emptied = end == ProcessEnd::kEmptyDisk;
-  PartitionChanges changes(context,
-                           {.crashed = emptied ? kNoNode : broker, .emptied = emptied ? broker : kNoNode});
+  PartitionChanges changes(context, {.crashed = emptied ? kNoNode : broker,
+                                     .emptied = emptied ? broker : kNoNode,
+                                     .reports_loss = reports_logs});
   for_each_partition(context.image, [&](const TopicImage& topic, size_t i, const PartitionImage& partition) {
     if (!contains(partition.isr, broker) && !contains(partition.eligible_leader_replicas, broker) &&
         !(emptied && contains(partition.last_known_elr, broker)))
@@ -54,7 +57,6 @@ RecordList forget_replicas(const OperationContext& context, NodeId broker, Proce
     PartitionImage wanted = partition;
     std::erase(wanted.isr, broker);
     std::erase(wanted.eligible_leader_replicas, broker);
-    if (emptied) std::erase(wanted.last_known_elr, broker);
     changes.apply(topic, i, std::move(wanted));
   });
   return changes.take_records();
@@ -62,11 +64,13 @@ RecordList forget_replicas(const OperationContext& context, NodeId broker, Proce
 
 }  // namespace
 
-RecordList fence_broker(const OperationContext& context, const BrokerImage& broker) {
-  RecordList records = leave_all_isrs(context, broker.id);
-  Change change = change_of(broker);
-  change.fenced = kFence;
-  records.add(change, kFencingVersion);
+RecordList fence_brokers(const OperationContext& context, const std::vector<NodeId>& brokers) {
+  RecordList records = leave_all_isrs(context, brokers);
+  for (const NodeId id : brokers) {
+    Change change = change_of(*context.image.find_broker(id));
+    change.fenced = kFence;
+    records.add(change, kFencingVersion);
+  }
   return records;
 }
 
@@ -88,12 +92,13 @@ RecordList begin_controlled_shutdown(const OperationContext& context, const Brok
   Change change = change_of(broker);
   change.in_controlled_shutdown = kEnterShutdown;
   records.add(change, kShutdownVersion);
-  records.append(leave_all_isrs(context, broker.id));
+  records.append(leave_all_isrs(context, {broker.id}));
   return records;
 }
 
-RecordList end_process(const OperationContext& context, NodeId broker, ProcessEnd end) {
-  return end == ProcessEnd::kClean ? leave_all_isrs(context, broker) : forget_replicas(context, broker, end);
+RecordList end_process(const OperationContext& context, NodeId broker, ProcessEnd end, bool reports_logs) {
+  return end == ProcessEnd::kClean ? leave_all_isrs(context, {broker})
+                                   : forget_replicas(context, broker, end, reports_logs);
 }
 
 RecordList lose_directories(const OperationContext& context, const BrokerImage& broker,
@@ -103,7 +108,7 @@ RecordList lose_directories(const OperationContext& context, const BrokerImage& 
   };
   std::vector<Uuid> working = broker.log_directories;
   if (std::erase_if(working, is_lost) == 0 || working.empty()) return {};
-  RecordList records = leave_isrs(context, broker.id, [&](const PartitionImage& partition) {
+  RecordList records = leave_isrs(context, {broker.id}, [&](const PartitionImage& partition) {
     const auto replica = std::ranges::find(partition.replicas, broker.id) - partition.replicas.begin();
     const auto place = static_cast<size_t>(replica);
     return place < partition.directories.size() && is_lost(partition.directories[place]);
@@ -158,7 +163,7 @@ void forget_settings(const Image& image, const std::string& broker, RecordList& 
 }  // namespace
 
 RecordList unregister_broker(const OperationContext& context, const BrokerImage& broker) {
-  RecordList records = forget_replicas(context, broker.id, ProcessEnd::kEmptyDisk);
+  RecordList records = forget_replicas(context, broker.id, ProcessEnd::kEmptyDisk, false);
   wire::metadata::UnregisterBrokerRecord record;
   record.broker_id = raw(broker.id);
   record.broker_epoch = broker.epoch;

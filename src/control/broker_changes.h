@@ -6,8 +6,9 @@
 
 namespace tributary::control {
 
-// Takes the broker out of all ISRs, then fences it.
-RecordList fence_broker(const OperationContext& context, const BrokerImage& broker);
+// Takes the brokers out of all ISRs in one step, so that none of them is given a partition of another. Then
+// fences them.
+RecordList fence_brokers(const OperationContext& context, const std::vector<NodeId>& brokers);
 // Unfences the broker. It becomes the leader of partitions that have waited for it.
 RecordList unfence_broker(const OperationContext& context, const BrokerImage& broker);
 // Takes the broker out of all ISRs, so that others lead its partitions and it can stop.
@@ -18,7 +19,8 @@ enum class ProcessEnd {
   kCrash,      // may lack records, so it is not eligible to lead
   kEmptyDisk,  // lacks all records
 };
-RecordList end_process(const OperationContext& context, NodeId broker, ProcessEnd end);
+// `reports_logs`: the next process will tell what its logs have.
+RecordList end_process(const OperationContext& context, NodeId broker, ProcessEnd end, bool reports_logs);
 // `offline` are the directories that have failed. Returns no records if the image lacks them already.
 RecordList lose_directories(const OperationContext& context, const BrokerImage& broker,
                             std::span<const Uuid> offline);

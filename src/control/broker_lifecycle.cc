@@ -76,6 +76,8 @@ wire::BrokerHeartbeatRequest BrokerLifecycle::heartbeat() {
   request.unknown_tags.add(wire::kOwnTag, as_bytes(told_bytes_));
   told_inodes_ = std::to_string(inodes_);
   request.unknown_tags.add(wire::kInodesTag, as_bytes(told_inodes_));
+  told_log_ends_ = owes_log_ends_ ? log_ends_ : std::vector<uint8_t>();
+  if (owes_log_ends_) request.unknown_tags.add(wire::kLogEndsTag, told_log_ends_);
   told_full_ = full_;
   if (!told_full_.empty()) request.unknown_tags.add(wire::kFullDirectoriesTag, told_full_);
   return request;
@@ -168,6 +170,10 @@ Status BrokerLifecycle::on_answer(const wire::BrokerHeartbeatResponse& response,
 
 void BrokerLifecycle::take_heartbeat(const wire::BrokerHeartbeatResponse& response, int64_t now_ms) {
   fenced_ = response.is_fenced;
+  // Controllers that do not compare logs send no number.
+  const auto known = wire::find_own_tag(response.unknown_tags, wire::kLogEndsTag);
+  owes_log_ends_ = known && log_ends_number_ > 0 && as_text(*known) != std::to_string(log_ends_number_);
+  changed_ |= owes_log_ends_ && told_log_ends_.empty();
   next_at_ =
       now_ms + (state_ == BrokerLife::kShuttingDown ? kShutdownBeatMs : options_.heartbeat_interval_ms);
   if (changed_) next_at_ = now_ms;
@@ -247,6 +253,12 @@ void BrokerLifecycle::set_cordoned_directories(std::vector<Uuid> ids, int64_t no
 void BrokerLifecycle::set_full_directories(const std::vector<Uuid>& ids, int64_t now_ms) {
   full_.clear();
   for (const Uuid& id : ids) full_.insert(full_.end(), id.bytes.begin(), id.bytes.end());
+  hurry(now_ms);
+}
+
+void BrokerLifecycle::set_log_ends(std::vector<LogEnd> logs, int64_t now_ms) {
+  log_ends_ = encode_tag(wire::recovery::LogEnds{++log_ends_number_, std::move(logs), {}});
+  owes_log_ends_ = true;
   hurry(now_ms);
 }
 

@@ -29,6 +29,8 @@ constexpr int64_t kShutdownPatienceMs = 3000;
 constexpr int64_t kSuspectAfterMs = 500;
 // Heartbeats share a thread with the metadata log, so they wait when its disk is slow.
 constexpr int64_t kBusySessionMs = 2000;
+// Brokers find a new controller only after their requests to the old one have timed out.
+constexpr int64_t kSearchSessionMs = 8000;
 constexpr int64_t kSuspectAgainMs = 300;
 constexpr int64_t kLookAgainMs = 100;
 constexpr int64_t kLateMs = 50;
@@ -73,6 +75,12 @@ ProcessEnd end_of_last_process(const BrokerImage& known, const BrokerRegistratio
   return request.previous_broker_epoch == known.epoch ? ProcessEnd::kClean : ProcessEnd::kCrash;
 }
 
+bool will_report_logs(const BrokerRegistrationRequest& request) {
+  const auto own =
+      std::ranges::find(request.features, kTributaryFeature, &BrokerRegistrationRequest::Feature::name);
+  return own != request.features.end() && own->max_supported_version >= kReportsLogEnds;
+}
+
 std::vector<EndpointImage> endpoints_of(const BrokerRegistrationRequest& request) {
   std::vector<EndpointImage> endpoints;
   endpoints.reserve(request.listeners.size());
@@ -111,6 +119,7 @@ void BrokerSessions::begin(const Image& image, int64_t now_ms) {
     session.heard_ms = now_ms;
     if (broker->fenced) session.fenced_at = image.offset();
     if (beats_often(*broker)) session.suspect_ms = now_ms;
+    logs_.note_running(id);
   }
 }
 
@@ -123,7 +132,8 @@ bool BrokerSessions::beats_often(const BrokerImage& broker) const {
 
 int64_t BrokerSessions::timeout_of(const BrokerImage& broker, const Session& session) const {
   if (!beats_often(broker)) return times_.session_ms;
-  return session.is_busy ? std::max(times_.silence_ms, kBusySessionMs) : times_.silence_ms;
+  if (!session.is_busy) return times_.silence_ms;
+  return std::max(times_.silence_ms, session.has_beaten ? kBusySessionMs : kSearchSessionMs);
 }
 
 int64_t BrokerSessions::end_of(const BrokerImage& broker) const {
@@ -144,9 +154,10 @@ bool BrokerSessions::is_quiet(const Image& image, int64_t now_ms) {
   const int64_t late_ms = now_ms - std::max(quiet_until_ms_, looked_ms_);
   if (quiet_until_ms_ > 0 && late_ms > kLateMs) prolong(late_ms);
   looked_ms_ = now_ms;
-  quiet_until_ms_ = INT64_MAX;
+  quiet_until_ms_ = doubts_until_ms_.value_or(INT64_MAX);
   for (const auto& [id, broker] : image.brokers()) {
-    if (broker->fenced) continue;
+    const bool waits_to_be_fenced = doubts_until_ms_ && !is_alive(*broker, now_ms);
+    if (broker->fenced || waits_to_be_fenced) continue;
     quiet_until_ms_ = std::min(quiet_until_ms_, end_of(*broker));
     const auto session = sessions_.find(id);
     if (session != sessions_.end()) quiet_until_ms_ = std::min(quiet_until_ms_, session->second.suspect_ms);
@@ -154,12 +165,33 @@ bool BrokerSessions::is_quiet(const Image& image, int64_t now_ms) {
   return now_ms < quiet_until_ms_;
 }
 
-std::shared_ptr<const BrokerImage> BrokerSessions::find_expired(const Image& image, int64_t now_ms) {
-  if (is_quiet(image, now_ms)) return nullptr;
+// The wait has a limit, because a broker of Apache Kafka has a long session.
+std::vector<NodeId> BrokerSessions::find_lost(const Image& image, int64_t now_ms) {
+  if (is_quiet(image, now_ms) && !doubts_until_ms_) return {};
+  std::vector<NodeId> lost;
   for (const auto& [id, broker] : image.brokers()) {
-    if (!broker->fenced && end_of(*broker) <= now_ms) return broker;
+    if (!broker->fenced && !is_alive(*broker, now_ms)) lost.push_back(id);
   }
-  return nullptr;
+  if (!lost.empty() && !doubts_until_ms_) doubt_all(now_ms);
+  const bool has_doubts = !lost.empty() && std::ranges::any_of(image.brokers(), [&](const auto& entry) {
+    return !entry.second->fenced && is_alive(*entry.second, now_ms) && sessions_.at(entry.first).is_doubted;
+  });
+  if (has_doubts && now_ms < *doubts_until_ms_) return {};
+  if (std::exchange(doubts_until_ms_, std::nullopt)) quiet_until_ms_ = 0;
+  return lost;
+}
+
+void BrokerSessions::doubt_all(int64_t now_ms) {
+  doubts_until_ms_ = now_ms + times_.silence_ms;
+  quiet_until_ms_ = 0;
+  for (auto& [id, session] : sessions_) {
+    session.is_doubted = true;
+    session.suspect_ms = now_ms;
+  }
+}
+
+void BrokerSessions::end_doubt(Session& session) {
+  if (std::exchange(session.is_doubted, false) && doubts_until_ms_) quiet_until_ms_ = 0;
 }
 
 std::vector<std::shared_ptr<const BrokerImage>> BrokerSessions::take_suspects(const Image& image,
@@ -188,8 +220,24 @@ bool BrokerSessions::has_just_beaten(NodeId broker, int64_t now_ms) const {
          now_ms - session->second.heard_ms < kJustMs;
 }
 
+void BrokerSessions::note_fenced(NodeId broker, Offset last) {
+  sessions_[broker].fenced_at = last;
+  logs_.forget(broker);
+}
+
+const ReplicaLogs& BrokerSessions::logs(const Image& image, int64_t now_ms) {
+  for (const auto& [id, session] : sessions_) {
+    const auto broker = image.find_broker(id);
+    if (!broker || !is_alive(*broker, now_ms)) logs_.forget(id);
+  }
+  return logs_;
+}
+
 void BrokerSessions::note_busy(NodeId broker) {
-  if (const auto session = sessions_.find(broker); session != sessions_.end()) session->second.is_busy = true;
+  const auto session = sessions_.find(broker);
+  if (session == sessions_.end()) return;
+  session->second.is_busy = true;
+  end_doubt(session->second);
 }
 
 // ---- registration
@@ -215,6 +263,13 @@ ErrorCode BrokerSessions::check(const Image& image, const BrokerRegistrationRequ
   return supports_levels(image, request) ? ErrorCode::kNone : ErrorCode::kUnsupportedVersion;
 }
 
+bool BrokerSessions::succeeds_unfenced(const Image& image, const BrokerRegistrationRequest& request,
+                                       std::string_view cluster_id, int64_t now_ms) const {
+  const auto known = image.find_broker(NodeId{request.broker_id});
+  return known && !known->fenced && known->incarnation != request.incarnation_id &&
+         check(image, request, cluster_id, now_ms) == ErrorCode::kNone;
+}
+
 Planned<BrokerRegistrationResponse> BrokerSessions::register_broker(const OperationContext& context,
                                                                     const BrokerRegistrationRequest& request,
                                                                     std::string_view cluster_id, Offset next,
@@ -232,9 +287,13 @@ Planned<BrokerRegistrationResponse> BrokerSessions::register_broker(const Operat
     record.in_controlled_shutdown = known->in_controlled_shutdown;
   } else {
     record.broker_epoch = next;
-    if (known) planned.records = end_process(context, id, end_of_last_process(*known, request));
+    if (known)
+      planned.records =
+          end_process(context, id, end_of_last_process(*known, request), will_report_logs(request));
     sessions_[id] = {};
+    logs_.forget(id);
   }
+  logs_.note_running(id);
   planned.records.add(record, versions.register_broker);
   planned.response.broker_epoch = record.broker_epoch;
   sessions_[id].heard_ms = now_ms;
@@ -255,6 +314,8 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
   Session& session = sessions_[broker->id];
   session.heard_ms = now_ms;
   session.is_busy = false;
+  session.has_beaten = true;
+  end_doubt(session);
   session.suspect_ms = beats_often(*broker) ? now_ms + kSuspectAfterMs : INT64_MAX;
   quiet_until_ms_ = std::min({quiet_until_ms_, end_of(*broker), session.suspect_ms});
   session.applied = request.current_metadata_offset;
@@ -264,6 +325,7 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
     disks_[broker->id].inodes = parse_number<uint64_t>(as_text(*inodes)).value_or(UINT64_MAX);
   if (const auto disk = disks_.find(broker->id); disk != disks_.end())
     disk->second.full_directories = full_directories_in(request);
+  take_logs(context, request, planned.response);
   planned.response.is_caught_up = session.applied >= broker->epoch;
   planned.response.is_fenced = broker->fenced;
   if (broker->fenced && request.want_shut_down) {
@@ -275,7 +337,7 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
     planned.records = unfence_broker(context, *broker);
     planned.response.is_fenced = false;
   } else if (!broker->fenced && request.want_fence) {
-    planned.records = fence_broker(context, *broker);
+    planned.records = fence_brokers(context, {broker->id});
     planned.response.is_fenced = true;
     planned.response.should_shut_down = request.want_shut_down;
   } else if (!broker->fenced && request.want_shut_down) {
@@ -287,8 +349,24 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
     planned.records = cordon_directories(context, *broker, *request.cordoned_log_dirs);
   if (planned.records.empty()) planned.records = leave_full_disks(context, broker->id);
   // The session ends as soon as the broker may stop, so that its next process can register at once.
-  if (planned.response.should_shut_down) sessions_.erase(broker->id);
+  if (planned.response.should_shut_down) {
+    sessions_.erase(broker->id);
+    logs_.forget(broker->id);
+  }
   return planned;
+}
+
+// The response says which report this controller has, so that the broker knows when to send it again.
+void BrokerSessions::take_logs(const OperationContext& context, const BrokerHeartbeatRequest& request,
+                               BrokerHeartbeatResponse& response) {
+  const NodeId id{request.broker_id};
+  logs_.note_running(id);
+  const auto report =
+      decode_tag<wire::recovery::LogEnds>(wire::find_own_tag(request.unknown_tags, wire::kLogEndsTag));
+  if (report) has_news_of_logs_ |= logs_.take(id, *report);
+  if (!reports_logs(context.image, id)) return;
+  response.unknown_tags.add(wire::kLogEndsTag,
+                            as_bytes(context.arena.keep(std::to_string(logs_.number_of(id)))));
 }
 
 // A Tributary broker that is not fenced answers as the leader of what its metadata says. After a cut, its
@@ -311,7 +389,7 @@ void BrokerSessions::stop_broker(const OperationContext& context, const BrokerIm
   if (session.handed_over < 0) session.handed_over = next - 1;  // another controller began this
   const bool is_late = now_ms - *session.stopping_since > 2 * kShutdownPatienceMs;
   if (!is_late && !all_know(context.image, broker.id, session.handed_over)) return;
-  planned.records = fence_broker(context, broker);
+  planned.records = fence_brokers(context, {broker.id});
   planned.response.is_fenced = true;
   planned.response.should_shut_down = true;
 }

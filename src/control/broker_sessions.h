@@ -7,6 +7,7 @@
 #include <string>
 
 #include "operation.h"
+#include "replica_logs.h"
 #include "tributary/wire/messages/broker_heartbeat.h"
 #include "tributary/wire/messages/broker_registration.h"
 
@@ -33,25 +34,34 @@ class BrokerSessions {
                                                    const wire::BrokerHeartbeatRequest& request, Offset next,
                                                    int64_t now_ms);
 
-  // Returns an unfenced broker whose session is over, or null.
-  std::shared_ptr<const BrokerImage> find_expired(const Image& image, int64_t now_ms);
+  // Returns the unfenced brokers whose sessions are over, to be fenced together. Others may have died at the
+  // same moment, and must not get their partitions. So all others become suspects first, and this returns
+  // nothing until each of them has given a sign of life or is lost, too.
+  std::vector<NodeId> find_lost(const Image& image, int64_t now_ms);
+  // Returns true if the request comes from a new process, and the one before it has still to be fenced.
+  bool succeeds_unfenced(const Image& image, const wire::BrokerRegistrationRequest& request,
+                         std::string_view cluster_id, int64_t now_ms) const;
   // Returns brokers that should have sent a heartbeat. If nothing listens at their address, they are gone.
   // Each is returned again after a while.
   std::vector<std::shared_ptr<const BrokerImage>> take_suspects(const Image& image, int64_t now_ms);
   // The broker's process is known to be gone.
   void expire(NodeId broker);
   // The records up to `last` have given the broker's partitions to others.
-  void note_fenced(NodeId broker, Offset last) { sessions_[broker].fenced_at = last; }
+  void note_fenced(NodeId broker, Offset last);
   // The broker still answers its clients, so its next heartbeat may come later.
   void note_busy(NodeId broker);
   // Returns true if the broker's session has not ended: its process serves, or is about to.
   bool is_alive(const BrokerImage& broker, int64_t now_ms) const { return end_of(broker) > now_ms; }
   bool has_just_beaten(NodeId broker, int64_t now_ms) const;
-  // When find_expired() or take_suspects() may next return a broker.
+  // When find_lost() or take_suspects() may next return a broker.
   int64_t wake_time() const { return quiet_until_ms_; }
 
   // Brokers of Apache Kafka are not in it.
   const std::map<NodeId, DiskUse>& disks() const { return disks_; }
+  // Of the brokers whose sessions have not ended.
+  const ReplicaLogs& logs(const Image& image, int64_t now_ms);
+  // Returns true once after a broker has reported its logs.
+  bool take_news_of_logs() { return std::exchange(has_news_of_logs_, false); }
   // Returns a message for the operator about the last decision. Empty if there is none.
   std::string take_note() { return std::exchange(note_, {}); }
 
@@ -60,6 +70,8 @@ class BrokerSessions {
     int64_t heard_ms = 0;
     int64_t suspect_ms = INT64_MAX;  // when the broker becomes a suspect
     bool is_busy = false;            // it has answered a request since then
+    bool has_beaten = false;         // it has found this controller
+    bool is_doubted = false;         // it has given no sign of life since another broker was lost
     Offset applied = -1;
     Offset fenced_at = -1;  // from this offset on, the broker knows that it leads nothing
     std::optional<int64_t> stopping_since;
@@ -72,6 +84,10 @@ class BrokerSessions {
   int64_t end_of(const BrokerImage& broker) const;
   bool is_quiet(const Image& image, int64_t now_ms);
   void prolong(int64_t by_ms);
+  void doubt_all(int64_t now_ms);
+  void end_doubt(Session& session);
+  void take_logs(const OperationContext& context, const wire::BrokerHeartbeatRequest& request,
+                 wire::BrokerHeartbeatResponse& response);
   bool is_other_process_alive(const BrokerImage& known, const wire::BrokerRegistrationRequest& request,
                               int64_t now_ms) const;
   wire::ErrorCode check(const Image& image, const wire::BrokerRegistrationRequest& request,
@@ -84,6 +100,9 @@ class BrokerSessions {
   SessionTimes times_;
   std::map<NodeId, Session> sessions_;
   std::map<NodeId, DiskUse> disks_;
+  ReplicaLogs logs_;
+  bool has_news_of_logs_ = false;
+  std::optional<int64_t> doubts_until_ms_;  // set while find_lost() waits for signs of life
   // Before this time, no session ends and no broker becomes a suspect. The time may be too early: a heartbeat
   // does not move it back, because that would take long with many brokers.
   int64_t quiet_until_ms_ = 0;

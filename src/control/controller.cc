@@ -106,7 +106,10 @@ wire::IncrementalAlterConfigsResponse Controller::incremental_alter_configs(
 
 wire::ElectLeadersResponse Controller::elect_leaders(const wire::ElectLeadersRequest& request,
                                                      int16_t /*version*/, wire::Arena& arena) {
-  return impl_->commit(plan_elect_leaders(impl_->context(arena), request), arena);
+  const OperationContext context = impl_->context(arena);
+  const ReplicaLogs logs;
+  MissingLeaders missing(context, logs);
+  return impl_->commit(plan_elect_leaders(context, request, missing), arena);
 }
 
 wire::UpdateFeaturesResponse Controller::update_features(const wire::UpdateFeaturesRequest& request,

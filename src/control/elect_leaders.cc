@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "partition_changes.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
 namespace {
@@ -15,11 +16,40 @@ using wire::ErrorCode;
 constexpr auto kPreferred = static_cast<int8_t>(Election::kPreferred);
 constexpr auto kUnclean = static_cast<int8_t>(Election::kUnclean);
 
+using PartitionResult = ElectLeadersResponse::PartitionResult;
+
+PartitionResult result_of(const OperationContext& context, int32_t partition, Checked<void> done) {
+  PartitionResult result;
+  result.partition_id = partition;
+  set_success(result);
+  if (!done) set_fault(result, std::move(done).error(), context.arena);
+  return result;
+}
+
 class LeaderElector {
  public:
-  LeaderElector(const OperationContext& context, int8_t type) : type_(type), changes_(context) {}
+  LeaderElector(const OperationContext& context, int8_t type, MissingLeaders& missing)
+      : context_(context), type_(type), changes_(context), missing_(missing) {}
 
-  Checked<void> elect(std::string_view name, const TopicPtr& topic, int32_t index) {
+  PartitionResult elect(std::string_view name, const TopicPtr& topic, int32_t index) {
+    Checked<void> done = check(name, topic, index);
+    const auto at = static_cast<size_t>(index);
+    if (done && type_ == kPreferred) done = elect_preferred(*topic, at);
+    if (done && type_ == kUnclean) done = elect_unclean(*topic, at);
+    PartitionResult result = result_of(context_, index, done);
+    if (done && type_ == kPreviewElection) {
+      const std::string preview(as_text(encode_tag(missing_.preview(*topic, at))));
+      result.unknown_tags.add(wire::kElectionPreviewTag, as_bytes(context_.arena.keep(preview)));
+    }
+    return result;
+  }
+
+  RecordList take_records() {
+    return type_ == kPreferred ? changes_.take_records() : missing_.take_records();
+  }
+
+ private:
+  Checked<void> check(std::string_view name, const TopicPtr& topic, int32_t index) const {
     if (!topic) {
       return refuse(ErrorCode::kUnknownTopicOrPartition, fmt::format("No such topic as {}", name));
     }
@@ -27,37 +57,30 @@ class LeaderElector {
       return refuse(ErrorCode::kUnknownTopicOrPartition,
                     fmt::format("No such partition as {}-{}", name, index));
     }
-    return elect(*topic, static_cast<size_t>(index));
-  }
-
-  RecordList take_records() { return changes_.take_records(); }
-
- private:
-  Checked<void> elect(const TopicImage& topic, size_t index) {
-    const PartitionImage& partition = topic.partitions[index];
+    const PartitionImage& partition = topic->partitions[static_cast<size_t>(index)];
     const bool settled =
         type_ == kPreferred ? partition.leader == partition.replicas.front() : partition.leader != kNoNode;
     if (settled)
       return refuse(ErrorCode::kElectionNotNeeded, "Leader election not needed for topic partition.");
-    if (changes_.apply(topic, index, partition, Election{type_})) return {};
-    return type_ == kPreferred
-               ? refuse(ErrorCode::kPreferredLeaderNotAvailable, "The preferred leader was not available.")
-               : refuse(ErrorCode::kEligibleLeadersNotAvailable,
-                        "Eligible topic partition leaders are not available.");
+    return {};
   }
 
+  Checked<void> elect_preferred(const TopicImage& topic, size_t index) {
+    if (changes_.apply(topic, index, topic.partitions[index], Election::kPreferred)) return {};
+    return refuse(ErrorCode::kPreferredLeaderNotAvailable, "The preferred leader was not available.");
+  }
+
+  Checked<void> elect_unclean(const TopicImage& topic, size_t index) {
+    if (missing_.elect(topic, index, true).winner != kNoNode) return {};
+    return refuse(ErrorCode::kEligibleLeadersNotAvailable,
+                  "Eligible topic partition leaders are not available.");
+  }
+
+  const OperationContext& context_;
   const int8_t type_;
   PartitionChanges changes_;
+  MissingLeaders& missing_;
 };
-
-ElectLeadersResponse::PartitionResult result_of(const OperationContext& context, int32_t partition,
-                                                Checked<void> done) {
-  ElectLeadersResponse::PartitionResult result;
-  result.partition_id = partition;
-  set_success(result);
-  if (!done) set_fault(result, std::move(done).error(), context.arena);
-  return result;
-}
 
 // Holds elections for all partitions. The response leaves out those that need no election.
 void elect_all(const OperationContext& context, LeaderElector& elector, ElectLeadersResponse& response) {
@@ -65,10 +88,9 @@ void elect_all(const OperationContext& context, LeaderElector& elector, ElectLea
     ElectLeadersResponse::ReplicaElectionResult results;
     results.topic = context.arena.keep(topic->name);
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
-      const auto index = static_cast<int32_t>(i);
-      auto done = elector.elect(topic->name, topic, index);
-      if (!done && done.error().code == ErrorCode::kElectionNotNeeded) continue;
-      results.partition_result.push_back(result_of(context, index, std::move(done)));
+      PartitionResult result = elector.elect(topic->name, topic, static_cast<int32_t>(i));
+      if (result.error_code != ErrorCode::kElectionNotNeeded)
+        results.partition_result.push_back(std::move(result));
     }
     response.replica_election_results.push_back(std::move(results));
   });
@@ -80,10 +102,8 @@ void elect_named(const OperationContext& context, LeaderElector& elector, const 
     const TopicPtr topic = context.image.find_topic(asked.topic);
     ElectLeadersResponse::ReplicaElectionResult results;
     results.topic = asked.topic;
-    for (const int32_t partition : asked.partitions) {
-      results.partition_result.push_back(
-          result_of(context, partition, elector.elect(asked.topic, topic, partition)));
-    }
+    for (const int32_t partition : asked.partitions)
+      results.partition_result.push_back(elector.elect(asked.topic, topic, partition));
     response.replica_election_results.push_back(std::move(results));
   }
 }
@@ -130,13 +150,15 @@ bool can_lead_again(const PartitionImage& partition, NodeId node) {
 }  // namespace
 
 Planned<ElectLeadersResponse> plan_elect_leaders(const OperationContext& context,
-                                                 const ElectLeadersRequest& request) {
+                                                 const ElectLeadersRequest& request,
+                                                 MissingLeaders& missing) {
   Planned<ElectLeadersResponse> planned;
-  if (request.election_type != kPreferred && request.election_type != kUnclean) {
+  const int8_t type = request.election_type;
+  if (type != kPreferred && type != kUnclean && type != kPreviewElection) {
     planned.response = refuse_type(context, request);
     return planned;
   }
-  LeaderElector elector(context, request.election_type);
+  LeaderElector elector(context, type, missing);
   if (request.topic_partitions) {
     elect_named(context, elector, request, planned.response);
   } else {
@@ -146,31 +168,15 @@ Planned<ElectLeadersResponse> plan_elect_leaders(const OperationContext& context
   return planned;
 }
 
-namespace {
-
-template <typename Needs>
-RecordList elect_where(const OperationContext& context, size_t most, std::optional<Election> election,
-                       Needs needs) {
+RecordList elect_preferred_leaders(const OperationContext& context, size_t most) {
   PartitionChanges changes(context);
   size_t elected = 0;
   for_each_partition(context.image, [&](const TopicImage& topic, size_t i, const PartitionImage& partition) {
-    if (elected >= most || !needs(partition)) return;
-    if (changes.apply(topic, i, partition, election)) ++elected;
+    if (elected >= most || partition.leader == kNoNode || partition.leader == partition.replicas.front())
+      return;
+    if (changes.apply(topic, i, partition, Election::kPreferred)) ++elected;
   });
   return changes.take_records();
-}
-
-}  // namespace
-
-RecordList elect_preferred_leaders(const OperationContext& context, size_t most) {
-  return elect_where(context, most, Election::kPreferred, [](const PartitionImage& partition) {
-    return partition.leader != kNoNode && partition.leader != partition.replicas.front();
-  });
-}
-
-RecordList elect_missing_leaders(const OperationContext& context, size_t most) {
-  return elect_where(context, most, std::nullopt,
-                     [](const PartitionImage& partition) { return partition.leader == kNoNode; });
 }
 
 RecordList leadership_of_returning(const Image& image, NodeId node) {

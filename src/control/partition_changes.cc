@@ -1,6 +1,8 @@
 #include "partition_changes.h"
 
 #include "full_disks.h"
+#include "replica_logs.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
@@ -76,29 +78,50 @@ bool PartitionRules::allows_unclean_election(const TopicImage& topic) {
 
 PartitionChanges::PartitionChanges(const OperationContext& context, BrokersInChange brokers)
     : context_(context),
-      brokers_(brokers),
+      brokers_(std::move(brokers)),
       versions_(record_versions(metadata_version(context.image))),
       elr_enabled_(elr_enabled(context.image)),
       rules_(context) {}
 
 std::optional<PartitionImage> PartitionChanges::apply(const TopicImage& topic, size_t index,
-                                                      PartitionImage wanted,
-                                                      std::optional<Election> election) {
+                                                      PartitionImage wanted, Election election) {
   const PartitionImage& before = topic.partitions[index];
   PartitionImage next = std::move(wanted);
   complete_reassignment(next);
   const size_t min_insync = rules_.min_insync(topic, next);
   update_eligible(before, next, min_insync);
-  elect(before, next, election, rules_.allows_unclean_election(topic));
-  // If min.insync.replicas was lowered meanwhile, the new leader commits without the other eligible replicas.
-  if (!next.isr.empty() && next.isr.size() >= min_insync) next.eligible_leader_replicas.clear();
-  if (!elr_enabled_) {
-    // Without ELR, only the ISR says which replicas may lead, so it keeps its last members. If it was already
-    // empty when ELR was disabled, the old list of eligible replicas is used until there is a leader.
-    if (next.isr.empty()) next.isr = before.isr;
-    if (!next.isr.empty()) next.eligible_leader_replicas.clear();
+  elect(before, next, election);
+  return finish(topic, index, std::move(next));
+}
+
+// A leader that may lack records begins a new history, in which no other replica is known to be complete.
+void PartitionChanges::appoint(const TopicImage& topic, size_t index, NodeId leader, bool is_complete) {
+  PartitionImage next = topic.partitions[index];
+  TRIBUTARY_ASSERT(next.leader == kNoNode && may_lead(next, leader), "broker {} cannot lead {}-{}",
+                   raw(leader), topic.name, index);
+  next.leader = leader;
+  next.isr = {leader};
+  std::erase(next.eligible_leader_replicas, leader);
+  if (!is_complete) {
+    next.eligible_leader_replicas.clear();
+    next.last_known_elr.clear();
+    next.recovering = true;
   }
-  remember_last_leader(before, next);
+  finish(topic, index, std::move(next));
+}
+
+std::optional<PartitionImage> PartitionChanges::finish(const TopicImage& topic, size_t index,
+                                                       PartitionImage next) {
+  const PartitionImage& before = topic.partitions[index];
+  // If min.insync.replicas was lowered meanwhile, the new leader commits without the other eligible replicas.
+  // Without ELR, an old list of eligible replicas is used only until there is a leader.
+  if (next.leader != kNoNode && (!elr_enabled_ || next.isr.size() >= rules_.min_insync(topic, next))) {
+    next.eligible_leader_replicas.clear();
+    next.last_known_elr.clear();
+  }
+  elr_enabled_ ? remember_last_leader(before, next) : keep_last_isr(before, next);
+  TRIBUTARY_ASSERT(next.leader == kNoNode || contains(next.isr, next.leader),
+                   "{}-{}: {} leads outside the ISR", topic.name, index, raw(next.leader));
   const bool new_epoch = next.leader != before.leader || !contains_all(next.replicas, before.replicas);
   if (!new_epoch && next == before) return std::nullopt;
   add_record(topic, index, next, new_epoch);
@@ -112,6 +135,7 @@ std::optional<PartitionImage> PartitionChanges::apply(const TopicImage& topic, s
 void PartitionChanges::update_eligible(const PartitionImage& before, PartitionImage& next,
                                        size_t min_insync) const {
   Nodes& eligible = next.eligible_leader_replicas;
+  std::erase_if(next.last_known_elr, [&](NodeId node) { return !stays_candidate(next, node); });
   if (!elr_enabled_) return;
   if (next.isr.size() >= min_insync) return eligible.clear();
   eligible.insert(eligible.end(), before.isr.begin(), before.isr.end());
@@ -121,10 +145,27 @@ void PartitionChanges::update_eligible(const PartitionImage& before, PartitionIm
     return node == brokers_.crashed || node == brokers_.emptied || contains(next.isr, node) ||
            !contains(next.replicas, node);
   });
+  for (const NodeId node : {brokers_.crashed, brokers_.emptied}) {
+    const bool was_complete = contains(before.isr, node) || contains(before.eligible_leader_replicas, node);
+    if (was_complete && gives_evidence(next, node) && !contains(next.last_known_elr, node))
+      next.last_known_elr.push_back(node);
+  }
+}
+
+// A sole replica has no other log to be compared with.
+bool PartitionChanges::gives_evidence(const PartitionImage& partition, NodeId node) const {
+  if (partition.replicas.size() == 1 || !contains(partition.replicas, node)) return false;
+  const bool has_ended = node == brokers_.crashed || node == brokers_.emptied;
+  return has_ended ? brokers_.reports_loss : reports_logs(context_.image, node);
+}
+
+// An emptied replica cannot win, but its report shows that the other candidates are complete.
+bool PartitionChanges::stays_candidate(const PartitionImage& partition, NodeId node) const {
+  return contains(partition.replicas, node) && (node != brokers_.emptied || gives_evidence(partition, node));
 }
 
 bool PartitionChanges::may_lead(const PartitionImage& partition, NodeId node) const {
-  if (node == brokers_.leaving || node == brokers_.crashed || node == brokers_.emptied) return false;
+  if (contains(brokers_.leaving, node) || node == brokers_.crashed || node == brokers_.emptied) return false;
   const auto broker = context_.image.find_broker(node);
   if (!broker || (node != brokers_.returning && !broker->active())) return false;
   const auto place = std::ranges::find(partition.replicas, node) - partition.replicas.begin();
@@ -133,57 +174,51 @@ bool PartitionChanges::may_lead(const PartitionImage& partition, NodeId node) co
          is_online(partition.directories[replica], broker->log_directories);
 }
 
-NodeId PartitionChanges::find_last_resort(const PartitionImage& next, std::optional<Election> asked,
-                                          bool unclean_allowed) const {
-  const auto is_there = [&](NodeId node) { return may_lead(next, node); };
-  // The last leader has all records that were ever acknowledged, unless it crashed.
-  const bool none_known = elr_enabled_ && next.isr.empty() && next.eligible_leader_replicas.empty();
-  if (none_known && next.last_known_elr.size() == 1 && is_there(next.last_known_elr[0]))
-    return next.last_known_elr[0];
-  const bool by_hand = asked == Election::kUnclean;
-  if (!by_hand && (asked || !unclean_allowed)) return kNoNode;
-  const auto has_copy = [&](NodeId node) { return is_there(node) && !contains(next.adding_replicas, node); };
-  auto found = std::ranges::find_if(next.replicas, has_copy);
-  if (found == next.replicas.end() && by_hand) found = std::ranges::find_if(next.replicas, is_there);
-  return found == next.replicas.end() ? kNoNode : *found;
-}
-
-void PartitionChanges::elect(const PartitionImage& before, PartitionImage& next,
-                             std::optional<Election> asked, bool unclean_allowed) const {
-  const auto is_there = [&](NodeId node) { return may_lead(next, node); };
+// Without ELR, the metadata does not say which members of a leaderless ISR have crashed.
+void PartitionChanges::elect(const PartitionImage& before, PartitionImage& next, Election election) const {
   const auto is_clean = [&](NodeId node) {
-    const Nodes& in_sync = next.isr.empty() ? next.eligible_leader_replicas : next.isr;
-    return contains(in_sync, node) && is_there(node);
+    if (!may_lead(next, node)) return false;
+    if (next.isr.empty()) return contains(next.eligible_leader_replicas, node);
+    return contains(next.isr, node) && (before.leader != kNoNode || !gives_evidence(next, node));
   };
-  const auto first = [&](const auto& condition) {
-    const auto found = std::ranges::find_if(next.replicas, condition);
-    return found == next.replicas.end() ? kNoNode : *found;
-  };
-  const bool prefers = asked == Election::kPreferred && is_clean(next.replicas.front());
-  NodeId winner = is_clean(before.leader) && !prefers ? before.leader : first(is_clean);
+  const auto first = std::ranges::find_if(next.replicas, is_clean);
+  const bool prefers = election == Election::kPreferred && first == next.replicas.begin();
+  NodeId winner = first == next.replicas.end() ? kNoNode : *first;
+  if (is_clean(before.leader) && !prefers) winner = before.leader;
   winner = prefer_room(context_, next, winner, is_clean);
-  if (winner == kNoNode) {
-    winner = find_last_resort(next, asked, unclean_allowed);
-    if (winner != kNoNode) {
-      next.eligible_leader_replicas.clear();
-      next.isr = {winner};
-      next.recovering = true;
-    }
+  const NodeId sole = next.replicas.size() == 1 ? next.replicas.front() : kNoNode;
+  if (winner == kNoNode && contains(next.last_known_elr, sole) && may_lead(next, sole)) {
+    winner = sole;
+    next.recovering = true;
   }
   next.leader = winner;
-  if (winner == kNoNode || contains(next.isr, winner)) return;
+  if (winner == kNoNode || (before.leader != kNoNode && contains(next.isr, winner))) return;
   next.isr = {winner};
   std::erase(next.eligible_leader_replicas, winner);
 }
 
-// Like Kafka, keeps the last leader in last_known_elr while the partition has no leader.
+// Without ELR, only the ISR says which replicas may lead, so it keeps its last members.
+void PartitionChanges::keep_last_isr(const PartitionImage& before, PartitionImage& next) const {
+  if (next.leader != kNoNode) return;
+  Nodes kept = before.isr;
+  std::erase_if(kept, [&](NodeId node) {
+    if (contains(next.isr, node)) return false;
+    const bool has_ended = node == brokers_.crashed || node == brokers_.emptied;
+    return has_ended ? !gives_evidence(next, node) : !contains(next.replicas, node);
+  });
+  next.isr = kept.empty() ? before.isr : std::move(kept);
+}
+
 void PartitionChanges::remember_last_leader(const PartitionImage& before, PartitionImage& next) const {
-  if (!elr_enabled_) return;
+  Nodes& known = next.last_known_elr;
   if (next.leader != kNoNode) {
-    next.last_known_elr.clear();
-  } else if (next.isr.empty() && !before.isr.empty() && before.leader != kNoNode &&
-             before.leader != brokers_.emptied) {
-    next.last_known_elr = {before.leader};
+    std::erase_if(known, [&](NodeId node) {
+      return contains(next.isr, node) || contains(next.eligible_leader_replicas, node) ||
+             !gives_evidence(next, node);
+    });
+  } else if (before.leader != kNoNode && stays_candidate(next, before.leader)) {
+    std::erase(known, before.leader);
+    known.insert(known.begin(), before.leader);
   }
 }
 

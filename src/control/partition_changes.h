@@ -1,6 +1,10 @@
 // Works out the next state of partitions when replicas, an ISR or the state of a broker changes: completes
 // reassignments, elects leaders and keeps the eligible leader replicas (KIP-455, KIP-841, KIP-858, KIP-966).
 // The rules are Kafka's, so that its brokers and controllers agree.
+//
+// Three lists name the replicas that had every committed record. Members of the ISR and eligible leader
+// replicas still have them. Those in last_known_elr have crashed since, so their logs have to prove it. While
+// there is no leader, that list begins with the last one, as in Kafka.
 #pragma once
 #include <optional>
 
@@ -13,16 +17,17 @@ namespace tributary::control {
 // The first two numbers are those of ElectLeaders.
 enum class Election : int8_t {
   kPreferred = 0,
-  kUnclean = 1,  // also elects a replica that may lack acknowledged records
-  kOnline = 2,
+  kUnclean = 1,  // also elects a replica that may lack acknowledged records; see MissingLeaders
+  kOnline = 2,   // keeps the leader if it can
 };
 
 // Brokers whose state changes in the same operation, so that the image does not have it yet.
 struct BrokersInChange {
-  NodeId leaving = kNoNode;    // may not lead any more
-  NodeId returning = kNoNode;  // may lead again
-  NodeId crashed = kNoNode;    // may have lost records, so it is not eligible
-  NodeId emptied = kNoNode;    // has lost all records, so it is not even a last resort
+  std::vector<NodeId> leaving = {};  // may not lead any more
+  NodeId returning = kNoNode;        // may lead again
+  NodeId crashed = kNoNode;          // may have lost records, so it is not eligible
+  NodeId emptied = kNoNode;          // has lost all records
+  bool reports_loss = false;         // the crashed or emptied broker will tell what its logs have
 };
 
 // Reads the topic settings that decide which replicas may lead. Caches those of the last topic.
@@ -50,11 +55,13 @@ class PartitionChanges {
   explicit PartitionChanges(const OperationContext& context, BrokersInChange brokers = {});
 
   // `wanted` is the partition's present state with the changes that the caller asks for. Adds the record and
-  // returns the partition's next state, or null if nothing changes. Without `election`, the topic's
-  // unclean.leader.election.enable decides. A replica that is still being added leads only if an operator
-  // asks for an unclean election and no other replica can lead.
+  // returns the partition's next state, or null if nothing changes. If no replica is known to be complete,
+  // the partition has no leader until MissingLeaders finds one.
   std::optional<PartitionImage> apply(const TopicImage& topic, size_t index, PartitionImage wanted,
-                                      std::optional<Election> election = std::nullopt);
+                                      Election election = Election::kOnline);
+  // Gives a partition without a leader the one that an election by logs has chosen.
+  void appoint(const TopicImage& topic, size_t index, NodeId leader, bool is_complete);
+  bool may_lead(const PartitionImage& partition, NodeId node) const;
   // Adds a record that changes nothing but the partition epoch.
   void raise_epoch(const TopicImage& topic, size_t index) {
     add_record(topic, index, topic.partitions[index], false);
@@ -64,13 +71,12 @@ class PartitionChanges {
 
  private:
   void update_eligible(const PartitionImage& before, PartitionImage& next, size_t min_insync) const;
-  void elect(const PartitionImage& before, PartitionImage& next, std::optional<Election> asked,
-             bool unclean_allowed) const;
-  // Returns the leader to use if no replica surely has all committed records, or kNoNode.
-  NodeId find_last_resort(const PartitionImage& next, std::optional<Election> asked,
-                          bool unclean_allowed) const;
+  void elect(const PartitionImage& before, PartitionImage& next, Election election) const;
+  void keep_last_isr(const PartitionImage& before, PartitionImage& next) const;
   void remember_last_leader(const PartitionImage& before, PartitionImage& next) const;
-  bool may_lead(const PartitionImage& partition, NodeId node) const;
+  bool gives_evidence(const PartitionImage& partition, NodeId node) const;
+  bool stays_candidate(const PartitionImage& partition, NodeId node) const;
+  std::optional<PartitionImage> finish(const TopicImage& topic, size_t index, PartitionImage next);
   void add_record(const TopicImage& topic, size_t index, const PartitionImage& next, bool new_epoch);
 
   const OperationContext& context_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <deque>
+#include <set>
 
 #include "alter_client_quotas.h"
 #include "alter_configs.h"
@@ -39,6 +40,7 @@ constexpr size_t kMostElections = 1000;  // at a time, as in Kafka
 constexpr int64_t kSpreadPauseMs = 1000;
 constexpr size_t kMostSpreading = 10;  // partitions at a time, so that the others stay fast
 constexpr int64_t kRetryMs = 100;
+constexpr int64_t kElectAgainMs = 1000;  // while partitions have no leader
 constexpr std::string_view kQuotasWarning =
     "a client changes quotas. Only brokers of Apache Kafka enforce them; Tributary's brokers do not";
 constexpr std::string_view kScramWarning =
@@ -217,10 +219,14 @@ struct QuorumController::Impl {
   Status write_batch(const RecordList& records, quorum::Moment now);
   void write_own(RecordList records, std::string_view what, quorum::Moment now);
   void bootstrap(quorum::Moment now);
-  void fence(const BrokerImage& broker, std::string_view why, quorum::Moment now);
-  void hold_elections(quorum::Moment now);
+  void fence_lost_brokers(quorum::Moment now);
+  void resume_registrations(quorum::Moment now);
+  void balance_leaders(quorum::Moment now);
+  void find_missing_leaders(quorum::Moment now);
+  void log_elections(const MissingLeaders::Notes& notes) const;
   void replace_lost_brokers(quorum::Moment now);
   void spread_over_new_racks(quorum::Moment now);
+  void enable_elr(quorum::Moment now);
   bool has_other_kinds_of_brokers();
 
   QuorumControllerOptions options;
@@ -234,7 +240,12 @@ struct QuorumController::Impl {
   int64_t written_ms = 0;
   int64_t retry_ms = 0;  // when to go on after a write that failed, for example because the disk is full
   int64_t next_balance_ms = 0;
-  int64_t next_unclean_ms = 0;
+  int64_t next_election_ms = 0;  // for partitions without a leader
+  std::string leaderless;        // why partitions had no leader at the last election
+  bool has_logged_leaderless = false;
+  std::set<NodeId> ended;  // brokers whose process is known to be gone, until they are fenced
+  // Registrations that wait until the broker's previous process is fenced.
+  std::map<NodeId, std::function<void(quorum::Moment)>> registrations;
   LostBrokers lost_brokers;
   int64_t next_spread_ms = INT64_MAX;
   // The cached result of has_other_kinds_of_brokers().
@@ -263,7 +274,9 @@ void QuorumController::activate(const ImagePtr& image, bool in_transaction, quor
   impl.next_balance_ms = now.monotonic_ms + impl.number("leader.imbalance.check.interval.seconds") * 1000;
   impl.lost_brokers = LostBrokers(impl.options.replace_after_ms);
   impl.next_spread_ms = now.monotonic_ms + kSpreadPauseMs;
-  impl.next_unclean_ms = now.monotonic_ms + impl.number("unclean.leader.election.interval.ms");
+  impl.next_election_ms = now.monotonic_ms;
+  impl.leaderless.clear();
+  impl.ended.clear();
   if (in_transaction) {
     // `image` is the state before the transaction, so the abort record need not be replayed here.
     wire::metadata::AbortTransactionRecord abort;
@@ -279,6 +292,7 @@ void QuorumController::deactivate() {
   Impl& impl = *impl_;
   impl.head = nullptr;
   for (Impl::Pending& waiting : std::exchange(impl.pending, {})) waiting.finish(false);
+  impl.resume_registrations({});
 }
 
 void QuorumController::on_commit(Offset last) {
@@ -381,6 +395,20 @@ void QuorumController::Impl::run(const Request& request, const Call& call, Reply
 
 void QuorumController::handle(const wire::BrokerRegistrationRequest& request, Call call,
                               Reply<wire::BrokerRegistrationResponse> reply) {
+  const NodeId id{request.broker_id};
+  if (impl_->may_answer(call.now) &&
+      impl_->sessions.succeeds_unfenced(*impl_->head, request, impl_->options.cluster_id,
+                                        call.now.monotonic_ms)) {
+    if (impl_->registrations.contains(id)) {
+      wire::BrokerRegistrationResponse busy;
+      busy.error_code = ErrorCode::kRequestTimedOut;
+      return reply(busy);
+    }
+    impl_->registrations[id] = [this, &request, call, reply = std::move(reply)](quorum::Moment now) {
+      handle(request, {call.version, call.arena, now}, reply);
+    };
+    return expire_broker(id, impl_->head->find_broker(id)->epoch, call.now);
+  }
   impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
     return impl_->sessions.register_broker(context, request, impl_->options.cluster_id,
                                            impl_->log.end_offset(), call.now.monotonic_ms);
@@ -393,6 +421,8 @@ void QuorumController::handle(const wire::BrokerHeartbeatRequest& request, Call 
     auto planned =
         impl_->sessions.heartbeat(context, request, impl_->log.end_offset(), call.now.monotonic_ms);
     if (!planned.records.empty()) impl_->next_spread_ms = call.now.monotonic_ms + kSpreadPauseMs;
+    if (impl_->sessions.take_news_of_logs() || !planned.records.empty())
+      impl_->next_election_ms = call.now.monotonic_ms;
     if (const std::string note = impl_->sessions.take_note(); !note.empty()) impl_->options.on_note(note);
     return planned;
   });
@@ -415,8 +445,10 @@ void QuorumController::handle(const wire::AlterPartitionRequest& request, Call c
 
 void QuorumController::handle(const wire::AssignReplicasToDirsRequest& request, Call call,
                               Reply<wire::AssignReplicasToDirsResponse> reply) {
-  impl_->run(request, call, std::move(reply),
-             [&](const OperationContext& context) { return plan_assign_directories(context, request); });
+  impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
+    impl_->next_election_ms = call.now.monotonic_ms;  // a replica may have come online
+    return plan_assign_directories(context, request);
+  });
 }
 
 void QuorumController::handle(const wire::AllocateProducerIdsRequest& request, Call call,
@@ -477,8 +509,12 @@ void QuorumController::handle(const wire::AlterUserScramCredentialsRequest& requ
 
 void QuorumController::handle(const wire::ElectLeadersRequest& request, Call call,
                               Reply<wire::ElectLeadersResponse> reply) {
-  impl_->run(request, call, std::move(reply),
-             [&](const OperationContext& context) { return plan_elect_leaders(context, request); });
+  impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
+    MissingLeaders missing(context, impl_->sessions.logs(context.image, call.now.monotonic_ms));
+    auto planned = plan_elect_leaders(context, request, missing);
+    impl_->log_elections(missing.take_notes());
+    return planned;
+  });
 }
 
 void QuorumController::handle(const wire::AlterPartitionReassignmentsRequest& request, Call call,
@@ -526,12 +562,33 @@ void QuorumController::handle(const wire::FindFoundersRequest& request, Call cal
 
 // ---- what the controller does on its own
 
-void QuorumController::Impl::fence(const BrokerImage& broker, std::string_view why, quorum::Moment now) {
-  options.on_note(fmt::format("fencing broker {}: {}", raw(broker.id), why));
-  wire::Arena arena;
-  const ImagePtr image = head;
-  write_own(fence_broker(context(arena), broker), "fence a broker", now);
-  sessions.note_fenced(broker.id, written);
+void QuorumController::Impl::fence_lost_brokers(quorum::Moment now) {
+  const std::vector<NodeId> lost = sessions.find_lost(*head, now.monotonic_ms);
+  if (!lost.empty()) {
+    for (const NodeId id : lost) {
+      options.on_note(
+          fmt::format("fencing broker {}: {}", raw(id),
+                      ended.contains(id) ? "its process has ended" : "it has sent no heartbeat in time"));
+    }
+    ended.clear();
+    wire::Arena arena;
+    const ImagePtr image = head;
+    write_own(fence_brokers(context(arena), lost), "fence a broker", now);
+    for (const NodeId id : lost) sessions.note_fenced(id, written);
+    next_election_ms = now.monotonic_ms;
+  }
+  resume_registrations(now);
+}
+
+void QuorumController::Impl::resume_registrations(quorum::Moment now) {
+  for (auto& [id, resume] : std::exchange(registrations, {})) {
+    const auto broker = head ? head->find_broker(id) : nullptr;
+    if (broker && !broker->fenced && !sessions.is_alive(*broker, now.monotonic_ms)) {
+      registrations.emplace(id, std::move(resume));
+    } else {
+      resume(now);
+    }
+  }
 }
 
 std::vector<std::shared_ptr<const BrokerImage>> QuorumController::take_suspects(quorum::Moment now) {
@@ -548,7 +605,8 @@ void QuorumController::expire_broker(NodeId id, int64_t epoch, quorum::Moment no
   const auto broker = find_unfenced(id);
   if (!broker || broker->epoch != epoch) return;
   impl_->sessions.expire(id);
-  impl_->fence(*broker, "its process has ended", now);
+  impl_->ended.insert(id);
+  impl_->fence_lost_brokers(now);
 }
 
 void QuorumController::note_answer(NodeId id) {
@@ -559,11 +617,11 @@ void QuorumController::tick(quorum::Moment now) {
   Impl& impl = *impl_;
   if (!is_active() || now.monotonic_ms < impl.retry_ms) return;
   if (impl.head->features().empty()) return impl.bootstrap(now);
-  // Fences one broker at a time, so that each step sees the leaders that the previous step elected.
-  if (const auto broker = impl.sessions.find_expired(*impl.head, now.monotonic_ms))
-    impl.fence(*broker, "it has sent no heartbeat in time", now);
-  if (is_active()) impl.hold_elections(now);
+  impl.fence_lost_brokers(now);
+  if (is_active()) impl.find_missing_leaders(now);
+  if (is_active()) impl.balance_leaders(now);
   if (is_active()) impl.replace_lost_brokers(now);
+  if (is_active() && now.monotonic_ms >= impl.next_spread_ms) impl.enable_elr(now);
   if (is_active()) impl.spread_over_new_racks(now);
   const auto idle_ms = impl.options.values->get_long("metadata.max.idle.interval.ms");
   if (!is_active() || idle_ms <= 0 || now.monotonic_ms - impl.written_ms < idle_ms) return;
@@ -573,17 +631,35 @@ void QuorumController::tick(quorum::Moment now) {
   impl.write_own(std::move(records), "write to the metadata log", now);
 }
 
-void QuorumController::Impl::hold_elections(quorum::Moment now) {
+void QuorumController::Impl::balance_leaders(quorum::Moment now) {
+  if (now.monotonic_ms < next_balance_ms) return;
+  next_balance_ms = now.monotonic_ms + number("leader.imbalance.check.interval.seconds") * 1000;
+  if (!options.values->get_bool("auto.leader.rebalance.enable")) return;
   wire::Arena arena;
   const ImagePtr image = head;
-  if (now.monotonic_ms >= next_balance_ms) {
-    next_balance_ms = now.monotonic_ms + number("leader.imbalance.check.interval.seconds") * 1000;
-    if (options.values->get_bool("auto.leader.rebalance.enable"))
-      write_own(elect_preferred_leaders(context(arena), kMostElections), "balance leaders", now);
-  }
-  if (!head || now.monotonic_ms < next_unclean_ms) return;
-  next_unclean_ms = now.monotonic_ms + number("unclean.leader.election.interval.ms");
-  write_own(elect_missing_leaders(context(arena), kMostElections), "elect missing leaders", now);
+  write_own(elect_preferred_leaders(context(arena), kMostElections), "balance leaders", now);
+}
+
+// Most partitions wait only for a moment. The log names the reasons when two rounds find the same ones.
+void QuorumController::Impl::find_missing_leaders(quorum::Moment now) {
+  if (now.monotonic_ms < next_election_ms) return;
+  wire::Arena arena;
+  const ImagePtr image = head;
+  ElectionRound round =
+      elect_missing_leaders(context(arena), sessions.logs(*image, now.monotonic_ms), kMostElections);
+  const bool waits = !round.waiting.empty();
+  const bool is_same = std::exchange(leaderless, round.waiting) == round.waiting;
+  if (!std::exchange(has_logged_leaderless, is_same) && is_same && waits) options.on_warning(leaderless);
+  const int64_t usual_ms = number("unclean.leader.election.interval.ms");
+  const int64_t pause_ms = waits || !round.records.empty() ? std::min(kElectAgainMs, usual_ms) : usual_ms;
+  next_election_ms = now.monotonic_ms + (round.is_full ? 0 : pause_ms);
+  log_elections(round.notes);
+  write_own(std::move(round.records), "elect missing leaders", now);
+}
+
+void QuorumController::Impl::log_elections(const MissingLeaders::Notes& notes) const {
+  for (const std::string& note : notes.elected) options.on_note(note);
+  for (const std::string& note : notes.unclean) options.on_warning(note);
 }
 
 void QuorumController::Impl::replace_lost_brokers(quorum::Moment now) {
@@ -605,6 +681,15 @@ void QuorumController::Impl::spread_over_new_racks(quorum::Moment now) {
   write_own(std::move(step.records), "move replicas to another rack", now);
 }
 
+void QuorumController::Impl::enable_elr(quorum::Moment now) {
+  wire::Arena arena;
+  const ImagePtr image = head;
+  RecordList records = enable_elr_of_grown_cluster(context(arena), log.describe(now.wall_ms).nodes);
+  if (records.empty()) return;
+  options.on_note("turning eligible leader replicas on, because the cluster has several brokers");
+  write_own(std::move(records), "turn eligible leader replicas on", now);
+}
+
 // Apache Kafka's brokers assume that a controller is dead if its log does not grow.
 bool QuorumController::Impl::has_other_kinds_of_brokers() {
   if (std::exchange(looked_at, head) == head) return has_others;
@@ -618,7 +703,7 @@ int64_t QuorumController::wake_time() const {
   Impl& impl = *impl_;
   if (!is_active()) return INT64_MAX;
   if (impl.head->features().empty()) return impl.retry_ms;
-  int64_t first = std::min({impl.next_balance_ms, impl.next_unclean_ms, impl.next_spread_ms});
+  int64_t first = std::min({impl.next_balance_ms, impl.next_election_ms, impl.next_spread_ms});
   first = std::min({first, impl.lost_brokers.wake_time(), impl.sessions.wake_time()});
   const auto idle_ms = impl.options.values->get_long("metadata.max.idle.interval.ms");
   if (idle_ms > 0 && impl.has_other_kinds_of_brokers()) first = std::min(first, impl.written_ms + idle_ms);

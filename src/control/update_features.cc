@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "config_view.h"
 #include "kept_records.h"
 #include "record_versions.h"
+#include "replica_logs.h"
 #include "tributary/control/controller.h"
 #include "tributary/wire/records/metadata.h"
 
@@ -22,7 +24,7 @@ constexpr SupportedFeature kSupported[] = {
     {kElrFeature, 0, 1},
     {kKRaftVersionFeature, 0, kKRaftVersion},
     {kMetadataVersionFeature, kMinMetadataVersion, kMaxMetadataVersion},
-    {kTributaryFeature, 0, kFrequentHeartbeats},  // the range must contain 0, the finalized level
+    {kTributaryFeature, 0, kReportsLogEnds},  // the range must contain 0, the finalized level
 };
 
 constexpr int8_t kUpgrade = 1;
@@ -51,6 +53,7 @@ class FeatureUpdater {
     }
     if (name == kKRaftVersionFeature) return check_kraft_version(level);
     if (name == kElrFeature && level > 0) TRIBUTARY_TRY_API(prepare_elr());
+    if (name == kElrFeature && level < current(name)) add_setting("", kElrTurnedOff, "true");
     wire::metadata::FeatureLevelRecord record;
     record.name = name;
     record.feature_level = level;
@@ -162,20 +165,21 @@ class FeatureUpdater {
     }
     const ConfigMap* cluster = context_.image.find_config(ResourceType::kBroker, "");
     if (cluster == nullptr || !cluster->contains(kMinInsyncReplicas)) {
-      add_min_insync("", context_.values.get_string(kMinInsyncReplicas));
+      add_setting("", kMinInsyncReplicas, context_.values.get_string(kMinInsyncReplicas));
     }
     for (const auto& [resource, configs] : context_.image.configs()) {
       const bool of_one_broker = resource.type == ResourceType::kBroker && !resource.name.empty();
-      if (of_one_broker && configs->contains(kMinInsyncReplicas)) add_min_insync(resource.name, std::nullopt);
+      if (of_one_broker && configs->contains(kMinInsyncReplicas))
+        add_setting(resource.name, kMinInsyncReplicas, std::nullopt);
     }
     return {};
   }
 
-  void add_min_insync(std::string_view broker, std::optional<std::string_view> value) {
+  void add_setting(std::string_view broker, std::string_view name, std::optional<std::string_view> value) {
     wire::metadata::ConfigRecord record;
     record.resource_type = static_cast<int8_t>(ResourceType::kBroker);
     record.resource_name = broker;
-    record.name = kMinInsyncReplicas;
+    record.name = name;
     record.value = value;
     records_.add(record);
   }
@@ -201,6 +205,22 @@ std::span<const SupportedFeature> supported_features() { return kSupported; }
 bool elr_enabled(const Image& image) {
   const auto found = image.features().find(kElrFeature);
   return found != image.features().end() && found->second > 0;
+}
+
+// A controller that is no broker does not know the value in the brokers' files.
+RecordList enable_elr_of_grown_cluster(const OperationContext& context,
+                                       const std::vector<quorum::Voter>& voters) {
+  const Image& image = context.image;
+  const ConfigMap* cluster = image.find_config(ResourceType::kBroker, "");
+  if (elr_enabled(image) || image.brokers().size() < 2 || find_value(cluster, kElrTurnedOff) != nullptr)
+    return {};
+  if (find_value(cluster, kMinInsyncReplicas) == nullptr && !image.find_broker(context.node)) return {};
+  for (const auto& [id, broker] : image.brokers()) {
+    const ConfigMap* own = image.find_config(ResourceType::kBroker, std::to_string(raw(id)));
+    if (!reports_logs(image, id) || find_value(own, kMinInsyncReplicas) != nullptr) return {};
+  }
+  FeatureUpdater updater(context, voters);
+  return updater.update(kElrFeature, 1, kUpgrade) ? updater.take_records() : RecordList{};
 }
 
 Planned<UpdateFeaturesResponse> plan_update_features(const OperationContext& context,

@@ -6,6 +6,7 @@
 #include "tributary/wire/messages/header.h"
 #include "tributary/wire/records/control.h"
 #include "tributary/wire/records/metadata.h"
+#include "tributary/wire/records/recovery.h"
 
 namespace tributary::wire {
 namespace {
@@ -29,7 +30,7 @@ void check(ByteView input, uint8_t version_choice) {
 }
 
 void check_control(uint8_t choice, uint8_t version, ByteView input) {
-  switch (choice % 8) {
+  switch (choice % 10) {
     case 0:
       return check<RequestHeader>(input, version);
     case 1:
@@ -44,6 +45,10 @@ void check_control(uint8_t choice, uint8_t version, ByteView input) {
       return check<control::KRaftVersionRecord>(input, version);
     case 6:
       return check<control::VotersRecord>(input, version);
+    case 7:
+      return check<recovery::LogEnds>(input, version);
+    case 8:
+      return check<recovery::ElectionPreview>(input, version);
     default:
       return check<control::EndTxnMarker>(input, version);
   }

@@ -9,8 +9,9 @@ constexpr std::array kClusterNames = std::to_array<std::string_view>({
     "replicas moved away",
     "leaders elected from the ISR",
     "eligible leaders elected",
-    "last leaders elected that must have all records",
-    "leaders elected that may lack records",
+    "leaders elected by their logs",
+    "leaders elected by their logs while a machine has lost records",
+    "leaders elected after more losses than the manual allows, or uncleanly",
     "controllers elected",
     "voters added",
     "voters removed",
@@ -19,6 +20,9 @@ constexpr std::array kClusterNames = std::to_array<std::string_view>({
     "power cuts",
     "machines that lose their disks",
     "clock jumps",
+    "all machines killed at once",
+    "disks rolled back",
+    "files of logs deleted",
 });
 static_assert(kClusterNames.size() == static_cast<size_t>(ClusterSeen::kCount));
 

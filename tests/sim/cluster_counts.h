@@ -10,7 +10,8 @@ enum class ClusterSeen : size_t {
   kReplicasRemoved,
   kInSyncLeaders,
   kEligibleLeaders,
-  kLastLeaders,
+  kLeadersByLogs,
+  kLeadersAfterLoss,
   kUncleanLeaders,
   kControllers,
   kVotersAdded,
@@ -20,6 +21,9 @@ enum class ClusterSeen : size_t {
   kPowerCuts,
   kDisksLost,
   kClockJumps,
+  kAllKilled,
+  kRollbacks,
+  kFilesDeleted,
   kCount
 };
 

@@ -14,6 +14,7 @@ ClusterMachine::ClusterMachine(ClusterRun& run, QuorumNode& voter, ReplicationRu
       replicas_(replicas),
       rack_(fmt::format("rack-{}", run.random().below(run.setup().racks))),
       directory_(voter.directory_id()),
+      disk_(replicas, run.random()),
       life_line_(run, voter, run.setup().late),
       directory_line_(run, voter, run.setup().late),
       proposals_(run, voter, replicas) {}
@@ -24,12 +25,14 @@ void ClusterMachine::live() {
   if (life_->state() == BrokerLife::kGone) return finish_shutdown();
   if (life_line_.is_free()) keep_registered();
   if (!replicas_.up()) return open_replicas();
+  report_logs();
   proposals_.send(image());
   if (directory_line_.is_free() && run_.random().one_in(50)) assign_directories();
 }
 
 void ClusterMachine::play_faults() {
   if (life_ && run_.happens(run_.setup().shut_down)) life_->begin_shutdown(now_ms());
+  if (replicas_.up() && run_.random().one_in(300)) disk_.take_snapshot();
 }
 
 bool ClusterMachine::serves() const {
@@ -52,6 +55,8 @@ void ClusterMachine::end(QuorumNode::End how) {
 }
 
 void ClusterMachine::start_broker() {
+  if (run_.damages(id())) damage_disk();
+  reported_.clear();
   control::BrokerLifecycleOptions options;
   options.node = id();
   options.cluster_id = "cluster";
@@ -71,7 +76,7 @@ void ClusterMachine::start_broker() {
 void ClusterMachine::stop_broker() {
   const bool power = voter_.last_end() == QuorumNode::End::kPower;
   if (power || replicas_.up()) replicas_.stop(power ? ReplicasEnd::kPower : ReplicasEnd::kKilled);
-  if (power && !run_.replicas().profile().synced) run_.metadata().note_loss(id(), replicas_.broker_epoch());
+  if (power && !run_.replicas().profile().synced) note_loss();
   life_.reset();
   life_line_.close();
   directory_line_.close();
@@ -81,7 +86,34 @@ void ClusterMachine::stop_broker() {
 void ClusterMachine::lose_disk() {
   directory_ = voter_.directory_id();
   replicas_.lose_disk();
-  run_.metadata().note_loss(id(), replicas_.broker_epoch());
+  disk_.forget_snapshot();
+  note_loss();
+}
+
+// A broker that has stopped cleanly checks its logs before it says so.
+void ClusterMachine::damage_disk() {
+  const bool rolls_back = run_.random().one_in(2);
+  if (!(rolls_back ? disk_.roll_back()
+                   : disk_.delete_files(run_.random().below(run_.replicas().profile().partitions))))
+    return;
+  run_.trace(fmt::format("machine {} {}", raw(id()), rolls_back ? "is rolled back" : "loses files"));
+  run_.hit(rolls_back ? ClusterSeen::kRollbacks : ClusterSeen::kFilesDeleted);
+  if (!replicas_.has_stopped_cleanly() || replicas_.has_incomplete_log()) clean_epoch_ = -1;
+  note_loss();
+}
+
+void ClusterMachine::note_loss() { run_.metadata().note_loss(id(), replicas_.broker_epoch()); }
+
+void ClusterMachine::report_logs() {
+  std::vector<control::LogEnd> logs;
+  for (size_t at = 0; at < run_.replicas().profile().partitions; ++at) {
+    const replica::Partition* partition = replicas_.find(at);
+    const control::TopicPtr topic = image().find_topic(topic_name_of(at));
+    if (!topic || partition == nullptr || partition->leader() != kNoNode) continue;
+    logs.push_back(control::log_end_of(topic->id, partition->leader_epoch(), partition->log(),
+                                       partition->high_watermark()));
+  }
+  if (std::exchange(reported_, logs) != logs) life_->set_log_ends(std::move(logs), now_ms());
 }
 
 void ClusterMachine::open_replicas() {

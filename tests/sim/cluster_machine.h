@@ -2,6 +2,7 @@
 // control::BrokerLifecycle between them. Both pause, end and lose their disks together. The replicas are
 // opened when the process finds its registration in the metadata.
 #pragma once
+#include "cluster_disk.h"
 #include "cluster_proposals.h"
 #include "tributary/control/broker_lifecycle.h"
 
@@ -26,6 +27,7 @@ class ClusterMachine final : public ControlledBroker {
   NodeId id() const override { return voter_.id(); }
   int64_t epoch() const override { return life_->epoch(); }
   bool is_up() const override { return life_.has_value(); }
+  bool is_paused() const override { return voter_.is_paused(); }
   bool serves() const override;
   bool has_applied(Offset offset) const override { return life_->applied() >= offset; }
 
@@ -34,7 +36,10 @@ class ClusterMachine final : public ControlledBroker {
   void start_broker();
   void stop_broker();
   void lose_disk();
+  void damage_disk();
+  void note_loss();
   void open_replicas();
+  void report_logs();
   void finish_shutdown();
   void keep_registered();
   template <typename Response>
@@ -48,6 +53,8 @@ class ClusterMachine final : public ControlledBroker {
   Uuid directory_;
   int64_t clean_epoch_ = -1;  // what a clean shutdown left on the disk
   std::optional<control::BrokerLifecycle> life_;
+  std::vector<control::LogEnd> reported_;
+  ClusterDisk disk_;
   ClusterLine life_line_, directory_line_;
   ClusterProposals proposals_;
 };

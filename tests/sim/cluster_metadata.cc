@@ -6,9 +6,9 @@
 
 namespace tributary::sim {
 
-ClusterMetadata::ClusterMetadata(size_t partitions, ClusterCounts& counts)
-    : counts_(counts), losses_(partitions) {
-  revisions_.emplace_back().partitions.resize(partitions);
+ClusterMetadata::ClusterMetadata(const Profile& topics, ClusterCounts& counts)
+    : min_isr_(topics.min_isr), allows_unclean_(topics.unclean), counts_(counts), losses_(topics.partitions) {
+  revisions_.emplace_back().partitions.resize(topics.partitions);
 }
 
 size_t ClusterMetadata::revision_at(Offset offset) const {
@@ -42,29 +42,42 @@ PartitionRevision ClusterMetadata::revise(size_t at, const control::PartitionIma
   if (before.state.replicas.empty() || next.leader == kNoNode || next.leader == before.leader) return next;
   // The last replica that a move waits for joins the ISR, and may lead, in one step.
   const bool has_joined = before.is_moving() && !partition.recovering && before.leader != kNoNode;
-  const ClusterSeen kind = has_joined ? ClusterSeen::kInSyncLeaders : kind_of_election(at, next.leader);
+  const ClusterSeen kind = has_joined ? ClusterSeen::kInSyncLeaders : kind_of_election(at, partition);
   counts_.hit(kind);
   if (kind == ClusterSeen::kUncleanLeaders) next.unclean.push_back(partition.leader_epoch);
   return next;
 }
 
-// Only an unclean one excuses a loss, and ControllerHistory checks that it was allowed. A controller does not
-// trust a last leader that has crashed, but it must have all records unless its disk has lost some.
-ClusterSeen ClusterMetadata::kind_of_election(size_t at, NodeId leader) const {
+// Only the last kind excuses a loss.
+ClusterSeen ClusterMetadata::kind_of_election(size_t at, const control::PartitionImage& partition) const {
   const PartitionRevision& before = revisions_.back().partitions[at];
-  if (control::contains(before.state.isr, leader)) return ClusterSeen::kInSyncLeaders;
-  if (control::contains(before.eligible, leader)) return ClusterSeen::kEligibleLeaders;
-  const bool is_complete = leader == before.last_leader && !losses_[at].contains(leader);
-  return is_complete ? ClusterSeen::kLastLeaders : ClusterSeen::kUncleanLeaders;
+  if (control::contains(before.state.isr, partition.leader)) return ClusterSeen::kInSyncLeaders;
+  if (control::contains(before.eligible, partition.leader) && !partition.recovering)
+    return ClusterSeen::kEligibleLeaders;
+  if (is_beyond_promise(at) || (allows_unclean_ && partition.recovering)) return ClusterSeen::kUncleanLeaders;
+  return losses_[at].empty() ? ClusterSeen::kLeadersByLogs : ClusterSeen::kLeadersAfterLoss;
+}
+
+bool ClusterMetadata::is_beyond_promise(size_t at) const {
+  const size_t replicas = revisions_.back().partitions[at].state.replicas.size();
+  return losses_[at].size() >= std::clamp(replicas, size_t{1}, static_cast<size_t>(min_isr_));
+}
+
+bool ClusterMetadata::has_losses_besides(NodeId broker) const {
+  return std::ranges::any_of(losses_,
+                             [&](const auto& losses) { return losses.size() > losses.count(broker); });
 }
 
 void ClusterMetadata::note_loss(NodeId broker, int64_t epoch) {
-  for (auto& losses : losses_) losses[broker] = epoch;
+  for (size_t at = 0; at < losses_.size(); ++at) {
+    if (revisions_.back().partitions[at].is_replica(broker)) losses_[at][broker] = epoch;
+  }
 }
 
 void ClusterMetadata::forget_mended_losses(size_t at) {
   const Revision& now = revisions_.back();
   std::erase_if(losses_[at], [&](const auto& loss) {
+    if (!now.partitions[at].is_replica(loss.first)) return true;
     const auto active = now.active.find(loss.first);
     return active != now.active.end() && active->second > loss.second &&
            control::contains(now.partitions[at].state.isr, loss.first);

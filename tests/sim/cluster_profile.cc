@@ -19,7 +19,14 @@ ClusterProfile::ClusterProfile(Random& random) : replicas(random), controllers(r
   // A ReplicationHistory knows one start of the log, and an unclean election may bring another. So records
   // are deleted only where no replica can lose any.
   if (!replicas.synced || random.one_in(2)) replicas.deletion = 0;
-  if (replicas.deletion == 0) return;
+  kill_all = random.one_in(4) ? 0 : 800 + random.below(1500);
+  if (replicas.deletion == 0) {
+    damage = 1 + random.below(3);
+    // Half of the seeds stay within the manual's promise nearly all the time.
+    if (random.one_in(2))
+      quorum.power_of_all = quorum.power_cut = quorum.cut_within_call = replicas.broken_disk = 0;
+    return;
+  }
   quorum.disk_lost = 0;
   controllers.replace_after_ms = 0;
 }

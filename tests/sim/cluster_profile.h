@@ -11,6 +11,10 @@ struct ClusterProfile {
 
   Profile replicas;
   ControllerProfile controllers;
+  // One in so many milliseconds; 0: never.
+  uint64_t kill_all = 0;
+  // One in so many starts of a machine, as long as no other one has lost records.
+  uint64_t damage = 0;
 };
 
 }  // namespace tributary::sim

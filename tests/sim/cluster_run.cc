@@ -9,7 +9,9 @@ constexpr int64_t kQuietAfterMs = 1000;
 
 ClusterRun::ClusterRun(SimWorld& world, const ClusterProfile& profile)
     : ControllerRun(world, profile.controllers),
-      metadata_(profile.replicas.partitions, elections_),
+      kill_all_(profile.kill_all),
+      damage_(profile.damage),
+      metadata_(profile.replicas, events_),
       replicas_(*this, world, profile.replicas) {
   for (int i = 1; i <= profile.replicas.nodes; ++i)
     add_broker(std::make_unique<ClusterMachine>(*this, node_of(NodeId{i}), replicas_.node(NodeId{i})));
@@ -27,6 +29,7 @@ bool ClusterRun::play(int milliseconds) {
 void ClusterRun::live() {
   if (is_healing() && healing_ms_++ == 0) replicas_.end_faults();
   ControllerRun::live();
+  if (!is_healing() && happens(kill_all_)) kill_all();
   if (now() % 100 != 0) return;
   for (size_t at = 0; at < partitions(); ++at) look_after(at);
 }
@@ -56,6 +59,17 @@ void ClusterRun::disturb_proposal(NodeId leader, const replica::IsrProposal& pro
   });
 }
 
+void ClusterRun::kill_all() {
+  hit(ClusterSeen::kAllKilled);
+  for (int i = 1; i <= replicas_.profile().nodes; ++i) {
+    if (ClusterMachine& one = machine(NodeId{i}); one.is_up()) one.end(QuorumNode::End::kKilled);
+  }
+}
+
+bool ClusterRun::damages(NodeId id) {
+  return !is_healing() && happens(damage_) && !metadata_.has_losses_besides(id);
+}
+
 // ---- the operator
 
 void ClusterRun::produce() {
@@ -65,13 +79,11 @@ void ClusterRun::produce() {
   if (topic) random_.one_in(2) ? reassign(*topic) : elect_leaders(*topic, false);
 }
 
-// A partition whose last leader is lost for good waits for an operator, unless another replica has all
-// records.
+// Within the manual's promise, a partition has to get a leader without an operator.
 void ClusterRun::look_after(size_t at) {
   const auto topic = history().newest()->find_topic(topic_name_of(at));
   if (!topic) return create_topic_of(at);
-  if (is_healing() && !history().has_complete_copy(topic->id, 0) &&
-      topic->partitions[0].last_known_elr.empty())
+  if (is_healing() && topic->partitions[0].leader == kNoNode && metadata_.is_beyond_promise(at))
     elect_leaders(*topic, true);
 }
 
@@ -101,7 +113,7 @@ void ClusterRun::describe() {
 ClusterCounts ClusterRun::all_counts() const {
   const QuorumCounts& quorum = QuorumRun::counts();
   const ReplicationCounts& replicas = replicas_.counts();
-  ClusterCounts all = elections_;
+  ClusterCounts all = events_;
   all.hit(ClusterSeen::kAcknowledged, replicas.of(Seen::kAcknowledged));
   all.hit(ClusterSeen::kTruncations, replicas.of(Seen::kTruncations));
   all.hit(ClusterSeen::kReplicasRemoved, replicas.of(Seen::kReplicasRemoved));

@@ -24,18 +24,23 @@ class ClusterRun final : public ControllerRun {
   ClusterMachine& machine(NodeId id) { return static_cast<ClusterMachine&>(broker_of(id)); }
   ClusterMetadata& metadata() { return metadata_; }
   const ClusterReplicas& replicas() const { return replicas_; }
+  // Returns true if the disk of this machine is to be damaged before it starts.
+  bool damages(NodeId id);
+  void hit(ClusterSeen what) { events_.hit(what); }
   void read_commits();
   void disturb_proposal(NodeId leader, const replica::IsrProposal& proposal);
 
  private:
   size_t partitions() const { return replicas_.profile().partitions; }
   void produce() override;
+  void kill_all();
   void look_after(size_t partition);
   void create_topic_of(size_t partition);
   bool is_healed() override;
   void describe() override;
 
-  ClusterCounts elections_;
+  const uint64_t kill_all_, damage_;
+  ClusterCounts events_;
   ClusterMetadata metadata_;
   ClusterReplicas replicas_;
   int64_t healing_ms_ = 0;

@@ -13,6 +13,7 @@ class ControlledBroker {
   virtual NodeId id() const = 0;
   virtual int64_t epoch() const = 0;  // while it is up
   virtual bool is_up() const = 0;
+  virtual bool is_paused() const = 0;
   virtual bool serves() const = 0;  // it is registered and not fenced, as far as it knows
   virtual bool has_applied(Offset offset) const = 0;
 };

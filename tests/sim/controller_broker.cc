@@ -26,7 +26,7 @@ void ControllerBroker::live() {
     if (run_.now() >= begins_at_) start();
     return;
   }
-  if (run_.now() < paused_until_ && !run_.is_healing()) return;
+  if (is_paused()) return;
   if (run_.is_healing() && !offline_.empty()) return end(false);  // to repair the disk
   follow_metadata();
   if (run_.now() >= next_beat_) {
@@ -47,6 +47,8 @@ void ControllerBroker::play_faults() {
   if (run_.happens(setup.lose_disk)) lose_disks();
   if (run_.happens(setup.lose_directory)) lose_directory();
 }
+
+bool ControllerBroker::is_paused() const { return run_.now() < paused_until_ && !run_.is_healing(); }
 
 bool ControllerBroker::serves() const {
   const auto self = image_ ? image_->find_broker(id_) : nullptr;
@@ -132,9 +134,12 @@ void ControllerBroker::send_registration() {
   request.log_dirs = directories_;
   request.previous_broker_epoch = previous_epoch_;
   for (const control::SupportedFeature& feature : control::supported_features()) {
-    if (!is_apache_ || feature.name != control::kTributaryFeature)
+    if (feature.name != control::kTributaryFeature)
       request.features.push_back({feature.name, feature.min_level, feature.max_level, {}});
   }
+  // It has no logs to report, like a broker of an earlier version.
+  if (!is_apache_)
+    request.features.push_back({control::kTributaryFeature, 0, control::kFrequentHeartbeats, {}});
   run_.ask(request, mine(&ControllerBroker::take_registration));
 }
 

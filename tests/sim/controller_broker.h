@@ -27,6 +27,7 @@ class ControllerBroker final : public ControlledBroker {
   NodeId id() const override { return id_; }
   int64_t epoch() const override { return epoch_; }
   bool is_up() const override { return up_; }
+  bool is_paused() const override;
   bool serves() const override;
   bool has_applied(Offset offset) const override { return image_ && image_->offset() >= offset; }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "control/partition_changes.h"
+#include "control/replica_logs.h"
 #include "controller_run.h"
 #include "tributary/base/parse_number.h"
 
@@ -131,6 +132,13 @@ void ControllerHistory::check_election(const Image& image, const TopicImage& top
   CompleteCopies& copies = copies_[{topic.id, static_cast<int32_t>(index)}];
   run_.seen(ControllerSeen::kLeaders);
   if (copies.has(after.leader)) return;
+  // This model knows no records. Where brokers report their logs, a ReplicationHistory checks the winner.
+  if (before.leader == kNoNode && control::reports_logs(image, after.leader)) {
+    if (!after.recovering && !contains(before.last_known_elr, after.leader))
+      fail(fmt::format("{}-{} takes {} for complete, which was not in sync", topic.name, index,
+                       raw(after.leader)));
+    return after.recovering ? copies.make_valid(after.leader) : copies.add(after.leader);
+  }
   run_.seen(ControllerSeen::kUncleanLeaders);
   const bool is_last_leader = before.last_known_elr == Nodes{after.leader} || before.leader == after.leader;
   const bool is_allowed = is_last_leader || unclean_elections_.contains(topic.name) ||

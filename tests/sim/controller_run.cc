@@ -48,9 +48,15 @@ void ControllerRun::call_at(QuorumNode& controller, const control::BrokerImage& 
   after(latency(),
         [this, &controller, incarnation = controller.incarnation(), id = broker.id, epoch = broker.epoch] {
           if (!controller.is_up() || controller.incarnation() != incarnation) return;
-          if (broker_of(id).is_up()) return;
-          seen(ControllerSeen::kBrokersFoundDead);
-          controller_of(controller).controller().expire_broker(id, epoch, controller.moment());
+          const ControlledBroker& called = broker_of(id);
+          if (called.is_up() && called.is_paused()) return;
+          // A process listens for clients only when it has registered.
+          if (called.is_up() && called.epoch() >= 0) {
+            controller_of(controller).controller().note_answer(id);
+          } else {
+            seen(ControllerSeen::kBrokersFoundDead);
+            controller_of(controller).controller().expire_broker(id, epoch, controller.moment());
+          }
           controller.pump();
         });
 }

@@ -128,7 +128,7 @@ void ReplicationRun::Node::apply_retention() {
     run_.seen(Seen::kSegmentsDeleted);
     partition->notify_progress();
     auto shared = std::make_shared<storage::SegmentRemoval>(std::move(*removal));
-    later(disk_latency(), [shared] { shared->run(); });
+    checkpoint([this, shared](bool) { later(disk_latency(), [shared] { shared->run(); }); });
   }
 }
 

@@ -10,9 +10,7 @@ namespace tributary::sim {
 using replica::Partition;
 using wire::ErrorCode;
 
-namespace {
-std::string directory_of(size_t at) { return fmt::format("/d/t{}-0", at); }
-}  // namespace
+std::string log_directory_of(size_t partition) { return fmt::format("/d/t{}-0", partition); }
 
 Uuid topic_of(size_t partition) {
   Uuid id;
@@ -94,24 +92,27 @@ bool ReplicationRun::Node::open_all() {
   for (size_t at = 0; at < partitions_.size(); ++at) {
     if (!roles[at].is_replica(id_)) {
       kept_.erase(at);
-      const std::string aside = directory_of(at) + "-stray";
-      if (disk_.exists(directory_of(at)) &&
-          (!disk_.rename(directory_of(at), aside) || !disk_.remove_all(aside)))
+      const std::string aside = log_directory_of(at) + "-stray";
+      if (disk_.exists(log_directory_of(at)) &&
+          (!disk_.rename(log_directory_of(at), aside) || !disk_.remove_all(aside)))
         return false;
     } else if (!open(at, checkpoints_[at], clean_)) {
       return false;
     }
+    if (partitions_[at] && has_new_disk_)
+      partitions_[at]->log().set_loss({{.kind = storage::LogLoss::Kind::kDisk}});
     if (partitions_[at]) check_kept(at);
   }
+  has_new_disk_ = false;
   kept_.clear();
   checkpoints_ = take_checkpoints();  // not what they say of logs that are gone
   return true;
 }
 
-storage::LogOptions ReplicationRun::Node::options_of(size_t at) {
+storage::LogOptions ReplicationRun::Node::options_of(size_t at, const Checkpoint& from, bool clean) {
   storage::LogOptions options;
   options.fs = &disk_;
-  options.directory = directory_of(at);
+  options.directory = log_directory_of(at);
   options.name = {fmt::format("t{}", at), 0};
   options.config.segment_bytes = run_.profile_.segment_bytes;
   options.config.segment_ms = 600'000;  // an hour's jump of the clock rolls
@@ -119,17 +120,24 @@ storage::LogOptions ReplicationRun::Node::options_of(size_t at) {
   if (run_.profile_.synced) options.config.flush_messages = 1;
   options.probe = &probe_;
   options.now = wall_ms();
+  options.recovery_point = from.recovery_point;
+  options.log_start_offset = from.log_start;
+  options.high_watermark = from.high_watermark;
+  options.clean_shutdown = clean;
   return options;
 }
 
+bool ReplicationRun::Node::has_incomplete_log() {
+  return std::ranges::any_of(checkpoints_, [this](const auto& known) {
+    const auto log = storage::Log::open(options_of(known.first, known.second, clean_));
+    return !log || (*log)->loss() || !(*log)->close();
+  });
+}
+
 bool ReplicationRun::Node::open(size_t at, const Checkpoint& from, bool clean) {
-  storage::LogOptions options = options_of(at);
-  options.recovery_point = from.recovery_point;
-  options.log_start_offset = from.log_start;
-  options.clean_shutdown = clean;
   const uint64_t torn = probe_.truncated_bytes.value();
   const uint64_t refused = disk_.refused_for_space();
-  auto log = storage::Log::open(std::move(options));
+  auto log = storage::Log::open(options_of(at, from, clean));
   if (!log) {
     if (!disk_.is_broken() && disk_.refused_for_space() == refused)
       run_.fail(fmt::format("node {}: {}", raw(id_), log.error().message));
@@ -172,7 +180,12 @@ void ReplicationRun::Node::lose_disk() {
   heal();
   if (!disk_.remove_all("/d") || !disk_.create_directories("/d") || !disk_.sync_file_system("/"))
     run_.fail("no empty disk");
-  checkpoints_.clear();
+  note_rollback({});
+  has_new_disk_ = true;
+}
+
+void ReplicationRun::Node::note_rollback(const Checkpoints& restored) {
+  checkpoints_ = restored;
   kept_.clear();
   clean_ = false;
 }

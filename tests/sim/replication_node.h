@@ -8,6 +8,7 @@
 namespace tributary::sim {
 
 Uuid topic_of(size_t partition);
+std::string log_directory_of(size_t partition);
 inline size_t index_of(const Uuid& topic) { return topic.bytes[0] - size_t{1}; }
 
 class ReplicationRun::Node final : public replica::ReplicaEnvironment {
@@ -25,7 +26,16 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   enum class End { kKilled, kPower, kClean };
   void start();
   void stop(End end);
-  void lose_disk();  // while it is down
+  struct Checkpoint {
+    Offset recovery_point = 0, high_watermark = 0, log_start = 0;
+  };
+  using Checkpoints = std::map<size_t, Checkpoint>;  // by partition
+  const Checkpoints& checkpoints() const { return checkpoints_; }
+  // While it is down.
+  void lose_disk();
+  void note_rollback(const Checkpoints& restored);
+  void note_deleted_files() { kept_.clear(); }
+  bool has_incomplete_log();
   bool has_stopped_cleanly() const { return clean_; }
   void begin_stop() { stopping_ = true; }
   bool is_stopping() const { return stopping_; }
@@ -82,15 +92,12 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   using Key = replica::Fetcher::Key;
   struct Look;
   struct Serving;
-  struct Checkpoint {
-    Offset recovery_point = 0, high_watermark = 0, log_start = 0;
-  };
   using Written = std::function<void(bool)>;
 
   // Life.
   bool open_all();
   bool open(size_t at, const Checkpoint& from, bool clean);
-  storage::LogOptions options_of(size_t at);
+  storage::LogOptions options_of(size_t at, const Checkpoint& from, bool clean);
   void check_kept(size_t at);
   void keep(End end);
   bool close_all();
@@ -163,6 +170,7 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   // On the disk beside the logs.
   std::map<size_t, Checkpoint> checkpoints_;
   bool clean_ = false;
+  bool has_new_disk_ = false;
   std::set<size_t> going_;          // replicas that are gone but in the checkpoint still
   std::map<size_t, Content> kept_;  // by partition: what has to be there at the next start
 };

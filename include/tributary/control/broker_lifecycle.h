@@ -11,6 +11,7 @@
 #include "tributary/base/result.h"
 #include "tributary/base/uuid.h"
 #include "tributary/control/image.h"
+#include "tributary/control/log_ends.h"
 #include "tributary/wire/messages/broker_heartbeat.h"
 #include "tributary/wire/messages/broker_registration.h"
 
@@ -74,6 +75,8 @@ class BrokerLifecycle {
   // Another broker is shutting down. It may stop once all others have told the controller that they know, so
   // the next heartbeat is sent at once.
   void note_leaver(int64_t now_ms);
+  // A new controller gives partitions only to brokers that it has heard from.
+  void note_new_controller(int64_t now_ms) { hurry(now_ms); }
   Offset applied() const { return applied_; }
   // The logs are open and the broker follows the metadata. From now on its heartbeats ask to be unfenced.
   void set_ready(int64_t now_ms);
@@ -90,6 +93,10 @@ class BrokerLifecycle {
     bytes_ = bytes;
     inodes_ = inodes;
   }
+  // What the logs of partitions without a leader have. Heartbeats tell it until the controller has it.
+  void set_log_ends(std::vector<LogEnd> logs, int64_t now_ms);
+  // A log lacks records, so the registration must not say that the last process has stopped cleanly.
+  void disown_clean_shutdown() { options_.previous_epoch = -1; }
   // Asks the controller to move the leadership of all partitions to other brokers. state() becomes kGone when
   // this is done, or after shutdown_timeout_ms.
   void begin_shutdown(int64_t now_ms);
@@ -119,7 +126,11 @@ class BrokerLifecycle {
   std::optional<std::vector<Uuid>> cordoned_;
   uint64_t bytes_ = 0;
   uint64_t inodes_ = UINT64_MAX;
+  int64_t log_ends_number_ = 0;
+  std::vector<uint8_t> log_ends_;  // encoded
+  bool owes_log_ends_ = false;
   // In the outstanding request.
+  std::vector<uint8_t> told_log_ends_;
   std::string told_bytes_;
   std::string told_inodes_;
   int64_t next_at_ = 0;

@@ -72,7 +72,7 @@ class QuorumController {
   std::vector<std::shared_ptr<const BrokerImage>> take_suspects(quorum::Moment now);
   // Returns the broker if it is not fenced, else null.
   std::shared_ptr<const BrokerImage> find_unfenced(NodeId broker) const;
-  // The broker's process is known to be gone: fences it without waiting for its session to end.
+  // The broker's process is known to be gone: fences it as soon as the other brokers have answered.
   void expire_broker(NodeId broker, int64_t epoch, quorum::Moment now);
   // The broker is only busy: it gets more time for its next heartbeat.
   void note_answer(NodeId broker);

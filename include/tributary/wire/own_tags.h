@@ -19,6 +19,10 @@ inline constexpr uint32_t kWholeArchiveTag = 10'010;
 inline constexpr uint32_t kArchivedUsersTag = 10'011;
 // In the quorum's responses with INCONSISTENT_CLUSTER_ID: the id of the server's cluster.
 inline constexpr uint32_t kClusterIdTag = 10'020;
+// In heartbeats: recovery::LogEnds. In their responses: the number of the last one that the controller has.
+inline constexpr uint32_t kLogEndsTag = 10'030;
+// In the response to a dry run of ElectLeaders, for each partition: recovery::ElectionPreview.
+inline constexpr uint32_t kElectionPreviewTag = 10'031;
 // In heartbeats: the ids of the log directories whose disks are full, one after the other.
 inline constexpr uint32_t kFullDirectoriesTag = 10'060;
 // For a partition in AlterPartition, without a value: the leader would rather leave the ISR itself than

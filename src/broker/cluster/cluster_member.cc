@@ -55,6 +55,7 @@ void ClusterMember::start() { source_.start(); }
 
 void ClusterMember::set_ready() {
   if (!options_.is_broker) return events_.on_life(control::BrokerLife::kRunning);
+  awaits_logs_ = false;
   life_.set_ready(now_ms());
   live();
 }
@@ -71,6 +72,11 @@ void ClusterMember::set_full_directories(const std::vector<Uuid>& ids) {
 
 void ClusterMember::set_offline_directories(std::vector<Uuid> ids) {
   life_.set_offline_directories(std::move(ids), now_ms());
+  live();
+}
+
+void ClusterMember::set_log_ends(std::vector<control::LogEnd> logs) {
+  life_.set_log_ends(std::move(logs), now_ms());
   live();
 }
 
@@ -102,6 +108,8 @@ void ClusterMember::note_controller() {
   controller_ = now;
   if (life_asked_) controller_channel_->abandon("another node has become the controller");
   events_.on_new_controller();
+  life_.note_new_controller(now_ms());
+  live();
 }
 
 // Shows the first image when it has everything that was committed before this node joined, so that no
@@ -167,7 +175,7 @@ void ClusterMember::greet(const net::PeerChannel::Served& apis) {
 }
 
 void ClusterMember::live() {
-  if (ended_ || !options_.is_broker || !acted_on_ || life_asked_) return;
+  if (ended_ || !options_.is_broker || !acted_on_ || awaits_logs_ || life_asked_) return;
   note_life();
   if (ended_) return;
   life_question_ = life_.next(now_ms());

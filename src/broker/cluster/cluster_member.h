@@ -58,6 +58,9 @@ class ClusterMember {
   void set_cordoned_directories(std::vector<Uuid> ids);
   void set_full_directories(const std::vector<Uuid>& ids);
   void set_disk_use(uint64_t bytes, uint64_t inodes) { life_.set_disk_use(bytes, inodes); }
+  void set_log_ends(std::vector<control::LogEnd> logs);
+  // A log lacks records. To be called before set_ready().
+  void disown_clean_shutdown() { life_.disown_clean_shutdown(); }
   // Begins a controlled shutdown, which moves the leadership to other brokers; on_end follows.
   void begin_shutdown();
   Status close();
@@ -109,6 +112,8 @@ class ClusterMember {
   std::optional<control::BrokerLifecycle::OutgoingRequest> life_question_;
   control::BrokerLife told_life_ = control::BrokerLife::kStarting;
   bool life_asked_ = false;
+  // A registration that says that the last process has stopped cleanly waits until the logs are checked.
+  bool awaits_logs_ = options_.life.previous_epoch >= 0;
   int64_t asked_ms_ = 0;
   std::optional<Endpoint> greeted_by_;
   bool grants_leases_ = false;  // the active controller is one of this program

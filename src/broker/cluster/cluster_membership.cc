@@ -87,6 +87,10 @@ void ClusterMembership::follow(std::function<void(const control::ImagePtr&)> act
   });
 }
 
+Status ClusterMembership::wait_until_registered() {
+  return wait_for([this] { return life_ != BrokerLife::kStarting; });
+}
+
 Status ClusterMembership::wait_until_running() {
   return wait_for([this] { return life_ == BrokerLife::kRunning; });
 }

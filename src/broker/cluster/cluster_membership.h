@@ -27,6 +27,8 @@ class ClusterMembership {
   // The first image has been applied. Later images, including those that have already arrived, are passed to
   // `act` on the control thread.
   void follow(std::function<void(const control::ImagePtr&)> act);
+  // Returns when the metadata has this process.
+  Status wait_until_registered();
   // Returns when the controller has unfenced this broker.
   Status wait_until_running();
   void cancel();  // any thread

@@ -109,7 +109,7 @@ bool QuorumNode::beat_here(const wire::BrokerHeartbeatRequest& request, const Be
     const auto arena = std::make_shared<wire::Arena>();
     controller_->handle(request, {wire::BrokerHeartbeatRequest::kMaxVersion, *arena, now()},
                         [this, arena, answer](const wire::BrokerHeartbeatResponse& response) {
-                          asio::post(context_, [answer, response] { answer(&response); });
+                          asio::post(context_, [arena, answer, response] { answer(&response); });
                         });
     run();
   });
@@ -237,7 +237,9 @@ void QuorumNode::call_at(const control::BrokerImage& broker) {
   });
   static const wire::ApiVersionsRequest kAnyRequest{"tributary", TRIBUTARY_VERSION, {}};
   const auto take = [this, id = broker.id](const wire::ApiVersionsResponse* answer) {
-    if (answer != nullptr && !ended_) controller_->note_answer(id);
+    if (answer == nullptr || ended_) return;
+    controller_->note_answer(id);
+    run();
   };
   std::make_shared<net::PeerChannel>(context_, "controller")
       ->call<wire::ApiVersionsResponse>(address, kAnyRequest, kAnswerLimitMs, take);

@@ -10,6 +10,7 @@
 #include "shard/health_report.h"
 #include "shard/shard.h"
 #include "tributary/base/time_text.h"
+#include "tributary/storage/truncated_records.h"
 
 namespace tributary::broker {
 namespace {
@@ -102,7 +103,8 @@ void StrayLogs::measure(const std::vector<std::string>& log_dirs) {
     uint64_t folders = 0, bytes = 0;
     for (const auto& entry : entries_of(log_dir)) {
       const std::string& path = entry.path().native();
-      if (!path.ends_with("-stray")) continue;
+      if (!path.ends_with("-stray") || storage::parse_truncated_folder(entry.path().filename().native()))
+        continue;
       const auto size = known.find(path);
       bytes += sizes_[path] = size == known.end() ? size_of_folder(path) : size->second;
       ++folders;

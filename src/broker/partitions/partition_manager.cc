@@ -52,7 +52,13 @@ PartitionManager::PartitionManager(PartitionsContext& context, storage::FileSyst
       fs_(fs),
       directories_(std::move(directories)),
       checkpoints_(context, directories_),
-      partitions_in_(directories_.size()) {}
+      partitions_in_(directories_.size()),
+      leaderless_logs_(context,
+                       [this](const Key& key) {
+                         const HostState state = hosted_.at(key).state;
+                         return state == HostState::kOffline || state == HostState::kRetrying;
+                       }),
+      truncated_folders_(context) {}
 
 storage::LogConfig PartitionManager::config_of(const control::Image& image, std::string_view topic) const {
   return control::resolve_log_config(image, *context_.values, context_.node_id, topic);
@@ -122,15 +128,22 @@ Status PartitionManager::load(const control::ImagePtr& image) {
         set_state({topic->id, i}, HostState::kOffline);
         continue;
       }
-      absent += at == found.end();
+      const bool is_found = at != found.end();
+      absent += !is_found;
       ++partitions_in_[directory];
-      work.emplace_back([this, topic, i, directory] { return open_one(topic, i, directory); });
+      work.emplace_back(
+          [this, topic, i, directory, is_found] { return open_one(topic, i, directory, is_found); });
     }
   });
   if (absent > 0)
     spdlog::warn("found no log for {} of the {} partitions of this broker; they start empty", absent,
                  hosted_.size());
   TRIBUTARY_TRY(open_all(work));
+  incomplete_logs_.log_summary();
+  net::post(context_.control, [this] {
+    if (context_.member && incomplete_logs_.any()) context_.member->disown_clean_shutdown();
+    check_truncated_folders();
+  });
   if (context_.directory_reports) net::post(context_.control, [this, image] { report_directories(*image); });
   if (!futures_.empty()) net::post(context_.control, [this] { resume_moves(); });
   loaded_ = true;
@@ -171,18 +184,21 @@ storage::LogOptions PartitionManager::options_of(const control::TopicPtr& topic,
   return options;
 }
 
-Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index, size_t directory) {
+Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index, size_t directory,
+                                  bool is_found) {
   if (context_.start_cancelled) return fail(Errc::kCancelled, "startup was cancelled");
   const TopicPartition name{topic->name, index};
   // The directory may belong to an earlier topic with this name.
   const auto id = storage::read_partition_metadata(fs_, directories_[directory]->partition_path(name));
-  if (id && *id && **id != topic->id) set_aside(name, directory);
+  const bool is_of_earlier_topic = id && *id && **id != topic->id;
+  if (is_of_earlier_topic) set_aside(name, directory);
   const auto checkpoint = [&](const LogDirectory::OffsetCheckpoint& all) {
     const auto at = all.find(name);
-    return at == all.end() ? Offset{0} : at->second;
+    return at == all.end() || is_of_earlier_topic ? Offset{0} : at->second;
   };
   storage::LogOptions options = options_of(topic, index, directory);
   options.recovery_point = checkpoint(recovery_points_[directory]);
+  options.high_watermark = checkpoint(high_watermarks_[directory]);
   const auto& log_starts = log_starts_[directory];
   if (log_starts) options.log_start_offset = checkpoint(*log_starts);
   options.first_dirty_offset = context_.cleaner->checkpoints().find(directory, name);
@@ -202,6 +218,8 @@ Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index,
     return {};
   }
   if (!log) return tl::unexpected(std::move(log.error()));
+  if (!is_found) incomplete_logs_.check_absent(**log, describe_absent(*topic, index));
+  incomplete_logs_.check(**log);
   context_.cleaner->checkpoints().opened(directory, name, (*log)->first_dirty_offset());
   hand_over(topic, index, std::move(*log), checkpoint(high_watermarks_[directory]));
   ++progress_.opened;
@@ -282,7 +300,10 @@ void PartitionManager::apply(const control::ImagePtr& image) {
       const bool fresh = !hosted_.contains({now->id, i});
       if (fresh) create(now, i);
       report_directory(*now, i);
-      if (fresh) continue;
+      if (fresh) {
+        report_leaderless(*now, i);
+        continue;
+      }
       if (!old || !(old->partitions[static_cast<size_t>(i)] == now->partitions[static_cast<size_t>(i)])) {
         pass_role(now, i);
       }
@@ -401,6 +422,11 @@ void PartitionManager::pass_role(const control::TopicPtr& topic, int32_t index) 
       [&shard, id = topic->id, index, role = role_here(topic->partitions[static_cast<size_t>(index)])] {
         shard.set_role(id, index, role);
       });
+  report_leaderless(*topic, index);
+}
+
+void PartitionManager::report_leaderless(const control::TopicImage& topic, int32_t index) {
+  if (registered_) leaderless_logs_.set_role({topic.id, index}, topic.partitions[static_cast<size_t>(index)]);
 }
 
 void PartitionManager::forget_offsets_of(const std::shared_ptr<const std::vector<std::string>>& deleted) {
@@ -477,6 +503,7 @@ bool PartitionManager::is_opening(const Key& key) const {
 
 void PartitionManager::set_state(const Key& key, HostState state) {
   hosted_.at(key).state = state;
+  leaderless_logs_.note_change(key);
   if (state == HostState::kOffline) say_offline(key);
 }
 
@@ -497,6 +524,7 @@ void PartitionManager::remove(const Key& key, bool elsewhere) {
   context_.replica_moves->cancel(key);
   const Hosted gone = std::move(found->second);
   hosted_.erase(found);
+  leaderless_logs_.remove(key);
   if (gone.directory != LogDirFailures::kNowhere) --partitions_in_[gone.directory];
   const TopicPartition name{gone.topic, key.second};
   switch (gone.state) {

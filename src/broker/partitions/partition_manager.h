@@ -9,8 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "partitions/incomplete_logs.h"
+#include "partitions/leaderless_logs.h"
 #include "partitions/offset_checkpoints.h"
 #include "partitions/partitions_context.h"
+#include "partitions/truncated_folders.h"
 #include "tributary/base/countdown.h"
 #include "tributary/replica/partition.h"
 #include "tributary/storage/future_log.h"
@@ -35,6 +38,7 @@ class PartitionManager {
     std::atomic<size_t> total{0};
   };
   const Progress& progress() const { return progress_; }
+  const IncompleteLogs& incomplete_logs() const { return incomplete_logs_; }  // as load() has found them
 
   // Applies a new revision. Control thread.
   void apply(const control::ImagePtr& image);
@@ -49,6 +53,7 @@ class PartitionManager {
   // work.
   void apply_retention();
   void expire_producers();
+  void check_truncated_folders() { truncated_folders_.check(); }
 
   // Any thread.
   void checkpoint(OffsetCheckpoints::Written then, std::optional<storage::TopicPartition> log = {}) {
@@ -102,7 +107,8 @@ class PartitionManager {
   Status settle_futures(const control::Image& image, std::map<storage::TopicPartition, size_t>& found);
   void resume_moves();
   Status open_all(const std::vector<std::function<Status()>>& work);
-  Status open_one(const control::TopicPtr& topic, int32_t index, size_t directory);
+  Status open_one(const control::TopicPtr& topic, int32_t index, size_t directory, bool is_found);
+  IncompleteLogs::Absent describe_absent(const control::TopicImage& topic, int32_t index) const;
   void hand_over(const control::TopicPtr& topic, int32_t index, std::unique_ptr<storage::Log> log,
                  Offset high_watermark);
   void set_aside_strays(const std::map<storage::TopicPartition, size_t>& found,
@@ -135,6 +141,7 @@ class PartitionManager {
   void report_directory(const control::TopicImage& topic, int32_t index);
   bool take_registration(const control::Image& image);
   ReplicaRole role_here(const control::PartitionImage& partition) const;
+  void report_leaderless(const control::TopicImage& topic, int32_t index);
   void pass_roles();
   void pass_role(const control::TopicPtr& topic, int32_t index);
   void gone(const storage::TopicPartition& name);
@@ -179,6 +186,9 @@ class PartitionManager {
   Countdown outstanding_;  // logs that are being opened or handed over
   std::vector<std::function<void()>> waiting_;
   Progress progress_;
+  IncompleteLogs incomplete_logs_;
+  LeaderlessLogs leaderless_logs_;
+  TruncatedFolders truncated_folders_;
   bool loaded_ = false;
   bool registered_ = false;  // an image has contained this process
   struct Future {

@@ -1,4 +1,4 @@
-// The part of PartitionManager for log directories that have failed.
+// The part of PartitionManager for log directories that have failed, and for logs that are not found.
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
@@ -20,6 +20,30 @@ size_t PartitionManager::place_absent(const control::TopicImage& topic, int32_t 
   return LogDirFailures::kNowhere;
 }
 
+// The log may have been in any of the directories.
+IncompleteLogs::Absent PartitionManager::describe_absent(const control::TopicImage& topic,
+                                                         int32_t index) const {
+  const auto& partition = topic.partitions[static_cast<size_t>(index)];
+  const storage::TopicPartition name{topic.name, index};
+  const auto offset_in = [&](const storage::LogDirectory::OffsetCheckpoint& checkpoint) {
+    const auto at = checkpoint.find(name);
+    return at == checkpoint.end() ? Offset{0} : at->second;
+  };
+  storage::LogLoss missing;
+  std::vector<Uuid> disks;
+  for (size_t i = 0; i < directories_.size(); ++i) {
+    disks.push_back(directories_[i]->identity()->directory_id);
+    if (log_starts_[i]) missing.from = std::max(missing.from, offset_in(*log_starts_[i]));
+    missing.committed = std::max(missing.committed, offset_in(high_watermarks_[i]));
+    missing.to = std::max({missing.to, missing.committed, offset_in(recovery_points_[i])});
+  }
+  const auto place = std::ranges::find(partition.replicas, context_.node_id) - partition.replicas.begin();
+  const auto at = static_cast<size_t>(place);
+  const bool has_other_disk =
+      at < partition.directories.size() && !control::is_online(partition.directories[at], disks);
+  return {partition, context_.node_id, has_other_disk, missing};
+}
+
 void PartitionManager::take_offline(size_t directory) {
   context_.control.assert_owner();
   context_.replica_moves->cancel_all_to(directory);
@@ -29,6 +53,7 @@ void PartitionManager::take_offline(size_t directory) {
         (hosted.state != HostState::kOnline && hosted.state != HostState::kRetrying))
       continue;
     hosted.state = HostState::kOffline;
+    leaderless_logs_.note_change(key);
     context_.replica_moves->cancel(key);
     by_shard[context_.shard_of(key.first, key.second)].push_back(key);
   }

@@ -8,6 +8,7 @@
 namespace tributary::broker {
 
 void PartitionManager::apply_retention() {
+  check_truncated_folders();
   for (auto& shard : context_.shards) {
     shard->post([this, &shard = *shard] {
       shard.for_each_partition([&](replica::Partition& partition) {
@@ -28,10 +29,14 @@ void PartitionManager::apply_retention() {
   }
 }
 
+// Until the checkpoint has the new log start, the renamed files tell a start after a crash that the segments
+// were deleted on purpose.
 void PartitionManager::remove_segments(storage::SegmentRemoval removal, int64_t delay_ms) {
   net::post(context_.control, [this, delay_ms, removal = std::move(removal)]() mutable {
-    context_.full_disks->remove_after(delay_ms, [this, removal = std::move(removal)]() mutable {
-      net::post(context_.disk_pool, [removal = std::move(removal)]() mutable { removal.run(); });
+    context_.full_disks->remove_after(delay_ms, [this, removal = std::move(removal)] {
+      checkpoint([this, removal](const Status&) {
+        net::post(context_.disk_pool, [files = removal]() mutable { files.run(); });
+      });
     });
   });
 }

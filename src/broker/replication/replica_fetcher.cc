@@ -174,7 +174,7 @@ void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchA
   const Offset before = partition.log().end_offset();
   FetchProbe& probe = shard_.replicas().fetches();
   (action.kind == Kind::kTruncate ? probe.truncations : probe.started_anew).add_unshared();
-  if (action.kind == Kind::kTruncate && action.offset < partition.high_watermark()) {
+  if (shard_.replicas().truncations().may_remove_committed(partition, action)) {
     const auto refused = [this, key, &partition](const Status& why) {
       call_off_truncation(key, partition, why);
     };

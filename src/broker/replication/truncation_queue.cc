@@ -2,6 +2,7 @@
 
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
+#include "tributary/storage/truncated_records.h"
 
 namespace tributary::broker {
 
@@ -14,6 +15,8 @@ struct Truncation {
   LeaderEpoch leader_epoch;  // of the leader that has asked for it
   Offset log_end;            // when it did so
   replica::FetchAction action;
+  TimestampMs now;
+  bool keeps_records;
   std::optional<Status> outcome = {};  // null if it was not tried
 
   bool has_same_leader(const control::Image& image) const {
@@ -24,13 +27,23 @@ struct Truncation {
   void apply_to(storage::Log& log) {
     if (log.end_offset() != log_end) return;
     const auto& [topic, index] = log.name();
-    outcome = log.truncate_to(action.offset);
+    const bool starts_anew = action.kind == replica::FetchAction::Kind::kStartAt;
+    const Offset log_start = log.start_offset();
+    const std::string folder = keeps_records ? storage::truncated_folder_of(log, now) : "";
+    outcome = starts_anew ? log.truncate_fully_and_start_at(action.offset, folder)
+                          : log.truncate_to(action.offset, folder);
     if (!*outcome) {
       return spdlog::error("cannot truncate {}-{} to {}, will retry: {}", topic, index, action.offset,
                            outcome->error().message);
     }
-    spdlog::warn("truncated {}-{} from {} to {}, although these records were committed: {}", topic, index,
-                 log_end, log.end_offset(), action.why);
+    if (action.refetches)
+      return spdlog::info("truncated {}-{} from {} to {}: {}", topic, index, log_end, log.end_offset(),
+                          action.why);
+    spdlog::warn(
+        "truncated {}-{} from {} to {}, although offsets {} to {} may have been committed: {}; {}", topic,
+        index, log_end, log.end_offset(), starts_anew ? log_start : std::max(log_start, log.end_offset()),
+        log_end - 1, action.why,
+        keeps_records ? "they are kept in " + folder : "log.truncated.retention.ms is 0, so they are gone");
   }
 };
 
@@ -57,15 +70,30 @@ void TruncationQueue::run_next_after(std::chrono::nanoseconds pause) {
   });
 }
 
+bool TruncationQueue::may_remove_committed(const replica::Partition& partition,
+                                           const replica::FetchAction& action) const {
+  const storage::Log& log = partition.log();
+  const bool starts_at_end =
+      action.kind == replica::FetchAction::Kind::kStartAt && action.offset == log.end_offset();
+  if (log.start_offset() == log.end_offset() || (action.offset >= log.end_offset() && !starts_at_end))
+    return false;
+  if (action.offset < partition.high_watermark()) return true;
+  const control::TopicPtr topic = shard_.image()->find_topic(partition.topic_id());
+  return topic && topic->partitions[static_cast<size_t>(partition.name().partition)].recovering;
+}
+
 void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,
                                             const replica::FetchAction& action,
                                             std::function<void(const Status&)> refused) {
   next_.cancel();
+  const bool keeps_records = !action.refetches && shard_.values().get_long("log.truncated.retention.ms") != 0;
   const auto truncation =
       std::make_shared<Truncation>(Truncation{{partition.topic_id(), partition.name().partition},
                                               partition.leader_epoch(),
                                               partition.log().end_offset(),
-                                              action});
+                                              action,
+                                              shard_.context().clock.wall_ms(),
+                                              keeps_records});
   auto done = [this, truncation, refused = std::move(refused)] {
     shard_.post([this, outcome = truncation->outcome, refused] {
       if (!outcome) refused(fail(Errc::kBusy, "the partition is changing its leader or its directory"));
@@ -77,7 +105,11 @@ void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,
   net::post(context.control, [&partitions = *context.partitions, truncation, done = std::move(done)] {
     if (!truncation->has_same_leader(*partitions.image())) return done();
     partitions.borrow_log(
-        truncation->partition, [truncation](storage::Log& log) { truncation->apply_to(log); }, done);
+        truncation->partition, [truncation](storage::Log& log) { truncation->apply_to(log); },
+        [&partitions, done] {
+          partitions.check_truncated_folders();
+          done();
+        });
   });
 }
 

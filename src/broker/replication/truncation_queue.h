@@ -18,9 +18,12 @@ class TruncationQueue {
   void add(std::function<void()> truncation);
   void stop();
 
-  // For a truncation of this queue that removes committed records: the log may have to copy a whole segment
-  // then. The partition leaves the shard meanwhile, and returns as a new follower. `refused` runs instead if
-  // the partition cannot leave now.
+  // Returns true if the truncation may remove acknowledged records. After a crash the high watermark is some
+  // seconds old, so every truncation counts while the leader is one that may lack records.
+  bool may_remove_committed(const replica::Partition& partition, const replica::FetchAction& action) const;
+  // For a truncation of this queue that may remove committed records. They are kept in a folder beside the
+  // log, and the log may have to copy a whole segment. The partition leaves the shard meanwhile, and returns
+  // as a new follower. `refused` runs instead if the partition cannot leave now.
   void continue_on_disk_pool(const replica::Partition& partition, const replica::FetchAction& action,
                              std::function<void(const Status&)> refused);
 

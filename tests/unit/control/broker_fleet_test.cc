@@ -91,7 +91,7 @@ TEST_F(BrokerFleet, ControllerThatWasHeldUp_DoesNotTakeTheBrokersForSilent) {
 TEST_F(BrokerFleet, LostBroker_IsReplacedByAnEmptyOneInItsRack) {
   for (int32_t id = 1; id <= 5; ++id) start_in(id, "r" + std::to_string(id == 5 ? 1 : id));
   create("t");
-  controller_.expire_broker(NodeId{1}, epochs_[1], now());
+  kill_brokers({1});
   live({2, 3, 4, 5}, 598'000);
   EXPECT_EQ(partition("t").replicas, nodes({1, 2, 3}));
   live({2, 3, 4, 5}, 4000);
@@ -164,7 +164,7 @@ TEST_F(BrokerFleet, ReplacedBroker_GetsNothingNewAndLeavesWhenItsReplicasAreElse
   live({2, 3, 4}, kLossMs);
   ASSERT_EQ(partition("t").adding_replicas, nodes({4}));
   change_controller();
-  controller_.expire_broker(NodeId{4}, epochs_[4], now());
+  kill_brokers({4});
   place("later", 20, 3);
   for (const PartitionImage& later : image()->find_topic("later")->partitions)
     EXPECT_FALSE(contains(later.replicas, NodeId{1})) << "it would wait for a replica for ever";
@@ -275,7 +275,7 @@ TEST_F(BrokerFleet, MorePartitionsThanABrokerHasInodesFor_AreRefused) {
       "Cannot create 3 partition(s): only 16 inodes are free in log.dirs of broker 2. Free some, or drain "
       "that broker.")
       << "the broker need not tell what the last ones have taken";
-  controller_.expire_broker(NodeId{2}, epochs_[2], now());
+  kill_brokers({2});
   place("elsewhere", 3, 1);
 }
 

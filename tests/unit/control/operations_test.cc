@@ -204,9 +204,16 @@ wire::ElectLeadersRequest elect(int8_t type, std::string_view topic, int32_t par
   return request;
 }
 
+Planned<wire::ElectLeadersResponse> plan_election(const OperationContext& context,
+                                                  const wire::ElectLeadersRequest& request) {
+  const ReplicaLogs logs;
+  MissingLeaders missing(context, logs);
+  return plan_elect_leaders(context, request, missing);
+}
+
 TEST_F(Operations, PreferredElection_MovesTheLeaderBack) {
   set_leader(2, 2);
-  auto planned = plan_elect_leaders(context(), elect(0, "two", 0));
+  auto planned = plan_election(context(), elect(0, "two", 0));
   EXPECT_EQ(planned.response.replica_election_results[0].partition_result[0].error_code, ErrorCode::kNone);
   ASSERT_TRUE(replay_.apply(planned.records));
   const PartitionImage after = replay_.image()->find_topic("two")->partitions[0];
@@ -216,7 +223,7 @@ TEST_F(Operations, PreferredElection_MovesTheLeaderBack) {
 
 TEST_F(Operations, ElectionThatCannotBe_IsRefused) {
   const auto code = [&](int8_t type, std::string_view topic, int32_t index) {
-    const auto planned = plan_elect_leaders(context(), elect(type, topic, index));
+    const auto planned = plan_election(context(), elect(type, topic, index));
     EXPECT_TRUE(planned.records.empty());
     return planned.response.replica_election_results.at(0).partition_result.at(0).error_code;
   };
@@ -232,13 +239,13 @@ TEST_F(Operations, ElectionThatCannotBe_IsRefused) {
   EXPECT_EQ(code(0, "two", 0), ErrorCode::kPreferredLeaderNotAvailable);
   auto unknown = elect(9, "one", 0);
   EXPECT_EQ(code(9, "one", 0), ErrorCode::kInvalidRequest);
-  EXPECT_EQ(plan_elect_leaders(context(), unknown).response.error_code, ErrorCode::kInvalidRequest);
+  EXPECT_EQ(plan_election(context(), unknown).response.error_code, ErrorCode::kInvalidRequest);
 }
 
 TEST_F(Operations, UncleanElection_TakesWhoIsThere) {
   add_topic("torn", 6, {3, 2});
   set_leader(6, -1, std::vector<int32_t>{3});
-  auto planned = plan_elect_leaders(context(), elect(1, "torn", 0));
+  auto planned = plan_election(context(), elect(1, "torn", 0));
   ASSERT_TRUE(replay_.apply(planned.records));
   const PartitionImage after = replay_.image()->find_topic("torn")->partitions[0];
   EXPECT_EQ(after.leader, NodeId{2});
@@ -250,7 +257,7 @@ TEST_F(Operations, ElectAll_LeavesOutWhatIsSettled) {
   set_leader(2, 2);
   wire::ElectLeadersRequest request;
   request.topic_partitions = std::nullopt;
-  const auto planned = plan_elect_leaders(context(), request);
+  const auto planned = plan_election(context(), request);
   ASSERT_EQ(planned.response.replica_election_results.size(), 2u);
   EXPECT_TRUE(planned.response.replica_election_results[0].partition_result.empty());
   EXPECT_EQ(planned.response.replica_election_results[1].partition_result.size(), 1u);

@@ -33,8 +33,21 @@ class QuorumControllerTest : public ::testing::Test {
     for (const int64_t end = now_ms_ + ms; now_ms_ < end;) {
       now_ms_ = std::min(end, std::max(now_ms_ + 1, controller_.wake_time()));
       controller_.tick(now());
-      controller_.take_suspects(now());
+      for (const auto& suspect : controller_.take_suspects(now())) {
+        if (now_ms_ - beat_ms_[raw(suspect->id)] < 250) controller_.note_answer(suspect->id);
+      }
+      controller_.tick(now());
     }
+  }
+  // The brokers that are not fenced answer the controller, as they do when it has lost one.
+  void let_brokers_answer() {
+    for (const auto& suspect : controller_.take_suspects(now())) controller_.note_answer(suspect->id);
+    controller_.tick(now());
+  }
+  // The processes end at the same moment.
+  void kill_brokers(const std::vector<int32_t>& ids) {
+    for (const int32_t id : ids) controller_.expire_broker(NodeId{id}, epochs_[id], now());
+    let_brokers_answer();
   }
 
   // The answer to the request, or null while it waits.
@@ -70,7 +83,10 @@ class QuorumControllerTest : public ::testing::Test {
     return request;
   }
   wire::ErrorCode register_broker(const wire::BrokerRegistrationRequest& request) {
-    const auto answer = ask<wire::BrokerRegistrationResponse>(request);
+    std::optional<wire::BrokerRegistrationResponse> answer;
+    controller_.handle(request, {request.kMaxVersion, arena_, now()},
+                       [&](const auto& response) { answer = response; });
+    if (!answer) let_brokers_answer();
     EXPECT_TRUE(answer);
     if (answer && answer->error_code == wire::ErrorCode::kNone)
       epochs_[request.broker_id] = answer->broker_epoch;
@@ -85,6 +101,7 @@ class QuorumControllerTest : public ::testing::Test {
     request.current_metadata_offset = applied;
     request.want_fence = wants == Wants::kStayFenced;
     request.want_shut_down = wants == Wants::kStop;
+    beat_ms_[id] = now_ms_;
     return ask<wire::BrokerHeartbeatResponse>(request).value_or(wire::BrokerHeartbeatResponse{});
   }
   void start_brokers(int32_t count) {
@@ -136,6 +153,7 @@ class QuorumControllerTest : public ::testing::Test {
   wire::Arena arena_;
   int64_t now_ms_ = 100'000;
   std::map<int32_t, int64_t> epochs_;
+  std::map<int32_t, int64_t> beat_ms_;
   std::optional<bool> last_;
 };
 

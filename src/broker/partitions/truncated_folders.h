@@ -1,0 +1,26 @@
+// Watches the folders in which replicas keep committed records that they had to truncate. Each is a problem
+// for the health check until an operator deletes it, or until log.truncated.retention.ms has passed.
+#pragma once
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "partitions/partitions_context.h"
+
+namespace tributary::broker {
+
+class TruncatedFolders {
+ public:
+  explicit TruncatedFolders(PartitionsContext& context) : context_(context) {}
+
+  // Looks at the log directories on the disk pool, and deletes the folders that have expired. Control thread.
+  void check();
+
+ private:
+  void check_now(const std::vector<std::string>& directories, int64_t retention_ms);
+
+  PartitionsContext& context_;
+  std::mutex mutex_;  // one check runs at a time
+};
+
+}  // namespace tributary::broker
