@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cluster_verbs.h"
+#include "elections.h"
 #include "problems.h"
 #include "text.h"
 #include "tributary/base/time_text.h"
@@ -155,6 +156,12 @@ Result<Health> check(Session& session) {
   health.partitions = check_partitions(health.metadata, health.needed);
   health.racks = check_racks(health.metadata, health.brokers, health.needed);
   health.problems = find_problems(health);
+  if (health.controller) {
+    // Without a preview, the partitions are still listed as leaderless.
+    const auto previews = preview_elections(session.cluster(), leaderless_partitions(health.metadata));
+    const auto causes = explain_missing_leaders(previews.value_or(ElectionPreviews()));
+    health.problems.insert(health.problems.begin(), causes.begin(), causes.end());
+  }
   for (const RegisteredBroker& broker : health.brokers) {
     if (!broker.alive) health.offline_brokers.push_back(broker.id);
   }

@@ -126,6 +126,12 @@ void read_options(Call& call, TopicCancelMovesOptions& options) {
   call.take("topics", options.topics.names).take("regex", options.topics.regex).take("all", options.all);
   call.take("partitions", options.partitions).take("dry_run", options.dry_run);
 }
+void read_options(Call& call, TopicElectOptions& options) {
+  call.take("topics", options.topics.names).take("regex", options.topics.regex).take("all", options.all);
+  call.take("partitions", options.partitions)
+      .take("unclean", options.unclean)
+      .take("dry_run", options.dry_run);
+}
 
 template <typename Options>
 Status run_with(Status (*verb)(Session&, const Options&), Session& session, Call& call) {
@@ -160,6 +166,7 @@ constexpr Route kRoutes[] = {
     {"POST", "/v1/topics/reassign", run<topic_reassign>},
     {"GET", "/v1/topics/moves", run<topic_moves>},
     {"POST", "/v1/topics/cancel-moves", run<topic_cancel_moves>},
+    {"POST", "/v1/topics/elect", run<topic_elect>},
     {"GET", "/v1/archive", run<archive_status>},
     {"POST", "/v1/restore", run<restore>},
     {"POST", "/v1/replay", run<replay>},

@@ -126,6 +126,36 @@ void add_topic_moves(CLI::App& topic, Session& session) {
   cancel.add_flag("-d,--dry,--dry-run", cancelled.dry_run, "Only show what would be cancelled");
 }
 
+void add_elect(CLI::App& topic, Session& session) {
+  CLI::App& command = *topic.add_subcommand(
+      "elect", "Move leaders back to their first replica, or give partitions without a leader one");
+  auto& options = bind(command, session, topic_elect);
+  add_optional_names(command, options.topics);
+  command.add_flag("-a,--all", options.all, "All topics, including internal ones");
+  add_partition_list(command, options.partitions);
+  command.add_flag(
+      "--unclean", options.unclean,
+      "Where there is no leader, elect the most complete log, even if it lacks acknowledged records");
+  command.add_flag("-d,--dry,--dry-run", options.dry_run,
+                   "Only show who would lead; with --unclean, what each replica has");
+}
+
+void add_resend(CLI::App& topic, Session& session) {
+  CLI::App& command = *topic.add_subcommand("resend", "Send records again that a replica had to truncate");
+  auto& options = bind(command, session, topic_resend);
+  command.add_option("folder", options.folder, "Folder with segment files on this machine")
+      ->type_name("FOLDER")
+      ->required();
+  command.add_option("--topic", options.topic, "Topic to append to; default: the one in the folder's name")
+      ->type_name("TOPIC");
+  command
+      .add_option("-p,--partition", options.partition,
+                  "Partition to append to; default: the one in the folder's name")
+      ->type_name("N")
+      ->check(at_least(0));
+  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only count the records");
+}
+
 void add_trim_prefix(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand("trim-prefix", "Delete the records before an offset");
   auto& options = bind(command, session, topic_trim_prefix);
@@ -153,6 +183,8 @@ void add_topic_commands(CLI::App& program, Session& session) {
   add_add_partitions(topic, session);
   add_reassign(topic, session);
   add_topic_moves(topic, session);
+  add_elect(topic, session);
+  add_resend(topic, session);
   add_trim_prefix(topic, session);
 }
 

@@ -85,6 +85,26 @@ struct TopicCancelMovesOptions {
 // The partitions keep the replicas that they had before.
 Status topic_cancel_moves(Session& session, const TopicCancelMovesOptions& options);
 
+struct TopicElectOptions {
+  TopicNames topics;
+  bool all = false;  // internal topics, too
+  std::string partitions;
+  bool unclean = false;
+  bool dry_run = false;
+};
+// Moves leaders back to the first replicas. With `unclean`, gives partitions without a leader the one with
+// the most complete log.
+Status topic_elect(Session& session, const TopicElectOptions& options);
+
+struct TopicResendOptions {
+  std::string folder;
+  std::string topic;       // empty: the one in the folder's name
+  int32_t partition = -1;  // -1: the same
+  bool dry_run = false;
+};
+// Appends the records of a folder of segment files to a partition.
+Status topic_resend(Session& session, const TopicResendOptions& options);
+
 struct TopicTrimOptions {
   TopicNames topics;
   std::string offset;

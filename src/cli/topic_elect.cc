@@ -1,0 +1,204 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "elections.h"
+#include "spans.h"
+#include "topic_verbs.h"
+#include "tributary/storage/log_loss.h"
+
+namespace tributary::cli {
+namespace {
+
+using ReplicaPreview = wire::recovery::ElectionPreview::ReplicaPreview;
+
+constexpr int8_t kPreferredElection = 0;
+constexpr int8_t kUncleanElection = 1;
+
+std::string name_of(const PartitionId& partition) {
+  return fmt::format("{} partition {}", partition.first, partition.second);
+}
+
+std::string_view state_of(const ReplicaPreview& replica) {
+  if (!replica.has_answered) return "NO-ANSWER";
+  if (replica.end_offset < 0) return "DISK-FAILED";
+  switch (static_cast<storage::LogLoss::Kind>(replica.loss)) {
+    case storage::LogLoss::Kind::kEnd:
+      return "LOST-END";
+    case storage::LogLoss::Kind::kGap:
+      return "LOST-SEGMENTS";
+    case storage::LogLoss::Kind::kDisk:
+      return "NEW-DISK";
+  }
+  return "OK";
+}
+
+void show_previews(Output& out, const ElectionPreviews& previews) {
+  Table table({"TOPIC", "PARTITION", "BROKER", "LOG", "WAS-IN-SYNC", "LAST-EPOCH", "START-OFFSET",
+               "END-OFFSET", "WINS"});
+  Json json = Json::array();
+  for (const auto& [partition, preview] : previews) {
+    Json replicas = Json::array();
+    for (const ReplicaPreview& replica : preview.replicas) {
+      const bool has_log = replica.has_answered && replica.end_offset >= 0;
+      const auto text = [&](int64_t number) { return has_log && number >= 0 ? std::to_string(number) : "-"; };
+      const auto value = [&](int64_t number) {
+        return has_log && number >= 0 ? Json(number) : Json(nullptr);
+      };
+      table.add({partition.first, std::to_string(partition.second), std::to_string(replica.broker_id),
+                 std::string(state_of(replica)), replica.was_in_sync ? "yes" : "no", text(replica.last_epoch),
+                 text(replica.start_offset), text(replica.end_offset),
+                 replica.broker_id == preview.winner ? "yes" : "-"});
+      replicas.push_back({{"broker", replica.broker_id},
+                          {"log", state_of(replica)},
+                          {"was_in_sync", replica.was_in_sync},
+                          {"last_epoch", value(replica.last_epoch)},
+                          {"start_offset", value(replica.start_offset)},
+                          {"end_offset", value(replica.end_offset)}});
+    }
+    json.push_back({{"topic", partition.first},
+                    {"partition", partition.second},
+                    {"winner", preview.winner < 0 ? Json(nullptr) : Json(preview.winner)},
+                    {"may_lose_records", !preview.is_complete},
+                    {"waits_for", preview.waits_for},
+                    {"replicas", std::move(replicas)}});
+    if (preview.winner < 0)
+      out.failure(name_of(partition), "no replica can lead now; start a broker that has one");
+  }
+  out.show(table, json);
+}
+
+// Returns the partitions whose leader is not the first of their replicas.
+std::vector<PartitionId> misplaced_leaders(const Metadata& topics) {
+  std::vector<PartitionId> found;
+  for (const TopicInfo& topic : topics.topics) {
+    for (const PartitionInfo& partition : topic.partitions) {
+      if (!partition.replicas.empty() && partition.leader != partition.replicas.front())
+        found.emplace_back(topic.name, partition.index);
+    }
+  }
+  return found;
+}
+
+class ElectionResults {
+ public:
+  ElectionResults(Output& out, const Metadata& before) : out_(out), before_(before) {}
+
+  // `leader` is -1 if it is not known.
+  void add(const PartitionId& partition, int32_t leader, wire::ErrorCode code) {
+    const int32_t old = before_.find(partition.first)->find(partition.second)->leader;
+    const auto text = [](int32_t id) { return id < 0 ? "-" : std::to_string(id); };
+    const auto value = [](int32_t id) { return id < 0 ? Json(nullptr) : Json(id); };
+    if (code == wire::ErrorCode::kNone) {
+      table_.add({partition.first, std::to_string(partition.second), text(old), text(leader)});
+    } else {
+      out_.failure(name_of(partition), code, advice_on(code));
+    }
+    json_.push_back({{"topic", partition.first},
+                     {"partition", partition.second},
+                     {"old_leader", value(old)},
+                     {"new_leader", value(code == wire::ErrorCode::kNone ? leader : -1)},
+                     {"error", error_json(code)}});
+  }
+  void show() { out_.show(table_, json_); }
+
+ private:
+  static std::string_view advice_on(wire::ErrorCode code) {
+    if (code == wire::ErrorCode::kPreferredLeaderNotAvailable)
+      return "its first replica is not in sync; tributary cluster health says why";
+    if (code == wire::ErrorCode::kEligibleLeadersNotAvailable)
+      return "no replica runs, or one is still starting; --dry-run shows which";
+    return {};
+  }
+
+  Output& out_;
+  const Metadata& before_;
+  Table table_{{"TOPIC", "PARTITION", "OLD-LEADER", "NEW-LEADER"}};
+  Json json_ = Json::array();
+};
+
+void preview_preferred(Output& out, const Metadata& topics, const std::vector<PartitionId>& partitions) {
+  ElectionResults results(out, topics);
+  for (const PartitionId& id : partitions) {
+    const PartitionInfo& partition = *topics.find(id.first)->find(id.second);
+    const int32_t first = partition.replicas.front();
+    const bool is_in_sync =
+        partition.leader >= 0 && std::ranges::find(partition.isr, first) != partition.isr.end();
+    results.add(id, first,
+                is_in_sync ? wire::ErrorCode::kNone : wire::ErrorCode::kPreferredLeaderNotAvailable);
+  }
+  results.show();
+}
+
+// Returns the metadata when it shows the new leaders, or the last one before the time was up.
+Result<Metadata> await_leaders(Cluster& cluster, const Metadata& before,
+                               const std::vector<PartitionId>& elected) {
+  for (const Deadline end = cluster.deadline();;) {
+    TRIBUTARY_ASSIGN(Metadata now, cluster.metadata(std::nullopt));
+    const bool shows_all = std::ranges::all_of(elected, [&](const PartitionId& id) {
+      const TopicInfo* topic = now.find(id.first);
+      const PartitionInfo* partition = topic != nullptr ? topic->find(id.second) : nullptr;
+      return partition == nullptr || partition->leader != before.find(id.first)->find(id.second)->leader;
+    });
+    if (shows_all || !Cluster::pause(end)) return now;
+  }
+}
+
+Status hold_elections(Session& session, const Metadata& topics, int8_t type,
+                      const std::vector<PartitionId>& partitions) {
+  TRIBUTARY_ASSIGN(const auto answer, elect_leaders(session.cluster(), type, partitions));
+  if (answer->error_code != wire::ErrorCode::kNone) {
+    session.out.failure("election", answer->error_code);
+    return {};
+  }
+  ElectionResults results(session.out, topics);
+  std::vector<PartitionId> elected;
+  for (const auto& topic : answer->replica_election_results) {
+    for (const auto& result : topic.partition_result) {
+      const PartitionId id(topic.topic, result.partition_id);
+      if (!std::ranges::binary_search(partitions, id)) continue;
+      const bool has_leader = result.error_code == wire::ErrorCode::kNone ||
+                              result.error_code == wire::ErrorCode::kElectionNotNeeded;
+      has_leader ? elected.push_back(id) : results.add(id, -1, result.error_code);
+    }
+  }
+  TRIBUTARY_ASSIGN(const Metadata now, await_leaders(session.cluster(), topics, elected));
+  for (const PartitionId& id : elected) {
+    const TopicInfo* topic = now.find(id.first);
+    const PartitionInfo* partition = topic != nullptr ? topic->find(id.second) : nullptr;
+    results.add(id, partition != nullptr ? partition->leader : -1, wire::ErrorCode::kNone);
+  }
+  results.show();
+  return {};
+}
+
+}  // namespace
+
+Status topic_elect(Session& session, const TopicElectOptions& options) {
+  if (options.all != options.topics.names.empty())
+    return fail(Errc::kInvalidArgument, "give either topics or --all");
+  TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
+  TRIBUTARY_ASSIGN(Metadata topics, options.all
+                                        ? session.cluster().metadata(std::nullopt)
+                                        : find_topics(session, options.topics.names, options.topics.regex));
+  keep_partitions(session, topics, chosen);
+  const auto partitions = options.unclean ? leaderless_partitions(topics) : misplaced_leaders(topics);
+  if (partitions.empty()) {
+    if (!session.out.failed())
+      session.out.note(options.unclean ? "all these partitions have a leader"
+                                       : "all these partitions are led by their first replica");
+    ElectionResults(session.out, topics).show();
+    return {};
+  }
+  if (!options.dry_run)
+    return hold_elections(session, topics, options.unclean ? kUncleanElection : kPreferredElection,
+                          partitions);
+  if (!options.unclean) {
+    preview_preferred(session.out, topics, partitions);
+    return {};
+  }
+  TRIBUTARY_ASSIGN(const auto previews, preview_elections(session.cluster(), partitions));
+  show_previews(session.out, previews);
+  return {};
+}
+
+}  // namespace tributary::cli
