@@ -7,8 +7,8 @@
 #include <set>
 
 #include "cluster/seeds.h"
-#include "controller/peer_survey.h"
 #include "controller/quorum_settings.h"
+#include "controller/seed_survey.h"
 #include "partitions/node_directories.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/metadata_follower.h"
@@ -127,7 +127,7 @@ class Rebuild {
   Status check_stopped() const {
     TRIBUTARY_ASSIGN(const Seeds seeds, Seeds::from(values_));
     boost::asio::io_context context;
-    PeerSurvey survey(context, directories_.cluster_id, directories_.node_id);
+    SeedSurvey survey(context, directories_.cluster_id, directories_.node_id);
     std::vector<std::string> running;
     survey.ask(addresses_of(remains_.voters, seeds.look_up().servers), [&](const auto& answers) {
       for (const PeerAnswer& answer : answers)

@@ -2,7 +2,7 @@
 // a slow disk, and why there is no leader. Control thread.
 #pragma once
 #include "cluster/quorum_health.h"
-#include "controller/peer_survey.h"
+#include "controller/seed_survey.h"
 #include "tributary/quorum/raft_node.h"
 
 namespace tributary::broker {
@@ -28,9 +28,9 @@ class VoterWatch {
   const quorum::RaftOptions& self_;
   QuorumHealth& health_;
   const std::function<void(Status)> on_checked_;
-  PeerSurvey original_;
+  SeedSurvey original_;
   std::optional<Endpoint> left_address_;  // this voter does not run there any more
-  PeerSurvey peers_;
+  SeedSurvey peers_;
   std::optional<int64_t> surveyed_ms_;  // or when the leader was lost; null while there is one
 };
 

@@ -9,11 +9,11 @@
 
 namespace tributary::broker {
 
-class PeerSurvey {
+class SeedSurvey {
  public:
   using Done = std::function<void(std::vector<PeerAnswer>)>;
 
-  PeerSurvey(boost::asio::io_context& context, std::string cluster_id, NodeId self);
+  SeedSurvey(boost::asio::io_context& context, std::string cluster_id, NodeId self);
 
   // Calls `done` with the answers, within a second. There is one survey at a time.
   void ask(const std::vector<Endpoint>& addresses, Done done);

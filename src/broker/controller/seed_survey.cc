@@ -1,4 +1,4 @@
-#include "controller/peer_survey.h"
+#include "controller/seed_survey.h"
 
 #include <boost/asio/post.hpp>
 
@@ -14,12 +14,12 @@ constexpr int64_t kSurveyTimeoutMs = 1000;
 
 // The request names a node, so that the active controller hands out no id. It names no cluster, so that it
 // changes no decision of a node that is still forming one.
-PeerSurvey::PeerSurvey(boost::asio::io_context& context, std::string cluster_id, NodeId self)
+SeedSurvey::SeedSurvey(boost::asio::io_context& context, std::string cluster_id, NodeId self)
     : context_(context), cluster_id_(std::move(cluster_id)) {
   request_.node_id = raw(self);
 }
 
-void PeerSurvey::ask(const std::vector<Endpoint>& addresses, Done done) {
+void SeedSurvey::ask(const std::vector<Endpoint>& addresses, Done done) {
   done_ = std::move(done);
   awaited_ = addresses.size() + 1;
   boost::asio::post(context_, [this] { take({}, nullptr); });  // ends a survey without addresses
@@ -31,7 +31,7 @@ void PeerSurvey::ask(const std::vector<Endpoint>& addresses, Done done) {
   }
 }
 
-void PeerSurvey::take(const Endpoint& asked, const wire::FindFoundersResponse* response) {
+void SeedSurvey::take(const Endpoint& asked, const wire::FindFoundersResponse* response) {
   if (!done_) return;
   if (response != nullptr && (!response->is_member || response->cluster_id == cluster_id_)) {
     const auto lost = wire::find_own_tag(response->unknown_tags, wire::kNoMajorityTag);
@@ -44,7 +44,7 @@ void PeerSurvey::take(const Endpoint& asked, const wire::FindFoundersResponse* r
   std::exchange(done_, nullptr)(std::exchange(answers_, {}));
 }
 
-void PeerSurvey::close() {
+void SeedSurvey::close() {
   done_ = nullptr;
   for (const auto& channel : std::exchange(channels_, {})) channel->close();
 }
