@@ -55,10 +55,11 @@ MoveState without_leader(const std::string& topic, const PartitionInfo& partitio
                     join(origin, ","))};
   }
   return {MoveState::Kind::kStuck,
-          fmt::format("can never end without broker {}: no other broker has its records. Start it. If it is "
-                      "lost, so are the records: go on without them (tributary topic elect --help), or run: "
-                      "tributary topic delete {}",
-                      join(origin, ","), topic)};
+          fmt::format(
+              "can never end without broker {0}: no other broker has its records. Start it. If it is "
+              "lost, so are the records: go on without them (tributary topic elect {1} --unclean), or run: "
+              "tributary topic delete {1}",
+              join(origin, ","), topic)};
 }
 
 }  // namespace
