@@ -2,6 +2,7 @@
 
 #include "replay_handlers.h"
 #include "topic_name.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -50,6 +51,8 @@ PartitionImage partition_of(const wire::metadata::PartitionRecord& record) {
   partition.partition_epoch = record.partition_epoch;
   partition.recovering = record.leader_recovery_state == 1;
   partition.may_spread = wire::find_own_tag(record.unknown_tags).has_value();
+  if (const auto epoch = wire::find_own_tag(record.unknown_tags, wire::kUncleanEpochTag))
+    partition.unclean_epoch = LeaderEpoch{parse_number<int32_t>(as_text(*epoch)).value_or(-1)};
   fit_directories(partition);
   return partition;
 }
@@ -76,6 +79,7 @@ void change_partition(PartitionImage& partition, const wire::metadata::Partition
     partition.leader_epoch = LeaderEpoch{next_epoch(raw(partition.leader_epoch))};
   }
   if (record.leader_recovery_state >= 0) partition.recovering = record.leader_recovery_state == 1;
+  if (record.leader >= 0 && partition.recovering) partition.unclean_epoch = partition.leader_epoch;
   partition.partition_epoch = next_epoch(partition.partition_epoch);
 }
 

@@ -96,8 +96,10 @@ class ImageWriter {
     record.topic_id = topic.id;
     TRIBUTARY_TRY(put(record));
     for (size_t i = 0; i < topic.partitions.size(); ++i) {
-      const auto partition =
-          partition_record(topic.id, static_cast<int32_t>(i), topic.partitions[i], versions_);
+      auto partition = partition_record(topic.id, static_cast<int32_t>(i), topic.partitions[i], versions_);
+      const LeaderEpoch unclean = topic.partitions[i].unclean_epoch;
+      const std::string epoch = std::to_string(raw(unclean));
+      if (unclean != kNoLeaderEpoch) partition.unknown_tags.add(wire::kUncleanEpochTag, as_bytes(epoch));
       TRIBUTARY_TRY(put(partition, versions_.partition));
     }
     return {};

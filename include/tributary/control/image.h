@@ -31,6 +31,8 @@ struct PartitionImage {
   LeaderEpoch leader_epoch{0};
   int32_t partition_epoch = 0;
   bool recovering = false;  // LeaderRecoveryState
+  // The last leader epoch whose leader was not known to have all committed records.
+  LeaderEpoch unclean_epoch = kNoLeaderEpoch;
   // Two replicas had to share a rack, because there were too few. The controller may move one to another rack
   // that comes, as long as no operator has assigned the replicas.
   bool may_spread = false;

@@ -23,6 +23,8 @@ inline constexpr uint32_t kClusterIdTag = 10'020;
 inline constexpr uint32_t kLogEndsTag = 10'030;
 // In the response to a dry run of ElectLeaders, for each partition: recovery::ElectionPreview.
 inline constexpr uint32_t kElectionPreviewTag = 10'031;
+// In a PartitionRecord of a snapshot, as a decimal number: PartitionImage::unclean_epoch.
+inline constexpr uint32_t kUncleanEpochTag = 10'032;
 // In heartbeats: the ids of the log directories whose disks are full, one after the other.
 inline constexpr uint32_t kFullDirectoriesTag = 10'060;
 // For a partition in AlterPartition, without a value: the leader would rather leave the ISR itself than

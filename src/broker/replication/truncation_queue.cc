@@ -79,7 +79,8 @@ bool TruncationQueue::may_remove_committed(const replica::Partition& partition,
     return false;
   if (action.offset < partition.high_watermark()) return true;
   const control::TopicPtr topic = shard_.image()->find_topic(partition.topic_id());
-  return topic && topic->partitions[static_cast<size_t>(partition.name().partition)].recovering;
+  const auto index = static_cast<size_t>(partition.name().partition);
+  return topic && topic->partitions[index].unclean_epoch > log.latest_epoch();
 }
 
 void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,

@@ -18,8 +18,8 @@ class TruncationQueue {
   void add(std::function<void()> truncation);
   void stop();
 
-  // Returns true if the truncation may remove acknowledged records. After a crash the high watermark is some
-  // seconds old, so every truncation counts while the leader is one that may lack records.
+  // Returns true if the truncation may remove acknowledged records. A follower's high watermark lags, most of
+  // all after a crash, so after an unclean election all records from before it count.
   bool may_remove_committed(const replica::Partition& partition, const replica::FetchAction& action) const;
   // For a truncation of this queue that may remove committed records. They are kept in a folder beside the
   // log, and the log may have to copy a whole segment. The partition leaves the shard meanwhile, and returns

@@ -142,6 +142,10 @@ TEST_F(ControllerRecoveryTest, UncleanElection_SkipsTheEmptyDisk) {
   ask<wire::ElectLeadersResponse>(request);
   EXPECT_EQ(partition("t").leader, NodeId{3});
   EXPECT_TRUE(partition("t").recovering);
+  const LeaderEpoch unclean = partition("t").leader_epoch;
+  altered(alter(3, "t", {3, 1}));
+  kill_brokers({3});
+  EXPECT_EQ(partition("t").unclean_epoch, unclean) << "broker 2 has still to hear of it";
 }
 
 TEST_F(ControllerRecoveryTest, SoleReplica_LeadsAgainWhenItsOwnDiskIsBack) {
