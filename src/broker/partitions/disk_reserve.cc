@@ -14,24 +14,6 @@ constexpr uint64_t kReleaseStep = 32 << 10;    // beyond the bytes of a write, f
 constexpr uint64_t kLeastNewRoom = 1 << 20;    // for a full disk to take records again
 constexpr uint64_t kLargestDisk = 1ULL << 62;  // some file systems claim to have no end
 
-// Returns how much of the reserve stays for more important purposes.
-uint64_t kept_from(SpaceUse use, uint64_t target) {
-  switch (use) {
-    case SpaceUse::kRecords:
-    case SpaceUse::kCompaction:
-      return UINT64_MAX;
-    case SpaceUse::kGrowth:
-      return target - target / 4;
-    case SpaceUse::kGroups:
-      return target / 2;
-    case SpaceUse::kIndexes:
-      return target / 4;
-    case SpaceUse::kControl:
-      break;
-  }
-  return 0;
-}
-
 // For file systems without fallocate. The bytes are random, because some file systems compress.
 Status fill_with_noise(storage::File& file, uint64_t from, uint64_t end) {
   constexpr uint64_t kPiece = 256 << 10;
@@ -92,7 +74,33 @@ std::optional<DiskReserve::Space> DiskReserve::measure() {
   return space;
 }
 
-bool DiskReserve::admit(uint64_t bytes) {
+// Returns how much of the reserve stays for more important purposes.
+uint64_t DiskReserve::kept_from(SpaceUse use, const Space& space) const {
+  switch (use) {
+    case SpaceUse::kRecords:
+    case SpaceUse::kCompaction:
+      return space.target;
+    case SpaceUse::kGrowth:
+      return space.target / 4 * 3;
+    case SpaceUse::kGroups:
+      return space.target / 2;
+    case SpaceUse::kIndexes:
+      return space.target / (stopping_ ? 2 : 4);
+    case SpaceUse::kControl:
+      break;
+  }
+  return 0;
+}
+
+bool DiskReserve::admit(SpaceUse use, uint64_t bytes) {
+  if (use == SpaceUse::kRecords) return admit_records(bytes);
+  if (!full_ || use == SpaceUse::kControl || bytes == 0) return true;
+  const std::lock_guard lock(mutex_);
+  const auto space = measure();
+  return !space || space->usable + space->held >= kept_from(use, *space) + bytes;
+}
+
+bool DiskReserve::admit_records(uint64_t bytes) {
   const auto wanted = static_cast<int64_t>(bytes);
   if (full_) return false;
   if (budget_.fetch_sub(wanted, std::memory_order_relaxed) >= wanted) return true;
@@ -105,7 +113,6 @@ bool DiskReserve::admit(uint64_t bytes) {
 bool DiskReserve::release(SpaceUse use, uint64_t bytes) {
   const std::lock_guard lock(mutex_);
   const auto space = measure();
-  if (stopping_ && use == SpaceUse::kIndexes) use = SpaceUse::kGroups;
   return space && shrink(*space, use, bytes + kReleaseStep);
 }
 
@@ -117,7 +124,7 @@ void DiskReserve::release_slack() {
 }
 
 bool DiskReserve::shrink(const Space& space, SpaceUse use, uint64_t bytes) {
-  const uint64_t kept = kept_from(use, space.target);
+  const uint64_t kept = kept_from(use, space);
   if (space.held <= kept) return false;
   const auto file = fs_.open(path_, storage::OpenMode::kReadWrite);
   return file && (*file)->truncate(space.held - std::min(bytes, space.held - kept));

@@ -35,8 +35,9 @@ class DiskReserve {
   // While this is true, records are refused. Only refill() ends it.
   bool is_full() const { return full_; }
 
-  // Returns whether that many bytes of records may be written. It seldom has to ask the system.
-  bool admit(uint64_t bytes);
+  // Returns whether that many bytes may be written. Free space on a full disk counts as a part of the
+  // reserve. It seldom has to ask the system while the disk is not full.
+  bool admit(SpaceUse use, uint64_t bytes);
   // A write of `bytes` has found no space. Returns true if the reserve has given up some.
   bool release(SpaceUse use, uint64_t bytes);
   // Frees a little on a full disk, for files that are written past this object.
@@ -56,6 +57,8 @@ class DiskReserve {
   };
 
   std::optional<Space> measure();
+  bool admit_records(uint64_t bytes);
+  uint64_t kept_from(SpaceUse use, const Space& space) const;
   bool shrink(const Space& space, SpaceUse use, uint64_t bytes);
   Status resize(uint64_t size);
 

@@ -14,12 +14,21 @@ constexpr std::string_view kDiskFull = "disk_full";
 
 }  // namespace
 
-// The cache of the consumer groups is usually on one of these disks, and needs space to open.
 FullDisks::FullDisks(PartitionsContext& context, DiskReserves& reserves, const NodeDirectories& directories)
     : context_(context), timer_(context.control) {
   for (size_t i = 0; i < directories.logs.size(); ++i)
     disks_.push_back({&reserves.of(directories.logs[i]->path()), directories.ids[i]});
   if (directories.metadata) disks_.push_back({&reserves.of(directories.metadata_path), std::nullopt});
+  release_slack();
+}
+
+void FullDisks::start() {
+  release_slack();  // the logs may have used it
+  refill();
+}
+
+// The cache of the consumer groups is usually on one of these disks, and needs space to open.
+void FullDisks::release_slack() {
   for (const Disk& disk : disks_) disk.reserve->release_slack();
 }
 

@@ -22,8 +22,8 @@ class FullDisks {
   // Main thread, when the directories are locked. `context` and `reserves` must outlive this object.
   FullDisks(PartitionsContext& context, DiskReserves& reserves, const NodeDirectories& directories);
 
-  void start() { refill(); }  // the logs are open
-  void begin_shutdown();      // the logs are about to be closed; any thread
+  void start();           // the logs are open
+  void begin_shutdown();  // the logs are about to be closed; any thread
 
   // Any thread. `directory` is an index into PartitionManager's directories.
   bool is_full(size_t directory) const;
@@ -41,6 +41,7 @@ class FullDisks {
   };
 
   bool any_is_full() const;
+  void release_slack();
   void refill();
   void look();
   void report(const Disk& disk, bool is_full);

@@ -13,6 +13,11 @@ struct SpaceClaim {
   DiskReserve* reserve = nullptr;  // null: the path has none
   SpaceUse use = SpaceUse::kControl;
 
+  Status admit(uint64_t bytes) const {
+    if (reserve == nullptr || reserve->admit(use, bytes)) return {};
+    return fail(Errc::kNoSpace, "the disk of " + reserve->directory() + " is full");
+  }
+
   // Another program may take what the reserve gives up, so this tries a few times.
   template <typename Call>
   auto run(uint64_t bytes, Call call) const {
@@ -33,8 +38,7 @@ class ReservingFile final : public File {
   Status write_at(uint64_t position, std::span<const ByteView> pieces) override {
     uint64_t bytes = 0;
     for (const ByteView piece : pieces) bytes += piece.size();
-    if (claim_.use == SpaceUse::kRecords && !claim_.reserve->admit(bytes))
-      return fail(Errc::kNoSpace, "the disk of " + claim_.reserve->directory() + " is full");
+    TRIBUTARY_TRY(claim_.admit(bytes));
     return claim_.run(bytes, [&] { return below_->write_at(position, pieces); });
   }
 
@@ -73,7 +77,10 @@ class ReservingFileSystem final : public FileSystem {
     return std::make_unique<ReservingFile>(std::move(*file), claim);
   }
   Status create_directories(const std::string& path) override {
-    return claim_of(path + "/").run(0, [&] { return below_.create_directories(path); });
+    constexpr uint64_t kBlock = 4096;
+    const SpaceClaim claim = claim_of(path + "/");
+    if (!below_.exists(path)) TRIBUTARY_TRY(claim.admit(kBlock));
+    return claim.run(0, [&] { return below_.create_directories(path); });
   }
   // Whatever is deleted gets another name first.
   Status rename(const std::string& from, const std::string& to) override {

@@ -37,21 +37,22 @@ TEST_F(DiskReserveTest, Records_AreRefusedWhileThereIsRoomBesideTheReserve) {
   EXPECT_EQ(held(), kReserve);
   leave_free(kReserve + 1000);
   reserve_.refill();
-  EXPECT_TRUE(reserve_.admit(900));
-  EXPECT_FALSE(reserve_.admit(2000));
+  EXPECT_TRUE(reserve_.admit(SpaceUse::kRecords, 900));
+  EXPECT_FALSE(reserve_.admit(SpaceUse::kRecords, 2000));
   EXPECT_TRUE(reserve_.is_full());
   reserve_.refill();
-  EXPECT_FALSE(reserve_.admit(1)) << "a little space does not end it";
+  EXPECT_FALSE(reserve_.admit(SpaceUse::kRecords, 1)) << "a little space does not end it";
   leave_free(3 * kReserve);
   reserve_.refill();
-  EXPECT_TRUE(reserve_.admit(2000));
+  EXPECT_TRUE(reserve_.admit(SpaceUse::kRecords, 2000));
 }
 
 TEST_F(DiskReserveTest, EachPurpose_LeavesSomethingForMoreImportantOnes) {
   leave_free(0);
   for (const auto& [use, left] : {std::pair(SpaceUse::kRecords, kReserve),
                                   {SpaceUse::kCompaction, kReserve},
-                                  {SpaceUse::kGrowth, kReserve / 4 * 3}, {SpaceUse::kGroups, kReserve / 2},
+                                  {SpaceUse::kGrowth, kReserve / 4 * 3},
+                                  {SpaceUse::kGroups, kReserve / 2},
                                   {SpaceUse::kIndexes, kReserve / 4},
                                   {SpaceUse::kControl, 0}}) {
     exhaust(use);
@@ -62,6 +63,14 @@ TEST_F(DiskReserveTest, EachPurpose_LeavesSomethingForMoreImportantOnes) {
   reserve_.refill();
   EXPECT_EQ(held(), kReserve);
   EXPECT_TRUE(reserve_.is_full()) << "the reserve comes first";
+}
+
+TEST_F(DiskReserveTest, SpaceThatWasReleasedForTheMetadata_IsNotForNewPartitions) {
+  leave_free(0);
+  exhaust(SpaceUse::kGrowth);
+  ASSERT_TRUE(reserve_.release(SpaceUse::kControl, 100));
+  EXPECT_FALSE(reserve_.admit(SpaceUse::kGrowth, 100));
+  EXPECT_TRUE(reserve_.admit(SpaceUse::kGroups, 100));
 }
 
 TEST(SpaceUseOf, FollowsFromThePath) {
