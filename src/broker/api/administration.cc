@@ -20,7 +20,10 @@ Answer answer_with(const Result<int64_t>& producer_id) {
   response.error_code = producer_id ? ErrorCode::kNone : ErrorCode::kCoordinatorLoadInProgress;
   response.producer_id = producer_id.value_or(-1);
   response.producer_epoch = producer_id ? 0 : -1;
-  return [response](Request& request) { request.respond(response); };
+  return [response](Request& request) {
+    request.respond(response);
+    if (response.producer_id < 0 && request.shard().replicas().is_cut_off()) send_away(request);
+  };
 }
 
 }  // namespace

@@ -81,6 +81,7 @@ void answer(Request& request, const wire::FindCoordinatorRequest& message) {
     response.port = found.port;
   }
   request.respond(response);
+  if (request.shard().replicas().is_cut_off()) send_away(request);
 }
 
 }  // namespace

@@ -142,6 +142,8 @@ void PeerSurvey::publish() {
 }
 
 void PeerSurvey::report(const replica::Standing& standing) {
+  // A broker that starts or stops has no lease either.
+  if (member_.now_ms() - member_.probe().beat_ms < kSurveyTimeoutMs) return context_.problems.clear(kCutOff);
   std::string text;
   if (standing.fenced_at > member_.image()->offset() && !peers_.empty()) {
     text =
