@@ -1,5 +1,6 @@
 """Brokers in network namespaces of their own, and clients with default settings that write and read while a line is cut."""
 import contextlib
+import itertools
 import os
 import pathlib
 import subprocess
@@ -61,13 +62,15 @@ class Client:
             else:
                 self.said = line
 
-    def time_of(self, number: int, what: str, patience: float) -> float:
-        """When it had that record."""
+    def wait_for(self, number: int, what: str, patience: float) -> None:
         def has_it() -> bool:
             assert len(self.times) > number, f"it has {len(self.times)} of {number + 1} records, and said {self.said!r}"
             return True
         eventually(what, has_it, patience)
-        return self.times[number]
+
+    def end_of_longest_pause(self, since: float) -> float:
+        times = [since, *(one for one in self.times if one > since)]
+        return max(itertools.pairwise(times), key=lambda pause: pause[1] - pause[0])[1]
 
 
 class Traffic:
@@ -86,10 +89,14 @@ class Traffic:
                 self.sent += 1
                 time.sleep(0.1)
 
-    def wait_for(self, number: int, patience: float) -> tuple[float, float]:
-        """Returns when that record was acknowledged, and when it was read."""
-        return (self.producer.time_of(number, "the producer writes", patience),
-                self.consumer.time_of(number, "the consumer reads", patience))
+    def wait_for(self, number: int, patience: float) -> None:
+        """Until that record is acknowledged and read."""
+        self.producer.wait_for(number, "the producer writes", patience)
+        self.consumer.wait_for(number, "the consumer reads", patience)
+
+    def outlast_cut(self, patience: float) -> None:
+        """Waits for a record that is sent three seconds from now: a cut may take a moment to stop writes."""
+        self.wait_for(self.sent + 30, patience)
 
 
 Clients = Callable[[str, str, int], tuple[Client, Client]]  # for an address, a topic and a partition
