@@ -84,11 +84,14 @@ Result<SegmentRemoval> Log::Impl::apply_retention(TimestampMs now, Offset high_w
   const size_t count = count_expired(now, std::min(high_watermark, deletable_end));
   if (count > sealed->size()) {
     TRIBUTARY_TRY(repair_tail());
+    const std::shared_ptr<File> last = active->log;
     const Status rolled = roll(end_offset, 0);
     // On a full disk, the older segments make the space for this.
     if (!rolled && rolled.error().code == Errc::kNoSpace && !sealed->empty())
       return drop_oldest(sealed->size());
     TRIBUTARY_TRY(rolled);
+    // No sync is due that would close the file, and an open file keeps its space when it is deleted.
+    if (recovery_point >= end_offset) std::erase(unsynced, last);
   }
   return drop_oldest(count);
 }
