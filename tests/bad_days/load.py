@@ -1,8 +1,10 @@
 """Producers of numbered records, and what they were promised. They are `tributary produce`: librdkafka, idempotent, with acks=all."""
 import collections
+import contextlib
 import itertools
 import subprocess
 import threading
+import time
 from typing import IO
 
 import judge
@@ -22,12 +24,19 @@ class Load:
         self._lock = threading.Lock()
         self._promised: dict[Partition, list[tuple[int, int]]] = collections.defaultdict(list)
         self._newest = [-1] * PARTITIONS  # the highest acknowledged value in each partition of BUSY
-        self._stopping = threading.Event()
-        command = cluster.command("produce", BUSY, *FORMATS, "--delivery-timeout", "5m")  # librdkafka's own default
-        with (cluster.directory / "producer.txt").open("w") as errors:
-            self._producer = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True)
-        threading.Thread(target=self._send, args=(self._producer.stdin,), daemon=True).start()
-        threading.Thread(target=self._receive, args=(self._producer.stdout,), daemon=True).start()
+        self._errors = cluster.directory / "producer-1.txt"
+        self._replaced = False
+        self._start()
+
+    def replace_producer_that_gave_up(self) -> bool:
+        """librdkafka 2.0 can give up when one request is refused and the next is out of sequence. An application then makes a new
+        producer. This does so only once, so that a broker that forgets its producers is still noticed."""
+        if self._replaced or "OUT_OF_ORDER_SEQUENCE_NUMBER" not in self._errors.read_text():
+            return False
+        self.stop()
+        self._replaced, self._errors = True, self._errors.with_name("producer-2.txt")
+        self._start()
+        return True
 
     def burst(self, topic: str, count: int = 100) -> None:
         text = "".join(self._round() for _ in range(count))
@@ -69,7 +78,6 @@ class Load:
         return [partition for partition, newest in enumerate(self._newest) if newest < mark]
 
     def stop(self) -> None:
-        self._stopping.set()
         self._producer.kill()
         self._producer.wait()
 
@@ -77,15 +85,21 @@ class Load:
         with self._lock:
             self._promised[partition] += records
 
+    def _start(self) -> None:
+        command = self._cluster.command("produce", BUSY, *FORMATS, "--delivery-timeout", "5m")  # librdkafka's own default
+        with self._errors.open("w") as errors:
+            self._producer = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True)
+        threading.Thread(target=self._send, args=(self._producer.stdin,), daemon=True).start()
+        threading.Thread(target=self._receive, args=(self._producer.stdout,), daemon=True).start()
+
     def _round(self) -> str:
         return "".join(f"{partition} {next(self._numbers)}\n" for partition in range(PARTITIONS))
 
     def _send(self, pipe: IO[str]) -> None:
-        while not self._stopping.wait(PAUSE):
-            try:
+        with contextlib.suppress(BrokenPipeError), pipe:  # until the producer ends
+            while True:
                 print(self._round(), end="", file=pipe, flush=True)
-            except BrokenPipeError:
-                return  # the day notices that writes have stopped
+                time.sleep(PAUSE)
 
     def _receive(self, pipe: IO[str]) -> None:
         for line in pipe:
