@@ -106,6 +106,7 @@ void PartitionChanges::appoint(const TopicImage& topic, size_t index, NodeId lea
     next.eligible_leader_replicas.clear();
     next.last_known_elr.clear();
     next.recovering = true;
+    complete_reassignment(next);  // the leader may be the only replica that a move waits for
   }
   finish(topic, index, std::move(next));
 }
