@@ -34,6 +34,14 @@ bool has_own_replica(const control::Image& image, NodeId self) {
   return found;
 }
 
+// True if the broker has a place of its own. One that has the address of another was started in its place.
+bool is_additional(const control::Image& image, NodeId self) {
+  const auto own = image.find_broker(self);
+  return own && std::ranges::none_of(image.brokers(), [&](const auto& other) {
+           return other.first != self && other.second->endpoints == own->endpoints;
+         });
+}
+
 }  // namespace
 
 size_t replicas_behind(const control::Image& image, NodeId self) {
@@ -64,7 +72,7 @@ NodeId broker_to_replace(const control::Image& image, NodeId self) {
 void CatchUp::begin() {
   until_ns_ = context_.clock.monotonic_ns() + kLongestNs;
   const control::ImagePtr image = current_image();
-  is_new_ = image && !has_own_replica(*image, context_.node_id);
+  is_new_ = image && !has_own_replica(*image, context_.node_id) && !is_additional(*image, context_.node_id);
 }
 
 control::ImagePtr CatchUp::current_image() const {

@@ -33,7 +33,7 @@ class CatchUp {
 
   ClusterContext& context_;
   std::atomic<int64_t> until_ns_{0};
-  std::atomic<bool> is_new_{false};  // the node had no replicas of its own at its start
+  std::atomic<bool> is_new_{false};  // the node started without replicas, and may stand in for another
   std::atomic<bool> done_{false};
 };
 
