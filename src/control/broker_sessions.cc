@@ -172,7 +172,7 @@ std::vector<NodeId> BrokerSessions::find_lost(const Image& image, int64_t now_ms
   for (const auto& [id, broker] : image.brokers()) {
     if (!broker->fenced && !is_alive(*broker, now_ms)) lost.push_back(id);
   }
-  if (!lost.empty() && !doubts_until_ms_) doubt_all(now_ms);
+  if (!lost.empty() && !doubts_until_ms_) doubt_all(image, now_ms);
   const bool has_doubts = !lost.empty() && std::ranges::any_of(image.brokers(), [&](const auto& entry) {
     return !entry.second->fenced && is_alive(*entry.second, now_ms) && sessions_.at(entry.first).is_doubted;
   });
@@ -181,10 +181,12 @@ std::vector<NodeId> BrokerSessions::find_lost(const Image& image, int64_t now_ms
   return lost;
 }
 
-void BrokerSessions::doubt_all(int64_t now_ms) {
+void BrokerSessions::doubt_all(const Image& image, int64_t now_ms) {
   doubts_until_ms_ = now_ms + times_.silence_ms;
   quiet_until_ms_ = 0;
-  for (auto& [id, session] : sessions_) {
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker->fenced || !is_alive(*broker, now_ms)) continue;
+    Session& session = sessions_.at(id);
     session.is_doubted = true;
     session.suspect_ms = now_ms;
   }

@@ -84,7 +84,7 @@ class BrokerSessions {
   int64_t end_of(const BrokerImage& broker) const;
   bool is_quiet(const Image& image, int64_t now_ms);
   void prolong(int64_t by_ms);
-  void doubt_all(int64_t now_ms);
+  void doubt_all(const Image& image, int64_t now_ms);
   void end_doubt(Session& session);
   void take_logs(const OperationContext& context, const wire::BrokerHeartbeatRequest& request,
                  wire::BrokerHeartbeatResponse& response);

@@ -22,7 +22,8 @@ bool lacks_its_disk(const ReplicaEvidence& replica) {
 
 class LogElection {
  public:
-  explicit LogElection(const std::vector<ReplicaEvidence>& replicas) : replicas_(replicas) {
+  LogElection(const std::vector<ReplicaEvidence>& replicas, size_t min_insync)
+      : replicas_(replicas), min_insync_(min_insync) {
     for (const ReplicaEvidence& replica : replicas) {
       if (replica.is_candidate && has_log(replica))
         committed_ = std::max(committed_, replica.log->high_watermark);
@@ -49,12 +50,13 @@ class LogElection {
            replica.log->end_offset >= committed_;
   }
   Verdict last_leader() const;
-  Verdict without_proof(const ReplicaEvidence& best_candidate) const;
+  Verdict without_proof(bool has_loss) const;
   static Verdict elect(const ReplicaEvidence& winner, Basis basis) {
     return winner.may_lead ? Verdict{winner.id, basis, {}} : Verdict{.waits_for = {winner.id}};
   }
 
   const std::vector<ReplicaEvidence>& replicas_;
+  const size_t min_insync_;
   Offset committed_ = 0;  // the highest high watermark of the candidates
 };
 
@@ -99,8 +101,8 @@ Verdict LogElection::clean() const {
   if (!ids_where([](const auto& replica) { return replica.is_candidate && !replica.reports; }).empty())
     return last_leader();
   auto silent = ids_where([](const auto& replica) { return replica.is_candidate && replica.log == nullptr; });
-  if (!silent.empty() || best == nullptr) return {.waits_for = std::move(silent)};
-  return without_proof(*best);
+  if (!silent.empty() || witnesses == 0) return {.waits_for = std::move(silent)};
+  return without_proof(best == nullptr || !seems_complete(*best));
 }
 
 // The rule of Apache Kafka, for candidates that cannot report: the last leader leads again.
@@ -116,8 +118,7 @@ Verdict LogElection::last_leader() const {
 
 // All candidates have reported. There is only one, or all have lost records. In the second case any other
 // replica may have more, so the election waits also for those that do not run.
-Verdict LogElection::without_proof(const ReplicaEvidence& best_candidate) const {
-  const bool has_loss = !seems_complete(best_candidate);
+Verdict LogElection::without_proof(bool has_loss) const {
   const auto has_copy = [](const ReplicaEvidence& replica) {
     return replica.is_candidate || !replica.is_being_added;
   };
@@ -128,7 +129,12 @@ Verdict LogElection::without_proof(const ReplicaEvidence& best_candidate) const 
   const bool may_return = std::ranges::any_of(replicas_, [](const ReplicaEvidence& replica) {
     return replica.is_candidate && lacks_its_disk(replica);
   });
-  if (has_loss && may_return) return {};
+  // If each record was acknowledged by two replicas, those that have their disks can do without one.
+  const size_t copies = ids_where(has_copy).size();
+  const size_t disks =
+      ids_where([&](const auto& replica) { return has_copy(replica) && !lacks_its_disk(replica); }).size();
+  const bool can_do_without = std::min(min_insync_, copies) >= 2 && disks + 1 == copies;
+  if (may_return && !can_do_without) return {};
   return elect(*longest_of_its_epoch(most_complete(has_copy), has_copy),
                has_loss ? Basis::kUnclean : Basis::kUnproven);
 }
@@ -152,8 +158,8 @@ Verdict LogElection::unclean(Unclean kind) const {
 
 }  // namespace
 
-Verdict elect_by_logs(const std::vector<ReplicaEvidence>& replicas, Unclean unclean) {
-  const LogElection election(replicas);
+Verdict elect_by_logs(const std::vector<ReplicaEvidence>& replicas, size_t min_insync, Unclean unclean) {
+  const LogElection election(replicas, min_insync);
   Verdict clean = election.clean();
   if (clean.winner != kNoNode || unclean == Unclean::kForbidden) return clean;
   Verdict forced = election.unclean(unclean);

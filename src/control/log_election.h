@@ -45,6 +45,6 @@ enum class Unclean {
 };
 
 // `replicas` are in the order of preference.
-Verdict elect_by_logs(const std::vector<ReplicaEvidence>& replicas, Unclean unclean);
+Verdict elect_by_logs(const std::vector<ReplicaEvidence>& replicas, size_t min_insync, Unclean unclean);
 
 }  // namespace tributary::control

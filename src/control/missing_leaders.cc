@@ -51,7 +51,9 @@ std::vector<ReplicaEvidence> MissingLeaders::evidence_of(const TopicImage& topic
 
 Verdict MissingLeaders::elect(const TopicImage& topic, size_t index, bool is_asked) {
   const Unclean usual = rules_.allows_unclean_election(topic) ? Unclean::kAllowed : Unclean::kForbidden;
-  Verdict verdict = elect_by_logs(evidence_of(topic, index), is_asked ? Unclean::kAsked : usual);
+  Verdict verdict =
+      elect_by_logs(evidence_of(topic, index), rules_.min_insync(topic, topic.partitions[index]),
+                    is_asked ? Unclean::kAsked : usual);
   if (verdict.winner == kNoNode) return verdict;
   changes_.appoint(topic, index, verdict.winner, verdict.basis == Verdict::Basis::kProven);
   note(topic, index, verdict);
@@ -76,13 +78,14 @@ MissingLeaders::Notes MissingLeaders::take_notes() {
   return std::exchange(notes_, {});
 }
 
-wire::recovery::ElectionPreview MissingLeaders::preview(const TopicImage& topic, size_t index) const {
+wire::recovery::ElectionPreview MissingLeaders::preview(const TopicImage& topic, size_t index) {
+  const size_t min_insync = rules_.min_insync(topic, topic.partitions[index]);
   const auto replicas = evidence_of(topic, index);
-  const Verdict forced = elect_by_logs(replicas, Unclean::kAsked);
+  const Verdict forced = elect_by_logs(replicas, min_insync, Unclean::kAsked);
   wire::recovery::ElectionPreview preview;
   preview.winner = raw(forced.winner);
   preview.is_complete = forced.basis == Verdict::Basis::kProven;
-  preview.waits_for = raw_ids(elect_by_logs(replicas, Unclean::kForbidden).waits_for);
+  preview.waits_for = raw_ids(elect_by_logs(replicas, min_insync, Unclean::kForbidden).waits_for);
   for (const ReplicaEvidence& replica : replicas) {
     auto& shown = preview.replicas.emplace_back();
     shown.broker_id = raw(replica.id);

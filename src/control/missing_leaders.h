@@ -16,7 +16,7 @@ class MissingLeaders {
 
   // The partition has no leader. Adds a record if the verdict has a winner.
   Verdict elect(const TopicImage& topic, size_t index, bool is_asked);
-  wire::recovery::ElectionPreview preview(const TopicImage& topic, size_t index) const;
+  wire::recovery::ElectionPreview preview(const TopicImage& topic, size_t index);
 
   RecordList take_records() { return changes_.take_records(); }
   // Lines for the log. They name the first few elections of each kind, and count the others.

@@ -606,7 +606,7 @@ void QuorumController::expire_broker(NodeId id, int64_t epoch, quorum::Moment no
   if (!broker || broker->epoch != epoch) return;
   impl_->sessions.expire(id);
   impl_->ended.insert(id);
-  impl_->fence_lost_brokers(now);
+  if (now.monotonic_ms >= impl_->retry_ms) impl_->fence_lost_brokers(now);
 }
 
 void QuorumController::note_answer(NodeId id) {

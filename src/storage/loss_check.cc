@@ -67,8 +67,8 @@ std::optional<Offset> LossCheck::expected_start(const Log::Impl& log) const {
   if (!had_segments_) return options_.log_start_offset;
   if (was_changing_) return std::nullopt;
   if (first_epoch_start_) return std::max(options_.log_start_offset, *first_epoch_start_);
-  const bool is_exact = options_.clean_shutdown && log.start_offset < log.end_offset;
-  return is_exact ? std::optional(options_.log_start_offset) : std::nullopt;
+  const bool has_begun_anew = log.start_offset == log.end_offset;
+  return has_begun_anew ? std::nullopt : std::optional(options_.log_start_offset);
 }
 
 // Each segment begins where the one before it ends, unless the log was compacted. In a compacted log only

@@ -59,7 +59,8 @@ ClusterSeen ClusterMetadata::kind_of_election(size_t at, const control::Partitio
 }
 
 bool ClusterMetadata::is_beyond_promise(size_t at) const {
-  const size_t replicas = revisions_.back().partitions[at].state.replicas.size();
+  const PartitionRevision& now = revisions_.back().partitions[at];
+  const size_t replicas = now.state.replicas.size() - now.adding.size();
   return losses_[at].size() >= std::clamp(replicas, size_t{1}, static_cast<size_t>(min_isr_));
 }
 

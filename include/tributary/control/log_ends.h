@@ -26,7 +26,8 @@ inline LogEnd log_end_of(const Uuid& topic, LeaderEpoch leader_epoch, const stor
   end.last_epoch = raw(log.latest_epoch());
   end.start_offset = log.start_offset();
   end.end_offset = log.end_offset();
-  end.high_watermark = std::max(high_watermark, log.loss() ? log.loss()->committed : 0);
+  // A replica raises its high watermark to the log start, which means nothing if segments were lost.
+  end.high_watermark = log.loss() ? log.loss()->committed : high_watermark;
   end.loss = log.loss() ? static_cast<int8_t>(log.loss()->kind) : int8_t{0};
   return end;
 }

@@ -50,12 +50,15 @@ class ControllerLog final : public quorum::RaftNode {
   Status resign(quorum::Moment) override { return {}; }
   std::optional<Endpoint> leader_endpoint() const override { return std::nullopt; }
   size_t voter_count() const override { return 1; }
+  const std::vector<quorum::Voter>& voters() const override { return voters_; }
+  quorum::VoterStatus status() const override { return {}; }
   bool is_voter() const override { return true; }
   bool caught_up() const override { return true; }
   bool is_surely_leader(quorum::Moment) const override { return leads; }
   std::string take_fault() override { return ""; }
 
  private:
+  std::vector<quorum::Voter> voters_;
   void take(Offset end) {
     committed_ = end;
     if (controller != nullptr) controller->on_commit(end - 1);

@@ -16,6 +16,7 @@ class HandOverTest : public QuorumControllerTest {
     request.broker_id = id;
     request.broker_epoch = epochs_[id];
     request.current_metadata_offset = INT32_MAX;
+    request.unknown_tags.add(wire::kOwnTag, as_bytes(std::string_view("0")));
     request.unknown_tags.add(wire::kFullDirectoriesTag, directories);
     ASSERT_TRUE(ask<wire::BrokerHeartbeatResponse>(request));
   }

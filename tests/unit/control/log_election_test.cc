@@ -36,18 +36,19 @@ class LogElectionTest : public ::testing::Test {
     return replica;
   }
   void expect_winner(int32_t id, Basis basis, Unclean unclean = Unclean::kForbidden) {
-    const Verdict verdict = elect_by_logs(replicas_, unclean);
+    const Verdict verdict = elect_by_logs(replicas_, min_insync_, unclean);
     EXPECT_EQ(raw(verdict.winner), id);
     EXPECT_EQ(verdict.basis, basis);
   }
   void expect_wait(const std::vector<NodeId>& brokers, Unclean unclean = Unclean::kForbidden) {
-    const Verdict verdict = elect_by_logs(replicas_, unclean);
+    const Verdict verdict = elect_by_logs(replicas_, min_insync_, unclean);
     EXPECT_EQ(verdict.winner, kNoNode);
     EXPECT_EQ(verdict.waits_for, brokers);
   }
 
   std::vector<ReplicaEvidence> replicas_;
   std::deque<LogEnd> logs_;
+  size_t min_insync_ = 2;
 };
 
 TEST_F(LogElectionTest, OneCandidateOfThree_ProvesNothing) {
@@ -112,12 +113,29 @@ TEST_F(LogElectionTest, OnlyCandidateThatWasRolledBack_LosesToALongerCopy) {
 }
 
 TEST_F(LogElectionTest, OnlyCandidateWithANewDisk_NeedsAnOperator) {
+  min_insync_ = 1;
   reports({.epoch = -1, .loss = Loss::kDisk});
   reports({.end = 400}).is_candidate = false;
   reports({.end = 600}).is_candidate = false;
   expect_wait({});
   expect_winner(3, Basis::kUnclean, Unclean::kAsked);
   expect_winner(3, Basis::kUnclean, Unclean::kAllowed);
+}
+
+TEST_F(LogElectionTest, OnlyCandidateWithANewDisk_IsNotNeededIfWritesTookTwo) {
+  reports({.epoch = -1, .loss = Loss::kDisk});
+  reports({.end = 400}).is_candidate = false;
+  away().is_candidate = false;
+  expect_wait({NodeId{3}});
+  replicas_.pop_back();
+  reports({.end = 600}).is_candidate = false;
+  expect_winner(3, Basis::kUnclean);
+}
+
+TEST_F(LogElectionTest, BothCandidatesWithNewDisks_NeedAnOperator) {
+  reports({.epoch = -1, .loss = Loss::kDisk}), reports({.epoch = -1, .loss = Loss::kDisk});
+  reports({.end = 600}).is_candidate = false;
+  expect_wait({});
 }
 
 TEST_F(LogElectionTest, UncleanElection_WaitsForABrokerThatIsStarting) {
@@ -166,7 +184,7 @@ TEST_F(LogElectionTest, WhateverOneMachineHasLost_TheWinnerIsComplete) {
       is_away ? away() : reports(log);
       answers += !is_away;
     }
-    const Verdict verdict = elect_by_logs(replicas_, Unclean::kForbidden);
+    const Verdict verdict = elect_by_logs(replicas_, min_insync_, Unclean::kForbidden);
     ASSERT_EQ(verdict.winner != kNoNode, answers >= 2) << "seed " << seed;
     ASSERT_NE(raw(verdict.winner), static_cast<int32_t>(lossy) + 1) << "seed " << seed;
   }

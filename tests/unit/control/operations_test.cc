@@ -205,8 +205,8 @@ wire::ElectLeadersRequest elect(int8_t type, std::string_view topic, int32_t par
 }
 
 Planned<wire::ElectLeadersResponse> plan_election(const OperationContext& context,
-                                                  const wire::ElectLeadersRequest& request) {
-  const ReplicaLogs logs;
+                                                  const wire::ElectLeadersRequest& request,
+                                                  const ReplicaLogs& logs = {}) {
   MissingLeaders missing(context, logs);
   return plan_elect_leaders(context, request, missing);
 }
@@ -245,7 +245,11 @@ TEST_F(Operations, ElectionThatCannotBe_IsRefused) {
 TEST_F(Operations, UncleanElection_TakesWhoIsThere) {
   add_topic("torn", 6, {3, 2});
   set_leader(6, -1, std::vector<int32_t>{3});
-  auto planned = plan_election(context(), elect(1, "torn", 0));
+  const TopicPtr torn = replay_.image()->find_topic("torn");
+  ReplicaLogs logs;
+  logs.take(NodeId{2},
+            {1, {{.topic_id = torn->id, .leader_epoch = raw(torn->partitions[0].leader_epoch)}}, {}});
+  auto planned = plan_election(context(), elect(1, "torn", 0), logs);
   ASSERT_TRUE(replay_.apply(planned.records));
   const PartitionImage after = replay_.image()->find_topic("torn")->partitions[0];
   EXPECT_EQ(after.leader, NodeId{2});

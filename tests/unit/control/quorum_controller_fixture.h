@@ -3,6 +3,7 @@
 #include "control/partition_changes.h"
 #include "control/update_features.h"
 #include "tributary/control/quorum_controller.h"
+#include "tributary/wire/own_tags.h"
 
 #include "controller_log.h"
 #include "test_cluster.h"
@@ -104,6 +105,23 @@ class QuorumControllerTest : public ::testing::Test {
     beat_ms_[id] = now_ms_;
     return ask<wire::BrokerHeartbeatResponse>(request).value_or(wire::BrokerHeartbeatResponse{});
   }
+  // Says in a heartbeat what the broker's log of topic "t" has.
+  void report(int32_t id, Offset end, std::optional<storage::LogLoss::Kind> loss = {},
+              int32_t epochs_ago = 0) {
+    const LogEnd log{.topic_id = image()->find_topic("t")->id,
+                     .leader_epoch = raw(partition("t").leader_epoch) - epochs_ago,
+                     .last_epoch = end > 0 ? 0 : -1,
+                     .end_offset = end,
+                     .loss = loss ? static_cast<int8_t>(*loss) : int8_t{0}};
+    const auto tag = encode_tag(wire::recovery::LogEnds{++reports_, {log}, {}});
+    wire::BrokerHeartbeatRequest request;
+    request.broker_id = id;
+    request.broker_epoch = epochs_[id];
+    request.current_metadata_offset = INT32_MAX;
+    request.unknown_tags.add(wire::kLogEndsTag, tag);
+    ASSERT_TRUE(ask<wire::BrokerHeartbeatResponse>(request));
+    controller_.tick(now());
+  }
   void start_brokers(int32_t count) {
     for (int32_t id = 1; id <= count; ++id) {
       ASSERT_EQ(register_broker(registration(id)), wire::ErrorCode::kNone);
@@ -154,6 +172,7 @@ class QuorumControllerTest : public ::testing::Test {
   int64_t now_ms_ = 100'000;
   std::map<int32_t, int64_t> epochs_;
   std::map<int32_t, int64_t> beat_ms_;
+  int64_t reports_ = 0;
   std::optional<bool> last_;
 };
 

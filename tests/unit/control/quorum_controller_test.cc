@@ -114,9 +114,11 @@ TEST_F(QuorumControllerTest, BrokerThatStillAnswers_HasTwoSecondsForOneHeartbeat
   beat(2);
   pass(399);
   EXPECT_FALSE(image()->find_broker(NodeId{1})->fenced);
+  beat(2);
   pass(1);
   EXPECT_TRUE(image()->find_broker(NodeId{1})->fenced);
-  pass(500);
+  beat(2);
+  pass(900);
   EXPECT_TRUE(image()->find_broker(NodeId{2})->fenced) << "its heartbeat has used up the answer";
 }
 
@@ -606,6 +608,7 @@ TEST_F(QuorumControllerTest, ReplicaThatIsBeingAdded_LeadsOnlyByHand) {
   kill_brokers({1});
   ask<wire::AlterPartitionReassignmentsResponse>(reassign("t", {{2}}));
   ASSERT_EQ(partition("t").adding_replicas, nodes({2}));
+  report(2, 0);
   for (int i = 0; i < 800; ++i) beat(2), pass(500);
   EXPECT_EQ(partition("t").leader, kNoNode) << "all records would be lost";
   wire::ElectLeadersRequest unclean;

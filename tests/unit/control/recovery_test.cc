@@ -26,21 +26,6 @@ class ControllerRecoveryTest : public QuorumControllerTest {
         {request.log_dirs[0], {{image()->find_topic("t")->id, {{0, {}}}, {}}}, {}});
     ASSERT_TRUE(ask<wire::AssignReplicasToDirsResponse>(assignment));
   }
-  void report(int32_t id, Offset end, std::optional<Loss> loss = {}, int32_t epochs_ago = 0) {
-    const LogEnd log{.topic_id = image()->find_topic("t")->id,
-                     .leader_epoch = raw(partition("t").leader_epoch) - epochs_ago,
-                     .last_epoch = end > 0 ? 0 : -1,
-                     .end_offset = end,
-                     .loss = loss ? static_cast<int8_t>(*loss) : int8_t{0}};
-    const auto tag = encode_tag(wire::recovery::LogEnds{++reports_, {log}, {}});
-    wire::BrokerHeartbeatRequest request;
-    request.broker_id = id;
-    request.broker_epoch = epochs_[id];
-    request.current_metadata_offset = INT32_MAX;
-    request.unknown_tags.add(wire::kLogEndsTag, tag);
-    ASSERT_TRUE(ask<wire::BrokerHeartbeatResponse>(request));
-    controller_.tick(now());
-  }
   void set_elr(int16_t level) {
     wire::UpdateFeaturesRequest request;
     request.feature_updates.push_back({kElrFeature, level, false, level == 0 ? int8_t{2} : int8_t{1}, {}});
@@ -57,11 +42,11 @@ class ControllerRecoveryTest : public QuorumControllerTest {
   }
 
   uint8_t processes_ = 0;
-  int64_t reports_ = 0;
 };
 
 TEST_F(ControllerRecoveryTest, BrokerThatHasNotAnswered_GetsNoPartition) {
   create("t");
+  pass(300);
   controller_.expire_broker(NodeId{1}, epochs_[1], now());
   controller_.note_answer(NodeId{3});
   controller_.tick(now());
@@ -83,6 +68,13 @@ TEST_F(ControllerRecoveryTest, RegistrationAfterAllWereKilled_WaitsUntilAllAreFe
   EXPECT_TRUE(is_answered);
   EXPECT_EQ(partition("t").eligible_leader_replicas, nodes({2, 3}));
   EXPECT_EQ(partition("t").last_known_elr, nodes({1}));
+}
+
+TEST_F(ControllerRecoveryTest, FencingThatCannotBeWritten_AsksNobodyAgainAtOnce) {
+  log_.is_full = true;
+  kill_brokers({1});
+  controller_.expire_broker(NodeId{1}, epochs_[1], now());
+  EXPECT_TRUE(controller_.take_suspects(now()).empty());
 }
 
 TEST_F(ControllerRecoveryTest, AllKilled_TheLongerOfTwoLogsWins) {
@@ -130,7 +122,7 @@ TEST_F(ControllerRecoveryTest, UncleanElection_SkipsTheEmptyDisk) {
   ASSERT_EQ(partition("t").leader, kNoNode);
   wire::ElectLeadersRequest request;
   request.election_type = kPreviewElection;
-  request.topic_partitions = {{"t", {0}, {}}};
+  request.topic_partitions.emplace().push_back({"t", {0}, {}});
   const auto answer = ask<wire::ElectLeadersResponse>(request).value();
   const auto preview = decode_tag<wire::recovery::ElectionPreview>(wire::find_own_tag(
       answer.replica_election_results.at(0).partition_result.at(0).unknown_tags, wire::kElectionPreviewTag));
@@ -178,7 +170,9 @@ TEST_F(ControllerRecoveryTest, ElrThatAnOperatorHasTurnedOff_StaysOff) {
 
 TEST(BrokerLogEnds, AreSentUntilTheControllerHasThem) {
   Random random(1);
-  BrokerLifecycle life({.node = NodeId{1}, .random = &random});
+  BrokerLifecycleOptions options;
+  options.random = &random;
+  BrokerLifecycle life(options);
   int64_t now_ms = 0;
   // Returns whether the heartbeat had the report.
   const auto beat = [&](std::optional<std::string_view> controller_has) {

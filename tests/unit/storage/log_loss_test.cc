@@ -34,7 +34,8 @@ class LogLossTest : public ::testing::Test {
   }
   std::vector<Offset> kept_in(const std::string& folder) {
     std::vector<Offset> bases;
-    for (const DirectoryEntry& entry : fs_.list(folder).value()) {
+    const auto entries = fs_.list(folder).value();
+    for (const DirectoryEntry& entry : entries) {
       const auto some = base_offsets(as_bytes(read_file(fs_, join_path(folder, entry.name)).value()));
       bases.insert(bases.end(), some.begin(), some.end());
     }
@@ -60,6 +61,13 @@ TEST_F(LogLossTest, LastSegmentDeleted_EndsTooEarly) {
 
 TEST_F(LogLossTest, FirstSegmentDeleted_IsAGap) {
   remove(0, {kLogSuffix, kOffsetIndexSuffix, kTimeIndexSuffix});
+  options_.clean_shutdown = false;
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 0, 10, 35}));
+}
+
+TEST_F(LogLossTest, FirstSegmentAndEpochsDeleted_IsAGap) {
+  remove(0);
+  ASSERT_TRUE(fs_.remove(join_path(options_.directory, kEpochsFile)));
   options_.clean_shutdown = false;
   EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 0, 10, 35}));
 }
