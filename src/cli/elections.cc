@@ -60,7 +60,8 @@ std::vector<Problem> explain_missing_leaders(const ElectionPreviews& previews) {
                                   : fmt::format("{} and {} more have", first, partitions.size() - 1);
     const std::string cause =
         brokers.empty()
-            ? "no leader, because the disk with the last records has failed or was replaced. Bring that disk "
+            ? "no leader, because the disk with the last records is full, has failed or was replaced. Make "
+              "room, or bring that disk "
               "back"
             : fmt::format("no leader, because broker {} may have records that the others lack. Start it",
                           fmt::join(brokers, " or "));

@@ -247,8 +247,14 @@ void BrokerSessions::note_busy(NodeId broker) {
 // A process locks its directories while it lives, so a new process that has all of them is its successor.
 bool BrokerSessions::is_other_process_alive(const BrokerImage& known,
                                             const BrokerRegistrationRequest& request, int64_t now_ms) const {
-  if (known.incarnation == request.incarnation_id || !is_alive(known, now_ms)) return false;
-  const bool is_successor = !known.log_directories.empty() && known.endpoints == endpoints_of(request) &&
+  if (known.incarnation == request.incarnation_id) return false;
+  // A process at another address may be a clone, and the original may only have paused.
+  const bool has_moved = known.endpoints != endpoints_of(request);
+  const auto session = sessions_.find(known.id);
+  const bool may_have_paused = session != sessions_.end() && session->second.has_beaten &&
+                               now_ms - session->second.heard_ms < times_.session_ms;
+  if (!is_alive(known, now_ms)) return has_moved && may_have_paused;
+  const bool is_successor = !known.log_directories.empty() && !has_moved &&
                             std::ranges::is_permutation(known.log_directories, request.log_dirs);
   return !is_successor;
 }

@@ -2,6 +2,7 @@
 #pragma once
 #include "control/partition_changes.h"
 #include "control/update_features.h"
+#include "tributary/control/log_ends.h"
 #include "tributary/control/quorum_controller.h"
 #include "tributary/wire/own_tags.h"
 

@@ -77,6 +77,16 @@ TEST_F(ControllerRecoveryTest, FencingThatCannotBeWritten_AsksNobodyAgainAtOnce)
   EXPECT_TRUE(controller_.take_suspects(now()).empty());
 }
 
+TEST_F(ControllerRecoveryTest, CloneAtAnotherAddress_WaitsLongerThanAPauseOfTheOriginal) {
+  auto clone = registration(1, 1);
+  clone.listeners[0].port = 9999;
+  pass(3000);
+  ASSERT_TRUE(image()->find_broker(NodeId{1})->fenced);
+  EXPECT_EQ(register_broker(clone), wire::ErrorCode::kDuplicateBrokerRegistration);
+  pass(6000);
+  EXPECT_EQ(register_broker(clone), wire::ErrorCode::kNone);
+}
+
 TEST_F(ControllerRecoveryTest, AllKilled_TheLongerOfTwoLogsWins) {
   create("t");
   expect_longer_log_wins();
