@@ -85,6 +85,18 @@ Status LogProof::record(LeaderEpoch epoch, const OffsetAndEpoch& end) {
   return written || written.error().code == Errc::kNoSpace ? Status{} : written;
 }
 
+Status LogProof::check_truncation(Offset offset) const {
+  const auto own = checkpoint_.stored.find(checkpoint_.directory_id);
+  if (has_loss_ || own == checkpoint_.stored.end() || offset >= own->second) return {};
+  return fail(
+      Errc::kUnsupported,
+      fmt::format("the active controller lacks committed metadata that this node has, offsets {} to {}; "
+                  "a controller's disk was probably restored from an older copy. To keep this node's "
+                  "metadata, rebuild the quorum here (docs/recovery.md). To give it up, delete {} and "
+                  "start this node again",
+                  offset, own->second - 1, voter_checkpoint_path(log_dir_)));
+}
+
 Status LogProof::allow_truncation() {
   if (has_loss_) return {};
   checkpoint_.end = {};

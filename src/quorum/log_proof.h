@@ -49,6 +49,9 @@ class LogProof {
 
   // The log is synced up to `end`. The checkpoint is not synced: after a power cut it may promise less.
   Status record(LeaderEpoch epoch, const OffsetAndEpoch& end);
+  // Fails if records from `offset` on were committed. Then a loss on another voter has gone unnoticed, and
+  // this log may be the last one that has them.
+  Status check_truncation(Offset offset) const;
   // Call this before the log is truncated, so that a crash does not make that look like a loss.
   Status allow_truncation();
   // The node has everything that a leader has committed.

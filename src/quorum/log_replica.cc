@@ -82,11 +82,15 @@ Status LogReplica::commit_up_to(Offset end) {
   return store_.deliver_up_to(high_watermark_);
 }
 
-Result<LogReplica::Setback> LogReplica::truncate(const wire::FetchResponse::EpochEndOffset& diverging,
-                                                 LeaderEpoch epoch) {
+Offset LogReplica::common_end(const wire::FetchResponse::EpochEndOffset& diverging) const {
   const storage::EpochEndOffset own = store_.log().end_offset_for_epoch(LeaderEpoch{diverging.epoch});
   const Offset own_end = own.end_offset < 0 ? store_.log().start_offset() : own.end_offset;
-  const Offset end = std::max(std::min(diverging.end_offset, own_end), store_.log().start_offset());
+  return std::max(std::min(diverging.end_offset, own_end), store_.log().start_offset());
+}
+
+Result<LogReplica::Setback> LogReplica::truncate(const wire::FetchResponse::EpochEndOffset& diverging,
+                                                 LeaderEpoch epoch) {
+  const Offset end = common_end(diverging);
   if (end < store_.delivered()) {
     return fail(Errc::kCorruption,
                 fmt::format("the controller of epoch {} lacks committed metadata: its log diverges from "

@@ -35,6 +35,8 @@ class LogReplica {
   // lacks records that were committed here, or the listener did not accept a record.
   Result<Setback> take(const wire::FetchResponse::PartitionData& answer, LeaderEpoch epoch);
   Result<Setback> take(const wire::FetchSnapshotResponse::PartitionSnapshot& answer);
+  // Returns where this log must be cut to match that of the leader.
+  Offset common_end(const wire::FetchResponse::EpochEndOffset& diverging) const;
   bool is_downloading() const { return download_.has_value(); }
   void drop_download() { download_.reset(); }
   // Returns true if the download can continue. It stays with the same server, which has the same bytes.

@@ -154,7 +154,7 @@ ErrorCode RaftNodeImpl::check_reader(int32_t epoch) const {
   return leading_ ? ErrorCode::kNone : ErrorCode::kNotLeaderOrFollower;
 }
 
-void RaftNodeImpl::refuse_fetch(ErrorCode error, const Answer& answer) const {
+void RaftNodeImpl::refuse_fetch(ErrorCode error, const Answer& answer) {
   const KnownLeader known = known_leader();
   wire::FetchResponse response;
   auto& topic = response.responses.emplace_back();
@@ -164,6 +164,7 @@ void RaftNodeImpl::refuse_fetch(ErrorCode error, const Answer& answer) const {
   partition.high_watermark = -1;
   partition.current_leader = {raw(known.leader.leader), raw(known.leader.epoch), {}};
   name_endpoint(known, response);
+  response.unknown_tags.add(wire::kStoredOffsetsTag, proof_.offsets());
   answer(response);
 }
 

@@ -344,6 +344,7 @@ Status RaftNodeImpl::take_fetched(const R& response, Moment now) {
                          : fmt::format("a controller answered {}", wire::error_name(response.error_code)),
                      now);
   }
+  learn_stored_offsets(response.unknown_tags);
   const LeaderAndEpoch said = leader_of(part->current_leader);
   const uint64_t role_before = role_number_;
   TRIBUTARY_TRY(observe(said, endpoint_in(response, part->current_leader), now));
@@ -371,7 +372,6 @@ Status RaftNodeImpl::take_fetched(const R& response, Moment now) {
   search_->succeeded();
   failed_routes_.clear();  // a leader keeps the addresses in the log up to date
   fetched_from_leader_ = true;
-  learn_stored_offsets(response.unknown_tags);
   Result<LogReplica::Setback> taken = copy(*part);
   if (taken && *taken && storage::is_disk_failure(**taken)) return tl::unexpected<Error>(**taken);
   // Sync even if the new records could not be read, because the next fetch says that they are synced.
@@ -389,7 +389,10 @@ template <typename Part>
 Result<LogReplica::Setback> RaftNodeImpl::copy(const Part& part) {
   const Offset end = end_offset();
   if constexpr (std::is_same_v<Part, wire::FetchResponse::PartitionData>) {
-    if (part.diverging_epoch.end_offset >= 0) TRIBUTARY_TRY(proof_.allow_truncation());
+    if (part.diverging_epoch.end_offset >= 0) {
+      TRIBUTARY_TRY(proof_.check_truncation(replica_.common_end(part.diverging_epoch)));
+      TRIBUTARY_TRY(proof_.allow_truncation());
+    }
     auto taken = replica_.take(part, state_.epoch);
     if (end_offset() < end) {
       options_.on_note(

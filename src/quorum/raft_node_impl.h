@@ -109,6 +109,7 @@ class RaftNodeImpl final : public RaftNode {
   Status check_alone() const;
   Status check_controllers() const;
   Status format(TimestampMs now);
+  bool is_surely_alone() const;
   Status begin_role(Moment now);
 
   // ---- raft_node.cc
@@ -214,7 +215,7 @@ class RaftNodeImpl final : public RaftNode {
   enum class FetchPosition { kValid, kDiverging, kSnapshot };
   FetchPosition fetch_position(const OffsetAndEpoch& end) const;
   Status check_leadership(Moment now);
-  void refuse_fetch(wire::ErrorCode error, const Answer& answer) const;
+  void refuse_fetch(wire::ErrorCode error, const Answer& answer);
   VoterKey fetcher(const VoterKey& key, const wire::UnknownTags& tags) const;
   void note_contact(const VoterKey& replica, const wire::UnknownTags& tags, Moment now);
   int64_t leader_wake_time() const;

@@ -27,7 +27,7 @@ Status RaftNodeImpl::open(Moment now) {
   TRIBUTARY_TRY(history_.follow(store_));
   if (!options_.only_reads) TRIBUTARY_TRY(check_loss());
   const bool empty = end_offset() == 0 && store_.snapshots().entries().empty() && !proof_.has_loss();
-  const bool takes_all = (is_only_voter() && !proof_.has_loss()) || options_.only_reads;
+  const bool takes_all = is_surely_alone() || options_.only_reads;
   TRIBUTARY_TRY(replica_.commit_up_to(takes_all ? end_offset() : store_.delivered()));
   if (options_.bootstrap.empty() && !empty) TRIBUTARY_TRY(check_alone());
   if (!options_.knows_quorum && end_offset() > 0 && !proof_.has_loss()) TRIBUTARY_TRY(check_controllers());
@@ -168,8 +168,18 @@ Status RaftNodeImpl::format(TimestampMs now) {
   return {};
 }
 
+// The disk may be a copy from the time before the quorum grew. So the only voter first asks the other
+// controllers in its configuration, if there are any.
+bool RaftNodeImpl::is_surely_alone() const {
+  return is_only_voter() && !proof_.has_loss() && (options_.bootstrap.empty() || end_offset() == 0);
+}
+
 Status RaftNodeImpl::begin_role(Moment now) {
-  if (is_only_voter() && may_stand()) return stand(now);
+  if (is_surely_alone() && may_stand()) return stand(now);
+  if (is_only_voter()) {
+    enter(Role::kUnattached, now.monotonic_ms + times().election_timeout_ms);
+    return {};
+  }
   const QuorumState before = state_;
   if (before.leader == self_.id) {
     enter(Role::kResigned, now.monotonic_ms + random_election_timeout());

@@ -57,6 +57,25 @@ def restored_disk(cluster: Cluster) -> None:
     expect_to_wait_for_node_1(cluster)
 
 
+def restored_from_before_the_cluster_grew(cluster: Cluster) -> None:
+    cluster.list_controllers(1)
+    cluster.start(1)
+    wait_until_ready(cluster, 1)
+    cluster.stop(1)
+    backup = shutil.copytree(cluster[1].data, cluster.directory / "backup")
+    cluster.list_controllers(1, 2, 3)
+    cluster.form()
+    cluster.tool("topic", "create", "orders")
+    cluster.produce("orders", RECORDS)
+    cluster.stop(1)
+    cluster.wipe(1)
+    backup.rename(cluster[1].data)
+    cluster.start(1)
+    wait_until_ready(cluster, 1)
+    assert sorted(voters(cluster)) == [1, 2, 3]
+    cluster.expect_records("orders", RECORDS)
+
+
 def damaged_log_is_fetched_again(cluster: Cluster) -> None:
     cluster.form()
     cluster.stop(2)
@@ -138,5 +157,6 @@ def voter_without_the_role(cluster: Cluster) -> None:
     wait_until_ready(cluster, 3)
 
 
-sys.exit(run(deleted_segments, restored_disk, damaged_log_is_fetched_again, copy_of_a_running_voter, empty_node_with_the_id_of_a_voter,
-             disks_replaced_as_soon_as_ready, wiped_without_id_is_not_ready_before_it_has_the_replicas, voter_without_the_role))
+sys.exit(run(deleted_segments, restored_disk, restored_from_before_the_cluster_grew, damaged_log_is_fetched_again,
+             copy_of_a_running_voter, empty_node_with_the_id_of_a_voter, disks_replaced_as_soon_as_ready,
+             wiped_without_id_is_not_ready_before_it_has_the_replicas, voter_without_the_role))

@@ -104,6 +104,20 @@ TEST_F(RaftLoss, Truncation_IsNoLoss) {
   EXPECT_EQ(node_->status().loss, "");
 }
 
+TEST_F(RaftLoss, LeaderLacksWhatWasCommitted_NothingIsTruncated_AlsoAfterAnotherStart) {
+  ask_as_witness(3);
+  ASSERT_TRUE(open());
+  begin_epoch(3, 2);
+  wire::FetchResponse response;
+  auto& partition = response.responses.emplace_back().partitions.emplace_back();
+  partition.current_leader = {3, 2, {}};
+  partition.diverging_epoch = {1, 0, {}};
+  const Status taken = node_->on_response(wake_for<wire::FetchRequest>().at(0).id, response, now());
+  ASSERT_FALSE(taken);
+  EXPECT_THAT(taken.error().message, testing::HasSubstr("rebuild the quorum here"));
+  EXPECT_EQ(node_->end_offset(), 3);
+}
+
 TEST_F(RaftLoss, OlderCopyOfTheDisk_OnlyConsents) {
   const wire::VoteResponse response = ask_as_witness(4);
   EXPECT_FALSE(response.topics[0].partitions[0].vote_granted);
@@ -132,6 +146,7 @@ TEST_F(RaftLoss, Rebuilt_LeadsAloneBeyondTheOldLog) {
   EXPECT_EQ(remains->end, kSynced);
   ASSERT_TRUE(rebuild_quorum(store, *remains, self_, [](const auto& take) { return take(as_bytes("all")); }));
   restart_after_power_cut();
+  for (int turn = 0; turn < 100 && node_->leader().leader == kNoNode; ++turn) wake();
   EXPECT_EQ(node_->leader().leader, self_.id);
   EXPECT_EQ(applied_, (std::vector<std::string>{"snapshot", "all"}));
   EXPECT_GT(fetch(2, {90, LeaderEpoch{7}})->snapshot_id.end_offset, 90) << "an old voter begins anew";
