@@ -138,7 +138,11 @@ int64_t BrokerSessions::timeout_of(const BrokerImage& broker, const Session& ses
 
 int64_t BrokerSessions::end_of(const BrokerImage& broker) const {
   const auto session = sessions_.find(broker.id);
-  return session == sessions_.end() ? 0 : session->second.heard_ms + timeout_of(broker, session->second);
+  if (session == sessions_.end()) return 0;
+  // The broker's own disk may be as slow. Each fencing is a write, which would delay the next heartbeats.
+  constexpr int64_t kSyncsOfHeartbeat = 4, kLongestAllowanceMs = 10'000;
+  const int64_t allowance_ms = std::min(kSyncsOfHeartbeat * slow_sync_ms_, kLongestAllowanceMs);
+  return session->second.heard_ms + timeout_of(broker, session->second) + allowance_ms;
 }
 
 // Extends all sessions, because this thread was delayed and has not read the heartbeats that came meanwhile.

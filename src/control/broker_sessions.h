@@ -53,6 +53,8 @@ class BrokerSessions {
   // Returns true if the broker's session has not ended: its process serves, or is about to.
   bool is_alive(const BrokerImage& broker, int64_t now_ms) const { return end_of(broker) > now_ms; }
   bool has_just_beaten(NodeId broker, int64_t now_ms) const;
+  // The controller's syncs take so long, and heartbeats wait for them. 0: its disk is not slow.
+  void note_slow_disk(int64_t sync_ms) { slow_sync_ms_ = sync_ms; }
   // When find_lost() or take_suspects() may next return a broker.
   int64_t wake_time() const { return quiet_until_ms_; }
 
@@ -98,6 +100,7 @@ class BrokerSessions {
                    Planned<wire::BrokerHeartbeatResponse>& planned);
 
   SessionTimes times_;
+  int64_t slow_sync_ms_ = 0;
   std::map<NodeId, Session> sessions_;
   std::map<NodeId, DiskUse> disks_;
   ReplicaLogs logs_;

@@ -615,6 +615,7 @@ void QuorumController::note_answer(NodeId id) {
 
 void QuorumController::tick(quorum::Moment now) {
   Impl& impl = *impl_;
+  impl.sessions.note_slow_disk(impl.log.status().slow_sync_ms);
   if (!is_active() || now.monotonic_ms < impl.retry_ms) return;
   if (impl.head->features().empty()) return impl.bootstrap(now);
   impl.fence_lost_brokers(now);
