@@ -8,8 +8,8 @@
 namespace tributary::quorum {
 namespace {
 
-LogReplica::Setback setback(const Status& outcome) {
-  return outcome ? std::nullopt : LogReplica::Setback(outcome.error());
+LogReplica::RetriableError retriable(const Status& outcome) {
+  return outcome ? std::nullopt : LogReplica::RetriableError(outcome.error());
 }
 
 }  // namespace
@@ -57,8 +57,8 @@ wire::FetchSnapshotRequest LogReplica::snapshot_request(LeaderEpoch epoch) const
   return request;
 }
 
-Result<LogReplica::Setback> LogReplica::take(const wire::FetchResponse::PartitionData& answer,
-                                             LeaderEpoch epoch) {
+Result<LogReplica::RetriableError> LogReplica::take(const wire::FetchResponse::PartitionData& answer,
+                                                    LeaderEpoch epoch) {
   said_ = -1;
   // A running broker deletes the logs of topics that vanish from the metadata. A start only renames them.
   if (was_current_ && is_rebuilt_between(store_.end().epoch, epoch)) {
@@ -69,7 +69,7 @@ Result<LogReplica::Setback> LogReplica::take(const wire::FetchResponse::Partitio
   if (answer.snapshot_id.end_offset >= 0)
     return begin_download({answer.snapshot_id.end_offset, LeaderEpoch{answer.snapshot_id.epoch}});
   if (answer.records && !answer.records->empty()) {
-    if (Setback failed = append(*answer.records, epoch)) return failed;
+    if (RetriableError failed = append(*answer.records, epoch)) return failed;
   }
   said_ = answer.high_watermark;
   was_current_ = true;
@@ -88,8 +88,8 @@ Offset LogReplica::common_end(const wire::FetchResponse::EpochEndOffset& divergi
   return std::max(std::min(diverging.end_offset, own_end), store_.log().start_offset());
 }
 
-Result<LogReplica::Setback> LogReplica::truncate(const wire::FetchResponse::EpochEndOffset& diverging,
-                                                 LeaderEpoch epoch) {
+Result<LogReplica::RetriableError> LogReplica::truncate(const wire::FetchResponse::EpochEndOffset& diverging,
+                                                        LeaderEpoch epoch) {
   const Offset end = common_end(diverging);
   if (end < store_.delivered()) {
     return fail(Errc::kCorruption,
@@ -97,13 +97,13 @@ Result<LogReplica::Setback> LogReplica::truncate(const wire::FetchResponse::Epoc
                             "this node's at offset {}, but records up to {} were committed",
                             raw(epoch), end, store_.delivered()));
   }
-  return setback(store_.log().truncate_to(end));
+  return retriable(store_.log().truncate_to(end));
 }
 
-LogReplica::Setback LogReplica::append(ByteView records, LeaderEpoch epoch) {
+LogReplica::RetriableError LogReplica::append(ByteView records, LeaderEpoch epoch) {
   if (Status fits = check_records(records, epoch); !fits) return fits.error();
   if (Status staged = store_.log().append_as_follower(records); !staged) return staged.error();
-  return setback(store_.log().write_staged());
+  return retriable(store_.log().write_staged());
 }
 
 // Checks that the records continue the log without a gap and have no later epoch than the leader's.
@@ -125,7 +125,7 @@ Status LogReplica::check_records(ByteView bytes, LeaderEpoch epoch) const {
   return {};
 }
 
-LogReplica::Setback LogReplica::begin_download(const OffsetAndEpoch& id) {
+LogReplica::RetriableError LogReplica::begin_download(const OffsetAndEpoch& id) {
   if (id.offset < store_.delivered()) {
     return Error{Errc::kCorruption, fmt::format("the controller offers a snapshot up to offset {}, but this "
                                                 "node already has the metadata up to {}",
@@ -138,19 +138,20 @@ LogReplica::Setback LogReplica::begin_download(const OffsetAndEpoch& id) {
   return std::nullopt;
 }
 
-Result<LogReplica::Setback> LogReplica::take(const wire::FetchSnapshotResponse::PartitionSnapshot& answer) {
+Result<LogReplica::RetriableError> LogReplica::take(
+    const wire::FetchSnapshotResponse::PartitionSnapshot& answer) {
   const auto whole =
       download_->take(static_cast<uint64_t>(answer.position), static_cast<uint64_t>(answer.size),
                       answer.unaligned_records.value_or(ByteView{}));
   lost_answers_ = 0;
   if (whole && !*whole) return std::nullopt;
-  Result<Setback> outcome = whole ? adopt_download() : Result<Setback>(whole.error());
+  Result<RetriableError> outcome = whole ? adopt_download() : Result<RetriableError>(whole.error());
   download_.reset();
   if (outcome && *outcome) (*outcome)->message.insert(0, "cannot fetch the metadata snapshot: ");
   return outcome;
 }
 
-Result<LogReplica::Setback> LogReplica::adopt_download() {
+Result<LogReplica::RetriableError> LogReplica::adopt_download() {
   const OffsetAndEpoch id = download_->id();
   const auto adopted = store_.adopt_snapshot(id);
   if (!adopted && adopted.error().code == Errc::kNoSpace) return adopted.error();

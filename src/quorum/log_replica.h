@@ -24,7 +24,7 @@ class LogReplica {
   };
   using Request = std::variant<wire::FetchRequest, wire::FetchSnapshotRequest>;
   // Why the answer did not help. The caller asks again later.
-  using Setback = std::optional<Error>;
+  using RetriableError = std::optional<Error>;
 
   LogReplica(storage::FileSystem& fs, MetadataStore& store, Owner owner)
       : fs_(fs), store_(store), owner_(std::move(owner)) {}
@@ -33,8 +33,8 @@ class LogReplica {
   Request request(LeaderEpoch epoch) const;
   // These take what the leader of `epoch` answered without an error. A returned error is final: the leader
   // lacks records that were committed here, or the listener did not accept a record.
-  Result<Setback> take(const wire::FetchResponse::PartitionData& answer, LeaderEpoch epoch);
-  Result<Setback> take(const wire::FetchSnapshotResponse::PartitionSnapshot& answer);
+  Result<RetriableError> take(const wire::FetchResponse::PartitionData& answer, LeaderEpoch epoch);
+  Result<RetriableError> take(const wire::FetchSnapshotResponse::PartitionSnapshot& answer);
   // Returns where this log must be cut to match that of the leader.
   Offset common_end(const wire::FetchResponse::EpochEndOffset& diverging) const;
   bool is_downloading() const { return download_.has_value(); }
@@ -55,11 +55,11 @@ class LogReplica {
 
   wire::FetchRequest fetch_request(LeaderEpoch epoch) const;
   wire::FetchSnapshotRequest snapshot_request(LeaderEpoch epoch) const;
-  Result<Setback> truncate(const wire::FetchResponse::EpochEndOffset& diverging, LeaderEpoch epoch);
-  Setback append(ByteView records, LeaderEpoch epoch);
+  Result<RetriableError> truncate(const wire::FetchResponse::EpochEndOffset& diverging, LeaderEpoch epoch);
+  RetriableError append(ByteView records, LeaderEpoch epoch);
   Status check_records(ByteView bytes, LeaderEpoch epoch) const;
-  Setback begin_download(const OffsetAndEpoch& id);
-  Result<Setback> adopt_download();
+  RetriableError begin_download(const OffsetAndEpoch& id);
+  Result<RetriableError> adopt_download();
 
   storage::FileSystem& fs_;
   MetadataStore& store_;

@@ -167,7 +167,7 @@ class ObserverImpl final : public Observer {
     return {};
   }
 
-  Status taken(const Result<LogReplica::Setback>& outcome, int64_t now_ms) {
+  Status taken(const Result<LogReplica::RetriableError>& outcome, int64_t now_ms) {
     if (!outcome) return tl::unexpected<Error>(outcome.error());
     share_voters();
     return *outcome ? try_again((*outcome)->message, now_ms) : Status{};

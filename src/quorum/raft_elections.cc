@@ -133,7 +133,7 @@ void RaftNodeImpl::enter(Role role, int64_t deadline) {
   role_ = role;
   ++role_number_;
   deadline_ = deadline;
-  errands_.clear();
+  pending_.clear();
   fetch_id_ = 0;
   fetched_from_leader_ = false;
   fetch_allowance_ = {};
@@ -171,24 +171,24 @@ Status RaftNodeImpl::observe(LeaderAndEpoch said, const std::optional<Endpoint>&
 
 // First asks the other voters whether they would vote for this node (pre-vote). So a node that was cut off
 // does not disturb a leader that the others follow.
-Status RaftNodeImpl::stand(Moment now) {
+Status RaftNodeImpl::start_pre_vote(Moment now) {
   enter(Role::kProspective, now.monotonic_ms + random_election_timeout());
-  for (const VoterKey& voter : other_voters()) errands_.add(voter, now.monotonic_ms);
+  for (const VoterKey& voter : other_voters()) pending_.add(voter, now.monotonic_ms);
   return count_votes(now);
 }
 
 Status RaftNodeImpl::begin_candidacy(Moment now) {
   TRIBUTARY_TRY(persist({kNoNode, LeaderEpoch{raw(state_.epoch) + 1}, self_.id, self_.directory_id}));
   enter(Role::kCandidate, now.monotonic_ms + random_election_timeout());
-  for (const VoterKey& voter : other_voters()) errands_.add(voter, now.monotonic_ms);
+  for (const VoterKey& voter : other_voters()) pending_.add(voter, now.monotonic_ms);
   return count_votes(now);
 }
 
 Status RaftNodeImpl::count_votes(Moment now) {
   const size_t all = voters().size(), needed = all / 2 + 1;
-  const size_t granted = (is_voter() ? 1 : 0) + errands_.count(Errands::Answer::kYes);
-  const size_t consents = errands_.count(Errands::Answer::kConsent);
-  const size_t refused = errands_.count(Errands::Answer::kNo);
+  const size_t granted = (is_voter() ? 1 : 0) + pending_.count(PendingRequests::Answer::kYes);
+  const size_t consents = pending_.count(PendingRequests::Answer::kConsent);
+  const size_t refused = pending_.count(PendingRequests::Answer::kNo);
   if (proof_.has_loss()) {
     lose_election(now);  // another voter has shown this since the election began
   } else if (granted >= needed || granted + consents == all) {
@@ -227,13 +227,13 @@ void RaftNodeImpl::lose_election(Moment now) {
 void RaftNodeImpl::step_down(Moment now) {
   const std::vector<VoterKey> successors = leading_->progress.successors(voters());
   enter(Role::kResigned, now.monotonic_ms + random_election_timeout());
-  for (const VoterKey& voter : successors) errands_.add(voter, now.monotonic_ms);
+  for (const VoterKey& voter : successors) pending_.add(voter, now.monotonic_ms);
 }
 
 Status RaftNodeImpl::resign(Moment now) {
   if (dead_) return tl::unexpected<Error>(*dead_);
   if (leading_ && !other_voters().empty()) step_down(now);
-  return settle({});
+  return finish_call({});
 }
 
 // ---- what others ask
@@ -351,7 +351,7 @@ Status RaftNodeImpl::serve(const wire::EndQuorumEpochRequest& request, const Ans
 
 // ---- what this node asks
 
-RaftNode::Request RaftNodeImpl::errand_request(const VoterKey& to) {
+RaftNode::Request RaftNodeImpl::request_to(const VoterKey& to) {
   if (role_ == Role::kLeader) return begin_epoch_request(to);
   if (role_ == Role::kResigned) return end_epoch_request();
   if (role_ == Role::kFollower) return update_voter_request();
@@ -390,8 +390,8 @@ wire::EndQuorumEpochRequest RaftNodeImpl::end_epoch_request() const {
   auto& ended = begin_request(request, options_.cluster_id);
   ended.leader_id = raw(self_.id);
   ended.leader_epoch = raw(state_.epoch);
-  for (const Errands::Errand& errand : errands_.all())
-    ended.preferred_candidates.push_back({raw(errand.to.id), errand.to.directory_id, {}});
+  for (const PendingRequests::Entry& pending : pending_.all())
+    ended.preferred_candidates.push_back({raw(pending.to.id), pending.to.directory_id, {}});
   list_endpoints(options_.self.endpoints, request.leader_endpoints);
   return request;
 }

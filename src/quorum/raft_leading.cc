@@ -19,8 +19,8 @@ size_t chunk_limit(int32_t asked) { return std::clamp<size_t>(asked > 0 ? asked 
 
 Status RaftNodeImpl::lead(Moment now) {
   std::vector<NodeId> granting{self_.id};
-  for (const Errands::Errand& errand : errands_.all()) {
-    if (errand.answer == Errands::Answer::kYes) granting.push_back(errand.to.id);
+  for (const PendingRequests::Entry& pending : pending_.all()) {
+    if (pending.answer == PendingRequests::Answer::kYes) granting.push_back(pending.to.id);
   }
   TRIBUTARY_TRY(keep_leader({self_.id, state_.epoch}));
   enter(Role::kLeader, INT64_MAX);
@@ -29,7 +29,7 @@ Status RaftNodeImpl::lead(Moment now) {
                                  std::min(late_votes_, kMostDoublings) * times().request_timeout_ms;
   lost_elections_ = late_votes_ = 0;
   leading_.emplace(Leading{end_offset(), ReplicaProgress(self_, first_fetch_ms), {}, {}});
-  for (const VoterKey& voter : other_voters()) errands_.add(voter, now.monotonic_ms);
+  for (const VoterKey& voter : other_voters()) pending_.add(voter, now.monotonic_ms);
   // The log must contain the voter set, with this node's current address.
   VoterSet set = history_.latest();
   bool moved = false;
@@ -58,9 +58,9 @@ void RaftNodeImpl::end_leading() {
 }
 
 Status RaftNodeImpl::check_leadership(Moment now) {
-  const int64_t patience = times().fetch_timeout_ms + times().fetch_timeout_ms / 2;
+  const int64_t timeout = times().fetch_timeout_ms + times().fetch_timeout_ms / 2;
   const bool alone =
-      now.monotonic_ms - leading_->progress.majority_contact(voters(), now.monotonic_ms) > patience;
+      now.monotonic_ms - leading_->progress.majority_contact(voters(), now.monotonic_ms) > timeout;
   const bool removed = !is_voter() && !leading_->change && high_watermark() >= history_.changed_at();
   if (!other_voters().empty() && (alone || removed || disk_full_)) {
     if (!removed) fault_ = alone ? "gave up the leadership: no majority of the voters fetches" : fault_;
@@ -117,7 +117,7 @@ Result<Offset> RaftNodeImpl::append(std::span<const ByteView> values, TimestampM
   std::vector<uint8_t> batch = builder.build();
   const Offset last = end_offset() + static_cast<Offset>(values.size()) - 1;
   const Status written = write(batch, now);
-  TRIBUTARY_TRY(settle(written));
+  TRIBUTARY_TRY(finish_call(written));
   if (!written) return tl::unexpected<Error>(written.error());
   return last;
 }
@@ -181,8 +181,8 @@ void RaftNodeImpl::note_contact(const VoterKey& replica, const wire::UnknownTags
   leading_->progress.heard(replica, is_slow ? std::max(load_be<int32_t>(slow->data()), 0) : 0, now);
   failed_routes_.erase(replica);
   leading_->progress.forget_observers(voters(), now.monotonic_ms);
-  if (Errands::Errand* errand = errands_.find(replica))
-    errand->due = now.monotonic_ms + times().fetch_timeout_ms / 2;
+  if (PendingRequests::Entry* pending = pending_.find(replica))
+    pending->due = now.monotonic_ms + times().fetch_timeout_ms / 2;
 }
 
 Status RaftNodeImpl::serve(const wire::FetchRequest& request, const Answer& answer, Moment now) {

@@ -40,9 +40,9 @@ void RaftNodeImpl::set_bootstrap(std::vector<Endpoint> servers) {
 
 // ---- the ends of calls
 
-Status RaftNodeImpl::settle(Status outcome) {
+Status RaftNodeImpl::finish_call(Status outcome) {
   if (outcome) outcome = record_proof();
-  if (outcome) outcome = tell_listener();
+  if (outcome) outcome = notify_listener();
   if (outcome) {
     check_invariants();
     return {};
@@ -86,7 +86,7 @@ void RaftNodeImpl::check_invariants() const {
 
 // Announces a new leader only when it has all records of earlier epochs. That is the case once its own first
 // record is committed.
-Status RaftNodeImpl::tell_listener() {
+Status RaftNodeImpl::notify_listener() {
   LeaderAndEpoch now = leader();
   if (leading_ && store_.delivered() <= leading_->epoch_start) now.leader = kNoNode;
   const bool same = now.leader == told_.leader && (now.epoch == told_.epoch || now.leader == kNoNode);
@@ -123,8 +123,8 @@ Status RaftNodeImpl::end_change_of_log() {
 Status RaftNodeImpl::tick(Moment now) {
   now_ms_ = now.monotonic_ms;
   if (dead_) return tl::unexpected<Error>(*dead_);
-  if (leading_) return settle(check_leadership(now));
-  return now.monotonic_ms < deadline_ ? Status{} : settle(on_deadline(now));
+  if (leading_) return finish_call(check_leadership(now));
+  return now.monotonic_ms < deadline_ ? Status{} : finish_call(on_deadline(now));
 }
 
 Status RaftNodeImpl::on_deadline(Moment now) {
@@ -138,9 +138,9 @@ Status RaftNodeImpl::on_deadline(Moment now) {
     enter(Role::kUnattached, deadline_);
     return {};
   }
-  if (!stands) return stand(now);
+  if (!stands) return start_pre_vote(now);
   // The others have just granted a pre-vote, so they run. Their disks may be slower than this one.
-  if (role_ == Role::kCandidate && errands_.count(Errands::Answer::kNo) == 0) ++late_votes_;
+  if (role_ == Role::kCandidate && pending_.count(PendingRequests::Answer::kNo) == 0) ++late_votes_;
   lose_election(now);
   return {};
 }
@@ -148,7 +148,7 @@ Status RaftNodeImpl::on_deadline(Moment now) {
 int64_t RaftNodeImpl::wake_time() const {
   if (dead_) return INT64_MAX;
   const int64_t own = leading_ ? leader_wake_time() : deadline_;
-  const int64_t first = std::min(own, errands_.wake_time());
+  const int64_t first = std::min(own, pending_.wake_time());
   return fetches() && fetch_id_ == 0 ? std::min(first, search_->wake_time()) : first;
 }
 
@@ -165,22 +165,23 @@ int64_t RaftNodeImpl::request_timeout() const {
 
 std::optional<RaftNode::OutgoingRequest> RaftNodeImpl::next(Moment now) {
   if (dead_) return std::nullopt;
-  while (Errands::Errand* errand = errands_.next_due(now.monotonic_ms)) {
-    if (auto request = run_errand(*errand, now)) return request;
+  while (PendingRequests::Entry* pending = pending_.next_due(now.monotonic_ms)) {
+    if (auto request = send_pending(*pending, now)) return request;
   }
   if (!fetches() || fetch_id_ != 0 || now.monotonic_ms < search_->wake_time()) return std::nullopt;
   return fetch();
 }
 
-std::optional<RaftNode::OutgoingRequest> RaftNodeImpl::run_errand(Errands::Errand& errand, Moment now) {
-  const auto to = role_ == Role::kFollower ? search_->leader_endpoint() : route_to(errand.to);
+std::optional<RaftNode::OutgoingRequest> RaftNodeImpl::send_pending(PendingRequests::Entry& pending,
+                                                                    Moment now) {
+  const auto to = role_ == Role::kFollower ? search_->leader_endpoint() : route_to(pending.to);
   if (!to) {
-    Errands::failed(errand, now.monotonic_ms, times().retry_backoff_ms);
+    PendingRequests::failed(pending, now.monotonic_ms, times().retry_backoff_ms);
     return std::nullopt;
   }
-  errand.awaiting = true;
-  Request request = errand_request(errand.to);
-  sent_[++last_id_] = {errand.to, role_number_, request.index(), *to};
+  pending.awaiting = true;
+  Request request = request_to(pending.to);
+  sent_[++last_id_] = {pending.to, role_number_, request.index(), *to};
   return OutgoingRequest{last_id_, *to, request_timeout(), std::move(request)};
 }
 
@@ -220,7 +221,8 @@ Status RaftNodeImpl::on_response(uint64_t id, const Response& response, Moment n
   TRIBUTARY_ASSERT(sent.mapped().kind == response.index(),
                    "request {} is of kind {}, its response of kind {}", id, sent.mapped().kind,
                    response.index());
-  return settle(std::visit([&](const auto& one) { return take(one, id, sent.mapped(), now); }, response));
+  return finish_call(
+      std::visit([&](const auto& one) { return take(one, id, sent.mapped(), now); }, response));
 }
 
 Status RaftNodeImpl::on_failure(uint64_t id, Failure why, Moment now) {
@@ -240,23 +242,23 @@ Status RaftNodeImpl::on_failure(uint64_t id, Failure why, Moment now) {
       fetched_from_leader_ = false;
       deadline_ = std::min(deadline_, now.monotonic_ms + jitter(times().election_timeout_ms / 20));
     }
-  } else if (Errands::Errand* errand = errands_.find(to)) {
-    Errands::failed(*errand, now.monotonic_ms, times().retry_backoff_ms);
+  } else if (PendingRequests::Entry* pending = pending_.find(to)) {
+    PendingRequests::failed(*pending, now.monotonic_ms, times().retry_backoff_ms);
     if (is_newcomer(to)) {
       refuse_newcomer();
       return {};
     }
     // A process that has ended gives no vote.
     if (why == Failure::kRefused && (role_ == Role::kProspective || role_ == Role::kCandidate)) {
-      errand->answer = Errands::Answer::kNo;
-      return settle(count_votes(now));
+      pending->answer = PendingRequests::Answer::kNo;
+      return finish_call(count_votes(now));
     }
   }
   return {};
 }
 
 template <typename R>
-Result<Errands::Errand*> RaftNodeImpl::learn(const R& response, const Sent& sent, Moment now) {
+Result<PendingRequests::Entry*> RaftNodeImpl::learn(const R& response, const Sent& sent, Moment now) {
   const auto* partition = only_partition(response);
   const bool to_other_cluster = response.error_code == ErrorCode::kInconsistentClusterId;
   const bool to_other =
@@ -274,31 +276,32 @@ Result<Errands::Errand*> RaftNodeImpl::learn(const R& response, const Sent& sent
   } else if (!to_other) {
     fault_ = fmt::format("node {} answered {}", raw(sent.to.id), wire::error_name(response.error_code));
   }
-  Errands::Errand* errand = sent.role_number == role_number_ ? errands_.find(sent.to) : nullptr;
-  if (errand == nullptr) return nullptr;
-  errand->awaiting = false;
-  if (sound) return errand;
-  Errands::failed(*errand, now.monotonic_ms, times().retry_backoff_ms);
+  PendingRequests::Entry* pending = sent.role_number == role_number_ ? pending_.find(sent.to) : nullptr;
+  if (pending == nullptr) return nullptr;
+  pending->awaiting = false;
+  if (sound) return pending;
+  PendingRequests::failed(*pending, now.monotonic_ms, times().retry_backoff_ms);
   return nullptr;
 }
 
 Status RaftNodeImpl::take(const wire::VoteResponse& response, uint64_t, const Sent& sent, Moment now) {
-  TRIBUTARY_ASSIGN(Errands::Errand * errand, learn(response, sent, now));
-  if (errand == nullptr) return {};
-  errand->answer = only_partition(response)->vote_granted ? Errands::Answer::kYes : Errands::Answer::kNo;
+  TRIBUTARY_ASSIGN(PendingRequests::Entry * pending, learn(response, sent, now));
+  if (pending == nullptr) return {};
+  pending->answer =
+      only_partition(response)->vote_granted ? PendingRequests::Answer::kYes : PendingRequests::Answer::kNo;
   if (wire::find_own_tag(response.unknown_tags, wire::kConsentTag))
-    errand->answer = Errands::Answer::kConsent;
-  if (errand->answer == Errands::Answer::kNo) note_refusal(now);
+    pending->answer = PendingRequests::Answer::kConsent;
+  if (pending->answer == PendingRequests::Answer::kNo) note_refusal(now);
   return count_votes(now);
 }
 
 // The request is repeated until the voter fetches, and later whenever the voter is silent.
 Status RaftNodeImpl::take(const wire::BeginQuorumEpochResponse& response, uint64_t, const Sent& sent,
                           Moment now) {
-  TRIBUTARY_ASSIGN(Errands::Errand * errand, learn(response, sent, now));
-  if (errand != nullptr) errand->due = now.monotonic_ms + times().fetch_timeout_ms / 2;
+  TRIBUTARY_ASSIGN(PendingRequests::Entry * pending, learn(response, sent, now));
+  if (pending != nullptr) pending->due = now.monotonic_ms + times().fetch_timeout_ms / 2;
   if (sent.role_number != role_number_ || !is_newcomer(sent.to)) return {};
-  if (errand != nullptr && only_partition(response)->error_code == ErrorCode::kNone)
+  if (pending != nullptr && only_partition(response)->error_code == ErrorCode::kNone)
     return admit_newcomer(now);
   refuse_newcomer();
   return {};
@@ -306,20 +309,20 @@ Status RaftNodeImpl::take(const wire::BeginQuorumEpochResponse& response, uint64
 
 Status RaftNodeImpl::take(const wire::EndQuorumEpochResponse& response, uint64_t, const Sent& sent,
                           Moment now) {
-  TRIBUTARY_ASSIGN(Errands::Errand * errand, learn(response, sent, now));
-  if (errand != nullptr) errand->answer = Errands::Answer::kYes;
+  TRIBUTARY_ASSIGN(PendingRequests::Entry * pending, learn(response, sent, now));
+  if (pending != nullptr) pending->answer = PendingRequests::Answer::kYes;
   return {};
 }
 
 Status RaftNodeImpl::take(const wire::UpdateRaftVoterResponse& response, uint64_t, const Sent& sent,
                           Moment now) {
-  Errands::Errand* errand = sent.role_number == role_number_ ? errands_.find(sent.to) : nullptr;
-  if (errand == nullptr) return {};
-  errand->awaiting = false;
+  PendingRequests::Entry* pending = sent.role_number == role_number_ ? pending_.find(sent.to) : nullptr;
+  if (pending == nullptr) return {};
+  pending->awaiting = false;
   if (response.error_code == ErrorCode::kNone) {
-    errand->answer = Errands::Answer::kYes;
+    pending->answer = PendingRequests::Answer::kYes;
   } else {
-    Errands::failed(*errand, now.monotonic_ms, times().fetch_timeout_ms);
+    PendingRequests::failed(*pending, now.monotonic_ms, times().fetch_timeout_ms);
   }
   return {};
 }
@@ -372,21 +375,21 @@ Status RaftNodeImpl::take_fetched(const R& response, Moment now) {
   search_->succeeded();
   failed_routes_.clear();  // a leader keeps the addresses in the log up to date
   fetched_from_leader_ = true;
-  Result<LogReplica::Setback> taken = copy(*part);
+  Result<LogReplica::RetriableError> taken = copy(*part);
   if (taken && *taken && storage::is_disk_failure(**taken)) return tl::unexpected<Error>(**taken);
   // Sync even if the new records could not be read, because the next fetch says that they are synced.
   const Status ended = end_change_of_log();
   wait_for_leader(now);
-  TRIBUTARY_ASSIGN(const LogReplica::Setback setback, std::move(taken));
+  TRIBUTARY_ASSIGN(const LogReplica::RetriableError error, std::move(taken));
   TRIBUTARY_TRY(ended);
   if (caught_up()) proof_.caught_up();
   plan_voter_update(now);
-  return setback ? try_again(setback->message, now) : Status{};
+  return error ? try_again(error->message, now) : Status{};
 }
 
 // Changes the log as the leader's response says.
 template <typename Part>
-Result<LogReplica::Setback> RaftNodeImpl::copy(const Part& part) {
+Result<LogReplica::RetriableError> RaftNodeImpl::copy(const Part& part) {
   const Offset end = end_offset();
   if constexpr (std::is_same_v<Part, wire::FetchResponse::PartitionData>) {
     if (part.diverging_epoch.end_offset >= 0) {
@@ -428,7 +431,7 @@ Status RaftNodeImpl::try_again(std::string why, Moment now) {
 Status RaftNodeImpl::on_request(const Request& request, Answer answer, Moment now) {
   now_ms_ = now.monotonic_ms;
   if (dead_) return tl::unexpected<Error>(*dead_);
-  return settle(std::visit([&](const auto& one) { return serve(one, answer, now); }, request));
+  return finish_call(std::visit([&](const auto& one) { return serve(one, answer, now); }, request));
 }
 
 Status RaftNodeImpl::write_snapshot(OffsetAndEpoch end, TimestampMs last_contained_timestamp, TimestampMs now,

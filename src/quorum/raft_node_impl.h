@@ -9,10 +9,10 @@
 #include <utility>
 
 #include "disk_pace.h"
-#include "errands.h"
 #include "leader_search.h"
 #include "log_proof.h"
 #include "log_replica.h"
+#include "pending_requests.h"
 #include "quorum_state.h"
 #include "raft_messages.h"
 #include "replica_progress.h"
@@ -119,12 +119,12 @@ class RaftNodeImpl final : public RaftNode {
   void check_invariants() const;
   int64_t request_timeout() const;
   // Ends a public call: tells the listener who leads, and decides what an error means.
-  Status settle(Status outcome);
-  Status tell_listener();
+  Status finish_call(Status outcome);
+  Status notify_listener();
   Status sync();
   bool fetches() const;
   OutgoingRequest fetch();
-  std::optional<OutgoingRequest> run_errand(Errands::Errand& errand, Moment now);
+  std::optional<OutgoingRequest> send_pending(PendingRequests::Entry& pending, Moment now);
   std::optional<Endpoint> route_to(const VoterKey& voter) const;
   Status on_deadline(Moment now);
 
@@ -138,13 +138,14 @@ class RaftNodeImpl final : public RaftNode {
   Status take(const wire::UpdateRaftVoterResponse& response, uint64_t id, const Sent& sent, Moment now);
   Status take(const wire::FetchResponse& response, uint64_t id, const Sent& sent, Moment now);
   Status take(const wire::FetchSnapshotResponse& response, uint64_t id, const Sent& sent, Moment now);
-  // Learns about the leader from a response to an errand. Returns the errand if it belongs to this role.
+  // Learns about the leader from a response to a pending request. Returns the request if it belongs to this
+  // role.
   template <typename R>
-  Result<Errands::Errand*> learn(const R& response, const Sent& sent, Moment now);
+  Result<PendingRequests::Entry*> learn(const R& response, const Sent& sent, Moment now);
   template <typename R>
   Status take_fetched(const R& response, Moment now);
   template <typename Part>
-  Result<LogReplica::Setback> copy(const Part& part);
+  Result<LogReplica::RetriableError> copy(const Part& part);
   void learn_stored_offsets(const wire::UnknownTags& tags);
   Status try_again(std::string why, Moment now);
 
@@ -166,7 +167,7 @@ class RaftNodeImpl final : public RaftNode {
   void wait_for_leader(Moment now);
   Status observe(LeaderAndEpoch said, const std::optional<Endpoint>& at, Moment now);
   Status follow(LeaderAndEpoch leader, const std::optional<Endpoint>& at, Moment now);
-  Status stand(Moment now);
+  Status start_pre_vote(Moment now);
   Status begin_candidacy(Moment now);
   Status count_votes(Moment now);
   int64_t election_pause() const;
@@ -176,7 +177,7 @@ class RaftNodeImpl final : public RaftNode {
   bool accepts_log(const wire::VoteRequest::PartitionData& ask) const;
   bool grants(const wire::VoteRequest::PartitionData& ask, const QuorumState& state, bool newer) const;
   void plan_voter_update(Moment now);
-  Request errand_request(const VoterKey& to);
+  Request request_to(const VoterKey& to);
   wire::VoteRequest vote_request(const VoterKey& to);
   wire::BeginQuorumEpochRequest begin_epoch_request(const VoterKey& to) const;
   wire::EndQuorumEpochRequest end_epoch_request() const;
@@ -247,7 +248,7 @@ class RaftNodeImpl final : public RaftNode {
   int late_votes_ = 0;        // elections in a row in which a voter did not answer in time
   int64_t deadline_ = 0;      // of every role but the leader's
   int64_t yields_until_ = 0;  // to a node that has got this one's pre-vote
-  Errands errands_;
+  PendingRequests pending_;
   std::optional<Leading> leading_;  // as long as the role is kLeader
   // True after a fetch in this role, or perhaps before a restart. Then this node grants no pre-vote.
   bool fetched_from_leader_ = false;

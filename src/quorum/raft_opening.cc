@@ -39,7 +39,7 @@ Status RaftNodeImpl::open(Moment now) {
   search_->set_voters(voters());
   TRIBUTARY_TRY(begin_role(now));
   TRIBUTARY_TRY(record_proof());
-  return tell_listener();
+  return notify_listener();
 }
 
 // The other voters have what is damaged here. The files are kept, so that an operator can examine them.
@@ -175,7 +175,7 @@ bool RaftNodeImpl::is_surely_alone() const {
 }
 
 Status RaftNodeImpl::begin_role(Moment now) {
-  if (is_surely_alone() && may_stand()) return stand(now);
+  if (is_surely_alone() && may_stand()) return start_pre_vote(now);
   if (is_only_voter()) {
     enter(Role::kUnattached, now.monotonic_ms + times().election_timeout_ms);
     return {};
@@ -186,7 +186,7 @@ Status RaftNodeImpl::begin_role(Moment now) {
     // A node at another address may be a copy of the leader, and must not end its epoch.
     const auto listed = std::ranges::find(voters(), self_, key_of);
     if (listed != voters().end() && listed->endpoints != options_.self.endpoints) return {};
-    for (const VoterKey& voter : other_voters()) errands_.add(voter, now.monotonic_ms);
+    for (const VoterKey& voter : other_voters()) pending_.add(voter, now.monotonic_ms);
     return {};
   }
   if (before.leader != kNoNode) {

@@ -59,14 +59,14 @@ Status RaftNodeImpl::change_voters(const std::vector<Voter>& next, VoterChange c
     if (leading_->change) finish_change(ErrorCode::kKafkaStorageError, written.error().message);
     return written;
   }
-  errands_.retarget(other_voters(), now.monotonic_ms);
+  pending_.retarget(other_voters(), now.monotonic_ms);
   return {};
 }
 
 void RaftNodeImpl::finish_change(ErrorCode error, std::string_view message) {
   const VoterChange change = std::move(*leading_->change);
   leading_->change.reset();
-  errands_.retarget(other_voters(), now_ms_);  // a newcomer that was refused gets no more requests
+  pending_.retarget(other_voters(), now_ms_);  // a newcomer that was refused gets no more requests
   change.reply(error, message);
 }
 
@@ -91,7 +91,7 @@ Status RaftNodeImpl::serve(const wire::AddRaftVoterRequest& request, const Answe
                                  .reply = reply,
                                  .newcomer = added,
                                  .waits = request.ack_when_committed};
-  errands_.add(key_of(added), now.monotonic_ms);
+  pending_.add(key_of(added), now.monotonic_ms);
   return {};
 }
 
@@ -180,10 +180,10 @@ void RaftNodeImpl::plan_voter_update(Moment now) {
   if (role_ != Role::kFollower) return;
   const auto own = std::ranges::find(voters(), self_, key_of);
   const bool differs = own != voters().end() && !options_.self.endpoints.empty() && *own != options_.self;
-  if (!differs || history_.latest().kraft_version < 1) return errands_.clear();
+  if (!differs || history_.latest().kraft_version < 1) return pending_.clear();
   const auto leader = std::ranges::find(voters(), state_.leader, &Voter::id);
-  if (leader != voters().end() && errands_.find(key_of(*leader)) == nullptr)
-    errands_.add(key_of(*leader), now.monotonic_ms);
+  if (leader != voters().end() && pending_.find(key_of(*leader)) == nullptr)
+    pending_.add(key_of(*leader), now.monotonic_ms);
 }
 
 wire::UpdateRaftVoterRequest RaftNodeImpl::update_voter_request() const {
