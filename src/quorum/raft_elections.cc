@@ -112,10 +112,11 @@ bool RaftNodeImpl::may_change(Role from, Role to) {
   return false;
 }
 
-// Without a majority a node loses one pre-vote after another. Only the first is logged.
+// Without a majority a node loses one pre-vote after another, or keeps trying the last leader. That is not
+// logged.
 void RaftNodeImpl::log_role(Role role) {
   const bool is_news = logged_.epoch != state_.epoch || logged_.leader != state_.leader;
-  if (!is_news && (lost_elections_ > 0 || role == role_)) return;
+  if (!is_news && (lost_elections_ > 0 || role == role_ || !may_stand())) return;
   logged_ = {state_.leader, state_.epoch};
   std::string whom;
   if (role == Role::kFollower) whom = fmt::format(" of node {}", raw(state_.leader));

@@ -54,6 +54,7 @@ def two_disks_lost(cluster: Cluster) -> None:
     cluster.stop(1)
     assert "stop all nodes" in rebuild(cluster, 1).stderr
     cluster.stop(2, 3)
+    cluster.wipe(2)  # it may have copied the log from a leader that was about to resign
     assert "has no metadata" in rebuild(cluster, 2).stderr
     before = files_of(cluster, 1)
     assert "nothing was changed" in rebuild(cluster, 1, "--dry-run").stdout
