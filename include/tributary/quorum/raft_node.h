@@ -133,7 +133,8 @@ class RaftNode : public Quorum {
 };
 
 // Opens or creates the directory and gives `listener` what is known to be committed: the newest intact
-// snapshot, and for the only voter of a quorum all of the log. That one also leads when this returns.
+// snapshot. The only voter of a quorum gives all of the log and leads when this returns, unless it first has
+// to ask other bootstrap servers.
 // `listener` must outlive the node and must not call it from within a callback. Returns kCorruption if
 // snapshots and log together do not give the whole state and no other voter has it, and errors of the
 // listener unchanged.
