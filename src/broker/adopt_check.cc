@@ -4,10 +4,12 @@
 #include <fmt/ranges.h>
 
 #include "cluster/seeds.h"
+#include "controller/quorum_settings.h"
 #include "groups/group_census.h"
 #include "partitions/node_directories.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/adoption.h"
+#include "tributary/control/current_settings.h"
 #include "tributary/quorum/founding.h"
 #include "tributary/storage/overlay_file_system.h"
 #include "tributary/storage/partition_survey.h"
@@ -79,14 +81,15 @@ class Check {
     line("cluster", directories_.cluster_id);
     line("node", fmt::format("{}", raw(directories_.node_id)));
     for (const auto& directory : directories_.logs) tell_directory(*directory);
-    control::ControllerOptions options = controller_options();
+    quorum::RaftOptions options = voter_options();
     if (is_member()) {
       TRIBUTARY_ASSIGN(const Seeds seeds, Seeds::from(values_));
-      options.other_controllers = seeds.look_up().servers;
+      options.bootstrap = seeds.look_up().servers;
       options.knows_quorum =
           !config::is_cluster_controller(values_) || quorum::was_founded(fs_, directories_.metadata_path);
     }
-    TRIBUTARY_ASSIGN(const control::FoundMetadata metadata, control::read_metadata(options));
+    TRIBUTARY_ASSIGN(const control::FoundMetadata metadata,
+                     control::read_metadata(options, {0, options.store.now}));
     image_ = metadata.image;
     tell_metadata(metadata);
     if (config::is_cluster_controller(values_) && metadata.kraft_version == 0) {
@@ -107,9 +110,7 @@ class Check {
   }
 
   // Returns whether this node belongs to a cluster with other controllers.
-  bool is_member() const {
-    return config::is_cluster_controller(values_) || !config::has_role(values_, "controller");
-  }
+  bool is_member() const { return !config::is_single_node(values_); }
 
   // A start would begin a new cluster in an empty directory, but this check is about a directory of Kafka.
   Status check_there(const std::string& path) {
@@ -128,16 +129,14 @@ class Check {
                                            : "not stopped cleanly: the next start recovers its logs"));
   }
 
-  control::ControllerOptions controller_options() {
-    control::ControllerOptions options;
-    options.fs = &fs_;
-    options.directory = directories_.metadata_path;
-    options.node_id = directories_.node_id;
+  quorum::RaftOptions voter_options() {
+    quorum::RaftOptions options = raft_options(values_);
+    options.store.fs = &fs_;
+    options.store.log_dir = directories_.metadata_path;
+    options.store.now = clock_.wall_ms();
+    options.self = {directories_.node_id, directories_.metadata_id, {}};
+    options.founders = {options.self};
     options.cluster_id = directories_.cluster_id;
-    options.directory_id = directories_.metadata_id;
-    options.log_directories = directories_.ids;
-    options.values = std::make_shared<const config::Values>(values_);
-    options.clock = &clock_;
     options.random = &random_;
     return options;
   }

@@ -48,6 +48,8 @@
 #include "tributary/base/random.h"
 #include "tributary/config/reload.h"
 #include "tributary/control/adoption.h"
+#include "tributary/control/current_settings.h"
+#include "tributary/control/inodes.h"
 #include "tributary/net/listener.h"
 #include "tributary/storage/watched_file_system.h"
 
@@ -59,7 +61,6 @@ constexpr int64_t kSessionEvictionMs = 120'000;
 constexpr int64_t kStrayCheckMs = 10'000;
 constexpr size_t kBytesOfSessionPartition = 1024;  // about a quarter of that with a short name
 constexpr std::string_view kScrubRate = "log.scrub.max.bytes.per.second";
-constexpr int64_t kControllerTickMs = 60'000;
 
 // Beside the log directory: Kafka refuses to start on one with a directory in it that it does not know.
 std::string state_directory(const config::Values& values) {
@@ -94,6 +95,14 @@ size_t open_log_files_of(const config::Machine& machine) {
   return static_cast<size_t>(machine.open_files / 2 - std::min<uint64_t>(machine.open_files / 8, 1024));
 }
 
+// A broken disk under the metadata log is a fault of its directory, and of the quorum.
+std::function<void(const Error&)> only_first(std::function<void(const Error&)> on_fault) {
+  return
+      [on_fault = std::move(on_fault), called = std::make_shared<std::atomic<bool>>()](const Error& error) {
+        if (!called->exchange(true)) on_fault(error);
+      };
+}
+
 std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
   auto shard = std::make_unique<Shard>(context, index);
   auto groups = std::make_unique<ShardGroups>(*shard);
@@ -118,7 +127,7 @@ std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
 struct Broker::Impl {
   Impl(const BrokerOptions& options)
       : values(*options.values),
-        on_fault(options.on_fault),
+        on_fault(only_first(options.on_fault)),
         founding(options.on_waiting),
         random(Random::from_system()),
         reserves(options.make_file_system(), values),
@@ -129,7 +138,6 @@ struct Broker::Impl {
                  net::request_memory_of(*options.values, options.machine),
                  disk_threads_of(*options.values, options.machine)}) {
     fs.set_background([this](std::function<void()> work) { net::post(context.disk_pool, std::move(work)); });
-    if (is_member()) membership = std::make_unique<ClusterMembership>(context, options.on_fault);
     const size_t shards = shard_count_of(values, options.machine);
     context.group_view = std::make_unique<GroupView>(context, state_directory(values) + "/groups");
     context.offsets_topic = std::make_unique<OffsetsTopic>(context);
@@ -145,9 +153,6 @@ struct Broker::Impl {
       if (context.log_dir_failures) context.log_dir_failures->on_io_error(path, error);
     });
   }
-  // One of several controllers; its broker is a member of their cluster.
-  bool is_voter() const { return config::is_cluster_controller(values); }
-  bool is_member() const { return is_voter() || !config::has_role(values, "controller"); }
   Status resolve_listeners();
   Status open_directories();
   Status fill_hosts(std::vector<config::Listener>& advertised) const;
@@ -155,16 +160,15 @@ struct Broker::Impl {
   void log_listeners() const;
   net::Acceptor::Hooks accept_hooks(const net::BoundListener& listener);
   std::vector<control::EndpointImage> client_endpoints() const;
-  Status open_metadata();
-  Status open_controller();
-  void report_metadata_fault();
   Status open_membership();
   Result<std::unique_ptr<MetadataSource>> open_observer_source();
   Result<std::unique_ptr<MetadataSource>> open_quorum_node();
+  void stand_alone(QuorumNodeOptions& options);
+  Status find_other_voters(QuorumNodeOptions& options);
   Result<NodeIdentity> find_cluster(const std::string& metadata_path, const NodeIdentity& configured);
   std::vector<Endpoint> controller_endpoints() const;
   Status start_acceptors(bool for_controllers);
-  Result<control::ImagePtr> first_image();
+  Status begin_serving();
   void hand_over_quorum();
   void run_threads();
   void run_control();
@@ -194,9 +198,8 @@ struct Broker::Impl {
   std::vector<std::unique_ptr<net::Acceptor>> acceptors;
   std::vector<std::thread> threads;
   std::thread control_thread;
-  std::unique_ptr<ClusterMembership> membership;
+  ClusterMembership membership{context, on_fault};
   std::vector<std::shared_ptr<boost::asio::steady_timer>> timers;
-  int64_t broker_epoch = -1;
   bool stopped = false;
 };
 
@@ -204,8 +207,9 @@ struct Broker::Impl {
 
 Status Broker::Impl::open_directories() {
   NodeDirectories::FindIdentity find;
-  if (is_member()) find = [this](const auto& path, const auto& known) { return find_cluster(path, known); };
-  TRIBUTARY_ASSIGN(directories, NodeDirectories::open(fs, values, random, is_member(), find));
+  if (!context.is_single_node)
+    find = [this](const auto& path, const auto& known) { return find_cluster(path, known); };
+  TRIBUTARY_ASSIGN(directories, NodeDirectories::open(fs, values, random, !context.is_single_node, find));
   context.cluster_id = directories.cluster_id;
   context.node_id = directories.node_id;
   context.log_dir_failures = std::make_unique<LogDirFailures>(context, directories, on_fault);
@@ -243,7 +247,8 @@ Status Broker::Impl::bind_listeners() {
   };
   for (const config::Listener& bound : listeners.bind) {
     const bool for_controllers = is_controller(bound.name);
-    if (for_controllers && !is_voter()) continue;  // there is no peer that could use it
+    if (for_controllers && !config::is_cluster_controller(values))
+      continue;  // there is no peer that could use it
     context.listeners.push_back({bound.name, bound.protocol, bound.host, bound.port, for_controllers});
   }
   for (net::BoundListener& listener : context.listeners) {
@@ -315,41 +320,6 @@ std::vector<control::EndpointImage> Broker::Impl::client_endpoints() const {
   return endpoints;
 }
 
-Status Broker::Impl::open_metadata() { return is_member() ? open_membership() : open_controller(); }
-
-Status Broker::Impl::open_controller() {
-  control::ControllerOptions options;
-  options.fs = &fs;
-  options.directory = directories.metadata_path;
-  options.node_id = context.node_id;
-  options.cluster_id = context.cluster_id;
-  options.directory_id = directories.metadata_id;
-  options.incarnation = Uuid::generate(random);
-  options.endpoints = client_endpoints();
-  for (const config::Listener& voter : listeners.controller_advertised) {
-    options.controller_endpoints.push_back(
-        {voter.name, voter.host, voter.port, static_cast<int16_t>(voter.protocol)});
-  }
-  if (const std::string rack = values.get_string("broker.rack"); !rack.empty()) options.rack = rack;
-  options.log_directories = directories.ids;
-  options.all_directories_readable = directories.unreadable.empty();
-  options.values = context.values;
-  options.clock = &context.clock;
-  options.random = &random;
-  options.allow_unenforced_acls = values.get_bool("allow_unenforced_acls");
-  TRIBUTARY_ASSIGN(context.controller, control::Controller::open(std::move(options)));
-  report_metadata_fault();
-  context.own_controller = std::make_unique<OwnController>(*context.controller);
-  context.metadata = context.own_controller.get();
-  if (const auto self = context.controller->image()->find_broker(context.node_id)) broker_epoch = self->epoch;
-  return {};
-}
-
-void Broker::Impl::report_metadata_fault() {
-  if (const std::string fault = context.controller->take_fault(); !fault.empty())
-    spdlog::warn("metadata log: {}", fault);
-}
-
 std::vector<Endpoint> Broker::Impl::controller_endpoints() const {
   std::vector<Endpoint> endpoints;
   endpoints.reserve(listeners.controller_advertised.size());
@@ -361,7 +331,9 @@ std::vector<Endpoint> Broker::Impl::controller_endpoints() const {
 // Called on the first start, before the listeners are open.
 Result<NodeIdentity> Broker::Impl::find_cluster(const std::string& metadata_path,
                                                 const NodeIdentity& configured) {
-  if (!is_voter() && !configured.cluster_id.empty() && raw(configured.node_id) >= 0) return configured;
+  if (!config::has_role(values, "controller") && !configured.cluster_id.empty() &&
+      raw(configured.node_id) >= 0)
+    return configured;
   quorum::FoundingOptions options;
   options.fs = &fs;
   options.directory = metadata_path;
@@ -388,6 +360,26 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_observer_source() {
                                           context.clock);
 }
 
+void Broker::Impl::stand_alone(QuorumNodeOptions& options) {
+  options.raft.founders = {options.raft.self};
+  options.all_directories_readable = directories.unreadable.empty();
+  const auto count_inodes = [this](uint64_t partitions) {
+    return control::count_inodes(fs, config::log_dirs(values), partitions);
+  };
+  options.controller.single_node = {directories.ids, count_inodes};
+}
+
+Status Broker::Impl::find_other_voters(QuorumNodeOptions& options) {
+  options.raft.listener = listeners.controller.front();
+  TRIBUTARY_ASSIGN(const Seeds seeds, Seeds::from(values));
+  options.raft.bootstrap = seeds.look_up().servers;
+  TRIBUTARY_ASSIGN(const auto founded, quorum::read_founding_set(fs, directories.metadata_path));
+  if (founded) options.raft.founders = founded->founders;
+  options.raft.knows_quorum = quorum::was_founded(fs, directories.metadata_path);
+  options.voters = config::quorum_size(values);
+  return {};
+}
+
 Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_quorum_node() {
   QuorumNodeOptions options;
   options.raft = raft_options(values);
@@ -396,13 +388,11 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_quorum_node() {
   options.raft.store.now = context.clock.wall_ms();
   options.raft.self = {context.node_id, directories.metadata_id, controller_endpoints()};
   options.raft.cluster_id = options.controller.cluster_id = context.cluster_id;
-  options.raft.listener = listeners.controller.front();
-  TRIBUTARY_ASSIGN(const Seeds seeds, Seeds::from(values));
-  options.raft.bootstrap = seeds.look_up().servers;
-  TRIBUTARY_ASSIGN(const auto founded, quorum::read_founding_set(fs, directories.metadata_path));
-  if (founded) options.raft.founders = founded->founders;
-  options.raft.knows_quorum = quorum::was_founded(fs, directories.metadata_path);
-  options.voters = config::quorum_size(values);
+  if (context.is_single_node) {
+    stand_alone(options);
+  } else {
+    TRIBUTARY_TRY(find_other_voters(options));
+  }
   options.rack = values.get_string("broker.rack");
   options.inter_broker_listener = listeners.inter_broker;
   options.raft.random = options.controller.random = &random;
@@ -433,13 +423,9 @@ Status Broker::Impl::open_membership() {
   options.life.previous_epoch = directories.clean_epoch();
   options.values = context.values;
   options.clock = &context.clock;
-  TRIBUTARY_ASSIGN(auto source, is_voter() ? open_quorum_node() : open_observer_source());
-  return membership->open(std::move(options), std::move(source));
-}
-
-Result<control::ImagePtr> Broker::Impl::first_image() {
-  if (membership) return membership->join();
-  return context.controller->image();
+  TRIBUTARY_ASSIGN(auto source,
+                   config::has_role(values, "controller") ? open_quorum_node() : open_observer_source());
+  return membership.open(std::move(options), std::move(source));
 }
 
 Status Broker::Impl::start_acceptors(bool for_controllers) {
@@ -447,6 +433,16 @@ Status Broker::Impl::start_acceptors(bool for_controllers) {
     if (context.listeners[i].for_controllers == for_controllers) TRIBUTARY_TRY(acceptors[i]->start());
   }
   return {};
+}
+
+// In a cluster, an answer at this address tells the controller that the registered process lives, and others
+// connect as soon as it is unfenced. The clients of a single node have no other broker to ask, so the first
+// of them must find it unfenced.
+Status Broker::Impl::begin_serving() {
+  TRIBUTARY_TRY(context.is_single_node ? membership.wait_until_running()
+                                       : membership.wait_until_registered());
+  TRIBUTARY_TRY(start_acceptors(false));
+  return membership.wait_until_running();
 }
 
 void Broker::Impl::run_threads() {
@@ -474,17 +470,12 @@ void Broker::Impl::checkpoint_now() {
 }
 
 void Broker::Impl::follow_metadata() {
-  const auto act = [this](const control::ImagePtr& image) {
+  membership.follow([this](const control::ImagePtr& image) {
     context.partitions->apply(image);
     context.cleaner->reconfigure();
     context.directory_cordons->reconfigure(*image);
     context.links->reconfigure(image);
     find_shared_addresses(*image, context.node_id, context.problems);
-  };
-  if (membership) return membership->follow(act);
-  net::post(context.control, [this, act] {
-    context.controller->on_image(act);
-    act(context.controller->image());
   });
 }
 
@@ -513,9 +504,9 @@ void Broker::Impl::every(int64_t interval_ms, std::function<void()> work) {
 void Broker::Impl::schedule_upkeep() {
   PartitionManager& partitions = *context.partitions;
   // A high watermark is worth more where another may lead next.
-  const auto checkpoints =
-      std::min(values.get_long("log.flush.offset.checkpoint.interval.ms"),
-               membership ? values.get_long("replica.high.watermark.checkpoint.interval.ms") : INT64_MAX);
+  const auto checkpoints = std::min(
+      values.get_long("log.flush.offset.checkpoint.interval.ms"),
+      context.is_single_node ? INT64_MAX : values.get_long("replica.high.watermark.checkpoint.interval.ms"));
   every(checkpoints, [&] { partitions.checkpoint([](const Status&) {}); });
   every(values.get_long("log.retention.check.interval.ms"), [&] { partitions.apply_retention(); });
   every(values.get_long("log.retention.check.interval.ms"), [this] { find_future_timestamps(context); });
@@ -531,12 +522,6 @@ void Broker::Impl::schedule_upkeep() {
           [&shard = *shard] { shard.groups().for_each([](GroupHost& host) { host.expire_offsets(); }); });
     }
   });
-  if (context.controller) {
-    every(kControllerTickMs, [this] {
-      context.controller->tick();
-      report_metadata_fault();
-    });
-  }
 }
 
 Broker::Broker(const BrokerOptions& options) : options_(options), impl_(std::make_unique<Impl>(options)) {}
@@ -550,13 +535,14 @@ Status Broker::start() {
   TRIBUTARY_TRY(impl.open_directories());
   TRIBUTARY_TRY(impl.context.group_view->check_directory());
   TRIBUTARY_TRY(impl.bind_listeners());
-  TRIBUTARY_TRY(impl.open_metadata());
+  TRIBUTARY_TRY(impl.open_membership());
   impl.context.rack = impl.values.get_string("broker.rack");
   impl.context.knows_cluster = true;
   impl.context.producer_ids = std::make_unique<ProducerIds>(*impl.context.metadata, impl.context.cluster_id,
                                                             impl.directories.metadata_id);
   impl.context.partitions =
       std::make_unique<PartitionManager>(impl.context, impl.fs, std::move(impl.directories.logs));
+  impl.context.when_applied = [&impl](auto then) { impl.context.partitions->when_current(std::move(then)); };
   // After a crash, a view that is behind what was cleaned would have to be built anew.
   const auto on_cleaned = [&impl](const storage::TopicPartition& log) {
     if (log.topic == kOffsetsTopic) impl.context.group_view->flush_soon();
@@ -572,7 +558,7 @@ Status Broker::start() {
   impl.run_threads();
   impl.run_control();
   TRIBUTARY_TRY(impl.start_acceptors(true));
-  TRIBUTARY_ASSIGN(const control::ImagePtr image, impl.first_image());
+  TRIBUTARY_ASSIGN(const control::ImagePtr image, impl.membership.join());
   // Only now: a cluster that is refused keeps its marker, and its logs need no recovery where it goes back
   // to.
   for (auto& directory : impl.context.partitions->directories()) TRIBUTARY_TRY(directory->begin_run());
@@ -589,10 +575,7 @@ Status Broker::start() {
   impl.context.log_dir_failures->start();
   impl.context.full_disks->start();
   net::post(impl.context.control, [&impl] { impl.schedule_upkeep(); });
-  // An answer at this address tells the controller that the registered process lives.
-  if (impl.membership) TRIBUTARY_TRY(impl.membership->wait_until_registered());
-  TRIBUTARY_TRY(impl.start_acceptors(false));
-  if (impl.membership) TRIBUTARY_TRY(impl.membership->wait_until_running());
+  TRIBUTARY_TRY(impl.begin_serving());
   impl.log_listeners();
   impl.catch_up.begin();
   state_ = BrokerState::kServing;
@@ -602,7 +585,7 @@ Status Broker::start() {
 void Broker::cancel_start() {
   impl_->context.start_cancelled = true;
   impl_->founding.cancel();
-  if (impl_->membership) impl_->membership->cancel();
+  impl_->membership.cancel();
 }
 
 // ---- stop
@@ -611,7 +594,7 @@ Status Broker::stop() {
   Impl& impl = *impl_;
   if (std::exchange(impl.stopped, true)) return {};
   const bool served = state_.exchange(BrokerState::kStopping) == BrokerState::kServing;
-  if (impl.membership && served) impl.membership->leave();
+  if (served) impl.membership.leave();
   if (impl.context.quorum_node != nullptr && served) impl.hand_over_quorum();
   for (auto& acceptor : impl.acceptors) acceptor->stop();
   if (impl.context.scrubber) impl.context.scrubber->stop();
@@ -644,18 +627,15 @@ void Broker::Impl::hand_over_quorum() {
 
 Status Broker::Impl::close_logs() {
   Status partitions = context.partitions ? context.partitions->close() : Status{};
-  if (context.controller) TRIBUTARY_TRY(context.controller->close());
-  if (context.member) {
-    broker_epoch = membership->epoch();
-    TRIBUTARY_TRY(membership->close());
-  }
+  TRIBUTARY_TRY(membership.close());
   return partitions;
 }
 
 Status Broker::Impl::mark_clean() {
   const auto& all = context.partitions->directories();
   for (size_t i = 0; i < all.size(); ++i) {
-    if (!context.log_dir_failures->has_failed(i)) TRIBUTARY_TRY(all[i]->write_clean_marker(broker_epoch));
+    if (!context.log_dir_failures->has_failed(i))
+      TRIBUTARY_TRY(all[i]->write_clean_marker(membership.epoch()));
   }
   return {};
 }
@@ -669,7 +649,6 @@ void Broker::Impl::take_over(const config::Values& loaded) {
   const auto overrides = net::connection_overrides_of(*next);
   if (!overrides) return spdlog::error("cannot reload the configuration: {}", overrides.error().message);
   context.values = next;
-  if (context.controller) context.controller->set_values(next);
   if (context.quorum_node != nullptr) context.quorum_node->active_controller().set_values(next);
   for (auto& shard : context.shards) {
     shard->post([&shard = *shard, next] {

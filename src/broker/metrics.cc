@@ -409,10 +409,11 @@ void show_node(MetricSink& sink, const BrokerContext& context) {
               {"region", context.region},
               {"rack", context.rack}},
              1);
-  sink.gauge(
-      "kafka_controller_kafkacontroller_activecontrollercount", "1 if this node is the active controller.",
-      {}, context.controller != nullptr || (context.quorum_node != nullptr && context.quorum_node->leads()));
-  if (context.member) show_member(sink, *context.member);
+  sink.gauge("kafka_controller_kafkacontroller_activecontrollercount",
+             "1 if this node is the active controller.", {},
+             context.quorum_node != nullptr && context.quorum_node->leads());
+  if (context.is_single_node) return;
+  show_member(sink, *context.member);
   if (context.quorum_node != nullptr) show_quorum(sink, context.quorum_node->probe(), context.node_id);
 }
 

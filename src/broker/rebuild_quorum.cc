@@ -20,21 +20,24 @@ namespace tributary::broker {
 namespace {
 
 // Replays the survivor's log, and remembers when its last record was written.
-class SurvivorLog final : public control::MetadataFollower {
+class SurvivorLog final : public quorum::Listener {
  public:
-  SurvivorLog() : MetadataFollower(control::ReplayOptions{true}, 0) {}
+  Status publish() { return follower_.publish(); }
+  const control::ImagePtr& image() const { return follower_.image(); }
 
   Status on_snapshot(const quorum::SnapshotContent& snapshot) override {
     written_ = snapshot.last_contained_timestamp;
-    return MetadataFollower::on_snapshot(snapshot);
+    return follower_.on_snapshot(snapshot);
   }
   Status on_commit(const quorum::CommittedBatch& batch) override {
     written_ = batch.timestamp;
-    return MetadataFollower::on_commit(batch);
+    return follower_.on_commit(batch);
   }
+  Status on_leader(quorum::LeaderAndEpoch) override { return {}; }
   std::string last_write() const { return fmt::format("{:%F %T} UTC", fmt::gmtime(written_ / 1000)); }
 
  private:
+  control::MetadataFollower follower_{control::ReplayOptions{true}, 0};
   TimestampMs written_ = 0;
 };
 

@@ -142,7 +142,8 @@ Status restore_users_and_quotas(Session& session, const std::string& cluster, It
   TRIBUTARY_ASSIGN(const bool keeps_them, session.cluster().serves(wire::ApiKey::kAlterUserScramCredentials));
   if (!keeps_them) {
     session.out.note(
-        fmt::format("users and quotas are not restored, because a single broker keeps none; 'tributary "
+        fmt::format("users and quotas are not restored, because a single broker keeps none before version "
+                    "0.2.0; 'tributary "
                     "archive settings --cluster {}' shows them",
                     cluster));
     return {};

@@ -216,8 +216,7 @@ Result<Listener> parse_listener(std::string_view setting, std::string_view text)
 }
 
 bool is_reachable(const Values& values, std::string_view host) {
-  const bool is_alone = has_role(values, "controller") && !is_cluster_controller(values);
-  if (!is_loopback(host) || is_alone) return true;
+  if (!is_loopback(host) || is_single_node(values)) return true;
   return std::ranges::all_of(quorum_servers(values), is_on_loopback);
 }
 

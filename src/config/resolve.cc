@@ -168,6 +168,10 @@ bool is_cluster_controller(const Values& values) {
   return has_role(values, "controller") && (quorum_size(values) > 1 || !has_role(values, "broker"));
 }
 
+bool is_single_node(const Values& values) {
+  return has_role(values, "controller") && !is_cluster_controller(values);
+}
+
 int32_t node_id(const Values& values) {
   return values.is_set("node.id") ? values.get_int("node.id") : values.get_int("broker.id");
 }

@@ -1,11 +1,13 @@
 #include "tributary/control/adoption.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "config_view.h"
-#include "metadata_log.h"
 #include "record_versions.h"
 #include "tributary/base/endpoint.h"
+#include "tributary/control/image_builder.h"
+#include "tributary/control/supported_features.h"
 #include "tributary/quorum/snapshot_file.h"
 #include "tributary/wire/records/metadata.h"
 #include "update_features.h"
@@ -129,11 +131,18 @@ class Inquiry {
   Counted homeless_;
 };
 
+// If the directory was formatted but never started, adds the feature levels of its bootstrap.checkpoint.
+Result<ImagePtr> with_formatted_levels(ImagePtr image, const quorum::MetadataStoreOptions& store) {
+  if (!image->features().empty()) return image;
+  TRIBUTARY_ASSIGN(const auto formatted, read_formatted_records(*store.fs, store.log_dir));
+  ImageBuilder builder(ReplayOptions{true}, *image);
+  for (const std::string& value : formatted) TRIBUTARY_TRY(builder.apply(as_bytes(value)));
+  return builder.publish(image->offset(), image->epoch());
+}
+
 // Reads the metadata in the directory. Then on_read() fails on purpose, so that the quorum does not start.
 class Reader final : public quorum::Listener {
  public:
-  explicit Reader(const ControllerOptions& options) : options_(options), builder_(ReplayOptions{true}) {}
-
   Status on_snapshot(const quorum::SnapshotContent& snapshot) override {
     builder_.reset();
     for (const ByteView value : snapshot.values) TRIBUTARY_TRY(builder_.apply(value));
@@ -150,7 +159,6 @@ class Reader final : public quorum::Listener {
   Status on_read(int16_t kraft_version) override {
     found_.kraft_version = kraft_version;
     TRIBUTARY_ASSIGN(found_.image, builder_.publish(last_offset_, last_epoch_));
-    TRIBUTARY_TRY(add_formatted_levels(options_, builder_, found_.image));
     read_ = true;
     return fail(Errc::kBusy, "only read");
   }
@@ -160,8 +168,7 @@ class Reader final : public quorum::Listener {
   FoundMetadata take() { return std::move(found_); }
 
  private:
-  const ControllerOptions& options_;
-  ImageBuilder builder_;
+  ImageBuilder builder_{ReplayOptions{true}};
   FoundMetadata found_;
   Offset last_offset_ = -1;
   LeaderEpoch last_epoch_ = kNoLeaderEpoch;
@@ -170,14 +177,14 @@ class Reader final : public quorum::Listener {
 
 }  // namespace
 
-Result<FoundMetadata> read_metadata(const ControllerOptions& options) {
-  Reader reader(options);
-  quorum::RaftOptions quorum = quorum_options(options);
-  quorum.only_reads = true;
-  quorum.knows_quorum = options.knows_quorum;
-  const auto opened = quorum::open_raft_node(std::move(quorum), moment(*options.clock), reader);
-  if (reader.read()) return reader.take();
-  return tl::unexpected<Error>(opened.error());
+Result<FoundMetadata> read_metadata(quorum::RaftOptions options, quorum::Moment now) {
+  Reader reader;
+  options.only_reads = true;
+  const auto opened = quorum::open_raft_node(options, now, reader);
+  if (!reader.read()) return tl::unexpected<Error>(opened.error());
+  FoundMetadata found = reader.take();
+  TRIBUTARY_ASSIGN(found.image, with_formatted_levels(found.image, options.store));
+  return found;
 }
 
 Result<std::vector<std::string>> read_formatted_records(storage::FileSystem& fs,
@@ -203,6 +210,15 @@ std::vector<std::string> reasons_against(const Image& image, NodeId self,
                                          std::span<const Uuid> log_directories,
                                          bool all_directories_readable) {
   return Inquiry(image, self, log_directories, all_directories_readable).run();
+}
+
+Status check_serving_alone(ImagePtr image, const quorum::RaftOptions& voter,
+                           std::span<const Uuid> log_directories, bool all_directories_readable) {
+  TRIBUTARY_ASSIGN(image, with_formatted_levels(image, voter.store));
+  const auto reasons = reasons_against(*image, voter.self.id, log_directories, all_directories_readable);
+  if (reasons.empty()) return {};
+  return fail(Errc::kUnsupported,
+              fmt::format("cannot start on {}: {}", voter.store.log_dir, fmt::join(reasons, "; ")));
 }
 
 std::vector<std::string> reasons_against_joining(const Image& image, bool allow_unserved_transactions) {

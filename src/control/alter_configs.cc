@@ -12,7 +12,8 @@
 #include "record_strings.h"
 #include "returning_mirrors.h"
 #include "tributary/config/validate.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/config_requests.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/wire/records/metadata.h"
 #include "update_features.h"
 

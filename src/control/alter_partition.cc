@@ -121,7 +121,8 @@ class DirectoryAssigner {
   DirectoryAssigner(const OperationContext& context, NodeId broker)
       : broker_(context.image.find_broker(broker)),
         moved_(context),
-        emptied_(context, {.emptied = broker, .reports_loss = reports_logs(context.image, broker)}) {}
+        emptied_(context, {.emptied = broker, .reports_loss = reports_logs(context.image, broker)}),
+        one_node_(context.one_node) {}
 
   ErrorCode assign(const TopicPtr& topic, int32_t index, const Uuid& directory);
   RecordList take_records() {
@@ -133,6 +134,7 @@ class DirectoryAssigner {
  private:
   std::shared_ptr<const BrokerImage> broker_;
   PartitionChanges moved_, emptied_;
+  const bool one_node_;  // its broker only reports replicas that it has moved, with their records
 };
 
 ErrorCode DirectoryAssigner::assign(const TopicPtr& topic, int32_t index, const Uuid& directory) {
@@ -143,7 +145,7 @@ ErrorCode DirectoryAssigner::assign(const TopicPtr& topic, int32_t index, const 
   const auto replica = static_cast<size_t>(place);
   if (replica == partition->replicas.size()) return ErrorCode::kNotLeaderOrFollower;
   PartitionImage wanted = *partition;
-  const bool is_empty = !is_online(wanted.directories[replica], broker_->log_directories);
+  const bool is_empty = !one_node_ && !is_online(wanted.directories[replica], broker_->log_directories);
   wanted.directories[replica] = directory;
   if (is_empty) {
     std::erase(wanted.isr, broker);

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "tributary/config/validate.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::control {
 namespace {

@@ -64,21 +64,22 @@ RecordList forget_replicas(const OperationContext& context, NodeId broker, Proce
 
 }  // namespace
 
+RecordList set_fenced(const BrokerImage& broker, bool fenced) {
+  Change change = change_of(broker);
+  change.fenced = fenced ? kFence : kUnfence;
+  RecordList records;
+  records.add(change, kFencingVersion);
+  return records;
+}
+
 RecordList fence_brokers(const OperationContext& context, const std::vector<NodeId>& brokers) {
   RecordList records = leave_all_isrs(context, brokers);
-  for (const NodeId id : brokers) {
-    Change change = change_of(*context.image.find_broker(id));
-    change.fenced = kFence;
-    records.add(change, kFencingVersion);
-  }
+  for (const NodeId id : brokers) records.append(set_fenced(*context.image.find_broker(id), true));
   return records;
 }
 
 RecordList unfence_broker(const OperationContext& context, const BrokerImage& broker) {
-  RecordList records;
-  Change change = change_of(broker);
-  change.fenced = kUnfence;
-  records.add(change, kFencingVersion);
+  RecordList records = set_fenced(broker, false);
   PartitionChanges changes(context, {.returning = broker.id});
   for_each_partition(context.image, [&](const TopicImage& topic, size_t i, const PartitionImage& partition) {
     if (partition.leader == kNoNode) changes.apply(topic, i, partition);

@@ -6,6 +6,8 @@
 
 namespace tributary::control {
 
+// Only fences or unfences the broker. Its partitions stay as they are.
+RecordList set_fenced(const BrokerImage& broker, bool fenced);
 // Takes the brokers out of all ISRs in one step, so that none of them is given a partition of another. Then
 // fences them.
 RecordList fence_brokers(const OperationContext& context, const std::vector<NodeId>& brokers);

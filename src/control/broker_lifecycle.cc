@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "tributary/control/controller.h"
+#include "tributary/control/supported_features.h"
 #include "tributary/wire/error_code.h"
 #include "tributary/wire/own_tags.h"
 

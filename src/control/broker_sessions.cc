@@ -7,8 +7,9 @@
 #include "broker_changes.h"
 #include "full_disks.h"
 #include "partition_changes.h"
+#include "registration.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/supported_features.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 #include "update_features.h"
@@ -89,24 +90,6 @@ std::vector<EndpointImage> endpoints_of(const BrokerRegistrationRequest& request
         {std::string(listener.name), std::string(listener.host), listener.port, listener.security_protocol});
   }
   return endpoints;
-}
-
-wire::metadata::RegisterBrokerRecord record_of(const BrokerRegistrationRequest& request,
-                                               const RecordVersions& versions) {
-  wire::metadata::RegisterBrokerRecord record;
-  record.broker_id = request.broker_id;
-  record.incarnation_id = request.incarnation_id;
-  record.rack = request.rack;
-  for (const auto& listener : request.listeners) {
-    record.end_points.push_back(
-        {listener.name, listener.host, listener.port, listener.security_protocol, {}});
-  }
-  for (const auto& feature : request.features) {
-    record.features.push_back(
-        {feature.name, feature.min_supported_version, feature.max_supported_version, {}});
-  }
-  if (versions.directories) record.log_dirs = request.log_dirs;
-  return record;
 }
 
 }  // namespace
@@ -292,7 +275,7 @@ Planned<BrokerRegistrationResponse> BrokerSessions::register_broker(const Operat
   const NodeId id{request.broker_id};
   const auto known = context.image.find_broker(id);
   const RecordVersions versions = record_versions(metadata_version(context.image));
-  auto record = record_of(request, versions);
+  auto record = registration_record(request, versions);
   if (known && known->incarnation == request.incarnation_id) {
     record.broker_epoch = known->epoch;
     record.fenced = known->fenced;

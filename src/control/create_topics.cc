@@ -12,7 +12,7 @@
 #include "partition_records.h"
 #include "placement.h"
 #include "topic_name.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/topic_names.h"
 #include "update_features.h"
 
 namespace tributary::control {

@@ -4,7 +4,8 @@
 #include <set>
 
 #include "config_view.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/config_requests.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::control {
 namespace {

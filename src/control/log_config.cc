@@ -1,7 +1,7 @@
 #include <charconv>
 
 #include "config_view.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/current_settings.h"
 
 namespace tributary::control {
 namespace {

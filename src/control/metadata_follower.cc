@@ -36,8 +36,7 @@ Status MetadataFollower::on_commit(const quorum::CommittedBatch& batch) {
 }
 
 Status MetadataFollower::publish() {
-  TRIBUTARY_ASSIGN(image_, draft());
-  if (listener_) listener_(image_);
+  TRIBUTARY_ASSIGN(image_, builder_.publish(last_offset_, last_epoch_));
   return {};
 }
 

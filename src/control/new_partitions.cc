@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "tributary/control/controller.h"
 #include "tributary/control/inodes.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::control {
 namespace {

@@ -20,12 +20,15 @@
 #include "kept_records.h"
 #include "lost_brokers.h"
 #include "node_ids.h"
+#include "only_broker.h"
 #include "producer_id_blocks.h"
 #include "reassign_partitions.h"
 #include "registration.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/control/current_settings.h"
 #include "tributary/control/describe_quorum.h"
 #include "tributary/control/metadata_version.h"
+#include "tributary/control/supported_features.h"
 #include "tributary/wire/records/metadata.h"
 #include "unregister_broker.h"
 #include "update_features.h"
@@ -196,13 +199,21 @@ struct QuorumController::Impl {
         lost_brokers(options.replace_after_ms) {}
 
   OperationContext context(wire::Arena& arena) const {
+    const auto& single = options.single_node;
     return {.image = *head,
             .values = *options.values,
             .node = options.node_id,
-            .log_directories = {},
+            .log_directories = single ? std::span(single->log_directories) : std::span<const Uuid>(),
             .random = *options.random,
             .arena = arena,
-            .disks = sessions.disks()};
+            .disks = single ? own_disk : sessions.disks(),
+            .one_node = single.has_value()};
+  }
+  // The brokers of a cluster report their inodes in heartbeats.
+  void count_own_inodes() {
+    if (!options.single_node || !head) return;
+    const auto partitions = static_cast<uint64_t>(head->load(options.node_id).replicas);
+    own_disk[options.node_id].inodes = options.single_node->count_inodes(partitions);
   }
   int64_t number(std::string_view name) const {
     return broker_number(*head, *options.values, options.node_id, name);
@@ -234,6 +245,7 @@ struct QuorumController::Impl {
   ImageBuilder builder;  // of `head`
   ImagePtr head;         // has all records written, committed or not; null on a standby
   BrokerSessions sessions;
+  std::map<NodeId, DiskUse> own_disk;  // of a single node
   std::deque<Pending> pending;
   Offset committed = -1;
   Offset written = -1;
@@ -316,7 +328,8 @@ const config::Values& QuorumController::values() const { return *impl_->options.
 void QuorumController::Impl::bootstrap(quorum::Moment now) {
   const auto formatted = options.read_bootstrap();
   if (formatted) {
-    return write_own(bootstrap_records(*formatted, 1, options.values->get_string(kMinInsyncReplicas)),
+    const int16_t elr_level = options.single_node ? 0 : 1;
+    return write_own(bootstrap_records(*formatted, elr_level, options.values->get_string(kMinInsyncReplicas)),
                      "begin the cluster's metadata", now);
   }
   retry_ms = now.monotonic_ms + kRetryMs;
@@ -395,6 +408,12 @@ void QuorumController::Impl::run(const Request& request, const Call& call, Reply
 
 void QuorumController::handle(const wire::BrokerRegistrationRequest& request, Call call,
                               Reply<wire::BrokerRegistrationResponse> reply) {
+  // The broker of a single node never waits for its previous process to be fenced.
+  if (impl_->options.single_node) {
+    return impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
+      return register_only_broker(context, request, impl_->log.end_offset());
+    });
+  }
   const NodeId id{request.broker_id};
   if (impl_->may_answer(call.now) &&
       impl_->sessions.succeeds_unfenced(*impl_->head, request, impl_->options.cluster_id,
@@ -418,6 +437,7 @@ void QuorumController::handle(const wire::BrokerRegistrationRequest& request, Ca
 void QuorumController::handle(const wire::BrokerHeartbeatRequest& request, Call call,
                               Reply<wire::BrokerHeartbeatResponse> reply) {
   impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
+    if (context.one_node) return answer_only_broker(context, request);
     auto planned =
         impl_->sessions.heartbeat(context, request, impl_->log.end_offset(), call.now.monotonic_ms);
     if (!planned.records.empty()) impl_->next_spread_ms = call.now.monotonic_ms + kSpreadPauseMs;
@@ -459,6 +479,7 @@ void QuorumController::handle(const wire::AllocateProducerIdsRequest& request, C
 
 void QuorumController::handle(const wire::CreateTopicsRequest& request, Call call,
                               Reply<wire::CreateTopicsResponse> reply) {
+  impl_->count_own_inodes();
   impl_->run(request, call, std::move(reply),
              [&](const OperationContext& context) { return plan_create_topics(context, request); });
 }
@@ -472,6 +493,7 @@ void QuorumController::handle(const wire::DeleteTopicsRequest& request, Call cal
 
 void QuorumController::handle(const wire::CreatePartitionsRequest& request, Call call,
                               Reply<wire::CreatePartitionsResponse> reply) {
+  impl_->count_own_inodes();
   impl_->run(request, call, std::move(reply),
              [&](const OperationContext& context) { return plan_create_partitions(context, request); });
 }
@@ -592,7 +614,7 @@ void QuorumController::Impl::resume_registrations(quorum::Moment now) {
 }
 
 std::vector<std::shared_ptr<const BrokerImage>> QuorumController::take_suspects(quorum::Moment now) {
-  if (!is_active()) return {};
+  if (!is_active() || impl_->options.single_node) return {};
   return impl_->sessions.take_suspects(*impl_->head, now.monotonic_ms);
 }
 
@@ -618,6 +640,7 @@ void QuorumController::tick(quorum::Moment now) {
   impl.sessions.note_slow_disk(impl.log.status().slow_sync_ms);
   if (!is_active() || now.monotonic_ms < impl.retry_ms) return;
   if (impl.head->features().empty()) return impl.bootstrap(now);
+  if (impl.options.single_node) return;
   impl.fence_lost_brokers(now);
   if (is_active()) impl.find_missing_leaders(now);
   if (is_active()) impl.balance_leaders(now);
@@ -704,6 +727,7 @@ int64_t QuorumController::wake_time() const {
   Impl& impl = *impl_;
   if (!is_active()) return INT64_MAX;
   if (impl.head->features().empty()) return impl.retry_ms;
+  if (impl.options.single_node) return INT64_MAX;
   int64_t first = std::min({impl.next_balance_ms, impl.next_election_ms, impl.next_spread_ms});
   first = std::min({first, impl.lost_brokers.wake_time(), impl.sessions.wake_time()});
   const auto idle_ms = impl.options.values->get_long("metadata.max.idle.interval.ms");

@@ -2,12 +2,16 @@
 // once all its new replicas are in the ISR; partition_changes.h notices that.
 #pragma once
 #include "operation.h"
-#include "tributary/control/controller.h"
+#include "tributary/wire/messages/alter_partition_reassignments.h"
+#include "tributary/wire/messages/list_partition_reassignments.h"
 
 namespace tributary::control {
 
 Planned<wire::AlterPartitionReassignmentsResponse> plan_reassignments(
     const OperationContext& context, const wire::AlterPartitionReassignmentsRequest& request);
+// Returns the running reassignments of the requested partitions, or all of them.
+wire::ListPartitionReassignmentsResponse list_reassignments(
+    const Image& image, const wire::ListPartitionReassignmentsRequest& request, wire::Arena& arena);
 
 // Moves all replicas of one broker to another, except those that are already moving away.
 RecordList move_replicas(const OperationContext& context, NodeId from, NodeId to);

@@ -39,15 +39,6 @@ void RecordList::append(RecordList&& other) {
                   std::make_move_iterator(other.records_.end()));
 }
 
-std::vector<RecordList> RecordList::split(size_t size) && {
-  std::vector<RecordList> lists;
-  for (size_t i = 0; i < records_.size(); ++i) {
-    if (i % size == 0) lists.emplace_back();
-    lists.back().records_.push_back(std::move(records_[i]));
-  }
-  return lists;
-}
-
 std::vector<RecordList> RecordList::into_batches() && {
   constexpr size_t kFraming = 32;  // the most bytes that a batch adds to a record
   constexpr size_t kMostBytes = quorum::kMaxBatchBytes - 1024;

@@ -59,8 +59,6 @@ class RecordList {
   }
   void add_encoded(ByteView value) { records_.emplace_back(value.begin(), value.end()); }
   void append(RecordList&& other);
-  // Splits the records into lists of at most `size`.
-  std::vector<RecordList> split(size_t size) &&;
   // Splits them into as few batches of the metadata log as possible.
   std::vector<RecordList> into_batches() &&;
   bool empty() const { return records_.empty(); }

@@ -1,7 +1,9 @@
-// The records that the controller writes about itself and its broker, at the first start and at each start.
+// The records with which a cluster begins, and the record with which a broker begins.
 #pragma once
 #include "operation.h"
-#include "tributary/control/controller.h"
+#include "record_versions.h"
+#include "tributary/wire/messages/broker_registration.h"
+#include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {
 
@@ -10,10 +12,8 @@ namespace tributary::control {
 // min.insync.replicas for the whole cluster, because all brokers have to agree on it.
 RecordList bootstrap_records(std::span<const std::string> formatted, int16_t elr_level,
                              std::string_view min_insync_replicas);
-// Registers this broker as a new incarnation, still fenced. `epoch` must be the offset that this batch gets.
-RecordList registration_records(const Image& image, const ControllerOptions& options, int64_t epoch);
-// Returns several batches. The first unfences the broker, and the others make it lead its partitions.
-std::vector<RecordList> unfence_records(const Image& image, NodeId node);
-RecordList fence_records(const Image& image, NodeId node);
+// Returns the registration of a fenced broker, without its epoch. Its views point into the request.
+wire::metadata::RegisterBrokerRecord registration_record(const wire::BrokerRegistrationRequest& request,
+                                                         const RecordVersions& versions);
 
 }  // namespace tributary::control

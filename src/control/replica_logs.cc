@@ -1,6 +1,6 @@
 #include "replica_logs.h"
 
-#include "tributary/control/controller.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::control {
 

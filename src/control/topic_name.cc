@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "tributary/control/controller.h"
+#include "tributary/control/image.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::control {
 namespace {

@@ -8,7 +8,7 @@
 #include "kept_records.h"
 #include "record_versions.h"
 #include "replica_logs.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/supported_features.h"
 #include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {

@@ -1,6 +1,6 @@
 #include "tributary/link/catalog.h"
 
-#include "tributary/control/controller.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::link {
 

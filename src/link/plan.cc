@@ -11,7 +11,8 @@
 #include "tributary/base/crc32c.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/config/validate.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/supported_features.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/link/start_points.h"
 
 namespace tributary::link {

@@ -51,7 +51,7 @@ void PeerChannel::begin() {
   });
   if (connected_to_ == call.to) return send();
   disconnect();
-  connect();
+  is_local() ? greet(wire::ApiVersionsRequest::kMaxVersion) : connect();
 }
 
 void PeerChannel::connect() {
@@ -116,9 +116,27 @@ std::vector<uint8_t> PeerChannel::frame_of(wire::ApiKey key, int16_t version,
 }
 
 void PeerChannel::exchange(std::vector<uint8_t> frame, Next then) {
+  if (is_local()) return exchange_locally(std::move(frame), std::move(then));
   outgoing_ = std::move(frame);
   asio::async_write(socket_, asio::buffer(outgoing_),
                     guarded("send", [this, then = std::move(then)] { read_answer(then); }));
+}
+
+// Posts the request and the response, so that neither side is called from within the other.
+void PeerChannel::exchange_locally(std::vector<uint8_t> frame, Next then) {
+  const auto request = std::make_shared<const std::vector<uint8_t>>(std::move(frame));
+  const auto respond = [self = shared_from_this(), generation = generation_, request,
+                        then = std::move(then)](ByteView answer) {
+    asio::post(self->socket_.get_executor(),
+               [self, generation, then, bytes = std::vector(answer.begin(), answer.end())]() mutable {
+                 if (generation != self->generation_) return;
+                 self->incoming_ = std::move(bytes);
+                 then();
+               });
+  };
+  asio::post(socket_.get_executor(), [this, generation = generation_, request, respond] {
+    if (generation == generation_) local_->serve(ByteView(*request).subspan(kFrameLengthSize), respond);
+  });
 }
 
 void PeerChannel::read_answer(Next then) {

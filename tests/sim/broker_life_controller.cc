@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tributary/control/controller.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::sim {
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "controller_run.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::sim {
 

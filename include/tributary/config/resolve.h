@@ -51,6 +51,8 @@ bool has_role(const Values& values, std::string_view role);  // of process.roles
 // Returns true if this node is a controller of other nodes: there are several controllers, or it is no broker
 // itself.
 bool is_cluster_controller(const Values& values);
+// Returns true if this node is a cluster of its own: its only broker and its only controller.
+bool is_single_node(const Values& values);
 int32_t node_id(const Values& values);  // node.id, or else broker.id; -1 if neither is set
 
 // Returns the default of a topic setting on this broker: the value of the first broker setting that is set

@@ -5,7 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "tributary/control/controller.h"
+#include "tributary/config/values.h"
+#include "tributary/control/image.h"
+#include "tributary/quorum/raft_node.h"
 
 namespace tributary::control {
 
@@ -14,11 +16,11 @@ struct FoundMetadata {
   int16_t kraft_version = 0;
 };
 
-// Replays the snapshot and the log in `options.directory` without starting a new epoch, and accepts ACLs.
-// Writes to the file system only to truncate a torn end of the log. A directory that was formatted but never
-// started has the feature levels it was formatted with. Fails with kUnsupported and kCorruption, as
-// Controller::open does.
-Result<FoundMetadata> read_metadata(const ControllerOptions& options);
+// Replays the snapshot and the log of the voter with these options without starting a new epoch, and accepts
+// ACLs. Writes to the file system only to truncate a torn end of the log. A directory that was formatted but
+// never started has the feature levels it was formatted with. Fails with kUnsupported and kCorruption, as a
+// start does.
+Result<FoundMetadata> read_metadata(quorum::RaftOptions options, quorum::Moment now);
 
 // Returns the records that kafka-storage.sh has formatted a directory with, for a new cluster to begin with:
 // SCRAM users, and feature levels as far as this version supports them. Empty if there are none.
@@ -30,6 +32,11 @@ Result<std::vector<std::string>> read_formatted_records(storage::FileSystem& fs,
 std::vector<std::string> reasons_against(const Image& image, NodeId self,
                                          std::span<const Uuid> log_directories,
                                          bool all_directories_readable);
+
+// Fails with kUnsupported and these reasons if there are any. `image` has the metadata log of `voter`. To be
+// called before the first write, so that a directory that this node cannot serve stays unchanged.
+Status check_serving_alone(ImagePtr image, const quorum::RaftOptions& voter,
+                           std::span<const Uuid> log_directories, bool all_directories_readable);
 
 // Returns the reasons against joining a cluster that other nodes control: its feature levels, and
 // transactional ids, since this node could become their coordinator.

@@ -1,21 +1,18 @@
 // Replays the committed records of a quorum into images, and takes snapshots of them as Kafka's settings say.
-// Both the node that writes the metadata log and the nodes that follow it use this. One thread (control).
+// Voters and observers use this. One thread (control).
 #pragma once
-#include <functional>
-
 #include "tributary/config/values.h"
 #include "tributary/control/image_builder.h"
 #include "tributary/quorum/quorum.h"
 
 namespace tributary::control {
 
-class MetadataFollower : public quorum::Listener {
+class MetadataFollower final : public quorum::Listener {
  public:
   MetadataFollower(ReplayOptions options, TimestampMs now) : builder_(options), last_snapshot_(now) {}
 
   // The last published revision; null before the first.
   const ImagePtr& image() const { return image_; }
-  void on_image(std::function<void(ImagePtr)> listener) { listener_ = std::move(listener); }
   Offset last_offset() const { return last_offset_; }  // replayed, also within a metadata transaction
   bool failed() const { return failed_; }              // a committed record could not be replayed
 
@@ -23,7 +20,7 @@ class MetadataFollower : public quorum::Listener {
   // A metadata transaction has begun. The image is the one before it.
   bool in_transaction() const { return builder_.in_transaction(); }
 
-  // Publishes an image of all records replayed so far, and passes it to the listener.
+  // Publishes an image of all records replayed so far.
   Status publish();
   // Takes a snapshot if one is due, and deletes old snapshots and old segments. If this fails, for example
   // because the disk is full, the log stays as it is, and a later call tries again.
@@ -33,17 +30,12 @@ class MetadataFollower : public quorum::Listener {
   Status on_commit(const quorum::CommittedBatch& batch) override;
   Status on_leader(quorum::LeaderAndEpoch) override { return {}; }
 
- protected:
-  ImageBuilder& builder() { return builder_; }
-  Result<ImagePtr> draft() { return builder_.publish(last_offset_, last_epoch_); }
-
  private:
   bool snapshot_due(const config::Values& values, TimestampMs now) const;
   Status take_snapshot(quorum::Quorum& quorum, TimestampMs now);
 
   ImageBuilder builder_;
   ImagePtr image_;
-  std::function<void(ImagePtr)> listener_;
   bool failed_ = false;
   Offset last_offset_ = -1;
   LeaderEpoch last_epoch_ = kNoLeaderEpoch;

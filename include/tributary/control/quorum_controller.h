@@ -1,33 +1,54 @@
-// The controller of a cluster with several nodes. Each voter of the metadata quorum has one, and the one on
+// The controller of a cluster of any size. Each voter of the metadata quorum has one, and the one on
 // the quorum's leader is active. It works on an image of all records that it has written, and answers once
 // they are committed. Records, their order and the errors are Kafka's, because Kafka's brokers replay them
 // and act on them (KIP-500, KIP-631). It reads no clock and does no IO of its own. Control thread.
 #pragma once
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "tributary/control/controller.h"
+#include "tributary/config/values.h"
 #include "tributary/control/image_builder.h"
 #include "tributary/quorum/raft_node.h"
+#include "tributary/wire/arena.h"
 #include "tributary/wire/messages/allocate_producer_ids.h"
 #include "tributary/wire/messages/alter_client_quotas.h"
+#include "tributary/wire/messages/alter_configs.h"
 #include "tributary/wire/messages/alter_partition.h"
+#include "tributary/wire/messages/alter_partition_reassignments.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/assign_replicas_to_dirs.h"
 #include "tributary/wire/messages/broker_heartbeat.h"
 #include "tributary/wire/messages/broker_registration.h"
 #include "tributary/wire/messages/controller_registration.h"
+#include "tributary/wire/messages/create_partitions.h"
+#include "tributary/wire/messages/create_topics.h"
+#include "tributary/wire/messages/delete_topics.h"
+#include "tributary/wire/messages/describe_quorum.h"
+#include "tributary/wire/messages/elect_leaders.h"
 #include "tributary/wire/messages/find_founders.h"
+#include "tributary/wire/messages/incremental_alter_configs.h"
+#include "tributary/wire/messages/list_partition_reassignments.h"
+#include "tributary/wire/messages/unregister_broker.h"
+#include "tributary/wire/messages/update_features.h"
 
 namespace tributary::control {
+
+// The disks of a node that is the only one of its cluster.
+struct SingleNode {
+  std::vector<Uuid> log_directories;                          // new partitions are recorded in the first
+  std::function<uint64_t(uint64_t partitions)> count_inodes;  // see inodes.h
+};
 
 struct QuorumControllerOptions {
   NodeId node_id = kNoNode;
   std::string cluster_id;
   std::shared_ptr<const config::Values> values;
   ReplayOptions replay;
+  // If this is set, the controller has only the broker of its own process, and does nothing on its own.
+  std::optional<SingleNode> single_node;
   // Returns the records that the directory was formatted with, if any. Called while the log has none.
   std::function<Result<std::vector<std::string>>()> read_bootstrap = [] {
     return std::vector<std::string>();

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "tributary/base/endpoint.h"
 #include "tributary/wire/api_key.h"
@@ -24,8 +25,20 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   };
   using Served = std::map<int16_t, Range>;
 
-  PeerChannel(boost::asio::io_context& context, std::string client_id)
-      : resolver_(context), socket_(context), deadline_(context), client_id_(std::move(client_id)) {}
+  // A peer on this thread. Calls to its address need no socket, and no listener there.
+  struct LocalPeer {
+    using Respond = std::function<void(ByteView frame)>;
+    Endpoint address;
+    // Both frames lack their length. The request is valid as long as `respond` exists.
+    std::function<void(ByteView frame, Respond respond)> serve;
+  };
+
+  PeerChannel(boost::asio::io_context& context, std::string client_id, std::optional<LocalPeer> local = {})
+      : resolver_(context),
+        socket_(context),
+        deadline_(context),
+        client_id_(std::move(client_id)),
+        local_(std::move(local)) {}
 
   // The listener is called for each new connection, with the APIs that the peer supports.
   void on_greeting(std::function<void(const Served&)> listener) { on_greeting_ = std::move(listener); }
@@ -78,6 +91,8 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   void take_greeting(int16_t version);
   void send();
   void exchange(std::vector<uint8_t> frame, Next then);
+  bool is_local() const { return local_ && local_->address == calls_.front().to; }
+  void exchange_locally(std::vector<uint8_t> frame, Next then);
   void read_answer(Next then);
   // Returns null if the header does not belong to the expected response.
   std::optional<wire::Reader> open_answer(wire::ApiKey key, int16_t version);
@@ -94,6 +109,7 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   boost::asio::ip::tcp::socket socket_;
   boost::asio::steady_timer deadline_;
   const std::string client_id_;
+  const std::optional<LocalPeer> local_;
   std::deque<Call> calls_;  // the first one is in progress
   bool busy_ = false;
   bool closed_ = false;

@@ -1,12 +1,11 @@
 // AlterConfigs and IncrementalAlterConfigs. This broker always checks the definitions of links, because
-// Apache Kafka's controllers store them unread. On a node that is its own controller, that controller does
-// the rest. A member of a cluster also checks changes of its own configuration, which only it knows in full,
-// and changes its log level. It forwards the other changes to the active controller.
+// Apache Kafka's controllers store them unread. It also checks changes of its own configuration, which
+// only it knows in full, and changes its log level. It forwards the other changes to the active controller.
 #include "api/broker_logger.h"
-#include "api/change_then_answer.h"
 #include "api/forwarding.h"
 #include "api/handlers.h"
 #include "tributary/config/validate.h"
+#include "tributary/control/config_requests.h"
 #include "tributary/link/definition.h"
 
 namespace tributary::broker {
@@ -67,7 +66,9 @@ void log_ignored(const Message& message) {
 }
 
 template <typename Response, typename Message>
-void forward(const RequestPtr& request, const Message& message, Response refused) {
+void alter_or_forward(RequestPtr request, Message message) {
+  log_ignored(message);
+  Response refused = refuse_links<Response>(message, request->arena());
   Shard& shard = request->shard();
   const auto answers = control::check_own_configs(*shard.image(), shard.values(), shard.context().node_id,
                                                   message, request->arena());
@@ -82,35 +83,17 @@ void forward(const RequestPtr& request, const Message& message, Response refused
   change_own(own, *request, response);
   response = joined(std::move(response), std::move(refused));
   response = joined(std::move(response), refuse_tiered(*request, rest));
-  forward_rest(request, rest, std::move(response));
+  forward_rest(std::move(request), rest, std::move(response));
 }
 
 }  // namespace
 
 void alter_configs(RequestPtr request, const wire::AlterConfigsRequest& message) {
-  using Response = wire::AlterConfigsResponse;
-  log_ignored(message);
-  wire::AlterConfigsRequest rest = message;
-  const auto refused = refuse_links<Response>(rest, request->arena());
-  if (request->context<ClusterContext>().member) return forward(request, rest, refused);
-  change_then_answer(std::move(request), rest,
-                     [refused](control::Controller& controller, Request& asked, const auto& what) {
-                       return joined(controller.alter_configs(what, asked.arena()), refused);
-                     });
+  alter_or_forward<wire::AlterConfigsResponse>(std::move(request), message);
 }
 
 void incremental_alter_configs(RequestPtr request, const wire::IncrementalAlterConfigsRequest& message) {
-  using Response = wire::IncrementalAlterConfigsResponse;
-  log_ignored(message);
-  wire::IncrementalAlterConfigsRequest rest = message;
-  const auto refused = refuse_links<Response>(rest, request->arena());
-  if (request->context<ClusterContext>().member) return forward(request, rest, refused);
-  change_then_answer(std::move(request), rest,
-                     [refused](control::Controller& controller, Request& asked, const auto& what) {
-                       auto response = controller.incremental_alter_configs(what, asked.arena());
-                       change_log_levels(what, asked.context().node_id, asked.arena(), response);
-                       return joined(std::move(response), refused);
-                     });
+  alter_or_forward<wire::IncrementalAlterConfigsResponse>(std::move(request), message);
 }
 
 }  // namespace tributary::broker

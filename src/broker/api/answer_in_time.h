@@ -6,7 +6,6 @@
 #include <memory>
 #include <utility>
 
-#include "cluster/cluster_context.h"
 #include "shard/request.h"
 #include "shard/shard.h"
 
@@ -28,8 +27,8 @@ inline std::function<void(Answer)> answer_in_time(RequestPtr request, Answer lat
   };
   Shard& home = request->shard();
   const auto waiting = std::make_shared<Waiting>(std::move(request));
-  // A node that is its own controller never waits for one.
-  if (home.context<ClusterContext>().member)
+  // The controller of a single node always answers.
+  if (!home.context().is_single_node)
     waiting->timer = home.timers().after(kLongest, [waiting, late = std::move(late)] { waiting->end(late); });
   return [&home, waiting](Answer answer) {
     home.post([waiting, answer = std::move(answer)] { waiting->end(answer); });

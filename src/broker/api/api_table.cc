@@ -5,7 +5,14 @@
 #include "api/handler.h"
 #include "api/handlers.h"
 #include "tributary/wire/messages/add_raft_voter.h"
+#include "tributary/wire/messages/alter_client_quotas.h"
+#include "tributary/wire/messages/delete_topics.h"
+#include "tributary/wire/messages/describe_quorum.h"
+#include "tributary/wire/messages/elect_leaders.h"
+#include "tributary/wire/messages/list_partition_reassignments.h"
 #include "tributary/wire/messages/remove_raft_voter.h"
+#include "tributary/wire/messages/unregister_broker.h"
+#include "tributary/wire/messages/update_features.h"
 
 namespace tributary::broker {
 namespace {
@@ -35,19 +42,14 @@ constexpr Api pipelined(Api api) {
   api.pipelined = true;
   return api;
 }
-// In a cluster, the active controller answers. The handler is only for a node that is its own controller.
+// The active controller answers. A handler looks into the request before it forwards it.
 constexpr Api forwarded(Api api) {
   api.forwarded = true;
   return api;
 }
-template <typename Message, auto kFunction>
-constexpr Api forwarded_by(Api api) {
-  api.forward = &handle<Message, kFunction>;
-  return forwarded(api);
-}
 template <typename Message>
-constexpr Api only_forwarded() {
-  return in_clusters(forwarded(row<Message>(nullptr)));
+constexpr Api forwarded() {
+  return forwarded(row<Message>(nullptr));
 }
 
 template <typename Message, auto kFunction>
@@ -84,9 +86,8 @@ constexpr auto make_table() {
       handled<DescribeGroupsRequest, &describe_groups>(),
       handled<ListGroupsRequest, &list_groups>(),
       row<ApiVersionsRequest>(&api_versions),
-      forwarded_by<CreateTopicsRequest, &forward_create_topics>(
-          handled<CreateTopicsRequest, &create_topics>()),
-      forwarded(handled<DeleteTopicsRequest, &delete_topics>()),
+      forwarded(handled<CreateTopicsRequest, &forward_create_topics>()),
+      forwarded<DeleteTopicsRequest>(),
       handled<DeleteRecordsRequest, &delete_records>(),
       up_to(5, handled<InitProducerIdRequest, &init_producer_id>()),
       handled<OffsetForLeaderEpochRequest, &offset_for_leader_epoch>(),
@@ -101,30 +102,27 @@ constexpr auto make_table() {
       handled<AlterConfigsRequest, &alter_configs>(),
       controlled<AlterReplicaLogDirsRequest, &alter_replica_log_dirs>(),
       handled<DescribeLogDirsRequest, &describe_log_dirs>(),
-      forwarded_by<CreatePartitionsRequest, &forward_create_partitions>(
-          handled<CreatePartitionsRequest, &create_partitions>()),
+      forwarded(handled<CreatePartitionsRequest, &forward_create_partitions>()),
       handled<DeleteGroupsRequest, &delete_groups>(),
-      forwarded(controlled<ElectLeadersRequest, &elect_leaders>()),
+      forwarded<ElectLeadersRequest>(),
       handled<IncrementalAlterConfigsRequest, &incremental_alter_configs>(),
-      forwarded_by<AlterPartitionReassignmentsRequest, &forward_reassignments>(
-          controlled<AlterPartitionReassignmentsRequest, &alter_partition_reassignments>()),
-      forwarded(answered<ListPartitionReassignmentsRequest, &list_partition_reassignments>()),
+      forwarded(handled<AlterPartitionReassignmentsRequest, &forward_reassignments>()),
+      forwarded<ListPartitionReassignmentsRequest>(),
       handled<OffsetDeleteRequest, &offset_delete>(),
-      in_clusters(answered<DescribeClientQuotasRequest, &describe_client_quotas>()),
-      only_forwarded<AlterClientQuotasRequest>(),
-      in_clusters(answered<DescribeUserScramCredentialsRequest, &describe_user_scram_credentials>()),
-      forwarded_by<AlterUserScramCredentialsRequest, &forward_users>(
-          only_forwarded<AlterUserScramCredentialsRequest>()),
-      forwarded(controlled<DescribeQuorumRequest, &describe_quorum>()),
-      forwarded(controlled<UpdateFeaturesRequest, &update_features>()),
+      answered<DescribeClientQuotasRequest, &describe_client_quotas>(),
+      forwarded<AlterClientQuotasRequest>(),
+      answered<DescribeUserScramCredentialsRequest, &describe_user_scram_credentials>(),
+      forwarded(handled<AlterUserScramCredentialsRequest, &forward_users>()),
+      forwarded<DescribeQuorumRequest>(),
+      forwarded<UpdateFeaturesRequest>(),
       answered<DescribeClusterRequest, &describe_cluster>(),
       handled<DescribeProducersRequest, &describe_producers>(),
-      forwarded(controlled<UnregisterBrokerRequest, &unregister_broker>()),
+      forwarded<UnregisterBrokerRequest>(),
       answered<ListConfigResourcesRequest, &list_config_resources>(),
       answered<ConsumerGroupHeartbeatRequest, &consumer_group_heartbeat>(),
       answered<DescribeTopicPartitionsRequest, &describe_topic_partitions>(),
-      only_forwarded<AddRaftVoterRequest>(),
-      only_forwarded<RemoveRaftVoterRequest>(),
+      in_clusters(forwarded<AddRaftVoterRequest>()),
+      in_clusters(forwarded<RemoveRaftVoterRequest>()),
   });
   for (size_t i = 0; i < table.size(); ++i) table[i].index = i;
   return table;

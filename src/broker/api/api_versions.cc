@@ -4,8 +4,6 @@
 
 #include "api/api_table.h"
 #include "api/handlers.h"
-#include "cluster/cluster_context.h"
-#include "cluster/remote_controller.h"
 #include "cluster/supported_features.h"
 #include "shard/shard.h"
 
@@ -72,8 +70,7 @@ void api_versions(RequestPtr taken) {
     request->count_error();
     return request->respond(response);
   }
-  add_apis(response, request->context<ClusterContext>().remote_controller != nullptr,
-           request->shard().controller_apis().get());
+  add_apis(response, !request->context().is_single_node, request->shard().controller_apis().get());
   add_features(response, *request->shard().image(), version);
   request->respond(response);
 }

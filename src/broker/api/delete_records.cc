@@ -4,7 +4,7 @@
 #include "archive/archive_context.h"
 #include "archive/shard_archive.h"
 #include "shard/within.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::broker {
 namespace {

@@ -6,7 +6,7 @@
 #include "links/link_report.h"
 #include "shard/health_report.h"
 #include "shard/shard.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/config_requests.h"
 
 namespace tributary::broker {
 namespace {

@@ -6,7 +6,7 @@
 #include "cluster/node_numbers.h"
 #include "shard/authorized_operations.h"
 #include "shard/shard.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::broker {
 namespace {

@@ -64,7 +64,7 @@ void answer(Request& request, const wire::FindCoordinatorRequest& message) {
   const auto transactions = image->find_topic(control::kTransactionStateTopic);
   const auto find = [&](std::string_view key) {
     if (message.key_type == kGroup) return leader_of(request, *image, image->find_topic(kOffsetsTopic), key);
-    if (message.key_type == kTransaction && transactions && request.context<ClusterContext>().member)
+    if (message.key_type == kTransaction && transactions && !request.context().is_single_node)
       return leader_of(request, *image, transactions, key);
     return not_built(key, message.key_type);
   };

@@ -3,7 +3,6 @@
 #include "shard/request.h"
 #include "tributary/wire/messages/add_offsets_to_txn.h"
 #include "tributary/wire/messages/add_partitions_to_txn.h"
-#include "tributary/wire/messages/alter_client_quotas.h"
 #include "tributary/wire/messages/alter_configs.h"
 #include "tributary/wire/messages/alter_partition_reassignments.h"
 #include "tributary/wire/messages/alter_replica_log_dirs.h"
@@ -16,7 +15,6 @@
 #include "tributary/wire/messages/delete_acls.h"
 #include "tributary/wire/messages/delete_groups.h"
 #include "tributary/wire/messages/delete_records.h"
-#include "tributary/wire/messages/delete_topics.h"
 #include "tributary/wire/messages/describe_acls.h"
 #include "tributary/wire/messages/describe_client_quotas.h"
 #include "tributary/wire/messages/describe_cluster.h"
@@ -24,10 +22,8 @@
 #include "tributary/wire/messages/describe_groups.h"
 #include "tributary/wire/messages/describe_log_dirs.h"
 #include "tributary/wire/messages/describe_producers.h"
-#include "tributary/wire/messages/describe_quorum.h"
 #include "tributary/wire/messages/describe_topic_partitions.h"
 #include "tributary/wire/messages/describe_user_scram_credentials.h"
-#include "tributary/wire/messages/elect_leaders.h"
 #include "tributary/wire/messages/end_txn.h"
 #include "tributary/wire/messages/fetch.h"
 #include "tributary/wire/messages/find_coordinator.h"
@@ -39,7 +35,6 @@
 #include "tributary/wire/messages/list_config_resources.h"
 #include "tributary/wire/messages/list_groups.h"
 #include "tributary/wire/messages/list_offsets.h"
-#include "tributary/wire/messages/list_partition_reassignments.h"
 #include "tributary/wire/messages/metadata.h"
 #include "tributary/wire/messages/offset_commit.h"
 #include "tributary/wire/messages/offset_delete.h"
@@ -47,8 +42,6 @@
 #include "tributary/wire/messages/offset_for_leader_epoch.h"
 #include "tributary/wire/messages/produce.h"
 #include "tributary/wire/messages/sync_group.h"
-#include "tributary/wire/messages/unregister_broker.h"
-#include "tributary/wire/messages/update_features.h"
 #include "tributary/wire/messages/write_txn_markers.h"
 
 namespace tributary::broker {
@@ -95,9 +88,9 @@ void list_groups(RequestPtr request, const wire::ListGroupsRequest& message);
 void delete_groups(RequestPtr request, const wire::DeleteGroupsRequest& message);
 wire::ListConfigResourcesResponse list_config_resources(Request& request,
                                                         const wire::ListConfigResourcesRequest& message);
-wire::ListPartitionReassignmentsResponse list_partition_reassignments(
-    Request& request, const wire::ListPartitionReassignmentsRequest& message);
-// In a cluster, these run in place of the handlers below.
+// These forward the request, or a part of it, to the active controller.
+void alter_configs(RequestPtr request, const wire::AlterConfigsRequest& message);
+void incremental_alter_configs(RequestPtr request, const wire::IncrementalAlterConfigsRequest& message);
 void forward_create_topics(RequestPtr request, wire::CreateTopicsRequest& message);
 void forward_create_partitions(RequestPtr request, wire::CreatePartitionsRequest& message);
 void forward_reassignments(RequestPtr request, wire::AlterPartitionReassignmentsRequest& message);
@@ -106,17 +99,5 @@ void forward_users(RequestPtr request, wire::AlterUserScramCredentialsRequest& m
 wire::AlterReplicaLogDirsResponse alter_replica_log_dirs(Request& request,
                                                          const wire::AlterReplicaLogDirsRequest& message);
 void init_producer_id(RequestPtr request, const wire::InitProducerIdRequest& message);
-void create_topics(RequestPtr request, const wire::CreateTopicsRequest& message);
-void delete_topics(RequestPtr request, const wire::DeleteTopicsRequest& message);
-void create_partitions(RequestPtr request, const wire::CreatePartitionsRequest& message);
-void alter_configs(RequestPtr request, const wire::AlterConfigsRequest& message);
-void incremental_alter_configs(RequestPtr request, const wire::IncrementalAlterConfigsRequest& message);
-wire::ElectLeadersResponse elect_leaders(Request& request, const wire::ElectLeadersRequest& message);
-wire::AlterPartitionReassignmentsResponse alter_partition_reassignments(
-    Request& request, const wire::AlterPartitionReassignmentsRequest& message);
-wire::UnregisterBrokerResponse unregister_broker(Request& request,
-                                                 const wire::UnregisterBrokerRequest& message);
-wire::DescribeQuorumResponse describe_quorum(Request& request, const wire::DescribeQuorumRequest& message);
-wire::UpdateFeaturesResponse update_features(Request& request, const wire::UpdateFeaturesRequest& message);
 
 }  // namespace tributary::broker

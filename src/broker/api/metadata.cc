@@ -15,6 +15,7 @@
 #include "shard/authorized_operations.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::broker {
 namespace {

@@ -9,7 +9,7 @@
 #include "replication/filter_tag.h"
 #include "replication/shard_replicas.h"
 #include "shard/within.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/storage/log.h"
 
 namespace tributary::broker {

@@ -9,7 +9,7 @@
 #include "partitions/partitions_context.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/net/connection.h"
 
 namespace tributary::broker {

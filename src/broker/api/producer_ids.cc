@@ -22,11 +22,10 @@ void ProducerIds::next(Done done) {
   }
   waiting_.push_back(std::move(done));
   if (waiting_.size() > 1) return;
-  controller_.allocate_producer_ids(
-      [this](Result<control::ProducerIdBlock> block) { take(std::move(block)); });
+  controller_.allocate_producer_ids([this](Result<ProducerIdBlock> block) { take(std::move(block)); });
 }
 
-void ProducerIds::take(Result<control::ProducerIdBlock> block) {
+void ProducerIds::take(Result<ProducerIdBlock> block) {
   if (block) block_ = *block;
   for (auto waiting = std::exchange(waiting_, {}); Done & one : waiting) {
     if (block) {

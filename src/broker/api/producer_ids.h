@@ -29,11 +29,11 @@ class ProducerIds {
 
  private:
   int64_t id_of(int64_t number) const;
-  void take(Result<control::ProducerIdBlock> block);
+  void take(Result<ProducerIdBlock> block);
 
   ControllerAccess& controller_;
   const int64_t base_;
-  control::ProducerIdBlock block_;
+  ProducerIdBlock block_;
   std::deque<Done> waiting_;  // for the block that was requested
 };
 

@@ -19,9 +19,8 @@ std::string protocol_docs_markdown() {
                         api.in_clusters ? " *" : "", api.min_version, api.max_version);
   }
   text +=
-      "\n\\* Only in a [cluster](clusters.md), whether its controllers are Tributary's or Apache Kafka's. "
-      "The controllers store "
-      "quotas and SCRAM users,\nbut [only brokers of Apache Kafka enforce "
+      "\n\\* Only in a [cluster](clusters.md), whether its controllers are Tributary's or Apache Kafka's."
+      "\n\nThe controllers store quotas and SCRAM users, but [only brokers of Apache Kafka enforce "
       "them](clusters.md#quotas-users-and-access-control).\n"
       "\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED: the broker does not enforce ACLs "
       "(see "

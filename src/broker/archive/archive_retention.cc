@@ -5,7 +5,7 @@
 #include "archive/shard_archive.h"
 #include "shard/ask_shard.h"
 #include "tributary/archive/topic_manifest.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/current_settings.h"
 #include "tributary/link/plan.h"
 
 namespace tributary::broker {

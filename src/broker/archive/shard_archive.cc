@@ -8,7 +8,8 @@
 #include "groups/offsets_topic.h"
 #include "links/shard_links.h"
 #include "tributary/archive/succession.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/current_settings.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::broker {
 

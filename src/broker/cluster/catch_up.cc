@@ -85,9 +85,7 @@ control::ImagePtr CatchUp::current_image() const {
 
 std::string CatchUp::missing() {
   if (done_) return "";
-  if (context_.metadata_source) {
-    if (std::string text = context_.metadata_source->health().hindrance(); !text.empty()) return text;
-  }
+  if (std::string text = context_.metadata_source->health().hindrance(); !text.empty()) return text;
   const control::ImagePtr image = current_image();
   if (!image) return "a thread does not answer";
   if (std::string text = missing_member(*image); !text.empty()) return text;
@@ -99,7 +97,7 @@ std::string CatchUp::missing() {
 
 // A wiped node without node.id looks like an additional one, but the cluster is not whole again with it.
 std::string CatchUp::missing_member(const control::Image& image) const {
-  if (!is_new_ || !context_.metadata_source) return "";
+  if (!is_new_) return "";
   if (const NodeId lost = broker_to_replace(image, context_.node_id); lost != kNoNode) {
     return fmt::format(
         "broker {0} is offline, and this new broker does not have its replicas. Start broker {0}, or wait "
@@ -112,7 +110,7 @@ std::string CatchUp::missing_member(const control::Image& image) const {
 }
 
 std::string CatchUp::describe_start(const std::string& step) const {
-  const std::string text = context_.metadata_source ? context_.metadata_source->health().hindrance() : "";
+  const std::string text = context_.metadata_source->health().hindrance();
   return text.empty() ? step : step + ", but " + text;
 }
 

@@ -28,12 +28,13 @@ bool somebody_leaves(const control::Image& image) {
 
 ClusterMember::ClusterMember(boost::asio::io_context& context, ClusterMemberOptions options,
                              MetadataSource& source, Events events)
-    : options_(std::move(options)),
+    : context_(context),
+      options_(std::move(options)),
       events_(std::move(events)),
       source_(source),
       follower_(source.follower()),
       life_(options_.life),
-      controller_channel_(std::make_shared<net::PeerChannel>(context, "broker")),
+      controller_channel_(make_channel("broker")),
       life_timer_(context) {
   controller_channel_->on_greeting([this](const net::PeerChannel::Served& apis) { greet(apis); });
   source_.set_events({[this] { take_progress(); },
@@ -43,6 +44,10 @@ ClusterMember::ClusterMember(boost::asio::io_context& context, ClusterMemberOpti
                       },
                       [this](const std::string& fault) { say(metadata_faults_, fault); },
                       [this](Status why) { end(std::move(why)); }});
+}
+
+std::shared_ptr<net::PeerChannel> ClusterMember::make_channel(std::string client_id) const {
+  return std::make_shared<net::PeerChannel>(context_, std::move(client_id), source_.local_controller());
 }
 
 Status ClusterMember::open() {
@@ -167,7 +172,8 @@ bool ClusterMember::is_registered_in(const control::Image& image) const {
 void ClusterMember::greet(const net::PeerChannel::Served& apis) {
   const int64_t usual = options_.life.heartbeat_interval_ms;
   const bool is_ours = apis.contains(static_cast<int16_t>(wire::ApiKey::kFindFounders));
-  life_.set_heartbeat_interval(is_ours ? std::min(usual, kFrequentBeatMs) : usual);
+  life_.set_heartbeat_interval(is_ours && !options_.is_single_node ? std::min(usual, kFrequentBeatMs)
+                                                                   : usual);
   life_.set_shutdown_patience(is_ours ? kQuorumPatienceMs : INT64_MAX);
   grants_leases_ = is_ours;
   greeted_by_ = source_.controller();
@@ -188,7 +194,6 @@ void ClusterMember::live() {
   if (!controller) return take_life<wire::BrokerHeartbeatResponse>(nullptr);
   if (const auto* beat = std::get_if<wire::BrokerHeartbeatRequest>(&*life_question_)) {
     const auto take = [this](const wire::BrokerHeartbeatResponse* answer) { take_life(answer); };
-    if (greeted_by_ == controller && source_.beat_here(*beat, take)) return;
     controller_channel_->call<wire::BrokerHeartbeatResponse>(*controller, *beat, kHeartbeatTimeoutMs, take);
   } else {
     controller_channel_->call<wire::BrokerRegistrationResponse>(
@@ -202,7 +207,7 @@ void ClusterMember::take_life(const Response* answer) {
   if (ended_) return;
   life_asked_ = false;
   if constexpr (std::is_same_v<Response, wire::BrokerHeartbeatResponse>) {
-    if (answer != nullptr && answer->error_code == wire::ErrorCode::kNone) {
+    if (answer != nullptr && answer->error_code == wire::ErrorCode::kNone && !options_.is_single_node) {
       const int64_t until_ms = answer->is_fenced ? 0 : asked_ms_ + kLeaseMs;
       events_.on_lease(grants_leases_ ? until_ms : INT64_MAX);
     }

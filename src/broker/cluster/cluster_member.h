@@ -18,7 +18,8 @@ namespace tributary::broker {
 
 struct ClusterMemberOptions {
   control::BrokerLifecycleOptions life;
-  bool is_broker = true;  // else this node is only a controller, and does not register
+  bool is_broker = true;        // else this node is only a controller, and does not register
+  bool is_single_node = false;  // its controller needs no heartbeats to know that it lives
   bool allow_unserved_transactions = false;
   std::shared_ptr<const config::Values> values;
   const Clock* clock = nullptr;  // outlives the member
@@ -77,6 +78,8 @@ class ClusterMember {
   };
   const Probe& probe() const { return probe_; }
   std::optional<Endpoint> controller() const { return source_.controller(); }
+  // Returns a new channel for calls to controller(), which may be in this process.
+  std::shared_ptr<net::PeerChannel> make_channel(std::string client_id) const;
   int64_t now_ms() const { return options_.clock->monotonic_ns() / 1'000'000; }
 
  private:
@@ -100,6 +103,7 @@ class ClusterMember {
   void say(Faults& faults, const std::string& fault);
   void end(Status why);
 
+  boost::asio::io_context& context_;
   ClusterMemberOptions options_;
   Events events_;
   MetadataSource& source_;

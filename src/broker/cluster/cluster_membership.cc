@@ -11,6 +11,11 @@ namespace tributary::broker {
 
 using control::BrokerLife;
 
+namespace {
+// On a single node, heartbeats only carry changes, and those are sent at once.
+constexpr int64_t kSingleNodeBeatMs = 60'000;
+}  // namespace
+
 Result<quorum::ObserverOptions> observer_options(const config::Values& values) {
   quorum::ObserverOptions options;
   TRIBUTARY_ASSIGN(const Seeds seeds, Seeds::from(values));
@@ -28,6 +33,11 @@ Result<quorum::ObserverOptions> observer_options(const config::Values& values) {
 
 ClusterMemberOptions cluster_member_options(const config::Values& values) {
   ClusterMemberOptions options;
+  if (config::is_single_node(values)) {
+    options.is_single_node = options.allow_unserved_transactions = true;
+    options.life.heartbeat_interval_ms = kSingleNodeBeatMs;
+    return options;
+  }
   options.life.heartbeat_interval_ms = values.get_long("broker.heartbeat.interval.ms");
   options.life.registration_timeout_ms = values.get_long("initial.broker.registration.timeout.ms");
   if (!values.get_bool("controlled.shutdown.enable")) options.life.shutdown_timeout_ms = 0;
@@ -38,7 +48,10 @@ ClusterMemberOptions cluster_member_options(const config::Values& values) {
 Status ClusterMembership::open(ClusterMemberOptions options, std::unique_ptr<MetadataSource> source) {
   context_.metadata_source = std::move(source);
   context_.metadata_source->health().report_to(context_.problems);
-  TRIBUTARY_ASSIGN(Seeds seeds, Seeds::from(*options.values));
+  Seeds seeds;
+  if (!options.is_single_node) {
+    TRIBUTARY_ASSIGN(seeds, Seeds::from(*options.values));
+  }
   seed_search_.emplace(context_.control, std::move(seeds), [this](std::vector<Endpoint> found) {
     context_.metadata_source->quorum().set_bootstrap(std::move(found));
   });
@@ -83,7 +96,8 @@ void ClusterMembership::follow(std::function<void(const control::ImagePtr&)> act
     act_ = std::move(act);
     if (newest_ != first_) act_(newest_);
     context_.member->set_ready();
-    if (config::has_role(*context_.values, "broker")) context_.peer_survey->start();
+    if (config::has_role(*context_.values, "broker") && !context_.is_single_node)
+      context_.peer_survey->start();
   });
 }
 
@@ -107,7 +121,11 @@ void ClusterMembership::leave() {
     if (ended_) return;
     leaving_ = true;
   }
-  net::post(context_.control, [this] { context_.member->begin_shutdown(); });
+  net::post(context_.control, [this] {
+    // Clients have no other broker to go to, so a single node does not tell them that it is fenced.
+    if (context_.is_single_node) act_ = [](const control::ImagePtr&) {};
+    context_.member->begin_shutdown();
+  });
   std::unique_lock lock(mutex_);
   changed_.wait(lock, [this] { return ended_.has_value(); });
 }

@@ -1,11 +1,19 @@
-// This node's own requests to the controller: the one in this process, or the active one of its cluster.
+// This node's own requests to the active controller.
 // Control thread. Responses arrive there too, at once or later, and are valid during the call.
 #pragma once
 #include <functional>
 
-#include "tributary/control/controller.h"
+#include "tributary/base/result.h"
+#include "tributary/wire/messages/create_partitions.h"
+#include "tributary/wire/messages/create_topics.h"
+#include "tributary/wire/messages/incremental_alter_configs.h"
 
 namespace tributary::broker {
+
+struct ProducerIdBlock {
+  int64_t first = 0;
+  int32_t size = 0;
+};
 
 class ControllerAccess {
  public:
@@ -18,32 +26,8 @@ class ControllerAccess {
   virtual void create_partitions(wire::CreatePartitionsRequest request, PartitionsMade done) = 0;
   using ConfigsAltered = std::function<void(const wire::IncrementalAlterConfigsResponse*)>;
   virtual void alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) = 0;
-  using IdsGiven = std::function<void(Result<control::ProducerIdBlock>)>;
+  using IdsGiven = std::function<void(Result<ProducerIdBlock>)>;
   virtual void allocate_producer_ids(IdsGiven done) = 0;
-};
-
-class OwnController final : public ControllerAccess {
- public:
-  explicit OwnController(control::Controller& controller) : controller_(controller) {}
-  void create_topics(wire::CreateTopicsRequest request, TopicsMade done) override {
-    wire::Arena arena;
-    const auto made = controller_.create_topics(request, wire::CreateTopicsRequest::kMaxVersion, arena);
-    done(&made);
-  }
-  void create_partitions(wire::CreatePartitionsRequest request, PartitionsMade done) override {
-    wire::Arena arena;
-    const auto made = controller_.create_partitions(request, arena);
-    done(&made);
-  }
-  void alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) override {
-    wire::Arena arena;
-    const auto altered = controller_.incremental_alter_configs(request, arena);
-    done(&altered);
-  }
-  void allocate_producer_ids(IdsGiven done) override { done(controller_.allocate_producer_ids()); }
-
- private:
-  control::Controller& controller_;
 };
 
 }  // namespace tributary::broker

@@ -7,7 +7,7 @@ ControllerReports::ControllerReports(ClusterContext& context, ClusterMember& mem
     : context_(context),
       member_(member),
       retry_after_(retry_after),
-      channel_(std::make_shared<net::PeerChannel>(context.control, std::move(client_id))),
+      channel_(member.make_channel(std::move(client_id))),
       retry_(context.control) {}
 
 void ControllerReports::close() {

@@ -8,7 +8,7 @@
 #include "cluster/quorum_health.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/control/metadata_follower.h"
-#include "tributary/wire/messages/broker_heartbeat.h"
+#include "tributary/net/peer_channel.h"
 
 namespace tributary::broker {
 
@@ -35,9 +35,8 @@ class MetadataSource {
   virtual quorum::Quorum& quorum() = 0;
   // Returns where the active controller can be reached, or null while none is known.
   virtual std::optional<Endpoint> controller() const = 0;
-  // Gives a heartbeat to the active controller if that is in this process. Returns false if it is not.
-  using Beaten = std::function<void(const wire::BrokerHeartbeatResponse*)>;
-  virtual bool beat_here(const wire::BrokerHeartbeatRequest&, const Beaten&) { return false; }
+  // Returns the controller of this process, if it has one.
+  virtual std::optional<net::PeerChannel::LocalPeer> local_controller() { return std::nullopt; }
   // Returns true if the follower has everything that was committed as of the controller's last response.
   virtual bool caught_up() const = 0;
   virtual Status close() = 0;

@@ -86,7 +86,7 @@ struct RemoteController::Forwarded {
 RemoteController::RemoteController(ClusterContext& context, ClusterMember& member)
     : context_(context),
       member_(member),
-      channel_(std::make_shared<net::PeerChannel>(context.control, "forwarding")),
+      channel_(member.make_channel("forwarding")),
       patience_(context.control) {}
 
 void RemoteController::close() {
@@ -174,7 +174,8 @@ void RemoteController::forward(RequestPtr request, ByteView frame, Then then) {
 // do not run. Returns false if the active controller should answer, or if this node does not know the voters.
 bool RemoteController::describe_quorum(const RequestPtr& request) const {
   const bool elects = member_.now_ms() - member_.probe().beat_ms < kElectionMs;
-  if (request->api().key != ApiKey::kDescribeQuorum || elects || closed_) return false;
+  if (request->api().key != ApiKey::kDescribeQuorum || elects || closed_ || context_.is_single_node)
+    return false;
   quorum::QuorumFacts facts = context_.metadata_source->quorum().describe(context_.clock.wall_ms());
   if (facts.voters.empty()) return false;
   facts.leader.leader = kNoNode;
@@ -194,6 +195,8 @@ bool RemoteController::describe_quorum(const RequestPtr& request) const {
 void RemoteController::answer(const Forwarded& forwarded, const wire::EnvelopeResponse* response) {
   Shard& home = forwarded.request->shard();
   const RequestPtr& request = forwarded.request;
+  if (response != nullptr && response->error_code == ErrorCode::kInvalidRequest)
+    return home.post([request] { request->reject_malformed(); });
   if (response == nullptr || response->error_code != ErrorCode::kNone || !response->response_data) {
     const std::string why = response == nullptr ? "no controller answered"
                                                 : fmt::format("the controller returned {}",
@@ -202,7 +205,7 @@ void RemoteController::answer(const Forwarded& forwarded, const wire::EnvelopeRe
   }
   auto body = std::make_shared<std::vector<uint8_t>>(response->response_data->begin(),
                                                      response->response_data->end());
-  home.post([request, body, then = forwarded.then] {
+  const auto respond = [request, body, then = forwarded.then] {
     wire::Reader in{ByteView(*body)};
     wire::ResponseHeader header;
     header.decode(
@@ -210,12 +213,20 @@ void RemoteController::answer(const Forwarded& forwarded, const wire::EnvelopeRe
     if (!in.ok()) return request->close_connection("the controller's response is malformed");
     const ByteView answer = ByteView(*body).last(in.remaining());
     then ? then(*request, answer) : request->respond_encoded(answer, body);
-  });
+  };
+  // A single node waits until it has applied a change, so that a client can produce to a new partition at
+  // once.
+  auto& context = request->context<ClusterContext>();
+  if (!context.is_single_node) return home.post(respond);
+  context.when_applied([&home, respond] { home.post(respond); });
 }
 
-// Skips topics that are being created already: clients repeat Metadata requests until a topic exists.
+// Skips topics that are being created already: clients repeat Metadata requests until a topic exists. On
+// a single node, each of them waits for the topic.
 void RemoteController::create_topics(wire::CreateTopicsRequest request, TopicsMade done) {
-  std::erase_if(request.topics, [&](const auto& topic) { return !creating_.emplace(topic.name).second; });
+  std::erase_if(request.topics, [&](const auto& topic) {
+    return !creating_.emplace(topic.name).second && !context_.is_single_node;
+  });
   if (request.topics.empty()) {
     const wire::CreateTopicsResponse nothing;
     return done(&nothing);
@@ -258,7 +269,7 @@ void RemoteController::allocate_producer_ids(IdsGiven done) {
           return done(fail(Errc::kBusy, fmt::format("the controller returned {}",
                                                     wire::error_name(response->error_code))));
         }
-        done(control::ProducerIdBlock{response->producer_id_start, response->producer_id_len});
+        done(ProducerIdBlock{response->producer_id_start, response->producer_id_len});
       }));
 }
 

@@ -1,8 +1,8 @@
-// The active controller of this node's cluster. Clients' requests for it are forwarded in an Envelope
-// (KIP-590); this node's own requests go there too. They are sent one after another over one connection, each
-// to the node that is the controller at that moment. If there is none, or if it has just changed, the request
-// is retried until its time is up. If there is none for long, this node itself describes the quorum. Control
-// thread, except for forward().
+// The active controller of this node's cluster, in this process or another. Clients' requests for it are
+// forwarded in an Envelope (KIP-590); this node's own requests go there too. They are sent one after another
+// over one connection, each to the node that is the controller at that moment. If there is none, or if it has
+// just changed, the request is retried until its time is up. If there is none for long, this node itself
+// describes the quorum. Control thread, except for forward().
 #pragma once
 #include <boost/asio/steady_timer.hpp>
 #include <deque>

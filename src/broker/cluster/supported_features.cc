@@ -1,6 +1,6 @@
 #include "cluster/supported_features.h"
 
-#include "tributary/control/controller.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::broker {
 

@@ -7,6 +7,7 @@
 #include "controller/quorum_node.h"
 #include "shard/health_report.h"
 #include "shard/request.h"
+#include "tributary/control/config_requests.h"
 #include "tributary/control/disabled_security.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/api_versions.h"
@@ -242,35 +243,43 @@ void answer_envelope(const Asked& envelope, ErrorCode error, ByteView frame) {
   respond(envelope, response);
 }
 
-void open_envelope(QuorumNode& node, const AskedPtr& asked) {
-  const auto envelope = decode<wire::EnvelopeRequest>(asked);
-  if (!envelope) return;
-  if (!node.is_sure_to_lead()) return answer_envelope(*asked, ErrorCode::kNotController, {});
-  const ByteView frame = envelope->request_data;
-  if (frame.size() < 8) return answer_envelope(*asked, ErrorCode::kInvalidRequest, {});
+enum class Sender { kClient, kNode };
+
+// Neither frame has a length. There is no response frame if there is an error.
+void serve_frame(QuorumNode& node, ByteView frame, Sender sender,
+                 const std::function<void(ErrorCode, ByteView response)>& answer) {
+  if (frame.size() < 8) return answer(ErrorCode::kInvalidRequest, {});
   const auto key = load_be<int16_t>(frame.data());
   const auto version = load_be<int16_t>(frame.data() + 2);
   const Api* api = kTable.find(key);
-  if (api == nullptr || !kServed[api->index].forwarded || version < api->min_version ||
-      version > api->max_version)
-    return answer_envelope(*asked, ErrorCode::kUnsupportedVersion, {});
+  if (api == nullptr || (sender == Sender::kClient && !kServed[api->index].forwarded) ||
+      version < api->min_version || version > api->max_version)
+    return answer(ErrorCode::kUnsupportedVersion, {});
   wire::Reader in(frame);
   wire::RequestHeader header;
   if (!header.decode(in, wire::request_header_version(key, version)))
-    return answer_envelope(*asked, ErrorCode::kInvalidRequest, {});
-  const auto inner = std::make_shared<Asked>();
-  inner->version = version;
-  inner->body = frame.last(in.remaining());
-  inner->reject = [asked] { answer_envelope(*asked, ErrorCode::kInvalidRequest, {}); };
-  inner->respond = [asked, key, version, correlation = header.correlation_id](std::vector<uint8_t> body) {
+    return answer(ErrorCode::kInvalidRequest, {});
+  const auto asked = std::make_shared<Asked>();
+  asked->version = version;
+  asked->body = frame.last(in.remaining());
+  asked->reject = [answer] { answer(ErrorCode::kInvalidRequest, {}); };
+  asked->respond = [answer, key, version, correlation = header.correlation_id](std::vector<uint8_t> body) {
     wire::Writer out;
     wire::ResponseHeader head;
     head.correlation_id = correlation;
     head.encode(out, wire::response_header_version(key, version));
     out.write_raw(body);
-    answer_envelope(*asked, ErrorCode::kNone, out.to_vector());
+    answer(ErrorCode::kNone, out.to_vector());
   };
-  kServed[api->index].serve(node, inner);
+  kServed[api->index].serve(node, asked);
+}
+
+void open_envelope(QuorumNode& node, const AskedPtr& asked) {
+  const auto envelope = decode<wire::EnvelopeRequest>(asked);
+  if (!envelope) return;
+  if (!node.is_sure_to_lead()) return answer_envelope(*asked, ErrorCode::kNotController, {});
+  serve_frame(node, envelope->request_data, Sender::kClient,
+              [asked](ErrorCode error, ByteView response) { answer_envelope(*asked, error, response); });
 }
 
 // ---- from the connection's shard and back
@@ -311,5 +320,10 @@ void answer_on_control_thread(RequestPtr request) {
 }  // namespace
 
 const ApiTable& controller_api_table() { return kTable; }
+
+void serve_own_broker(QuorumNode& node, ByteView frame, const net::PeerChannel::LocalPeer::Respond& respond) {
+  serve_frame(node, frame, Sender::kNode, [respond](ErrorCode, ByteView response) { respond(response); });
+  node.run();
+}
 
 }  // namespace tributary::broker

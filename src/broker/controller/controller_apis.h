@@ -3,9 +3,12 @@
 #pragma once
 #include "controller/controller_context.h"
 #include "shard/api.h"
+#include "tributary/net/peer_channel.h"
 
 namespace tributary::broker {
 
 const ApiTable& controller_api_table();
+// Answers a request of this node's own broker. Control thread.
+void serve_own_broker(QuorumNode& node, ByteView frame, const net::PeerChannel::LocalPeer::Respond& respond);
 
 }  // namespace tributary::broker

@@ -7,7 +7,7 @@ namespace tributary::broker {
 class QuorumNode;
 
 struct ControllerContext : ClusterContext {
-  // Null if this node is no controller, or the only node of its cluster. It is also the metadata source.
+  // Null if this node is no controller. It is also the metadata source.
   QuorumNode* quorum_node = nullptr;
 
   using ClusterContext::ClusterContext;

@@ -2,6 +2,7 @@
 
 #include "tributary/control/metadata_version.h"
 #include "tributary/control/quorum_controller.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::broker {
 namespace {

@@ -2,7 +2,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include "controller/controller_apis.h"
 #include "shard/endpoint.h"
+#include "tributary/control/adoption.h"
 #include "tributary/net/refusal.h"
 #include "tributary/quorum/founding.h"
 #include "tributary/wire/messages/api_versions.h"
@@ -98,22 +100,19 @@ quorum::Introduction QuorumNode::introduce() const {
 
 std::optional<Endpoint> QuorumNode::controller() const {
   if (leader_.leader != options_.raft.self.id) return raft_->leader_endpoint();
-  return options_.raft.self.endpoints.front();
+  return own_address();
 }
 
-// Calls `answer` later, as if the controller were in another process.
-bool QuorumNode::beat_here(const wire::BrokerHeartbeatRequest& request, const Beaten& answer) {
-  if (!leads_) return false;
-  asio::post(context_, [this, request, answer] {
-    if (ended_) return;
-    const auto arena = std::make_shared<wire::Arena>();
-    controller_->handle(request, {wire::BrokerHeartbeatRequest::kMaxVersion, *arena, now()},
-                        [this, arena, answer](const wire::BrokerHeartbeatResponse& response) {
-                          asio::post(context_, [arena, answer, response] { answer(&response); });
-                        });
-    run();
-  });
-  return true;
+// A single node may have no listener for controllers.
+Endpoint QuorumNode::own_address() const {
+  const auto& endpoints = options_.raft.self.endpoints;
+  return endpoints.empty() ? Endpoint{"", "localhost", 0} : endpoints.front();
+}
+
+std::optional<net::PeerChannel::LocalPeer> QuorumNode::local_controller() {
+  return net::PeerChannel::LocalPeer{own_address(), [this](ByteView frame, const auto& respond) {
+                                       if (!ended_) serve_own_broker(*this, frame, respond);
+                                     }};
 }
 
 // ---- what the quorum tells
@@ -126,6 +125,14 @@ Status QuorumNode::on_commit(const quorum::CommittedBatch& batch) {
   TRIBUTARY_TRY(follower_.on_commit(batch));
   if (controller_) controller_->on_commit(batch.last_offset);
   return {};
+}
+
+Status QuorumNode::on_read(int16_t) {
+  if (!is_single_node()) return {};
+  TRIBUTARY_TRY(follower_.publish());
+  return control::check_serving_alone(follower_.image(), options_.raft,
+                                      options_.controller.single_node->log_directories,
+                                      options_.all_directories_readable);
 }
 
 Status QuorumNode::on_leader(quorum::LeaderAndEpoch leader) {
@@ -142,7 +149,7 @@ bool QuorumNode::end_if_failed(Status outcome) {
 }
 
 void QuorumNode::run() {
-  if (ended_ || !watch_.may_act(*raft_) || std::exchange(running_, true)) return;
+  if (ended_ || !(is_single_node() || watch_.may_act(*raft_)) || std::exchange(running_, true)) return;
   while (!ended_) {
     if (end_if_failed(raft_->tick(now()))) break;
     follow_leadership();
@@ -154,8 +161,10 @@ void QuorumNode::run() {
   }
   running_ = false;
   if (ended_) return;
-  watch_.look(*raft_, now().monotonic_ms);
-  look_after_voters();
+  if (!is_single_node()) {
+    watch_.look(*raft_, now().monotonic_ms);
+    look_after_voters();
+  }
   update_probe();
   if (handed_over_ && raft_->leader_endpoint()) end_handover();
   events_.on_log_fault(raft_->take_fault());
@@ -247,7 +256,7 @@ void QuorumNode::call_at(const control::BrokerImage& broker) {
 
 void QuorumNode::hand_over(std::function<void()> done) {
   handed_over_ = std::move(done);
-  if (ended_ || raft_->leader().leader != options_.raft.self.id) return end_handover();
+  if (ended_ || is_single_node() || raft_->leader().leader != options_.raft.self.id) return end_handover();
   handover_timer_.expires_after(kHandoverLimit);
   handover_timer_.async_wait([this](const boost::system::error_code& error) {
     if (!error) end_handover();

@@ -25,6 +25,7 @@ struct QuorumNodeOptions {
   size_t voters = 3;  // how many the cluster should have
   std::string rack;
   std::string inter_broker_listener;
+  bool all_directories_readable = true;  // if not, replicas may be in a directory that this node cannot read
 };
 
 // For the metrics. Any thread may read it.
@@ -43,7 +44,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   control::MetadataFollower& follower() override { return follower_; }
   quorum::Quorum& quorum() override { return *raft_; }
   std::optional<Endpoint> controller() const override;
-  bool beat_here(const wire::BrokerHeartbeatRequest& request, const Beaten& answer) override;
+  std::optional<net::PeerChannel::LocalPeer> local_controller() override;
   bool caught_up() const override { return raft_->caught_up(); }
   Status close() override;
 
@@ -69,8 +70,11 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
  private:
   Status on_snapshot(const quorum::SnapshotContent& snapshot) override;
   Status on_commit(const quorum::CommittedBatch& batch) override;
+  Status on_read(int16_t kraft_version) override;
   Status on_leader(quorum::LeaderAndEpoch leader) override;
 
+  bool is_single_node() const { return options_.controller.single_node.has_value(); }
+  Endpoint own_address() const;
   void follow_leadership();
   void look_after_voters();
   void report_vote();

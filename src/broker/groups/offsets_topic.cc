@@ -61,11 +61,12 @@ void OffsetsTopic::ensure(std::function<void()> done) {
   });
 }
 
-// Kafka's default needs three brokers. A node that is its own controller is the only one.
+// Kafka's default needs three brokers. A single node has one.
 int16_t OffsetsTopic::replicas() const {
   constexpr std::string_view kFactor = "offsets.topic.replication.factor";
   const config::Values& values = *context_.values;
-  if (context_.member || values.is_set(kFactor)) return static_cast<int16_t>(values.get_int(kFactor));
+  if (!context_.is_single_node || values.is_set(kFactor))
+    return static_cast<int16_t>(values.get_int(kFactor));
   spdlog::info("{} gets one replica, because this node is a cluster of its own and {} is not set",
                kOffsetsTopic, kFactor);
   return 1;

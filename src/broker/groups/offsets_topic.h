@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "groups/groups_context.h"
+#include "tributary/wire/messages/create_topics.h"
 
 namespace tributary::broker {
 

@@ -5,6 +5,7 @@
 #include "cluster/cluster_member.h"
 #include "partitions/node_directories.h"
 #include "partitions/partitions_context.h"
+#include "tributary/control/current_settings.h"
 
 namespace tributary::broker {
 
@@ -29,13 +30,7 @@ void DirectoryCordons::reconfigure(const control::Image& image) {
         "log directory {} {}", paths_[i],
         now ? "is cordoned: it gets no new replicas" : "is no longer cordoned: it can get new replicas");
   }
-  tell(std::move(ids));
-}
-
-void DirectoryCordons::tell(std::vector<Uuid> ids) {
-  if (context_.member) return context_.member->set_cordoned_directories(std::move(ids));
-  if (Status told = context_.controller->set_cordoned_directories(std::move(ids)); !told)
-    spdlog::error("the controller did not accept cordoned.log.dirs: {}", told.error().message);
+  context_.member->set_cordoned_directories(std::move(ids));
 }
 
 size_t DirectoryCordons::count() const {

@@ -26,8 +26,6 @@ class DirectoryCordons {
   size_t count() const;
 
  private:
-  void tell(std::vector<Uuid> ids);
-
   PartitionsContext& context_;
   std::vector<std::string> paths_;
   std::vector<Uuid> ids_;

@@ -75,7 +75,7 @@ void FullDisks::look() {
     if (is_full && disk.was_full && disk.id) full.push_back(*disk.id);
     if (std::exchange(disk.was_full, is_full) != is_full) report(disk, is_full);
   }
-  if (std::exchange(told_, full) != full && context_.member) context_.member->set_full_directories(full);
+  if (std::exchange(told_, full) != full) context_.member->set_full_directories(full);
   if (any_is_full()) {
     for (auto& timer : removals_) timer.cancel();
     context_.partitions->apply_retention();

@@ -28,8 +28,7 @@ void LeaderlessLogs::note_change(const Key& key) {
 
 void LeaderlessLogs::report_soon() {
   has_changed_ = true;
-  if (context_.member && !std::exchange(is_collecting_, true))
-    net::post(context_.control, [this] { collect(); });
+  if (!std::exchange(is_collecting_, true)) net::post(context_.control, [this] { collect(); });
 }
 
 void LeaderlessLogs::collect() {

@@ -9,6 +9,7 @@
 #include "partitions/replica_moves.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
+#include "tributary/control/current_settings.h"
 
 namespace tributary::broker {
 

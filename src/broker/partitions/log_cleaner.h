@@ -18,6 +18,7 @@
 #include "partitions/partitions_context.h"
 #include "tributary/base/metrics.h"
 #include "tributary/base/random.h"
+#include "tributary/control/current_settings.h"
 
 namespace tributary::broker {
 

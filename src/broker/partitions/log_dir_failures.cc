@@ -56,7 +56,6 @@ void LogDirFailures::start() {
 
 void LogDirFailures::act(size_t directory) {
   context_.partitions->take_offline(directory);
-  if (!context_.member) return;
   std::vector<Uuid> offline;
   for (size_t i = 0; i < failed_.size(); ++i) {
     if (failed_[i]) offline.push_back(ids_[i]);

@@ -208,7 +208,7 @@ void OffsetCheckpoints::tell_shards(const std::shared_ptr<Round>& round, const S
 
 void OffsetCheckpoints::end_round(const std::shared_ptr<Round>& round, const Status& outcome) {
   net::post(context_.control, [this, round, outcome] {
-    if (context_.member) context_.member->set_disk_use(round->bytes, round->inodes);
+    context_.member->set_disk_use(round->bytes, round->inodes);
     for (const auto& [then, log] : round->served) then(log && round->has_written(*log) ? Status{} : outcome);
     next_round();
   });

@@ -16,6 +16,7 @@
 #include "shard/shard.h"
 #include "shard/shard_part.h"
 #include "tributary/base/random.h"
+#include "tributary/control/current_settings.h"
 #include "tributary/control/metadata_version.h"
 #include "tributary/storage/partition_metadata.h"
 
@@ -141,10 +142,10 @@ Status PartitionManager::load(const control::ImagePtr& image) {
   TRIBUTARY_TRY(open_all(work));
   incomplete_logs_.log_summary();
   net::post(context_.control, [this] {
-    if (context_.member && incomplete_logs_.any()) context_.member->disown_clean_shutdown();
+    if (incomplete_logs_.any()) context_.member->disown_clean_shutdown();
     check_truncated_folders();
   });
-  if (context_.directory_reports) net::post(context_.control, [this, image] { report_directories(*image); });
+  net::post(context_.control, [this, image] { report_directories(*image); });
   if (!futures_.empty()) net::post(context_.control, [this] { resume_moves(); });
   loaded_ = true;
   return {};
@@ -299,7 +300,7 @@ void PartitionManager::apply(const control::ImagePtr& image) {
       if (!is_ours(*now, i)) continue;
       const bool fresh = !hosted_.contains({now->id, i});
       if (fresh) create(now, i);
-      report_directory(*now, i);
+      if (!context_.is_single_node) report_directory(*now, i);
       if (fresh) {
         report_leaderless(*now, i);
         continue;
@@ -374,7 +375,10 @@ void PartitionManager::set_limits() {
   if (std::exchange(overrides_, overrides) != overrides) apply_connection_overrides(context_, *image_);
 }
 
+// A single node only reports the replicas that it has moved. It has no other replicas to elect if a directory
+// fails, and it refuses to start without a directory that the metadata names.
 void PartitionManager::report_directories(const control::Image& image) {
+  if (context_.is_single_node) return;
   image.for_each_topic([&](const control::TopicPtr& topic) {
     for (int32_t i = 0; i < static_cast<int32_t>(topic->partitions.size()); ++i) {
       if (is_ours(*topic, i)) report_directory(*topic, i);
@@ -385,7 +389,7 @@ void PartitionManager::report_directories(const control::Image& image) {
 void PartitionManager::report_directory(const control::TopicImage& topic, int32_t index) {
   const Hosted& hosted = hosted_.at({topic.id, index});
   const bool nowhere = hosted.directory == LogDirFailures::kNowhere;
-  if (!context_.directory_reports || nowhere || !knows_directories(*image_)) return;
+  if (nowhere || !knows_directories(*image_)) return;
   const auto& partition = topic.partitions[static_cast<size_t>(index)];
   const auto place = std::ranges::find(partition.replicas, context_.node_id) - partition.replicas.begin();
   const Uuid& here = directories_[hosted.directory]->identity()->directory_id;
@@ -398,7 +402,7 @@ void PartitionManager::report_directory(const control::TopicImage& topic, int32_
 // records. Its followers would truncate their logs. Returns true for the first image with this process.
 bool PartitionManager::take_registration(const control::Image& image) {
   if (registered_) return false;
-  registered_ = !context_.member || context_.member->is_registered_in(image);
+  registered_ = context_.member->is_registered_in(image);
   return registered_;
 }
 

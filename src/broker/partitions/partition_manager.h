@@ -137,7 +137,6 @@ class PartitionManager {
   void take_from_shard(const Key& key, const storage::TopicPartition& name, wire::ErrorCode why);
   bool is_ours(const control::TopicImage& topic, int32_t index) const;
   void report_directories(const control::Image& image);
-  void tell_directory(const control::TopicImage& topic, int32_t index);
   void report_directory(const control::TopicImage& topic, int32_t index);
   bool take_registration(const control::Image& image);
   ReplicaRole role_here(const control::PartitionImage& partition) const;

@@ -5,6 +5,7 @@
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
 #include "shard/shard.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::broker {
 
@@ -156,19 +157,10 @@ void PartitionManager::swapped(Swapped result, const std::function<void(const St
   } else {
     gone(result.name);
   }
-  if (wanted && left) tell_directory(*image_->find_topic(result.key.first), result.key.second);
+  if (wanted && left) report_directory(*image_->find_topic(result.key.first), result.key.second);
   shard.post([this, &shard, name = result.name] { checkpoints_.end_absence(shard, name); });
   done(outcome);
   checkpoint([](const Status&) {});
-}
-
-// Tells the controller, which may be in this process, the replica's log directory.
-void PartitionManager::tell_directory(const control::TopicImage& topic, int32_t index) {
-  if (context_.directory_reports) return report_directory(topic, index);
-  const Uuid& id = directories_[hosted_.at({topic.id, index}).directory]->identity()->directory_id;
-  if (Status told = context_.controller->assign_replica(topic.id, index, id); !told)
-    spdlog::error("cannot record the new log directory of {}-{} in the metadata: {}", topic.name, index,
-                  told.error().message);
 }
 
 }  // namespace tributary::broker

@@ -10,7 +10,7 @@ namespace tributary::broker {
 // cannot be read. In that case only the controllers of a cluster know the replica's directory.
 size_t PartitionManager::place_absent(const control::TopicImage& topic, int32_t index) const {
   if (context_.log_dir_failures->unreadable().empty()) return emptiest_directory();
-  if (!context_.member) return LogDirFailures::kNowhere;
+  if (context_.is_single_node) return LogDirFailures::kNowhere;
   const auto& partition = topic.partitions[static_cast<size_t>(index)];
   const auto place = std::ranges::find(partition.replicas, context_.node_id) - partition.replicas.begin();
   const auto at = static_cast<size_t>(place);

@@ -4,6 +4,7 @@
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
 #include "tributary/base/random.h"
+#include "tributary/control/current_settings.h"
 
 namespace tributary::broker {
 

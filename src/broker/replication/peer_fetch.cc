@@ -5,7 +5,7 @@
 
 #include "replication/filter_tag.h"
 #include "shard/shard.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/supported_features.h"
 #include "tributary/net/peer_frame.h"
 
 namespace tributary::broker {

@@ -141,8 +141,8 @@ void ShardReplicas::propose_isr(replica::Partition& partition, const replica::Is
                fmt::join(raw_ids(partition.state().isr), ","), fmt::join(wanted, ","),
                proposal.hands_over ? " unless the others take over" : "", partition.high_watermark(),
                partition.log().end_offset());
-  if (IsrProposals* proposals = shard_.context<ClusterContext>().isr_proposals.get())
-    proposals->propose(shard_.index(), partition.topic_id(), partition.name().partition, proposal);
+  shard_.context<ClusterContext>().isr_proposals->propose(shard_.index(), partition.topic_id(),
+                                                          partition.name().partition, proposal);
 }
 
 // The coordinators of groups end their own waits.

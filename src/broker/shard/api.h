@@ -16,13 +16,12 @@ struct Api {
   wire::ApiKey key;
   int16_t min_version;
   int16_t max_version;
-  int16_t advertised_min;  // lower than min_version only for Produce (KAFKA-18659)
-  void (*handle)(std::shared_ptr<Request> request);
-  size_t index;              // place in the table, for metrics
-  bool in_clusters = false;  // only if a cluster's controllers keep the metadata
-  bool forwarded = false;    // the cluster's controller answers it, whichever broker gets it
+  int16_t advertised_min;                            // lower than min_version only for Produce (KAFKA-18659)
+  void (*handle)(std::shared_ptr<Request> request);  // null: the request is forwarded unread
+  size_t index;                                      // place in the table, for metrics
+  bool in_clusters = false;                          // a single node does not serve it
+  bool forwarded = false;  // the cluster's controller answers it, whichever broker gets it
   bool pipelined = false;  // a connection's requests of this API run concurrently; others wait for each other
-  void (*forward)(std::shared_ptr<Request> request) = nullptr;  // null: a forwarded request goes on unread
 };
 
 class ApiTable {

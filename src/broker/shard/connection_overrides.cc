@@ -1,7 +1,7 @@
 #include "shard/connection_overrides.h"
 
 #include "shard/shard.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/current_settings.h"
 
 namespace tributary::broker {
 

@@ -80,7 +80,7 @@ void Shard::dispatch(std::shared_ptr<net::Connection> connection, uint64_t seque
   const auto version = load_be<int16_t>(frame.data() + 2);
   const bool for_controllers = connection->listener().for_controllers;
   const Api* api = (for_controllers ? context_.controller_apis : context_.apis).find(key);
-  const bool known = api != nullptr && (!api->in_clusters || context_.forward_to_controller);
+  const bool known = api != nullptr && !(api->in_clusters && context_.is_single_node);
   const bool served = known && version >= api->min_version && version <= api->max_version;
   if (!served && (!known || api->key != wire::ApiKey::kApiVersions))
     return reject_unserved(*connection, frame);
@@ -103,12 +103,8 @@ void Shard::dispatch(std::shared_ptr<net::Connection> connection, uint64_t seque
   probe_.of(*api, for_controllers).requests.add_unshared();
   auto request = std::make_shared<Request>(std::move(connection), sequence, *api, std::move(header), body,
                                            owner, std::move(memory));
-  if (context_.forward_to_controller && api->forwarded) {
-    api->forward != nullptr ? api->forward(std::move(request))
-                            : context_.forward_to_controller(std::move(request), frame);
-  } else {
-    api->handle(std::move(request));
-  }
+  if (api->handle == nullptr) return context_.forward_to_controller(std::move(request), frame);
+  api->handle(std::move(request));
 }
 
 // ---- partitions

@@ -1,6 +1,7 @@
 #include "shard/shard_context.h"
 
 #include "shard/shard.h"
+#include "tributary/config/resolve.h"
 
 namespace tributary::broker {
 
@@ -8,6 +9,7 @@ ShardContext::ShardContext(const ContextOptions& options)
     : NetContext(options.clock, options.limits, options.memory_limit, options.disk_threads),
       values(std::make_shared<const config::Values>(options.values)),
       region(options.values.get_string("region")),
+      is_single_node(config::is_single_node(options.values)),
       apis(options.apis),
       controller_apis(options.controller_apis),
       control(1) {

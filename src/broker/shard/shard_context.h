@@ -34,13 +34,14 @@ struct ShardContext : net::NetContext {
   // threads run. Shards have their own pointer to it.
   std::shared_ptr<const config::Values> values;
   const std::string region;
+  const bool is_single_node;  // this node is a cluster of its own
   NodeId node_id{1};
   std::string cluster_id;
   std::vector<net::BoundListener> listeners;
   std::string inter_broker_listener;
   const ApiTable& apis;
   const ApiTable& controller_apis;  // on the controllers' listeners
-  // Forwards a request to the cluster's active controller. Null on a node that is its own controller.
+  // Forwards a request to the cluster's active controller.
   std::function<void(std::shared_ptr<Request>, ByteView frame)> forward_to_controller;
   std::vector<std::unique_ptr<Shard>> shards;
   // The control thread, which runs the controller and may block on its disk.

@@ -1,7 +1,7 @@
 #include "tributary/control/adoption.h"
 
 #include "control/record_versions.h"
-#include "test_cluster.h"
+#include "test_controller.h"
 
 namespace tributary::control {
 namespace {
@@ -131,17 +131,15 @@ TEST(AdoptionStart, Refused_LeavesTheMetadataLogAsItWas) {
   {
     auto controller = test.open();
     ASSERT_TRUE(controller);
-    wire::Arena arena;
-    ASSERT_EQ((*controller)->create_topics(create_request("a"), 7, arena).topics.at(0).error_code,
+    ASSERT_EQ((*controller)->ask<wire::CreateTopicsResponse>(create_request("a"), 7).topics.at(0).error_code,
               wire::ErrorCode::kNone);
     ASSERT_TRUE((*controller)->close());
   }
   const auto log_before = storage::read_file(test.fs, segment);
   const auto state_before = storage::read_file(test.fs, state);
   // The one directory of the node is another now: its topic has no home.
-  ControllerOptions options = test.options();
-  options.log_directories = {test_id(99)};
-  const auto refused = Controller::open(options);
+  test.log_directories = {test_id(99)};
+  const auto refused = test.open();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Errc::kUnsupported);
   EXPECT_EQ(*storage::read_file(test.fs, segment), *log_before);
@@ -153,7 +151,7 @@ TEST(AdoptionStart, CleanStop_LeavesTheBrokerFenced) {
   auto controller = test.open();
   ASSERT_TRUE(controller);
   ASSERT_TRUE((*controller)->close());
-  const auto found = read_metadata(test.options());
+  const auto found = read_metadata(test.voter(), test.now());
   ASSERT_TRUE(found) << found.error().message;
   EXPECT_EQ(found->kraft_version, 1);
   const auto broker = found->image->find_broker(NodeId{1});

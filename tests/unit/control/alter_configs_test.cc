@@ -1,7 +1,7 @@
 #include "control/alter_configs.h"
 
 #include "test_cluster.h"
-#include "tributary/control/controller.h"
+#include "tributary/control/config_requests.h"
 
 namespace tributary::control {
 namespace {

@@ -1,37 +1,35 @@
-#include "tributary/control/controller.h"
 
 #include <set>
 
 #include "control/snapshot_records.h"
-#include "test_cluster.h"
+#include "test_controller.h"
 
 namespace tributary::control {
 namespace {
 
 using wire::ErrorCode;
 
-ErrorCode create(Controller& controller, std::string_view name, int32_t partitions = 1) {
-  wire::Arena arena;
-  return controller.create_topics(create_request(name, partitions), 7, arena).topics.at(0).error_code;
+ErrorCode create(RunningController& controller, std::string_view name, int32_t partitions = 1) {
+  return controller.ask<wire::CreateTopicsResponse>(create_request(name, partitions), 7)
+      .topics.at(0)
+      .error_code;
 }
 
-ErrorCode remove(Controller& controller, std::string_view name) {
-  wire::Arena arena;
+ErrorCode remove(RunningController& controller, std::string_view name) {
   wire::DeleteTopicsRequest request;
   request.topic_names = {name};
-  return controller.delete_topics(request, 5, arena).responses.at(0).error_code;
+  return controller.ask<wire::DeleteTopicsResponse>(request, 5).responses.at(0).error_code;
 }
 
-ErrorCode set_config(Controller& controller, ResourceType type, std::string_view resource,
+ErrorCode set_config(RunningController& controller, ResourceType type, std::string_view resource,
                      std::string_view name, std::string_view value) {
-  wire::Arena arena;
   wire::IncrementalAlterConfigsRequest request;
   wire::IncrementalAlterConfigsRequest::AlterConfigsResource target;
   target.resource_type = static_cast<int8_t>(type);
   target.resource_name = resource;
   target.configs = {{name, 0, value, {}}};
   request.resources.push_back(target);
-  return controller.incremental_alter_configs(request, arena).responses.at(0).error_code;
+  return controller.ask<wire::IncrementalAlterConfigsResponse>(request).responses.at(0).error_code;
 }
 
 TEST(Controller, FirstStart_FinalizesItsLevelAndRegisters) {
@@ -39,12 +37,13 @@ TEST(Controller, FirstStart_FinalizesItsLevelAndRegisters) {
   auto controller = test.open();
   ASSERT_TRUE(controller) << controller.error().message;
   const ImagePtr image = (*controller)->image();
-  EXPECT_EQ(image->features().at("metadata.version"), 30);
+  EXPECT_EQ(image->features(), (std::map<std::string, int16_t, std::less<>>{{"metadata.version", 30}}));
+  EXPECT_EQ(image->find_config(ResourceType::kBroker, ""), nullptr);
   const auto broker = image->find_broker(NodeId{1});
   ASSERT_TRUE(broker);
   EXPECT_TRUE(broker->active());
-  EXPECT_EQ(broker->incarnation, test.options().incarnation);
-  EXPECT_EQ(broker->endpoints, test.options().endpoints);
+  EXPECT_EQ(broker->incarnation, test.incarnation);
+  EXPECT_EQ(broker->endpoints, test.endpoints);
   EXPECT_EQ(image->epoch(), LeaderEpoch{1});
   // LeaderChange, KRaftVersion, Voters; Begin, level, End; then the registration.
   EXPECT_EQ(broker->epoch, 6);
@@ -54,16 +53,17 @@ TEST(Controller, FirstStart_FinalizesItsLevelAndRegisters) {
       R"({"leaderId":1,"leaderEpoch":1,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1})");
 }
 
-TEST(Controller, Listener_SeesEachRevision) {
+TEST(Controller, Change_IsInTheImageWhenItIsAnswered) {
   TestController test;
   auto controller = test.open();
   ASSERT_TRUE(controller);
-  std::vector<size_t> topics;
-  (*controller)->on_image([&](const ImagePtr& image) { topics.push_back(image->topic_count()); });
   EXPECT_EQ(create(**controller, "a"), ErrorCode::kNone);
+  EXPECT_EQ((*controller)->image()->topic_count(), 1u);
   EXPECT_EQ(create(**controller, "b"), ErrorCode::kNone);
+  const ImagePtr both = (*controller)->image();
+  EXPECT_EQ(both->topic_count(), 2u);
   EXPECT_EQ(create(**controller, "b"), ErrorCode::kTopicAlreadyExists);
-  EXPECT_EQ(topics, (std::vector<size_t>{1, 2}));
+  EXPECT_EQ((*controller)->image()->offset(), both->offset());
 }
 
 TEST(Controller, Restart_KeepsTheStateInANewEpoch) {
@@ -81,10 +81,49 @@ TEST(Controller, Restart_KeepsTheStateInANewEpoch) {
   ASSERT_TRUE(image->find_topic("a"));
   EXPECT_EQ(image->find_topic("a")->id, id);
   EXPECT_EQ(image->find_config(ResourceType::kTopic, "a")->at("retention.ms"), "5");
-  EXPECT_EQ(image->find_broker(NodeId{1})->incarnation, test.options().incarnation);
+  EXPECT_EQ(image->find_broker(NodeId{1})->incarnation, test.incarnation);
   for (const PartitionImage& partition : image->find_topic("a")->partitions) {
     EXPECT_EQ(partition.leader, NodeId{1});
     EXPECT_EQ(partition.leader_epoch, LeaderEpoch{1});
+  }
+}
+
+TEST(Controller, LongPause_FencesNobodyAndWritesNothing) {
+  TestController test;
+  auto controller = test.open();
+  ASSERT_TRUE(controller);
+  const Offset before = (*controller)->image()->offset();
+  for (int second = 0; second < 3600; ++second) {
+    test.clock.advance_ms(1000);
+    (*controller)->controller().tick(test.now());
+    ASSERT_TRUE((*controller)->controller().take_suspects(test.now()).empty());
+  }
+  EXPECT_EQ((*controller)->controller().wake_time(), INT64_MAX);
+  ASSERT_TRUE((*controller)->send_next());
+  EXPECT_EQ((*controller)->image()->offset(), before);
+  EXPECT_EQ(create(**controller, "a"), ErrorCode::kNone);
+}
+
+// The controller of a cluster would wait for the session to end, and would not trust these replicas.
+TEST(Controller, CrashThenOtherAddressAndUnreadableDirectory_LeadsAtOnce) {
+  TestController test;
+  test.log_directories = {test_id(8), test_id(9)};
+  auto controller = test.open();
+  ASSERT_TRUE(controller);
+  ASSERT_EQ(create(**controller, "a", 2), ErrorCode::kNone);
+  test.fs.kill();
+  test.endpoints = {{"OTHER", "elsewhere", 19092, 0}};
+  test.log_directories = {test_id(9)};
+  test.all_directories_readable = false;
+  controller = test.open();
+  ASSERT_TRUE(controller) << controller.error().message;
+  const ImagePtr image = (*controller)->image();
+  EXPECT_TRUE(image->find_broker(NodeId{1})->active());
+  EXPECT_EQ(image->find_broker(NodeId{1})->endpoints, test.endpoints);
+  for (const PartitionImage& partition : image->find_topic("a")->partitions) {
+    EXPECT_EQ(partition.leader, NodeId{1});
+    EXPECT_EQ(partition.leader_epoch, LeaderEpoch{1});
+    EXPECT_FALSE(partition.recovering);
   }
 }
 
@@ -94,13 +133,14 @@ TEST(Controller, ProducerIdBlocks_NeverRepeat) {
   ASSERT_TRUE(controller);
   const auto first = (*controller)->allocate_producer_ids();
   const auto second = (*controller)->allocate_producer_ids();
-  ASSERT_TRUE(first && second);
-  EXPECT_EQ(first->size, 1000);
-  EXPECT_EQ(second->first, first->first + 1000);
+  ASSERT_EQ(first.error_code, ErrorCode::kNone);
+  ASSERT_EQ(second.error_code, ErrorCode::kNone);
+  EXPECT_EQ(first.producer_id_len, 1000);
+  EXPECT_EQ(second.producer_id_start, first.producer_id_start + 1000);
   test.fs.kill();
   controller = test.open();
   ASSERT_TRUE(controller);
-  EXPECT_EQ((*controller)->allocate_producer_ids()->first, first->first + 2000);
+  EXPECT_EQ((*controller)->allocate_producer_ids().producer_id_start, first.producer_id_start + 2000);
 }
 
 TEST(Controller, FullDisk_RefusesAndGoesOnWhenThereIsRoom) {
@@ -137,7 +177,7 @@ TEST(Controller, SnapshotAndTail_GiveTheSameAsTheWholeLog) {
         break;
     }
     test.clock.advance_ms(10);
-    (*controller)->tick();
+    ASSERT_TRUE((*controller)->keep_snapshots());
   }
   const ImagePtr live = (*controller)->image();
   size_t snapshots = 0;
@@ -165,8 +205,8 @@ TEST(Controller, SnapshotAndTail_GiveTheSameAsTheWholeLog) {
   });
 }
 
-// Opens a controller that takes a snapshot at each tick, and creates the topic "a".
-Result<std::unique_ptr<Controller>> open_with_snapshots(TestController& test) {
+// Opens a controller that takes a snapshot whenever it may, and creates the topic "a".
+Result<std::unique_ptr<RunningController>> open_with_snapshots(TestController& test) {
   test.set("metadata.log.max.record.bytes.between.snapshots", "1");
   auto controller = test.open();
   if (controller) EXPECT_EQ(create(**controller, "a"), ErrorCode::kNone);
@@ -184,14 +224,14 @@ TEST(Controller, FailedSnapshot_IsToldAndTriedAgainLater) {
   };
   const auto before = snapshots();
   test.fs.limit_space(test.fs.used_space());
-  (*controller)->tick();
-  EXPECT_NE((*controller)->take_fault().find("cannot take a snapshot of the metadata: "), std::string::npos);
+  const Status refused = (*controller)->keep_snapshots();
+  ASSERT_FALSE(refused);
+  EXPECT_NE(refused.error().message.find("cannot take a snapshot of the metadata: "), std::string::npos);
   test.fs.limit_space(UINT64_MAX);
-  (*controller)->tick();
-  EXPECT_EQ((*controller)->take_fault(), "");
+  ASSERT_TRUE((*controller)->keep_snapshots());
   EXPECT_EQ(snapshots(), before) << "the disk is left alone for a while";
   test.clock.advance_ms(60'000);
-  (*controller)->tick();
+  ASSERT_TRUE((*controller)->keep_snapshots());
   EXPECT_EQ(snapshots(), before + 1);
 }
 
@@ -199,9 +239,9 @@ TEST(Controller, DamagedSnapshot_FallsBackToTheOneBefore) {
   TestController test;
   auto controller = open_with_snapshots(test);
   ASSERT_TRUE(controller);
-  (*controller)->tick();
+  ASSERT_TRUE((*controller)->keep_snapshots());
   ASSERT_EQ(create(**controller, "b"), ErrorCode::kNone);
-  (*controller)->tick();
+  ASSERT_TRUE((*controller)->keep_snapshots());
   std::string newest;
   const auto listing = test.fs.list("/data/__cluster_metadata-0");
   for (const auto& file : *listing) {
@@ -224,7 +264,7 @@ TEST(Controller, OldSnapshotsAndLog_AreCutToTheLimits) {
   for (int i = 0; i < 40; ++i) {
     ASSERT_EQ(create(**controller, "t"), ErrorCode::kNone);
     ASSERT_EQ(remove(**controller, "t"), ErrorCode::kNone);
-    (*controller)->tick();
+    ASSERT_TRUE((*controller)->keep_snapshots());
   }
   size_t snapshots = 0;
   const auto listing = test.fs.list("/data/__cluster_metadata-0");
@@ -239,7 +279,7 @@ TEST(Controller, DirectoryOfAnotherNode_IsRefused) {
   TestController test;
   ASSERT_TRUE(test.open());
   test.fs.kill();
-  test.options().node_id = NodeId{2};
+  test.node_id = NodeId{2};
   const auto controller = test.open();
   ASSERT_FALSE(controller);
   EXPECT_EQ(controller.error().code, Errc::kUnsupported);
@@ -269,7 +309,7 @@ Promise run_history(TestController& test, uint64_t seed) {
       promise.present.erase(name);
     }
     test.clock.advance_ms(1);
-    (*controller)->tick();
+    (void)(*controller)->keep_snapshots();
   }
   return promise;
 }
@@ -317,8 +357,7 @@ TEST(Controller, ThousandTopicsInOneRequest_AreMade) {
   for (int i = 0; i < 1000; ++i) names.push_back("topic-" + std::to_string(i));
   wire::CreateTopicsRequest request;
   for (const std::string& name : names) request.topics.push_back(create_request(name, 4).topics[0]);
-  wire::Arena arena;
-  const auto response = (*controller)->create_topics(request, 7, arena);
+  const auto response = (*controller)->ask<wire::CreateTopicsResponse>(request, 7);
   for (const auto& topic : response.topics) ASSERT_EQ(topic.error_code, ErrorCode::kNone);
   EXPECT_EQ((*controller)->image()->topic_count(), 1000u);
   EXPECT_EQ((*controller)->image()->partition_count(), 4000u);
@@ -328,10 +367,9 @@ TEST(Controller, DescribeQuorum_TellsOfItself) {
   TestController test;
   auto controller = test.open();
   ASSERT_TRUE(controller);
-  wire::Arena arena;
   wire::DescribeQuorumRequest request;
   request.topics.push_back({"__cluster_metadata", {{0, {}}}, {}});
-  const auto response = (*controller)->describe_quorum(request, 2, arena);
+  const auto response = (*controller)->ask<wire::DescribeQuorumResponse>(request, 2);
   ASSERT_EQ(response.topics.size(), 1u);
   const auto& partition = response.topics[0].partitions.at(0);
   EXPECT_EQ(partition.leader_id, 1);
@@ -340,7 +378,7 @@ TEST(Controller, DescribeQuorum_TellsOfItself) {
   EXPECT_EQ(partition.current_voters.at(0).replica_directory_id, test_id(7));
   EXPECT_EQ(response.nodes.at(0).listeners.at(0).port, 9093);
   request.topics[0].topic_name = "other";
-  EXPECT_EQ((*controller)->describe_quorum(request, 2, arena).topics[0].partitions[0].error_code,
+  EXPECT_EQ((*controller)->ask<wire::DescribeQuorumResponse>(request, 2).topics[0].partitions[0].error_code,
             ErrorCode::kUnknownTopicOrPartition);
 }
 

@@ -1,5 +1,7 @@
 #include "test_cluster.h"
 #include "tributary/config/setting.h"
+#include "tributary/control/config_requests.h"
+#include "tributary/control/current_settings.h"
 #include "tributary/wire/compression.h"
 
 namespace tributary::control {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "test_cluster.h"
+#include "test_controller.h"
 
 namespace tributary::control {
 namespace {
@@ -31,8 +31,8 @@ void copy_into(storage::FileSystem& fs) {
 class KafkaDirectory : public ::testing::Test {
  protected:
   // With the directory's own id.
-  Result<std::unique_ptr<Controller>> open() {
-    test_.options().directory_id = *Uuid::parse(kDirectoryId);
+  Result<std::unique_ptr<RunningController>> open() {
+    test_.directory_id = *Uuid::parse(kDirectoryId);
     return test_.open();
   }
 
@@ -86,7 +86,7 @@ TEST_F(KafkaDirectory, OwnSnapshot_KeepsEverything) {
   copy_into(test_.fs);
   auto controller = open();
   ASSERT_TRUE(controller);
-  (*controller)->tick();
+  ASSERT_TRUE((*controller)->keep_snapshots());
   test_.fs.kill();
   ASSERT_TRUE(test_.fs.remove("/data/__cluster_metadata-0/00000000000000000042-0000000001.checkpoint"));
   controller = open();

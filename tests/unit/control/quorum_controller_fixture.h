@@ -8,6 +8,7 @@
 
 #include "controller_log.h"
 #include "test_cluster.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::control {
 

@@ -1,13 +1,13 @@
-// What the tests of this room share: records by the short way, images from them, a controller on a file
-// system in memory.
+// What the tests of this room share: records by the short way, and images from them.
 #pragma once
 #include <gtest/gtest.h>
 
 #include "control/operation.h"
 #include "control/record_codec.h"
-#include "tributary/control/controller.h"
 #include "tributary/control/image_builder.h"
+#include "tributary/control/supported_features.h"
 #include "tributary/storage/memory_file_system.h"
+#include "tributary/wire/messages/create_topics.h"
 #include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {
@@ -101,40 +101,6 @@ inline md::ConfigRecord config_record(ResourceType type, std::string_view resour
   record.value = value;
   return record;
 }
-
-// A controller on memory that can be stopped and started again.
-class TestController {
- public:
-  TestController() {
-    options_.fs = &fs;
-    EXPECT_TRUE(fs.create_directories("/data"));
-    EXPECT_TRUE(fs.sync_directory("/"));
-  }
-
-  Result<std::unique_ptr<Controller>> open() {
-    options_.directory = "/data";
-    options_.cluster_id = "test-cluster";
-    if (options_.directory_id.is_zero()) options_.directory_id = test_id(7);
-    options_.incarnation = Uuid::generate(random);
-    options_.endpoints = {{"PLAINTEXT", "localhost", 9092, 0}};
-    options_.controller_endpoints = {{"CONTROLLER", "localhost", 9093, 0}};
-    options_.log_directories = {options_.directory_id};
-    options_.values = std::make_shared<const config::Values>(values);
-    options_.clock = &clock;
-    options_.random = &random;
-    return Controller::open(options_);
-  }
-  ControllerOptions& options() { return options_; }
-  void set(std::string_view name, std::string value) { values.set(name, std::move(value), {}); }
-
-  storage::MemoryFileSystem fs;
-  config::Values values;
-  ManualClock clock;
-  Random random{42};
-
- private:
-  ControllerOptions options_;
-};
 
 inline wire::CreateTopicsRequest create_request(std::string_view name, int32_t partitions = 1,
                                                 int16_t factor = 1) {

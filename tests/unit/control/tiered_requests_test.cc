@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "test_cluster.h"
+#include "tributary/control/current_settings.h"
 
 namespace tributary::control {
 namespace {

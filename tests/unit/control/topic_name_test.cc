@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "tributary/control/controller.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::control {
 namespace {

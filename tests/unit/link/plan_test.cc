@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "tributary/control/supported_features.h"
 #include "unit/control/test_cluster.h"
 
 namespace tributary::link {

@@ -14,7 +14,7 @@ class CountingController final : public ControllerAccess {
   void create_partitions(wire::CreatePartitionsRequest, PartitionsMade) override { ADD_FAILURE(); }
   void alter_configs(wire::IncrementalAlterConfigsRequest, ConfigsAltered) override { ADD_FAILURE(); }
   void allocate_producer_ids(IdsGiven done) override {
-    done(control::ProducerIdBlock{std::exchange(next_, next_ + 10), 10});
+    done(ProducerIdBlock{std::exchange(next_, next_ + 10), 10});
   }
 
  private:

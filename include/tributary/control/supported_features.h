@@ -1,0 +1,25 @@
+// The features that this version supports (KIP-584).
+#pragma once
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+namespace tributary::control {
+
+struct SupportedFeature {
+  std::string_view name;
+  int16_t min_level;
+  int16_t max_level;
+};
+// Returns the features that a broker of this version registers and reports. All but the last can be
+// finalized.
+std::span<const SupportedFeature> supported_features();
+inline constexpr std::string_view kKRaftVersionFeature = "kraft.version";
+// Brokers recognize each other as Tributary by this feature. Apache Kafka's controllers store it, but would
+// not know what to do with a finalized level.
+inline constexpr std::string_view kTributaryFeature = "tributary.version";
+// Brokers from this level on send heartbeats often to a controller of this program, so it ends their sessions
+// soon.
+inline constexpr int16_t kFrequentHeartbeats = 2;
+
+}  // namespace tributary::control

@@ -1,0 +1,53 @@
+// InitProducerId. The ids come from blocks that the controller gives to this broker.
+#include "api/answer_in_time.h"
+#include "api/broker_context.h"
+#include "api/cut_off.h"
+#include "api/handlers.h"
+#include "api/producer_ids.h"
+#include "replication/shard_replicas.h"
+#include "shard/shard.h"
+
+namespace tributary::broker {
+namespace {
+
+using wire::ErrorCode;
+
+Answer answer_with(const Result<int64_t>& producer_id) {
+  wire::InitProducerIdResponse response;
+  // Kafka's code. After others, Java's clients look for a transaction coordinator.
+  response.error_code = producer_id ? ErrorCode::kNone : ErrorCode::kCoordinatorLoadInProgress;
+  response.producer_id = producer_id.value_or(-1);
+  response.producer_epoch = producer_id ? 0 : -1;
+  return [response](Request& request) {
+    request.respond(response);
+    if (response.producer_id < 0 && request.shard().replicas().is_cut_off()) send_away(request);
+  };
+}
+
+}  // namespace
+
+void init_producer_id(RequestPtr request, const wire::InitProducerIdRequest& message) {
+  wire::InitProducerIdResponse response;
+  response.producer_epoch = -1;
+  if (message.transactional_id) {
+    // Transactions are not supported. Clients may retry only in a cluster: another broker may support them.
+    const auto refused = request->context().is_single_node ? ErrorCode::kUnsupportedVersion
+                                                           : ErrorCode::kCoordinatorNotAvailable;
+    response.error_code = message.transactional_id->empty() ? ErrorCode::kInvalidRequest : refused;
+    return request->respond(response);
+  }
+  // A client that wants to keep its producer id must send both the id and its epoch. Without transactions, it
+  // gets a new id anyway.
+  if ((message.producer_id == -1) != (message.producer_epoch == -1)) {
+    response.error_code = ErrorCode::kInvalidRequest;
+    return request->respond(response);
+  }
+  BrokerContext& context = request->context<BrokerContext>();
+  const Answer late = answer_with(fail(Errc::kBusy, "no controller answered"));
+  if (request->shard().replicas().is_replaced()) return relay_init_producer_id(std::move(request), late);
+  net::post(context.control, [&context, end = answer_in_time(std::move(request), late)] {
+    context.producer_ids->next([end](const Result<int64_t>& id) { end(answer_with(id)); });
+  });
+}
+
+}  // namespace tributary::broker
