@@ -25,6 +25,8 @@ class ControllerAccess {
   using PartitionsMade = std::function<void(const wire::CreatePartitionsResponse*)>;
   virtual void create_partitions(wire::CreatePartitionsRequest request, PartitionsMade done) = 0;
   using ConfigsAltered = std::function<void(const wire::IncrementalAlterConfigsResponse*)>;
+  // Leaves out settings that somebody else changes while the request waits: an operator's change must not be
+  // undone by one that was planned before it.
   virtual void alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) = 0;
   using IdsGiven = std::function<void(Result<ProducerIdBlock>)>;
   virtual void allocate_producer_ids(IdsGiven done) = 0;

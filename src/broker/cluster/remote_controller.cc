@@ -63,6 +63,25 @@ bool is_of_no_controller(const wire::AllocateProducerIdsResponse& response) {
          response.error_code == ErrorCode::kStaleBrokerEpoch;
 }
 
+std::optional<std::string_view> stored_value(const control::Image& image, int8_t type,
+                                             std::string_view resource, std::string_view name) {
+  const control::ConfigMap* configs = image.find_config(control::ResourceType{type}, resource);
+  if (configs == nullptr) return std::nullopt;
+  const auto found = configs->find(name);
+  return found == configs->end() ? std::nullopt : std::optional<std::string_view>(found->second);
+}
+
+// Removes the settings that have other values in `now` than in `before`.
+void drop_overtaken(wire::IncrementalAlterConfigsRequest& request, const control::Image& before,
+                    const control::Image& now) {
+  for (auto& resource : request.resources) {
+    std::erase_if(resource.configs, [&](const auto& config) {
+      return stored_value(before, resource.resource_type, resource.resource_name, config.name) !=
+             stored_value(now, resource.resource_type, resource.resource_name, config.name);
+    });
+  }
+}
+
 }  // namespace
 
 // Holds a request until its response arrives or its time is up.
@@ -72,6 +91,7 @@ struct RemoteController::Call {
   std::function<void(const Response*)> done;
   int64_t until_ms;
   std::function<bool()> answered_here = nullptr;  // if this returns true, no controller is asked
+  std::function<void(Request&)> renew = nullptr;  // called before each attempt
 };
 
 // The data behind the views of an Envelope.
@@ -112,6 +132,7 @@ void RemoteController::attempt(std::shared_ptr<Call<Request, Response>> call) {
   const auto controller = member_.controller();
   if (!controller) return again(std::move(call));
   if constexpr (requires { call->request.broker_epoch; }) call->request.broker_epoch = member_.life().epoch();
+  if (call->renew) call->renew(call->request);
   const Request& request = call->request;
   asked_ = controller;
   channel_->call<Response>(*controller, request, left, [this, call](const Response* response) {
@@ -255,8 +276,13 @@ void RemoteController::create_partitions(wire::CreatePartitionsRequest request, 
 }
 
 void RemoteController::alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) {
-  attempt(make_call<wire::IncrementalAlterConfigsRequest, wire::IncrementalAlterConfigsResponse>(
-      std::move(request), std::move(done)));
+  auto call = make_call<wire::IncrementalAlterConfigsRequest, wire::IncrementalAlterConfigsResponse>(
+      std::move(request), std::move(done));
+  const auto& images = context_.metadata_source->follower();
+  call->renew = [&images, planned_on = images.image()](auto& waiting) {
+    drop_overtaken(waiting, *planned_on, *images.image());
+  };
+  attempt(std::move(call));
 }
 
 void RemoteController::allocate_producer_ids(IdsGiven done) {
