@@ -136,6 +136,7 @@ void RemoteController::attempt(std::shared_ptr<Call<Request, Response>> call) {
   const Request& request = call->request;
   asked_ = controller;
   channel_->call<Response>(*controller, request, left, [this, call](const Response* response) {
+    if (closed_) return;  // the control thread has ended, and `done` must not run on another
     asked_.reset();
     response == nullptr || is_of_no_controller(*response) ? again(call) : call->done(response);
     begin_next();
