@@ -1,4 +1,5 @@
 #include "tributary/link/gather.h"
+#include "tributary/base/assert.h"
 
 #include <fmt/format.h>
 
@@ -113,6 +114,9 @@ Status GatherPartition::flush(TimestampMs now) {
     table_.apply(pair.position, here);
     here += pair.position.data_records + 1;
   }
+  TRIBUTARY_ASSERT(!stored || here - 1 == log.end_offset(),
+                   "the positions account for records up to {}, but the log ends at {}", here - 1,
+                   log.end_offset());
   if (!stored) {
     home_.keeper.failed(now);
     for (const auto& [key, source] : sources_) put_back(*source);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "dead_letters.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/crc32c.h"
 #include "tributary/link/start_points.h"
 
@@ -26,6 +27,20 @@ bool forgets_all(const storage::LogConfig& config) {
 }
 
 }  // namespace
+
+std::string_view name_of(GatherState state) {
+  switch (state) {
+    case GatherState::kInit:
+      return "init";
+    case GatherState::kGathering:
+      return "gathering";
+    case GatherState::kDone:
+      return "done";
+    case GatherState::kFailed:
+      return "failed";
+  }
+  return "";
+}
 
 Result<GatherFlow> GatherFlow::make(const FlowDefinition& definition) {
   GatherFlow flow;
@@ -62,8 +77,23 @@ GatherState GatherSource::state() const {
   return next_ < 0 ? GatherState::kInit : GatherState::kGathering;
 }
 
+// A failed write or a rewind can set a source back to any earlier state, but nothing ends a failure.
+void GatherSource::note_state() {
+  const GatherState now = state();
+  if (now == noted_state_) return;
+  TRIBUTARY_ASSERT(noted_state_ != GatherState::kFailed, "a failed source is {} again", name_of(now));
+  on_transition(name_of(std::exchange(noted_state_, now)), name_of(now));
+}
+
+void GatherSource::check_invariants() const {
+  TRIBUTARY_ASSERT(dead_letters_.empty() == held_.empty(),
+                   "{} batches of dead letters wait, but {} bytes of their source are held",
+                   dead_letters_.size(), held_.size());
+}
+
 FetchAction GatherSource::fail(std::string why) {
   reason_ = std::move(why);
+  note_state();
   return {Kind::kStop, -1, reason_};
 }
 
@@ -73,6 +103,7 @@ void GatherSource::go_on_from(Offset next, LeaderEpoch epoch, int64_t rewind, Ti
   rewind_ = std::max(rewind, known_.rewind.number);
   rewinds_ ? go_on_from(-1, kNoLeaderEpoch) : go_on_from(next, epoch);
   if (!rewinds_) done_until_ = done_until;
+  note_state();
 }
 
 void GatherSource::go_on_from(Offset next, LeaderEpoch epoch) {
@@ -112,6 +143,7 @@ FetchAction GatherSource::begin() const {
 
 // At the flow's end, the position is written at once, so that a new leader need not look for the end again.
 FetchAction GatherSource::go_on() {
+  note_state();
   if (!is_done()) return {};
   home_.keeper.note_change();
   return {Kind::kDone, -1, {}};
@@ -215,6 +247,8 @@ bool GatherSource::begins_within(ByteView batches) const {
 }
 
 FetchAction GatherSource::take(ByteView batches) {
+  TRIBUTARY_ASSERT(home_.is_known, "records came before the position in the log was known");
+  check_invariants();
   while (!batches.empty()) {
     const auto batch = wire::BatchView::parse(batches);
     if (!batch && batch.error().code == Errc::kTooLarge) break;  // the response's last batch may be partial
@@ -226,6 +260,7 @@ FetchAction GatherSource::take(ByteView batches) {
     }
     if (FetchAction action = take(*batch); action.kind != Kind::kFetch) {
       if (action.kind == Kind::kDeadLetter) held_.assign(batches.begin(), batches.end());
+      check_invariants();
       return action;
     }
     batches = batches.subspan(batch->size());

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "same_records.h"
+#include "tributary/base/assert.h"
 #include "tributary/link/start_points.h"
 #include "tributary/wire/control_record.h"
 
@@ -16,13 +17,45 @@ using wire::ErrorCode;
 using Kind = FetchAction::Kind;
 using Answer = wire::FetchResponse::PartitionData;
 
+std::string_view name_of(MirrorState state) {
+  switch (state) {
+    case MirrorState::kInit:
+      return "init";
+    case MirrorState::kChecking:
+      return "checking";
+    case MirrorState::kMirroring:
+      return "mirroring";
+    case MirrorState::kFailed:
+      return "failed";
+  }
+  return "";
+}
+
 MirrorPartition::MirrorPartition(replica::Partition& partition, const StartAt& start, Lost lost,
                                  LeaderEpoch leader, MirrorCounters& counters)
     : partition_(partition), start_(start), lost_(lost), leader_(leader), counters_(counters) {}
 
+// The states follow each other in the order of their declaration, but any can be skipped. So a failed mirror
+// never copies again, and a log is never compared after records were appended to it.
+void MirrorPartition::enter(MirrorState next) {
+  TRIBUTARY_ASSERT(state_ <= next, "a mirror cannot go from {} to {}", name_of(state_), name_of(next));
+  if (next != MirrorState::kChecking) own_batch_.reset();
+  const MirrorState before = std::exchange(state_, next);
+  check_invariants();
+  if (before != next) on_transition(name_of(before), name_of(next));
+}
+
+void MirrorPartition::check_invariants() const {
+  TRIBUTARY_ASSERT(own_batch_.has_value() == (state_ == MirrorState::kChecking),
+                   "a mirror holds its last batch exactly while it compares it, but it is {}",
+                   name_of(state_));
+  TRIBUTARY_ASSERT(reason_.empty() || state_ == MirrorState::kFailed, "a mirror is {} after a failure: {}",
+                   name_of(state_), reason_);
+}
+
 FetchAction MirrorPartition::fail(std::string why) {
-  state_ = MirrorState::kFailed;
   reason_ = std::move(why);
+  enter(MirrorState::kFailed);
   return {Kind::kStop, -1, reason_};
 }
 
@@ -45,10 +78,10 @@ FetchAction MirrorPartition::begin() const {
 void MirrorPartition::on_own_batch(std::optional<std::vector<uint8_t>> batch) {
   if (state_ != MirrorState::kInit) return;
   own_batch_ = std::move(batch);
-  state_ = own_batch_ ? MirrorState::kChecking : MirrorState::kMirroring;
+  enter(own_batch_ ? MirrorState::kChecking : MirrorState::kMirroring);
 }
 
-void MirrorPartition::started() { state_ = MirrorState::kMirroring; }
+void MirrorPartition::started() { enter(MirrorState::kMirroring); }
 
 FetchPosition MirrorPartition::position() const {
   const Offset end = partition_.log().end_offset();
@@ -92,7 +125,8 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
   if (state_ == MirrorState::kInit && here == 0) return begin_at(start, end, at_time);
   if (start <= here) {
     const bool compares = state_ == MirrorState::kChecking;
-    if (compares && start > wire::BatchView::parse(*own_batch_)->last_offset()) begin_to_copy();
+    if (compares && start > wire::BatchView::parse(*own_batch_)->last_offset())
+      enter(MirrorState::kMirroring);
     return {};
   }
   if (lost_ == Lost::kStop)
@@ -107,12 +141,6 @@ FetchAction MirrorPartition::begin_at(Offset source_start, Offset source_end, Of
   if (first > 0) return {Kind::kStartAt, first, "first records of the mirror"};
   started();
   return {};
-}
-
-// Ends the comparison, because the last batch is the same or there is nothing left to compare.
-void MirrorPartition::begin_to_copy() {
-  own_batch_.reset();
-  state_ = MirrorState::kMirroring;
 }
 
 // Compares our last batch with the source's. If compaction removed that one, the source sends the next batch.
@@ -134,11 +162,12 @@ FetchAction MirrorPartition::check(const Answer& answer) {
         "the source has other records at offset {} than were copied: it was truncated or created again",
         ours->base_offset()));
   if (theirs->base_offset() <= ours->last_offset()) source_epoch_ = theirs->leader_epoch();
-  begin_to_copy();
+  enter(MirrorState::kMirroring);
   return {};
 }
 
 FetchAction MirrorPartition::take(const Answer& answer) {
+  TRIBUTARY_ASSERT(state_ == MirrorState::kMirroring, "a mirror that is {} must not append", name_of(state_));
   const Offset end = partition_.log().end_offset();
   const ByteView all = answer.records.value_or(ByteView{});
   size_t known = 0, whole = 0;  // bytes: of the batches that are here already, and of all complete batches

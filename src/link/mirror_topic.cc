@@ -26,6 +26,8 @@ Status read_topic_id(Fields& fields, const char* name, Uuid& id) {
 
 }  // namespace
 
+std::string_view name_of(MirrorTopicState state) { return name_of(kStates, state); }
+
 Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
   const json object = read_json(text);
   if (!object.is_object()) return fail(Errc::kInvalidArgument, "expected a JSON object");

@@ -63,6 +63,8 @@ enum class GatherState {
   kFailed,  // needs an operator; see reason()
 };
 
+std::string_view name_of(GatherState state);
+
 class GatherSource final : public SourceTarget {
  public:
   // The references must outlive this object.
@@ -104,6 +106,8 @@ class GatherSource final : public SourceTarget {
   void go_on_from(Offset next, LeaderEpoch epoch, int64_t rewind, TimestampMs done_until);
 
  private:
+  void note_state();
+  void check_invariants() const;
   void go_on_from(Offset next, LeaderEpoch epoch);
   replica::FetchAction fail(std::string why);
   replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
@@ -128,6 +132,7 @@ class GatherSource final : public SourceTarget {
   Knowledge known_;
   GatherCounters& counters_;
   std::string reason_;
+  GatherState noted_state_ = GatherState::kInit;
   Offset next_ = -1;
   LeaderEpoch epoch_ = kNoLeaderEpoch;  // the source's, for the offset before next_
   int64_t rewind_ = 0;                  // the last one that next_ takes into account

@@ -26,6 +26,8 @@ enum class MirrorState {
   kFailed,  // needs an operator; see reason()
 };
 
+std::string_view name_of(MirrorState state);
+
 struct MirrorCounters {
   Counter records;
   Counter bytes;
@@ -64,11 +66,12 @@ class MirrorPartition final : public SourceTarget {
   void started();
 
  private:
+  void enter(MirrorState next);
+  void check_invariants() const;
   replica::FetchAction fail(std::string why);
   replica::FetchAction begin_at(Offset source_start, Offset source_end, Offset at_time);
   replica::FetchAction refused(wire::ErrorCode code);
   void note_source(Offset start, Offset end);
-  void begin_to_copy();
   replica::FetchAction check(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction take(const wire::FetchResponse::PartitionData& answer);
   void follow_log_start(Offset source_start);

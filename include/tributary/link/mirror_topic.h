@@ -33,6 +33,7 @@ enum class MirrorTopicState {
   // this copy never had are truncated.
   kReturning,
 };
+std::string_view name_of(MirrorTopicState state);
 constexpr bool is_copied(MirrorTopicState state) {
   return state == MirrorTopicState::kMirror || state == MirrorTopicState::kPromoting;
 }

@@ -1,7 +1,9 @@
 // A partition that gets its records from another cluster, whatever happens to them here. The fetcher uses
 // this interface. Runs on the shard of the partition here.
 #pragma once
+#include <functional>
 #include <string>
+#include <string_view>
 
 #include "tributary/link/definition.h"
 #include "tributary/replica/fetch_target.h"
@@ -20,6 +22,9 @@ class SourceTarget : public replica::FetchTarget {
   virtual Offset next() const = 0;
   virtual Offset source_end() const = 0;
   virtual const std::string& reason() const = 0;  // why it needs an operator; empty if it does not
+
+  // Gets the names of both states at each change, for the log.
+  std::function<void(std::string_view from, std::string_view to)> on_transition = [](auto, auto) {};
 };
 
 }  // namespace tributary::link

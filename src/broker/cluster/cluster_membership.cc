@@ -140,6 +140,7 @@ Status ClusterMembership::close() {
 }
 
 void ClusterMembership::on_image(control::ImagePtr image) {
+  context_.control.assert_owner();
   if (act_) return act_(image);
   const std::lock_guard lock(mutex_);
   newest_ = image;
@@ -148,6 +149,7 @@ void ClusterMembership::on_image(control::ImagePtr image) {
 }
 
 void ClusterMembership::on_life(BrokerLife life) {
+  context_.control.assert_owner();
   const std::lock_guard lock(mutex_);
   life_ = life;
   changed_.notify_all();

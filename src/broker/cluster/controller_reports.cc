@@ -21,6 +21,7 @@ void ControllerReports::follow_controller() {
 }
 
 void ControllerReports::pump() {
+  context_.control.assert_owner();
   if (closed_ || asking_ || resting_ || empty()) return;
   const auto controller = member_.controller();
   if (!controller || member_.life().epoch() < 0) return later();
@@ -29,6 +30,7 @@ void ControllerReports::pump() {
 }
 
 void ControllerReports::finished(Next next) {
+  context_.control.assert_owner();
   asking_ = false;
   next == Next::kAtOnce ? pump() : later();
 }

@@ -52,6 +52,7 @@ void PeerSurvey::forget_peers() {
 }
 
 void PeerSurvey::when_renewed(std::function<void()> then) {
+  context_.control.assert_owner();
   for_next_round_.push_back(std::move(then));
   if (questions_.is_done()) begin_round();
 }

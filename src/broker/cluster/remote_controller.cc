@@ -125,6 +125,7 @@ std::shared_ptr<RemoteController::Call<Request, Response>> RemoteController::mak
 
 template <typename Request, typename Response>
 void RemoteController::attempt(std::shared_ptr<Call<Request, Response>> call) {
+  context_.control.assert_owner();
   if (call->answered_here && call->answered_here()) return;
   if (asked_) return attempts_.push_back([this, call = std::move(call)] { attempt(call); });
   const int64_t left = call->until_ms - member_.now_ms();
@@ -154,6 +155,7 @@ void RemoteController::begin_next() {
 // The old controller may have done what was asked, and its response may be on its way. The new one would say
 // that the topic exists already, or that the voter is gone.
 void RemoteController::follow_controller() {
+  context_.control.assert_owner();
   if (!asked_ || asked_ == member_.controller()) return;
   patience_.expires_after(kOldControllerPatience);
   patience_.async_wait([this](const boost::system::error_code& error) {

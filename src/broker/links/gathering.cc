@@ -69,6 +69,7 @@ void Gathering::flush_soon() {
 }
 
 void Gathering::flush() {
+  shard_.assert_owner();
   flush_due_ = false;
   const Offset end = partition_.log().end_offset();
   const Status stored = gather_.flush(shard_.context().clock.wall_ms());

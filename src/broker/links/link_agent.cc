@@ -77,6 +77,7 @@ void LinkAgent::plan_soon() {
 }
 
 void LinkAgent::plan() {
+  context_.control.assert_owner();
   speaks_ = link::coordinator_of(link_->name, *image_) == context_.node_id;
   source_.want_configs(speaks_);
   if (!source_.catalog()) return;

@@ -7,14 +7,27 @@
 
 namespace tributary::broker {
 
+namespace {
+void log_mirror_steps(const link::MirrorTopics& before, const link::MirrorTopics& now) {
+  now.for_each([&](const std::string& topic, const link::MirrorTopic& mirror) {
+    const link::MirrorTopic* was = before.find(topic);
+    if (was == nullptr || was->state == mirror.state) return;
+    spdlog::info("link {}: mirror {}: {} -> {}", mirror.link, topic, name_of(was->state),
+                 name_of(mirror.state));
+  });
+}
+}  // namespace
+
 void Links::reconfigure(const control::ImagePtr& image) {
+  context_.control.assert_owner();
   const auto defaults_of = [](const control::ImagePtr& of) {
     return of ? of->find_config(control::ResourceType::kBroker, "") : nullptr;
   };
   const control::ConfigMap* defaults = defaults_of(image);
   // Revisions share the parts that did not change, so it is enough to compare pointers.
   if (!image_ || defaults != defaults_of(image_) || values_ != context_.values) {
-    mirrors_ = link::MirrorTopics::read(defaults, *mirrors_);
+    const auto before = std::exchange(mirrors_, link::MirrorTopics::read(defaults, *mirrors_));
+    log_mirror_steps(*before, *mirrors_);
     if (std::exchange(values_, context_.values) != context_.values && defaults != nullptr)
       say_unused(defaults);
     const auto wanted = definitions(defaults);
@@ -101,6 +114,7 @@ void Links::tell_gathered(const std::map<std::string, std::string>& definitions)
 }
 
 void Links::request_metadata_refresh(const std::string& link) {
+  context_.control.assert_owner();
   const auto at = links_.find(link);
   if (at != links_.end() && at->second.agent) at->second.agent->request_metadata_refresh();
 }

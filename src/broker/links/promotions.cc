@@ -40,6 +40,7 @@ Promotions::~Promotions() {
 }
 
 void Promotions::follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors) {
+  context_.control.assert_owner();
   image_ = std::move(image);
   if (mirrors_ != mirrors) {
     mirrors_ = std::move(mirrors);

@@ -9,32 +9,13 @@ namespace tributary::broker {
 namespace {
 constexpr int64_t kDoubtEveryMs = 100;
 
-std::string_view name_of(link::MirrorState state) {
-  switch (state) {
-    case link::MirrorState::kInit:
-      return "init";
-    case link::MirrorState::kChecking:
-      return "checking";
-    case link::MirrorState::kMirroring:
-      return "mirroring";
-    case link::MirrorState::kFailed:
-      return "failed";
-  }
-  return "";
-}
-
-std::string_view name_of(link::GatherState state) {
-  switch (state) {
-    case link::GatherState::kInit:
-      return "init";
-    case link::GatherState::kGathering:
-      return "gathering";
-    case link::GatherState::kDone:
-      return kDone;
-    case link::GatherState::kFailed:
-      return "failed";
-  }
-  return "";
+void log_transitions(link::SourceTarget& target, const std::string& link, const link::Feed& feed,
+                     const replica::Partition& partition) {
+  target.on_transition = [&target, &partition, link, topic = feed.topic, index = feed.partition](
+                             std::string_view from, std::string_view to) {
+    spdlog::info("link {}: copy of {}-{} into {}-{}: {} -> {} at offset {}", link, topic, index,
+                 partition.name().topic, partition.name().partition, from, to, target.next());
+  };
 }
 
 // Returns the offset up to which both clusters have the same records: 0 for partitions that were added later.
@@ -158,6 +139,7 @@ void ShardLink::mirror(Copy& copy) {
   const link::FlowDefinition& flow = work_->link->flows[copy.feed.flow];
   copy.mirror = std::make_unique<link::MirrorPartition>(*copy.partition, copy.feed.start, flow.lost,
                                                         copy.feed.leader_epoch(), copy.mirrored);
+  log_transitions(*copy.mirror, work_->link->name, copy.feed, *copy.partition);
   lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, *copy.mirror);
 }
 
@@ -166,6 +148,7 @@ void ShardLink::gather(Copy& copy) {
   copy.source_key = {work_->cluster_id, copy.feed.topic, copy.feed.topic_id, copy.feed.partition};
   const auto begin = [this, &copy, &gathering](link::GatherSource& source) {
     copy.source = &source;
+    log_transitions(source, work_->link->name, copy.feed, *copy.partition);
     source.know({copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch()});
     lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, source, gathering);
   };
@@ -297,6 +280,7 @@ void ShardLink::request_metadata_refresh() {
 }
 
 void ShardLinks::set(const std::string& name, LinkWorkPtr work) {
+  shard_.assert_owner();
   if (!work) {
     links_.erase(name);
   } else {
@@ -305,6 +289,7 @@ void ShardLinks::set(const std::string& name, LinkWorkPtr work) {
 }
 
 void ShardLinks::set_gathered(std::shared_ptr<const link::GatheredTopics> topics) {
+  shard_.assert_owner();
   gathered_ = std::move(topics);
   shard_.for_each_partition([this](replica::Partition& partition) { keep_positions(partition); });
 }
@@ -323,6 +308,7 @@ void ShardLinks::stop() {
 
 // Ends all copies before any of them begins again, because a Gathering serves only one term as leader.
 void ShardLinks::on_role(replica::Partition& partition) {
+  shard_.assert_owner();
   on_removing(partition);
   if (!partition.is_leader()) return;
   take_step(partition);

@@ -181,6 +181,7 @@ void SourceFetch::go_back_to_leader(const Key& key, Copy& copy) {
 }
 
 void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& action) {
+  shard_.assert_owner();
   const link::StartAt sought = copies_.at(key).target->sought();
   const auto time = sought.kind == link::StartAt::Kind::kTime ? std::optional(sought.time_ms) : std::nullopt;
   switch (action.kind) {

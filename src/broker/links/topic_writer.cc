@@ -27,6 +27,7 @@ TopicWriter::~TopicWriter() {
 }
 
 void TopicWriter::write(std::string topic, std::vector<std::vector<uint8_t>> batches, Done done) {
+  shard_.assert_owner();
   orders_.push_back({std::move(topic), std::move(batches), 0, std::move(done)});
   if (orders_.size() == 1) shard_.schedule(while_alive_([this] { next(); }));
 }
