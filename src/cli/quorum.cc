@@ -3,8 +3,10 @@
 
 #include <algorithm>
 
+#include "configs.h"
 #include "quorum_facts.h"
 #include "quorum_verbs.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/wire/messages/add_raft_voter.h"
 #include "tributary/wire/messages/remove_raft_voter.h"
 
@@ -99,20 +101,36 @@ class QuorumReport {
   Json json_ = Json::array();
 };
 
-template <typename Response, typename Request>
-Status change(Session& session, int32_t node, const Request& request, std::string_view done) {
-  TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask_controller<Response>(request, kCodeOf));
+void show_change(Session& session, int32_t node, wire::ErrorCode code, std::string_view message,
+                 std::string_view done) {
   const std::string name = fmt::format("node {}", node);
-  const std::string_view message = answer->error_message.value_or("");
-  if (answer->error_code != wire::ErrorCode::kNone) {
-    session.out.failure(name, answer->error_code, message);
+  if (code != wire::ErrorCode::kNone) {
+    session.out.failure(name, code, message);
   } else {
     session.out.note(fmt::format("{} {}", name, done));
   }
   Json row{{"id", node}};
-  put_error(row, answer->error_code, message);
+  put_error(row, code, message);
   if (session.out.json()) session.out.print_json(Json::array({row}));
+}
+
+template <typename Response, typename Request>
+Status change(Session& session, int32_t node, const Request& request, std::string_view done) {
+  TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask_controller<Response>(request, kCodeOf));
+  show_change(session, node, answer->error_code, answer->error_message.value_or(""), done);
   return {};
+}
+
+// `broker decommission` takes the vote, and scripts may remove the voter after it. A mistyped id is an error.
+Result<bool> has_no_vote_already(Cluster& cluster, const Quorum& quorum, int32_t node) {
+  const auto has = [node](const auto& nodes) {
+    return std::ranges::count(nodes, node, &Replica::replica_id) > 0;
+  };
+  if (has(quorum.log().current_voters)) return false;
+  if (has(quorum.log().observers)) return true;
+  TRIBUTARY_ASSIGN(const std::string last,
+                   read_config(cluster, {ConfigResource::Type::kBroker, ""}, "tributary.last.node.id"));
+  return node >= 0 && node <= parse_number<int32_t>(last).value_or(-1);
 }
 
 // Without an active controller, the voters cannot be changed.
@@ -174,6 +192,11 @@ Status quorum_add(Session& session, const QuorumAddOptions& options) {
 
 Status quorum_remove(Session& session, const QuorumRemoveOptions& options) {
   TRIBUTARY_ASSIGN(const Quorum quorum, ask_active_quorum(session.cluster()));
+  TRIBUTARY_ASSIGN(const bool is_done, has_no_vote_already(session.cluster(), quorum, options.node));
+  if (is_done && options.directory_id.empty()) {
+    show_change(session, options.node, wire::ErrorCode::kNone, "", "has no vote; nothing was changed");
+    return {};
+  }
   wire::RemoveRaftVoterRequest request;
   request.cluster_id = std::nullopt;
   request.voter_id = options.node;
