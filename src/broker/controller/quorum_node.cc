@@ -4,6 +4,7 @@
 
 #include "controller/controller_apis.h"
 #include "shard/endpoint.h"
+#include "tributary/config/resolve.h"
 #include "tributary/control/adoption.h"
 #include "tributary/net/refusal.h"
 #include "tributary/quorum/founding.h"
@@ -154,7 +155,7 @@ void QuorumNode::run() {
     if (end_if_failed(raft_->tick(now()))) break;
     follow_leadership();
     controller_->tick(now());
-    for (const auto& broker : controller_->take_suspects(now())) call_at(*broker);
+    for (const auto& broker : controller_->take_suspects(now())) probe_broker(*broker);
     auto request = raft_->next(now());
     if (!request) break;
     send(std::move(*request));
@@ -232,20 +233,32 @@ void QuorumNode::follow_leadership() {
 
 void QuorumNode::suspect(NodeId node) {
   if (ended_) return;
-  if (const auto broker = controller_->find_unfenced(node)) call_at(*broker);
+  if (const auto broker = controller_->find_unfenced(node)) probe_broker(*broker);
 }
 
-void QuorumNode::call_at(const control::BrokerImage& broker) {
+// A node that is only a controller may not know the brokers' listener. Then it asks at all plaintext ones. A
+// refusal there proves nothing, because the address may be meant for clients in another network.
+void QuorumNode::probe_broker(const control::BrokerImage& broker) {
   const control::EndpointImage* to = endpoint_on(broker, options_.inter_broker_listener);
-  if (to == nullptr) return;
+  if (to == nullptr) {
+    for (const control::EndpointImage& other : broker.endpoints) {
+      if (other.security_protocol == static_cast<int16_t>(config::SecurityProtocol::kPlaintext))
+        ask_for_answer(broker.id, {"", other.host, other.port});
+    }
+    return;
+  }
   const Endpoint address{"", to->host, to->port};
   net::when_refused(context_, address, [this, id = broker.id, epoch = broker.epoch] {
     if (ended_) return;
     controller_->expire_broker(id, epoch, now());
     run();
   });
+  ask_for_answer(broker.id, address);
+}
+
+void QuorumNode::ask_for_answer(NodeId id, const Endpoint& address) {
   static const wire::ApiVersionsRequest kAnyRequest{"tributary", TRIBUTARY_VERSION, {}};
-  const auto take = [this, id = broker.id](const wire::ApiVersionsResponse* answer) {
+  const auto take = [this, id](const wire::ApiVersionsResponse* answer) {
     if (answer == nullptr || ended_) return;
     controller_->note_answer(id);
     run();

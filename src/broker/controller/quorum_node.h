@@ -83,7 +83,8 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   template <typename Response>
   void take(const quorum::RaftNode::OutgoingRequest& sent, const Response* response,
             const net::PeerChannel& channel);
-  void call_at(const control::BrokerImage& broker);
+  void probe_broker(const control::BrokerImage& broker);
+  void ask_for_answer(NodeId id, const Endpoint& address);
   void update_probe();
   std::shared_ptr<net::PeerChannel> channel_to(const Endpoint& to, bool fetches);
   void wake_later();
