@@ -69,6 +69,21 @@ Result<LogReplica::RetriableError> LogReplica::take(const wire::FetchResponse::P
   if (answer.snapshot_id.end_offset >= 0)
     return begin_download({answer.snapshot_id.end_offset, LeaderEpoch{answer.snapshot_id.epoch}});
   if (answer.records && !answer.records->empty()) {
+    // The log ends within a batch of the leader's, although both have the same epoch there.
+    const auto first = wire::BatchView::parse(*answer.records);
+    const Offset end = store_.log().end_offset();
+    if (first && first->crc_matches() && first->base_offset() < end && end < first->next_offset()) {
+      return fail(
+          Errc::kUnsupported,
+          fmt::format(
+              "the active controller lacks committed metadata that this node has: epoch {} has other records "
+              "there; a controller's disk was probably restored from an older copy. This node may also have "
+              "the "
+              "only copy of acknowledged records. To keep them, rebuild the quorum here (docs/recovery.md). "
+              "To "
+              "give them up, empty this node's data directories and start it again",
+              raw(first->leader_epoch())));
+    }
     if (RetriableError failed = append(*answer.records, epoch)) return failed;
   }
   said_ = answer.high_watermark;

@@ -279,6 +279,15 @@ TEST_F(ObserverTest, BatchesThatDoNotFollow_AreNotTaken) {
   EXPECT_EQ(notes_.values, (Values{"a", "b"}));
 }
 
+TEST_F(ObserverTest, OtherRecordsInTheSameEpoch_AreTheEnd) {
+  open_following();
+  append(0, 3, {"a"}, 1);
+  ask_fetch();
+  const Status told = tell({.high_watermark = 9, .records = batch_of(0, 3, {"x", "y"})});
+  ASSERT_FALSE(told);
+  EXPECT_THAT(told.error().message, testing::HasSubstr("lacks committed metadata"));
+}
+
 TEST_F(ObserverTest, AnotherCluster_IsTheEnd) {
   open();
   ask();
