@@ -81,6 +81,27 @@ Status PartitionManager::read_checkpoints() {
   return {};
 }
 
+// A log directory that was left out for a while has old copies. Returns the directory that the metadata
+// names, and sets the other copy aside.
+Result<size_t> PartitionManager::choose_copy(const control::Image& image, const TopicPartition& name,
+                                             size_t one, size_t other) const {
+  const control::TopicPtr topic = image.find_topic(name.topic);
+  const bool is_assigned = topic && is_ours(*topic, name.partition);
+  const auto is_named = [&](size_t directory) {
+    const auto& named = topic->partitions[static_cast<size_t>(name.partition)].directories;
+    return std::ranges::count(named, directories_[directory]->identity()->directory_id) > 0;
+  };
+  if (is_assigned && is_named(other)) std::swap(one, other);
+  if (is_assigned && !is_named(one)) {
+    return fail(
+        Errc::kInvalidArgument,
+        fmt::format("{}-{} is in two log directories, {} and {}; move one of the copies out of log.dirs",
+                    name.topic, name.partition, directories_[one]->path(), directories_[other]->path()));
+  }
+  set_aside(name, other);
+  return one;
+}
+
 Result<std::map<TopicPartition, size_t>> PartitionManager::scan(const control::Image& image) {
   std::map<TopicPartition, size_t> found;
   for (size_t i = 0; i < directories_.size(); ++i) {
@@ -88,13 +109,8 @@ Result<std::map<TopicPartition, size_t>> PartitionManager::scan(const control::I
     for (auto& log : contents.logs) {
       if (log.name.topic == kMetadataTopic) continue;
       const auto [at, fresh] = found.emplace(log.name, i);
-      if (!fresh) {
-        return fail(
-            Errc::kInvalidArgument,
-            fmt::format("{}-{} is in two log directories, {} and {}; move one of the copies out of log.dirs",
-                        log.name.topic, log.name.partition, directories_[at->second]->path(),
-                        directories_[i]->path()));
-      }
+      if (fresh) continue;
+      TRIBUTARY_ASSIGN(at->second, choose_copy(image, log.name, at->second, i));
     }
     for (const std::string& path : contents.deleted) delete_later(path);
     for (auto& future : contents.futures) futures_.push_back({std::move(future), i});
@@ -258,7 +274,7 @@ void PartitionManager::set_aside(const TopicPartition& name, size_t directory) c
   const auto aside = directories_[directory]->set_aside(name, Uuid::generate(random));
   if (!aside) return spdlog::error("{}", aside.error().message);
   spdlog::warn(
-      "renamed {} to {}: the metadata does not assign this replica to this broker; delete the directory "
+      "renamed {} to {}: the metadata does not assign this replica to this directory; delete the directory "
       "if you do not need it",
       directories_[directory]->partition_path(name), *aside);
 }
