@@ -212,7 +212,7 @@ Status Broker::Impl::open_directories() {
   TRIBUTARY_ASSIGN(directories, NodeDirectories::open(fs, values, random, !context.is_single_node, find));
   context.cluster_id = directories.cluster_id;
   context.node_id = directories.node_id;
-  context.log_dir_failures = std::make_unique<LogDirFailures>(context, directories, on_fault);
+  context.log_dir_failures = std::make_unique<LogDirFailures>(context, *disk, directories, on_fault);
   context.full_disks = std::make_unique<FullDisks>(context, reserves, directories);
   context.directory_cordons = std::make_unique<DirectoryCordons>(context, directories);
   return {};

@@ -60,7 +60,9 @@ void FullDisks::remove_after(int64_t delay_ms, std::function<void()> removal) {
 void FullDisks::refill() {
   net::post(context_.disk_pool, [this] {
     for (size_t i = 0; i < disks_.size(); ++i) {
-      if (!disks_[i].id || !context_.log_dir_failures->has_failed(i)) disks_[i].reserve->refill();
+      if (disks_[i].id && context_.log_dir_failures->has_failed(i)) continue;
+      if (context_.log_dir_failures->confirm_present(disks_[i].reserve->directory()))
+        disks_[i].reserve->refill();
     }
     net::post(context_.control, [this] { look(); });
   });

@@ -14,9 +14,10 @@ bool lies_in(std::string_view path, std::string_view directory) {
 
 }  // namespace
 
-LogDirFailures::LogDirFailures(PartitionsContext& context, const NodeDirectories& directories,
-                               std::function<void(const Error&)> on_fault)
+LogDirFailures::LogDirFailures(PartitionsContext& context, storage::FileSystem& fs,
+                               const NodeDirectories& directories, std::function<void(const Error&)> on_fault)
     : context_(context),
+      fs_(fs),
       on_fault_(std::move(on_fault)),
       unreadable_(directories.unreadable),
       metadata_path_(directories.metadata_path),
@@ -30,6 +31,13 @@ void LogDirFailures::on_io_error(std::string_view path, const Error& error) {
     if (lies_in(path, paths_[i])) fail_directory(i, error);
   }
   if (lies_in(path, metadata_path_)) end_node(error);
+}
+
+bool LogDirFailures::confirm_present(const std::string& directory) {
+  const std::string identity = directory + "/meta.properties";
+  if (fs_.exists(identity)) return true;
+  on_io_error(directory, Error{Errc::kIo, identity + " is gone; was the disk unmounted or emptied?"});
+  return false;
 }
 
 void LogDirFailures::fail_directory(size_t directory, const Error& error) {

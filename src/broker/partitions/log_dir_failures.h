@@ -12,6 +12,7 @@
 
 #include "tributary/base/result.h"
 #include "tributary/base/uuid.h"
+#include "tributary/storage/file_system.h"
 
 namespace tributary::broker {
 
@@ -21,11 +22,14 @@ struct NodeDirectories;
 class LogDirFailures {
  public:
   // `on_fault` is called once, from any thread, when the node cannot continue.
-  LogDirFailures(PartitionsContext& context, const NodeDirectories& directories,
+  LogDirFailures(PartitionsContext& context, storage::FileSystem& fs, const NodeDirectories& directories,
                  std::function<void(const Error&)> on_fault);
 
   // Ignores paths outside the log and metadata directories. Any thread.
   void on_io_error(std::string_view path, const Error& error);
+  // A directory that was deleted or unmounted causes no IO error, because its open files still work. Returns
+  // false, and counts it as failed, if it is gone. It may wait for the disk. Any thread.
+  bool confirm_present(const std::string& directory);
   // `directory` is an index into PartitionManager's directories. kNowhere, for a replica without a directory,
   // counts as failed.
   static constexpr size_t kNowhere = SIZE_MAX;
@@ -43,6 +47,7 @@ class LogDirFailures {
   void act(size_t directory);
 
   PartitionsContext& context_;
+  storage::FileSystem& fs_;
   const std::function<void(const Error&)> on_fault_;
   const std::vector<std::string> unreadable_;  // paths
   const std::string metadata_path_;
