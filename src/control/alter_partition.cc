@@ -147,10 +147,7 @@ ErrorCode DirectoryAssigner::assign(const TopicPtr& topic, int32_t index, const 
   PartitionImage wanted = *partition;
   const bool is_empty = !one_node_ && !is_online(wanted.directories[replica], broker_->log_directories);
   wanted.directories[replica] = directory;
-  if (is_empty) {
-    std::erase(wanted.isr, broker);
-    std::erase(wanted.eligible_leader_replicas, broker);
-  }
+  if (is_empty) std::erase(wanted.isr, broker);
   (is_empty ? emptied_ : moved_).apply(*topic, static_cast<size_t>(index), std::move(wanted));
   return ErrorCode::kNone;
 }

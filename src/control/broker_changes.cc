@@ -56,7 +56,6 @@ RecordList forget_replicas(const OperationContext& context, NodeId broker, Proce
       return;
     PartitionImage wanted = partition;
     std::erase(wanted.isr, broker);
-    std::erase(wanted.eligible_leader_replicas, broker);
     changes.apply(topic, i, std::move(wanted));
   });
   return changes.take_records();

@@ -137,14 +137,17 @@ void PartitionChanges::update_eligible(const PartitionImage& before, PartitionIm
                                        size_t min_insync) const {
   Nodes& eligible = next.eligible_leader_replicas;
   std::erase_if(next.last_known_elr, [&](NodeId node) { return !stays_candidate(next, node); });
-  if (!elr_enabled_) return;
+  const auto has_ended = [&](NodeId node) { return node == brokers_.crashed || node == brokers_.emptied; };
+  if (!elr_enabled_) {
+    std::erase_if(eligible, has_ended);
+    return;
+  }
   if (next.isr.size() >= min_insync) return eligible.clear();
   eligible.insert(eligible.end(), before.isr.begin(), before.isr.end());
   std::ranges::sort(eligible);
   eligible.erase(std::unique(eligible.begin(), eligible.end()), eligible.end());
   std::erase_if(eligible, [&](NodeId node) {
-    return node == brokers_.crashed || node == brokers_.emptied || contains(next.isr, node) ||
-           !contains(next.replicas, node);
+    return has_ended(node) || contains(next.isr, node) || !contains(next.replicas, node);
   });
   for (const NodeId node : {brokers_.crashed, brokers_.emptied}) {
     const bool was_complete = contains(before.isr, node) || contains(before.eligible_leader_replicas, node);
