@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "brokers.h"
 #include "replica_logs.h"
@@ -101,7 +102,11 @@ class MoveWait {
     for (const ReplicaMove& move : moves_) {
       const TopicInfo* topic = targets.find(move.topic);
       const PartitionInfo* partition = topic == nullptr ? nullptr : topic->find(move.partition);
-      if (partition == nullptr) continue;  // it was deleted
+      if (partition == nullptr) {
+        if (deleted_.insert(move.topic).second)
+          session_.out.note(fmt::format("the topic {} was deleted, so its replicas do not move", move.topic));
+        continue;
+      }
       const PartitionId id{move.topic, move.partition};
       if (partition->is_moving()) {
         left.push_back({id, *partition});
@@ -135,6 +140,7 @@ class MoveWait {
   Session& session_;
   const std::vector<ReplicaMove>& moves_;
   WaitNotes notes_{session_.out};
+  std::set<std::string> deleted_;  // topics
   SteadyClock::time_point hopeful_at_ = SteadyClock::now();
 };
 

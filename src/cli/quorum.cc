@@ -122,14 +122,14 @@ Status change(Session& session, int32_t node, const Request& request, std::strin
 }
 
 // `broker decommission` takes the vote, and scripts may remove the voter after it. A mistyped id is an error.
-Result<bool> has_no_vote_already(Cluster& cluster, const Quorum& quorum, int32_t node) {
+bool has_no_vote_already(Cluster& cluster, const Quorum& quorum, int32_t node) {
   const auto has = [node](const auto& nodes) {
     return std::ranges::count(nodes, node, &Replica::replica_id) > 0;
   };
   if (has(quorum.log().current_voters)) return false;
   if (has(quorum.log().observers)) return true;
-  TRIBUTARY_ASSIGN(const std::string last,
-                   read_config(cluster, {ConfigResource::Type::kBroker, ""}, "tributary.last.node.id"));
+  const std::string last =
+      read_config(cluster, {ConfigResource::Type::kBroker, ""}, "tributary.last.node.id").value_or("");
   return node >= 0 && node <= parse_number<int32_t>(last).value_or(-1);
 }
 
@@ -192,8 +192,7 @@ Status quorum_add(Session& session, const QuorumAddOptions& options) {
 
 Status quorum_remove(Session& session, const QuorumRemoveOptions& options) {
   TRIBUTARY_ASSIGN(const Quorum quorum, ask_active_quorum(session.cluster()));
-  TRIBUTARY_ASSIGN(const bool is_done, has_no_vote_already(session.cluster(), quorum, options.node));
-  if (is_done && options.directory_id.empty()) {
+  if (options.directory_id.empty() && has_no_vote_already(session.cluster(), quorum, options.node)) {
     show_change(session, options.node, wire::ErrorCode::kNone, "", "has no vote; nothing was changed");
     return {};
   }

@@ -97,9 +97,11 @@ void PeerChannel::take_greeting(int16_t version) {
 void PeerChannel::send() {
   const Call& call = calls_.front();
   const auto served = served_.find(static_cast<int16_t>(call.key));
-  const int16_t version =
-      served == served_.end() ? int16_t{-1} : std::min(call.max_version, served->second.max);
-  if (served == served_.end() || version < std::max(call.min_version, served->second.min))
+  if (served == served_.end())
+    return fail_call(fmt::format("it does not serve {}: it has not joined a cluster yet, or has another role",
+                                 wire::api_name(call.key)));
+  const int16_t version = std::min(call.max_version, served->second.max);
+  if (version < std::max(call.min_version, served->second.min))
     return fail_call(
         fmt::format("it does not support the version of {} that this node needs", wire::api_name(call.key)));
   exchange(frame_of(call.key, version, call.encode), [this, version] {
