@@ -25,6 +25,11 @@ bool is_behind(const control::PartitionImage& partition, NodeId self) {
   return partition.leader != kNoNode && is_own_replica(partition, self) && !names_node(partition.isr, self);
 }
 
+// No other broker can ever take such a partition over.
+bool has_lost_its_only_copy(const control::PartitionImage& partition) {
+  return partition.leader == kNoNode && partition.replicas.size() - partition.adding_replicas.size() == 1;
+}
+
 bool has_own_replica(const control::Image& image, NodeId self) {
   bool found = false;
   image.for_each_topic([&](const control::TopicPtr& topic) {
@@ -59,7 +64,7 @@ NodeId broker_to_replace(const control::Image& image, NodeId self) {
   if (!own) return found;
   image.for_each_topic([&](const control::TopicPtr& topic) {
     for (const control::PartitionImage& partition : topic->partitions) {
-      if (partition.leader == kNoNode || names_node(partition.isr, self)) continue;
+      if (has_lost_its_only_copy(partition) || names_node(partition.isr, self)) continue;
       for (const NodeId replica : partition.replicas) {
         const auto broker = image.find_broker(replica);
         if (replica != self && broker && broker->fenced && broker->rack == own->rack) found = replica;
@@ -101,9 +106,8 @@ std::string CatchUp::missing_member(const control::Image& image) const {
   if (const NodeId lost = broker_to_replace(image, context_.node_id); lost != kNoNode) {
     return fmt::format(
         "broker {0} is offline, and this new broker does not have its replicas. Start broker {0}, or wait "
-        "until "
-        "this one has taken over (lost.broker.replacement.delay.ms), or run: tributary broker decommission "
-        "{0}",
+        "until this one has taken over (lost.broker.replacement.delay.ms), or run: tributary broker "
+        "decommission {0}",
         raw(lost));
   }
   return context_.metadata_source->health().text(QuorumHealth::Kind::kSilentVoter);
