@@ -20,6 +20,8 @@ using QuorumReplica = wire::DescribeQuorumResponse::ReplicaState;
 constexpr std::string_view kMinIsr = "min.insync.replicas";
 // Without an active controller brokers answer late. An election takes less than this.
 constexpr std::chrono::seconds kControllerPatience{5};
+// A broker that hangs must not take the whole timeout of the command.
+constexpr std::chrono::seconds kBrokerPatience{5};
 // Voters fetch twice a second, also if there is nothing new.
 constexpr std::chrono::milliseconds kVoterPatience{2000};
 
@@ -78,8 +80,9 @@ Status add_running_broker(Cluster& cluster, int32_t broker, Survey& survey) {
 
 // A broker that is fenced may still run and know why. Or another one has its address by now.
 void add_brokers(Cluster& cluster, Survey& survey) {
+  Cluster impatient = cluster.with_timeout(kBrokerPatience);
   for (const BrokerInfo& broker : survey.metadata.brokers) {
-    const Status told = add_running_broker(cluster, broker.id, survey);
+    const Status told = add_running_broker(impatient, broker.id, survey);
     if (!told) survey.silent_brokers[broker.id] = told.error().message;
   }
   for (const RegisteredBroker& broker : survey.brokers) {
