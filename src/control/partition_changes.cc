@@ -30,12 +30,13 @@ bool contains_all(const Nodes& nodes, const Nodes& wanted) {
 
 // The replicas to remove stay until the new ones are in sync, so the ISR does not shrink. If the partition
 // will have fewer replicas than before, all that remain must be in sync.
-void complete_reassignment(PartitionImage& next) {
+void complete_reassignment(const PartitionImage& before, PartitionImage& next, size_t min_insync) {
   if (next.adding_replicas.empty() && next.removing_replicas.empty()) return;
   Nodes isr = without(next.isr, next.removing_replicas);
   Nodes replicas = without(next.replicas, next.removing_replicas);
   const bool shrinks = next.adding_replicas.size() < next.removing_replicas.size();
   if (isr.empty() || !contains_all(isr, shrinks ? replicas : next.adding_replicas)) return;
+  if (!can_do_without(next.removing_replicas, before, next, min_insync)) return;
   std::vector<Uuid> directories;
   for (size_t i = 0; i < next.replicas.size() && i < next.directories.size(); ++i) {
     if (!contains(next.removing_replicas, next.replicas[i])) directories.push_back(next.directories[i]);
@@ -57,6 +58,20 @@ std::vector<int32_t> raw_ids(const Nodes& nodes) {
 }
 
 bool contains(const Nodes& nodes, NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); }
+
+bool can_do_without(const Nodes& leaving, const PartitionImage& before, const PartitionImage& next,
+                    size_t min_insync) {
+  const auto may_be_complete = [&](NodeId node) {
+    return contains(before.isr, node) || contains(next.isr, node) ||
+           contains(before.eligible_leader_replicas, node) || contains(before.last_known_elr, node);
+  };
+  if (std::ranges::none_of(leaving, may_be_complete)) return true;
+  const Nodes staying = without(next.replicas, leaving);
+  const auto complete = std::ranges::count_if(staying, [&](NodeId node) {
+    return contains(next.isr, node) || contains(next.eligible_leader_replicas, node);
+  });
+  return static_cast<size_t>(complete) >= std::min(min_insync, staying.size());
+}
 
 void PartitionRules::read(const TopicImage& topic) {
   if (std::exchange(topic_, &topic) == &topic) return;
@@ -87,7 +102,7 @@ std::optional<PartitionImage> PartitionChanges::apply(const TopicImage& topic, s
                                                       PartitionImage wanted, Election election) {
   const PartitionImage& before = topic.partitions[index];
   PartitionImage next = std::move(wanted);
-  complete_reassignment(next);
+  complete_reassignment(before, next, rules_.min_insync(topic, next));
   const size_t min_insync = rules_.min_insync(topic, next);
   update_eligible(before, next, min_insync);
   elect(before, next, election);
@@ -106,7 +121,8 @@ void PartitionChanges::appoint(const TopicImage& topic, size_t index, NodeId lea
     next.eligible_leader_replicas.clear();
     next.last_known_elr.clear();
     next.recovering = true;
-    complete_reassignment(next);  // the leader may be the only replica that a move waits for
+    // The leader may be the only replica that a move waits for, and no other is known to be complete.
+    complete_reassignment(next, next, 1);
   }
   finish(topic, index, std::move(next));
 }

@@ -89,6 +89,10 @@ class PartitionChanges {
 
 bool contains(const std::vector<NodeId>& nodes, NodeId node);
 std::vector<int32_t> raw_ids(const std::vector<NodeId>& nodes);
+// A replica that leaves a partition deletes its log. Returns false if fewer than `min_insync` copies of the
+// committed records would remain because of that.
+bool can_do_without(const std::vector<NodeId>& leaving, const PartitionImage& before,
+                    const PartitionImage& next, size_t min_insync);
 
 // Calls visit(topic, index, partition) for all partitions.
 template <typename Visit>

@@ -34,7 +34,8 @@ std::vector<NodeId> needless_replicas(const PartitionImage& partition, const std
                                       const std::vector<NodeId>& target) {
   std::vector<NodeId> needless = difference(partition.adding_replicas, target);
   if (difference(origin, partition.isr).empty()) return needless;
-  return difference(difference(needless, partition.isr), partition.eligible_leader_replicas);
+  needless = difference(difference(needless, partition.isr), partition.eligible_leader_replicas);
+  return difference(needless, partition.last_known_elr);
 }
 
 class Reassigner {
@@ -109,6 +110,15 @@ class Reassigner {
                     fmt::format("Unable to revert partition assignment for {}:{} because it would require an "
                                 "unclean leader election.",
                                 topic.name, index));
+    }
+    const size_t min_insync = PartitionRules(context_).min_insync(topic, partition);
+    if (!can_do_without(partition.adding_replicas, partition, partition, min_insync)) {
+      return refuse(
+          ErrorCode::kInvalidReplicaAssignment,
+          fmt::format("Unable to revert partition assignment for {}:{} because fewer than "
+                      "min.insync.replicas replicas would have all records. Start the replicas that "
+                      "are out of sync, or reassign the partition to {}.",
+                      topic.name, index, fmt::join(raw_ids(replicas), ",")));
     }
     wanted.may_spread = false;
     wanted.adding_replicas.clear();
