@@ -146,7 +146,7 @@ Status DiskReserve::resize(uint64_t size) {
   TRIBUTARY_ASSIGN(const auto file, fs_.open(path_, storage::OpenMode::kCreate));
   TRIBUTARY_ASSIGN(const uint64_t before, file->size());
   if (size < before) return file->truncate(size);
-  const Status allocated = file->allocate(size);
+  Status allocated = file->allocate(size);
   if (allocated || allocated.error().code != Errc::kUnsupported) return allocated;
   return fill_with_noise(*file, before, size);
 }
