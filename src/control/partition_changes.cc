@@ -226,7 +226,8 @@ void PartitionChanges::keep_last_isr(const PartitionImage& before, PartitionImag
     const bool has_ended = node == brokers_.crashed || node == brokers_.emptied;
     return has_ended ? !gives_evidence(next, node) : !contains(next.replicas, node);
   });
-  next.isr = kept.empty() ? before.isr : std::move(kept);
+  if (kept.empty()) kept = before.isr;
+  next.isr = std::move(kept);
 }
 
 void PartitionChanges::remember_last_leader(const PartitionImage& before, PartitionImage& next) const {
