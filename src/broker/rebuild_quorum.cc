@@ -147,10 +147,9 @@ class Rebuild {
   // The node writes its present address when it leads.
   Result<quorum::Voter> own_voter() const {
     if (!config::is_cluster_controller(values_)) {
-      return fail(
-          Errc::kInvalidArgument,
-          "this node is no controller of a cluster; give it process.roles=broker,controller, a listener "
-          "for controllers and controller.quorum.bootstrap.servers");
+      return fail(Errc::kInvalidArgument,
+                  "this node is not a controller; give it process.roles=broker,controller, a listener "
+                  "for controllers and controller.quorum.bootstrap.servers");
     }
     TRIBUTARY_ASSIGN(const config::Listeners listeners, config::resolve_listeners(values_));
     quorum::Voter self{directories_.node_id, directories_.metadata_id, {}};

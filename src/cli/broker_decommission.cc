@@ -64,7 +64,7 @@ Status remove_empty_broker(Session& session, int32_t id) {
   for (const TopicInfo& topic : survey.metadata.topics) {
     for (const PartitionInfo& partition : topic.partitions) {
       if (!partition.involves(id)) continue;
-      return fail(Errc::kBusy, fmt::format("broker {} has got a replica of {}-{} meanwhile; run this again",
+      return fail(Errc::kBusy, fmt::format("broker {} was just assigned a replica of {}-{}; run this again",
                                            id, topic.name, partition.index));
     }
   }

@@ -119,25 +119,24 @@ std::string fault_of(const Voter& voter, const Survey& survey) {
     case Voter::State::kWorking:
       return "";
     case Voter::State::kBehind:
-      return fmt::format("voter {} is behind with the metadata log. If that lasts, look at its log and disk",
+      return fmt::format("voter {} lags behind the metadata log. If it stays behind, check its log and disk",
                          voter.id);
     case Voter::State::kNewDisk:
       return fmt::format(
           "node {} runs with a new disk, which has no vote yet. It gets the vote when it has caught up; "
-          "until "
-          "then stop no other controller",
+          "do not stop another controller until then",
           voter.id);
     case Voter::State::kNoRole:
       return fmt::format(
           "voter {0} runs without the role controller, so it does not vote. Add the role to its "
-          "process.roles "
-          "and restart it, or run: tributary quorum remove {0}",
+          "process.roles and restart it, or run: tributary quorum remove {0}",
           voter.id);
     case Voter::State::kSilent:
       return fmt::format(
           "voter {0}{1} does not fetch the metadata log. Start it; if it is gone for good, run: tributary "
           "quorum remove {0}",
-          voter.id, survey.find_broker(voter.id) == nullptr ? ", which is no broker of this cluster," : "");
+          voter.id,
+          survey.find_broker(voter.id) == nullptr ? ", which is not a broker in this cluster," : "");
   }
   return "";
 }

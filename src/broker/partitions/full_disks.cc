@@ -97,7 +97,7 @@ void FullDisks::report(const Disk& disk, bool is_full) {
   const std::string_view next_step =
       disk.id ? "it takes no records; delete other files or enlarge it, or make space with `tributary topic "
                 "trim-prefix`, `tributary topic delete` or a lower retention.ms"
-              : "the metadata log lives on the reserve; delete other files or enlarge the disk";
+              : "the metadata log is using the reserved space; delete other files or enlarge the disk";
   context_.problems.raise(
       {std::string(kDiskFull), directory, fmt::format("the disk of {} is full: {}", directory, next_step)});
 }

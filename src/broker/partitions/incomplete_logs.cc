@@ -35,7 +35,7 @@ void IncompleteLogs::log_summary() const {
   if (count_ == 0) return;
   spdlog::warn(
       "logs that have lost records: {}. This broker copies the records again from replicas that have them. "
-      "Unless the machine has lost its power, find out what has deleted or replaced the files",
+      "Unless the machine lost power, find out what deleted or replaced the files",
       count_.load());
 }
 
