@@ -66,43 +66,48 @@ def change_replicas(day: Day) -> None:
 
 def drain(day: Day) -> None:
     """A broker is drained, restarted and undrained."""
-    broker = day.random.choice(day.machines.brokers)
+    node = day.random.choice(day.machines.brokers)
+    broker = day.machines.id_of(node)
     interrupt(day, "broker", "drain", broker)
     day.tool("broker", "drain", broker)
-    day.stop(broker)
+    day.stop(node)
     day.expect_writes()
-    day.start(broker)
+    day.start(node)
     day.recover()
     for _ in range(2):
         day.tool("broker", "undrain", broker)
 
 
 def decommission(day: Day) -> None:
-    """A broker is removed for good. An empty machine takes its id, and gets its share or all that another broker has."""
+    """A broker is removed for good. An empty machine takes its place, and gets its share or all that another broker has."""
     machines = day.machines
-    broker, other = day.random.sample(machines.brokers, 2)
+    node, other_node = day.random.sample(machines.brokers, 2)
+    broker, other = machines.id_of(node), machines.id_of(other_node)
     move(day, "broker", "decommission", broker)
-    day.stop(broker)
+    day.stop(node)
     day.expect("no way out", f"broker {broker} is removed", lambda: day.tool("broker", "decommission", broker) is not None, RECOVERY)
-    machines.erase(broker)
-    day.start(broker)
+    machines.erase(node)
+    day.start(node)
     day.recover()
     day.audit()
-    move(day, *day.random.choice([("topic", "reassign", "--all"), ("broker", "replace", other, broker)]))
+    move(day, *day.random.choice([("topic", "reassign", "--all"), ("broker", "replace", other, machines.id_of(node))]))
     day.tool("broker", "undrain", other)
 
 
 def move_to_dead_broker(day: Day) -> None:
     """The target of a move dies. The move is cancelled, or gets another target."""
     machines = day.machines
+
+    def move_to(*nodes: int) -> None:
+        day.tool("topic", "reassign", BALLAST, "-p", 0, "--to", ",".join(str(machines.id_of(n)) for n in nodes))
     with slow_moves(day):
         before = machines.partitions(BALLAST)[0]["replicas"]
         target, *others = day.random.sample([n for n in machines.brokers if n not in before], len(machines.brokers) - 3)
-        day.tool("topic", "reassign", BALLAST, "-p", 0, "--to", ",".join(map(str, [*before[:2], target])))
+        move_to(*before[:2], target)
         day.kill(target)
         day.expect_controller()
         if others and day.random.random() < 0.5:
-            day.tool("topic", "reassign", BALLAST, "-p", 0, "--to", ",".join(map(str, [*before[:2], others[0]])))
+            move_to(*before[:2], others[0])
         else:
             day.tool("topic", "cancel-moves", BALLAST)
     day.expect("no way out", "the move ends without its dead target", lambda: machines.json("topic", "moves") == [], RECOVERY)

@@ -110,7 +110,7 @@ class Day:
         quorum = machines.json("quorum", "describe", "--timeout", "5s")["nodes"]
         facts = judge.Facts(
             dead=set(dead), acknowledged=acknowledged,
-            voters={one["id"]: one["directory_id"] for one in quorum if one["role"] in ("LEADER", "VOTER")},
+            voters={machines.machine_of(one["id"]): one["directory_id"] for one in quorum if one["role"] in ("LEADER", "VOTER")},
             controllers={n: machines.directory_id(n) for n in machines.running() if "controller" in machines[n].roles},
             replicas={partition: {n: machines.log_end(n, *partition) for n in brokers}
                       for partition, brokers in self.assignment().items() if partition in acknowledged})
@@ -129,6 +129,8 @@ class Day:
         def healthy() -> bool:
             for n in self.machines.members:
                 self._keep_running(n)
+            self._replace_lost_brokers()
+            for n in self.machines.members:
                 status, text = self.machines[n].http("/readyz")
                 assert status == 200, f"/readyz of node {n}: {status} {text}"
             self.ask_health()
@@ -152,11 +154,19 @@ class Day:
         self.machines.erase(n)
         self.start(n)
 
+    def _replace_lost_brokers(self) -> None:
+        """An empty node without node.id has a new id. The manual says how to spare it the wait of ten minutes."""
+        for lost, n in self.machines.lost_brokers().items():
+            self.doubt_health()
+            self.tool("broker", "replace", lost, self.machines.id_of(n), "--wait")
+            self.tool("broker", "decommission", lost)
+
     # ---- what the cluster has
 
     def assignment(self) -> dict[Partition, list[int]]:
         topics = self.machines.json("topic", "describe", *self.replicas, "--timeout", "5s")
-        return {(topic["name"], one["partition"]): one["replicas"] for topic in topics for one in topic["partitions"]}
+        return {(topic["name"], one["partition"]): [self.machines.machine_of(broker) for broker in one["replicas"]]
+                for topic in topics for one in topic["partitions"]}
 
     def audit(self) -> None:
         """Reads everything, and then writes and commits more."""

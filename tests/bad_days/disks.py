@@ -14,22 +14,31 @@ Damage = Callable[[Day, int, pathlib.Path], None]  # to a node that does not run
 
 def logs_of(day: Day, node: int) -> list[pathlib.Path]:
     """Some of its partitions' folders, or all."""
-    folders = sorted(folder for topic in (BUSY, QUIET) for folder in day.machines[node].data.glob(f"{topic}-?"))
+    folders = sorted(folder for topic in (BUSY, QUIET) for folder in day.machines.find(node, f"{topic}-?"))
     return day.random.choice([folders, folders[::2]])
 
 
+def disks_of(day: Day, node: int) -> list[pathlib.Path]:
+    """One of its disks, or all."""
+    disks = day.machines.disks(node)
+    if len(disks) > 1:
+        disks = day.random.choice([disks, *([disk] for disk in disks)])
+        day.say(f"this concerns the disks {[disk.name for disk in disks]}")
+    return disks
+
+
 def empty_disk(day: Day, node: int, _: pathlib.Path) -> None:
-    day.machines.erase(node)
+    day.machines.erase(node, disks_of(day, node))
 
 
 def restored_snapshot(day: Day, node: int, snapshot: pathlib.Path) -> None:
-    day.machines.restore(node, snapshot)
+    day.machines.restore(node, snapshot, disks_of(day, node))
 
 
 def short_logs(day: Day, node: int, snapshot: pathlib.Path) -> None:
     """As after a power cut: what was written since the snapshot is gone, and the last batch may be torn."""
     for segment in (segment for folder in logs_of(day, node) for segment in sorted(folder.glob("*.log"))):
-        earlier = snapshot / segment.relative_to(day.machines.disk(node))
+        earlier = snapshot / segment.relative_to(day.machines.directory)
         size = (earlier.stat().st_size if earlier.exists() else 0) + day.random.choice([0, 30])
         os.truncate(segment, min(size, segment.stat().st_size))
 
@@ -41,7 +50,7 @@ def deleted_folders(day: Day, node: int, _: pathlib.Path) -> None:
 
 def deleted_segments(day: Day, node: int, _: pathlib.Path) -> None:
     """A cleanup job takes them for log files."""
-    for folder in day.random.choice([logs_of(day, node), sorted(day.machines[node].data.glob("*-*/"))]):
+    for folder in day.random.choice([logs_of(day, node), day.machines.find(node, "*-*/")]):
         for segment in folder.glob("*.log"):
             segment.unlink()
 
@@ -52,7 +61,7 @@ def deleted_metadata_log(day: Day, node: int, _: pathlib.Path) -> None:
 
 
 def deleted_checkpoints(day: Day, node: int, _: pathlib.Path) -> None:
-    for file in day.machines[node].data.rglob("*-checkpoint"):
+    for file in day.machines.find(node, "**/*-checkpoint"):
         file.unlink()
 
 
@@ -109,7 +118,7 @@ def swap_disks(day: Day) -> None:
         day.recover()
         day.random.choice([day.stop, day.kill])(node)
         day.say(f"node {node} gets an empty disk")
-        day.machines.erase(node)
+        day.machines.erase(node, disks_of(day, node))
         day.start(node)
 
 
@@ -133,7 +142,7 @@ def one_full_disk(day: Day) -> None:
     """The others take over. The node may restart while its disk is full."""
     node = day.random.choice(day.machines.members)
     day.say(f"fill disk {node}")
-    day.machines.fill(node)
+    day.machines.fill(node, disks_of(day, node))
     time.sleep(8)  # the load fills the last page of each segment
     day.expect_writes()
     if day.random.random() < 0.5:

@@ -47,9 +47,9 @@ def stop_a_second(day: Day) -> None:
     time.sleep(NOTICE)
     day.doubt_health(dead=[first])
     others = [n for n in day.machines.brokers if n != first]
-    allowed = [n for n in others if day.machines.attempt("broker", "can-stop", n).returncode == 0][:1]
+    allowed = [n for n in others if day.machines.attempt("broker", "can-stop", day.machines.id_of(n)).returncode == 0][:1]
     for second in allowed:
-        day.say(f"broker can-stop {second} says yes")
+        day.say(f"broker can-stop says yes for node {second}")
         day.stop(second)
         day.expect_writes()
         day.expect_controller()
@@ -100,6 +100,9 @@ def change_roles(day: Day) -> None:
     day.kill(voter)
     node.roles = roles
     day.start(voter)
+    if voter not in day.machines.brokers:  # it stays listed as an offline broker, until the operator removes that
+        day.recover()
+        day.tool("broker", "decommission", day.machines.id_of(voter))
 
 
 def clone(day: Day) -> None:
@@ -108,8 +111,8 @@ def clone(day: Day) -> None:
     copied = day.random.random() < 0.6
     if copied:
         machines.restore(SPARE, machines.snapshot(original))
-    machines[SPARE].roles, machines[SPARE].settings = machines[original].roles, {"node.id": original}
-    day.say(f"machine {SPARE} gets the id {original} and {'a copy of its disk' if copied else 'an empty disk'}")
+    machines[SPARE].roles, machines[SPARE].settings = machines[original].roles, {"node.id": machines.id_of(original)}
+    day.say(f"machine {SPARE} gets the id of {original} and {'a copy of its disk' if copied else 'an empty disk'}")
     machines.start(SPARE)
 
     def seat_is_kept() -> bool:

@@ -18,9 +18,9 @@ def count_brokers(layout: str) -> int:
     return sum("broker" in roles for roles in ROLES[layout].values())
 
 
-def build(layout: str, directory: pathlib.Path) -> Machines:
+def build(layout: str, variant: str, directory: pathlib.Path) -> Machines:
     """A healthy cluster with the two topics of the load."""
-    machines = Machines(directory, ROLES[layout])
+    machines = Machines(directory, ROLES[layout], variant)
     if layout == "grown":
         run_alone(machines)
     machines.start(*(n for n in machines.members if not machines[n].runs()))

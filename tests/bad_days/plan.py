@@ -7,6 +7,7 @@ import disks
 import faults
 import layouts
 from day import Day
+from machines import VARIANTS
 
 Step = Callable[[Day], None]
 STEPS: dict[str, Step] = {step.__name__.replace("_", "-"): step for step in (
@@ -26,6 +27,11 @@ def choose(seed: int, count: int, only: list[str] | None, layout: str | None) ->
     while names and len(steps) < count:
         steps += chance.sample(names, len(names))
     return layout, steps[:count]
+
+
+def variant(seed: int) -> str:
+    """The thousands of a seed choose it."""
+    return VARIANTS[seed // 1000 % len(VARIANTS)]
 
 
 def possible(names: list[str], layout: str) -> list[str]:

@@ -65,6 +65,7 @@ class Node:
         self.host = "127.0.0.1"
         self.port = PORT + 3 * number  # for clients; the next two are for controllers and the admin port
         self.data = directory / str(number) / "data"
+        self.more_data: list[pathlib.Path] = []  # further log directories
         self.output = directory / f"{number}.log"
         self.roles = "broker,controller"
         self.settings: Settings = {}
@@ -87,7 +88,8 @@ class Node:
 
     def command(self, shared: Settings) -> list[str]:
         listeners = {"broker": f"CLIENTS://{self.address}", "controller": f"CONTROLLER://{self.controller_address}"}
-        own = {"node.id": self.number, "process.roles": self.roles, "log.dirs": self.data, "admin.listen": self.admin_address,
+        own = {"node.id": self.number, "process.roles": self.roles, "admin.listen": self.admin_address,
+               "log.dirs": ",".join(map(str, [self.data, *self.more_data])),
                "listeners": ",".join(listeners[role] for role in self.roles.split(","))}
         options = [f"--set={name}={value}" for name, value in (own | shared | self.settings).items() if value is not None]
         return [*self.wrapper, str(self.daemon), *options]
