@@ -163,6 +163,7 @@ Result<std::unique_ptr<File>> MemoryFileSystem::open(const std::string& path, Op
   if (!names_.contains(parent_path(path))) return fail(Errc::kNotFound, parent_path(path) + " not found");
   TRIBUTARY_TRY(begin_operation());
   change({parent_path(path), "", path, std::make_shared<Inode>()});
+  names_.at(path)->id = ++files_created_;
   return std::make_unique<MemoryFile>(*this, names_.at(path), path);
 }
 
@@ -172,6 +173,12 @@ Result<TimestampMs> MemoryFileSystem::modified_ms(const std::string& path) {
   const auto found = names_.find(path);
   if (found == names_.end() || !found->second) return fail(Errc::kNotFound, path + " not found");
   return found->second->modified;
+}
+
+Result<uint64_t> MemoryFileSystem::file_id(const std::string& path) {
+  const auto found = names_.find(path);
+  if (found == names_.end() || !found->second) return fail(Errc::kNotFound, path + " not found");
+  return found->second->id;
 }
 
 void MemoryFileSystem::set_modified_ms(const std::string& path, TimestampMs at) {

@@ -12,6 +12,7 @@ struct MemoryFileSystem::Inode {
     std::vector<uint8_t> bytes;
   };
 
+  uint64_t id = 0;
   std::vector<uint8_t> content;
   std::vector<uint8_t> durable;
   std::vector<Change> pending;

@@ -42,6 +42,11 @@ Result<TimestampMs> OverlayFileSystem::modified_ms(const std::string& path) {
   return above_.exists(path) || is_hidden(path) ? above_.modified_ms(path) : below_.modified_ms(path);
 }
 
+// A file that was opened for writing is still the same one.
+Result<uint64_t> OverlayFileSystem::file_id(const std::string& path) {
+  return !is_hidden(path) && below_.exists(path) ? below_.file_id(path) : above_.file_id(path);
+}
+
 Status OverlayFileSystem::create_directories(const std::string& path) {
   return exists(path) ? Status{} : above_.create_directories(path);
 }

@@ -72,6 +72,16 @@ class PosixFileSystem final : public FileSystem {
     return static_cast<TimestampMs>(status.st_mtim.tv_sec) * 1000 + status.st_mtim.tv_nsec / 1'000'000;
   }
 
+  // The time of creation, where the file system has it: inode numbers are used again, and some file systems
+  // make them up at each mount.
+  Result<uint64_t> file_id(const std::string& path) override {
+    struct statx status;
+    if (::statx(AT_FDCWD, path.c_str(), 0, STATX_BTIME | STATX_INO, &status) != 0)
+      return system_error("statx", path);
+    if ((status.stx_mask & STATX_BTIME) == 0 || status.stx_btime.tv_sec == 0) return status.stx_ino;
+    return static_cast<uint64_t>(status.stx_btime.tv_sec) * 1'000'000'000 + status.stx_btime.tv_nsec;
+  }
+
   Status create_directories(const std::string& path) override {
     if (::mkdir(path.c_str(), 0755) == 0) return {};
     std::error_code error;

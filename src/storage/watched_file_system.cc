@@ -60,6 +60,7 @@ class WatchedFileSystem final : public FileSystem {
   Result<TimestampMs> modified_ms(const std::string& path) override {
     return told(path, below_->modified_ms(path));
   }
+  Result<uint64_t> file_id(const std::string& path) override { return told(path, below_->file_id(path)); }
   Status create_directories(const std::string& path) override {
     return told(path, below_->create_directories(path));
   }

@@ -15,6 +15,7 @@ class SimDisk final : public storage::FileSystem {
   Result<std::unique_ptr<storage::File>> open(const std::string& path, storage::OpenMode mode) override;
   bool exists(const std::string& path) override { return below_.exists(path); }
   Result<TimestampMs> modified_ms(const std::string& path) override { return below_.modified_ms(path); }
+  Result<uint64_t> file_id(const std::string& path) override { return below_.file_id(path); }
   Status create_directories(const std::string& path) override;
   Result<std::vector<storage::DirectoryEntry>> list(const std::string& path) override;
   Status rename(const std::string& from, const std::string& to) override;

@@ -80,6 +80,8 @@ class FileSystem {
   virtual Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) = 0;
   virtual bool exists(const std::string& path) = 0;
   virtual Result<TimestampMs> modified_ms(const std::string& path) = 0;
+  // Returns a number that tells the file from a copy of it. A snapshot of a whole volume keeps the number.
+  virtual Result<uint64_t> file_id(const std::string& path) = 0;
   virtual Status create_directories(const std::string& path) = 0;
   virtual Result<std::vector<DirectoryEntry>> list(const std::string& path) = 0;
   // Atomically replaces `to`. Durable only after sync_directory of the parent.

@@ -26,6 +26,7 @@ class MemoryFileSystem final : public FileSystem {
   Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override;
   bool exists(const std::string& path) override;
   Result<TimestampMs> modified_ms(const std::string& path) override;
+  Result<uint64_t> file_id(const std::string& path) override;
   Status create_directories(const std::string& path) override;
   Result<std::vector<DirectoryEntry>> list(const std::string& path) override;
   Status rename(const std::string& from, const std::string& to) override;
@@ -87,6 +88,7 @@ class MemoryFileSystem final : public FileSystem {
   std::set<std::string> locks_;
   uint64_t generation_ = 0;
   uint64_t operations_ = 0;
+  uint64_t files_created_ = 0;
   uint64_t crash_at_ = UINT64_MAX;
   uint64_t fail_from_ = 0;
   uint64_t fail_count_ = 0;

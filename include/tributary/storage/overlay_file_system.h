@@ -16,6 +16,7 @@ class OverlayFileSystem final : public FileSystem {
   Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override;
   bool exists(const std::string& path) override;
   Result<TimestampMs> modified_ms(const std::string& path) override;
+  Result<uint64_t> file_id(const std::string& path) override;
   Status create_directories(const std::string& path) override;
   Result<std::vector<DirectoryEntry>> list(const std::string& path) override;
   Status rename(const std::string& from, const std::string& to) override;

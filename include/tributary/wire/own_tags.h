@@ -45,6 +45,10 @@ inline constexpr uint32_t kConsentTag = 10'043;
 inline constexpr uint32_t kShortLogTag = 10'044;
 // In the same, a text: why the controllers cannot elect a leader.
 inline constexpr uint32_t kNoMajorityTag = 10'045;
+// In fetches of the metadata log, a uint32: the CRC of the replica's last batch.
+inline constexpr uint32_t kLastBatchTag = 10'070;
+// In the same, without a value: the voter may have forgotten a later epoch than that of this leader.
+inline constexpr uint32_t kForgetfulTag = 10'071;
 
 inline std::optional<ByteView> find_own_tag(const UnknownTags& tags, uint32_t tag = kOwnTag) {
   const auto all = tags.view();

@@ -64,7 +64,7 @@ class BoundedFile final : public File {
 }  // namespace
 
 BoundedFileSystem::BoundedFileSystem(FileSystem& below, size_t limit)
-    : below_(below), files_(std::make_shared<OpenFiles>(below, limit)) {}
+    : ForwardingFileSystem(below), files_(std::make_shared<OpenFiles>(below, limit)) {}
 
 void BoundedFileSystem::set_background(std::function<void(std::function<void()>)> run) {
   files_->set_background(std::move(run));
@@ -82,17 +82,17 @@ Result<std::unique_ptr<File>> BoundedFileSystem::open(const std::string& path, O
 Status BoundedFileSystem::rename(const std::string& from, const std::string& to) {
   TRIBUTARY_TRY(files_->keep_open(from));
   TRIBUTARY_TRY(files_->keep_open(to));
-  return below_.rename(from, to);
+  return below().rename(from, to);
 }
 
 Status BoundedFileSystem::remove(const std::string& path) {
   TRIBUTARY_TRY(files_->keep_open(path));
-  return below_.remove(path);
+  return below().remove(path);
 }
 
 Status BoundedFileSystem::remove_all(const std::string& path) {
   TRIBUTARY_TRY(files_->keep_open(path));
-  return below_.remove_all(path);
+  return below().remove_all(path);
 }
 
 }  // namespace tributary::broker

@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
-#include "tributary/storage/file_system.h"
+#include "tributary/storage/forwarding_file_system.h"
 
 namespace tributary::broker {
 
 class OpenFiles;
 
-class BoundedFileSystem final : public storage::FileSystem {
+class BoundedFileSystem final : public storage::ForwardingFileSystem {
  public:
   // `below` must outlive this object. More than `limit` files are open only while all of them are in use.
   BoundedFileSystem(storage::FileSystem& below, size_t limit);
@@ -32,22 +32,7 @@ class BoundedFileSystem final : public storage::FileSystem {
   Status remove(const std::string& path) override;
   Status remove_all(const std::string& path) override;
 
-  bool exists(const std::string& path) override { return below_.exists(path); }
-  Result<TimestampMs> modified_ms(const std::string& path) override { return below_.modified_ms(path); }
-  Status create_directories(const std::string& path) override { return below_.create_directories(path); }
-  Result<std::vector<storage::DirectoryEntry>> list(const std::string& path) override {
-    return below_.list(path);
-  }
-  Status sync_directory(const std::string& path) override { return below_.sync_directory(path); }
-  Status sync_file_system(const std::string& path) override { return below_.sync_file_system(path); }
-  void give_up(const std::string& path, const Error& why) override { below_.give_up(path, why); }
-  Result<storage::SpaceInfo> space(const std::string& path) override { return below_.space(path); }
-  Result<std::unique_ptr<storage::FileLock>> lock(const std::string& path) override {
-    return below_.lock(path);
-  }
-
  private:
-  storage::FileSystem& below_;
   std::shared_ptr<OpenFiles> files_;  // Files may outlive this object
 };
 

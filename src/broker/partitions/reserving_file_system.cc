@@ -2,6 +2,7 @@
 
 #include "tributary/base/assert.h"
 #include "tributary/config/resolve.h"
+#include "tributary/storage/forwarding_file_system.h"
 
 namespace tributary::broker {
 namespace {
@@ -63,43 +64,29 @@ class ReservingFile final : public File {
   const SpaceClaim claim_;
 };
 
-class ReservingFileSystem final : public FileSystem {
+class ReservingFileSystem final : public storage::ForwardingFileSystem {
  public:
-  ReservingFileSystem(FileSystem& below, DiskReserves& reserves) : below_(below), reserves_(reserves) {}
+  ReservingFileSystem(FileSystem& below, DiskReserves& reserves)
+      : ForwardingFileSystem(below), reserves_(reserves) {}
 
   // Retention creates an empty segment before it deletes the last one.
   Result<std::unique_ptr<File>> open(const std::string& path, storage::OpenMode mode) override {
     const SpaceClaim claim = claim_of(path);
     const SpaceClaim creation{claim.reserve,
                               claim.use == SpaceUse::kRecords ? SpaceUse::kIndexes : claim.use};
-    auto file = creation.run(0, [&] { return below_.open(path, mode); });
+    auto file = creation.run(0, [&] { return below().open(path, mode); });
     if (!file || claim.reserve == nullptr || mode == storage::OpenMode::kRead) return file;
     return std::make_unique<ReservingFile>(std::move(*file), claim);
   }
   Status create_directories(const std::string& path) override {
     constexpr uint64_t kBlock = 4096;
     const SpaceClaim claim = claim_of(path + "/");
-    if (!below_.exists(path)) TRIBUTARY_TRY(claim.admit(kBlock));
-    return claim.run(0, [&] { return below_.create_directories(path); });
+    if (!below().exists(path)) TRIBUTARY_TRY(claim.admit(kBlock));
+    return claim.run(0, [&] { return below().create_directories(path); });
   }
   // Whatever is deleted gets another name first.
   Status rename(const std::string& from, const std::string& to) override {
-    return SpaceClaim{reserves_.find(to)}.run(0, [&] { return below_.rename(from, to); });
-  }
-
-  bool exists(const std::string& path) override { return below_.exists(path); }
-  Result<TimestampMs> modified_ms(const std::string& path) override { return below_.modified_ms(path); }
-  Result<std::vector<storage::DirectoryEntry>> list(const std::string& path) override {
-    return below_.list(path);
-  }
-  Status remove(const std::string& path) override { return below_.remove(path); }
-  Status remove_all(const std::string& path) override { return below_.remove_all(path); }
-  Status sync_directory(const std::string& path) override { return below_.sync_directory(path); }
-  Status sync_file_system(const std::string& path) override { return below_.sync_file_system(path); }
-  void give_up(const std::string& path, const Error& why) override { below_.give_up(path, why); }
-  Result<storage::SpaceInfo> space(const std::string& path) override { return below_.space(path); }
-  Result<std::unique_ptr<storage::FileLock>> lock(const std::string& path) override {
-    return below_.lock(path);
+    return SpaceClaim{reserves_.find(to)}.run(0, [&] { return below().rename(from, to); });
   }
 
  private:
@@ -111,7 +98,6 @@ class ReservingFileSystem final : public FileSystem {
     return {reserve, space_use_of(path)};
   }
 
-  FileSystem& below_;
   DiskReserves& reserves_;
 };
 

@@ -65,6 +65,7 @@ class SinkFileSystem final : public storage::FileSystem {
   }
   bool exists(const std::string&) override { return false; }
   Result<TimestampMs> modified_ms(const std::string&) override { return kNow; }
+  Result<uint64_t> file_id(const std::string&) override { return 0; }
   Status create_directories(const std::string&) override { return {}; }
   Result<std::vector<storage::DirectoryEntry>> list(const std::string&) override {
     return std::vector<storage::DirectoryEntry>{};

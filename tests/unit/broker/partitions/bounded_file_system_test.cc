@@ -129,8 +129,10 @@ TEST_F(BoundedFileSystemTest, InTheBackground_FilesAreClosedBeforeAnybodyWaits) 
 }
 
 // A file system whose page cache fails to write back what it took.
-class ForgetfulFileSystem final : public FileSystem {
+class ForgetfulFileSystem final : public storage::ForwardingFileSystem {
  public:
+  using ForwardingFileSystem::ForwardingFileSystem;
+
   class Forgetful final : public File {
    public:
     explicit Forgetful(std::unique_ptr<File> below) : below_(std::move(below)) {}
@@ -151,27 +153,14 @@ class ForgetfulFileSystem final : public FileSystem {
   };
 
   Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override {
-    TRIBUTARY_ASSIGN(auto file, below_.open(path, mode));
+    TRIBUTARY_ASSIGN(auto file, below().open(path, mode));
     return std::make_unique<Forgetful>(std::move(file));
   }
-  bool exists(const std::string& path) override { return below_.exists(path); }
-  Result<TimestampMs> modified_ms(const std::string& path) override { return below_.modified_ms(path); }
-  Status create_directories(const std::string& path) override { return below_.create_directories(path); }
-  Result<std::vector<DirectoryEntry>> list(const std::string& path) override { return below_.list(path); }
-  Status rename(const std::string& from, const std::string& to) override { return below_.rename(from, to); }
-  Status remove(const std::string& path) override { return below_.remove(path); }
-  Status remove_all(const std::string& path) override { return below_.remove_all(path); }
-  Status sync_directory(const std::string& path) override { return below_.sync_directory(path); }
-  Status sync_file_system(const std::string& path) override { return below_.sync_file_system(path); }
-  Result<SpaceInfo> space(const std::string& path) override { return below_.space(path); }
-  Result<std::unique_ptr<FileLock>> lock(const std::string& path) override { return below_.lock(path); }
-
- private:
-  MemoryFileSystem below_;
 };
 
 TEST(BoundedFiles, WriteBackBeforeAnEviction_Fails_TheNextSyncTells) {
-  ForgetfulFileSystem below;
+  MemoryFileSystem memory;
+  ForgetfulFileSystem below(memory);
   BoundedFileSystem fs(below, 1);
   const auto file = *fs.open("/f", OpenMode::kCreate);
   const ByteView piece = as_bytes("lost");
