@@ -146,6 +146,7 @@ struct Broker::Impl {
         static_cast<size_t>(values.get_long("max.incremental.fetch.session.cache.slots")),
         context.request_memory.limit() / kBytesOfSessionPartition, kSessionEvictionMs, random.next());
     for (size_t i = 0; i < shards; ++i) context.shards.push_back(make_shard(context, i));
+    context.refused_batches.resize(shards);
   }
 
   std::unique_ptr<storage::FileSystem> watched(std::unique_ptr<storage::FileSystem> below) {

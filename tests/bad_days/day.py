@@ -86,8 +86,6 @@ class Day:
         mark, began = self.load.mark(), time.monotonic()
 
         def written() -> bool:
-            if self.load.replace_producer_that_gave_up():
-                self.say("the producer has given up, and is replaced")
             assert not (stalled := self.load.stalled_since(mark)), f"partitions {stalled} take none"
             return True
         went_on = self.expect("stalled", f"{BUSY} takes records", written, patience)

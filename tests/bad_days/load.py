@@ -29,8 +29,8 @@ class Load:
         self._start()
 
     def replace_producer_that_gave_up(self) -> bool:
-        """librdkafka 2.0 can give up when one request is refused and the next is out of sequence. An application then makes a new
-        producer. This does so only once, so that a broker that forgets its producers is still noticed."""
+        """Only for brokers of version 0.1.0. They can refuse a batch and call the next one out of sequence, and librdkafka then gives up.
+        An application makes a new producer. This does so only once, so that a broker that forgets its producers is still noticed."""
         if self._replaced or "OUT_OF_ORDER_SEQUENCE_NUMBER" not in self._errors.read_text():
             return False
         self.stop()

@@ -2,6 +2,7 @@
 // themselves.
 #pragma once
 #include "api/creation_faults.h"
+#include "api/refused_batches.h"
 #include "archive/archive_context.h"
 
 namespace tributary::broker {
@@ -18,6 +19,7 @@ struct BrokerContext : ArchiveContext {
   std::unique_ptr<ProducerIds> producer_ids;  // control thread
   CreationFaults creation_faults;             // control thread
   net::RateLimit creation_log;
+  std::vector<RefusedBatches> refused_batches;  // each shard uses its own
 
   explicit BrokerContext(const ContextOptions& options);
   ~BrokerContext();

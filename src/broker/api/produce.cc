@@ -88,6 +88,23 @@ std::optional<storage::AppendError> refuse_append(Shard& owner, const replica::P
       {}};
 }
 
+// Stages the batch on the shard that owns the partition.
+RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition, MutableBytes batch,
+                                    int16_t acks, bool may_write_internal,
+                                    std::shared_ptr<replica::AppendObserver> observer, uint32_t slot) {
+  if (auto fault = refuse_append(owner, partition, may_write_internal)) return fault;
+  auto accepted = partition.append(batch, replica::Acks{acks}, owner.context().clock.wall_ms(),
+                                   std::move(observer), slot);
+  if (!accepted) return std::move(accepted.error());
+  owner.schedule_write(partition);
+  return std::nullopt;
+}
+
+// A batch can be refused on the connection's shard and on the partition's. Each sees them in order.
+RefusedBatches& refused_on(Shard& shard) {
+  return shard.context<BrokerContext>().refused_batches[shard.index()];
+}
+
 // A broker that is cut off from the controllers may not be the leader any more. Its successor has a record
 // only if all in-sync replicas have it.
 int16_t acks_to_wait_for(Request& request, int16_t asked) {
@@ -111,7 +128,8 @@ class ProduceOperation final : public replica::AppendObserver,
   void lay_out(const wire::ProduceRequest& message);
   void append_one(const wire::ProduceRequest::TopicProduceData& topic,
                   const wire::ProduceRequest::PartitionProduceData& data, uint32_t slot);
-  void append_remotely(size_t shard, Uuid topic, int32_t index, MutableBytes batch, uint32_t slot);
+  void append_remotely(size_t shard, Uuid topic, int32_t index, MutableBytes batch,
+                       std::optional<SequenceRange> range, uint32_t slot);
   bool may_write_internal() const { return request_->client_id() == "__admin_client"; }
   void done_one();
   void finish();
@@ -185,30 +203,32 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
   const bool by_id = request_->version() >= kProduceTopicIdsSince;
   const PartitionLocation place =
       by_id ? shard.locate(topic.topic_id, data.index) : shard.locate(topic.name, data.index);
-  if (place.error != ErrorCode::kNone) return refuse(slot, {place.error, {}, {}});
-  if (auto fault = fault_of(data.records, request_->version())) return refuse(slot, *fault);
-  const MutableBytes batch = mutable_bytes(*data.records);
-  if (place.partition == nullptr)
-    return append_remotely(place.shard, place.topic_id, data.index, batch, slot);
-  if (auto fault = refuse_append(shard, *place.partition, may_write_internal())) return refuse(slot, *fault);
-  const auto accepted = place.partition->append(batch, replica::Acks{acks_}, shard.context().clock.wall_ms(),
-                                                shared_from_this(), slot);
-  if (!accepted) return refuse(slot, accepted.error());
-  shard.schedule_write(*place.partition);
+  const size_t topic_hash = by_id ? UuidHash{}(topic.topic_id) : std::hash<std::string_view>{}(topic.name);
+  const auto range = data.records ? SequenceRange::of(topic_hash, data.index, *data.records) : std::nullopt;
+  const auto refusal = refused_on(shard).keep_order(range, [&]() -> RefusedBatches::Refusal {
+    if (place.error != ErrorCode::kNone) return storage::AppendError{place.error, {}, {}};
+    if (auto fault = fault_of(data.records, request_->version())) return fault;
+    const MutableBytes batch = mutable_bytes(*data.records);
+    if (place.partition != nullptr)
+      return stage_batch(shard, *place.partition, batch, acks_, may_write_internal(), shared_from_this(),
+                         slot);
+    append_remotely(place.shard, place.topic_id, data.index, batch, range, slot);
+    return std::nullopt;
+  });
+  if (refusal) refuse(slot, *refusal);
 }
 
 void ProduceOperation::append_remotely(size_t shard, Uuid topic, int32_t index, MutableBytes batch,
-                                       uint32_t slot) {
+                                       std::optional<SequenceRange> range, uint32_t slot) {
   auto remote = std::make_shared<RemoteAppend>(request_->shard(), shared_from_this(), request_->hold(batch));
-  request_->shard().submit(shard, [remote, topic, index, batch, slot, acks = acks_,
+  request_->shard().submit(shard, [remote, topic, index, batch, range, slot, acks = acks_,
                                    internal = may_write_internal()](Shard& owner) {
-    replica::Partition* partition = owner.find_partition(topic, index);
-    if (partition == nullptr) return remote->refuse(slot, {owner.why_absent(topic, index), {}, {}});
-    if (auto fault = refuse_append(owner, *partition, internal)) return remote->refuse(slot, *fault);
-    const auto accepted =
-        partition->append(batch, replica::Acks{acks}, owner.context().clock.wall_ms(), remote, slot);
-    if (!accepted) return remote->refuse(slot, accepted.error());
-    owner.schedule_write(*partition);
+    const auto refusal = refused_on(owner).keep_order(range, [&]() -> RefusedBatches::Refusal {
+      replica::Partition* partition = owner.find_partition(topic, index);
+      if (partition == nullptr) return storage::AppendError{owner.why_absent(topic, index), {}, {}};
+      return stage_batch(owner, *partition, batch, acks, internal, remote, slot);
+    });
+    if (refusal) return remote->refuse(slot, *refusal);
     owner.schedule([remote] { remote->release_frame(); });
   });
 }
