@@ -91,6 +91,7 @@ def decommission(day: Day) -> None:
     day.recover()
     day.audit()
     move(day, *day.random.choice([("topic", "reassign", "--all"), ("broker", "replace", other, machines.id_of(node))]))
+    day.recover()  # undrain elects, which fails while the broker catches up after a restart
     day.tool("broker", "undrain", other)
 
 
