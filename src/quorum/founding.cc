@@ -194,10 +194,16 @@ Status Founding::miss(const Endpoint& seed) {
 
 Status Founding::take(const Endpoint& seed, const Introduction& theirs) {
   at_seeds_[address(seed)] = theirs;
-  return take(theirs);
+  return note(theirs);
 }
 
+// A broker of another cluster only has a wrong address.
 Status Founding::take(const Introduction& theirs) {
+  const bool is_foreign = theirs.is_member && options_.cluster_id && options_.cluster_id != theirs.cluster_id;
+  return is_foreign ? Status{} : note(theirs);
+}
+
+Status Founding::note(const Introduction& theirs) {
   if (outcome_) return {};
   // Only a replaced disk adds a directory id to those of the founders, so kMostKnown is enough.
   if (known_.size() >= kMostKnown && !known_.contains(theirs.node.directory_id)) return {};

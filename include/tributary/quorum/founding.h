@@ -4,8 +4,8 @@
 // so. The cluster exists once all of the set have promised. So two clusters can never come from the same
 // addresses, whatever fails in between.
 //
-// A node that finds a cluster at one of the addresses joins it instead. This code does no network IO and
-// reads no clock. One thread.
+// A node that finds a cluster at one of the addresses, or hears from a broker of one, joins it instead. This
+// code does no network IO and reads no clock. One thread.
 #pragma once
 #include <map>
 #include <optional>
@@ -56,7 +56,7 @@ class Founding {
   Status take(const Endpoint& seed, const Introduction& theirs);
   // The node at a seed does not answer.
   Status miss(const Endpoint& seed);
-  // Another node has introduced itself.
+  // Another node has introduced itself: a founder, or a broker that has lost its controllers.
   Status take(const Introduction& theirs);
 
   // Set once this node can start: it is one of the founders, or joins the cluster of others.
@@ -74,6 +74,7 @@ class Founding {
  private:
   explicit Founding(FoundingOptions options) : options_(std::move(options)) {}
 
+  Status note(const Introduction& theirs);
   Status consider();
   bool confirms_promise(const Introduction& member) const;
   bool voids_promise(const Introduction& member) const;

@@ -17,7 +17,16 @@ ObserverSource::ObserverSource(boost::asio::io_context& context, quorum::Observe
       clock_(clock),
       follower_(replay, clock.wall_ms()),
       channel_(std::make_shared<net::PeerChannel>(context, "metadata")),
-      timer_(context) {}
+      timer_(context) {
+  introduction_.node_id = raw(options_.self);
+  introduction_.directory_id = options_.directory_id;
+  introduction_.cluster_id = options_.cluster_id;
+  introduction_.is_member = true;
+  channel_->on_greeting([this](const net::PeerChannel::Served& apis) {
+    talks_to_founder_ = !apis.contains(static_cast<int16_t>(wire::ApiKey::kFetch)) &&
+                        apis.contains(static_cast<int16_t>(wire::ApiKey::kFindFounders));
+  });
+}
 
 Status ObserverSource::open() {
   TRIBUTARY_ASSIGN(observer_, quorum::open_observer(options_, follower_));
@@ -63,11 +72,17 @@ void ObserverSource::take(const Response* response) {
   } else {
     observer_->on_failure(now_ms());
     events_.on_connection_fault(channel_->fault());
+    if (std::exchange(talks_to_founder_, false) && observer_->end_offset() > 0) introduce_cluster();
   }
   events_.on_log_fault(observer_->take_fault());
   if (observer_->caught_up()) check_role();
   events_.on_progress();
   follow();
+}
+
+// Keeps controllers that have all lost their disks from forming a second cluster.
+void ObserverSource::introduce_cluster() {
+  channel_->call<wire::FindFoundersResponse>(sent_->to, introduction_, kFetchTimeoutMs, [](const auto*) {});
 }
 
 void ObserverSource::check_role() {

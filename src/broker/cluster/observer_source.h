@@ -7,6 +7,7 @@
 #include "tributary/base/clock.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/quorum/observer.h"
+#include "tributary/wire/messages/find_founders.h"
 
 namespace tributary::broker {
 
@@ -25,6 +26,7 @@ class ObserverSource final : public MetadataSource {
 
  private:
   void follow();
+  void introduce_cluster();
   void check_role();
   template <typename Response>
   void take(const Response* response);
@@ -37,6 +39,8 @@ class ObserverSource final : public MetadataSource {
   std::shared_ptr<net::PeerChannel> channel_;
   boost::asio::steady_timer timer_;
   std::optional<quorum::Observer::OutgoingRequest> sent_;
+  wire::FindFoundersRequest introduction_;
+  bool talks_to_founder_ = false;  // an empty node that has no cluster yet
   bool ended_ = false;
 };
 

@@ -23,6 +23,8 @@ using boost::system::error_code;
 
 constexpr auto kAcceptPause = std::chrono::milliseconds(100);
 constexpr auto kPatience = std::chrono::seconds(1);
+// Longer than the pause of a broker that looks for its controllers.
+constexpr auto kTimeForBrokers = std::chrono::milliseconds(1200);
 constexpr int64_t kAskTimeoutMs = 1000;
 constexpr int64_t kFirstPauseMs = 50;
 constexpr int kDoublings = 4;  // up to 0.8 s
@@ -112,6 +114,7 @@ Result<quorum::Founding::Outcome> FoundingHost::run(const config::Values& values
   TRIBUTARY_ASSIGN(founding_, quorum::Founding::open(std::move(options)));
   had_promised_ = !founding_->introduce().promised.empty();
   if (is_controller_) TRIBUTARY_TRY(serve_founders());
+  if (is_controller_ && !had_promised_ && !config::has_role(values, "broker")) wait_for_brokers();
   set_seeds(endpoints);
   context_.run();
   set_waiting(false);
@@ -151,6 +154,17 @@ Status FoundingHost::serve_founders() {
   return {};
 }
 
+// If all controllers have lost their disks, only the brokers can tell that the cluster exists.
+void FoundingHost::wait_for_brokers() {
+  waits_for_brokers_ = true;
+  brokers_.expires_after(kTimeForBrokers);
+  brokers_.async_wait([this](const error_code& error) {
+    if (error) return;
+    waits_for_brokers_ = false;
+    for (const SeedPtr& seed : seeds_) ask(seed);
+  });
+}
+
 Status FoundingHost::listen() {
   const auto complain = [&](Errc code, const std::string& why) {
     return fail(code, fmt::format("cannot listen on {}: {}", join_address(bind_.host, bind_.port), why));
@@ -188,7 +202,15 @@ std::vector<uint8_t> FoundingHost::answer(ByteView frame) {
   if (key == static_cast<int16_t>(wire::ApiKey::kApiVersions)) return api_versions(header);
   wire::FindFoundersRequest request;
   if (key != static_cast<int16_t>(wire::ApiKey::kFindFounders) || !request.decode(in, version)) return {};
+  const bool knew_cluster = founding_->knows_cluster();
   Status taken = founding_->take(introduction_from(request, bind_.name));
+  if (!knew_cluster && founding_->knows_cluster()) {
+    spdlog::warn(
+        "broker {} looks here for the controllers of cluster {:.64}, so this node forms no new cluster. If "
+        "all "
+        "controllers have lost their disks, rebuild the quorum on a broker; see docs/recovery.md",
+        request.node_id, request.cluster_id.value_or(""));
+  }
   const quorum::Introduction own = founding_->introduce();
   std::vector<uint8_t> response = frame_of(header, version, message_of<wire::FindFoundersResponse>(own));
   // Runs later, so that the response is sent first.
@@ -232,7 +254,7 @@ void FoundingHost::set_seeds(const std::vector<Endpoint>& endpoints) {
 }
 
 void FoundingHost::ask(const SeedPtr& seed) {
-  if (std::exchange(seed->asking, true)) return;
+  if (waits_for_brokers_ || std::exchange(seed->asking, true)) return;
   seed->timer.cancel();
   seed->told = founding_->introduce();
   seed->request = message_of<wire::FindFoundersRequest>(seed->told);

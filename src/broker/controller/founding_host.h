@@ -50,6 +50,7 @@ class FoundingHost {
   class Session;
 
   Status serve_founders();
+  void wait_for_brokers();
   Status listen();
   void accept();
   // Returns the response to a frame, or nothing if it is none of the two requests that are served.
@@ -74,6 +75,8 @@ class FoundingHost {
   boost::asio::io_context context_;
   boost::asio::ip::tcp::acceptor acceptor_{context_};
   boost::asio::steady_timer patience_{context_};
+  boost::asio::steady_timer brokers_{context_};
+  bool waits_for_brokers_ = false;
   boost::asio::steady_timer accept_again_{context_};
   std::optional<quorum::Founding> founding_;
   std::vector<SeedPtr> seeds_;

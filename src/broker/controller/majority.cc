@@ -41,7 +41,8 @@ MajorityVerdict judge_majority(const std::vector<quorum::Voter>& voters,
     }
     return {false,
             "this node has no metadata yet, and follows no active controller; start the other controllers, "
-            "and check that none of them has the node.id of this one"};
+            "and check that none of them has the node.id of this one. If all have lost their disks, rebuild "
+            "the quorum on a broker; see docs/recovery.md"};
   }
   std::vector<std::string> causes;
   size_t lost = 0;

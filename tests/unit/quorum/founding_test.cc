@@ -111,6 +111,24 @@ class Founders {
   std::vector<FoundingSet> founded_;  // as each founder saw it
 };
 
+TEST(Founding, BrokerOfAnExistingCluster_KeepsEmptyControllersFromFormingAnother) {
+  Founders nodes(3);
+  ASSERT_TRUE(nodes[1].founding->take({.node = {}, .cluster_id = "old", .is_member = true, .promised = {}}));
+  EXPECT_TRUE(nodes[1].founding->knows_cluster());
+  nodes.talk();
+  EXPECT_TRUE(nodes.founded().empty());
+}
+
+TEST(Founding, BrokerOfAnotherClusterThanTheConfiguredOne_ChangesNothing) {
+  Founders nodes(3);
+  nodes[1].cluster_id = "new";
+  nodes.start(1);
+  ASSERT_TRUE(nodes[1].founding->take({.node = {}, .cluster_id = "old", .is_member = true, .promised = {}}));
+  nodes.talk();
+  ASSERT_FALSE(nodes.founded().empty());
+  EXPECT_EQ(nodes.founded().front().cluster_id, "new");
+}
+
 TEST(Founding, AllFounders_FormOneClusterWithIdsFromOne) {
   Founders nodes(3);
   nodes.talk();
