@@ -113,8 +113,9 @@ constexpr Setting kRows[] = {
      .doc = "Age at which the metadata log starts a new segment."},
     {.name = "metadata.max.idle.interval.ms", .type = kInt, .unit = kMilliseconds, .default_value = "500",
      .allowed = "[0,]",
-     .doc = "The active controller writes an empty record after this long without others, if the cluster has "
-            "brokers of Apache Kafka. 0 means never."},
+     .doc = "The active controller writes an empty record after this long without others. Without brokers of "
+            "Apache Kafka it waits at least 5 seconds, and the only voter writes none. 0 means never; then "
+            "voters may not notice that one of their disks was rolled back."},
     {.name = "metadata.max.retention.bytes", .type = kLong, .unit = kBytes, .default_value = "104857600",
      .doc = "Size of metadata log and snapshots beyond which old ones are deleted."},
     {.name = "metadata.max.retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "604800000",

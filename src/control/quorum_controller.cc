@@ -239,6 +239,7 @@ struct QuorumController::Impl {
   void spread_over_new_racks(quorum::Moment now);
   void enable_elr(quorum::Moment now);
   bool has_other_kinds_of_brokers();
+  int64_t next_empty_record_ms();
 
   QuorumControllerOptions options;
   quorum::RaftNode& log;
@@ -647,9 +648,7 @@ void QuorumController::tick(quorum::Moment now) {
   if (is_active()) impl.replace_lost_brokers(now);
   if (is_active() && now.monotonic_ms >= impl.next_spread_ms) impl.enable_elr(now);
   if (is_active()) impl.spread_over_new_racks(now);
-  const auto idle_ms = impl.options.values->get_long("metadata.max.idle.interval.ms");
-  if (!is_active() || idle_ms <= 0 || now.monotonic_ms - impl.written_ms < idle_ms) return;
-  if (!impl.has_other_kinds_of_brokers()) return;
+  if (!is_active() || now.monotonic_ms < impl.next_empty_record_ms()) return;
   RecordList records;
   records.add(wire::metadata::NoOpRecord{});
   impl.write_own(std::move(records), "write to the metadata log", now);
@@ -723,6 +722,16 @@ bool QuorumController::Impl::has_other_kinds_of_brokers() {
          });
 }
 
+// Apache Kafka's brokers expect these records. Voters need a few: if the log did not grow, they could not
+// notice that the disk of one of them was rolled back.
+int64_t QuorumController::Impl::next_empty_record_ms() {
+  constexpr int64_t kIdleMsOfVoters = 5000;
+  const int64_t idle_ms = number("metadata.max.idle.interval.ms");
+  if (idle_ms <= 0) return INT64_MAX;
+  if (has_other_kinds_of_brokers()) return written_ms + idle_ms;
+  return log.voters().size() > 1 ? written_ms + std::max(idle_ms, kIdleMsOfVoters) : INT64_MAX;
+}
+
 int64_t QuorumController::wake_time() const {
   Impl& impl = *impl_;
   if (!is_active()) return INT64_MAX;
@@ -730,8 +739,7 @@ int64_t QuorumController::wake_time() const {
   if (impl.options.single_node) return INT64_MAX;
   int64_t first = std::min({impl.next_balance_ms, impl.next_election_ms, impl.next_spread_ms});
   first = std::min({first, impl.lost_brokers.wake_time(), impl.sessions.wake_time()});
-  const auto idle_ms = impl.options.values->get_long("metadata.max.idle.interval.ms");
-  if (idle_ms > 0 && impl.has_other_kinds_of_brokers()) first = std::min(first, impl.written_ms + idle_ms);
+  first = std::min(first, impl.next_empty_record_ms());
   return std::max(first, impl.retry_ms);
 }
 
