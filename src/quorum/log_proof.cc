@@ -17,6 +17,8 @@ Status LogProof::read() {
   TRIBUTARY_ASSIGN(written_, read_voter_checkpoint(fs_, log_dir_, checkpoint_.directory_id));
   if (written_) {
     checkpoint_ = *written_;
+    TRIBUTARY_ASSIGN(file_id_, fs_.file_id(voter_checkpoint_path(log_dir_)));
+    is_copy_ = file_id_ != checkpoint_.file_id;
     return {};
   }
   TRIBUTARY_ASSIGN(checkpoint_.end_unknown, has_lost_all_segments());
@@ -69,9 +71,12 @@ void LogProof::note_stored(const Uuid& voter, Offset offset) {
 
 void LogProof::learn(ByteView offsets, Offset end) {
   for (const auto& [voter, offset] : decode_stored_offsets(offsets)) {
-    note_stored(voter, offset);
-    if (voter == checkpoint_.directory_id && offset > std::max(end, checkpoint_.end.offset))
+    // After a rollback this log may have other records below that offset, which were never committed.
+    if (voter != checkpoint_.directory_id) {
+      note_stored(voter, offset);
+    } else if (offset > std::max(end, checkpoint_.end.offset)) {
       has_loss_ = checkpoint_.end_unknown = true;
+    }
   }
 }
 
@@ -81,7 +86,9 @@ Status LogProof::record(LeaderEpoch epoch, const OffsetAndEpoch& end) {
   // A power cut may tear a write, and the checkpoint is all that is left of the lost records.
   if (has_loss_ && written_ && written_->end_unknown == checkpoint_.end_unknown) return {};
   checkpoint_.epoch = epoch;
-  const Status written = write();
+  // A power cut must not make the node a copy again.
+  const bool was_copy = written_ && !is_copy_ && written_->file_id != file_id_;
+  const Status written = was_copy ? sync() : write();
   return written || written.error().code == Errc::kNoSpace ? Status{} : written;
 }
 
@@ -89,11 +96,11 @@ Status LogProof::check_truncation(Offset offset) const {
   const auto own = checkpoint_.stored.find(checkpoint_.directory_id);
   if (has_loss_ || own == checkpoint_.stored.end() || offset >= own->second) return {};
   return fail(
-      Errc::kUnsupported,
+      Errc::kCorruption,
       fmt::format("the active controller lacks committed metadata that this node has, offsets {} to {}; "
-                  "a controller's disk was probably restored from an older copy. To keep this node's "
-                  "metadata, rebuild the quorum here (docs/recovery.md). To give it up, delete {} and "
-                  "start this node again",
+                  "a controller's disk was probably rolled back. This node may also have the only copy of "
+                  "acknowledged records. To keep both, rebuild the quorum here (docs/recovery.md). To give "
+                  "them up, delete {} and start this node again",
                   offset, own->second - 1, voter_checkpoint_path(log_dir_)));
 }
 
@@ -110,8 +117,12 @@ Status LogProof::sync() {
 
 Status LogProof::write() {
   if (!file_) {
-    TRIBUTARY_ASSIGN(file_, fs_.open(voter_checkpoint_path(log_dir_), storage::OpenMode::kCreate));
+    const std::string path = voter_checkpoint_path(log_dir_);
+    TRIBUTARY_ASSIGN(auto file, fs_.open(path, storage::OpenMode::kCreate));
+    TRIBUTARY_ASSIGN(file_id_, fs_.file_id(path));
+    file_ = std::move(file);
   }
+  if (!is_copy_) checkpoint_.file_id = file_id_;
   if (written_ == checkpoint_) return {};
   const VoterCheckpointBytes bytes = encode_voter_checkpoint(checkpoint_);
   const ByteView whole(bytes);

@@ -3,9 +3,12 @@
 //
 // Two witnesses can show a loss. The node's own checkpoint notices deleted or cut files, and knows where the
 // log ended. The node then votes as if it still had that log. The other voters notice a whole disk that was
-// restored from an older copy, but know only a lower bound. Then the node's vote counts only if all voters
-// agree, so that the winner has the longest log that exists. In both cases the node is no candidate until it
-// has copied the log again.
+// rolled back, but know only a lower bound. Then the node's vote counts only if all voters agree, so that the
+// winner has the longest log that exists. In both cases the node is no candidate until it has copied the log
+// again.
+//
+// The checkpoint also notices that it is a copy. That may be a complete one or an old backup. So the node may
+// be a candidate, but its vote counts only if all voters agree.
 #pragma once
 #include <memory>
 
@@ -29,6 +32,9 @@ class LogProof {
 
   bool has_loss() const { return has_loss_; }
   bool knows_former_end() const { return !checkpoint_.end_unknown; }
+  bool is_copy() const { return is_copy_; }
+  // False if the node may have forgotten records and votes, and does not know which.
+  bool knows_its_past() const { return knows_former_end() && !is_copy_; }
   // Says what is missing, for the operator. Empty without a loss.
   std::string describe_loss(Offset end) const;
   // Returns true if a log that ends at `end` lacks records that this node or its owner is known to have had.
@@ -55,7 +61,7 @@ class LogProof {
   // Call this before the log is truncated, so that a crash does not make that look like a loss.
   Status allow_truncation();
   // The node has everything that a leader has committed.
-  void caught_up() { has_loss_ = checkpoint_.end_unknown = false; }
+  void caught_up() { has_loss_ = is_copy_ = checkpoint_.end_unknown = false; }
   Status sync();
 
  private:
@@ -68,6 +74,8 @@ class LogProof {
   std::optional<VoterCheckpoint> written_;
   std::unique_ptr<storage::File> file_;
   bool has_loss_ = false;  // as long as it is true, checkpoint_.end is the former end
+  bool is_copy_ = false;   // as long as it is true, checkpoint_.file_id is that of the original
+  uint64_t file_id_ = 0;
   StoredOffsetsBuffer buffer_{};
 };
 

@@ -12,12 +12,26 @@ LogReplica::RetriableError retriable(const Status& outcome) {
   return outcome ? std::nullopt : LogReplica::RetriableError(outcome.error());
 }
 
+// Apache Kafka and version 0.1 do not compare the last batch. This finds some of the logs that differ.
+Status check_alignment(ByteView records, Offset end) {
+  const auto first = wire::BatchView::parse(records);
+  if (!first || !first->crc_matches() || first->base_offset() >= end || end >= first->next_offset())
+    return {};
+  return fail(Errc::kUnsupported,
+              fmt::format("the active controller lacks committed metadata that this node has: epoch {} has "
+                          "other records there. A controller's disk was probably rolled back; see "
+                          "docs/recovery.md",
+                          raw(first->leader_epoch())));
+}
+
 }  // namespace
 
-LogReplica::Request LogReplica::request(LeaderEpoch epoch) const {
+LogReplica::Request LogReplica::request(LeaderEpoch epoch) {
   Request request = download_ ? Request(snapshot_request(epoch)) : Request(fetch_request(epoch));
-  if (!owner_.is_controller)
-    std::visit([](auto& one) { one.unknown_tags.add(wire::kNoControllerTag, {}); }, request);
+  auto& tags = std::visit([](auto& one) -> wire::UnknownTags& { return one.unknown_tags; }, request);
+  if (!owner_.is_controller) tags.add(wire::kNoControllerTag, {});
+  last_crc_ = download_ || matched_in_ == epoch ? std::nullopt : store_.crc_before(store_.end().offset);
+  if (last_crc_) tags.add(wire::kLastBatchTag, *last_crc_);
   return request;
 }
 
@@ -69,25 +83,12 @@ Result<LogReplica::RetriableError> LogReplica::take(const wire::FetchResponse::P
   if (answer.snapshot_id.end_offset >= 0)
     return begin_download({answer.snapshot_id.end_offset, LeaderEpoch{answer.snapshot_id.epoch}});
   if (answer.records && !answer.records->empty()) {
-    // The log ends within a batch of the leader's, although both have the same epoch there.
-    const auto first = wire::BatchView::parse(*answer.records);
-    const Offset end = store_.log().end_offset();
-    if (first && first->crc_matches() && first->base_offset() < end && end < first->next_offset()) {
-      return fail(
-          Errc::kUnsupported,
-          fmt::format(
-              "the active controller lacks committed metadata that this node has: epoch {} has other records "
-              "there; a controller's disk was probably restored from an older copy. This node may also have "
-              "the "
-              "only copy of acknowledged records. To keep them, rebuild the quorum here (docs/recovery.md). "
-              "To "
-              "give them up, empty this node's data directories and start it again",
-              raw(first->leader_epoch())));
-    }
+    TRIBUTARY_TRY(check_alignment(*answer.records, store_.log().end_offset()));
     if (RetriableError failed = append(*answer.records, epoch)) return failed;
   }
   said_ = answer.high_watermark;
   was_current_ = true;
+  matched_in_ = epoch;
   TRIBUTARY_TRY(commit_up_to(std::min(said_, store_.log().end_offset())));
   return std::nullopt;
 }

@@ -30,7 +30,7 @@ class LogReplica {
       : fs_(fs), store_(store), owner_(std::move(owner)) {}
 
   // Its views point into this object.
-  Request request(LeaderEpoch epoch) const;
+  Request request(LeaderEpoch epoch);
   // These take what the leader of `epoch` answered without an error. A returned error is final: the leader
   // lacks records that were committed here, or the listener did not accept a record.
   Result<RetriableError> take(const wire::FetchResponse::PartitionData& answer, LeaderEpoch epoch);
@@ -68,7 +68,9 @@ class LogReplica {
   int lost_answers_ = 0;
   Offset high_watermark_ = 0;
   Offset said_ = -1;
-  bool was_current_ = false;  // this process has followed a leader, or has been one
+  LeaderEpoch matched_in_{-1};                       // the leader of this epoch has the same log
+  std::optional<MetadataStore::BatchCrc> last_crc_;  // in the last request
+  bool was_current_ = false;                         // this process has followed a leader, or has been one
 };
 
 }  // namespace tributary::quorum

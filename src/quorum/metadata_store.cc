@@ -146,6 +146,18 @@ Status MetadataStore::deliver_snapshot(const OffsetAndEpoch& end, SnapshotFile& 
   return listener_.on_snapshot({end, file.last_contained_timestamp, file.values, file.kraft_version});
 }
 
+std::optional<MetadataStore::BatchCrc> MetadataStore::crc_before(Offset end) const {
+  if (end <= log_->start_offset() || end > log_->end_offset()) return std::nullopt;
+  const auto bytes = read(end - 1, 1);
+  if (!bytes) return std::nullopt;
+  const auto batch = wire::BatchView::parse(*bytes);
+  if (!batch || !batch->crc_matches()) return std::nullopt;
+  constexpr size_t kCrcAt = 17;
+  BatchCrc crc{};
+  std::copy_n(&(*bytes)[kCrcAt], crc.size(), crc.begin());
+  return crc;
+}
+
 OffsetAndEpoch MetadataStore::end() const {
   return {log_->end_offset(), std::max(log_->latest_epoch(), delivered_epoch_)};
 }

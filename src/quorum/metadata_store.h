@@ -2,8 +2,10 @@
 // that they name. It delivers committed records to the listener, once and in order. Runs on the control
 // thread.
 #pragma once
+#include <array>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -31,6 +33,9 @@ class MetadataStore {
   // Reads whole batches, beginning with the one that contains `from`. Returns at least one batch, and beyond
   // that no more than `max_bytes`.
   Result<std::vector<uint8_t>> read(Offset from, size_t max_bytes) const;
+  // Returns the CRC of the batch that has the record before `end`, or null if it cannot be read.
+  using BatchCrc = std::array<uint8_t, 4>;
+  std::optional<BatchCrc> crc_before(Offset end) const;
   // Calls `take` for each whole batch of the log up to `end`, from the one that contains `from` on.
   Status read_batches(Offset from, Offset end,
                       const std::function<Status(const wire::BatchView&)>& take) const;

@@ -187,8 +187,9 @@ Status RaftNodeImpl::begin_candidacy(Moment now) {
 
 Status RaftNodeImpl::count_votes(Moment now) {
   const size_t all = voters().size(), needed = all / 2 + 1;
-  const size_t granted = (is_voter() ? 1 : 0) + pending_.count(PendingRequests::Answer::kYes);
-  const size_t consents = pending_.count(PendingRequests::Answer::kConsent);
+  const bool votes = is_voter() && !proof_.is_copy(), only_consents = is_voter() && proof_.is_copy();
+  const size_t granted = (votes ? 1 : 0) + pending_.count(PendingRequests::Answer::kYes);
+  const size_t consents = (only_consents ? 1 : 0) + pending_.count(PendingRequests::Answer::kConsent);
   const size_t refused = pending_.count(PendingRequests::Answer::kNo);
   if (proof_.has_loss()) {
     lose_election(now);  // another voter has shown this since the election began
@@ -283,6 +284,7 @@ Status RaftNodeImpl::serve(const wire::VoteRequest& request, const Answer& answe
   if (newer || !leading_) learn_stored_offsets(request.unknown_tags);
   const bool granted = grants(*ask, next, newer);
   if (granted && !ask->pre_vote) {
+    voted_in_ = asked;
     next.voted = NodeId{ask->replica_id};
     next.voted_directory = ask->replica_directory_id;
   }
@@ -294,8 +296,8 @@ Status RaftNodeImpl::serve(const wire::VoteRequest& request, const Answer& answe
   if (granted && ask->pre_vote) yields_until_ = now.monotonic_ms + pace_.allowance(kSyncsOfAnswer);
   const KnownLeader known = known_leader();
   auto response = epoch_response<wire::VoteResponse>(ErrorCode::kNone, known);
-  response.topics[0].partitions[0].vote_granted = granted && proof_.knows_former_end();
-  if (granted && !proof_.knows_former_end()) response.unknown_tags.add(wire::kConsentTag, {});
+  response.topics[0].partitions[0].vote_granted = granted && proof_.knows_its_past();
+  if (granted && !proof_.knows_its_past()) response.unknown_tags.add(wire::kConsentTag, {});
   answer(response);
   return {};
 }

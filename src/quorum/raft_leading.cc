@@ -24,6 +24,7 @@ Status RaftNodeImpl::lead(Moment now) {
   }
   TRIBUTARY_TRY(keep_leader({self_.id, state_.epoch}));
   enter(Role::kLeader, INT64_MAX);
+  proof_.caught_up();
   // The voters store the new epoch before they fetch. That takes as long as the election did.
   const int64_t first_fetch_ms = now.monotonic_ms + pace_.allowance(kSyncsOfElection) +
                                  std::min(late_votes_, kMostDoublings) * times().request_timeout_ms;
@@ -185,6 +186,18 @@ void RaftNodeImpl::note_contact(const VoterKey& replica, const wire::UnknownTags
     pending->due = now.monotonic_ms + times().fetch_timeout_ms / 2;
 }
 
+// A voter whose disk was rolled back may have forgotten a later epoch, and must not keep a deposed leader
+// alive. So it waits until a majority has confirmed this leader without it.
+bool RaftNodeImpl::must_wait(const VoterKey& replica, const wire::UnknownTags& tags, Moment now) {
+  const bool votes = std::ranges::find(voters(), replica, key_of) != voters().end();
+  if (!votes || !wire::find_own_tag(tags, wire::kForgetfulTag)) {
+    leading_->forgetful_since.erase(replica);
+    return false;
+  }
+  const int64_t since = leading_->forgetful_since.try_emplace(replica, now.monotonic_ms).first->second;
+  return leading_->progress.majority_heard(voters(), now.monotonic_ms) <= since;
+}
+
 Status RaftNodeImpl::serve(const wire::FetchRequest& request, const Answer& answer, Moment now) {
   if (is_foreign(request.cluster_id)) return refuse_foreign<wire::FetchResponse>(answer);
   const bool one = request.topics.size() == 1 && request.topics[0].partitions.size() == 1;
@@ -208,10 +221,18 @@ Status RaftNodeImpl::serve(const wire::FetchRequest& request, const Answer& answ
                     .due = now.monotonic_ms + request.max_wait_ms - request.max_wait_ms / 4,
                     .deadline = now.monotonic_ms + request.max_wait_ms,
                     .answer = answer};
+  if (must_wait(fetch.replica, request.unknown_tags, now)) {
+    refuse_fetch(ErrorCode::kNotLeaderOrFollower, answer);
+    return {};
+  }
+  // After a rollback that nobody has noticed, two leaders may have used one epoch.
+  const auto last = wire::find_own_tag(request.unknown_tags, wire::kLastBatchTag);
+  if (const auto own = last ? store_.crc_before(fetch.end.offset) : std::nullopt)
+    fetch.is_fork = !std::ranges::equal(*last, *own);
   // A replica that sends a new fetch has given up its earlier one.
   std::erase_if(leading_->parked, [&](const ParkedFetch& other) { return other.replica == fetch.replica; });
   note_contact(fetch.replica, request.unknown_tags, now);
-  if (fetch_position(fetch.end) == FetchPosition::kValid) {
+  if (fetch_position(fetch) == FetchPosition::kValid) {
     leading_->progress.fetched(fetch.replica, fetch.end.offset, end_offset(), now);
     TRIBUTARY_TRY(advance_high_watermark());
   } else {
@@ -242,18 +263,20 @@ OffsetAndEpoch RaftNodeImpl::first_position() const {
   return {};
 }
 
-RaftNodeImpl::FetchPosition RaftNodeImpl::fetch_position(const OffsetAndEpoch& end) const {
+RaftNodeImpl::FetchPosition RaftNodeImpl::fetch_position(const ParkedFetch& fetch) const {
+  const OffsetAndEpoch& end = fetch.end;
   const OffsetAndEpoch first = first_position();
   const bool before = end.offset < first.offset || end.epoch < first.epoch ||
                       (end.offset == first.offset && end.epoch != first.epoch);
   if (store_.snapshots().latest().offset > 0 && (end.offset == 0 || before)) return FetchPosition::kSnapshot;
   const storage::EpochEndOffset own = store_.log().end_offset_for_epoch(end.epoch);
   const bool valid = own.epoch == end.epoch && own.end_offset >= end.offset;
-  return valid ? FetchPosition::kValid : FetchPosition::kDiverging;
+  if (!valid) return FetchPosition::kDiverging;
+  return fetch.is_fork ? FetchPosition::kForked : FetchPosition::kValid;
 }
 
 Result<bool> RaftNodeImpl::answer_fetch(const ParkedFetch& fetch, bool at_once) {
-  const FetchPosition position = fetch_position(fetch.end);
+  const FetchPosition position = fetch_position(fetch);
   const bool has_records = position == FetchPosition::kValid && fetch.end.offset < end_offset();
   const bool news = position != FetchPosition::kValid || has_records || high_watermark() > fetch.told;
   if (!news && !at_once) return false;
@@ -271,8 +294,9 @@ Result<bool> RaftNodeImpl::answer_fetch(const ParkedFetch& fetch, bool at_once) 
   if (position == FetchPosition::kSnapshot) {
     const OffsetAndEpoch latest = store_.snapshots().latest();
     partition.snapshot_id = {latest.offset, raw(latest.epoch), {}};
-  } else if (position == FetchPosition::kDiverging) {
-    const storage::EpochEndOffset own = store_.log().end_offset_for_epoch(fetch.end.epoch);
+  } else if (position != FetchPosition::kValid) {
+    const LeaderEpoch shared{raw(fetch.end.epoch) - (position == FetchPosition::kForked ? 1 : 0)};
+    const storage::EpochEndOffset own = store_.log().end_offset_for_epoch(shared);
     partition.diverging_epoch = {raw(own.epoch), own.end_offset, {}};
   } else if (has_records) {
     TRIBUTARY_ASSIGN(records, store_.read(fetch.end.offset, fetch.max_bytes));
@@ -303,9 +327,12 @@ Status RaftNodeImpl::serve(const wire::FetchSnapshotRequest& request, const Answ
   const SnapshotStore::Entry* snapshot =
       store_.snapshots().find({ask->snapshot_id.end_offset, LeaderEpoch{ask->snapshot_id.epoch}});
   part.error_code = check_reader(ask->current_leader_epoch);
+  const VoterKey replica =
+      fetcher({NodeId{request.replica_id}, ask->replica_directory_id}, request.unknown_tags);
+  if (part.error_code == ErrorCode::kNone && must_wait(replica, request.unknown_tags, now))
+    part.error_code = ErrorCode::kNotLeaderOrFollower;
   if (part.error_code == ErrorCode::kNone) {
-    note_contact(fetcher({NodeId{request.replica_id}, ask->replica_directory_id}, request.unknown_tags),
-                 request.unknown_tags, now);
+    note_contact(replica, request.unknown_tags, now);
     const bool within =
         snapshot != nullptr && ask->position >= 0 && static_cast<uint64_t>(ask->position) < snapshot->size;
     if (!within)

@@ -59,6 +59,7 @@ Status RaftNodeImpl::finish_call(Status outcome) {
 Status RaftNodeImpl::record_proof() {
   if (store_.log().recovery_point() < end_offset()) return {};
   proof_.set_voters(voters());
+  proof_.note_stored(self_.directory_id, high_watermark());
   if (leading_) {
     for (const Voter& voter : voters()) {
       const Offset end = leading_->progress.end_of(key_of(voter), end_offset());
@@ -193,8 +194,10 @@ RaftNode::OutgoingRequest RaftNodeImpl::fetch() {
   const Endpoint& to = search_->target();
   Request request = std::visit([](auto&& one) { return Request(std::forward<decltype(one)>(one)); },
                                replica_.request(state_.epoch));
-  if (load_be<int32_t>(fetch_allowance_.data()) > 0)
-    std::visit([this](auto& one) { one.unknown_tags.add(wire::kSlowDiskTag, fetch_allowance_); }, request);
+  auto& tags = std::visit([](auto& one) -> wire::UnknownTags& { return one.unknown_tags; }, request);
+  if (load_be<int32_t>(fetch_allowance_.data()) > 0) tags.add(wire::kSlowDiskTag, fetch_allowance_);
+  // An election that this process has taken part in is later than all that it may have forgotten.
+  if (!proof_.knows_its_past() && voted_in_ != state_.epoch) tags.add(wire::kForgetfulTag, {});
   sent_[fetch_id_] = {{}, role_number_, request.index(), to};
   return OutgoingRequest{fetch_id_, to, request_timeout(), std::move(request)};
 }
@@ -382,7 +385,9 @@ Status RaftNodeImpl::take_fetched(const R& response, Moment now) {
   wait_for_leader(now);
   TRIBUTARY_ASSIGN(const LogReplica::RetriableError error, std::move(taken));
   TRIBUTARY_TRY(ended);
-  if (caught_up()) proof_.caught_up();
+  // If the election came after the loss, the leader's first record follows all that was committed before.
+  const bool has_earlier_epochs = voted_in_ == state_.epoch && store_.end().epoch == state_.epoch;
+  if (caught_up() || has_earlier_epochs) proof_.caught_up();
   plan_voter_update(now);
   return error ? try_again(error->message, now) : Status{};
 }
@@ -460,6 +465,7 @@ VoterStatus RaftNodeImpl::status() const {
           .hears_leader = leading_ || fetched_from_leader_,
           .has_met_namesake = has_met_namesake_,
           .loss = proof_.describe_loss(end_offset()),
+          .is_copy = proof_.is_copy(),
           .slow_sync_ms = pace_.sync_ms()};
 }
 

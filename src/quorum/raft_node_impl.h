@@ -65,7 +65,8 @@ class RaftNodeImpl final : public RaftNode {
   // A follower's fetch that waits for news.
   struct ParkedFetch {
     VoterKey replica;
-    OffsetAndEpoch end;  // of the follower's log
+    OffsetAndEpoch end;    // of the follower's log
+    bool is_fork = false;  // its last batch is not this log's batch at that place
     size_t max_bytes = 0;
     Offset told = 0;       // the high watermark that the follower knows
     int64_t due = 0;       // from then on it is answered as soon as the node is awake
@@ -85,6 +86,7 @@ class RaftNodeImpl final : public RaftNode {
     ReplicaProgress progress;
     std::vector<ParkedFetch> parked;  // at most one for each replica
     std::optional<VoterChange> change;
+    std::map<VoterKey, int64_t> forgetful_since = {};  // voters, see must_wait()
   };
   struct Sent {
     VoterKey to;
@@ -213,8 +215,9 @@ class RaftNodeImpl final : public RaftNode {
   Result<bool> answer_fetch(const ParkedFetch& fetch, bool at_once);
   OffsetAndEpoch first_position() const;
   // Says whether the leader's log continues where the follower's log ends.
-  enum class FetchPosition { kValid, kDiverging, kSnapshot };
-  FetchPosition fetch_position(const OffsetAndEpoch& end) const;
+  enum class FetchPosition { kValid, kDiverging, kForked, kSnapshot };
+  FetchPosition fetch_position(const ParkedFetch& fetch) const;
+  bool must_wait(const VoterKey& replica, const wire::UnknownTags& tags, Moment now);
   Status check_leadership(Moment now);
   void refuse_fetch(wire::ErrorCode error, const Answer& answer);
   VoterKey fetcher(const VoterKey& key, const wire::UnknownTags& tags) const;
@@ -248,6 +251,7 @@ class RaftNodeImpl final : public RaftNode {
   int late_votes_ = 0;        // elections in a row in which a voter did not answer in time
   int64_t deadline_ = 0;      // of every role but the leader's
   int64_t yields_until_ = 0;  // to a node that has got this one's pre-vote
+  LeaderEpoch voted_in_{-1};  // the last epoch in which this process has voted for another node
   PendingRequests pending_;
   std::optional<Leading> leading_;  // as long as the role is kLeader
   // True after a fetch in this role, or perhaps before a restart. Then this node grants no pre-vote.

@@ -7,11 +7,11 @@
 namespace tributary::quorum {
 namespace {
 
-constexpr uint8_t kCheckpointVersion = 1;
+constexpr uint8_t kCheckpointVersion = 2;
 
 // Where the fields begin. The CRC comes first and covers all the rest.
 constexpr size_t kVersionAt = 4, kDirectoryAt = 5, kEpochAt = 21, kEndOffsetAt = 25, kEndEpochAt = 33,
-                 kUnknownAt = 37, kCountAt = 38, kStoredAt = 39;
+                 kUnknownAt = 37, kCountAt = 38, kFileIdAt = 39, kStoredAt = 47;
 
 Uuid uuid_at(ByteView bytes) {
   Uuid id;
@@ -45,6 +45,7 @@ VoterCheckpointBytes encode_voter_checkpoint(const VoterCheckpoint& checkpoint) 
   VoterCheckpointBytes bytes{};
   bytes[kVersionAt] = kCheckpointVersion;
   std::ranges::copy(checkpoint.directory_id.bytes, &bytes[kDirectoryAt]);
+  store_be<uint64_t>(&bytes[kFileIdAt], checkpoint.file_id);
   store_be<int32_t>(&bytes[kEpochAt], raw(checkpoint.epoch));
   store_be<int64_t>(&bytes[kEndOffsetAt], checkpoint.end.offset);
   store_be<int32_t>(&bytes[kEndEpochAt], raw(checkpoint.end.epoch));
@@ -65,6 +66,7 @@ std::optional<VoterCheckpoint> decode_voter_checkpoint(ByteView bytes) {
   }
   return VoterCheckpoint{
       .directory_id = uuid_at(bytes.subspan(kDirectoryAt)),
+      .file_id = load_be<uint64_t>(&bytes[kFileIdAt]),
       .epoch = LeaderEpoch{load_be<int32_t>(&bytes[kEpochAt])},
       .end = {load_be<int64_t>(&bytes[kEndOffsetAt]), LeaderEpoch{load_be<int32_t>(&bytes[kEndEpochAt])}},
       .end_unknown = bytes[kUnknownAt] != 0,

@@ -16,6 +16,7 @@ using StoredOffsets = std::map<Uuid, Offset>;
 
 struct VoterCheckpoint {
   Uuid directory_id;
+  uint64_t file_id = 0;      // of the file itself; a copy of the file has another one
   LeaderEpoch epoch{0};      // the last one that the node has seen
   OffsetAndEpoch end;        // of the synced log
   bool end_unknown = false;  // the log was longer once, and nobody knows how long
@@ -32,7 +33,7 @@ ByteView encode_stored_offsets(const StoredOffsets& stored, StoredOffsetsBuffer&
 StoredOffsets decode_stored_offsets(ByteView bytes);
 
 // The file has one size, less than a sector, and is overwritten in place. So a full disk can still take it.
-using VoterCheckpointBytes = std::array<uint8_t, 39 + sizeof(StoredOffsetsBuffer)>;
+using VoterCheckpointBytes = std::array<uint8_t, 47 + sizeof(StoredOffsetsBuffer)>;
 VoterCheckpointBytes encode_voter_checkpoint(const VoterCheckpoint& checkpoint);
 // Returns null unless the bytes are complete and intact.
 std::optional<VoterCheckpoint> decode_voter_checkpoint(ByteView bytes);

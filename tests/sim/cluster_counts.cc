@@ -22,6 +22,7 @@ constexpr std::array kClusterNames = std::to_array<std::string_view>({
     "clock jumps",
     "all machines killed at once",
     "disks rolled back",
+    "disks rolled back with their metadata log",
     "files of logs deleted",
 });
 static_assert(kClusterNames.size() == static_cast<size_t>(ClusterSeen::kCount));

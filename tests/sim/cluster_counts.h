@@ -23,6 +23,7 @@ enum class ClusterSeen : size_t {
   kClockJumps,
   kAllKilled,
   kRollbacks,
+  kMetadataRollbacks,
   kFilesDeleted,
   kCount
 };

@@ -28,24 +28,13 @@ void ClusterDisk::sync() {
 void ClusterDisk::take_snapshot() {
   if (node_.disk().is_broken() || node_.is_down_in_call()) return;
   node_.heal();
-  Snapshot taken{{}, node_.checkpoints()};
-  for (const std::string& log : paths_in(kLogDirectory)) {
-    for (const std::string& path : paths_in(log))
-      taken.files[path] = storage::read_file(node_.disk().memory(), path).value();
-  }
-  snapshot_ = std::move(taken);
+  snapshot_ = {node_.disk().back_up(kLogDirectory), node_.checkpoints()};
 }
 
 bool ClusterDisk::roll_back() {
   if (!snapshot_) return false;
   node_.heal();
-  storage::FileSystem& fs = node_.disk().memory();
-  bool done = fs.remove_all(kLogDirectory) && fs.create_directories(kLogDirectory);
-  for (const auto& [path, content] : snapshot_->files)
-    done = done && fs.create_directories(storage::parent_path(path)) &&
-           storage::write_file_atomically(fs, path, content);
-  TRIBUTARY_ASSERT(done, "a healed disk takes no snapshot");
-  sync();
+  node_.disk().restore(kLogDirectory, snapshot_->files);
   node_.note_rollback(snapshot_->checkpoints);
   return true;
 }

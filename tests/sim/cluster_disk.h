@@ -17,7 +17,7 @@ class ClusterDisk {
 
  private:
   struct Snapshot {
-    std::map<std::string, std::string> files;  // by path
+    SimDisk::Backup files;
     ReplicationRun::Node::Checkpoints checkpoints;
   };
   std::vector<std::string> paths_in(const std::string& directory);

@@ -32,7 +32,9 @@ void ClusterMachine::live() {
 
 void ClusterMachine::play_faults() {
   if (life_ && run_.happens(run_.setup().shut_down)) life_->begin_shutdown(now_ms());
-  if (replicas_.up() && run_.random().one_in(300)) disk_.take_snapshot();
+  if (!replicas_.up() || !run_.random().one_in(300)) return;
+  disk_.take_snapshot();
+  voter_.back_up();
 }
 
 bool ClusterMachine::serves() const {
@@ -55,7 +57,6 @@ void ClusterMachine::end(QuorumNode::End how) {
 }
 
 void ClusterMachine::start_broker() {
-  if (run_.damages(id())) damage_disk();
   reported_.clear();
   control::BrokerLifecycleOptions options;
   options.node = id();
@@ -92,11 +93,13 @@ void ClusterMachine::lose_disk() {
 
 // A broker that has stopped cleanly checks its logs before it says so.
 void ClusterMachine::damage_disk() {
+  follow_voter();
   const bool rolls_back = run_.random().one_in(2);
   if (!(rolls_back ? disk_.roll_back()
                    : disk_.delete_files(run_.random().below(run_.replicas().profile().partitions))))
     return;
   run_.trace(fmt::format("machine {} {}", raw(id()), rolls_back ? "is rolled back" : "loses files"));
+  if (rolls_back) run_.roll_back(voter_);
   run_.hit(rolls_back ? ClusterSeen::kRollbacks : ClusterSeen::kFilesDeleted);
   if (!replicas_.has_stopped_cleanly() || replicas_.has_incomplete_log()) clean_epoch_ = -1;
   note_loss();

@@ -19,6 +19,7 @@ class ClusterMachine final : public ControlledBroker {
   // What has happened to the node of the quorum happens to the broker.
   void follow_voter();
   void end(QuorumNode::End how);
+  void damage_disk();  // before the process starts
   ClusterProposals& proposals() { return proposals_; }
   void note_applied(Offset offset) { life_->set_applied(offset, now_ms()); }
   // What its node of the quorum knows to be committed.
@@ -36,7 +37,6 @@ class ClusterMachine final : public ControlledBroker {
   void start_broker();
   void stop_broker();
   void lose_disk();
-  void damage_disk();
   void note_loss();
   void open_replicas();
   void report_logs();

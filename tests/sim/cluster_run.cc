@@ -66,8 +66,9 @@ void ClusterRun::kill_all() {
   }
 }
 
-bool ClusterRun::damages(NodeId id) {
-  return !is_healing() && happens(damage_) && !metadata_.has_losses_besides(id);
+void ClusterRun::before_start(QuorumNode& node) {
+  if (!is_healing() && happens(damage_) && !metadata_.has_losses_besides(node.id()))
+    machine(node.id()).damage_disk();
 }
 
 // ---- the operator
@@ -122,6 +123,7 @@ ClusterCounts ClusterRun::all_counts() const {
   all.hit(ClusterSeen::kVotersRemoved, quorum.of(QuorumSeen::kVotersRemoved));
   all.hit(ClusterSeen::kPowerCuts, quorum.of(QuorumSeen::kPowerCuts));
   all.hit(ClusterSeen::kDisksLost, quorum.of(QuorumSeen::kDisksLost));
+  all.hit(ClusterSeen::kMetadataRollbacks, quorum.of(QuorumSeen::kBackupsRestored));
   all.hit(ClusterSeen::kSnapshots, quorum.of(QuorumSeen::kSnapshotsAdopted));
   all.hit(ClusterSeen::kControllers, counts().of(ControllerSeen::kActivations));
   all.hit(ClusterSeen::kShutdowns, counts().of(ControllerSeen::kControlledShutdowns));

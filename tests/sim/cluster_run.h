@@ -19,13 +19,12 @@ class ClusterRun final : public ControllerRun {
   ClusterCounts all_counts() const;
   void live() override;
   void check() override;
+  void before_start(QuorumNode& node) override;
 
   // For its parts.
   ClusterMachine& machine(NodeId id) { return static_cast<ClusterMachine&>(broker_of(id)); }
   ClusterMetadata& metadata() { return metadata_; }
   const ClusterReplicas& replicas() const { return replicas_; }
-  // Returns true if the disk of this machine is to be damaged before it starts.
-  bool damages(NodeId id);
   void hit(ClusterSeen what) { events_.hit(what); }
   void read_commits();
   void disturb_proposal(NodeId leader, const replica::IsrProposal& proposal);

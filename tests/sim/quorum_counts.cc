@@ -28,6 +28,7 @@ constexpr std::array kQuorumNames = std::to_array<std::string_view>({
     "leaders removed",
     "voters whose disk is lost",
     "nodes that lose files of the log",
+    "backups restored",
     "leaders told to resign",
     "messages lost",
     "messages repeated",

@@ -29,6 +29,7 @@ enum class QuorumSeen : size_t {
   kLeadersRemoved,
   kDisksLost,
   kLogsLost,
+  kBackupsRestored,
   kResignations,
   kMessagesLost,
   kMessagesRepeated,

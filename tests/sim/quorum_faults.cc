@@ -77,6 +77,7 @@ void QuorumRun::play_faults() {
     }
   }
   if (happens(profile_.log_lost)) lose_files();
+  if (happens(profile_.backup)) any_node().back_up();
   if (happens(profile_.move)) {
     QuorumNode& node = any_node();
     if (!node.is_up()) return;
@@ -91,6 +92,24 @@ void QuorumRun::lose_files() {
   seen(QuorumSeen::kLogsLost);
   node.lose_files();
   restart(node);
+}
+
+void QuorumRun::before_start(QuorumNode& node) {
+  if (node.has_backup() && !world_.healing && random_.one_in(2)) roll_back(node);
+}
+
+// The others may be down, cut off or behind.
+void QuorumRun::roll_back(QuorumNode& node) {
+  const auto others_are_whole = [&](const auto& one) {
+    return !lost_voter(one->last_voters()) && (one.get() == &node || !one->lacks_records());
+  };
+  if (!node.has_backup() || node.last_voters().size() < 2 || !std::ranges::all_of(nodes_, others_are_whole))
+    return;
+  seen(QuorumSeen::kBackupsRestored);
+  trace(fmt::format("the metadata of node {} is restored from a backup", raw(node.id())));
+  node.restore_backup();
+  // The node cannot remember these votes. Each epoch must still have one leader.
+  std::erase_if(votes_, [&](const auto& vote) { return vote.first.second == node.directory_id(); });
 }
 
 bool QuorumRun::somebody_lacks_records() const {

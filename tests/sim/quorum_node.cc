@@ -66,6 +66,7 @@ quorum::RaftOptions QuorumNode::options() {
 }
 
 void QuorumNode::start() {
+  run_.before_start(*this);
   ++incarnation_;
   disk_->repair();
   applied_ = {};
@@ -102,6 +103,7 @@ void QuorumNode::lose_disk() {
   stop(End::kPower);
   insert_disk();
   ++directory_id_.bytes[0];
+  backup_.reset();
   promised_epoch_ = LeaderEpoch{0};
   promised_end_ = 0;
   known_committed_ = 0;
@@ -129,6 +131,19 @@ void QuorumNode::lose_files() {
   }
   (void)disk.sync_file_system(std::string(kDirectory));
   lacks_records_ = true;
+  promised_end_ = 0;
+  known_committed_ = 0;
+}
+
+void QuorumNode::back_up() {
+  if (is_up() && raft_->caught_up() && !disk_->memory().is_down())
+    backup_ = disk_->back_up(std::string(kDirectory));
+}
+
+void QuorumNode::restore_backup() {
+  disk_->restore(std::string(kDirectory), backup_.value());
+  lacks_records_ = true;
+  promised_epoch_ = LeaderEpoch{0};
   promised_end_ = 0;
   known_committed_ = 0;
 }
@@ -269,6 +284,7 @@ void QuorumNode::check_process() {
     if (before != voters_) run_.seen(QuorumSeen::kVoterChangesUndone);
     run_.trace(fmt::format("node {} truncates from {} to {}", raw(id_), end_, end));
   }
+  if (before != voters_) backup_.reset();
   if (lacks_records_ && raft_->caught_up()) lacks_records_ = false;
   high_watermark_ = high_watermark;
   end_ = end;

@@ -31,8 +31,13 @@ class QuorumNode final : public quorum::Listener {
   void lose_disk();
   // The process is killed, and files of its metadata log are deleted or cut.
   void lose_files();
-  bool lacks_records() const { return lacks_records_; }  // since then
-  void live();                                           // a millisecond
+  // Copies the directory while the process runs. A change of the voters makes the copy too old to restore.
+  void back_up();
+  bool has_backup() const { return backup_.has_value(); }
+  void restore_backup();                                 // while the process is down
+  bool lacks_records() const { return lacks_records_; }  // since a loss of files, or a restore
+  const std::vector<quorum::Voter>& last_voters() const { return voters_; }
+  void live();  // a millisecond
   // After each call to the node or its state machine: does what has become due, and sends.
   void pump();
 
@@ -90,6 +95,7 @@ class QuorumNode final : public quorum::Listener {
   quorum::OffsetAndEpoch applied_;
   bool opening_ = false;
   bool lacks_records_ = false;
+  std::optional<SimDisk::Backup> backup_;
 
   // What messages of this node said it has. A crash must not take it back.
   LeaderEpoch promised_epoch_{0};

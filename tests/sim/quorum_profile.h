@@ -52,6 +52,7 @@ struct QuorumProfile {
   uint64_t kill, power_cut, power_of_all, cut_within_call, link_cut, pause, full_disk, broken_disk, resign,
       voter_change, move, disk_lost;
   uint64_t log_lost = 0;  // a node loses files of its metadata log
+  uint64_t backup = 0;    // a node's directory is copied; every other start restores the copy
   // One in so many messages; 0: never.
   uint64_t lost, late, repeated;
   // The network splits when a leader is elected or changes the voters, and the operator does not wait for it.

@@ -47,6 +47,9 @@ class QuorumRun : public SimPart {
   QuorumNode& node_of(NodeId id) { return *nodes_[static_cast<size_t>(raw(id)) - 1]; }
   void end(QuorumNode& node, QuorumNode::End how);
   void restart(QuorumNode& node);
+  virtual void before_start(QuorumNode& node);
+  // Restores the node's backup, unless another voter has lost data.
+  void roll_back(QuorumNode& node);
   virtual std::unique_ptr<StateMachine> make_state(QuorumNode& node);
 
   // What the nodes do, to be held against what they did before: quorum_checks.cc.

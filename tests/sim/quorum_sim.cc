@@ -12,6 +12,7 @@ int main(int argc, char** argv) {
     tributary::sim::QuorumProfile profile(world.random);
     if (seed % 4 == 3) profile.aim_at_voter_changes();
     if (seed % 2 == 0) profile.log_lost = 150;
+    if (seed % 3 == 0) profile.backup = 100;
     tributary::sim::QuorumRun run(world, profile);
     const bool good = run.run(milliseconds);
     all.add(run.counts());

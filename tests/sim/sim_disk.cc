@@ -1,5 +1,8 @@
 #include "sim_disk.h"
 
+#include "storage/segment_name.h"
+#include "tributary/base/assert.h"
+
 namespace tributary::sim {
 
 using storage::File;
@@ -68,6 +71,31 @@ Status SimDisk::sync_directory(const std::string& path) { return noted(below_.sy
 Status SimDisk::sync_file_system(const std::string& path) { return noted(below_.sync_file_system(path)); }
 Result<std::unique_ptr<storage::FileLock>> SimDisk::lock(const std::string& path) {
   return noted(below_.lock(path));
+}
+
+SimDisk::Backup SimDisk::back_up(const std::string& directory) {
+  Backup backup;
+  for (const auto& entry : below_.list(directory).value_or(std::vector<storage::DirectoryEntry>())) {
+    const std::string path = storage::join_path(directory, entry.name);
+    if (entry.is_directory) {
+      backup.merge(back_up(path));
+    } else {
+      backup[path] = storage::read_file(below_, path).value();
+    }
+  }
+  return backup;
+}
+
+void SimDisk::restore(const std::string& directory, const Backup& backup) {
+  below_.limit_space(UINT64_MAX);
+  below_.fail_operations(0, 0, Errc::kIo);
+  below_.crash_at(UINT64_MAX);
+  bool done = below_.remove_all(directory) && below_.create_directories(directory);
+  for (const auto& [path, content] : backup) {
+    done = done && below_.create_directories(storage::parent_path(path)) &&
+           storage::write_file_atomically(below_, path, content);
+  }
+  TRIBUTARY_ASSERT(done && below_.sync_file_system("/"), "a healed disk takes no backup");
 }
 
 void SimDisk::repair() {

@@ -2,6 +2,7 @@
 // a failed sync was for, as kernels do: syncs of that file succeed from then on and sync nothing, until the
 // machine is started again. One thread.
 #pragma once
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -34,6 +35,11 @@ class SimDisk final : public storage::FileSystem {
   uint64_t failed_syncs() const { return failed_syncs_; }
   // The process, or the machine, is started again.
   void repair();
+
+  // What a backup program does with a directory. Neither counts as a call of the node.
+  using Backup = std::map<std::string, std::string>;  // the content of each path
+  Backup back_up(const std::string& directory);
+  void restore(const std::string& directory, const Backup& backup);
 
  private:
   class SimFile;

@@ -66,6 +66,7 @@ struct VoterStatus {
   bool has_met_namesake = false;  // another node with this one's id has led since it started
   // Says what this node's log lacks, while it has less than it had once. It is no candidate then.
   std::string loss;
+  bool is_copy = false;      // of the directory that this voter had, and no leader has confirmed it yet
   int64_t slow_sync_ms = 0;  // what a sync takes; 0 unless the disk is slow
 };
 

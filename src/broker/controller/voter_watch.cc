@@ -9,6 +9,19 @@ namespace {
 constexpr int64_t kSurveyPauseMs = 3000;
 constexpr int64_t kSyncsOfFailover = 15;
 
+std::string describe_log(const quorum::VoterStatus& status, const std::string& log_dir) {
+  if (!status.loss.empty()) {
+    return status.loss +
+           ". This node fetches the log again when the other controllers have elected a leader; "
+           "start all of them";
+  }
+  if (!status.is_copy) return "";
+  return fmt::format(
+      "{} is a copy of this controller's directory, and may be older than the original. The node votes again "
+      "when it has compared its metadata with the other controllers; start all of them",
+      log_dir);
+}
+
 }  // namespace
 
 VoterWatch::VoterWatch(boost::asio::io_context& context, const quorum::RaftOptions& self,
@@ -59,11 +72,7 @@ Status VoterWatch::check_original(const std::vector<PeerAnswer>& answers) const 
 void VoterWatch::look(const quorum::RaftNode& raft, int64_t now_ms) {
   using Kind = QuorumHealth::Kind;
   const quorum::VoterStatus status = raft.status();
-  health_.set(Kind::kShortLog, status.loss.empty()
-                                   ? ""
-                                   : status.loss +
-                                         ". This node fetches the log again when the other controllers "
-                                         "have elected a leader; start all of them");
+  health_.set(Kind::kShortLog, describe_log(status, self_.store.log_dir));
   health_.set(
       Kind::kSlowDisk,
       status.slow_sync_ms == 0

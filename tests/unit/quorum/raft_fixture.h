@@ -136,8 +136,10 @@ class RaftFixture : public ::testing::Test, public Listener {
   }
 
   std::optional<wire::FetchResponse::PartitionData> fetch(int32_t replica, OffsetAndEpoch end,
-                                                          Offset high_watermark = 0) {
+                                                          Offset high_watermark = 0,
+                                                          const wire::UnknownTags& tags = {}) {
     wire::FetchRequest request;
+    request.unknown_tags = tags;
     request.replica_state.replica_id = replica;
     request.max_wait_ms = 500;
     auto& topic = request.topics.emplace_back();

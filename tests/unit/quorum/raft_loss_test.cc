@@ -28,6 +28,12 @@ class RaftLoss : public RaftFixture {
       if (file.name.ends_with(suffix)) ASSERT_TRUE(fs_.remove(directory_ + "/" + file.name));
     }
   }
+  void restore_backup() {
+    node_.reset();
+    const std::string path = voter_checkpoint_path("/d");
+    ASSERT_TRUE(storage::write_file_atomically(fs_, path, *storage::read_file(fs_, path)));
+    ASSERT_TRUE(open());
+  }
   bool stands() {
     for (int turn = 0; turn < 100; ++turn) {
       for (const auto& one : wake()) {
@@ -118,6 +124,14 @@ TEST_F(RaftLoss, LeaderLacksWhatWasCommitted_NothingIsTruncated_AlsoAfterAnother
   EXPECT_EQ(node_->end_offset(), 3);
 }
 
+TEST_F(RaftLoss, RolledBackToAnUncommittedTail_TruncatesIt) {
+  answer_fetch(2, 1, 3, batch(3, 1, {"d", "e"}));
+  ask_as_witness(4);  // of the records that had replaced that tail
+  begin_epoch(3, 2);
+  answer_fetch(3, 2, -1, {}, kSynced);
+  EXPECT_EQ(node_->end_offset(), 3);
+}
+
 TEST_F(RaftLoss, OlderCopyOfTheDisk_OnlyConsents) {
   const wire::VoteResponse response = ask_as_witness(4);
   EXPECT_FALSE(response.topics[0].partitions[0].vote_granted);
@@ -136,6 +150,65 @@ TEST_F(RaftLoss, Consent_CountsOnlyIfAllVotersAgree) {
   EXPECT_EQ(node_->leader().epoch, LeaderEpoch{1});
   consent(asked[1]);
   EXPECT_EQ(node_->leader().epoch, LeaderEpoch{2}) << "it is a candidate";
+}
+
+TEST_F(RaftLoss, Copy_OnlyConsents_AlsoAfterAnotherStart) {
+  restore_backup();
+  restart_after_power_cut();
+  EXPECT_TRUE(node_->status().is_copy);
+  const wire::VoteResponse response = ask_as_witness(3);
+  EXPECT_FALSE(response.topics[0].partitions[0].vote_granted);
+  EXPECT_TRUE(wire::find_own_tag(response.unknown_tags, wire::kConsentTag));
+}
+
+TEST_F(RaftLoss, Copy_LeadsIfAllVotersAgree) {
+  restore_backup();
+  for (int round = 0; round < 2; ++round) {
+    const auto asked = wake_for<wire::VoteRequest>();
+    ASSERT_EQ(asked.size(), 2u);
+    grant(asked[0]);
+    EXPECT_EQ(node_->leader().epoch, LeaderEpoch{1 + round});
+    EXPECT_NE(node_->leader().leader, self_.id);
+    consent(asked[1]);
+  }
+  EXPECT_EQ(node_->leader().leader, self_.id);
+  EXPECT_FALSE(node_->status().is_copy);
+}
+
+TEST_F(RaftLoss, Copy_ThatALeaderHasServed_VotesAgain_AlsoAfterAPowerCut) {
+  restore_backup();
+  answer_fetch(2, 1, 3, {});
+  restart_after_power_cut();
+  EXPECT_TRUE(gets_vote(3, 2, kSynced));
+}
+
+TEST_F(RaftLoss, ForgetfulVoter_IsServedWhenAMajorityHasConfirmedTheLeader) {
+  elect();
+  const OffsetAndEpoch end{node_->end_offset(), node_->leader().epoch};
+  wire::UnknownTags forgetful;
+  forgetful.add(wire::kForgetfulTag, {});
+  EXPECT_EQ(fetch(2, end, 0, forgetful)->error_code, ErrorCode::kNotLeaderOrFollower);
+  EXPECT_LT(node_->high_watermark(), end.offset);
+  ++now_ms_;
+  fetch(3, end);
+  fetch(3, end);
+  EXPECT_EQ(fetch(2, end, 0, forgetful)->error_code, ErrorCode::kNone);
+}
+
+TEST_F(RaftLoss, OtherRecordsInTheSameEpoch_Diverge) {
+  const auto crc_of = [](const std::vector<uint8_t>& bytes) {
+    wire::UnknownTags tags;
+    tags.add(wire::kLastBatchTag, ByteView(bytes).subspan(17, 4));
+    return tags;
+  };
+  const auto same = batch(0, 1, {"a", "b", "c"}), other = batch(0, 1, {"x", "y", "z"});
+  begin_epoch(3, 2);
+  const auto sent = std::get<wire::FetchRequest>(wake_for<wire::FetchRequest>().at(0).request);
+  EXPECT_TRUE(std::ranges::equal(*wire::find_own_tag(sent.unknown_tags, wire::kLastBatchTag),
+                                 *wire::find_own_tag(crc_of(same), wire::kLastBatchTag)));
+  elect();
+  EXPECT_EQ(fetch(2, kSynced, 0, crc_of(same))->diverging_epoch.end_offset, -1);
+  EXPECT_EQ(fetch(2, kSynced, 0, crc_of(other))->diverging_epoch.end_offset, 0);
 }
 
 TEST_F(RaftLoss, Rebuilt_LeadsAloneBeyondTheOldLog) {
@@ -188,6 +261,7 @@ TEST(VoterCheckpointFile, SurvivesEncoding_ButNoChangedBit) {
   for (int round = 0; round < 200; ++round) {
     VoterCheckpoint made;
     made.directory_id = Uuid::generate(random);
+    made.file_id = random.next();
     made.epoch = LeaderEpoch{static_cast<int32_t>(random.below(INT32_MAX))};
     made.end = {static_cast<Offset>(random.below(INT64_MAX)), made.epoch};
     made.end_unknown = random.one_in(2);

@@ -1,5 +1,6 @@
 // A log on the machine's own file system, end to end.
 #include <filesystem>
+#include <thread>
 
 #include "log_support.h"
 
@@ -34,6 +35,19 @@ TEST_F(PosixLogTest, Append_WrittenAndReadBack_SameRecords) {
   const auto back = read_from(*log, 0);
   ASSERT_TRUE(back);
   EXPECT_EQ(base_offsets(back->bytes), (std::vector<Offset>{0, 3}));
+}
+
+TEST_F(PosixLogTest, FileId_StaysWithTheFile_AndACopyHasAnother) {
+  ASSERT_TRUE(write_file_atomically(*fs_, root_ + "/a", "text"));
+  const uint64_t id = fs_->file_id(root_ + "/a").value();
+  ASSERT_TRUE(fs_->rename(root_ + "/a", root_ + "/b"));
+  std::filesystem::permissions(root_ + "/b", std::filesystem::perms::owner_all);
+  std::filesystem::resize_file(root_ + "/b", 100);
+  EXPECT_EQ(fs_->file_id(root_ + "/b").value(), id);
+  // Files that are created within one tick of the kernel's clock have the same time.
+  std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  std::filesystem::copy_file(root_ + "/b", root_ + "/a");
+  EXPECT_NE(fs_->file_id(root_ + "/a").value(), id);
 }
 
 TEST_F(PosixLogTest, Reopen_AfterClose_KeepsEverything) {
