@@ -85,10 +85,6 @@ def losing(damage: Damage) -> Callable[[Day], None]:
         damage(day, victim, snapshot)
         day.damaged = victim
         dead = [victim, *behind, *others]
-        if damage is restored_snapshot and {victim, *behind} <= set(machines.controllers) and behind:
-            day.start(*dead[1:])  # the manual: nobody else may know that this controller had more, so it starts last
-            day.expect_controller()
-            dead = [victim]
         for node in day.random.choice([dead, day.random.sample(dead, len(dead))]):
             day.start(node)
             day.wait(0, 0, 1, 4)

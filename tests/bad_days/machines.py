@@ -104,6 +104,7 @@ class Machines(Cluster):
         return copy
 
     def restore(self, n: int, snapshot: pathlib.Path, disks: list[pathlib.Path] | None = None) -> None:
+        """By copying files, as from a backup. A node can notice that, unlike the rollback of a volume."""
         self.erase(n, disks)
         for disk, copy in zip(self.disks(n), sorted(snapshot.iterdir()), strict=True):
             if disks is None or disk in disks:
