@@ -552,7 +552,10 @@ Status Broker::start() {
       std::make_unique<LogCleaner>(impl.context, impl.context.partitions->directories(), on_cleaned);
   TRIBUTARY_TRY(impl.context.cleaner->checkpoints().read());
   if (!impl.context.cleaner->checkpoints().knows_all()) TRIBUTARY_TRY(impl.context.group_view->give_up());
-  impl.context.scrubber = std::make_unique<LogScrubber>(impl.context);
+  impl.context.scrubber = std::make_unique<LogScrubber>(
+      impl.context, [](Shard& shard, replica::Partition& partition, Offset offset, const Error& error) {
+        shard.replicas().damage().note_corrupt(partition, offset, error);
+      });
   impl.context.replica_moves = std::make_unique<ReplicaMoves>(impl.context);
   impl.context.links = std::make_unique<Links>(impl.context);
   TRIBUTARY_TRY(impl.archive_services.open(options_, state_directory(impl.values) + "/archive"));

@@ -477,7 +477,7 @@ std::string render_broker_metrics(BrokerContext& context, const BoundedFileSyste
     if (!numbers.image) return;
     context.cleaner->collect(sink);
     sink.counter("tributary_log_scrubbed_bytes_total",
-                 "Bytes of closed segments that were read again to check their checksums.", {},
+                 "Bytes of segments that were read again to check their checksums.", {},
                  static_cast<double>(context.scrubber->checked_bytes()));
     show_cluster(sink, context, *numbers.image, numbers.partitions.size());
     show_replication(sink, context, numbers.replicas, numbers.max_lag);

@@ -37,7 +37,7 @@ constexpr Setting kRows[] = {
             "at most a sixteenth of the disk. Records are refused when less than this is free beside it."},
     {.name = "log.scrub.max.bytes.per.second", .type = kLong, .unit = kBytesPerSecond,
      .default_value = "4194304", .allowed = "[0,]", .reloadable = true, .own = true, .listed = false,
-     .doc = "Rate at which closed segments are read again to check their checksums. 0: never."},
+     .doc = "Rate at which segments are read again to check their checksums. 0: never."},
     {.name = "log.truncated.retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "604800000",
      .allowed = "[-1,]", .reloadable = true, .own = true, .listed = false,
      .doc = "How long a replica keeps committed records that it had to truncate, in a folder beside the log. "

@@ -43,6 +43,30 @@ bool is_eligible(const Image& image, const PartitionImage& partition, const Brok
          (member.broker_epoch == -1 || member.broker_epoch == broker->epoch);
 }
 
+// A replica that has lost records offers a hand-over with an ISR of the others. It need not be the leader.
+bool asks_to_leave(NodeId sender, const AlterPartitionRequest::PartitionData& asked) {
+  return wire::find_own_tag(asked.unknown_tags, wire::kHandOverTag) &&
+         std::ranges::count(members_of(asked), raw(sender), &BrokerState::broker_id) == 0;
+}
+
+// The sender will truncate its log, so it stays no eligible leader replica either. It has chosen by the ISR
+// that it knows, and the others must surely run.
+ErrorCode leave(PartitionChanges& changes, NodeId sender, const TopicPtr& topic,
+                const AlterPartitionRequest::PartitionData& asked, const IsRunning& is_running) {
+  const PartitionImage* partition = find_partition(topic, asked.partition_index);
+  if (partition == nullptr || !contains(partition->replicas, sender))
+    return ErrorCode::kUnknownTopicOrPartition;
+  if (asked.partition_epoch != partition->partition_epoch) return ErrorCode::kOperationNotAttempted;
+  PartitionImage wanted = *partition;
+  std::erase(wanted.isr, sender);
+  const auto may_lead = [&](NodeId node) { return changes.may_lead(wanted, node); };
+  if (partition->leader == kNoNode || !std::ranges::all_of(wanted.isr, is_running) ||
+      std::ranges::none_of(wanted.isr, may_lead))
+    return ErrorCode::kEligibleLeadersNotAvailable;
+  changes.apply(*topic, static_cast<size_t>(asked.partition_index), std::move(wanted));
+  return ErrorCode::kNewLeaderElected;
+}
+
 // Checks in the same order as Kafka, because a leader acts on the first error.
 ErrorCode check(const Image& image, NodeId sender, const PartitionImage* partition,
                 const AlterPartitionRequest::PartitionData& asked, const std::vector<BrokerState>& members) {
@@ -162,16 +186,25 @@ Planned<AlterPartitionResponse> plan_alter_partition(const OperationContext& con
     planned.response.error_code = ErrorCode::kStaleBrokerEpoch;
     return planned;
   }
+  const NodeId sender{request.broker_id};
   PartitionChanges changes(context);
+  PartitionChanges leaving(context, {.emptied = sender, .reports_loss = true, .fences_fetches = true});
   for (const auto& asked : request.topics) {
     const TopicPtr topic = context.image.find_topic(asked.topic_id);
     auto& results = planned.response.topics.emplace_back();
     results.topic_id = asked.topic_id;
-    for (const auto& partition : asked.partitions)
-      results.partitions.push_back(
-          alter(context, changes, NodeId{request.broker_id}, topic, partition, is_running));
+    for (const auto& partition : asked.partitions) {
+      auto& result = results.partitions.emplace_back();
+      result.partition_index = partition.partition_index;
+      if (asks_to_leave(sender, partition)) {
+        result.error_code = leave(leaving, sender, topic, partition, is_running);
+      } else {
+        result = alter(context, changes, sender, topic, partition, is_running);
+      }
+    }
   }
   planned.records = changes.take_records();
+  planned.records.append(leaving.take_records());
   return planned;
 }
 

@@ -139,7 +139,8 @@ std::optional<PartitionImage> PartitionChanges::finish(const TopicImage& topic, 
   elr_enabled_ ? remember_last_leader(before, next) : keep_last_isr(before, next);
   TRIBUTARY_ASSERT(next.leader == kNoNode || contains(next.isr, next.leader),
                    "{}-{}: {} leads outside the ISR", topic.name, index, raw(next.leader));
-  const bool new_epoch = next.leader != before.leader || !contains_all(next.replicas, before.replicas);
+  const bool new_epoch = brokers_.fences_fetches || next.leader != before.leader ||
+                         !contains_all(next.replicas, before.replicas);
   if (!new_epoch && next == before) return std::nullopt;
   add_record(topic, index, next, new_epoch);
   if (new_epoch) next.leader_epoch = LeaderEpoch{raw(next.leader_epoch) + 1};

@@ -28,6 +28,7 @@ struct BrokersInChange {
   NodeId crashed = kNoNode;          // may have lost records, so it is not eligible
   NodeId emptied = kNoNode;          // has lost all records
   bool reports_loss = false;         // the crashed or emptied broker will tell what its logs have
+  bool fences_fetches = false;       // a new leader epoch makes its earlier fetches invalid
 };
 
 // Reads the topic settings that decide which replicas may lead. Caches those of the last topic.

@@ -93,6 +93,7 @@ struct Log::Impl {
   // With `keep_in`, the .log files move to that folder.
   Status remove_files(const std::vector<Offset>& bases, const std::string& keep_in = {});
   Status create_folder(const std::string& path);
+  Status restore_directory();  // of a log with a loss
   Status keep_tail(const ActiveSegment& kept, const BatchBoundary& end, const std::string& keep_in);
   void lower_recovery_point(Offset offset);
   Status forget_snapshots_above(Offset offset);

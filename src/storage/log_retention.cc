@@ -18,7 +18,8 @@ Status rename_away(FileSystem& fs, const std::string& directory, Offset base,
                    std::vector<std::string>& paths) {
   const auto marked = [](const std::string& path) { return path + std::string(kDeletedSuffix); };
   const std::string log = segment_path(directory, base, kLogSuffix);
-  TRIBUTARY_TRY(fs.rename(log, marked(log)));
+  // Somebody else may have deleted it.
+  if (Status gone = fs.rename(log, marked(log)); !gone && gone.error().code != Errc::kNotFound) return gone;
   paths.push_back(marked(log));
   for (const std::string_view suffix : kSideSuffixes) {
     const std::string path = segment_path(directory, base, suffix);

@@ -9,6 +9,7 @@
 #include "segment_name.h"
 #include "transaction_index.h"
 #include "tributary/base/assert.h"
+#include "tributary/storage/partition_metadata.h"
 #include "tributary/storage/stored_segment.h"
 
 namespace tributary::storage {
@@ -76,8 +77,9 @@ Status Log::Impl::remove_files(const std::vector<Offset>& bases, const std::stri
     for (const std::string_view suffix : kIndexSuffixes)
       TRIBUTARY_TRY(remove_file(segment_path(*directory, *base, suffix)));
     const std::string path = segment_path(*directory, *base, kLogSuffix);
-    TRIBUTARY_TRY(keep_in.empty() ? remove_file(path)
-                                  : fs.rename(path, segment_path(keep_in, *base, kLogSuffix)));
+    TRIBUTARY_TRY(keep_in.empty() || !fs.exists(path)
+                      ? remove_file(path)
+                      : fs.rename(path, segment_path(keep_in, *base, kLogSuffix)));
   }
   if (!keep_in.empty()) TRIBUTARY_TRY(fs.sync_directory(keep_in));
   return fs.sync_directory(*directory);
@@ -86,6 +88,14 @@ Status Log::Impl::remove_files(const std::vector<Offset>& bases, const std::stri
 Status Log::Impl::create_folder(const std::string& path) {
   TRIBUTARY_TRY(fs.create_directories(path));
   return fs.sync_directory(parent_path(path));
+}
+
+// Somebody may have deleted or emptied the directory while the log was open.
+Status Log::Impl::restore_directory() {
+  if (!topic_id || fs.exists(join_path(*directory, kPartitionMetadataFile))) return {};
+  TRIBUTARY_TRY(fs.create_directories(*directory));
+  TRIBUTARY_TRY(write_file_atomically(fs, join_path(*directory, kLossFile), encode_loss(*loss)));
+  return write_partition_metadata(fs, *directory, *topic_id);
 }
 
 // Copies what a truncation removes from the segment that stays. Later segments are moved instead.
@@ -118,8 +128,10 @@ Status Log::Impl::truncate_to(Offset offset, const std::string& keep_in) {
   if (offset < first_base) return truncate_fully_and_start_at(offset, keep_in);
   TRIBUTARY_TRY(repair_tail());
   LoadedSegment earlier;  // a sealed segment that becomes active again
-  if (offset < active->base) {
-    TRIBUTARY_ASSIGN(earlier, load_to_append(floor_segment(*sealed, offset)));
+  // The segment in which a gap begins may be damaged or gone, so the one before it becomes active.
+  const bool is_at_gap = loss && loss->is_gap() && offset == loss->from && offset > first_base;
+  if (const Offset last = is_at_gap ? offset - 1 : offset; last < active->base) {
+    TRIBUTARY_ASSIGN(earlier, load_to_append(floor_segment(*sealed, last)));
   }
   const ActiveSegment& kept = earlier.segment ? *earlier.segment : *active;
   TRIBUTARY_ASSIGN(const BatchBoundary end, boundary_at(kept, offset));
@@ -218,6 +230,7 @@ Status Log::Impl::truncate_fully_and_start_at(Offset offset, const std::string& 
   cut_expected = false;
   TRIBUTARY_ASSERT(staged.empty(), "{} is truncated with staged batches", *directory);
   if (!keep_in.empty()) TRIBUTARY_TRY(create_folder(keep_in));
+  if (loss) TRIBUTARY_TRY(restore_directory());
   TRIBUTARY_TRY(forget_snapshots_above(-1));
   if (offset == end_offset) {
     const size_t going = unsynced.size();  // below, only files that the snapshot adds are synced

@@ -231,7 +231,7 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
     if (taken.error().code != Errc::kWouldBlock) {
       item.answer.error_code = code_of(taken.error());
       answer_now_ = true;
-      return;
+      return here.replicas().damage().suspect(partition, from);
     }
   }
   item.later = std::move(*plan);
@@ -299,6 +299,8 @@ void FetchPart::read_later(Shard& here) {
         self->answer_now_ |= item.answer.error_code != ErrorCode::kNone;
         const PartitionLocation place = self->place_of(here, item);
         if (place.partition != nullptr) self->note_sent(here, *place.partition, item.answer.records->size());
+        if (place.partition != nullptr && item.answer.error_code != ErrorCode::kNone)
+          here.replicas().damage().suspect(*place.partition, item.of->ask.offset);
         self->check_still_leads(place, item);
         self->watch_->settle(*item.of, item.answer);
       }

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <random>
 
+#include "partitions/partition_manager.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/random.h"
+#include "tributary/storage/segment_files.h"
 
 namespace tributary::broker {
 
@@ -45,7 +47,7 @@ std::vector<LogScrubber::Place> LogScrubber::partitions() {
     const auto here = ask_shard(*shard, [](Shard& asked) {
       std::vector<Place> places;
       asked.for_each_partition([&](const replica::Partition& partition) {
-        if (partition.log().segment_count() > 1)
+        if (partition.log().start_offset() < partition.log().end_offset())
           places.push_back({asked.index(), partition.topic_id(), partition.name().partition,
                             partition.log().end_offset()});
       });
@@ -58,42 +60,49 @@ std::vector<LogScrubber::Place> LogScrubber::partitions() {
   return all;
 }
 
-std::optional<SegmentCheck> LogScrubber::closed_segment_from(const Place& place, Offset offset) {
-  return ask_shard(*context_.shards[place.shard], [&](Shard& here) {
+std::optional<SegmentCheck> LogScrubber::segment_from(const Place& place, Offset offset) {
+  return ask_shard(*context_.shards[place.shard], [&](Shard& here) -> std::optional<SegmentCheck> {
     const auto* partition = here.find_partition(place.topic_id, place.partition);
-    return partition == nullptr ? std::nullopt : partition->log().closed_segment_from(offset);
+    if (partition == nullptr) return std::nullopt;
+    if (auto closed = partition->log().closed_segment_from(offset)) return closed;
+    auto active = storage::check_of_active_segment(partition->log(), context_.partitions->file_system());
+    return active && active->base_offset() >= offset ? active : std::nullopt;
   });
 }
 
 // It holds one segment at a time, because a segment that is held keeps its disk space when it is deleted.
+// The log may truncate or replace a segment during its check, so damage counts when it is found twice.
 void LogScrubber::check(const Place& place, const std::stop_token& stop) {
+  Offset suspect = -1;
   for (Offset from = 0; !stop.stop_requested();) {
-    auto segment = closed_segment_from(place, from);
+    auto segment = segment_from(place, from);
     if (!segment || segment->base_offset() >= place.end) return;
-    from = segment->base_offset() + 1;
-    Result<uint64_t> checked = 0;
-    do {
-      wait_after(*checked, stop);
-      if (stop.stop_requested()) return;
-      checked = segment->step();
-      checked_bytes_.add(checked.value_or(0));
-    } while (checked && *checked > 0);
-    if (!checked && checked.error().code == Errc::kCorruption) report(place, *segment, checked.error());
+    from = segment->base_offset();
+    const auto damage = find_damage(*segment, stop);
+    if (damage && std::exchange(suspect, from) != from) continue;
+    if (damage) report(place, from, *damage);
+    ++from;
   }
 }
 
-void LogScrubber::report(const Place& place, const SegmentCheck& segment, const Error& error) {
-  const auto now = closed_segment_from(place, segment.base_offset());
-  if (!now || !now->is_same(segment)) return;
+std::optional<Error> LogScrubber::find_damage(SegmentCheck& segment, const std::stop_token& stop) {
+  Result<uint64_t> checked = 0;
+  do {
+    wait_after(*checked, stop);
+    if (stop.stop_requested()) return std::nullopt;
+    checked = segment.step();
+    checked_bytes_.add(checked.value_or(0));
+  } while (checked && *checked > 0);
+  return !checked && checked.error().code == Errc::kCorruption ? std::optional(checked.error())
+                                                               : std::nullopt;
+}
+
+void LogScrubber::report(const Place& place, Offset base, const Error& error) {
   Shard& shard = *context_.shards[place.shard];
   shard.probe().log.corrupt_batches.add();
-  shard.post([&shard, place, base = segment.base_offset(), error] {
-    const auto* partition = shard.find_partition(place.topic_id, place.partition);
-    if (partition == nullptr) return;
-    spdlog::error(
-        "segment {} in {} is damaged: {}. The disk returned data that differs from what was written. See "
-        "docs/operations.md for how to replace the replica",
-        base, partition->log().directory(), error.message);
+  shard.post([&shard, on_damage = on_damage_, place, base, error] {
+    if (auto* partition = shard.find_partition(place.topic_id, place.partition))
+      on_damage(shard, *partition, base, error);
   });
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "replication/filter_tag.h"
+#include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/net/peer_frame.h"
@@ -43,6 +44,13 @@ PeerFetch::~PeerFetch() {
 }
 
 int64_t PeerFetch::now_ms() const { return shard_.now_ns() / 1'000'000; }
+
+Result<Endpoint> PeerFetch::address_of_broker(NodeId id) const {
+  const auto broker = shard_.image()->find_broker(id);
+  const auto* found = broker ? endpoint_on(*broker, shard_.context().inter_broker_listener) : nullptr;
+  if (found == nullptr) return fail(Errc::kNotFound, "the metadata has no address for this broker");
+  return Endpoint{found->listener, found->host, found->port};
+}
 
 void PeerFetch::add(const Key& key, std::string topic, replica::Partition& partition,
                     replica::FetchTarget& target) {

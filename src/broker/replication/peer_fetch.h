@@ -88,6 +88,7 @@ class PeerFetch {
   virtual void say(const std::string& what);
   virtual void say(const Key& key, const std::string& what);
 
+  Result<Endpoint> address_of_broker(NodeId id) const;  // of this cluster
   void ask_offsets(const Key& key, std::optional<TimestampMs> time = std::nullopt);
   void finish(const Key& key, const Status& done);  // backs off after an error
   void back_off(const Key& key) { fetcher_.back_off(key, now_ms()); }

@@ -6,7 +6,6 @@
 #include "controller/quorum_node.h"
 #include "partitions/partition_manager.h"
 #include "replication/shard_replicas.h"
-#include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/control/metadata_version.h"
 
@@ -61,22 +60,23 @@ ReplicaFetcher::ReplicaFetcher(Shard& shard, NodeId leader)
     : PeerFetch(shard, options_of(shard, leader), shard.replicas().fetches()), leader_(leader) {}
 
 void ReplicaFetcher::add(Partition& partition) {
+  const storage::Log& log = partition.log();
+  if (log.start_offset() < log.end_offset())
+    beginnings_[key_of(partition)] = {log.start_offset(), log.latest_epoch()};
   PeerFetch::add(key_of(partition), partition.name().topic, partition, *partition.follower());
 }
 
 void ReplicaFetcher::remove(const Partition& partition) {
+  beginnings_.erase(key_of(partition));
   lags_.erase(key_of(partition));
   throttled_.erase(key_of(partition));
   PeerFetch::remove(key_of(partition));
 }
 
 Result<Endpoint> ReplicaFetcher::where() const {
-  const auto broker = shard_.image()->find_broker(leader_);
-  const auto* found = broker ? endpoint_on(*broker, shard_.context().inter_broker_listener) : nullptr;
-  if (found == nullptr) return fail(Errc::kNotFound, "the metadata has no address for this broker");
   if (shard_.context<ClusterContext>().broker_epoch < 0)
     return fail(Errc::kBusy, "this broker has not registered with the controller yet");
-  return Endpoint{found->listener, found->host, found->port};
+  return address_of_broker(leader_);
 }
 
 // Tells the controller in this process, because it may not have a connection to the lost broker itself.
@@ -92,6 +92,11 @@ void ReplicaFetcher::fetched(const Key& key, Partition& partition,
   partition.on_followed(bytes);
   throttled_.erase(key);
   if (part.error_code != wire::ErrorCode::kNone) return;
+  if (const auto before = beginnings_.find(key);
+      before != beginnings_.end() && part.diverging_epoch.end_offset < 0) {
+    shard_.replicas().truncations().keep_beginning(partition, before->second);
+    beginnings_.erase(before);
+  }
   const Offset lag = part.high_watermark - partition.log().end_offset();
   if (lag > 0) {
     lags_[key] = lag;
@@ -172,6 +177,7 @@ void ReplicaFetcher::call_off_truncation(const Key& key, Partition& partition, c
 void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchAction& action,
                               const Producers& producers) {
   const Offset before = partition.log().end_offset();
+  if (action.kind == Kind::kStartAt) beginnings_.erase(key);
   FetchProbe& probe = shard_.replicas().fetches();
   (action.kind == Kind::kTruncate ? probe.truncations : probe.started_anew).add_unshared();
   if (shard_.replicas().truncations().may_remove_committed(partition, action)) {
@@ -192,8 +198,10 @@ void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchA
 }
 
 void ReplicaFetcher::take_offsets(const Key& key, Partition& partition, const Offsets& offsets) {
-  const FetchAction action = partition.follower()->on_leader_offsets(offsets.start, offsets.end);
-  action.kind == Kind::kFetch ? back_off(key) : act(key, partition, action);
+  const auto action = shard_.replicas().repairs().approve(
+      partition, partition.follower()->on_leader_offsets(offsets.start, offsets.end),
+      {offsets.start, offsets.end});
+  action && action->kind != Kind::kFetch ? act(key, partition, *action) : back_off(key);
 }
 
 }  // namespace tributary::broker

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "replication/peer_fetch.h"
+#include "replication/truncation_queue.h"
 
 namespace tributary::broker {
 
@@ -38,8 +39,9 @@ class ReplicaFetcher final : public PeerFetch {
                   std::function<void(const Status&)> then);
 
   const NodeId leader_;
-  std::map<Key, int64_t> lags_;  // of those that had not caught up at the last fetch
-  std::set<Key> throttled_;      // those of them whose rate was used up
+  std::map<Key, TruncationQueue::Beginning> beginnings_;  // of logs that the leader has not answered for
+  std::map<Key, int64_t> lags_;                           // of those that had not caught up at the last fetch
+  std::set<Key> throttled_;                               // those of them whose rate was used up
 };
 
 }  // namespace tributary::broker

@@ -41,6 +41,7 @@ ShardReplicas::~ShardReplicas() = default;
 void ShardReplicas::start() {
   check_isrs();
   followers_.start();
+  damage_.start();
 }
 
 void ShardReplicas::stop() {
@@ -52,6 +53,8 @@ void ShardReplicas::stop() {
   awaiting_leaders_.clear();
   truncations_.stop();
   followers_.stop();
+  damage_.stop();
+  repairs_.stop();
   links_.clear();
 }
 
@@ -85,6 +88,7 @@ void ShardReplicas::set_role(replica::Partition& partition, const ReplicaRole& r
   }
   if (partition.leader_epoch() == epoch) return;
   say_role(partition);
+  repairs_.on_role(partition);
   if (partition.follower() != nullptr) {
     auto& link = links_[role.leader];
     if (!link) link = std::make_unique<ReplicaFetcher>(shard_, role.leader);
@@ -125,6 +129,7 @@ void ShardReplicas::leave(replica::Partition& partition) {
 }
 
 void ShardReplicas::on_removing(replica::Partition& partition) {
+  repairs_.on_removing(partition);
   if (partition.follower() != nullptr) leave(partition);
   if (partition.is_leader() && partition.name().topic == kOffsetsTopic)
     shard_.groups().remove(partition.name().partition);

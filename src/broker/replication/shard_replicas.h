@@ -9,6 +9,7 @@
 #include <unordered_map>
 
 #include "replication/follower_watch.h"
+#include "replication/log_repairs.h"
 #include "replication/replica_fetcher.h"
 #include "replication/truncation_queue.h"
 #include "shard/replication_throttle.h"
@@ -42,6 +43,7 @@ class ShardReplicas final : public ReplicaRoles {
   void start() override;
   void set_role(replica::Partition& partition, const ReplicaRole& role) override;
   void on_image(const control::ImagePtr& before, const control::ImagePtr& now) override;
+  void on_added(replica::Partition& partition) override { repairs_.on_added(partition); }
   void on_removing(replica::Partition& partition) override;
   void stop() override;  // ends all fetching
 
@@ -78,6 +80,8 @@ class ShardReplicas final : public ReplicaRoles {
     find_producers_(shard_, partition, start, done);
   }
   FollowerWatch& followers() { return followers_; }
+  DamageWatch& damage() { return damage_; }
+  LogRepairs& repairs() { return repairs_; }
   TruncationQueue& truncations() { return truncations_; }
   FetchProbe& fetches() { return probe_.fetches; }
   const ReplicaProbe& probe() const { return probe_; }
@@ -104,6 +108,8 @@ class ShardReplicas final : public ReplicaRoles {
   net::TimerQueue::Handle isr_check_;
   TruncationQueue truncations_{shard_};
   FollowerWatch followers_{shard_};
+  LogRepairs repairs_{shard_};
+  DamageWatch damage_{shard_, std::bind_front(&LogRepairs::note_damage, &repairs_)};
   replica::Standing standing_;
   std::vector<pollfd> sockets_;
   std::vector<std::function<void()>> asking_for_leaders_, awaiting_leaders_;

@@ -1,7 +1,10 @@
 #include "replication/truncation_queue.h"
 
+#include <filesystem>
+
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
+#include "tributary/storage/segment_files.h"
 #include "tributary/storage/truncated_records.h"
 
 namespace tributary::broker {
@@ -73,14 +76,38 @@ void TruncationQueue::run_next_after(std::chrono::nanoseconds pause) {
 bool TruncationQueue::may_remove_committed(const replica::Partition& partition,
                                            const replica::FetchAction& action) const {
   const storage::Log& log = partition.log();
-  const bool starts_at_end =
-      action.kind == replica::FetchAction::Kind::kStartAt && action.offset == log.end_offset();
-  if (log.start_offset() == log.end_offset() || (action.offset >= log.end_offset() && !starts_at_end))
+  const bool is_archived = action.offset > log.end_offset() && log.config().remote_storage;
+  const bool removes_all = action.kind == replica::FetchAction::Kind::kStartAt && !is_archived;
+  if (log.start_offset() == log.end_offset() || (action.offset >= log.end_offset() && !removes_all))
     return false;
-  if (action.offset < partition.high_watermark()) return true;
+  return action.offset < partition.high_watermark() || was_elected_uncleanly(partition, log.latest_epoch());
+}
+
+bool TruncationQueue::was_elected_uncleanly(const replica::Partition& partition, LeaderEpoch after) const {
   const control::TopicPtr topic = shard_.image()->find_topic(partition.topic_id());
   const auto index = static_cast<size_t>(partition.name().partition);
-  return topic && topic->partitions[index].unclean_epoch > log.latest_epoch();
+  return topic && index < topic->partitions.size() && topic->partitions[index].unclean_epoch > after;
+}
+
+// The segments stay in the log until retention removes them, so the folder gets hard links.
+void TruncationQueue::keep_beginning(const replica::Partition& partition, const Beginning& before) {
+  const storage::Log& log = partition.log();
+  if (log.start_offset() <= before.start || log.config().remote_storage ||
+      !was_elected_uncleanly(partition, before.latest_epoch) ||
+      shard_.values().get_long("log.truncated.retention.ms") == 0)
+    return;
+  const std::filesystem::path folder = storage::truncated_folder_of(log, shard_.context().clock.wall_ms());
+  std::error_code error;
+  std::filesystem::create_directory(folder, error);
+  for (const storage::SegmentFile& file : storage::segment_files(log, before.start)) {
+    if (error || file.from >= log.start_offset()) break;
+    std::filesystem::create_hard_link(file.path, folder / std::filesystem::path(file.path).filename(), error);
+  }
+  spdlog::warn("the leader of {}-{} was elected uncleanly and lacks offsets {} to {}; {}", log.name().topic,
+               log.name().partition, before.start, log.start_offset() - 1,
+               error ? "they cannot be kept: " + error.message() : "they are kept in " + folder.string());
+  auto& context = shard_.context<PartitionsContext>();
+  net::post(context.control, [&context] { context.partitions->check_truncated_folders(); });
 }
 
 void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,

@@ -27,7 +27,17 @@ class TruncationQueue {
   void continue_on_disk_pool(const replica::Partition& partition, const replica::FetchAction& action,
                              std::function<void(const Status&)> refused);
 
+  // Of a follower's log, before its first fetch from a leader.
+  struct Beginning {
+    Offset start;
+    LeaderEpoch latest_epoch;
+  };
+  // The follower has moved its log start to the leader's. After an unclean election that leader may have lost
+  // the records before it, so they are kept in a folder beside the log, too.
+  void keep_beginning(const replica::Partition& partition, const Beginning& before);
+
  private:
+  bool was_elected_uncleanly(const replica::Partition& partition, LeaderEpoch after) const;
   void run_next_after(std::chrono::nanoseconds pause);
 
   Shard& shard_;

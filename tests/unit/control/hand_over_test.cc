@@ -1,4 +1,4 @@
-// Leaders that give way because their disk is full, or because they do not reach their followers.
+// Replicas that give way because their disk is full, their log is damaged, or they reach no follower.
 #include "quorum_controller_fixture.h"
 #include "tributary/wire/own_tags.h"
 
@@ -26,8 +26,8 @@ class HandOverTest : public QuorumControllerTest {
     request.topic_partitions.reset();
     ASSERT_TRUE(ask<wire::ElectLeadersResponse>(request));
   }
-  wire::ErrorCode offer() {
-    auto request = alter(1, "t", {1});
+  wire::ErrorCode offer(int32_t sender = 1, std::vector<int32_t> isr = {1}) {
+    auto request = alter(sender, "t", std::move(isr));
     request.topics[0].partitions[0].unknown_tags.add(wire::kHandOverTag, {});
     return altered(request).error_code;
   }
@@ -65,6 +65,25 @@ TEST_F(HandOverTest, LeaderThatOffersIt_LeavesTheIsr) {
   EXPECT_EQ(offer(), wire::ErrorCode::kNewLeaderElected);
   EXPECT_EQ(partition("t").leader, NodeId{2});
   EXPECT_EQ(partition("t").isr, nodes({2, 3}));
+}
+
+TEST_F(HandOverTest, DamagedReplicas_LeaveInANewEpochButForTheLast) {
+  EXPECT_EQ(offer(3, {1, 2}), wire::ErrorCode::kNewLeaderElected);
+  EXPECT_EQ(partition("t").leader, NodeId{1});
+  EXPECT_EQ(partition("t").leader_epoch, LeaderEpoch{1});
+  EXPECT_EQ(offer(1, {2}), wire::ErrorCode::kNewLeaderElected);
+  EXPECT_EQ(offer(2, {}), wire::ErrorCode::kEligibleLeadersNotAvailable);
+  EXPECT_EQ(partition("t").leader, NodeId{2});
+  EXPECT_EQ(partition("t").isr, nodes({2}));
+  EXPECT_EQ(partition("t").eligible_leader_replicas, nodes({}));
+}
+
+TEST_F(HandOverTest, DamagedReplicaThatKnowsAnOlderIsr_Stays) {
+  auto late = alter(3, "t", {1, 2});
+  late.topics[0].partitions[0].unknown_tags.add(wire::kHandOverTag, {});
+  ASSERT_EQ(offer(2, {1, 3}), wire::ErrorCode::kNewLeaderElected);
+  EXPECT_EQ(altered(late).error_code, wire::ErrorCode::kOperationNotAttempted);
+  EXPECT_EQ(partition("t").isr, nodes({1, 3}));
 }
 
 TEST_F(HandOverTest, FollowersThatHaveNotBeenHeard_DoNotTakeOver) {

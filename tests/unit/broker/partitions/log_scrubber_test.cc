@@ -1,4 +1,4 @@
-// Closed segments are read again to find what a disk has damaged.
+// Segments are read again to find what a disk has damaged.
 #include <fstream>
 
 #include "running_broker.h"
