@@ -156,6 +156,7 @@ Status LogLoader::load_clean() {
   // Followers and elections compare logs by their epochs, so these are read from the batches again.
   const bool has_records = last->next_offset > std::max(options_.log_start_offset, bases_.front());
   epochs_lost_ |= has_records && !log_->fs.exists(join_path(*log_->directory, kEpochsFile));
+  epochs_lost_ |= has_records && log_->epochs.latest() < last->last_epoch;  // the file is an older copy
   if (epochs_lost_) return recover(bases_.size() - 1);
   TRIBUTARY_TRY(load_sealed_below(bases_.size() - 1));
   log_->end_offset = last->next_offset;
@@ -169,6 +170,10 @@ Status LogLoader::recover(size_t first) {
   TRIBUTARY_TRY(load_sealed_below(first));
   log_->end_offset = bases_[first];
   log_->touched = true;
+  if (first > 0 && bases_[first] > options_.log_start_offset) {
+    const auto before = load_segment(place(), bases_[first - 1], options_.now);
+    epochs_lost_ |= before && log_->epochs.latest() < before->last_epoch;  // the file is an older copy
+  }
   if (epochs_lost_) {
     log_->epochs.clear();
     TRIBUTARY_TRY(replay_epochs_below(first));

@@ -71,19 +71,17 @@ std::optional<Offset> LossCheck::expected_start(const Log::Impl& log) const {
   return has_begun_anew ? std::nullopt : std::optional(options_.log_start_offset);
 }
 
-// Each segment begins where the one before it ends, unless the log was compacted. In a compacted log only
-// indexes without their segment show a gap.
+// Each segment begins where the one before it ends, unless Apache Kafka has compacted it. So in the compacted
+// part of a log only indexes without their segment show a gap.
 Result<std::optional<LogLoss>> LossCheck::find_gap_between_segments(const Log::Impl& log) const {
-  const bool may_be_compacted = log.config.compact_policy || options_.first_dirty_offset.value_or(0) > 0;
+  const Offset first_dirty = options_.first_dirty_offset.value_or(0);
   const SegmentList& sealed = *log.sealed;
   for (size_t i = 0; i < sealed.size(); ++i) {
     const Offset next = i + 1 < sealed.size() ? sealed[i + 1]->base : log.active->base;
-    Offset end = next;
-    if (!may_be_compacted) {
-      TRIBUTARY_ASSIGN(end, end_of_sealed(*sealed[i]));
-    } else if (const auto orphan = std::ranges::upper_bound(orphans_, sealed[i]->base);
-               orphan != orphans_.end() && !was_changing_) {
-      end = *orphan;
+    TRIBUTARY_ASSIGN(Offset end, end_of_sealed(*sealed[i]));
+    if (end < first_dirty) {
+      const auto orphan = std::ranges::upper_bound(orphans_, sealed[i]->base);
+      end = orphan != orphans_.end() && !was_changing_ ? *orphan : next;
     }
     end = std::max(end, log.start_offset);
     if (end < next) return loss_of(LogLoss::Kind::kGap, end, next);

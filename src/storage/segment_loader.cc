@@ -100,6 +100,7 @@ Result<LoadedSegment> load_segment(const SegmentPlaceInfo& place, Offset base, T
       return fail(Errc::kCorruption, "the offsets of the segment's tail do not rise");
     }
     loaded.next_offset = item->header.last_offset + 1;
+    loaded.last_epoch = item->header.leader_epoch;
   }
   if (segment.times.last().offset >= loaded.next_offset && segment.times.count() > 0) {
     return fail(Errc::kCorruption, "the time index reaches over the end of the segment");

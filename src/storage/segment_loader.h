@@ -21,6 +21,7 @@ struct LoadedSegment {
   std::unique_ptr<ActiveSegment> segment;
   Offset next_offset = 0;
   uint64_t file_size = 0;  // larger than segment->size if invalid data follows the last batch
+  LeaderEpoch last_epoch = kNoLeaderEpoch;  // of the last batch; only load_segment() sets it
   bool crc_failed = false;
 };
 

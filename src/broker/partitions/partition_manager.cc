@@ -19,6 +19,7 @@
 #include "tributary/control/current_settings.h"
 #include "tributary/control/metadata_version.h"
 #include "tributary/storage/partition_metadata.h"
+#include "tributary/storage/segment_files.h"
 
 namespace tributary::broker {
 
@@ -82,9 +83,9 @@ Status PartitionManager::read_checkpoints() {
 }
 
 // A log directory that was left out for a while has old copies. Returns the directory that the metadata
-// names, and sets the other copy aside.
+// names, and sets the other copy aside. If the replica has never got a record there, the old copy is better.
 Result<size_t> PartitionManager::choose_copy(const control::Image& image, const TopicPartition& name,
-                                             size_t one, size_t other) const {
+                                             size_t one, size_t other) {
   const control::TopicPtr topic = image.find_topic(name.topic);
   const bool is_assigned = topic && is_ours(*topic, name.partition);
   const auto is_named = [&](size_t directory) {
@@ -97,6 +98,10 @@ Result<size_t> PartitionManager::choose_copy(const control::Image& image, const 
         Errc::kInvalidArgument,
         fmt::format("{}-{} is in two log directories, {} and {}; move one of the copies out of log.dirs",
                     name.topic, name.partition, directories_[one]->path(), directories_[other]->path()));
+  }
+  if (is_assigned && storage::has_never_had_records(fs_, directories_[one]->partition_path(name))) {
+    std::swap(one, other);
+    incomplete_logs_.note_unproven();
   }
   set_aside(name, other);
   return one;
@@ -236,6 +241,7 @@ Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index,
   }
   if (!log) return tl::unexpected(std::move(log.error()));
   if (!is_found) incomplete_logs_.check_absent(**log, describe_absent(*topic, index));
+  if (is_found && !recovery_points_[directory].contains(name)) incomplete_logs_.note_unproven();
   incomplete_logs_.check(**log);
   context_.cleaner->checkpoints().opened(directory, name, (*log)->first_dirty_offset());
   hand_over(topic, index, std::move(*log), checkpoint(high_watermarks_[directory]));

@@ -105,7 +105,7 @@ class PartitionManager {
   Status read_checkpoints();
   Result<std::map<storage::TopicPartition, size_t>> scan(const control::Image& image);
   Result<size_t> choose_copy(const control::Image& image, const storage::TopicPartition& name, size_t one,
-                             size_t other) const;
+                             size_t other);
   Status settle_futures(const control::Image& image, std::map<storage::TopicPartition, size_t>& found);
   void resume_moves();
   Status open_all(const std::vector<std::function<Status()>>& work);

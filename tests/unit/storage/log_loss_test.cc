@@ -2,6 +2,7 @@
 #include "log_support.h"
 #include "storage/segment_name.h"
 #include "tributary/storage/memory_file_system.h"
+#include "tributary/storage/segment_files.h"
 #include "tributary/storage/truncated_records.h"
 
 namespace tributary::storage::test {
@@ -79,8 +80,58 @@ TEST_F(LogLossTest, MiddleSegmentDeleted_IsAGap) {
 
 TEST_F(LogLossTest, MiddleSegmentOfACompactedLog_IsMissedByItsIndexes) {
   options_.config.compact_policy = true;
+  options_.first_dirty_offset = 30;
   remove(10);
   EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 10, 20, 35}));
+}
+
+TEST_F(LogLossTest, SegmentDeletedWithItsIndexes_IsAGapUnlessItWasCompacted) {
+  options_.config.compact_policy = true;
+  options_.first_dirty_offset = 30;
+  remove(20, {kLogSuffix, kOffsetIndexSuffix, kTimeIndexSuffix});
+  EXPECT_EQ(reopen(), std::nullopt);
+  options_.first_dirty_offset = 20;
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 20, 30, 35}));
+}
+
+TEST_F(LogLossTest, OlderCopyOfTheEpochs_IsReadFromTheBatchesAgain) {
+  const std::string path = join_path(options_.directory, kEpochsFile);
+  const std::string older = read_file(fs_, path).value();
+  reopen();
+  const auto batch = make_batch({}, 40, LeaderEpoch{3});
+  ASSERT_TRUE(log_->append_as_follower(batch) && log_->write_staged());
+  ASSERT_TRUE(log_->close() && write_file_atomically(fs_, path, older));
+  reopen();
+  EXPECT_EQ(log_->latest_epoch(), LeaderEpoch{3});
+
+  for (Offset base = 41; base < 71; base += 5) {
+    const auto later = make_batch({.records = 5}, base, LeaderEpoch{4});
+    ASSERT_TRUE(log_->append_as_follower(later) && log_->write_staged());
+  }
+  ASSERT_TRUE(log_->close() && write_file_atomically(fs_, path, older));
+  options_.recovery_point = 71;
+  options_.clean_shutdown = false;
+  reopen();
+  EXPECT_EQ(log_->epoch_for_offset(40), LeaderEpoch{3});
+}
+
+TEST_F(LogLossTest, SegmentDeletedWhileOpen_IsNotNeededForTheTruncation) {
+  reopen();
+  const SegmentFile third = segment_files(*log_).at(2);
+  ASSERT_TRUE(fs_.remove(third.path));
+  log_->set_loss({{Kind::kGap, third.from, third.to, 35}});
+  ASSERT_TRUE(log_->truncate_to(20, "/logs/kept"));
+  EXPECT_EQ(kept_in("/logs/kept"), (std::vector<Offset>{30, 35}));
+  EXPECT_EQ(log_->end_offset(), 20);
+  EXPECT_EQ(log_->loss()->kind, Kind::kEnd);
+}
+
+TEST_F(LogLossTest, SegmentDeletedWhileOpen_DoesNotStopRetention) {
+  options_.config.retention_bytes = 2 * options_.config.segment_bytes;
+  reopen();
+  remove(0);
+  ASSERT_TRUE(log_->apply_retention(kNow, 40));
+  EXPECT_EQ(log_->start_offset(), 20);
 }
 
 TEST_F(LogLossTest, AllSegmentsDeleted_IsAGapUpToTheEnd) {
