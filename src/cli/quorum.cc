@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "brokers.h"
 #include "configs.h"
 #include "quorum_facts.h"
 #include "quorum_verbs.h"
@@ -128,6 +129,8 @@ bool has_no_vote_already(Cluster& cluster, const Quorum& quorum, int32_t node) {
   };
   if (has(quorum.log().current_voters)) return false;
   if (has(quorum.log().observers)) return true;
+  // A controller that was active until a moment ago has not fetched from its successor yet.
+  if (find_broker(cluster, Metadata{}, node)) return true;
   const std::string last =
       read_config(cluster, {ConfigResource::Type::kBroker, ""}, "tributary.last.node.id").value_or("");
   return node >= 0 && node <= parse_number<int32_t>(last).value_or(-1);
