@@ -53,14 +53,18 @@ std::vector<std::filesystem::directory_entry> entries_of(const std::string& fold
   return entries;
 }
 
+// Returns 0 if it has no records.
 uint64_t size_of_folder(const std::string& folder) {
   uint64_t bytes = 0;
+  bool has_records = false;
   for (const auto& entry : entries_of(folder)) {
     std::error_code error;
     const uint64_t size = entry.file_size(error);
-    if (!error) bytes += size;
+    if (error) continue;
+    bytes += size;
+    has_records |= size > 0 && entry.path().extension() == ".log";
   }
-  return bytes;
+  return has_records ? bytes : 0;
 }
 
 }  // namespace
@@ -106,14 +110,17 @@ void StrayLogs::measure(const std::vector<std::string>& log_dirs) {
       if (!path.ends_with("-stray") || storage::parse_truncated_folder(entry.path().filename().native()))
         continue;
       const auto size = known.find(path);
-      bytes += sizes_[path] = size == known.end() ? size_of_folder(path) : size->second;
+      const uint64_t taken = size == known.end() ? size_of_folder(path) : size->second;
+      if (taken == 0) continue;
+      bytes += sizes_[path] = taken;
       ++folders;
     }
     if (folders == 0) continue;
     found.push_back(
         {kStrayLogs, log_dir,
          fmt::format("{} folder(s) {}/*-stray take {:.1f} MiB. They hold logs that the cluster no longer "
-                     "assigns to this broker, and nothing deletes them. Delete them if you do not "
+                     "assigns to this broker, such as replicas that were moved or deleted while it was down. "
+                     "Nothing deletes them. Delete them if you do not "
                      "need their records; the broker may run meanwhile",
                      folders, log_dir, static_cast<double>(bytes) / (1 << 20)),
          HealthProblem::Severity::kWarning});

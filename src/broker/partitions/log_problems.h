@@ -12,7 +12,7 @@ namespace tributary::broker {
 // Retention by time stops at a segment with a record from the future. Control thread; the shards do the work.
 void find_future_timestamps(PartitionsContext& context);
 
-// Counts the folders in log.dirs whose names end in -stray.
+// Counts the folders in log.dirs whose names end in -stray, and that have records.
 class StrayLogs : public std::enable_shared_from_this<StrayLogs> {
  public:
   explicit StrayLogs(PartitionsContext& context) : context_(context) {}
