@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "broker_changes.h"
@@ -9,6 +10,7 @@
 #include "config_view.h"
 #include "placement.h"
 #include "reassign_partitions.h"
+#include "tributary/control/successors.h"
 #include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {
@@ -55,7 +57,11 @@ LostBrokers::Step update_spares(const Image& image) {
 }
 
 LostBrokers::Step take_over(const OperationContext& context, const BrokerImage& lost) {
-  for (const PlacementBroker& broker : placement_brokers(context)) {
+  std::vector<PlacementBroker> brokers = placement_brokers(context);
+  const auto first =
+      std::ranges::find(brokers, broker_in_place_of(context.image, lost), &PlacementBroker::id);
+  if (first != brokers.end()) std::iter_swap(brokers.begin(), first);
+  for (const PlacementBroker& broker : brokers) {
     if (broker.fenced || broker.rack != lost.rack) continue;
     if (broker.load.replicas > 0 && !is_spare(context.image, broker.id)) continue;
     RecordList moves = move_replicas(context, lost.id, broker.id);
@@ -98,13 +104,14 @@ LostBrokers::Step LostBrokers::next(const OperationContext& context, const Broke
   return {};
 }
 
-// A broker that was stopped without replicas is not lost: nobody needs to replace it.
+// A broker that was stopped without replicas is not lost, unless another one has taken its place.
 void LostBrokers::find_gone(const Image& image, const BrokerSessions& sessions, int64_t now_ms) {
   std::erase_if(gone_since_ms_, [&](const auto& entry) { return !image.find_broker(entry.first); });
   for (const auto& [id, broker] : image.brokers()) {
     // A broker that recovers its logs is fenced, but it sends heartbeats, so it is not lost.
     const bool is_gone = broker->fenced && !sessions.is_alive(*broker, now_ms);
-    if (is_gone && (broker->replaced || image.load(id).replicas > 0)) {
+    if (is_gone &&
+        (broker->replaced || image.load(id).replicas > 0 || broker_in_place_of(image, *broker) != kNoNode)) {
       gone_since_ms_.try_emplace(id, now_ms);
     } else {
       gone_since_ms_.erase(id);

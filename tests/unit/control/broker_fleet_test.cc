@@ -191,6 +191,21 @@ TEST_F(BrokerFleet, LostBrokerThatComesBack_StaysInTheCluster) {
   EXPECT_TRUE(image()->find_broker(NodeId{1})) << "somebody may have stopped it for a while";
 }
 
+TEST_F(BrokerFleet, BrokerAtTheAddressOfLostOnes_TakesOverAndAllOfThemLeave) {
+  start_brokers(4);
+  create("t");
+  for (const int32_t id : {5, 6}) {
+    kill_brokers({id == 5 ? 1 : 5});
+    auto request = registration(id);
+    request.listeners = registration(1).listeners;
+    ASSERT_EQ(register_broker(request), ErrorCode::kNone);
+    ASSERT_FALSE(beat(id).is_fenced);
+  }
+  live({2, 3, 4, 6}, kLossMs);
+  EXPECT_EQ(partition("t").adding_replicas, nodes({6}));
+  EXPECT_FALSE(image()->find_broker(NodeId{5}));
+}
+
 // ---- racks that come
 
 TEST_F(BrokerFleet, RackThatJoinsLater_TakesReplicasThatHadToShareOne) {
