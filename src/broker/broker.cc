@@ -581,7 +581,7 @@ Status Broker::start() {
   net::post(impl.context.control, [&impl] { impl.schedule_upkeep(); });
   TRIBUTARY_TRY(impl.begin_serving());
   impl.log_listeners();
-  impl.catch_up.begin();
+  impl.catch_up.begin(config::has_role(impl.values, "controller"));
   state_ = BrokerState::kServing;
   return {};
 }
@@ -724,7 +724,10 @@ std::string Broker::describe_state() const {
       const std::string fault = groups.fault();
       const std::string missing = impl_->catch_up.missing();
       if (!missing.empty() && (fault.empty() || groups.opened())) return "serving, but " + missing;
-      if (fault.empty()) return "serving";
+      if (fault.empty()) {
+        const bool has_lease = impl_->context.may_lead(impl_->context.clock.monotonic_ns());
+        return has_lease ? "serving" : "serving, but no controller answers: stop no other node";
+      }
       // Groups live on without writing the cache; the next start reads more of the log.
       return (groups.opened() ? "serving, but cannot write the consumer group cache: "
                               : "serving, but without consumer groups: ") +

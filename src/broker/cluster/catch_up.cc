@@ -6,7 +6,9 @@
 #include <future>
 
 #include "cluster/metadata_source.h"
+#include "cluster/standing.h"
 #include "shard/shard.h"
+#include "tributary/control/successors.h"
 
 namespace tributary::broker {
 namespace {
@@ -39,6 +41,11 @@ bool has_own_replica(const control::Image& image, NodeId self) {
   return found;
 }
 
+bool is_down(const control::Image& image, NodeId node) {
+  const auto broker = image.find_broker(node);
+  return broker && broker->fenced && control::broker_in_place_of(image, *broker) == kNoNode;
+}
+
 // True if the broker has a place of its own. One that has the address of another was started in its place.
 bool is_additional(const control::Image& image, NodeId self) {
   const auto own = image.find_broker(self);
@@ -58,23 +65,40 @@ size_t replicas_behind(const control::Image& image, NodeId self) {
   return count;
 }
 
+size_t partitions_without_leader(const control::Image& image, NodeId self, bool may_start_first) {
+  const auto is_awaited = [&](NodeId node) { return may_start_first && is_down(image, node); };
+  const auto counts = [&](const control::PartitionImage& partition) {
+    return partition.leader == kNoNode && is_own_replica(partition, self) &&
+           !has_lost_its_only_copy(partition) && std::ranges::none_of(partition.replicas, is_awaited);
+  };
+  size_t count = 0;
+  image.for_each_topic([&](const control::TopicPtr& topic) {
+    count += static_cast<size_t>(std::ranges::count_if(topic->partitions, counts));
+  });
+  return count;
+}
+
+// A new controller takes some seconds to fence a broker at whose address another process answers.
 NodeId broker_to_replace(const control::Image& image, NodeId self) {
   const auto own = image.find_broker(self);
-  NodeId found = kNoNode;
-  if (!own) return found;
+  NodeId at_address = kNoNode, in_rack = kNoNode;
+  if (!own) return kNoNode;
   image.for_each_topic([&](const control::TopicPtr& topic) {
     for (const control::PartitionImage& partition : topic->partitions) {
       if (has_lost_its_only_copy(partition) || names_node(partition.isr, self)) continue;
       for (const NodeId replica : partition.replicas) {
         const auto broker = image.find_broker(replica);
-        if (replica != self && broker && broker->fenced && broker->rack == own->rack) found = replica;
+        if (replica == self || !broker) continue;
+        if (broker->endpoints == own->endpoints) at_address = replica;
+        if (broker->fenced && broker->rack == own->rack) in_rack = replica;
       }
     }
   });
-  return found;
+  return at_address == kNoNode ? in_rack : at_address;
 }
 
-void CatchUp::begin() {
+void CatchUp::begin(bool is_controller) {
+  is_controller_ = is_controller;
   until_ns_ = context_.clock.monotonic_ns() + kLongestNs;
   const control::ImagePtr image = current_image();
   is_new_ = image && !has_own_replica(*image, context_.node_id) && !is_additional(*image, context_.node_id);
@@ -89,15 +113,31 @@ control::ImagePtr CatchUp::current_image() const {
 }
 
 std::string CatchUp::missing() {
-  if (done_) return "";
-  if (std::string text = context_.metadata_source->health().hindrance(); !text.empty()) return text;
+  std::string text = why_left_behind(context_);
+  if (!text.empty()) {
+    done_ = false;
+    until_ns_ = context_.clock.monotonic_ns() + kLongestNs;
+  }
+  if (std::string cause = context_.metadata_source->health().hindrance(); !cause.empty()) return cause;
+  if (!text.empty() || done_) return text;
   const control::ImagePtr image = current_image();
   if (!image) return "a thread does not answer";
-  if (std::string text = missing_member(*image); !text.empty()) return text;
-  const bool waits = context_.clock.monotonic_ns() <= until_ns_;
-  const size_t behind = waits ? replicas_behind(*image, context_.node_id) : 0;
-  done_ = behind == 0;
-  return done_ ? "" : fmt::format("{} replica(s) not in sync yet", behind);
+  text = missing_member(*image);
+  if (text.empty()) text = missing_replicas(*image);
+  if (text.empty()) {
+    done_ = true;
+    is_new_ = false;
+  }
+  return text;
+}
+
+// A node that is a controller, too, is never started first and alone: it would find no majority.
+std::string CatchUp::missing_replicas(const control::Image& image) const {
+  if (context_.clock.monotonic_ns() > until_ns_) return "";
+  if (const size_t count = partitions_without_leader(image, context_.node_id, !is_controller_); count > 0)
+    return fmt::format("{} of its partitions have no leader; see: tributary cluster health", count);
+  const size_t behind = replicas_behind(image, context_.node_id);
+  return behind == 0 ? "" : fmt::format("{} replica(s) not in sync yet", behind);
 }
 
 // A wiped node without node.id looks like an additional one, but the cluster is not whole again with it.
@@ -107,8 +147,8 @@ std::string CatchUp::missing_member(const control::Image& image) const {
     return fmt::format(
         "broker {0} is offline, and this new broker does not have its replicas. Start broker {0}, or wait "
         "until this one has taken over (lost.broker.replacement.delay.ms), or run: tributary broker "
-        "decommission {0}",
-        raw(lost));
+        "replace {0} {1}",
+        raw(lost), raw(context_.node_id));
   }
   return context_.metadata_source->health().text(QuorumHealth::Kind::kSilentVoter);
 }

@@ -12,16 +12,20 @@ namespace tributary::broker {
 // Counts the replicas on `self` that should be in sync soon, but are not. Partitions without a leader cannot
 // get there, and a replica that was only just assigned may take hours.
 size_t replicas_behind(const control::Image& image, NodeId self);
-// Returns a fenced broker whose replicas `self` may be meant to take over, and does not have yet; or kNoNode.
+// Counts the partitions of `self` that have other replicas, and no leader. With `may_start_first`, those with
+// a replica on a broker that is down are left out: it may be started only when this one is ready.
+size_t partitions_without_leader(const control::Image& image, NodeId self, bool may_start_first);
+// Returns a broker whose replicas `self` may be meant to take over, and does not have yet; or kNoNode. One
+// that had the address of `self` comes first.
 NodeId broker_to_replace(const control::Image& image, NodeId self);
 
 class CatchUp {
  public:
   explicit CatchUp(ClusterContext& context) : context_(context) {}
 
-  void begin();  // the broker serves clients now
-  // Returns what is missing. Once the text is empty it stays so, also if replicas fall behind later. The
-  // broker's own replicas count for five minutes at most. Admin thread.
+  void begin(bool is_controller);  // the broker serves clients now
+  // Returns what is missing. Once the broker has caught up, its replicas count again only after it was
+  // fenced, and always for five minutes at most. Admin thread.
   std::string missing();
   // Returns `step`, and what the start waits for if that is known. Admin thread, once the metadata
   // log is open.
@@ -30,11 +34,13 @@ class CatchUp {
  private:
   control::ImagePtr current_image() const;  // null if the shard does not answer
   std::string missing_member(const control::Image& image) const;
+  std::string missing_replicas(const control::Image& image) const;
 
   ClusterContext& context_;
   std::atomic<int64_t> until_ns_{0};
   std::atomic<bool> is_new_{false};  // the node started without replicas, and may stand in for another
   std::atomic<bool> done_{false};
+  std::atomic<bool> is_controller_{false};
 };
 
 }  // namespace tributary::broker

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "cluster/node_numbers.h"
+#include "cluster/standing.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/wire/messages/api_versions.h"
@@ -16,7 +17,6 @@ constexpr int64_t kSurveyTimeoutMs = 700;
 constexpr int64_t kSilentAfterMs = 2000;
 // Apache Kafka's controllers grant no lease. They fence a broker after 9 s.
 constexpr int64_t kLongestBeatPauseMs = 5000;
-constexpr std::string_view kCutOff = "cut_off";
 
 }  // namespace
 

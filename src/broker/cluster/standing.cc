@@ -10,6 +10,11 @@
 #include "tributary/base/endpoint.h"
 
 namespace tributary::broker {
+namespace {
+
+constexpr const char* kFencedByController = "fenced: the controller lets other brokers lead";
+
+}  // namespace
 
 // A broker that is fenced does not count: its successor may have its address. Brokers on different machines
 // may each have a listener for local tools, so a loopback address is only a warning.
@@ -48,7 +53,15 @@ std::string why_fenced(ClusterContext& context) {
   shard.post([answer, &shard] { answer->set_value(shard.image()); });
   if (image.wait_for(std::chrono::seconds(1)) != std::future_status::ready) return "a thread does not answer";
   const auto own = image.get()->find_broker(context.node_id);
-  return own && own->active() ? "" : "fenced: the controller lets other brokers lead";
+  return own && own->active() ? "" : kFencedByController;
+}
+
+std::string why_left_behind(const ClusterContext& context) {
+  if (context.leads_until_ms == 0) return kFencedByController;
+  for (HealthProblem& problem : context.problems.list()) {
+    if (problem.kind == kCutOff) return std::move(problem.text);
+  }
+  return "";
 }
 
 }  // namespace tributary::broker

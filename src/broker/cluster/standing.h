@@ -6,10 +6,15 @@
 
 namespace tributary::broker {
 
+// The problem of a broker that reaches no active controller, while other brokers may have taken over.
+inline constexpr std::string_view kCutOff = "cut_off";
+
 // Raises a problem for each advertised address that another running broker has, too.
 void find_shared_addresses(const control::Image& image, NodeId self, HealthProblems& problems);
 
 // Returns why this broker, which has started, may not lead partitions. Empty if it may. Admin thread.
 std::string why_fenced(ClusterContext& context);
+// The same, but empty also if the controllers are only gone for all brokers alike. Any thread.
+std::string why_left_behind(const ClusterContext& context);
 
 }  // namespace tributary::broker
