@@ -14,6 +14,8 @@
 namespace tributary::cli {
 namespace {
 
+constexpr std::chrono::seconds kDrainPatience{5};
+
 Status unregister(Session& session, int32_t broker) {
   wire::UnregisterBrokerRequest request;
   request.broker_id = broker;
@@ -85,6 +87,50 @@ Status remove_former_broker(Session& session, const BrokerMoveOptions& options, 
   return options.dry_run ? Status{} : take_vote(session, survey, options.broker);
 }
 
+MovePlan plan_leaving(Cluster& cluster, int32_t broker) {
+  return [&cluster, broker](const Metadata& targets) {
+    ReplicaPlanner planner = make_planner(cluster, targets);
+    planner.clear(broker);
+    return moves_of(targets, broker,
+                    [&](const PartitionInfo& partition) { return planner.plan_without(partition, broker); });
+  };
+}
+
+// Returns when other commands see that the broker is drained. Of several decommissions at the same time, the
+// last one then knows of all others.
+Status drain_running_broker(Cluster& cluster, const RegisteredBroker& broker) {
+  TRIBUTARY_TRY(set_cordon(cluster, broker, ConfigOperation::kSet));
+  const Deadline end =
+      std::min<Deadline>(cluster.deadline(), std::chrono::steady_clock::now() + kDrainPatience);
+  while (!is_drained(cluster, broker.id) && Cluster::pause(end)) {
+  }
+  return {};
+}
+
+// Apache Kafka's brokers refuse this. The replicas have to move all the same.
+void drain_absent_broker(Session& session, const RegisteredBroker& broker) {
+  if (broker.address.host.empty() || set_cordon(session.cluster(), broker, ConfigOperation::kSet)) return;
+  session.out.note(fmt::format(
+      "broker {0} cannot be drained while it is down. If it comes back, run: tributary broker drain {0}",
+      broker.id));
+}
+
+// A broker whose replicas find no place because of other commands is undrained again.
+Status move_replicas_away(Session& session, const RegisteredBroker& broker,
+                          const BrokerMoveOptions& options) {
+  Cluster& cluster = session.cluster();
+  const bool drains = !options.dry_run && broker.alive && !is_drained(cluster, broker.id);
+  if (drains) TRIBUTARY_TRY(drain_running_broker(cluster, broker));
+  if (!options.dry_run && !broker.alive) drain_absent_broker(session, broker);
+  TRIBUTARY_ASSIGN(const Metadata targets, read_targets(cluster));
+  Status moved = reassign(session, targets, plan_leaving(cluster, broker.id),
+                          {.dry_run = options.dry_run, .wait = options.wait, .goal = {.leaving = broker.id}});
+  const bool is_refused = !moved && moved.error().code == Errc::kUnsupported;
+  if (is_refused && drains && !set_cordon(cluster, broker, ConfigOperation::kDelete))
+    session.out.note(fmt::format("broker {0} stays drained; run: tributary broker undrain {0}", broker.id));
+  return moved;
+}
+
 }  // namespace
 
 Status broker_decommission(Session& session, const BrokerMoveOptions& options) {
@@ -95,19 +141,15 @@ Status broker_decommission(Session& session, const BrokerMoveOptions& options) {
   if (!broker && broker.error().code == Errc::kNotFound)
     return remove_former_broker(session, options, broker.error());
   if (!broker) return tl::unexpected(broker.error());
-  ReplicaPlanner planner = make_planner(cluster, metadata);
-  planner.clear(id);
-  TRIBUTARY_ASSIGN(const auto moves, moves_of(metadata, id, [&](const PartitionInfo& partition) {
-                     return planner.plan_without(partition, id);
-                   }));
-  if (broker->alive && !options.dry_run) TRIBUTARY_TRY(set_cordon(cluster, id, ConfigOperation::kSet));
+  TRIBUTARY_ASSIGN(const auto moves, plan_moves(cluster, metadata, plan_leaving(cluster, id)));
   if (!moves.empty()) {
-    TRIBUTARY_TRY(reassign(session, moves, {options.dry_run, options.wait}));
+    TRIBUTARY_TRY(move_replicas_away(session, *broker, options));
     if (options.dry_run || session.out.failed()) return {};
     if (options.wait) return remove_empty_broker(session, id);
     session.out.note(fmt::format("when the moves have ended, run this again to remove broker {}", id));
     return {};
   }
+  if (broker->alive && !options.dry_run) TRIBUTARY_TRY(drain_running_broker(cluster, *broker));
   if (session.out.json()) session.out.print_json(Json::array());
   if (!options.dry_run) return remove_empty_broker(session, id);
   session.out.note(fmt::format("broker {} has no replicas", id));

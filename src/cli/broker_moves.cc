@@ -39,17 +39,23 @@ Status move_leaders(Session& session, int32_t broker, ConfigOperation cordon) {
   TRIBUTARY_ASSIGN(const Metadata metadata, read_targets(cluster));
   TRIBUTARY_ASSIGN(const RegisteredBroker found, find_broker(cluster, metadata, broker));
   if (!found.alive) return fail(Errc::kUnsupported, fmt::format("broker {} is not running", broker));
-  TRIBUTARY_TRY(set_cordon(cluster, broker, cordon));
-  ReplicaPlanner planner = make_planner(cluster, metadata, broker);
-  if (drains) planner.avoid(broker);
-  TRIBUTARY_ASSIGN(auto moves, moves_of(metadata, broker, [&](const PartitionInfo& partition) {
-                     return Result<std::vector<int32_t>>(planner.plan_leader(partition));
-                   }));
-  TRIBUTARY_TRY(reassign(session, moves, {}));
-  const size_t alone = std::erase_if(moves, [&](const ReplicaMove& move) {
-    const PartitionInfo& partition = *metadata.find(move.topic)->find(move.partition);
-    return origin_of(partition).size() == 1 || std::ranges::count(partition.adding, move.to.front()) > 0;
-  });
+  TRIBUTARY_TRY(set_cordon(cluster, found, cordon));
+  std::vector<ReplicaMove> moves;  // whose first replica can lead
+  size_t alone = 0;
+  const auto plan = [&](const Metadata& targets) {
+    ReplicaPlanner planner = make_planner(cluster, targets, broker);
+    if (drains) planner.avoid(broker);
+    auto planned = moves_of(targets, broker, [&](const PartitionInfo& partition) {
+      return Result<std::vector<int32_t>>(planner.plan_leader(partition));
+    });
+    moves = planned.value_or(std::vector<ReplicaMove>());
+    alone = std::erase_if(moves, [&](const ReplicaMove& move) {
+      const PartitionInfo& partition = *targets.find(move.topic)->find(move.partition);
+      return origin_of(partition).size() == 1 || std::ranges::count(partition.adding, move.to.front()) > 0;
+    });
+    return planned;
+  };
+  TRIBUTARY_TRY(reassign(session, metadata, plan, {}));
   TRIBUTARY_TRY(elect_preferred_leaders(session, moves));
   if (!drains) return {};
   if (alone > 0) {
@@ -77,12 +83,21 @@ Status broker_replace(Session& session, const BrokerReplaceOptions& options) {
   if (!successor.alive)
     return fail(Errc::kUnsupported, fmt::format("broker {} is not running", successor.id));
   if (broker.id == successor.id) return fail(Errc::kInvalidArgument, "a broker cannot replace itself");
-  ReplicaPlanner planner = make_planner(cluster, metadata);
-  planner.clear(broker.id);
-  TRIBUTARY_ASSIGN(const auto moves, moves_of(metadata, broker.id, [&](const PartitionInfo& partition) {
-                     return planner.plan_successor(partition, broker.id, successor.id);
-                   }));
-  return reassign(session, moves, {options.dry_run, options.wait});
+  if (is_drained(cluster, successor.id)) {
+    return fail(Errc::kUnsupported,
+                fmt::format("broker {0} is drained, and gets no new replicas; to change that, run: tributary "
+                            "broker undrain {0}",
+                            successor.id));
+  }
+  const auto plan = [&](const Metadata& targets) {
+    ReplicaPlanner planner = make_planner(cluster, targets);
+    planner.clear(broker.id);
+    return moves_of(targets, broker.id, [&](const PartitionInfo& partition) {
+      return planner.plan_successor(partition, broker.id, successor.id);
+    });
+  };
+  return reassign(session, metadata, plan,
+                  {.dry_run = options.dry_run, .wait = options.wait, .goal = {.leaving = broker.id}});
 }
 
 }  // namespace tributary::cli

@@ -62,16 +62,17 @@ Result<RegisteredBroker> find_broker(Cluster& cluster, const Metadata& metadata,
   return *found;
 }
 
-Status set_cordon(Cluster& cluster, int32_t broker, ConfigOperation operation) {
+Status set_cordon(Cluster& cluster, const RegisteredBroker& broker, ConfigOperation operation) {
   if (operation == ConfigOperation::kSet) TRIBUTARY_TRY(check_level(cluster));
-  const ConfigResource resource{ConfigResource::Type::kBroker, std::to_string(broker)};
+  const ConfigResource resource{ConfigResource::Type::kBroker, std::to_string(broker.id)};
   const ConfigChange change{operation, kCordonedDirs, operation == ConfigOperation::kSet ? "*" : ""};
   std::vector<ConfigOutcome> outcomes;
-  TRIBUTARY_TRY(change_configs(cluster, {resource}, {change}, Commitment::kReally, outcomes));
+  TRIBUTARY_TRY(change_configs(cluster, {resource}, {change}, Commitment::kReally, outcomes,
+                               broker.alive ? broker.id : kAnyBroker));
   for (const ConfigOutcome& outcome : outcomes) {
     if (outcome.error != wire::ErrorCode::kNone)
-      return fail(Errc::kUnsupported, fmt::format("cannot change {} of broker {}: {}", kCordonedDirs, broker,
-                                                  describe(outcome.error, outcome.message)));
+      return fail(Errc::kUnsupported, fmt::format("cannot change {} of broker {}: {}", kCordonedDirs,
+                                                  broker.id, describe(outcome.error, outcome.message)));
   }
   return {};
 }

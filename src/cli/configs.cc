@@ -185,10 +185,10 @@ Result<std::vector<ConfigChange>> parse_assignments(const std::vector<std::strin
 
 Status change_configs(Cluster& cluster, const std::vector<ConfigResource>& resources,
                       const std::vector<ConfigChange>& changes, Commitment commitment,
-                      std::vector<ConfigOutcome>& outcomes) {
+                      std::vector<ConfigOutcome>& outcomes, std::optional<int32_t> via) {
   for (const auto& [node, chosen] : by_node(resources)) {
-    TRIBUTARY_ASSIGN(const auto answer,
-                     send_changes(cluster, node, alter_request(resources, chosen, changes, commitment)));
+    TRIBUTARY_ASSIGN(const auto answer, send_changes(cluster, via.value_or(node),
+                                                     alter_request(resources, chosen, changes, commitment)));
     for (const auto& response : answer->responses) {
       outcomes.push_back({{ConfigResource::Type{response.resource_type}, std::string(response.resource_name)},
                           response.error_code,

@@ -61,10 +61,11 @@ struct ConfigOutcome {
   wire::ErrorCode error{};
   std::string message;
 };
-// Appends the outcome of each resource to `outcomes`, even if an error ends the change early.
+// Appends the outcome of each resource to `outcomes`, even if an error ends the change early. Each broker
+// gets the changes of its own settings, unless `via` names who is asked.
 Status change_configs(Cluster& cluster, const std::vector<ConfigResource>& resources,
                       const std::vector<ConfigChange>& changes, Commitment commitment,
-                      std::vector<ConfigOutcome>& outcomes);
+                      std::vector<ConfigOutcome>& outcomes, std::optional<int32_t> via = {});
 // Prints a row for each resource that was changed and reports those that were not.
 Status alter_configs(Session& session, const std::vector<ConfigResource>& resources,
                      const std::vector<ConfigChange>& changes, Commitment commitment);

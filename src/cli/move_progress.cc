@@ -18,6 +18,8 @@ using SteadyClock = std::chrono::steady_clock;
 constexpr std::chrono::seconds kSizePatience{2};
 // A broker that restarts is back after this time, and one that is behind has read the end of a move.
 constexpr std::chrono::seconds kStuckPatience{10};
+// For a move that was cancelled. A broker that is behind by more than this still lists both sets of replicas.
+constexpr std::chrono::seconds kChangePatience{2};
 constexpr size_t kMostNamedMoves = 10;
 
 std::string name_of_partition(const PartitionId& id) { return fmt::format("{}-{}", id.first, id.second); }
@@ -50,7 +52,7 @@ void add_sizes(Cluster& cluster, std::vector<MoveProgress>& moves) {
 }
 
 // Names a move that does not copy, if there is one.
-std::string progress_text(const std::vector<MoveProgress>& left, size_t all) {
+std::string progress_text(const std::vector<MoveProgress>& left, size_t changed, size_t all) {
   constexpr double kMebibyte = 1 << 20;
   int64_t copied = 0, total = 0;
   for (const MoveProgress& move : left) {
@@ -60,15 +62,17 @@ std::string progress_text(const std::vector<MoveProgress>& left, size_t all) {
   const MoveProgress& worst =
       *std::ranges::max_element(left, {}, [](const MoveProgress& move) { return move.state.kind; });
   const std::string copying = fmt::format("waits until {} are in sync", join(worst.partition.replicas, ","));
-  return fmt::format("{} of {} move(s) done; of the others {:.1f} of {:.1f} MiB copied; {} {}",
-                     all - left.size(), all, static_cast<double>(copied) / kMebibyte,
-                     static_cast<double>(total) / kMebibyte, name_of_partition(worst.id),
-                     worst.state.reason.empty() ? copying : worst.state.reason);
+  return fmt::format("{} of {} move(s) done{}; of the others {:.1f} of {:.1f} MiB copied; {} {}",
+                     all - left.size() - changed, all,
+                     changed == 0 ? "" : fmt::format(", {} cancelled or changed", changed),
+                     static_cast<double>(copied) / kMebibyte, static_cast<double>(total) / kMebibyte,
+                     name_of_partition(worst.id), worst.state.reason.empty() ? copying : worst.state.reason);
 }
 
 class MoveWait {
  public:
-  MoveWait(Session& session, const std::vector<ReplicaMove>& moves) : session_(session), moves_(moves) {}
+  MoveWait(Session& session, const std::vector<ReplicaMove>& moves, MoveGoal goal)
+      : session_(session), moves_(moves), goal_(goal) {}
 
   // Goes on while brokers and controllers restart, as long as somebody answers within the timeout.
   Status run() {
@@ -99,34 +103,47 @@ class MoveWait {
     TRIBUTARY_ASSIGN(const Metadata targets, read_targets(session_.cluster()));
     std::vector<MoveProgress> left;
     std::vector<std::pair<PartitionId, std::string>> failures;
+    bool may_be_behind = false;
     for (const ReplicaMove& move : moves_) {
       const TopicInfo* topic = targets.find(move.topic);
       const PartitionInfo* partition = topic == nullptr ? nullptr : topic->find(move.partition);
-      if (partition == nullptr) {
-        if (deleted_.insert(move.topic).second)
-          session_.out.note(fmt::format("the topic {} was deleted, so its replicas do not move", move.topic));
-        continue;
-      }
       const PartitionId id{move.topic, move.partition};
-      if (partition->is_moving()) {
+      if (partition == nullptr) {
+        note_deleted(move.topic);
+      } else if (partition->is_moving()) {
         left.push_back({id, *partition});
-      } else if (!std::ranges::is_permutation(partition->replicas, move.to)) {
+      } else if (!has_arrived(move, *partition)) {
+        may_be_behind |= std::ranges::all_of(move.to, [&](int32_t to) { return partition->involves(to); });
         failures.emplace_back(id,
                               fmt::format("the move was cancelled or changed: the replicas are {}, not {}",
                                           join(partition->replicas, ","), join(move.to, ",")));
       }
     }
     if (left.empty() && failures.empty()) return true;
-    if (!notes_.is_due()) return false;
+    if (!left.empty() || may_be_behind) unsettled_at_ = SteadyClock::now();
+    if (!left.empty() && !notes_.is_due()) return false;
     TRIBUTARY_TRY(measure_moves(session_.cluster(), targets, left));
-    if (!left.empty()) notes_.say(progress_text(left, moves_.size()));
+    if (!left.empty()) notes_.say(progress_text(left, failures.size(), moves_.size()));
     for (const MoveProgress& move : left) {
       if (move.state.kind != MoveState::Kind::kStuck) hopeful_at_ = SteadyClock::now();
       failures.emplace_back(move.id, "the move " + move.state.reason);
     }
-    if (SteadyClock::now() < hopeful_at_ + kStuckPatience) return false;
+    const bool is_settled = left.empty() && SteadyClock::now() >= unsettled_at_ + kChangePatience;
+    if (!is_settled && SteadyClock::now() < hopeful_at_ + kStuckPatience) return false;
     report(failures);
     return true;
+  }
+
+  bool has_arrived(const ReplicaMove& move, const PartitionInfo& partition) const {
+    return std::ranges::is_permutation(partition.replicas, move.to) ||
+           (goal_.leaving >= 0 && !partition.involves(goal_.leaving));
+  }
+
+  void note_deleted(const std::string& topic) {
+    if (!deleted_.insert(topic).second) return;
+    if (goal_.needs_topics)
+      return session_.out.failure(topic, "the topic was deleted before its replicas had moved");
+    session_.out.note(fmt::format("the topic {} was deleted, so its replicas do not move", topic));
   }
 
   void report(const std::vector<std::pair<PartitionId, std::string>>& failures) {
@@ -139,9 +156,10 @@ class MoveWait {
 
   Session& session_;
   const std::vector<ReplicaMove>& moves_;
+  const MoveGoal goal_;
   WaitNotes notes_{session_.out};
   std::set<std::string> deleted_;  // topics
-  SteadyClock::time_point hopeful_at_ = SteadyClock::now();
+  SteadyClock::time_point hopeful_at_ = SteadyClock::now(), unsettled_at_ = hopeful_at_;
 };
 
 }  // namespace
@@ -164,8 +182,8 @@ Status measure_moves(Cluster& cluster, const Metadata& targets, std::vector<Move
   return {};
 }
 
-Status wait_for_moves(Session& session, const std::vector<ReplicaMove>& moves) {
-  return moves.empty() ? Status{} : MoveWait(session, moves).run();
+Status wait_for_moves(Session& session, const std::vector<ReplicaMove>& moves, MoveGoal goal) {
+  return moves.empty() ? Status{} : MoveWait(session, moves, goal).run();
 }
 
 }  // namespace tributary::cli

@@ -1,7 +1,9 @@
 // Moves replicas and leaders, for several verbs.
 #pragma once
+#include <functional>
 #include <vector>
 
+#include "move_progress.h"
 #include "replica_plan.h"
 #include "session.h"
 #include "topic_verbs.h"
@@ -22,11 +24,21 @@ struct ReassignOptions {
   // Otherwise the controller refuses moves that change the number of replicas, as those planned from outdated
   // metadata may.
   bool changes_factor = false;
+  bool is_by_hand = false;  // the moves hold whatever other commands have done meanwhile
+  MoveGoal goal = {};
 };
 
-// Starts the moves and prints a row for each. Moves that change nothing are left out, but waited for if they
-// are under way.
-Status reassign(Session& session, const std::vector<ReplicaMove>& moves, const ReassignOptions& options);
+// Takes the metadata of read_targets().
+using MovePlan = std::function<Result<std::vector<ReplicaMove>>(const Metadata& targets)>;
+
+// Returns plan(targets). If that fails, it reads the targets again for a moment: a broker may still list the
+// old and the new replicas of a move that has just ended, and there are not enough brokers for so many.
+Result<std::vector<ReplicaMove>> plan_moves(Cluster& cluster, const Metadata& targets, const MovePlan& plan);
+
+// Starts the moves that `plan` returns, and prints a row for each. Moves that change nothing are left out,
+// but waited for if they are under way. Plans again if another command has changed a partition meanwhile.
+Status reassign(Session& session, const Metadata& targets, const MovePlan& plan,
+                const ReassignOptions& options);
 // Cancels the moves of these partitions and prints a row for each. `to` has the replicas from before.
 Status cancel_moves(Session& session, const std::vector<ReplicaMove>& moves, bool dry_run);
 

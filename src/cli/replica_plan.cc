@@ -11,6 +11,15 @@ ReplicaMove move_of(const TopicInfo& topic, const PartitionInfo& partition, std:
   return {topic.name, partition.index, partition.replicas, std::move(to), partition.is_moving()};
 }
 
+tl::unexpected<Error> lacks_brokers(const TopicInfo& topic, const PartitionInfo& partition, int32_t broker,
+                                    const Error& cause) {
+  return fail(
+      Errc::kUnsupported,
+      fmt::format("{}-{} cannot do without broker {}: {}. Brokers that are drained or do not run take "
+                  "none: start or undrain one; see: tributary broker list",
+                  topic.name, partition.index, broker, cause.message));
+}
+
 ReplicaPlanner::ReplicaPlanner(const Metadata& metadata) {
   for (const BrokerInfo& broker : metadata.brokers) brokers_.emplace(broker.id, broker);
   for (const TopicInfo& topic : metadata.topics) {

@@ -23,6 +23,9 @@ struct ReplicaMove {
 
 ReplicaMove move_of(const TopicInfo& topic, const PartitionInfo& partition, std::vector<int32_t> to);
 
+tl::unexpected<Error> lacks_brokers(const TopicInfo& topic, const PartitionInfo& partition, int32_t broker,
+                                    const Error& cause);
+
 // Returns a move for each partition of a broker, to what plan(partition) returns.
 template <typename Plan>
 Result<std::vector<ReplicaMove>> moves_of(const Metadata& metadata, int32_t broker, Plan plan) {
@@ -30,8 +33,9 @@ Result<std::vector<ReplicaMove>> moves_of(const Metadata& metadata, int32_t brok
   for (const TopicInfo& topic : metadata.topics) {
     for (const PartitionInfo& partition : topic.partitions) {
       if (!partition.involves(broker)) continue;
-      TRIBUTARY_ASSIGN(auto target, plan(partition));
-      moves.push_back(move_of(topic, partition, std::move(target)));
+      auto target = plan(partition);
+      if (!target) return lacks_brokers(topic, partition, broker, target.error());
+      moves.push_back(move_of(topic, partition, std::move(*target)));
     }
   }
   return moves;

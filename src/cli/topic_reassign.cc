@@ -23,6 +23,17 @@ Result<std::vector<ReplicaMove>> moves_to(const Metadata& topics, const std::str
   return moves;
 }
 
+// Returns the partitions of `targets` that are in `chosen`, too.
+Metadata same_partitions(Metadata targets, const Metadata& chosen) {
+  for (TopicInfo& topic : targets.topics) {
+    const TopicInfo* before = chosen.find(topic.name);
+    std::erase_if(topic.partitions, [&](const PartitionInfo& partition) {
+      return before == nullptr || before->find(partition.index) == nullptr;
+    });
+  }
+  return targets;
+}
+
 }  // namespace
 
 Status topic_reassign(Session& session, const TopicReassignOptions& options) {
@@ -35,11 +46,17 @@ Status topic_reassign(Session& session, const TopicReassignOptions& options) {
   TRIBUTARY_ASSIGN(const Metadata all, read_targets(session.cluster()));
   TRIBUTARY_ASSIGN(const Metadata chosen, choose_topics(session, all, options.topics, options.partitions));
   const auto factor = static_cast<size_t>(options.replicas);
-  TRIBUTARY_ASSIGN(const auto moves, by_hand ? moves_to(chosen, options.to)
-                                             : make_planner(session.cluster(), all).plan_all(chosen, factor));
-  return reassign(
-      session, moves,
-      {.dry_run = options.dry_run, .wait = options.wait, .changes_factor = by_hand || factor > 0});
+  const auto plan = [&](const Metadata& targets) {
+    return by_hand
+               ? moves_to(chosen, options.to)
+               : make_planner(session.cluster(), targets).plan_all(same_partitions(targets, chosen), factor);
+  };
+  return reassign(session, all, plan,
+                  {.dry_run = options.dry_run,
+                   .wait = options.wait,
+                   .changes_factor = by_hand || factor > 0,
+                   .is_by_hand = by_hand,
+                   .goal = {.needs_topics = !options.all}});
 }
 
 }  // namespace tributary::cli

@@ -9,8 +9,10 @@
 #include "config_checks.h"
 #include "config_view.h"
 #include "partition_changes.h"
+#include "placement.h"
 #include "record_strings.h"
 #include "returning_mirrors.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/config/validate.h"
 #include "tributary/control/config_requests.h"
 #include "tributary/control/topic_names.h"
@@ -366,6 +368,20 @@ constexpr bool is_for_controller(int8_t type) {
          known == ResourceType::kGroup;
 }
 
+// A broker that is down cannot check its own change. This one is valid whatever its directories are.
+bool drains_fenced_broker(const Image& image,
+                          const wire::IncrementalAlterConfigsRequest::AlterConfigsResource& resource) {
+  if (ResourceType{resource.resource_type} != ResourceType::kBroker || resource.configs.size() != 1)
+    return false;
+  const auto broker = image.find_broker(NodeId{parse_number<int32_t>(resource.resource_name).value_or(-1)});
+  const auto& config = resource.configs.front();
+  return broker && broker->fenced && config.name == kCordonedLogDirs && config.value == "*" &&
+         config.config_operation == static_cast<int8_t>(Operation::kSet);
+}
+bool drains_fenced_broker(const Image&, const wire::AlterConfigsRequest::AlterConfigsResource&) {
+  return false;
+}
+
 template <typename Response, typename Request>
 auto check_own(const Image& image, const config::Values& values, NodeId node, const Request& request,
                wire::Arena& arena) {
@@ -378,7 +394,7 @@ auto check_own(const Image& image, const config::Values& values, NodeId node, co
     Checked<void> good;
     if (twice.contains({resource.resource_type, resource.resource_name})) {
       good = refuse(ErrorCode::kInvalidRequest, "Each resource must appear at most once.");
-    } else if (!is_for_controller(resource.resource_type)) {
+    } else if (!is_for_controller(resource.resource_type) && !drains_fenced_broker(image, resource)) {
       good = alter(alterer, resource);
     }
     auto& answer = answers.emplace_back();

@@ -6,6 +6,8 @@
 #include <set>
 #include <tuple>
 
+#include "config_view.h"
+
 namespace tributary::control {
 namespace {
 
@@ -102,10 +104,16 @@ Status check_factor(std::span<const PlacementBroker> brokers, int16_t replicatio
 
 }  // namespace
 
+bool is_drained(const Image& image, NodeId broker) {
+  const std::string* cordoned =
+      find_value(image.find_config(ResourceType::kBroker, std::to_string(raw(broker))), kCordonedLogDirs);
+  return cordoned != nullptr && *cordoned == "*";
+}
+
 std::vector<PlacementBroker> placement_brokers(const OperationContext& context) {
   std::vector<PlacementBroker> brokers;
   for (const auto& [id, broker] : context.image.brokers()) {
-    if (is_cordoned(*broker) || broker->replaced) continue;
+    if (is_cordoned(*broker) || is_drained(context.image, id) || broker->replaced) continue;
     const auto disk = context.disks.find(id);
     brokers.push_back({id, broker->rack, !broker->active(), context.image.load(id),
                        disk == context.disks.end() ? DiskUse{} : disk->second});
@@ -116,7 +124,7 @@ std::vector<PlacementBroker> placement_brokers(const OperationContext& context) 
 std::string name_drained(const Image& image) {
   std::vector<int32_t> drained;
   for (const auto& [id, broker] : image.brokers()) {
-    if (is_cordoned(*broker)) drained.push_back(raw(id));
+    if (is_cordoned(*broker) || is_drained(image, id)) drained.push_back(raw(id));
   }
   if (drained.empty()) return "";
   return fmt::format(

@@ -25,6 +25,11 @@ struct PlacementBroker {
   DiskUse disk;
 };
 
+// `tributary broker drain` sets this to "*".
+inline constexpr std::string_view kCordonedLogDirs = "cordoned.log.dirs";
+// Goes by the setting, which a broker confirms only later, and not at all while it is down.
+bool is_drained(const Image& image, NodeId broker);
+
 // Returns the registered brokers that may take replicas: all but those whose directories are all cordoned,
 // and lost ones that are being replaced.
 std::vector<PlacementBroker> placement_brokers(const OperationContext& context);

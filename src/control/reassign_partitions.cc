@@ -1,11 +1,13 @@
 #include "reassign_partitions.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "archive_readers.h"
 #include "partition_changes.h"
 #include "partition_records.h"
 #include "placement.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
 namespace {
@@ -38,6 +40,27 @@ std::vector<NodeId> needless_replicas(const PartitionImage& partition, const std
   return difference(needless, partition.last_known_elr);
 }
 
+// `tributary` names the target from which it has planned a move in its own tag, such as "1,2,3". So of two
+// commands at the same time the second plans again, and does not undo the first.
+Checked<void> check_plan(const Image& image, const PartitionImage& partition,
+                         const AlterPartitionReassignmentsRequest::ReassignablePartition& asked) {
+  const auto planned_from = wire::find_own_tag(asked.unknown_tags);
+  if (!planned_from || !asked.replicas) return {};
+  std::vector<int32_t> target = raw_ids(partition.replicas);
+  std::erase_if(target, [&](int32_t id) { return contains(partition.removing_replicas, NodeId{id}); });
+  const std::string listed = fmt::format("{}", fmt::join(target, ","));
+  if (listed != as_text(*planned_from) && !std::ranges::equal(target, *asked.replicas)) {
+    return refuse(ErrorCode::kInvalidUpdateVersion,
+                  fmt::format("The replicas were changed to {} meanwhile. Repeat the command.", listed));
+  }
+  for (const int32_t id : *asked.replicas) {
+    if (std::ranges::count(target, id) > 0 || !is_drained(image, NodeId{id})) continue;
+    return refuse(ErrorCode::kInvalidUpdateVersion,
+                  fmt::format("Broker {} was drained meanwhile. Repeat the command.", id));
+  }
+  return {};
+}
+
 class Reassigner {
  public:
   enum class By { kOperator, kController };
@@ -57,6 +80,7 @@ class Reassigner {
       return refuse(ErrorCode::kUnknownTopicOrPartition,
                     fmt::format("Unable to find partition {}:{}.", name, asked.partition_index));
     }
+    TRIBUTARY_TRY_API(check_plan(context_.image, topic->partitions[index], asked));
     return asked.replicas ? move(*topic, index, *asked.replicas) : cancel(*topic, index);
   }
 

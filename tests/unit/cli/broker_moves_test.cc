@@ -23,7 +23,31 @@ TEST(BrokerDecommission, WithoutPlaceForItsReplicas_ChangesNothing) {
   options.broker = 1;
   const Status left = broker_decommission(session, options);
   ASSERT_FALSE(left);
-  EXPECT_EQ(left.error().message, "1 replicas need 1 brokers, but only 0 can take them");
+  EXPECT_TRUE(left.error().message.starts_with(
+      "t-0 cannot do without broker 1: 1 replicas need 1 brokers, but only 0 can take them"));
+  EXPECT_EQ(exit_code_of(left.error()), kExitFailed);
+}
+
+TEST(BrokerDecommission, WhileABrokerListsTheReplicasOfAnEndedMove_PlansAgain) {
+  test::FakeBroker broker;
+  broker.serve(wire::ApiKey::kMetadata, 0, 12, [&](int16_t version, wire::Reader&, wire::Writer& out) {
+    wire::MetadataResponse response;
+    for (const int32_t id : {1, 2})
+      response.brokers.push_back({id, "127.0.0.1", broker.address().port, std::nullopt, {}});
+    auto& topic = response.topics.emplace_back();
+    topic.name = "t";
+    const bool is_behind = broker.requests(wire::ApiKey::kMetadata) == 1;
+    topic.partitions.emplace_back().replica_nodes = is_behind ? std::vector{1, 2} : std::vector{1};
+    response.encode(out, version);
+    return true;
+  });
+  broker.start();
+  Session session;
+  open_session(session, broker);
+  BrokerMoveOptions options;
+  options.broker = 1;
+  options.dry_run = true;
+  EXPECT_TRUE(broker_decommission(session, options));
 }
 
 TEST(BrokerDrain, WhereControllersIgnoreIt_NamesTheCommandThatChangesThat) {

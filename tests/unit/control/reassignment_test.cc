@@ -34,6 +34,26 @@ TEST_F(QuorumControllerTest, Reassignment_EndsWhenTheNewReplicasAreInSync) {
             (std::vector<Uuid>{directory_of(4), directory_of(2), directory_of(3)}));
 }
 
+TEST_F(QuorumControllerTest, Reassignment_FromAnOutdatedPlanIsRefused) {
+  start_brokers(6);
+  create("t");
+  const auto planned = [&](std::string_view from, std::vector<int32_t> to) {
+    auto request = reassign("t", std::move(to));
+    request.topics[0].partitions[0].unknown_tags.add(wire::kOwnTag, as_bytes(from));
+    return ask<wire::AlterPartitionReassignmentsResponse>(request)->responses[0].partitions[0].error_code;
+  };
+  EXPECT_EQ(planned("1,2,3", {4, 2, 3}), ErrorCode::kNone);
+  EXPECT_EQ(planned("1,2,3", {4, 2, 3}), ErrorCode::kNone) << "it was sent twice";
+  EXPECT_EQ(planned("1,2,3", {1, 5, 3}), ErrorCode::kInvalidUpdateVersion);
+  wire::IncrementalAlterConfigsRequest drain;
+  drain.resources.push_back(
+      {static_cast<int8_t>(ResourceType::kBroker), "5", {{"cordoned.log.dirs", 0, "*", {}}}, {}});
+  ASSERT_EQ(ask<wire::IncrementalAlterConfigsResponse>(drain)->responses[0].error_code, ErrorCode::kNone);
+  EXPECT_EQ(planned("4,2,3", {4, 5, 3}), ErrorCode::kInvalidUpdateVersion);
+  EXPECT_EQ(planned("4,2,3", {4, 6, 3}), ErrorCode::kNone);
+  EXPECT_EQ(partition("t").replicas, nodes({4, 6, 3, 1, 2}));
+}
+
 TEST_F(QuorumControllerTest, Reassignment_WaitsForAReplicaThatStaysOnlyIfThereWillBeFewer) {
   start_brokers(4);
   create("t");
