@@ -28,7 +28,8 @@ void show_stop_check(Output& out, int32_t broker, const Survey& survey, const St
     json["voters"].push_back({{"id", voter.id}, {"reason", fault_of(voter, survey)}});
   if (!out.json()) out.print(check.reasons.empty() ? "yes\n" : table.empty() ? "no\n" : "no\n\n");
   out.show(table, json);
-  for (const std::string& reason : check.reasons) out.failure(fmt::format("broker {}", broker), reason);
+  const std::string name = fmt::format("{} {}", survey.find_broker(broker) ? "broker" : "controller", broker);
+  for (const std::string& reason : check.reasons) out.failure(name, reason);
 }
 
 }  // namespace

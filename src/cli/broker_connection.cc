@@ -52,16 +52,18 @@ std::vector<Feature> features_of(const wire::ApiVersionsResponse& response) {
 
 }  // namespace
 
-Result<BrokerConnection> BrokerConnection::open(const Address& address, Deadline deadline, bool trace) {
-  TRIBUTARY_ASSIGN(BrokerConnection connection, open_any(address, deadline, trace));
+Result<BrokerConnection> BrokerConnection::open(const Address& address, Deadline deadline, bool trace,
+                                                Deadline last) {
+  TRIBUTARY_ASSIGN(BrokerConnection connection, open_any(address, deadline, trace, last));
   if (connection.serves(wire::ApiKey::kMetadata)) return connection;
   return fail(Errc::kIo, fmt::format("{} is a controller listener; give the address of a client listener",
                                      connection.address().to_string()));
 }
 
-Result<BrokerConnection> BrokerConnection::open_any(const Address& address, Deadline deadline, bool trace) {
+Result<BrokerConnection> BrokerConnection::open_any(const Address& address, Deadline deadline, bool trace,
+                                                    Deadline last) {
   TRIBUTARY_ASSIGN(Socket socket, Socket::connect(address, deadline));
-  BrokerConnection connection(std::move(socket), trace);
+  BrokerConnection connection(std::move(socket), trace, last);
   TRIBUTARY_TRY(connection.handshake(deadline));
   return connection;
 }
@@ -159,7 +161,7 @@ tl::unexpected<Error> BrokerConnection::undecodable(wire::ApiKey key, int16_t ve
 
 tl::unexpected<Error> BrokerConnection::not_kafka(std::string_view otherwise) const {
   return fail(Errc::kIo, fmt::format("{}: {}", address().to_string(),
-                                     identify_port(address()).value_or(std::string(otherwise))));
+                                     identify_port(address(), last_).value_or(std::string(otherwise))));
 }
 
 tl::unexpected<Error> BrokerConnection::closed(wire::ApiKey key) const {

@@ -44,10 +44,11 @@ struct Feature {
 
 class BrokerConnection {
  public:
-  // `trace` prints requests to stderr.
-  static Result<BrokerConnection> open(const Address& address, Deadline deadline, bool trace);
+  // `trace` prints requests to stderr. After a failure it finds out what the port speaks, until `last`.
+  static Result<BrokerConnection> open(const Address& address, Deadline deadline, bool trace, Deadline last);
   // Also accepts the listener of a controller.
-  static Result<BrokerConnection> open_any(const Address& address, Deadline deadline, bool trace);
+  static Result<BrokerConnection> open_any(const Address& address, Deadline deadline, bool trace,
+                                           Deadline last);
 
   template <typename Response, typename Request>
   Result<Answer<Response>> call(const Request& request, Deadline deadline,
@@ -61,7 +62,8 @@ class BrokerConnection {
   const std::vector<Feature>& features() const { return features_; }
 
  private:
-  BrokerConnection(Socket socket, bool trace) : socket_(std::move(socket)), trace_(trace) {}
+  BrokerConnection(Socket socket, bool trace, Deadline last)
+      : socket_(std::move(socket)), trace_(trace), last_(last) {}
 
   template <typename Response, typename Request>
   Result<Answer<Response>> call_at(const Request& request, int16_t version, Deadline deadline) {
@@ -95,6 +97,7 @@ class BrokerConnection {
 
   Socket socket_;
   bool trace_;
+  Deadline last_;
   std::map<int16_t, VersionRange> served_;  // empty until the handshake is done
   std::vector<Feature> features_;
   int32_t correlation_ = 0;

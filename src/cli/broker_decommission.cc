@@ -46,7 +46,7 @@ Status take_vote(Session& session, const Survey& survey, int32_t node) {
                                                  : "it runs as a controller"));
     return {};
   }
-  if (!has_majority_without(survey.voters, node, survey.voters.size() - 1)) {
+  if (!has_majority_without(survey, node, survey.voters.size() - 1)) {
     return fail(Errc::kUnsupported,
                 fmt::format("broker {} keeps its vote, because too few other voters work. Start them, or add "
                             "one, and run this again; see: tributary cluster health",

@@ -11,8 +11,25 @@ namespace tributary::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kPause{100};
+constexpr std::chrono::milliseconds kLongestShare{3000};
 
 }  // namespace
+
+Cluster Cluster::with_timeout(std::chrono::milliseconds at_most) const {
+  Cluster other = until(options_.end);
+  other.options_.timeout = std::min(at_most, options_.timeout);
+  return other;
+}
+
+// It begins with the server that has answered here.
+Cluster Cluster::until(Deadline end) const {
+  Cluster other(options_);
+  other.options_.end = std::min(end, options_.end);
+  auto& servers = other.options_.bootstrap;
+  std::rotate(servers.begin(), servers.begin() + static_cast<std::ptrdiff_t>(next_bootstrap_), servers.end());
+  other.brokers_ = brokers_;
+  return other;
+}
 
 Result<BrokerConnection*> Cluster::connect(int32_t node) {
   if (const auto found = connections_.find(node); found != connections_.end()) return &found->second;
@@ -20,7 +37,7 @@ Result<BrokerConnection*> Cluster::connect(int32_t node) {
   if (!brokers_.contains(node)) TRIBUTARY_TRY(metadata(std::vector<std::string>{}));
   const auto broker = brokers_.find(node);
   if (broker == brokers_.end()) return fail(Errc::kNotFound, fmt::format("there is no broker {}", node));
-  auto connection = BrokerConnection::open(broker->second, deadline(), options_.trace);
+  auto connection = BrokerConnection::open(broker->second, deadline(), options_.trace, options_.end);
   if (!connection) {
     return fail(connection.error().code,
                 fmt::format("broker {}, at its advertised address: {}", node, connection.error().message));
@@ -31,11 +48,13 @@ Result<BrokerConnection*> Cluster::connect(int32_t node) {
 Result<BrokerConnection*> Cluster::connect_any() {
   std::string reasons;
   // A server that never answers must leave time for the others.
-  const auto share = options_.timeout / std::max<size_t>(1, options_.bootstrap.size());
-  for (; next_bootstrap_ < options_.bootstrap.size(); ++next_bootstrap_) {
-    const Address& address = options_.bootstrap[next_bootstrap_];
-    auto connection =
-        BrokerConnection::open(address, std::chrono::steady_clock::now() + share, options_.trace);
+  const size_t servers = options_.bootstrap.size();
+  const auto share = options_.timeout / std::max<int64_t>(1, static_cast<int64_t>(servers));
+  for (; next_bootstrap_ < servers; ++next_bootstrap_) {
+    const auto patience = next_bootstrap_ + 1 < servers ? std::min(share, kLongestShare) : share;
+    auto connection = BrokerConnection::open(
+        options_.bootstrap[next_bootstrap_],
+        std::min(options_.end, std::chrono::steady_clock::now() + patience), options_.trace, options_.end);
     if (connection) return &connections_.emplace(kAnyBroker, std::move(*connection)).first->second;
     if (connection.error().code == Errc::kCancelled) return tl::unexpected(connection.error());
     reasons += (reasons.empty() ? "" : "; ") + connection.error().message;

@@ -26,7 +26,8 @@ inline bool ends_the_run(const Error& error) {
 struct ClusterOptions {
   std::vector<Address> bootstrap;
   std::chrono::milliseconds timeout{};
-  bool trace = false;  // prints requests to stderr
+  bool trace = false;              // prints requests to stderr
+  Deadline end = Deadline::max();  // of all requests
 };
 
 class Cluster {
@@ -49,7 +50,8 @@ class Cluster {
   template <typename Response, typename Request>
   Result<Answer<Response>> ask_at(const Address& address, const Request& request) const {
     const Deadline end = deadline();
-    TRIBUTARY_ASSIGN(BrokerConnection connection, BrokerConnection::open_any(address, end, options_.trace));
+    TRIBUTARY_ASSIGN(BrokerConnection connection,
+                     BrokerConnection::open_any(address, end, options_.trace, options_.end));
     return connection.call<Response>(request, end);
   }
 
@@ -76,11 +78,13 @@ class Cluster {
   // Waits a little before another attempt. Returns false if the deadline would pass.
   static bool pause(Deadline end);
   // Returns another one for the same cluster that waits no longer than this for each response.
-  Cluster with_timeout(std::chrono::milliseconds at_most) const {
-    return Cluster(ClusterOptions{options_.bootstrap, std::min(at_most, options_.timeout), options_.trace});
-  }
+  Cluster with_timeout(std::chrono::milliseconds at_most) const;
+  // Returns another one whose requests all end by then.
+  Cluster until(Deadline end) const;
   int32_t timeout_ms() const { return static_cast<int32_t>(options_.timeout.count()); }
-  Deadline deadline() const { return std::chrono::steady_clock::now() + options_.timeout; }
+  Deadline deadline() const {
+    return std::min(options_.end, std::chrono::steady_clock::now() + options_.timeout);
+  }
   const std::vector<Address>& bootstrap() const { return options_.bootstrap; }
 
  private:

@@ -1,6 +1,7 @@
 #include "interrupt.h"
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <csignal>
 
@@ -9,13 +10,12 @@ namespace {
 
 constexpr int kMostSignals = 2;  // the next one has its default effect
 
-volatile std::sig_atomic_t signals_seen = 0;
-volatile std::sig_atomic_t last_signal = 0;
+std::atomic<int> signals_seen = 0;
+std::atomic<int> last_signal = 0;
 
 void on_signal(int number) {
   last_signal = number;
-  signals_seen = signals_seen + 1;
-  if (signals_seen < kMostSignals) return;
+  if (++signals_seen < kMostSignals) return;
   std::signal(SIGINT, SIG_DFL);
   std::signal(SIGTERM, SIG_DFL);
 }

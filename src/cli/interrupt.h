@@ -1,5 +1,5 @@
 // SIGINT and SIGTERM let the program end in good order: it stops waiting, and the verb says how far it got.
-// Only the thread that runs the verb may use this.
+// A signal ends the wait of one thread. Others notice it at their next wait.
 #pragma once
 #include <poll.h>
 

@@ -1,15 +1,14 @@
 #include "port_probe.h"
 
+#include <algorithm>
 #include <array>
-
-#include "socket.h"
 
 namespace tributary::cli {
 namespace {
 
 // Returns the first bytes that the port answers, or an empty text if it does not answer.
-std::string answer_to(const Address& address, ByteView question) {
-  const Deadline deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(500);
+std::string answer_to(const Address& address, ByteView question, Deadline last) {
+  const Deadline deadline = std::min(last, std::chrono::steady_clock::now() + std::chrono::milliseconds(500));
   auto socket = Socket::connect(address, deadline);
   if (!socket || !socket->send(question, deadline)) return {};
   std::array<uint8_t, 5> answer{};
@@ -27,13 +26,13 @@ constexpr std::array<uint8_t, 50> kClientHello = {
 
 }  // namespace
 
-std::optional<std::string> identify_port(const Address& address) {
-  const std::string tls = answer_to(address, kClientHello);
+std::optional<std::string> identify_port(const Address& address, Deadline last) {
+  const std::string tls = answer_to(address, kClientHello, last);
   if (tls.starts_with('\x15') || tls.starts_with('\x16')) {
     return "it is a TLS port; give the address of a plaintext listener";
   }
   if (tls.starts_with("HTTP/") ||
-      answer_to(address, as_bytes("GET / HTTP/1.0\r\n\r\n")).starts_with("HTTP/")) {
+      answer_to(address, as_bytes("GET / HTTP/1.0\r\n\r\n"), last).starts_with("HTTP/")) {
     return "it is an HTTP port, maybe the admin port; give the address of a Kafka listener";
   }
   return std::nullopt;

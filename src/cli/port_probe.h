@@ -4,11 +4,11 @@
 #include <optional>
 #include <string>
 
-#include "address.h"
+#include "socket.h"
 
 namespace tributary::cli {
 
 // Returns a sentence for an error message, or nothing if the port does not show what it is.
-std::optional<std::string> identify_port(const Address& address);
+std::optional<std::string> identify_port(const Address& address, Deadline last);
 
 }  // namespace tributary::cli

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "text.h"
 
@@ -60,7 +61,42 @@ void add_missing_voters(const Survey& survey, Problems& problems) {
                    voters, wanted)});
 }
 
+std::set<int32_t> brokers_with_replicas(const Metadata& metadata) {
+  std::set<int32_t> brokers;
+  for (const TopicInfo& topic : metadata.topics) {
+    for (const PartitionInfo& partition : topic.partitions)
+      brokers.insert(partition.replicas.begin(), partition.replicas.end());
+  }
+  return brokers;
+}
+
+// Returns a broker that runs at the address of the lost one, or else an empty one in its rack; or null.
+const RegisteredBroker* successor_of(const RegisteredBroker& lost, const Survey& survey,
+                                     const std::set<int32_t>& with_replicas) {
+  const RegisteredBroker* empty = nullptr;
+  for (const RegisteredBroker& broker : survey.brokers) {
+    if (!broker.alive || std::ranges::count(survey.drained, broker.id) > 0) continue;
+    if (!lost.address.host.empty() && broker.address.to_string() == lost.address.to_string()) return &broker;
+    if (broker.rack == lost.rack && !with_replicas.contains(broker.id)) empty = &broker;
+  }
+  return empty;
+}
+
+std::string advice_for_offline(const RegisteredBroker& broker, const Survey& survey,
+                               const std::set<int32_t>& with_replicas) {
+  if (!with_replicas.contains(broker.id))
+    return fmt::format("It has no replicas. Start it, or run: tributary broker decommission {}", broker.id);
+  if (const RegisteredBroker* successor = successor_of(broker, survey, with_replicas)) {
+    return fmt::format("Start it; if it is lost, let broker {1} take over: tributary broker replace {0} {1}",
+                       broker.id, successor->id);
+  }
+  return fmt::format(
+      "Start it; if it is lost, start an empty broker in its rack, or run: tributary broker decommission {}",
+      broker.id);
+}
+
 void add_broker_problems(const Survey& survey, Problems& problems) {
+  const std::set<int32_t> with_replicas = brokers_with_replicas(survey.metadata);
   for (const RegisteredBroker& broker : survey.brokers) {
     if (!broker.alive && !survey.report_of(broker.id).is_broker.value_or(true)) {
       problems.push_back(
@@ -69,11 +105,9 @@ void add_broker_problems(const Survey& survey, Problems& problems) {
                        "restart it, or run: tributary broker decommission {0}",
                        broker.id)});
     } else if (!broker.alive) {
-      problems.push_back(
-          {broker.id, "broker_offline", Severity::kWarning,
-           fmt::format("broker {0} does not run, or cannot reach the controllers. Start it; if it is lost, "
-                       "start an empty broker in its rack, or run: tributary broker decommission {0}",
-                       broker.id)});
+      problems.push_back({broker.id, "broker_offline", Severity::kWarning,
+                          fmt::format("broker {} does not run, or cannot reach the controllers. {}",
+                                      broker.id, advice_for_offline(broker, survey, with_replicas))});
     } else if (survey.report_of(broker.id).is_other_node) {
       problems.push_back(
           {broker.id, "wrong_address", Severity::kUnhealthy,
@@ -141,10 +175,26 @@ std::string fault_of(const Voter& voter, const Survey& survey) {
   return "";
 }
 
+std::vector<Problem> explain_cuts(const std::vector<NetworkCut>& cuts) {
+  Problems problems;
+  std::set<std::pair<int32_t, int32_t>> named;
+  for (const NetworkCut& cut : cuts) {
+    if (!named.emplace(std::min(cut.from, cut.to), std::max(cut.from, cut.to)).second) continue;
+    problems.push_back(
+        {cut.from, "network_cut", Severity::kUnhealthy,
+         fmt::format("node {} cannot connect to {} {} at {}. Check the network between them in "
+                     "both directions",
+                     cut.from, cut.to_controller ? "controller" : "broker", cut.to, cut.address),
+         cut.address});
+  }
+  return problems;
+}
+
 std::vector<Problem> find_problems(const Survey& survey) {
   Problems problems;
   for (const auto& [node, report] : survey.reports)
     problems.insert(problems.end(), report.problems.begin(), report.problems.end());
+  std::ranges::move(explain_cuts(survey.cuts), std::back_inserter(problems));
   add_voter_problems(survey, problems);
   add_shared_voter_addresses(survey, problems);
   add_missing_voters(survey, problems);

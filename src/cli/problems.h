@@ -12,4 +12,7 @@ std::vector<Problem> find_problems(const Survey& survey);
 // Returns what keeps the voter from voting, and the next step. Empty if it works.
 std::string fault_of(const Voter& voter, const Survey& survey);
 
+// Returns one problem for each pair of nodes.
+std::vector<Problem> explain_cuts(const std::vector<NetworkCut>& cuts);
+
 }  // namespace tributary::cli

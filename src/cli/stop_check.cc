@@ -11,7 +11,7 @@
 namespace tributary::cli {
 namespace {
 
-std::set<int32_t> reliable_brokers(const Survey& survey) {
+std::set<int32_t> reliable_brokers(const Survey& survey, int32_t node) {
   std::set<int32_t> reliable;
   for (const RegisteredBroker& broker : survey.brokers) {
     const NodeReport& report = survey.report_of(broker.id);
@@ -23,12 +23,23 @@ std::set<int32_t> reliable_brokers(const Survey& survey) {
     if (log_dir.full()) reliable.erase(log_dir.broker);
   }
   for (const int32_t broker : survey.failed_coordinators) reliable.erase(broker);
+  // The next active controller would fence a broker that does not reach it.
+  for (const NetworkCut& cut : survey.cuts) {
+    if (cut.to_controller && cut.to != node && survey.controller == node) reliable.erase(cut.from);
+  }
   return reliable;
+}
+
+// Of two replicas that do not reach each other, only one stays in sync.
+void drop_cut_replicas(const std::vector<NetworkCut>& cuts, std::vector<int32_t>& isr) {
+  for (const NetworkCut& cut : cuts) {
+    if (!cut.to_controller && std::ranges::count(isr, cut.to) > 0) std::erase(isr, cut.from);
+  }
 }
 
 // A replica that is not in sync counts, too: a partition that suffers already may be waiting for it.
 void check_replicas(const Survey& survey, int32_t node, StopCheck& check) {
-  const std::set<int32_t> reliable = reliable_brokers(survey);
+  const std::set<int32_t> reliable = reliable_brokers(survey, node);
   std::set<int32_t> doubted;
   for (const TopicInfo& topic : survey.metadata.topics) {
     for (PartitionInfo partition : topic.partitions) {
@@ -36,12 +47,13 @@ void check_replicas(const Survey& survey, int32_t node, StopCheck& check) {
       std::erase(partition.isr, node);
       const std::vector<int32_t> others = partition.isr;
       std::erase_if(partition.isr, [&](int32_t other) { return !reliable.contains(other); });
+      drop_cut_replicas(survey.cuts, partition.isr);
       if (partition.isr.empty()) partition.leader = -1;
       const PartitionState state = state_of(partition, needed_by(topic, survey.needed));
       if (state < PartitionState::kUnderMinIsr) continue;
       check.partitions.push_back({topic.name, partition.index, state});
       for (const int32_t other : others) {
-        if (!reliable.contains(other)) doubted.insert(other);
+        if (std::ranges::count(partition.isr, other) == 0) doubted.insert(other);
       }
     }
   }
@@ -64,7 +76,7 @@ void check_replicas(const Survey& survey, int32_t node, StopCheck& check) {
 void check_majority(const Survey& survey, int32_t node, StopCheck& check) {
   const auto& voters = survey.voters;
   const auto own = std::ranges::find(voters, node, &Voter::id);
-  if (own == voters.end() || has_majority_without(voters, node, voters.size())) return;
+  if (own == voters.end() || has_majority_without(survey, node, voters.size())) return;
   check.reasons.push_back(fmt::format(
       "without it, fewer than {} of the {} voter(s) would work, and no controller would be active",
       voters.size() / 2 + 1, voters.size()));
@@ -86,6 +98,8 @@ StopCheck check_stop(const Survey& survey, int32_t node) {
   const RegisteredBroker* broker = survey.find_broker(node);
   if (broker != nullptr && broker->alive) check_replicas(survey, node, check);
   check_majority(survey, node, check);
+  if (check.reasons.empty()) return check;
+  for (const Problem& cut : explain_cuts(survey.cuts)) check.reasons.push_back(cut.text);
   return check;
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <future>
 
 #include "brokers.h"
 #include "configs.h"
@@ -20,8 +21,9 @@ using QuorumReplica = wire::DescribeQuorumResponse::ReplicaState;
 constexpr std::string_view kMinIsr = "min.insync.replicas";
 // Without an active controller brokers answer late. An election takes less than this.
 constexpr std::chrono::seconds kControllerPatience{5};
-// A broker that hangs must not take the whole timeout of the command.
-constexpr std::chrono::seconds kBrokerPatience{5};
+// A node that hangs must not take the whole timeout of the command.
+constexpr std::chrono::seconds kNodesPatience{5};
+constexpr std::chrono::milliseconds kShortestSurvey{3000};
 // Voters fetch twice a second, also if there is nothing new.
 constexpr std::chrono::milliseconds kVoterPatience{2000};
 
@@ -70,43 +72,98 @@ Status add_coordinator(Cluster& cluster, int32_t broker, Survey& survey) {
   return {};
 }
 
-Status add_running_broker(Cluster& cluster, int32_t broker, Survey& survey) {
-  TRIBUTARY_ASSIGN(NodeReport report, ask_broker_report(cluster, broker));
-  if ((survey.reports[broker] = std::move(report)).is_other_node) return {};
-  TRIBUTARY_TRY(add_log_dirs(cluster, broker, survey));
-  if (is_drained(cluster, broker)) survey.drained.push_back(broker);
-  return add_coordinator(cluster, broker, survey);
+Status add_running_broker(Cluster& cluster, const BrokerInfo& broker, Survey& survey) {
+  TRIBUTARY_ASSIGN(NodeReport report, ask_broker_report(cluster, broker.id));
+  if ((survey.reports[broker.id] = std::move(report)).is_other_node) return {};
+  TRIBUTARY_TRY(add_log_dirs(cluster, broker.id, survey));
+  if (is_drained(cluster, broker.id)) survey.drained.push_back(broker.id);
+  TRIBUTARY_TRY(add_coordinator(cluster, broker.id, survey));
+  TRIBUTARY_ASSIGN(survey.cuts, ask_cuts(cluster, broker.id, broker.address));
+  return {};
 }
 
-// A broker that is fenced may still run and know why. Or another one has its address by now.
-void add_brokers(Cluster& cluster, Survey& survey) {
-  Cluster impatient = cluster.with_timeout(kBrokerPatience);
-  for (const BrokerInfo& broker : survey.metadata.brokers) {
-    const Status told = add_running_broker(impatient, broker.id, survey);
-    if (!told) survey.silent_brokers[broker.id] = told.error().message;
-  }
-  for (const RegisteredBroker& broker : survey.brokers) {
-    if (broker.alive || broker.address.host.empty()) continue;
-    auto report = ask_node_report(cluster, broker.id, broker.address);
-    if (report && !report->is_other_node) survey.reports[broker.id] = std::move(*report);
-  }
+Status add_node_at(Cluster& cluster, int32_t node, const Address& address, Survey& survey) {
+  TRIBUTARY_ASSIGN(NodeReport report, ask_node_report(cluster, node, address));
+  if (report.is_other_node) return fail(Errc::kNotFound, "another node answers at its address");
+  survey.reports[node] = std::move(report);
+  return {};
 }
 
-void add_controller_reports(Cluster& cluster, const Quorum& quorum, Survey& survey) {
-  for (const auto& node : quorum.answer->nodes) {
-    if (node.listeners.empty()) continue;
-    const int32_t id = node.node_id;
-    const Address address{std::string(node.listeners.front().host), node.listeners.front().port};
-    survey.voters_at[address.to_string()].push_back(id);
-    if (survey.reports.contains(id) || survey.silent_brokers.contains(id)) continue;
-    auto report = ask_node_report(cluster, id, address);
-    if (report && !report->is_other_node) {
-      survey.reports[id] = std::move(*report);
-    } else {
-      survey.silent_controllers[id] = report ? "another node answers at its address" : report.error().message;
+Status add_controller(Cluster& cluster, int32_t node, const Address& address, Survey& survey) {
+  TRIBUTARY_TRY(add_node_at(cluster, node, address, survey));
+  TRIBUTARY_ASSIGN(survey.cuts, ask_cuts(cluster, node, address));
+  return {};
+}
+
+// Returns when a step must end, so that it leaves time for those after it.
+Deadline end_of_step(std::chrono::milliseconds patience, Deadline end) {
+  const auto now = std::chrono::steady_clock::now();
+  return std::min<Deadline>(now + patience, now + (end - now) * 2 / 3);
+}
+
+// Asks each node on a thread of its own.
+class NodeQuestions {
+ public:
+  NodeQuestions(const Cluster& cluster, Deadline end) : cluster_(cluster), end_(end) {}
+
+  // A broker that is fenced may still run and know why. Or another one has its address by now.
+  void ask_brokers(const Survey& survey) {
+    for (const BrokerInfo& broker : survey.metadata.brokers) {
+      begin([broker](Cluster& cluster, Survey& part) {
+        const Status told = add_running_broker(cluster, broker, part);
+        if (!told) part.silent_brokers[broker.id] = told.error().message;
+      });
+    }
+    for (const RegisteredBroker& broker : survey.brokers) {
+      if (broker.alive || broker.address.host.empty()) continue;
+      begin([broker](Cluster& cluster, Survey& part) {
+        (void)add_node_at(cluster, broker.id, broker.address, part);
+      });
     }
   }
-}
+
+  void ask_controllers(const Quorum& quorum, Survey& survey) {
+    for (const auto& node : quorum.answer->nodes) {
+      if (node.listeners.empty()) continue;
+      const int32_t id = node.node_id;
+      const Address address{std::string(node.listeners.front().host), node.listeners.front().port};
+      survey.voters_at[address.to_string()].push_back(id);
+      if (std::ranges::count(survey.metadata.brokers, id, &BrokerInfo::id) > 0) continue;
+      begin([id, address](Cluster& cluster, Survey& part) {
+        const Status told = add_controller(cluster, id, address, part);
+        if (!told) part.silent_controllers[id] = told.error().message;
+      });
+    }
+  }
+
+  void collect(Survey& survey) {
+    const auto append = [](auto& to, const auto& from) { to.insert(to.end(), from.begin(), from.end()); };
+    for (auto& answer : std::exchange(answers_, {})) {
+      Survey part = answer.get();
+      append(survey.drained, part.drained);
+      append(survey.log_dirs, part.log_dirs);
+      append(survey.failed_coordinators, part.failed_coordinators);
+      append(survey.cuts, part.cuts);
+      survey.silent_brokers.merge(part.silent_brokers);
+      survey.silent_controllers.merge(part.silent_controllers);
+      survey.reports.merge(part.reports);
+    }
+  }
+
+ private:
+  void begin(std::function<void(Cluster&, Survey&)> ask) {
+    auto run = [ask = std::move(ask), cluster = cluster_.until(end_of_step(kNodesPatience, end_))]() mutable {
+      Survey part;
+      ask(cluster, part);
+      return part;
+    };
+    answers_.push_back(std::async(std::launch::async, std::move(run)));
+  }
+
+  const Cluster& cluster_;
+  const Deadline end_;
+  std::vector<std::future<Survey>> answers_;
+};
 
 // The leader's own entry has the time of its clock.
 int64_t time_of(const QuorumLog& log) {
@@ -133,8 +190,7 @@ Voter::State state_of(const QuorumReplica& voter, const QuorumLog& first, const 
 }
 
 // Asks again until all voters have shown that they work, or have had time to.
-Status watch_voters(Cluster& cluster, const Quorum& first, Survey& survey) {
-  const Deadline end = std::chrono::steady_clock::now() + kVoterPatience;
+Status watch_voters(Cluster& cluster, const Quorum& first, Deadline end, Survey& survey) {
   const auto works = [](const Voter& voter) { return voter.state == Voter::State::kWorking; };
   do {
     TRIBUTARY_ASSIGN(const Quorum last, ask_quorum(cluster));
@@ -150,11 +206,23 @@ Status watch_voters(Cluster& cluster, const Quorum& first, Survey& survey) {
   return {};
 }
 
-Status add_controllers(Cluster& cluster, Survey& survey) {
+Status add_controllers(Cluster& cluster, NodeQuestions& nodes, Deadline end, Survey& survey) {
   Cluster impatient = cluster.with_timeout(kControllerPatience);
   TRIBUTARY_ASSIGN(const Quorum first, ask_quorum(impatient));
-  add_controller_reports(cluster, first, survey);
-  return watch_voters(impatient, first, survey);
+  const Deadline fetched = std::chrono::steady_clock::now() + kVoterPatience;
+  nodes.ask_controllers(first, survey);
+  nodes.collect(survey);
+  return watch_voters(impatient, first, std::min(fetched, end_of_step(kVoterPatience, end)), survey);
+}
+
+// Nobody can connect to a node that is down, but the network is not the cause.
+bool leads_to_working_node(const NetworkCut& cut, const Survey& survey) {
+  if (cut.to_controller) {
+    const auto voter = std::ranges::find(survey.voters, cut.to, &Voter::id);
+    return voter != survey.voters.end() && voter->state == Voter::State::kWorking;
+  }
+  const RegisteredBroker* broker = survey.find_broker(cut.to);
+  return broker != nullptr && broker->alive && !survey.silent_brokers.contains(cut.to);
 }
 
 }  // namespace
@@ -170,26 +238,41 @@ const NodeReport& Survey::report_of(int32_t node) const {
   return found == reports.end() ? kNone : found->second;
 }
 
-Result<Survey> take_survey(Cluster& cluster) {
+Result<Survey> take_survey(const Cluster& asked) {
+  const Deadline end =
+      std::max<Deadline>(asked.deadline(), std::chrono::steady_clock::now() + kShortestSurvey);
+  Cluster cluster = asked.until(end);
   Survey survey;
   TRIBUTARY_ASSIGN(survey.metadata, cluster.metadata(std::nullopt));
   TRIBUTARY_ASSIGN(survey.needed, min_insync_replicas(cluster, survey.metadata));
   TRIBUTARY_ASSIGN(survey.brokers, registered_brokers(cluster, survey.metadata));
-  add_brokers(cluster, survey);
   TRIBUTARY_ASSIGN(const bool has_quorum, cluster.serves(wire::ApiKey::kDescribeQuorum));
-  const Status asked = has_quorum ? add_controllers(cluster, survey) : Status{};
-  if (asked) return survey;
-  if (asked.error().code == Errc::kCancelled) return tl::unexpected(asked.error());
-  survey.controller.reset();
-  survey.voters.clear();
-  survey.controller_fault = asked.error().message;
+  NodeQuestions nodes(cluster, end);
+  nodes.ask_brokers(survey);
+  const Status told = has_quorum ? add_controllers(cluster, nodes, end, survey) : Status{};
+  nodes.collect(survey);
+  if (!told) {
+    if (told.error().code == Errc::kCancelled) return tl::unexpected(told.error());
+    survey.controller.reset();
+    survey.voters.clear();
+    survey.controller_fault = told.error().message;
+  }
+  std::erase_if(survey.cuts, [&](const NetworkCut& cut) { return !leads_to_working_node(cut, survey); });
   return survey;
 }
 
-bool has_majority_without(const std::vector<Voter>& voters, int32_t node, size_t of) {
-  const auto others = std::ranges::count_if(
-      voters, [&](const Voter& voter) { return voter.id != node && voter.state == Voter::State::kWorking; });
-  return 2 * static_cast<size_t>(others) > of;
+bool has_majority_without(const Survey& survey, int32_t node, size_t of) {
+  const auto remains = [&](const Voter& voter) {
+    return voter.id != node && voter.state == Voter::State::kWorking;
+  };
+  return std::ranges::any_of(survey.voters, [&](const Voter& leader) {
+    const auto votes = std::ranges::count_if(survey.voters, [&](const Voter& voter) {
+      return remains(voter) && std::ranges::none_of(survey.cuts, [&](const NetworkCut& cut) {
+               return cut.to_controller && cut.separates(leader.id, voter.id);
+             });
+    });
+    return remains(leader) && 2 * static_cast<size_t>(votes) > of;
+  });
 }
 
 }  // namespace tributary::cli

@@ -38,14 +38,17 @@ struct Survey {
   std::string controller_fault;                       // why none is known to be active; empty if all is well
   std::vector<Voter> voters;                          // empty without an active controller
   std::map<std::string, std::vector<int32_t>> voters_at;  // by the address that they advertise
+  std::vector<NetworkCut> cuts;                           // only to nodes that seem to work otherwise
 
   const RegisteredBroker* find_broker(int32_t id) const;  // returns null if there is none
   const NodeReport& report_of(int32_t node) const;        // an empty one if the node has not answered
 };
 
-Result<Survey> take_survey(Cluster& cluster);
+// Asks all nodes at the same time, and ends within the cluster's timeout, or three seconds if that is less.
+Result<Survey> take_survey(const Cluster& asked);
 
-// Returns whether the voters that work, apart from `node`, are a majority of `of` voters.
-bool has_majority_without(const std::vector<Voter>& voters, int32_t node, size_t of);
+// Returns whether a voter reaches so many that work, apart from `node`, that they are a majority of `of`
+// voters.
+bool has_majority_without(const Survey& survey, int32_t node, size_t of);
 
 }  // namespace tributary::cli

@@ -3,6 +3,7 @@
 #include "api/broker_logger.h"
 #include "api/handlers.h"
 #include "archive/archive_report.h"
+#include "cluster/cut_report.h"
 #include "links/link_report.h"
 #include "shard/health_report.h"
 #include "shard/shard.h"
@@ -76,26 +77,11 @@ std::optional<std::string> report_asked_for(const Resource& resource, NodeId sel
       resource.resource_name != std::to_string(raw(self)))
     return std::nullopt;
   for (const std::string_view key : *resource.configuration_keys) {
-    if (key == kLinksKey || key == kArchiveStatusKey || key.starts_with(kArchiveContentsKey))
+    if (key == kLinksKey || key == kCutsKey || key == kArchiveStatusKey ||
+        key.starts_with(kArchiveContentsKey))
       return std::string(key);
   }
   return std::nullopt;
-}
-
-// The response has each resource only once, even if the request names it several times.
-void add_report(std::string_view name, const std::vector<std::string>& texts, NodeId self,
-                wire::DescribeConfigsResponse& response) {
-  const auto own = std::ranges::find_if(response.results, [&](const auto& result) {
-    return ResourceType{result.resource_type} == ResourceType::kBroker &&
-           result.resource_name == std::to_string(raw(self));
-  });
-  if (own == response.results.end()) return;
-  for (const std::string& text : texts) {
-    auto& entry = own->configs.emplace_back();
-    entry.name = name;
-    entry.value = text;
-    entry.read_only = true;
-  }
 }
 
 wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeConfigsRequest& message) {
@@ -127,6 +113,7 @@ void describe_configs(RequestPtr request, const wire::DescribeConfigsRequest& me
           request->respond(response);
         });
       };
+  if (*report == kCutsKey) return ask_cuts(context, std::move(answer));
   if (*report != kLinksKey) return ask_archive(context, *report, std::move(answer));
   ask_links(context,
             [answer = std::move(answer), self](const LinksReport& links) { answer(to_json(links, self)); });

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "cluster/cut_report.h"
 #include "cluster/supported_features.h"
 #include "controller/introductions.h"
 #include "controller/quorum_node.h"
@@ -30,7 +31,7 @@ struct Asked {
   wire::Arena arena;
   std::function<void(std::vector<uint8_t>)> respond;  // with the encoded response
   std::function<void()> reject;                       // the request is malformed
-  const HealthProblems* problems = nullptr;           // of this node; null inside an envelope
+  ClusterContext* context = nullptr;                  // of this node; null inside an envelope
 };
 using AskedPtr = std::shared_ptr<Asked>;
 
@@ -123,13 +124,18 @@ void describe_controllers(QuorumNode& node, const AskedPtr& asked) {
 void describe_configs(QuorumNode& node, const AskedPtr& asked) {
   const auto message = decode<wire::DescribeConfigsRequest>(asked);
   if (!message) return;
-  const control::ImagePtr image = node.follower().image();
-  const config::Values& values = node.active_controller().values();
   const NodeId self = node.identity().self.id;
-  auto response = control::describe_configs(image ? *image : control::Image{}, values, self, *message,
-                                            asked->version, asked->arena);
-  describe_health(*asked->problems, values, self, *message, asked->arena, response);
-  respond(*asked, response);
+  const auto answer = [&node, asked, self, request = *message](const std::vector<std::string>& cuts) {
+    const control::ImagePtr image = node.follower().image();
+    const config::Values& values = node.active_controller().values();
+    auto response = control::describe_configs(image ? *image : control::Image{}, values, self, request,
+                                              asked->version, asked->arena);
+    describe_health(asked->context->problems, values, self, request, asked->arena, response);
+    add_report(kCutsKey, cuts, self, response);
+    respond(*asked, response);
+  };
+  if (!asks_for_report(*message, kCutsKey, self)) return answer({});
+  ask_cuts(*asked->context, answer);
 }
 
 void api_versions(QuorumNode& node, const AskedPtr& asked);
@@ -306,7 +312,7 @@ void answer_on_control_thread(RequestPtr request) {
     const auto asked = std::make_shared<Asked>();
     asked->version = request->version();
     asked->body = request->body();
-    asked->problems = &context.problems;
+    asked->context = &context;
     asked->respond = [request](std::vector<uint8_t> body) {
       const auto bytes = std::make_shared<const std::vector<uint8_t>>(std::move(body));
       request->shard().post([request, bytes] { request->respond_encoded(*bytes, bytes); });

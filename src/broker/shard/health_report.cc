@@ -50,26 +50,41 @@ std::vector<std::string> health_entries(const HealthProblems& problems, const co
   return entries;
 }
 
+auto find_own_resource(auto& resources, NodeId self) {
+  return std::ranges::find_if(resources, [name = std::to_string(raw(self))](const auto& resource) {
+    return resource.resource_type == kBrokerResource && resource.resource_name == name;
+  });
+}
+
+void add_report_entry(std::string_view key, std::string_view text, NodeId self,
+                      wire::DescribeConfigsResponse& response) {
+  const auto own = find_own_resource(response.results, self);
+  if (own == response.results.end()) return;
+  auto& entry = own->configs.emplace_back();
+  entry.name = key;
+  entry.value = text;
+  entry.read_only = true;
+}
+
 }  // namespace
+
+bool asks_for_report(const wire::DescribeConfigsRequest& request, std::string_view key, NodeId self) {
+  const auto asked = find_own_resource(request.resources, self);
+  return asked != request.resources.end() && asked->configuration_keys &&
+         std::ranges::count(*asked->configuration_keys, key) > 0;
+}
+
+void add_report(std::string_view key, const std::vector<std::string>& texts, NodeId self,
+                wire::DescribeConfigsResponse& response) {
+  for (const std::string& text : texts) add_report_entry(key, text, self, response);
+}
 
 void describe_health(const HealthProblems& problems, const config::Values& values, NodeId self,
                      const wire::DescribeConfigsRequest& request, wire::Arena& arena,
                      wire::DescribeConfigsResponse& response) {
-  const std::string name = std::to_string(raw(self));
-  const auto is_own = [&](const auto& resource) {
-    return resource.resource_type == kBrokerResource && resource.resource_name == name;
-  };
-  const auto asked = std::ranges::find_if(request.resources, is_own);
-  const auto own = std::ranges::find_if(response.results, is_own);
-  if (asked == request.resources.end() || own == response.results.end() || !asked->configuration_keys ||
-      std::ranges::count(*asked->configuration_keys, kHealthKey) == 0)
-    return;
-  for (std::string& text : health_entries(problems, values)) {
-    auto& entry = own->configs.emplace_back();
-    entry.name = kHealthKey;
-    entry.value = arena.keep(std::move(text));
-    entry.read_only = true;
-  }
+  if (!asks_for_report(request, kHealthKey, self)) return;
+  for (std::string& text : health_entries(problems, values))
+    add_report_entry(kHealthKey, arena.keep(std::move(text)), self, response);
 }
 
 void collect_health(MetricSink& sink, const HealthProblems& problems) {

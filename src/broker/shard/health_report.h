@@ -15,6 +15,12 @@ namespace tributary::broker {
 // Clients get the report by asking a broker or a controller for its configuration with this name.
 inline constexpr std::string_view kHealthKey = "tributary.health";
 
+// Returns whether the request names this key among the settings of this node.
+bool asks_for_report(const wire::DescribeConfigsRequest& request, std::string_view key, NodeId self);
+// Adds an entry for each text to the settings of this node. The response gets views of `key` and `texts`.
+void add_report(std::string_view key, const std::vector<std::string>& texts, NodeId self,
+                wire::DescribeConfigsResponse& response);
+
 // Adds the report to the response if the request names it. Each entry is a JSON object: a problem, or on a
 // controller the number of voters that the cluster should have. Of each kind, the first problems are listed
 // and the others counted.

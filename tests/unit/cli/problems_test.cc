@@ -106,6 +106,54 @@ TEST(StopCheck, WithoutAnActiveController_SaysNo) {
   EXPECT_FALSE(check_stop(survey, 1).reasons.empty());
 }
 
+TEST(StopCheck, WithACut_LetsOnlyItsEndsStop) {
+  for (const bool to_controller : {true, false}) {
+    Survey survey = sound_cluster();
+    survey.cuts = {{2, 3, to_controller}, {3, 2, to_controller}};
+    EXPECT_EQ(kinds_of(survey, Severity::kUnhealthy), Kinds{"network_cut"});
+    EXPECT_FALSE(check_stop(survey, 1).reasons.empty());
+    EXPECT_TRUE(check_stop(survey, 2).reasons.empty());
+    EXPECT_TRUE(check_stop(survey, 3).reasons.empty());
+  }
+}
+
+TEST(StopCheck, FiveVoters_NeedOneThatReachesTwoOthers) {
+  Survey survey;
+  for (int32_t id = 1; id <= 5; ++id) survey.voters.push_back({id});
+  survey.cuts = {{2, 4, true}, {2, 5, true}, {3, 4, true}};
+  EXPECT_TRUE(check_stop(survey, 1).reasons.empty());
+  survey.cuts.push_back({5, 3, true});
+  EXPECT_FALSE(check_stop(survey, 1).reasons.empty());
+}
+
+TEST(Problems, OfflineBroker_NamesTheBrokerThatCanTakeOver) {
+  Survey survey = sound_cluster();
+  survey.brokers[2] = {3, "c", false, {"third", 9092}};
+  const auto advises = [&](std::string_view step) {
+    return find_problems(survey).at(0).text.find(step) != std::string::npos;
+  };
+  EXPECT_TRUE(advises("start an empty broker"));
+  survey.brokers.push_back({4, "d", true, {"fourth", 9092}});
+  EXPECT_TRUE(advises("start an empty broker"));
+  survey.brokers.push_back({5, "c", true, {"fifth", 9092}});
+  EXPECT_TRUE(advises("broker replace 3 5"));
+  survey.brokers[3].address = survey.brokers[2].address;
+  EXPECT_TRUE(advises("broker replace 3 4"));
+}
+
+TEST(NodeReport, SkipsCutsThatItDoesNotUnderstand) {
+  wire::DescribeConfigsResponse response;
+  auto& entries = response.results.emplace_back().configs;
+  for (const std::string_view text :
+       {"", "[1", "[]", "7", R"({"node":"x"})", R"({"node":2,"role":"controller","address":7})"}) {
+    entries.emplace_back().name = "tributary.cuts";
+    entries.back().value = text;
+  }
+  const std::vector<NetworkCut> cuts = to_cuts(4, response);
+  ASSERT_EQ(cuts.size(), 1U);
+  EXPECT_TRUE(cuts[0].separates(2, 4) && cuts[0].to_controller);
+}
+
 TEST(NodeReport, SkipsEntriesThatItDoesNotUnderstand) {
   wire::DescribeConfigsResponse response;
   auto& entries = response.results.emplace_back().configs;
