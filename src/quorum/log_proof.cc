@@ -25,8 +25,10 @@ Status LogProof::read() {
   return {};
 }
 
-// Apache Kafka and version 0.1 write no checkpoint. But a node that has known a leader has had a segment.
+// Apache Kafka and version 0.1 write no checkpoint. But a node that has known a leader has usually had a
+// segment.
 Result<bool> LogProof::has_lost_all_segments() const {
+  if (fs_.exists(voter_checkpoint_path(log_dir_))) return false;  // a power cut has torn it
   const std::string directory = fmt::format("{}/{}", log_dir_, kMetadataDirectory);
   const auto state = read_quorum_state(fs_, directory);
   if (!state || state->leader == kNoNode) return false;
@@ -87,7 +89,7 @@ Status LogProof::record(LeaderEpoch epoch, const OffsetAndEpoch& end) {
   if (has_loss_ && written_ && written_->end_unknown == checkpoint_.end_unknown) return {};
   checkpoint_.epoch = epoch;
   // A power cut must not make the node a copy again.
-  const bool was_copy = written_ && !is_copy_ && written_->file_id != file_id_;
+  const bool was_copy = written_ && written_->file_id != file_id_;
   const Status written = was_copy ? sync() : write();
   return written || written.error().code == Errc::kNoSpace ? Status{} : written;
 }
@@ -112,17 +114,20 @@ Status LogProof::allow_truncation() {
 
 Status LogProof::sync() {
   TRIBUTARY_TRY(write());
-  return file_->sync();
+  return file_ ? file_->sync() : Status{};
 }
 
+// A copy stays as it is. If a power cut tore it, nothing would show that it is one.
 Status LogProof::write() {
+  if (is_copy_) return {};
   if (!file_) {
     const std::string path = voter_checkpoint_path(log_dir_);
     TRIBUTARY_ASSIGN(auto file, fs_.open(path, storage::OpenMode::kCreate));
     TRIBUTARY_ASSIGN(file_id_, fs_.file_id(path));
+    if (!written_) TRIBUTARY_TRY(fs_.sync_directory(log_dir_));
     file_ = std::move(file);
   }
-  if (!is_copy_) checkpoint_.file_id = file_id_;
+  checkpoint_.file_id = file_id_;
   if (written_ == checkpoint_) return {};
   const VoterCheckpointBytes bytes = encode_voter_checkpoint(checkpoint_);
   const ByteView whole(bytes);

@@ -74,7 +74,7 @@ class LogProof {
   std::optional<VoterCheckpoint> written_;
   std::unique_ptr<storage::File> file_;
   bool has_loss_ = false;  // as long as it is true, checkpoint_.end is the former end
-  bool is_copy_ = false;   // as long as it is true, checkpoint_.file_id is that of the original
+  bool is_copy_ = false;
   uint64_t file_id_ = 0;
   StoredOffsetsBuffer buffer_{};
 };

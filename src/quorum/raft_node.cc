@@ -182,7 +182,7 @@ std::optional<RaftNode::OutgoingRequest> RaftNodeImpl::send_pending(PendingReque
   }
   pending.awaiting = true;
   Request request = request_to(pending.to);
-  sent_[++last_id_] = {pending.to, role_number_, request.index(), *to};
+  sent_[++last_id_] = {pending.to, role_number_, request.index(), *to, attempts_of(pending.to)};
   return OutgoingRequest{last_id_, *to, request_timeout(), std::move(request)};
 }
 
@@ -207,12 +207,21 @@ RaftNode::OutgoingRequest RaftNodeImpl::fetch() {
 // other node refuses them.
 std::optional<Endpoint> RaftNodeImpl::route_to(const VoterKey& voter) const {
   if (is_newcomer(voter)) return endpoint_on(options_.listener, leading_->change->newcomer->endpoints);
-  const auto failed = failed_routes_.find(voter);
-  const size_t attempt = failed == failed_routes_.end() ? 0 : failed->second;
+  const size_t attempt = attempts_of(voter);
   if (attempt % 2 == 1 && !options_.bootstrap.empty())
     return options_.bootstrap[attempt / 2 % options_.bootstrap.size()];
   const auto at = std::ranges::find(voters(), voter, key_of);
   return at == voters().end() ? std::nullopt : endpoint_on(options_.listener, at->endpoints);
+}
+
+size_t RaftNodeImpl::attempts_of(const VoterKey& voter) const {
+  const auto failed = failed_routes_.find(voter);
+  return failed == failed_routes_.end() ? 0 : failed->second;
+}
+
+// Two requests that took the same route count once. Otherwise every other route could be skipped for ever.
+void RaftNodeImpl::note_failed_route(const Sent& sent) {
+  if (attempts_of(sent.to) == sent.attempt) ++failed_routes_[sent.to];
 }
 
 // ---- responses
@@ -233,7 +242,7 @@ Status RaftNodeImpl::on_failure(uint64_t id, Failure why, Moment now) {
   const auto sent = sent_.extract(id);
   if (sent.empty()) return {};
   const VoterKey& to = sent.mapped().to;
-  if (to.id != kNoNode) ++failed_routes_[to];
+  if (to.id != kNoNode) note_failed_route(sent.mapped());
   if (sent.mapped().role_number != role_number_) return {};
   if (id == fetch_id_) {
     fetch_id_ = 0;
@@ -268,7 +277,7 @@ Result<PendingRequests::Entry*> RaftNodeImpl::learn(const R& response, const Sen
       to_other_cluster || (partition != nullptr && partition->error_code == ErrorCode::kInvalidVoterKey);
   const bool sound = response.error_code == ErrorCode::kNone && partition != nullptr && !to_other;
   if (to_other) {
-    ++failed_routes_[sent.to];
+    note_failed_route(sent);
   } else {
     answered_[sent.to] = now.wall_ms;
   }

@@ -93,6 +93,7 @@ class RaftNodeImpl final : public RaftNode {
     uint64_t role_number = 0;
     size_t kind = 0;  // the index in Request, and of its response in Response
     Endpoint at;
+    size_t attempt = 0;  // see route_to()
   };
 
   // Each successor waits this many back-offs longer than the one before it, to give that one time to win.
@@ -128,6 +129,8 @@ class RaftNodeImpl final : public RaftNode {
   OutgoingRequest fetch();
   std::optional<OutgoingRequest> send_pending(PendingRequests::Entry& pending, Moment now);
   std::optional<Endpoint> route_to(const VoterKey& voter) const;
+  size_t attempts_of(const VoterKey& voter) const;
+  void note_failed_route(const Sent& sent);
   Status on_deadline(Moment now);
 
   template <typename R>

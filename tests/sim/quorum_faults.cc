@@ -98,10 +98,15 @@ void QuorumRun::before_start(QuorumNode& node) {
   if (node.has_backup() && !world_.healing && random_.one_in(2)) roll_back(node);
 }
 
+void QuorumRun::forget_backups() {
+  for (auto& node : nodes_) node->forget_backup();
+}
+
 // The others may be down, cut off or behind.
 void QuorumRun::roll_back(QuorumNode& node) {
   const auto others_are_whole = [&](const auto& one) {
-    return !lost_voter(one->last_voters()) && (one.get() == &node || !one->lacks_records());
+    return (one->last_voters() == node.last_voters() || !one->was_voter()) &&
+           !lost_voter(one->last_voters()) && (one.get() == &node || !one->lacks_records());
   };
   if (!node.has_backup() || node.last_voters().size() < 2 || !std::ranges::all_of(nodes_, others_are_whole))
     return;

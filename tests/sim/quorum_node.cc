@@ -284,7 +284,7 @@ void QuorumNode::check_process() {
     if (before != voters_) run_.seen(QuorumSeen::kVoterChangesUndone);
     run_.trace(fmt::format("node {} truncates from {} to {}", raw(id_), end_, end));
   }
-  if (before != voters_) backup_.reset();
+  if (before != voters_) run_.forget_backups();
   if (lacks_records_ && raft_->caught_up()) lacks_records_ = false;
   high_watermark_ = high_watermark;
   end_ = end;

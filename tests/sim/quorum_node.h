@@ -31,12 +31,13 @@ class QuorumNode final : public quorum::Listener {
   void lose_disk();
   // The process is killed, and files of its metadata log are deleted or cut.
   void lose_files();
-  // Copies the directory while the process runs. A change of the voters makes the copy too old to restore.
-  void back_up();
+  void back_up();  // while the process runs
+  void forget_backup() { backup_.reset(); }
   bool has_backup() const { return backup_.has_value(); }
   void restore_backup();                                 // while the process is down
   bool lacks_records() const { return lacks_records_; }  // since a loss of files, or a restore
   const std::vector<quorum::Voter>& last_voters() const { return voters_; }
+  bool was_voter() const { return std::ranges::count(voters_, id_, &quorum::Voter::id) > 0; }
   void live();  // a millisecond
   // After each call to the node or its state machine: does what has become due, and sends.
   void pump();

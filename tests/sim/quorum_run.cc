@@ -162,10 +162,10 @@ void QuorumRun::describe() {
       continue;
     }
     const auto& raft = node->raft();
-    fmt::print(stderr, "node {} follows {} in epoch {}, applied {} of {}, high watermark {}{}: {}\n",
+    fmt::print(stderr, "node {} follows {} in epoch {}, applied {} of {}, high watermark {}{}{}: {} {}\n",
                raw(node->id()), raw(raft.leader().leader), raw(raft.leader().epoch), node->applied(),
                raft.end_offset(), raft.high_watermark(), raft.is_voter() ? ", voter" : "",
-               node->raft().take_fault());
+               raft.status().is_copy ? ", a copy" : "", raft.status().loss, node->raft().take_fault());
   }
 }
 

@@ -50,6 +50,8 @@ class QuorumRun : public SimPart {
   virtual void before_start(QuorumNode& node);
   // Restores the node's backup, unless another voter has lost data.
   void roll_back(QuorumNode& node);
+  // The manual does not allow to restore a copy from before a change of the voters.
+  void forget_backups();
   virtual std::unique_ptr<StateMachine> make_state(QuorumNode& node);
 
   // What the nodes do, to be held against what they did before: quorum_checks.cc.

@@ -184,16 +184,17 @@ FAULTS = {
 
 # The first seed that finds it, where the search from 1 on takes a while. `planted-switches search` prints them.
 FOUND_BY = {
-    "records of older epochs are committed by counting": 394,
+    "records of older epochs are committed by counting": 792,
     "a diverging log is taken for the leader's": 49,
-    "two changes of the voters at once": 299,
+    "two changes of the voters at once": 308,
     "a leader changes the voters before its first commit": 1639,
-    "a leader's epoch can get a second leader": 48,
-    "a voter is removed that the others need": 239,
-    "who leaves a small ISR is not eligible": 90,
-    "a replica joins by what its last process had": 378,
-    "a late heartbeat brings a stopped broker back": 296,
-    "an outdated proposal is refused as if it had never been applied": 1318,
-    "a late copy of a refused proposal is applied": 1558,
-    "a log that has lost records is reported as whole": 133,
+    "a leader's epoch can get a second leader": 245,
+    "a voter is removed that the others need": 354,
+    "who leaves a small ISR is not eligible": 99,
+    "a replica joins by what its last process had": 491,
+    "a late heartbeat brings a stopped broker back": 303,
+    "an outdated proposal is refused as if it had never been applied": 1500,
+    "a late copy of a refused proposal is applied": 201,
+    "a log that has lost records is reported as whole": 298,
+    "a controller that was restored from a backup votes": 248,
 }
