@@ -21,7 +21,8 @@ class IncompleteLogs {
 
   // `log` has begun empty. Sets its loss.
   void check_absent(storage::Log& log, const Absent& absent);
-  // Nothing says what a log should have: it is in no checkpoint, or it is a copy from an earlier run.
+  // Nothing says what a log should have: the checkpoint is not that of a clean stop, or the log is an older
+  // copy.
   void note_unproven() { any_ = true; }
   // Logs and counts the loss, if the log has one.
   void check(const storage::Log& log);

@@ -241,7 +241,9 @@ Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index,
   }
   if (!log) return tl::unexpected(std::move(log.error()));
   if (!is_found) incomplete_logs_.check_absent(**log, describe_absent(*topic, index));
-  if (is_found && !recovery_points_[directory].contains(name)) incomplete_logs_.note_unproven();
+  const auto synced = recovery_points_[directory].find(name);  // a clean stop leaves the log end there
+  if (is_found && (synced == recovery_points_[directory].end() || synced->second != (*log)->end_offset()))
+    incomplete_logs_.note_unproven();
   incomplete_logs_.check(**log);
   context_.cleaner->checkpoints().opened(directory, name, (*log)->first_dirty_offset());
   hand_over(topic, index, std::move(*log), checkpoint(high_watermarks_[directory]));
