@@ -89,22 +89,31 @@ bool TruncationQueue::was_elected_uncleanly(const replica::Partition& partition,
   return topic && index < topic->partitions.size() && topic->partitions[index].unclean_epoch > after;
 }
 
-// The segments stay in the log until retention removes them, so the folder gets hard links.
+// A shard hears of a new leader before it gets the image. It has that after a round trip to the control
+// thread.
 void TruncationQueue::keep_beginning(const replica::Partition& partition, const Beginning& before) {
-  const storage::Log& log = partition.log();
-  if (log.start_offset() <= before.start || log.config().remote_storage ||
-      !was_elected_uncleanly(partition, before.latest_epoch) ||
+  if (partition.log().start_offset() <= before.start || partition.log().config().remote_storage ||
       shard_.values().get_long("log.truncated.retention.ms") == 0)
     return;
+  const auto decide = [this, topic = partition.topic_id(), index = partition.name().partition, before] {
+    const replica::Partition* same = shard_.find_partition(topic, index);
+    if (same != nullptr && was_elected_uncleanly(*same, before.latest_epoch))
+      link_beginning(same->log(), before.start);
+  };
+  net::post(shard_.context().control, [&shard = shard_, decide] { shard.post(decide); });
+}
+
+// The segments stay in the log until retention removes them, so the folder gets hard links.
+void TruncationQueue::link_beginning(const storage::Log& log, Offset from) {
   const std::filesystem::path folder = storage::truncated_folder_of(log, shard_.context().clock.wall_ms());
   std::error_code error;
   std::filesystem::create_directory(folder, error);
-  for (const storage::SegmentFile& file : storage::segment_files(log, before.start)) {
+  for (const storage::SegmentFile& file : storage::segment_files(log, from)) {
     if (error || file.from >= log.start_offset()) break;
     std::filesystem::create_hard_link(file.path, folder / std::filesystem::path(file.path).filename(), error);
   }
   spdlog::warn("the leader of {}-{} was elected uncleanly and lacks offsets {} to {}; {}", log.name().topic,
-               log.name().partition, before.start, log.start_offset() - 1,
+               log.name().partition, from, log.start_offset() - 1,
                error ? "they cannot be kept: " + error.message() : "they are kept in " + folder.string());
   auto& context = shard_.context<PartitionsContext>();
   net::post(context.control, [&context] { context.partitions->check_truncated_folders(); });

@@ -38,6 +38,7 @@ class TruncationQueue {
 
  private:
   bool was_elected_uncleanly(const replica::Partition& partition, LeaderEpoch after) const;
+  void link_beginning(const storage::Log& log, Offset from);
   void run_next_after(std::chrono::nanoseconds pause);
 
   Shard& shard_;
