@@ -236,6 +236,7 @@ void QuorumRun::send_change(QuorumNode& leader, const quorum::Frame& request, bo
     trace(fmt::format("the change ends with {}", wire::error_name(error)));
     if (removes && error == wire::ErrorCode::kInvalidRequest) seen(QuorumSeen::kRemovalsRefused);
     if (error != wire::ErrorCode::kNone) return;
+    forget_backups();
     seen(removes ? QuorumSeen::kVotersRemoved : QuorumSeen::kVotersAdded);
     if (itself) seen(QuorumSeen::kLeadersRemoved);
   });

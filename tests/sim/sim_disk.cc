@@ -1,6 +1,5 @@
 #include "sim_disk.h"
 
-#include "storage/segment_name.h"
 #include "tributary/base/assert.h"
 
 namespace tributary::sim {
@@ -76,7 +75,7 @@ Result<std::unique_ptr<storage::FileLock>> SimDisk::lock(const std::string& path
 SimDisk::Backup SimDisk::back_up(const std::string& directory) {
   Backup backup;
   for (const auto& entry : below_.list(directory).value_or(std::vector<storage::DirectoryEntry>())) {
-    const std::string path = storage::join_path(directory, entry.name);
+    const std::string path = directory + "/" + entry.name;
     if (entry.is_directory) {
       backup.merge(back_up(path));
     } else {
@@ -92,7 +91,7 @@ void SimDisk::restore(const std::string& directory, const Backup& backup) {
   below_.crash_at(UINT64_MAX);
   bool done = below_.remove_all(directory) && below_.create_directories(directory);
   for (const auto& [path, content] : backup) {
-    done = done && below_.create_directories(storage::parent_path(path)) &&
+    done = done && below_.create_directories(path.substr(0, path.rfind('/'))) &&
            storage::write_file_atomically(below_, path, content);
   }
   TRIBUTARY_ASSERT(done && below_.sync_file_system("/"), "a healed disk takes no backup");

@@ -1,6 +1,5 @@
 // A log on the machine's own file system, end to end.
 #include <filesystem>
-#include <thread>
 
 #include "log_support.h"
 
@@ -44,10 +43,9 @@ TEST_F(PosixLogTest, FileId_StaysWithTheFile_AndACopyHasAnother) {
   std::filesystem::permissions(root_ + "/b", std::filesystem::perms::owner_all);
   std::filesystem::resize_file(root_ + "/b", 100);
   EXPECT_EQ(fs_->file_id(root_ + "/b").value(), id);
-  // Files that are created within one tick of the kernel's clock have the same time.
-  std::this_thread::sleep_for(std::chrono::milliseconds(20));
-  std::filesystem::copy_file(root_ + "/b", root_ + "/a");
-  EXPECT_NE(fs_->file_id(root_ + "/a").value(), id);
+  const std::string older = std::filesystem::read_symlink("/proc/self/exe");
+  std::filesystem::copy_file(older, root_ + "/a");
+  EXPECT_NE(fs_->file_id(root_ + "/a").value(), fs_->file_id(older).value());
 }
 
 TEST_F(PosixLogTest, Reopen_AfterClose_KeepsEverything) {
