@@ -5,6 +5,8 @@
 #include <functional>
 #include <string_view>
 
+#include "tributary/storage/checkpointed_start.h"
+
 namespace tributary::sim {
 
 using replica::Partition;
@@ -388,7 +390,8 @@ std::map<size_t, ReplicationRun::Node::Checkpoint> ReplicationRun::Node::take_ch
   for (size_t at = 0; at < partitions_.size(); ++at) {
     if (!partitions_[at]) continue;
     const auto& log = partitions_[at]->log();
-    taken[at] = {log.recovery_point(), partitions_[at]->high_watermark_for_checkpoint(), log.start_offset()};
+    taken[at] = {log.recovery_point(), partitions_[at]->high_watermark_for_checkpoint(),
+                 storage::checkpointed_start(log)};
   }
   return taken;
 }

@@ -7,6 +7,7 @@
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
 #include "tributary/control/inodes.h"
+#include "tributary/storage/checkpointed_start.h"
 
 namespace tributary::broker {
 
@@ -35,8 +36,9 @@ struct OffsetCheckpoints::Offsets {
   bool are_of(const replica::Partition& partition) const {
     const storage::Log& log = partition.log();
     return topic_id == partition.topic_id() && recovery_point == log.recovery_point() &&
-           log_start == log.start_offset() && high_watermark == partition.high_watermark_for_checkpoint() &&
-           directory == log.directory() && name == log.name();
+           log_start == storage::checkpointed_start(log) &&
+           high_watermark == partition.high_watermark_for_checkpoint() && directory == log.directory() &&
+           name == log.name();
   }
 };
 
@@ -75,7 +77,8 @@ void OffsetCheckpoints::write(Written then, std::optional<TopicPartition> log) {
 // Its files are being changed, so recovery has to check all of them.
 void OffsetCheckpoints::begin_absence(const Shard& shard, const replica::Partition& partition) {
   const storage::Log& log = partition.log();
-  absent_[shard.index()].push_back({log.name(), partition.topic_id(), log.directory(), 0, log.start_offset(),
+  absent_[shard.index()].push_back({log.name(), partition.topic_id(), log.directory(), 0,
+                                    storage::checkpointed_start(log),
                                     partition.high_watermark_for_checkpoint()});
 }
 
@@ -119,7 +122,7 @@ OffsetCheckpoints::ShardOffsets OffsetCheckpoints::collect(Shard& shard) const {
   shard.for_each_partition([&](const replica::Partition& partition) {
     const storage::Log& log = partition.log();
     all->push_back({log.name(), partition.topic_id(), log.directory(), log.recovery_point(),
-                    log.start_offset(), partition.high_watermark_for_checkpoint()});
+                    storage::checkpointed_start(log), partition.high_watermark_for_checkpoint()});
   });
   return all;
 }
