@@ -4,6 +4,7 @@
 
 #include "leader_search.h"
 #include "log_replica.h"
+#include "observer_checkpoint.h"
 #include "quorum_state.h"
 
 namespace tributary::quorum {
@@ -27,6 +28,7 @@ class ObserverImpl final : public Observer {
     TRIBUTARY_ASSIGN(const QuorumState before, read_quorum_state(*options_.store.fs, store_.directory()));
     const LeaderEpoch epoch = std::max(before.epoch, store_.end().epoch);
     search_.emplace(options_.bootstrap, options_.listener, epoch, *options_.random);
+    checkpoint_.emplace(*options_.store.fs, store_.directory(), end_offset());
     share_voters();
     TRIBUTARY_TRY(replica_.commit_up_to(store_.delivered()));
     fault_ = store_.opening_fault();
@@ -92,6 +94,10 @@ class ObserverImpl final : public Observer {
     if (partition.error_code != ErrorCode::kNone) return refused(partition.error_code, news, now_ms);
     search_->succeeded();
     found_cluster_ = true;
+    if (partition.diverging_epoch.end_offset >= 0)
+      TRIBUTARY_TRY(checkpoint_->check_cut(replica_.common_end(partition.diverging_epoch)));
+    if (partition.snapshot_id.end_offset >= 0 && partition.snapshot_id.end_offset >= store_.delivered())
+      TRIBUTARY_TRY(checkpoint_->check_cut(partition.snapshot_id.end_offset));
     return taken(replica_.take(partition, search_->leader().epoch), now_ms);
   }
 
@@ -156,9 +162,13 @@ class ObserverImpl final : public Observer {
   Status refused(ErrorCode code, bool news, int64_t now_ms) {
     if (news) return {};
     search_->forget_leader();
-    return try_again(
-        fmt::format("the controller refused a fetch of the metadata log: {}", wire::error_name(code)),
-        now_ms);
+    const std::string_view advice =
+        code == ErrorCode::kUnknownLeaderEpoch
+            ? ". If that lasts, the controllers have lost their disks; see docs/recovery.md"
+            : "";
+    return try_again(fmt::format("the controller refused a fetch of the metadata log: {}{}",
+                                 wire::error_name(code), advice),
+                     now_ms);
   }
 
   Status try_again(std::string why, int64_t now_ms) {
@@ -170,6 +180,7 @@ class ObserverImpl final : public Observer {
   Status taken(const Result<LogReplica::RetriableError>& outcome, int64_t now_ms) {
     if (!outcome) return tl::unexpected<Error>(outcome.error());
     share_voters();
+    checkpoint_->record(high_watermark());
     return *outcome ? try_again((*outcome)->message, now_ms) : Status{};
   }
 
@@ -187,6 +198,7 @@ class ObserverImpl final : public Observer {
   MetadataStore store_;
   LogReplica replica_;
   std::optional<LeaderSearch> search_;
+  std::optional<ObserverCheckpoint> checkpoint_;
   bool awaiting_ = false;
   std::string fault_;
   bool found_cluster_ = false;  // a leader has served this node

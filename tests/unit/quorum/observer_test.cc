@@ -264,6 +264,17 @@ TEST_F(ObserverTest, Divergence_BelowWhatWasCommitted_IsTheEnd) {
   EXPECT_EQ(told.error().code, Errc::kCorruption);
 }
 
+TEST_F(ObserverTest, Divergence_BelowWhatAnEarlierProcessKnewAsCommitted_IsTheEnd) {
+  open_following();
+  append(0, 2, {"a", "b"}, 2);
+  open();
+  ask();
+  const Status told = tell({.leader = 2, .epoch = 4, .leader_at = kSecond, .diverging = {0, LeaderEpoch{1}}});
+  ASSERT_FALSE(told);
+  EXPECT_THAT(told.error().message, testing::HasSubstr("rebuild the quorum on a broker"));
+  EXPECT_EQ(observer_->end_offset(), 2);
+}
+
 TEST_F(ObserverTest, BatchesThatDoNotFollow_AreNotTaken) {
   open_following();
   append(0, 3, {"a"}, 1);
