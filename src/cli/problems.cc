@@ -137,6 +137,13 @@ void add_missing_brokers(const Survey& survey, Problems& problems) {
              "default.replication.factor is {}, but the cluster has {} broker(s), so topics with this "
              "default cannot be created. Start more brokers, or lower the setting",
              factor, brokers)});
+  } else if (const auto running = std::ranges::count_if(survey.brokers, &RegisteredBroker::alive);
+             survey.metadata.topics.empty() && std::cmp_less(running, factor)) {
+    // No partition shows yet that brokers are missing.
+    problems.push_back(
+        {kWholeCluster, "too_few_brokers", Severity::kUnhealthy,
+         fmt::format("default.replication.factor is {}, but only {} broker(s) run. Start the others", factor,
+                     running)});
   } else if (brokers - survey.drained.size() < factor) {
     problems.push_back(
         {kWholeCluster, "too_many_drained", Severity::kWarning,

@@ -78,6 +78,15 @@ TEST(Problems, DefaultReplicationFactor_IsThatOfTheActiveController) {
   EXPECT_EQ(kinds_of(survey, Severity::kUnhealthy), Kinds{"too_few_brokers"});
 }
 
+TEST(Problems, NewCluster_IsUnhealthyUntilEnoughBrokersRun) {
+  Survey survey = sound_cluster();
+  survey.reports[1].default_replication_factor = 3;
+  survey.metadata.topics.clear();
+  EXPECT_EQ(kinds_of(survey, Severity::kUnhealthy), Kinds{});
+  survey.brokers.back().alive = false;
+  EXPECT_EQ(kinds_of(survey, Severity::kUnhealthy), Kinds{"too_few_brokers"});
+}
+
 TEST(StopCheck, NamesPartitionsThatWouldSuffer) {
   Survey survey = sound_cluster();
   survey.metadata.topics[0].partitions[0].isr = {1, 2};
