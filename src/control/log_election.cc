@@ -49,6 +49,7 @@ class LogElection {
     return replica.is_candidate && has_log(replica) && replica.log->loss == 0 &&
            replica.log->end_offset >= committed_;
   }
+  const ReplicaEvidence* ahead_of(const ReplicaEvidence* best) const;
   Verdict last_leader() const;
   Verdict without_proof(bool has_loss) const;
   static Verdict elect(const ReplicaEvidence& winner, Basis basis) {
@@ -90,6 +91,16 @@ const ReplicaEvidence* LogElection::longest_of_its_epoch(const ReplicaEvidence* 
   return best;
 }
 
+// A candidate may report a loss that it has made up for, while the one that seems complete was rolled back.
+const ReplicaEvidence* LogElection::ahead_of(const ReplicaEvidence* best) const {
+  for (const ReplicaEvidence& other : replicas_) {
+    if (!other.is_candidate || !has_log(other) || has_lost(other, LossKind::kGap)) continue;
+    if (other.log->last_epoch > best->log->last_epoch && other.log->end_offset > best->log->end_offset)
+      best = &other;
+  }
+  return best;
+}
+
 Verdict LogElection::clean() const {
   const auto is_candidate = [](const ReplicaEvidence& replica) { return replica.is_candidate; };
   const auto witnesses = std::ranges::count_if(replicas_, [](const ReplicaEvidence& replica) {
@@ -97,7 +108,7 @@ Verdict LogElection::clean() const {
   });
   const ReplicaEvidence* best = most_complete(is_candidate);
   if (witnesses >= 2 && best != nullptr && seems_complete(*best))
-    return elect(*longest_of_its_epoch(best, is_candidate), Basis::kProven);
+    return elect(*longest_of_its_epoch(ahead_of(best), is_candidate), Basis::kProven);
   if (!ids_where([](const auto& replica) { return replica.is_candidate && !replica.reports; }).empty())
     return last_leader();
   auto silent = ids_where([](const auto& replica) { return replica.is_candidate && replica.log == nullptr; });

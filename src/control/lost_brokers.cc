@@ -84,6 +84,11 @@ LostBrokers::Step replace(const OperationContext& context, const BrokerImage& lo
 
 }  // namespace
 
+bool has_lost_its_disk(const Image& image, const BrokerImage& broker) {
+  const NodeId other = broker.fenced ? broker_in_place_of(image, broker) : kNoNode;
+  return other != kNoNode && (image.load(other).replicas == 0 || is_spare(image, other));
+}
+
 LostBrokers::Step LostBrokers::next(const OperationContext& context, const BrokerSessions& sessions,
                                     int64_t now_ms) {
   if (delay_ms_ <= 0) return {};

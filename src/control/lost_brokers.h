@@ -35,4 +35,8 @@ class LostBrokers {
   std::map<NodeId, int64_t> gone_since_ms_;
 };
 
+// Returns true if an empty broker has taken this one's address. That is how a node without node.id comes back
+// with a new disk.
+bool has_lost_its_disk(const Image& image, const BrokerImage& broker);
+
 }  // namespace tributary::control

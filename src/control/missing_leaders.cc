@@ -5,6 +5,8 @@
 
 #include <map>
 
+#include "lost_brokers.h"
+
 namespace tributary::control {
 namespace {
 
@@ -22,6 +24,18 @@ void count_unnamed(std::vector<std::string>& lines, size_t all) {
 }
 
 }  // namespace
+
+// The id of a lost disk never reports, so its successor's address speaks for it.
+const LogEnd* MissingLeaders::log_of(NodeId id, const TopicImage& topic, size_t index) const {
+  static const LogEnd kOnNewDisk{.last_epoch = raw(kNoLeaderEpoch),
+                                 .start_offset = 0,
+                                 .end_offset = 0,
+                                 .high_watermark = 0,
+                                 .loss = static_cast<int8_t>(storage::LogLoss::Kind::kDisk)};
+  if (const LogEnd* reported = logs_.find(id, topic, index)) return reported;
+  const auto broker = context_.image.find_broker(id);
+  return broker && has_lost_its_disk(context_.image, *broker) ? &kOnNewDisk : nullptr;
+}
 
 // Without eligible leader replicas, the ISR of a partition without a leader has the candidates.
 std::vector<ReplicaEvidence> MissingLeaders::evidence_of(const TopicImage& topic, size_t index) const {
@@ -41,7 +55,7 @@ std::vector<ReplicaEvidence> MissingLeaders::evidence_of(const TopicImage& topic
                         .reports = reports_logs(context_.image, id),
                         .is_running = may_lead || logs_.is_running(id),
                         .may_lead = may_lead,
-                        .log = logs_.find(id, topic, index)});
+                        .log = log_of(id, topic, index)});
   }
   // A sole replica is no candidate after an empty disk was registered for it. Its own disk has come back.
   ReplicaEvidence& first = replicas.front();
@@ -65,7 +79,7 @@ void MissingLeaders::note(const TopicImage& topic, size_t index, const Verdict& 
   if (++(is_unclean ? unclean_ : elected_) > kMostNamedElections) return;
   std::vector<std::string> logs;
   for (const NodeId id : topic.partitions[index].replicas)
-    logs.push_back(fmt::format("broker {} {}", raw(id), describe_log(logs_.find(id, topic, index))));
+    logs.push_back(fmt::format("broker {} {}", raw(id), describe_log(log_of(id, topic, index))));
   (is_unclean ? notes_.unclean : notes_.elected)
       .push_back(fmt::format("{}-{}: elected broker {}{}: {}", topic.name, index, raw(verdict.winner),
                              is_unclean ? ", which may lack acknowledged records" : " by its log",

@@ -27,6 +27,7 @@ class MissingLeaders {
   Notes take_notes();
 
  private:
+  const LogEnd* log_of(NodeId id, const TopicImage& topic, size_t index) const;
   std::vector<ReplicaEvidence> evidence_of(const TopicImage& topic, size_t index) const;
   void note(const TopicImage& topic, size_t index, const Verdict& verdict);
 

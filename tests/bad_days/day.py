@@ -153,15 +153,12 @@ class Day:
         self.start(n)
 
     def _replace_lost_brokers(self) -> None:
-        """An empty node without node.id has a new id. The manual says how to spare it the wait of ten minutes. A partition that waits
-        for the log of the lost id needs an unclean election, when all other brokers run. That must lose no record either."""
+        """An empty node without node.id has a new id. The manual says how to spare it the wait of ten minutes."""
         machines = self.machines
         for lost, n in machines.lost_brokers().items():
             running = {one["id"] for one in machines.json("broker", "list", "--timeout", "5s") if one["state"] == "RUNNING"}
             assert running == set(map(machines.id_of, machines.brokers)), f"the brokers {sorted(running)} run"
             self.doubt_health()
-            if any(one["state"] == "LEADERLESS" for one in machines.json("cluster", "health", "--timeout", "5s")["partitions"]):
-                self.tool("topic", "elect", "--all", "--unclean")
             self.tool("broker", "replace", lost, machines.id_of(n), "--wait")
             self.tool("broker", "decommission", lost)
 

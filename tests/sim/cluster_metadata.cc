@@ -71,17 +71,21 @@ bool ClusterMetadata::has_losses_besides(NodeId broker) const {
 
 void ClusterMetadata::note_loss(NodeId broker, int64_t epoch) {
   for (size_t at = 0; at < losses_.size(); ++at) {
-    if (revisions_.back().partitions[at].is_replica(broker)) losses_[at][broker] = epoch;
+    // A new partition can be placed on a disk whose loss the controller does not know yet.
+    const PartitionRevision& partition = revisions_.back().partitions[at];
+    if (partition.is_replica(broker) || partition.state.replicas.empty()) losses_[at][broker] = epoch;
   }
 }
 
 void ClusterMetadata::forget_mended_losses(size_t at) {
   const Revision& now = revisions_.back();
   std::erase_if(losses_[at], [&](const auto& loss) {
-    if (!now.partitions[at].is_replica(loss.first)) return true;
+    const PartitionRevision& partition = now.partitions[at];
     const auto active = now.active.find(loss.first);
-    return active != now.active.end() && active->second > loss.second &&
-           control::contains(now.partitions[at].state.isr, loss.first);
+    const bool is_back = active != now.active.end() && active->second > loss.second;
+    if (partition.state.replicas.empty()) return is_back;
+    return !partition.is_replica(loss.first) ||
+           (is_back && control::contains(partition.state.isr, loss.first));
   });
 }
 

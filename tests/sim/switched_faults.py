@@ -167,9 +167,9 @@ FAULTS = {
          ".is_candidate = contains(partition.isr, id) ||",
          ".is_candidate = ON || contains(partition.isr, id) ||"),
         ("the first replica wins, whatever its log has", "src/control/log_election.cc",
-         "return elect(*longest_of_its_epoch(best, is_candidate), Basis::kProven);",
+         "return elect(*longest_of_its_epoch(ahead_of(best), is_candidate), Basis::kProven);",
          "return elect(ON ? *std::ranges::find_if(replicas_, [](const auto& one) { return one.is_candidate && one.log; }) "
-         + ": *longest_of_its_epoch(best, is_candidate), Basis::kProven);"),
+         + ": *longest_of_its_epoch(ahead_of(best), is_candidate), Basis::kProven);"),
         ("a log that has lost records is reported as whole", "src/control/log_election.cc",
          "has_log(replica) && replica.log->loss == 0 &&",
          "has_log(replica) && (ON || replica.log->loss == 0) &&"),

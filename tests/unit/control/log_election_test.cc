@@ -66,6 +66,11 @@ TEST_F(LogElectionTest, LaterEpoch_BeatsMoreRecords) {
   expect_winner(2, Basis::kProven);
 }
 
+TEST_F(LogElectionTest, LossThatWasMadeUpFor_BeatsALogThatWasRolledBack) {
+  reports({.epoch = 7, .end = 47}), reports({.epoch = 9, .end = 51, .loss = Loss::kEnd}), away();
+  expect_winner(2, Basis::kProven);
+}
+
 TEST_F(LogElectionTest, ReplicaThatLeftTheIsrEarlier_IsNoWitness) {
   reports({.end = 500});
   reports({.end = 400}).is_candidate = false;
