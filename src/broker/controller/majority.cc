@@ -23,7 +23,8 @@ VoterFate fate_of(const quorum::Voter& voter, const std::vector<PeerAnswer>& ans
 
 std::string describe_fate(const quorum::Voter& voter, VoterFate fate) {
   const int32_t id = raw(voter.id);
-  if (fate == VoterFate::kShortLog) return fmt::format("voter {} has lost records of the metadata log", id);
+  if (fate == VoterFate::kShortLog)
+    return fmt::format("voter {} has lost records of the metadata log, or runs on a copy", id);
   if (fate == VoterFate::kNewDisk)
     return fmt::format("voter {} has lost its disk and runs on an empty one", id);
   if (voter.endpoints.empty()) return fmt::format("voter {} does not answer", id);
@@ -46,12 +47,15 @@ MajorityVerdict judge_majority(const std::vector<quorum::Voter>& voters,
   }
   std::vector<std::string> causes;
   size_t lost = 0;
+  bool has_new_disk = false;
   for (const quorum::Voter& voter : voters) {
     const VoterFate fate = fate_of(voter, answers);
     if (fate != VoterFate::kRuns) causes.push_back(describe_fate(voter, fate));
     lost += fate == VoterFate::kShortLog || fate == VoterFate::kNewDisk ? 1 : 0;
+    has_new_disk |= fate == VoterFate::kNewDisk;
   }
-  if (voters.size() - lost <= voters.size() / 2) {
+  // Voters with short logs still elect one that has a whole log, if all of them run.
+  if (voters.size() - lost <= voters.size() / 2 && has_new_disk) {
     return {true, fmt::format("the controllers have lost their majority: {}. Put the original disks back, or "
                               "rebuild the quorum with tributaryd --rebuild-quorum; see docs/recovery.md",
                               fmt::join(causes, ", "))};
@@ -63,7 +67,7 @@ MajorityVerdict judge_majority(const std::vector<quorum::Voter>& voters,
   }
   return {false,
           fmt::format("there is no active controller: {}. Start the voters that do not answer; if they "
-                      "are gone for good, see docs/recovery.md",
+                      "are gone for good, or if all run and this lasts, see docs/recovery.md",
                       fmt::join(causes, ", "))};
 }
 

@@ -31,6 +31,13 @@ TEST_F(MajorityTest, SilentVoter_MayReturn) {
   EXPECT_THAT(verdict.text, testing::HasSubstr("voter 3 does not answer at node-3:9093"));
 }
 
+TEST_F(MajorityTest, TwoCopies_OnlyNeedTheThirdVoter) {
+  std::vector<PeerAnswer> answers{running(1), running(2)};
+  for (PeerAnswer& answer : answers) answer.has_short_log = true;
+  EXPECT_FALSE(judge(answers).is_lost);
+  EXPECT_THAT(judge(answers).text, testing::HasSubstr("Start the voters that do not answer"));
+}
+
 TEST_F(MajorityTest, TwoEmptyDisks_WithOrWithoutIds_LoseIt) {
   const MajorityVerdict verdict = judge({running(1), wiped(2, NodeId{2}), wiped(3, kNoNode)});
   EXPECT_TRUE(verdict.is_lost);
