@@ -9,6 +9,7 @@
 #include "producer_snapshot.h"
 #include "segment_name.h"
 #include "tributary/storage/cleaner.h"
+#include "tributary/storage/segment_files.h"
 
 namespace tributary::storage {
 
@@ -182,7 +183,10 @@ void Log::cancel_cleaning() { impl_->cancel_cleaning(); }
 std::optional<SegmentCheck> Log::closed_segment_from(Offset offset) const {
   const auto found =
       std::ranges::lower_bound(*impl_->sealed, offset, {}, [](const auto& one) { return one->base; });
-  return found == impl_->sealed->end() ? std::nullopt : std::optional(SegmentCheck(*found));
+  if (found == impl_->sealed->end()) return std::nullopt;
+  const Offset next = found + 1 == impl_->sealed->end() ? impl_->active->base : found[1]->base;
+  return check_of_segment(*this, impl_->fs,
+                          {(*found)->path(SegmentPart::kLog), (*found)->size, (*found)->base, next});
 }
 std::vector<ActiveProducer> Log::active_producers() const { return impl_->producers.active(); }
 size_t Log::producer_count() const { return impl_->producers.size(); }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 
 #include "batch_scanner.h"
 #include "damage.h"
@@ -153,11 +154,14 @@ Status LogLoader::load_clean() {
   auto last = load_segment(place(), bases_.back(), options_.now);
   if (!last && last.error().code == Errc::kCorruption) return recover(bases_.size() - 1);
   if (!last) return tl::unexpected<Error>(last.error());
+  // A clean stop leaves the log end in the checkpoint, so the last batch may have a wrong offset.
+  const bool ends_too_late =
+      options_.recovery_point > bases_.back() && last->next_offset > options_.recovery_point;
   // Followers and elections compare logs by their epochs, so these are read from the batches again.
   const bool has_records = last->next_offset > std::max(options_.log_start_offset, bases_.front());
   epochs_lost_ |= has_records && !log_->fs.exists(join_path(*log_->directory, kEpochsFile));
   epochs_lost_ |= has_records && log_->epochs.latest() < last->last_epoch;  // the file is an older copy
-  if (epochs_lost_) return recover(bases_.size() - 1);
+  if (epochs_lost_ || ends_too_late) return recover(bases_.size() - 1);
   TRIBUTARY_TRY(load_sealed_below(bases_.size() - 1));
   log_->end_offset = last->next_offset;
   log_->active = std::move(last->segment);
@@ -204,11 +208,9 @@ bool LogLoader::is_loss(Offset from, Offset upto) const {
 
 Result<bool> LogLoader::recover_one(size_t i) {
   if (i > 0) TRIBUTARY_TRY(log_->write_snapshot(bases_[i]));
-  TRIBUTARY_ASSIGN(auto loaded,
-                   scan_segment(place(), bases_[i], options_.now,
-                                [this](ActiveSegment& segment, const BatchHeader& header, ByteView bytes) {
-                                  return note_batch(segment, header, bytes);
-                                }));
+  const Offset synced_end = i + 1 == bases_.size() ? options_.recovery_point : -1;
+  TRIBUTARY_ASSIGN(auto loaded, scan_segment(place(), bases_[i], options_.now,
+                                             std::bind_front(&LogLoader::note_batch, this), synced_end));
   log_->end_offset = loaded.next_offset;
   const bool torn = loaded.segment->size < loaded.file_size;
   const bool gap = i + 1 < bases_.size() && is_loss(loaded.next_offset, bases_[i + 1]);

@@ -38,7 +38,11 @@ Status ReadPlan::State::locate_in(size_t index, ReadMode mode) {
   }
   if (!found) return tl::unexpected<Error>(found.error());
   place = *found;
-  return {};
+  if (!place || view.is_active(index) || place->next_offset <= view.base_of(index + 1)) return {};
+  // The CRC does not cover the base offset.
+  const auto error = corrupt();
+  place.reset();
+  return error;
 }
 
 Status ReadPlan::State::locate(ReadMode mode) {

@@ -26,6 +26,13 @@ class Segment {
   Offset max_timestamp_offset = -1;  // last offset of the batch with that timestamp
   size_t aborted_count = 0;          // entries of the transaction index
 
+  // What the rest of the log says about its batches. Only set in the copy that a SegmentCheck gets.
+  struct Bounds {
+    Offset end = INT64_MAX;
+    LeaderEpoch first_epoch = kNoLeaderEpoch;
+    LeaderEpoch last_epoch = kNoLeaderEpoch;
+  } bounds;
+
   // Returns kWouldBlock in kCached mode if the file is not open yet, and kNotFound if the segment has left
   // the log.
   Result<std::shared_ptr<File>> open(SegmentPart part, ReadMode mode) const;

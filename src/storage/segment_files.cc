@@ -28,13 +28,18 @@ std::vector<SegmentFile> segment_files(const Log& log, Offset from) {
   return files;
 }
 
-std::optional<SegmentCheck> check_of_active_segment(const Log& log, FileSystem& fs) {
-  const auto view = view_of_all_segments(log);
-  if (!view || view->active_end == 0) return std::nullopt;
+SegmentCheck check_of_segment(const Log& log, FileSystem& fs, const SegmentFile& file) {
   auto segment =
-      std::make_shared<Segment>(fs, std::make_shared<const std::string>(log.directory()), view->active_base);
-  segment->size = view->active_end;
+      std::make_shared<Segment>(fs, std::make_shared<const std::string>(log.directory()), file.from);
+  segment->size = file.size;
+  segment->bounds = {file.to, log.epoch_for_offset(file.from), log.epoch_for_offset(file.to - 1)};
   return SegmentCheck(std::move(segment));
+}
+
+std::optional<SegmentCheck> check_of_active_segment(const Log& log, FileSystem& fs) {
+  const auto files = segment_files(log, log.end_offset());
+  if (files.empty() || files.back().size == 0) return std::nullopt;
+  return check_of_segment(log, fs, files.back());
 }
 
 bool has_never_had_records(FileSystem& fs, const std::string& directory) {

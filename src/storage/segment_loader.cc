@@ -58,6 +58,20 @@ Status read_first_timestamp(ActiveSegment& segment) {
   return {};
 }
 
+// The CRC does not cover the base offset. A batch that skips offsets has a wrong one if what follows it
+// begins just where the batch would end without the skip.
+Result<bool> has_wrong_offset(const BatchScanner::Item& item, const LoadedSegment& before,
+                              Offset synced_end) {
+  const Offset skipped = item.header.base_offset - before.next_offset;
+  if (skipped == 0) return false;
+  BatchScanner rest(*before.segment->log, item.position + item.header.size, before.file_size,
+                    BatchScanner::Depth::kHeaders, ReadMode::kBlocking, wire::kBatchHeaderSize);
+  const auto next = rest.next();
+  if (!next && next.error().code != Errc::kCorruption) return tl::unexpected<Error>(next.error());
+  const Offset follows = next && *next ? (*next)->header.base_offset : synced_end;
+  return follows == item.header.last_offset + 1 - skipped;
+}
+
 }  // namespace
 
 Status find_max_timestamp(ActiveSegment& segment) {
@@ -112,7 +126,7 @@ Result<LoadedSegment> load_segment(const SegmentPlaceInfo& place, Offset base, T
 }
 
 Result<LoadedSegment> scan_segment(const SegmentPlaceInfo& place, Offset base, TimestampMs now,
-                                   const OnBatch& on_batch) {
+                                   const OnBatch& on_batch, Offset synced_end) {
   TRIBUTARY_ASSIGN(LoadedSegment loaded, open_segment(place, base, now));
   ActiveSegment& segment = *loaded.segment;
   BatchScanner scanner(*segment.log, 0, loaded.file_size, BatchScanner::Depth::kWhole, ReadMode::kBlocking,
@@ -124,6 +138,8 @@ Result<LoadedSegment> scan_segment(const SegmentPlaceInfo& place, Offset base, T
     if (!*item) break;
     const BatchHeader& header = (*item)->header;
     if (header.base_offset < loaded.next_offset || !segment.fits(header.last_offset)) break;
+    TRIBUTARY_ASSIGN(const bool is_misplaced, has_wrong_offset(**item, loaded, synced_end));
+    if (is_misplaced) break;
     const auto batch = wire::BatchView::parse((*item)->bytes);
     if (!batch || !batch->crc_matches()) {
       loaded.crc_failed = true;

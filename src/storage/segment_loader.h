@@ -33,9 +33,9 @@ Result<LoadedSegment> load_segment(const SegmentPlaceInfo& place, Offset base, T
 using OnBatch = std::function<Status(ActiveSegment&, const BatchHeader&, ByteView)>;
 
 // Checks the CRC of every batch up to the first invalid one, and rebuilds the indexes in memory. Writes
-// nothing.
+// nothing. `synced_end` is an offset at which a batch is known to end, or -1.
 Result<LoadedSegment> scan_segment(const SegmentPlaceInfo& place, Offset base, TimestampMs now,
-                                   const OnBatch& on_batch);
+                                   const OnBatch& on_batch, Offset synced_end = -1);
 
 // Loads a segment that is not the last one and checks only sizes and last index entries. Returns kCorruption
 // if its indexes are unusable.

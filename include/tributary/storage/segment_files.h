@@ -22,7 +22,9 @@ inline std::vector<SegmentFile> segment_files(const Log& log) {
   return segment_files(log, log.start_offset());
 }
 
-// Returns a check of what the active segment has now, or null if that is nothing. `fs` is the log's.
+// `fs` is the log's.
+SegmentCheck check_of_segment(const Log& log, FileSystem& fs, const SegmentFile& file);
+// Returns a check of what the active segment has now, or null if that is nothing.
 std::optional<SegmentCheck> check_of_active_segment(const Log& log, FileSystem& fs);
 
 // Takes the directory of a log that is not open. Returns false if it cannot be read.
