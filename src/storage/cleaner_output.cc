@@ -23,6 +23,7 @@ Result<std::shared_ptr<File>> create(const CleanedPlace& place, Offset base, std
 Status CleanedOutput::begin_segment(Offset base) {
   TRIBUTARY_ASSIGN(auto file, create(place_, base, kLogSuffix));
   segments_.push_back(std::make_unique<ActiveSegment>(base, std::move(file), kNoTimestamp));
+  ends_.push_back(base);
   written_ = synced_ = 0;
   return {};
 }
@@ -45,6 +46,7 @@ Status CleanedOutput::note_batch(size_t at) {
     buffer_ = next;
   }
   segments_.back()->note_batch(header, place_.index_interval_bytes);
+  ends_.back() = header.last_offset + 1;
   return {};
 }
 
@@ -92,6 +94,17 @@ std::vector<Offset> CleanedOutput::bases() const {
   bases.reserve(segments_.size());
   for (const auto& segment : segments_) bases.push_back(segment->base);
   return bases;
+}
+
+Result<CompactedSegments> CleanedOutput::describe(Offset next) const {
+  CompactedSegments all;
+  for (size_t i = 0; i < segments_.size(); ++i) {
+    const Offset base = segments_[i]->base;
+    const std::string path = segment_path(*place_.directory, base, kLogSuffix) + std::string(kCleanedSuffix);
+    TRIBUTARY_ASSIGN(const uint64_t file_id, place_.fs.file_id(path));
+    all.push_back({base, ends_[i], i + 1 < segments_.size() ? segments_[i + 1]->base : next, file_id});
+  }
+  return all;
 }
 
 std::vector<std::shared_ptr<const Segment>> CleanedOutput::seal() const {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "active_segment.h"
+#include "compacted_segments.h"
 #include "transaction_index.h"
 
 namespace tributary::storage {
@@ -36,6 +37,8 @@ class CleanedOutput {
   // The base offsets of the segments, ascending, and the segments in their sealed form, for use once they
   // have their final names.
   std::vector<Offset> bases() const;
+  // Call it before the swap. `next` is the base offset of the segment that follows them.
+  Result<CompactedSegments> describe(Offset next) const;
   std::vector<std::shared_ptr<const Segment>> seal() const;
 
  private:
@@ -47,7 +50,8 @@ class CleanedOutput {
   Offset base_;  // of the first segment
   std::vector<uint8_t> buffer_;
   std::vector<std::unique_ptr<ActiveSegment>> segments_;
-  uint64_t written_ = 0;  // how much of the last segment is written; the rest is in the buffer
+  std::vector<Offset> ends_;  // of each of them: the offset after its last batch
+  uint64_t written_ = 0;      // how much of the last segment is written; the rest is in the buffer
   uint64_t synced_ = 0;
 };
 

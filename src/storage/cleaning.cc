@@ -55,7 +55,7 @@ Result<Cleaning::Next> Cleaning::State::step() {
     case Phase::kSwap:
       return Next::kSwap;
     case Phase::kSync:
-      TRIBUTARY_TRY(plan.fs.sync_directory(*plan.directory));
+      TRIBUTARY_TRY(write_compacted_segments(plan.fs, *plan.directory, compacted));
       phase = Phase::kDone;
       return Next::kDone;
     case Phase::kDone:
@@ -73,6 +73,8 @@ Result<Cleaning::Next> Cleaning::State::prepare() {
   map = std::move(made);
   segments = std::make_shared<SegmentList>(*plan.view.sealed);
   plan.view.sealed = segments;
+  TRIBUTARY_ASSIGN(compacted, read_compacted_segments(plan.fs, *plan.directory));
+  std::erase_if(compacted, [&](const CompactedSegment& one) { return one.base < plan.view.base_of(0); });
   const Indexer::Range range{plan.first_dirty, plan.bound, plan.options.io_buffer_bytes,
                              plan.config.inflated_limit};
   indexer = std::make_unique<Indexer>(plan.fs, plan.view, range, *map, stats);
@@ -132,12 +134,21 @@ Result<Cleaning::Next> Cleaning::State::next_group() {
 Result<Cleaning::Next> Cleaning::State::copy() {
   TRIBUTARY_ASSIGN(const bool done, copier->step());
   if (!done) return Next::kStep;
+  // A crash may leave the old segments or the new ones, so the file has both for now.
+  TRIBUTARY_ASSIGN(rewritten, copier->output().describe(groups[group].back().end));
+  CompactedSegments both = compacted;
+  both.insert(both.end(), rewritten.begin(), rewritten.end());
+  TRIBUTARY_TRY(write_compacted_segments(plan.fs, *plan.directory, both));
   phase = Phase::kSwap;
   return Next::kSwap;
 }
 
 void Cleaning::State::group_swapped() {
   copier.reset();
+  std::erase_if(compacted, [&](const CompactedSegment& one) {
+    return one.base >= rewritten.front().base && one.base < rewritten.back().next;
+  });
+  compacted.insert(compacted.end(), rewritten.begin(), rewritten.end());
   // Running reads keep the segments that they still need.
   for (const GroupedSegment& source : groups[group]) (*segments)[source.index].reset();
   groups[group].clear();

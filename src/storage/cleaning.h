@@ -8,6 +8,7 @@
 
 #include "cleaner_copier.h"
 #include "cleaner_indexer.h"
+#include "compacted_segments.h"
 #include "tributary/storage/cleaner.h"
 
 namespace tributary::storage {
@@ -57,6 +58,8 @@ struct Cleaning::State {
   std::unique_ptr<BatchFilter> filter;
   CleanedTransactions transactions;
   std::unique_ptr<GroupCopier> copier;
+  CompactedSegments compacted;  // of the segments that the log has
+  CompactedSegments rewritten;  // of those that wait for the swap
 };
 
 }  // namespace tributary::storage

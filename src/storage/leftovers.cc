@@ -20,7 +20,7 @@ class Cleanup {
     TRIBUTARY_TRY(finish_swaps());
     return remove_orphans();
   }
-  Leftovers result() const { return {{names_.begin(), names_.end()}, was_changing_, orphans_}; }
+  Leftovers result() const { return {{names_.begin(), names_.end()}, was_changing_, orphans_, deleted_}; }
 
  private:
   Status remove(const std::string& name) {
@@ -39,6 +39,9 @@ class Cleanup {
       const bool temporary = segment->suffix.ends_with(kCleanedSuffix) ||
                              segment->suffix.ends_with(kDeletedSuffix) || segment->suffix.ends_with(".tmp");
       was_changing_ |= segment->suffix.ends_with(kDeletedSuffix) || segment->suffix.ends_with(kSwapSuffix);
+      if (segment->suffix == std::string(kLogSuffix) + std::string(kDeletedSuffix)) {
+        TRIBUTARY_ASSIGN(deleted_.emplace_back(), fs_.file_id(join_path(directory_, name)));
+      }
       if (temporary) {
         TRIBUTARY_TRY(remove(name));
       }
@@ -116,6 +119,7 @@ class Cleanup {
   std::set<std::string> names_;
   bool was_changing_ = false;
   std::vector<Offset> orphans_;
+  std::vector<uint64_t> deleted_;
 };
 
 }  // namespace

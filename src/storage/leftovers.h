@@ -11,6 +11,7 @@ struct Leftovers {
   std::vector<std::string> remaining;  // the names of the files that stay
   bool was_changing = false;           // retention or the cleaner was removing segments
   std::vector<Offset> orphans;         // base offsets of indexes without a log, ascending
+  std::vector<uint64_t> deleted;       // file ids of the *.log.deleted files
 };
 
 // Removes *.deleted and *.cleaned files, finishes swaps that can be finished, and removes indexes without a

@@ -52,6 +52,7 @@ void CleanerRun::open_log(bool clean) {
   options.recovery_point = recovery_checkpoint_;
   options.log_start_offset = start_checkpoint_;
   options.first_dirty_offset = dirty_checkpoint_;
+  options.high_watermark = 0;
   options.clean_shutdown = clean;
   auto opened = Log::open(options);
   trace(fmt::format("open clean {} from {}: {}", clean, recovery_checkpoint_,
@@ -59,6 +60,7 @@ void CleanerRun::open_log(bool clean) {
                            : opened.error().message));
   if (opened) {
     log_ = std::move(*opened);
+    if (log_->loss() && log_->loss()->is_gap()) return fail("a false alarm: " + describe(*log_->loss()));
     if (!fs_.is_down()) dirty_checkpoint_ = std::min(dirty_checkpoint_, log_->first_dirty_offset());
   } else if (!fs_.is_down()) {
     fail("the log does not open: " + opened.error().message);

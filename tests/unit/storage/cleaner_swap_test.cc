@@ -46,10 +46,11 @@ TEST_F(CleanerSwapTest, Clean_SmallSegments_BecomeOne) {
   ASSERT_TRUE(clean());
   EXPECT_EQ(the_log().segment_count(), 2u);
   EXPECT_THAT(texts(), ElementsAre("2:c0=1", "6:c1=1", "8:a=2", "9:b=2", "10:c2=1"));
-  EXPECT_THAT(files(), ElementsAre("00000000000000000000.index", "00000000000000000000.log",
-                                   "00000000000000000000.timeindex", "00000000000000000011.index",
-                                   "00000000000000000011.log", "00000000000000000011.snapshot",
-                                   "00000000000000000011.timeindex", "leader-epoch-checkpoint"));
+  EXPECT_THAT(
+      files(),
+      ElementsAre("00000000000000000000.index", "00000000000000000000.log", "00000000000000000000.timeindex",
+                  "00000000000000000011.index", "00000000000000000011.log", "00000000000000000011.snapshot",
+                  "00000000000000000011.timeindex", "compacted-segments", "leader-epoch-checkpoint"));
 }
 
 TEST_F(CleanerSwapTest, Clean_IndexesOfResult_FindEveryOffsetAndTime) {

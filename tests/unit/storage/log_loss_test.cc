@@ -1,5 +1,6 @@
 // Logs whose files were deleted or cut while the broker was down, and records that a truncation keeps.
 #include "log_support.h"
+#include "storage/compacted_segments.h"
 #include "storage/segment_name.h"
 #include "tributary/storage/memory_file_system.h"
 #include "tributary/storage/segment_files.h"
@@ -90,6 +91,7 @@ TEST_F(LogLossTest, SegmentDeletedWithItsIndexes_IsAGapUnlessItWasCompacted) {
   options_.first_dirty_offset = 30;
   remove(20, {kLogSuffix, kOffsetIndexSuffix, kTimeIndexSuffix});
   EXPECT_EQ(reopen(), std::nullopt);
+  ASSERT_TRUE(fs_.remove(join_path(options_.directory, kCompactedSegmentsFile)));
   options_.first_dirty_offset = 20;
   EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 20, 30, 35}));
 }
