@@ -5,6 +5,8 @@
 
 #include <map>
 
+#include "tributary/storage/copied_directory.h"
+
 #include "lost_brokers.h"
 
 namespace tributary::control {
@@ -15,8 +17,10 @@ constexpr size_t kMostNamedElections = 10;
 std::string describe_log(const LogEnd* log) {
   if (log == nullptr) return "has not reported";
   if (log->end_offset < 0) return "cannot open its log";
-  return fmt::format("ends at offset {} in epoch {}{}", log->end_offset, log->last_epoch,
-                     log->loss != 0 ? " and has lost records" : "");
+  const std::string end = fmt::format("ends at offset {} in epoch {}", log->end_offset, log->last_epoch);
+  if (log->loss == static_cast<int8_t>(storage::kCopyLoss))
+    return end + " and is a copy that may lack records";
+  return log->loss != 0 ? end + " and has lost records" : end;
 }
 
 void count_unnamed(std::vector<std::string>& lines, size_t all) {

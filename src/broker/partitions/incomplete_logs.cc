@@ -2,6 +2,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include "tributary/storage/copied_directory.h"
+
 namespace tributary::broker {
 
 namespace {
@@ -27,7 +29,9 @@ void IncompleteLogs::check_absent(storage::Log& log, const Absent& absent) {
 void IncompleteLogs::check(const storage::Log& log) {
   if (!log.loss()) return;
   any_ = true;
-  if (log.loss()->kind == storage::LogLoss::Kind::kDisk || ++count_ > kMostNamedLogs) return;
+  const auto kind = log.loss()->kind;
+  if (kind == storage::LogLoss::Kind::kDisk || kind == storage::kCopyLoss || ++count_ > kMostNamedLogs)
+    return;
   spdlog::warn("the log in {} has lost records: {}", log.directory(), storage::describe(*log.loss()));
 }
 

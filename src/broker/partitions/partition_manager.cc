@@ -18,6 +18,7 @@
 #include "tributary/base/random.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/control/metadata_version.h"
+#include "tributary/storage/copied_directory.h"
 #include "tributary/storage/partition_metadata.h"
 #include "tributary/storage/segment_files.h"
 
@@ -31,6 +32,23 @@ namespace {
 
 bool knows_directories(const control::Image& image) {
   return control::metadata_version(image) >= control::kDirectoriesMetadataVersion;
+}
+
+// After a clean stop, the controller sees by the broker epoch whether the copy is the latest state.
+bool is_copy_of_running_broker(storage::FileSystem& fs, const LogDirectory& directory) {
+  return !directory.was_clean() && storage::is_copied_directory(fs, directory.path());
+}
+
+// To be called when each log of a copy has noted that in its own directory. If the disk is full, the next
+// start tries again. The file system reports other errors.
+void take_as_original(storage::FileSystem& fs, const LogDirectory& directory) {
+  if (is_copy_of_running_broker(fs, directory)) {
+    spdlog::warn(
+        "{} is a copy of a log directory that was not stopped cleanly, so its logs may lack records. A "
+        "partition that has only such copies gets a leader when all its replicas run",
+        directory.path());
+  }
+  (void)storage::mark_as_original(fs, directory.path());
 }
 
 constexpr int64_t kOpenAgainMs = 2'000;
@@ -161,6 +179,7 @@ Status PartitionManager::load(const control::ImagePtr& image) {
     spdlog::warn("found no log for {} of the {} partitions of this broker; they start empty", absent,
                  hosted_.size());
   TRIBUTARY_TRY(open_all(work));
+  for (const auto& directory : directories_) take_as_original(fs_, *directory);
   incomplete_logs_.log_summary();
   net::post(context_.control, [this] {
     if (incomplete_logs_.any()) context_.member->disown_clean_shutdown();
@@ -241,6 +260,13 @@ Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index,
   }
   if (!log) return tl::unexpected(std::move(log.error()));
   if (!is_found) incomplete_logs_.check_absent(**log, describe_absent(*topic, index));
+  // A log that was not found may have been in any directory. A sole replica has nothing to be compared with.
+  const auto may_be_old = [&](const auto& one) {
+    return (!is_found || one == directories_[directory]) && is_copy_of_running_broker(fs_, *one);
+  };
+  if (!(*log)->loss() && topic->partitions[static_cast<size_t>(index)].replicas.size() > 1 &&
+      std::ranges::any_of(directories_, may_be_old))
+    (*log)->set_loss({{.kind = storage::kCopyLoss, .committed = checkpoint(high_watermarks_[directory])}});
   const auto synced = recovery_points_[directory].find(name);  // a clean stop leaves the log end there
   if (is_found && (synced == recovery_points_[directory].end() || synced->second != (*log)->end_offset()))
     incomplete_logs_.note_unproven();

@@ -1,0 +1,19 @@
+// Tells a log directory from a copy of its files. A copy that was taken while the broker ran is consistent
+// with its own checkpoints, so nothing else shows that it may lack records. Any thread.
+#pragma once
+#include <string>
+
+#include "tributary/storage/file_system.h"
+#include "tributary/storage/log_loss.h"
+
+namespace tributary::storage {
+
+// The kind of loss of a log in such a copy: nobody knows whether it lacks records.
+inline constexpr LogLoss::Kind kCopyLoss{4};
+
+// Returns false for a directory that was never marked, or whose mark cannot be read.
+bool is_copied_directory(FileSystem& fs, const std::string& log_dir);
+// From now on the directory is the original. Writes nothing if it is already.
+Status mark_as_original(FileSystem& fs, const std::string& log_dir);
+
+}  // namespace tributary::storage
