@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <mutex>
 
+#include "partitions/log_scrubber.h"
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
 #include "shard/shard.h"
@@ -252,6 +253,10 @@ void LogCleaner::set_aside(const CleanerCandidate& candidate, const Error& error
     return;
   }
   uncleanable_[candidate.name] = candidate.directory;
+  if (error.code == Errc::kCorruption) {
+    context_.scrubber->check_soon(
+        {candidate.shard, candidate.topic_id, candidate.name.partition, candidate.found.first_uncleanable});
+  }
   spdlog::error(
       "cannot compact {}-{} in {}, skipping it until the broker restarts or the log cleaner settings change: "
       "{}",

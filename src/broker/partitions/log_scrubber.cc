@@ -35,10 +35,30 @@ void LogScrubber::set_rate(int64_t bytes_per_second) {
 void LogScrubber::run(const std::stop_token& stop) {
   ::setpriority(PRIO_PROCESS, 0, kScrubberNiceness);
   while (!stop.stop_requested()) {
-    for (const Place& place : partitions()) check(place, stop);
-    std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, stop, kBetweenPasses, [] { return false; });
+    for (const Place& place : partitions()) {
+      check_urgent(stop);
+      check(place, stop);
+    }
+    const auto next_pass = std::chrono::steady_clock::now() + kBetweenPasses;
+    for (bool is_asked = true; is_asked && !stop.stop_requested();) {
+      check_urgent(stop);
+      std::unique_lock lock(mutex_);
+      is_asked = changed_.wait_until(lock, stop, next_pass, [this] { return !urgent_.empty(); });
+    }
   }
+}
+
+void LogScrubber::check_soon(const Place& place) {
+  const std::lock_guard lock(mutex_);
+  urgent_.push_back(place);
+  changed_.notify_all();
+}
+
+void LogScrubber::check_urgent(const std::stop_token& stop) {
+  std::unique_lock lock(mutex_);
+  const std::vector<Place> places = std::exchange(urgent_, {});
+  lock.unlock();
+  for (const Place& place : places) check(place, stop);
 }
 
 std::vector<LogScrubber::Place> LogScrubber::partitions() {
