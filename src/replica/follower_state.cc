@@ -108,6 +108,13 @@ FetchAction FollowerState::take(const wire::FetchResponse::PartitionData& answer
 // was created anew. The records that it does not have are lost.
 FetchAction FollowerState::on_leader_offsets(Offset start, Offset end) {
   if (const storage::LogLoss* missing = gap()) return close_gap(*missing, start, end);
+  // The CRC does not cover the epoch of a batch. The leader refuses all fetches after one that it has not
+  // had.
+  if (log_.latest_epoch() > leader_epoch_) {
+    return {
+        Kind::kTruncate, log_.end_offset_for_epoch(leader_epoch_).end_offset,
+        fmt::format("a batch here has epoch {}, which is later than the leader's", raw(log_.latest_epoch()))};
+  }
   if (end < log_.end_offset() && end >= log_.start_offset())
     return {Kind::kTruncate, end, fmt::format("the leader's log ends at {}", end)};
   if (start > log_.end_offset() || end < log_.start_offset())
