@@ -126,7 +126,11 @@ Status LogLoader::load_sealed_below(size_t end) {
   SegmentList list;
   for (size_t i = 0; i < end; ++i) {
     auto segment = load_sealed(place(), bases_[i]);
-    if (!segment && segment.error().code == Errc::kCorruption) {
+    bool is_usable = segment || segment.error().code != Errc::kCorruption;
+    if (segment) {
+      TRIBUTARY_ASSIGN(is_usable, has_right_max_timestamp(**segment));
+    }
+    if (!is_usable) {
       TRIBUTARY_TRY(rebuild_indexes(bases_[i]));
       segment = load_sealed(place(), bases_[i]);
     }

@@ -72,6 +72,9 @@ Result<std::optional<LogLoss>> LossCheck::find(const Log::Impl& log) {
 // Apache Kafka leaves a log out of it if the log begins with its first segment.
 std::optional<Offset> LossCheck::expected_start(const Log::Impl& log) const {
   if (!had_segments_) return options_.log_start_offset;
+  // A clean stop leaves the log start in two files. A leader would pass a wrong one on to all replicas.
+  if (options_.clean_shutdown && first_epoch_start_ && *first_epoch_start_ < options_.log_start_offset)
+    return first_epoch_start_;
   if (may_be_retention(log.sealed->empty() ? log.active->base : log.sealed->front()->base))
     return std::nullopt;
   if (first_epoch_start_) return std::max(options_.log_start_offset, *first_epoch_start_);

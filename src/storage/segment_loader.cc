@@ -1,5 +1,7 @@
 #include "segment_loader.h"
 
+#include <algorithm>
+
 #include "batch_scanner.h"
 #include "segment_name.h"
 #include "transaction_index.h"
@@ -70,6 +72,18 @@ Result<bool> has_wrong_offset(const BatchScanner::Item& item, const LoadedSegmen
   if (!next && next.error().code != Errc::kCorruption) return tl::unexpected<Error>(next.error());
   const Offset follows = next && *next ? (*next)->header.base_offset : synced_end;
   return follows == item.header.last_offset + 1 - skipped;
+}
+
+// Of the batches with records, from `position` up to the one with the offset `last`.
+Result<TimestampMs> largest_timestamp(const File& log, uint64_t position, uint64_t size, Offset last) {
+  BatchScanner scanner(log, position, size, BatchScanner::Depth::kHeaders, ReadMode::kBlocking,
+                       BatchScanner::kSmallChunk);
+  TimestampMs largest = kNoTimestamp;
+  while (true) {
+    TRIBUTARY_ASSIGN(const auto item, scanner.next());
+    if (!item || item->header.base_offset > last) return largest;
+    if (item->header.record_count > 0) largest = std::max(largest, item->header.max_timestamp);
+  }
 }
 
 }  // namespace
@@ -178,6 +192,25 @@ Result<std::shared_ptr<Segment>> load_sealed(const SegmentPlaceInfo& place, Offs
     segment->aborted_count = size / kTxnEntrySize;
   }
   return segment;
+}
+
+Result<bool> has_right_max_timestamp(const Segment& segment) {
+  TRIBUTARY_ASSIGN(const auto log, segment.open(SegmentPart::kLog, ReadMode::kBlocking));
+  const auto index = segment.open(SegmentPart::kOffsetIndex, ReadMode::kBlocking);
+  segment.release_files();
+  const OffsetEntry first{segment.base, 0};
+  const OffsetEntry last = index ? last_offset_entry(**index, segment.base).value_or(first) : first;
+  auto largest = largest_timestamp(*log, last.position, segment.size, INT64_MAX);
+  if (largest && *largest < segment.max_timestamp) {
+    const Offset named = segment.max_timestamp_offset;
+    const OffsetEntry near =
+        index ? floor_offset_in_file(**index, segment.base, named, ReadMode::kBlocking).value_or(first)
+              : first;
+    largest = largest_timestamp(*log, near.position, segment.size, named);
+  }
+  if (largest) return *largest == segment.max_timestamp;
+  if (largest.error().code == Errc::kCorruption) return true;  // new indexes would end at the damage
+  return tl::unexpected<Error>(largest.error());
 }
 
 Result<Offset> end_of_sealed(const Segment& segment) {

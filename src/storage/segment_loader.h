@@ -41,6 +41,10 @@ Result<LoadedSegment> scan_segment(const SegmentPlaceInfo& place, Offset base, T
 // if its indexes are unusable.
 Result<std::shared_ptr<Segment>> load_sealed(const SegmentPlaceInfo& place, Offset base);
 
+// Returns false if the batches contradict the largest timestamp that the time index has given. Retention goes
+// by it, and the index has no checksum. Reads the last batch headers, and the one that the index names.
+Result<bool> has_right_max_timestamp(const Segment& segment);
+
 // Returns the offset after the last complete batch. Reads the batch headers after the last index entry.
 Result<Offset> end_of_sealed(const Segment& segment);
 

@@ -150,6 +150,26 @@ TEST_F(LogLossTest, RetentionJustBeforeACrash_IsNoLoss) {
   EXPECT_EQ(log_->start_offset(), 20);
 }
 
+TEST_F(LogLossTest, RaisedLogStartAfterACleanStop_IsAGap) {
+  options_.log_start_offset = 25;
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 0, 25, 35}));
+}
+
+TEST_F(LogLossTest, WrongTimeIndex_DoesNotExpireItsSegment) {
+  const std::string path = segment_path(options_.directory, 0, kTimeIndexSuffix);
+  const std::string right = read_file(fs_, path).value();
+  std::string lowered = right, raised = right;
+  lowered[right.size() - 10] = 0;
+  raised[right.size() - 11] = 1;
+  for (const std::string& wrong : {lowered, raised, right + std::string(120, '\0')}) {
+    ASSERT_TRUE(write_file_atomically(fs_, path, wrong));
+    EXPECT_EQ(reopen(), std::nullopt);
+    ASSERT_TRUE(log_->apply_retention(kNow, 35));
+    EXPECT_EQ(log_->start_offset(), 0);
+    EXPECT_EQ(read_file(fs_, path).value(), right);
+  }
+}
+
 TEST_F(LogLossTest, DeletedEpochs_AreReadFromTheBatches) {
   ASSERT_TRUE(fs_.remove(join_path(options_.directory, kEpochsFile)));
   EXPECT_EQ(reopen(), std::nullopt);
