@@ -50,6 +50,7 @@ class LogElection {
            replica.log->end_offset >= committed_;
   }
   const ReplicaEvidence* ahead_of(const ReplicaEvidence* best) const;
+  bool is_contested(const ReplicaEvidence& best) const;
   Verdict last_leader() const;
   Verdict without_proof(bool has_loss) const;
   static Verdict elect(const ReplicaEvidence& winner, Basis basis) {
@@ -101,13 +102,26 @@ const ReplicaEvidence* LogElection::ahead_of(const ReplicaEvidence* best) const 
   return best;
 }
 
+// Another candidate has older records where the last epoch of this log begins. They may be uncommitted. Or a
+// later leader has committed them, and a rollback has brought this log back. A third candidate can tell.
+bool LogElection::is_contested(const ReplicaEvidence& best) const {
+  const auto diverges = [&](const ReplicaEvidence& other) {
+    return other.is_candidate && has_log(other) && other.log->last_epoch < best.log->last_epoch &&
+           best.log->last_epoch_start >= 0 && other.log->end_offset > best.log->last_epoch_start;
+  };
+  const auto is_away = [](const ReplicaEvidence& other) {
+    return other.is_candidate && other.reports && other.log == nullptr;
+  };
+  return std::ranges::any_of(replicas_, diverges) && std::ranges::any_of(replicas_, is_away);
+}
+
 Verdict LogElection::clean() const {
   const auto is_candidate = [](const ReplicaEvidence& replica) { return replica.is_candidate; };
   const auto witnesses = std::ranges::count_if(replicas_, [](const ReplicaEvidence& replica) {
     return replica.is_candidate && replica.log != nullptr;
   });
   const ReplicaEvidence* best = most_complete(is_candidate);
-  if (witnesses >= 2 && best != nullptr && seems_complete(*best))
+  if (witnesses >= 2 && best != nullptr && seems_complete(*best) && !is_contested(*best))
     return elect(*longest_of_its_epoch(ahead_of(best), is_candidate), Basis::kProven);
   if (!ids_where([](const auto& replica) { return replica.is_candidate && !replica.reports; }).empty())
     return last_leader();

@@ -97,6 +97,9 @@ FetchAction FollowerState::take(const wire::FetchResponse::PartitionData& answer
   lacks_space_ = !stored && stored.error().code == Errc::kNoSpace;
   if (!stored && !lacks_space_) return {Kind::kBackOff, -1, stored.error().message};
   high_watermark_ = std::max(high_watermark_, std::min(answer.high_watermark, log_.end_offset()));
+  // The replica may die before it hears that it is in sync again.
+  const bool has_all = log_.latest_epoch() == leader_epoch_ && log_.end_offset() >= answer.high_watermark;
+  if (log_.loss() && has_all && gap() == nullptr) log_.set_loss(std::nullopt);
   if (answer.log_start_offset > log_.start_offset() && answer.log_start_offset <= high_watermark_) {
     const auto moved = log_.advance_start_offset(answer.log_start_offset, high_watermark_);
     if (!moved) return {Kind::kBackOff, -1, moved.error().message};

@@ -29,6 +29,8 @@ Result<std::unique_ptr<Log::Impl>> LogLoader::load() {
     TRIBUTARY_TRY(load_segments());
   }
   TRIBUTARY_TRY(check_->finish(*log_));
+  // Not earlier: until a loss is noted, only the old epochs show that the first segments are missing.
+  if (!is_new_ && !options_.clean_shutdown) TRIBUTARY_TRY(log_->save_epochs());
   return std::move(log_);
 }
 
@@ -351,7 +353,6 @@ Status LogLoader::finish() {
 Status LogLoader::adopt_unsynced() {
   log_->tail_settled = false;
   if (!log_->epochs.entries().empty()) log_->epochs.changed();
-  TRIBUTARY_TRY(log_->save_epochs());
   log_->note_directory_change();
   if (log_->topic_id) log_->note_small_file(kPartitionMetadataFile);
   return {};

@@ -24,6 +24,7 @@ inline LogEnd log_end_of(const Uuid& topic, LeaderEpoch leader_epoch, const stor
   end.partition = log.name().partition;
   end.leader_epoch = raw(leader_epoch);
   end.last_epoch = raw(log.latest_epoch());
+  end.last_epoch_start = log.end_offset_for_epoch(LeaderEpoch{end.last_epoch - 1}).end_offset;
   end.start_offset = log.start_offset();
   end.end_offset = log.end_offset();
   // A replica raises its high watermark to the log start, which means nothing if segments were lost.

@@ -71,6 +71,14 @@ TEST_F(LogElectionTest, LossThatWasMadeUpFor_BeatsALogThatWasRolledBack) {
   expect_winner(2, Basis::kProven);
 }
 
+TEST_F(LogElectionTest, LogsThatDiverge_WaitForTheThirdCandidate) {
+  reports({.epoch = 0, .end = 24}), reports({.epoch = 3, .end = 25}), away();
+  logs_.back().last_epoch_start = 24;
+  expect_winner(2, Basis::kProven);
+  logs_.back().last_epoch_start = 7;
+  expect_wait({NodeId{3}});
+}
+
 TEST_F(LogElectionTest, ReplicaThatLeftTheIsrEarlier_IsNoWitness) {
   reports({.end = 500});
   reports({.end = 400}).is_candidate = false;
