@@ -517,6 +517,12 @@ void Broker::Impl::schedule_upkeep() {
   every(values.get_long("producer.id.expiration.check.interval.ms"), [&] { partitions.expire_producers(); });
   every(values.get_long("log.flush.offset.checkpoint.interval.ms"),
         [this] { context.group_view->flush_soon(); });
+  // A broker that has lost its coordinators to others would never try again, and stay unready.
+  constexpr int64_t kOpenViewAgainMs = 2000;
+  every(kOpenViewAgainMs, [this] {
+    if (!context.group_view->fault().empty())
+      net::post(context.disk_pool, [this] { (void)context.group_view->open(); });
+  });
   every(values.get_long("offsets.retention.check.interval.ms"), [this] {
     for (auto& shard : context.shards) {
       shard->post(

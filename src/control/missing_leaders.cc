@@ -5,9 +5,8 @@
 
 #include <map>
 
-#include "tributary/storage/copied_directory.h"
-
 #include "lost_brokers.h"
+#include "tributary/storage/copied_directory.h"
 
 namespace tributary::control {
 namespace {
