@@ -4,7 +4,7 @@
 #include "elections.h"
 #include "spans.h"
 #include "topic_verbs.h"
-#include "tributary/storage/copied_directory.h"
+#include "tributary/storage/log_loss.h"
 
 namespace tributary::cli {
 namespace {
@@ -21,8 +21,9 @@ std::string name_of(const PartitionId& partition) {
 std::string_view state_of(const ReplicaPreview& replica) {
   if (!replica.has_answered) return "NO-ANSWER";
   if (replica.end_offset < 0) return "DISK-FAILED";
-  if (replica.loss == static_cast<int8_t>(storage::kCopyLoss)) return "COPY";
   switch (static_cast<storage::LogLoss::Kind>(replica.loss)) {
+    case storage::LogLoss::Kind::kCopy:
+      return "COPY";
     case storage::LogLoss::Kind::kEnd:
       return "LOST-END";
     case storage::LogLoss::Kind::kGap:

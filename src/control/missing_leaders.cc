@@ -6,7 +6,6 @@
 #include <map>
 
 #include "lost_brokers.h"
-#include "tributary/storage/copied_directory.h"
 
 namespace tributary::control {
 namespace {
@@ -17,7 +16,7 @@ std::string describe_log(const LogEnd* log) {
   if (log == nullptr) return "has not reported";
   if (log->end_offset < 0) return "cannot open its log";
   const std::string end = fmt::format("ends at offset {} in epoch {}", log->end_offset, log->last_epoch);
-  if (log->loss == static_cast<int8_t>(storage::kCopyLoss))
+  if (log->loss == static_cast<int8_t>(storage::LogLoss::Kind::kCopy))
     return end + " and is a copy that may lack records";
   return log->loss != 0 ? end + " and has lost records" : end;
 }

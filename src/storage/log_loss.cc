@@ -6,13 +6,12 @@
 #include "log_impl.h"
 #include "number_text.h"
 #include "segment_name.h"
-#include "tributary/storage/copied_directory.h"
 
 namespace tributary::storage {
 
 std::string describe(const LogLoss& loss) {
   if (loss.kind == LogLoss::Kind::kDisk) return "its disk was replaced";
-  if (loss.kind == kCopyLoss) return "it is a copy, and may lack records";
+  if (loss.kind == LogLoss::Kind::kCopy) return "it is a copy, and may lack records";
   if (loss.to <= loss.from) return "records are missing";
   return fmt::format("offsets {} to {} are missing", loss.from, loss.to - 1);
 }
@@ -32,7 +31,7 @@ std::optional<LogLoss> decode_loss(std::string_view text) {
     numbers.push_back(*number);
   }
   const bool is_kind = !numbers.empty() && numbers[0] >= static_cast<Offset>(LogLoss::Kind::kEnd) &&
-                       numbers[0] <= static_cast<Offset>(kCopyLoss);
+                       numbers[0] <= static_cast<Offset>(LogLoss::Kind::kCopy);
   if (!is_kind) return std::nullopt;
   return LogLoss{static_cast<LogLoss::Kind>(numbers[0]), numbers[1], numbers[2], numbers[3]};
 }

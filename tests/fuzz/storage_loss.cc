@@ -1,6 +1,9 @@
-// Any text as the file of a log's loss, and as the name of a folder: it is refused, or read consistently.
+// Any text as the file of a log's loss or of its compacted segments, and as the name of a folder: it is
+// refused, or read consistently.
+#include "storage/compacted_segments.h"
 #include "tributary/base/assert.h"
 #include "tributary/storage/log_loss.h"
+#include "tributary/storage/memory_file_system.h"
 #include "tributary/storage/truncated_records.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -12,5 +15,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   if (const auto folder = storage::parse_truncated_folder(text))
     TRIBUTARY_ASSERT(text.starts_with(folder->partition.topic) && folder->created_ms >= 0);
+  storage::MemoryFileSystem fs;
+  TRIBUTARY_ASSERT(fs.create_directories("/d").has_value());
+  const std::string path = "/d/" + std::string(storage::kCompactedSegmentsFile);
+  TRIBUTARY_ASSERT(storage::write_file_atomically(fs, path, text).has_value());
+  const auto segments = storage::read_compacted_segments(fs, "/d").value();
+  for (const auto& one : segments)
+    TRIBUTARY_ASSERT(0 <= one.base && one.base <= one.end && one.end <= one.next);
   return 0;
 }

@@ -4,12 +4,8 @@
 #include <string>
 
 #include "tributary/storage/file_system.h"
-#include "tributary/storage/log_loss.h"
 
 namespace tributary::storage {
-
-// The kind of loss of a log in such a copy: nobody knows whether it lacks records.
-inline constexpr LogLoss::Kind kCopyLoss{4};
 
 // Returns false for a directory that was never marked, or whose mark cannot be read.
 bool is_copied_directory(FileSystem& fs, const std::string& log_dir);

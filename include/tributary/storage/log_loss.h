@@ -18,6 +18,7 @@ struct LogLoss {
     kEnd = 1,   // the log ends too early
     kGap = 2,   // records are missing at the beginning or in the middle
     kDisk = 3,  // the log was on a disk that the broker no longer has, and began again empty
+    kCopy = 4,  // the log is in a copy of a running broker's directory, and may lack records
   };
 
   Kind kind = Kind::kEnd;

@@ -2,8 +2,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include "tributary/storage/copied_directory.h"
-
 namespace tributary::broker {
 
 namespace {
@@ -30,7 +28,8 @@ void IncompleteLogs::check(const storage::Log& log) {
   if (!log.loss()) return;
   any_ = true;
   const auto kind = log.loss()->kind;
-  if (kind == storage::LogLoss::Kind::kDisk || kind == storage::kCopyLoss || ++count_ > kMostNamedLogs)
+  if (kind == storage::LogLoss::Kind::kDisk || kind == storage::LogLoss::Kind::kCopy ||
+      ++count_ > kMostNamedLogs)
     return;
   spdlog::warn("the log in {} has lost records: {}", log.directory(), storage::describe(*log.loss()));
 }

@@ -266,7 +266,8 @@ Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index,
   };
   if (!(*log)->loss() && topic->partitions[static_cast<size_t>(index)].replicas.size() > 1 &&
       std::ranges::any_of(directories_, may_be_old))
-    (*log)->set_loss({{.kind = storage::kCopyLoss, .committed = checkpoint(high_watermarks_[directory])}});
+    (*log)->set_loss(
+        {{.kind = storage::LogLoss::Kind::kCopy, .committed = checkpoint(high_watermarks_[directory])}});
   const auto synced = recovery_points_[directory].find(name);  // a clean stop leaves the log end there
   if (is_found && (synced == recovery_points_[directory].end() || synced->second != (*log)->end_offset()))
     incomplete_logs_.note_unproven();
