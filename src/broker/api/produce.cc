@@ -2,6 +2,7 @@
 // is done.
 #include <memory>
 
+#include "api/broker_context.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
 #include "api/leader_hints.h"
