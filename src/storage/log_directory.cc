@@ -8,6 +8,7 @@
 #include "number_text.h"
 #include "properties.h"
 #include "segment_name.h"
+#include "tributary/base/crc32c.h"
 #include "tributary/storage/partition_metadata.h"
 
 namespace tributary::storage {
@@ -17,6 +18,21 @@ namespace {
 constexpr std::string_view kMetaProperties = "meta.properties";
 constexpr std::string_view kLockFile = ".lock";
 constexpr std::string_view kCleanMarker = ".kafka_cleanshutdown";
+// Has the broker epoch of the marker, and the CRC of the recovery points that belong to it. A backup that is
+// copied over the directory replaces those, but leaves both files alone.
+constexpr std::string_view kCleanProof = "clean-stop-checkpoint";
+
+std::string proof_of_clean_stop(FileSystem& fs, const std::string& directory, int64_t broker_epoch) {
+  const std::string points = read_file(fs, join_path(directory, kRecoveryPointCheckpoint)).value_or("");
+  return fmt::format("{} {}\n", broker_epoch, crc32c(as_bytes(points)));
+}
+
+// Apache Kafka and version 0.1 write no proof. One of another epoch is older than their marker.
+bool has_changed_since_stop(FileSystem& fs, const std::string& directory, int64_t broker_epoch) {
+  const std::string proof = read_file(fs, join_path(directory, kCleanProof)).value_or("");
+  return proof.starts_with(fmt::format("{} ", broker_epoch)) &&
+         proof != proof_of_clean_stop(fs, directory, broker_epoch);
+}
 
 std::string_view value_or_empty(const Properties& properties, std::string_view key) {
   const auto found = properties.find(key);
@@ -108,6 +124,8 @@ Result<std::unique_ptr<LogDirectory>> LogDirectory::open(FileSystem& fs, std::st
   const auto marker = read_file(fs, join_path(opened->path_, kCleanMarker));
   opened->was_clean_ = marker.has_value();
   if (marker) opened->clean_broker_epoch_ = marker_epoch(*marker);
+  if (has_changed_since_stop(fs, opened->path_, opened->clean_broker_epoch_.value_or(-1)))
+    opened->clean_broker_epoch_.reset();
   return opened;
 }
 
@@ -127,6 +145,7 @@ Status LogDirectory::write_identity(const DirectoryIdentity& identity) {
 }
 
 Status LogDirectory::begin_run() {
+  (void)fs_->remove(join_path(path_, kCleanProof));
   Status removed = fs_->remove(join_path(path_, kCleanMarker));
   if (!removed && removed.error().code == Errc::kNotFound) return {};
   if (!removed) return removed;
@@ -136,6 +155,8 @@ Status LogDirectory::begin_run() {
 Status LogDirectory::sync() { return fs_->sync_file_system(path_); }
 
 Status LogDirectory::write_clean_marker(int64_t broker_epoch) {
+  TRIBUTARY_TRY(write_file_atomically(*fs_, join_path(path_, kCleanProof),
+                                      proof_of_clean_stop(*fs_, path_, broker_epoch)));
   return write_file_atomically(*fs_, join_path(path_, kCleanMarker),
                                fmt::format("{{\"version\":0,\"brokerEpoch\":{}}}", broker_epoch));
 }
