@@ -229,9 +229,8 @@ class Cluster:
         return json.loads(done.stdout)
 
     def partitions(self, topic: str, via: int | None = None) -> list[dict[str, Any]]:
-        """Each has leader, epoch, replicas, isr and end_offset."""
-        topics = self.json("topic", "describe", topic, "--timeout", "5s", via=via)
-        assert topics, f"there is no topic {topic}"
+        """Each has leader, epoch, replicas, isr and end_offset. A broker may learn of a new topic a moment after another."""
+        topics = eventually(f"there is a topic {topic}", lambda: self.json("topic", "describe", topic, "--timeout", "5s", via=via), 3)
         return topics[0]["partitions"]
 
     def controller(self) -> int:
