@@ -4,19 +4,27 @@
 namespace tributary::cli {
 namespace {
 
+// `replicas` says where partition t-0 is, for each request anew.
+void start_with_one_partition(test::FakeBroker& broker, const std::vector<int32_t>& brokers,
+                              const std::function<std::vector<int32_t>()>& replicas) {
+  const auto answer = [&broker, brokers, replicas](int16_t version, wire::Reader&, wire::Writer& out) {
+    wire::MetadataResponse response;
+    for (const int32_t id : brokers)
+      response.brokers.push_back({id, "127.0.0.1", broker.address().port, std::nullopt, {}});
+    auto& topic = response.topics.emplace_back();
+    topic.name = "t";
+    topic.partitions.emplace_back().replica_nodes = replicas();
+    response.encode(out, version);
+    return true;
+  };
+  broker.serve(wire::ApiKey::kMetadata, 0, 12, answer);
+  broker.start();
+}
+
 // The broker could not be changed either: it serves no API for that.
 TEST(BrokerDecommission, WithoutPlaceForItsReplicas_ChangesNothing) {
   test::FakeBroker broker;
-  broker.serve(wire::ApiKey::kMetadata, 0, 12, [&](int16_t version, wire::Reader&, wire::Writer& out) {
-    wire::MetadataResponse response;
-    response.brokers.push_back({1, "127.0.0.1", broker.address().port, std::nullopt, {}});
-    auto& topic = response.topics.emplace_back();
-    topic.name = "t";
-    topic.partitions.emplace_back().replica_nodes = {1};
-    response.encode(out, version);
-    return true;
-  });
-  broker.start();
+  start_with_one_partition(broker, {1}, [] { return std::vector{1}; });
   Session session;
   open_session(session, broker);
   BrokerMoveOptions options;
@@ -30,18 +38,10 @@ TEST(BrokerDecommission, WithoutPlaceForItsReplicas_ChangesNothing) {
 
 TEST(BrokerDecommission, WhileABrokerListsTheReplicasOfAnEndedMove_PlansAgain) {
   test::FakeBroker broker;
-  broker.serve(wire::ApiKey::kMetadata, 0, 12, [&](int16_t version, wire::Reader&, wire::Writer& out) {
-    wire::MetadataResponse response;
-    for (const int32_t id : {1, 2})
-      response.brokers.push_back({id, "127.0.0.1", broker.address().port, std::nullopt, {}});
-    auto& topic = response.topics.emplace_back();
-    topic.name = "t";
+  start_with_one_partition(broker, {1, 2}, [&] {
     const bool is_behind = broker.requests(wire::ApiKey::kMetadata) == 1;
-    topic.partitions.emplace_back().replica_nodes = is_behind ? std::vector{1, 2} : std::vector{1};
-    response.encode(out, version);
-    return true;
+    return is_behind ? std::vector{1, 2} : std::vector{1};
   });
-  broker.start();
   Session session;
   open_session(session, broker);
   BrokerMoveOptions options;
