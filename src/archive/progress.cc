@@ -5,13 +5,15 @@
 #include <algorithm>
 
 #include "tributary/base/json.h"
+#include "tributary/base/parse_number.h"
 
 namespace tributary::archive {
 namespace {
 
 using nlohmann::json;
 
-constexpr uint64_t kLargestProgress = 64 << 20;  // a million partitions
+constexpr uint64_t kLargestProgress = 64 << 20;        // a million partitions
+constexpr int64_t kHasHourlyFiles = 1, kIsTiered = 2;  // flags in the last number of a row
 
 std::string progress_key(const std::string& cluster_id, NodeId broker) {
   return fmt::format("{}/progress-{}.json", cluster_id, raw(broker));
@@ -37,9 +39,10 @@ Status write_progress(ObjectStore& store, const std::string& cluster_id, NodeId 
                       const Progress& progress) {
   json partitions = json::array(), manifests = json::array();
   for (const auto& [key, partition] : progress.partitions) {
-    partitions.push_back(
-        json::array({key.first.to_string(), key.second, partition.end.offset, raw(partition.end.epoch),
-                     raw(partition.leader_epoch), partition.has_hourly_files ? 1 : 0}));
+    partitions.push_back(json::array(
+        {key.first.to_string(), key.second, partition.end.offset, raw(partition.end.epoch),
+         raw(partition.leader_epoch),
+         (partition.has_hourly_files ? kHasHourlyFiles : 0) | (partition.is_tiered ? kIsTiered : 0)}));
   }
   for (const auto& [topic, checksum] : progress.manifests)
     manifests.push_back(json::array({topic.to_string(), checksum}));
@@ -58,12 +61,34 @@ Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id
     progress.partitions[{topic, row[1].get<int32_t>()}] = {
         {row[2].get<Offset>(), LeaderEpoch{row[3].get<int32_t>()}},
         LeaderEpoch{row[4].get<int32_t>()},
-        row[5] == 1};
+        (row[5].get<int64_t>() & kHasHourlyFiles) != 0,
+        (row[5].get<int64_t>() & kIsTiered) != 0};
   });
   for_each_row(object, "manifests", 1, [&](const Uuid& topic, const json& row) {
     progress.manifests[topic] = row[1].get<uint32_t>();
   });
   return progress;
+}
+
+Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& cluster_id) {
+  const std::string prefix = cluster_id + "/progress-";
+  std::vector<NodeId> brokers;
+  TRIBUTARY_TRY(list_all(store, {prefix, "", "/"}, [&](const Listing& part) {
+    for (const Listing::Object& object : part.objects) {
+      const std::string_view name = std::string_view(object.key).substr(prefix.size());
+      if (const auto id = parse_number<int32_t>(name.substr(0, name.find('.'))))
+        brokers.push_back(NodeId{*id});
+    }
+  }));
+  RecordedEnds ends;
+  for (const NodeId broker : brokers) {
+    TRIBUTARY_ASSIGN(const Progress progress, read_progress(store, cluster_id, broker));
+    for (const auto& [key, partition] : progress.partitions) {
+      Progress::Partition& newest = ends.try_emplace(key, partition).first->second;
+      if (partition.leader_epoch > newest.leader_epoch) newest = partition;
+    }
+  }
+  return ends;
 }
 
 bool is_archived(std::span<const Progress* const> all, const Progress::Key& partition, LogEnd end,

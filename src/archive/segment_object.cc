@@ -16,6 +16,9 @@ constexpr std::string_view kTxnIndexSuffix = ".txnindex";
 constexpr std::string_view kSnapshotSuffix = ".snapshot";
 constexpr std::string_view kDeleted = "deleted-";
 constexpr std::string_view kEpochMark = "epoch-";
+constexpr std::string_view kAbsentMark = "absent-";
+constexpr std::string_view kAcceptedMark = "accepted-";
+constexpr std::string_view kTieringMark = "tiering-";
 
 // Takes the number in front of the next hyphen, or the rest.
 template <typename Number>
@@ -46,7 +49,49 @@ void take_epoch(std::string_view numbers, SegmentListing& listing) {
     listing.epochs.try_emplace(LeaderEpoch{*epoch}, EpochStart{*start, LeaderEpoch{*previous}});
 }
 
+void take_range(std::string_view numbers, std::set<OffsetRange>& ranges) {
+  const auto from = take_number<Offset>(numbers);
+  const auto until = take_number<Offset>(numbers);
+  if (from && until && *from <= *until) ranges.insert({*from, *until});
+}
+
+void take_tiering(std::string_view numbers, SegmentListing& listing) {
+  const auto epoch = take_number<int32_t>(numbers);
+  const auto number = take_number<int32_t>(numbers);
+  if (!epoch || !number || *number == INT32_MAX) return;
+  const std::optional mark = TieringMark{LeaderEpoch{*epoch}, *number, take_number<Offset>(numbers)};
+  listing.tiering = std::max(listing.tiering, mark);
+}
+
+Status put_range(ObjectStore& store, const PartitionAddress& address, std::string_view kind,
+                 const OffsetRange& range) {
+  return store.put(fmt::format("{}{}{:020}-{:020}", address.prefix(), kind, range.from, range.until), {});
+}
+
 }  // namespace
+
+std::string to_string(const OffsetRange& range) {
+  return fmt::format("offsets {} to {}", range.from, range.until - 1);
+}
+
+void SegmentListing::add(std::string_view name, uint64_t size) {
+  if (auto object = SegmentObject::parse(name)) {
+    object->size = size;
+    objects.push_back(*object);
+  } else if (!objects.empty() && name == objects.back().txn_index_name()) {
+    objects.back().has_txn_index = true;
+  } else if (name.starts_with(kDeleted)) {
+    take_deletion(name.substr(kDeleted.size()), *this);
+  } else if (name.starts_with(kEpochMark)) {
+    take_epoch(name.substr(kEpochMark.size()), *this);
+  } else if (name.starts_with(kAbsentMark)) {
+    take_range(name.substr(kAbsentMark.size()), absent);
+  } else if (name.starts_with(kAcceptedMark)) {
+    take_range(name.substr(kAcceptedMark.size()), accepted);
+  } else if (name.starts_with(kTieringMark)) {
+    take_tiering(name.substr(kTieringMark.size()), *this);
+  }
+}
 
 std::string PartitionAddress::prefix() const {
   return fmt::format("{}/{}/{}/{}/", cluster_id, topic, topic_id.to_string(), partition);
@@ -96,21 +141,9 @@ Result<SegmentObject> describe(ByteView batches, Offset first, Offset next, uint
 Result<SegmentListing> list_segments(ObjectStore& store, const PartitionAddress& address, Offset from) {
   const std::string prefix = address.prefix();
   SegmentListing listing;
-  auto& objects = listing.objects;
   const auto take = [&](const Listing& part) {
-    for (const Listing::Object& found : part.objects) {
-      const std::string_view name = std::string_view(found.key).substr(prefix.size());
-      if (auto object = SegmentObject::parse(name)) {
-        object->size = found.size;
-        objects.push_back(*object);
-      } else if (!objects.empty() && name == objects.back().txn_index_name()) {
-        objects.back().has_txn_index = true;
-      } else if (name.starts_with(kDeleted)) {
-        take_deletion(name.substr(kDeleted.size()), listing);
-      } else if (name.starts_with(kEpochMark)) {
-        take_epoch(name.substr(kEpochMark.size()), listing);
-      }
-    }
+    for (const Listing::Object& found : part.objects)
+      listing.add(std::string_view(found.key).substr(prefix.size()), found.size);
   };
   TRIBUTARY_TRY(list_all(store, {prefix, fmt::format("{}{:020}", prefix, from), {}}, take));
   return listing;
@@ -154,6 +187,21 @@ Result<std::optional<SegmentObject>> last_segment(ObjectStore& store, const Part
 Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset until, LeaderEpoch epoch) {
   const std::string whose = epoch == kNewestEpoch ? "" : fmt::format("-{:010}", raw(epoch));
   return store.put(fmt::format("{}{}{:020}{}", address.prefix(), kDeleted, until, whose), {});
+}
+
+Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& range) {
+  return put_range(store, address, kAbsentMark, range);
+}
+
+Status accept_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap) {
+  return put_range(store, address, kAcceptedMark, gap);
+}
+
+Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const TieringMark& mark) {
+  const std::string start = mark.start ? fmt::format("-{:020}", *mark.start) : "";
+  return store.put(
+      fmt::format("{}{}{:010}-{:010}{}", address.prefix(), kTieringMark, raw(mark.epoch), mark.number, start),
+      {});
 }
 
 Result<SegmentContent> read_segment(ObjectStore& store, const PartitionAddress& address,

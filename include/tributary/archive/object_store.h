@@ -53,6 +53,11 @@ class ObjectStore : public FileStore {
   // Succeeds also if there is no such object.
   virtual Status remove(const std::string& key) = 0;
   virtual Traffic traffic() const { return {}; }
+  // For messages, such as "s3://backup/kafka/ at https://s3.example".
+  virtual std::string name() const { return "the object store"; }
+  // A call repeats its request for a while before it fails. Returns why the last attempt of such a call has
+  // failed, with bucket and key. Empty: no call is repeating its request.
+  virtual std::string delay() const { return {}; }
 };
 
 // Lists everything that `request` asks for, with as many calls as that takes, and passes each part to

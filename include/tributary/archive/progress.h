@@ -29,6 +29,7 @@ struct Progress {
     LogEnd end;  // the archive has the whole log
     LeaderEpoch leader_epoch{};
     bool has_hourly_files = false;  // of all that is stored
+    bool is_tiered = false;         // the store has the mark that says so (TieringMark)
     bool operator==(const Partition&) const = default;
   };
   std::map<Key, Partition> partitions;
@@ -40,6 +41,10 @@ Status write_progress(ObjectStore& store, const std::string& cluster_id, NodeId 
                       const Progress& progress);
 // Returns an empty one if there is none, if it is damaged, or if the store refuses it.
 Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker);
+
+// Returns what the newest leader of each partition has recorded, of all brokers that the cluster ever had.
+using RecordedEnds = std::map<Progress::Key, Progress::Partition>;
+Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& cluster_id);
 
 // These take the progress of all replicas' brokers.
 // Returns whether the newest leader that tells anything of the partition had archived a log with this end.

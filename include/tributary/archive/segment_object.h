@@ -63,10 +63,30 @@ struct Deletion {
   auto operator<=>(const Deletion&) const = default;
 };
 
+struct OffsetRange {
+  Offset from = 0, until = 0;  // `until` is exclusive
+  auto operator<=>(const OffsetRange&) const = default;
+};
+std::string to_string(const OffsetRange& range);  // "offsets 100 to 199"
+
+// Says whether the topic had remote.storage.enable. The mark with the highest epoch and number counts.
+struct TieringMark {
+  LeaderEpoch epoch{};  // of the leader that stored the mark
+  int32_t number = 0;
+  std::optional<Offset> start;  // the log start when tiering was turned on; null: it is off
+  auto operator<=>(const TieringMark&) const = default;
+};
+
 struct SegmentListing {
   std::vector<SegmentObject> objects;
   Epochs epochs;
   std::set<Deletion> deletions;
+  std::set<OffsetRange> absent = {};    // see mark_absent()
+  std::set<OffsetRange> accepted = {};  // see accept_gap()
+  std::optional<TieringMark> tiering = {};
+
+  // Adds the object with this name, which is without the partition's prefix. Names must come in order.
+  void add(std::string_view name, uint64_t size);
 };
 // Lists what a partition has in the store, without the objects that begin below `from`.
 Result<SegmentListing> list_segments(ObjectStore& store, const PartitionAddress& address, Offset from);
@@ -82,6 +102,15 @@ Result<std::optional<SegmentObject>> last_segment(ObjectStore& store, const Part
 // Hides records from consumers. The objects stay; deleted-UNTIL-EPOCH or deleted-UNTIL is beside them.
 Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset until,
                     LeaderEpoch epoch = kNewestEpoch);
+
+// Records that no object has these offsets on purpose, so that they are no gap: compaction or DeleteRecords
+// removed them before the upload, they have expired, or the archive began later. A range from offset 0 says
+// where the archive of the partition begins, and may be empty. The mark is absent-FROM-UNTIL.
+Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& range);
+// Records that the operator knows of a gap. Readers still report it. The mark is accepted-FROM-UNTIL.
+Status accept_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
+// The mark is tiering-EPOCH-NUMBER-START, or tiering-EPOCH-NUMBER.
+Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const TieringMark& mark);
 
 // The batches of an object with records in [from, until), checked, and the transactions among them that were
 // aborted.

@@ -20,6 +20,7 @@ struct LogConfig {
   // Of a topic with remote.storage.enable the two above count for what is here. An archive has the rest, and
   // consumers can read it within these limits.
   bool remote_storage = false;
+  bool remote_copy_disabled = false;  // consumers still read the archive, but retention does not wait for it
   int64_t total_retention_ms = -1;
   int64_t total_retention_bytes = -1;
   int64_t max_message_bytes = 1048588;

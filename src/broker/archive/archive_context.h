@@ -1,5 +1,7 @@
 // The part of the shared context that this folder adds: the archive in an object store.
 #pragma once
+#include "archive/archive_pool.h"
+#include "archive/archive_problems.h"
 #include "links/links_context.h"
 #include "tributary/archive/object_store.h"
 
@@ -13,6 +15,8 @@ class HourMarker;
 class HourlyWriter;
 
 struct ArchiveContext : LinksContext {
+  ArchiveProblems archive_problems{problems, clock};
+  ArchivePool archive_pool;
   // Null: there is no archive.
   std::unique_ptr<archive::ObjectStore> archive_store;
   std::unique_ptr<ArchiveCache> archive_cache;

@@ -34,9 +34,11 @@ void ArchiveServices::start() {
   context_.hour_marker->start();
   context_.archive_state->start();
   context_.archive_retention->start();
+  context_.archive_pool.start();
 }
 
 void ArchiveServices::stop() {
+  context_.archive_problems.stop();
   cancelled_ = true;
   if (!context_.archiver) return;
   context_.archiver->stop();
@@ -44,6 +46,7 @@ void ArchiveServices::stop() {
   context_.hour_marker->stop();
   context_.archive_state->stop();
   context_.archive_retention->stop();
+  context_.archive_pool.stop();
   context_.archive_cache->stop();
 }
 

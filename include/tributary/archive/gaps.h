@@ -1,0 +1,28 @@
+// A gap is a range of offsets that the archive should have, and lacks: somebody deleted an object, or
+// retention deleted records before they were uploaded.
+//
+// Compaction makes no gap, because the name of an object covers the removed offsets too. What DeleteRecords
+// hides and what mark_absent() has marked is no gap either.
+#pragma once
+#include <set>
+#include <vector>
+
+#include "tributary/archive/progress.h"
+#include "tributary/archive/timeline.h"
+
+namespace tributary::archive {
+
+// Returns the gaps in order. `stored` is the listing from offset 0 on, and `timeline` is made of it.
+//
+// The listing alone cannot show that the last objects are missing, nor the first ones if a version without
+// marks wrote them. `expected` has the offsets that the caller knows to be archived.
+std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline& timeline,
+                                   OffsetRange expected = {INT64_MAX, 0});
+
+// Returns the parts of `ranges` that are in none of `others`.
+std::vector<OffsetRange> without(const std::vector<OffsetRange>& ranges, const std::set<OffsetRange>& others);
+
+// Returns up to where the current leader's log was archived when a broker recorded `end` in its progress.
+Offset archived_end(const SegmentListing& stored, const LogEnd& end);
+
+}  // namespace tributary::archive

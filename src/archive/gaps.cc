@@ -1,0 +1,43 @@
+#include "tributary/archive/gaps.h"
+
+#include <algorithm>
+
+namespace tributary::archive {
+
+std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline& timeline,
+                                   OffsetRange expected) {
+  const bool has_marked_start = !stored.absent.empty() && stored.absent.begin()->from == 0;
+  Offset next =
+      has_marked_start ? 0 : std::min(expected.from, timeline.empty() ? INT64_MAX : timeline.start());
+  next = std::max(next, timeline.deleted_until());
+  std::vector<OffsetRange> holes;
+  for (const Piece& piece : timeline.pieces()) {
+    if (piece.from > next) holes.push_back({next, piece.from});
+    next = std::max(next, piece.until);
+  }
+  if (expected.until > next) holes.push_back({next, expected.until});
+  return without(holes, stored.absent);
+}
+
+std::vector<OffsetRange> without(const std::vector<OffsetRange>& ranges,
+                                 const std::set<OffsetRange>& others) {
+  std::vector<OffsetRange> rest;
+  auto other = others.begin();
+  Offset covered = 0;  // the end of the others that begin before the place that is looked at
+  for (const OffsetRange& range : ranges) {
+    for (; other != others.end() && other->from < range.until; ++other) {
+      if (other->from == other->until) continue;
+      const Offset from = std::max(range.from, covered);
+      if (other->from > from) rest.push_back({from, other->from});
+      covered = std::max(covered, other->until);
+    }
+    if (covered < range.until) rest.push_back({std::max(range.from, covered), range.until});
+  }
+  return rest;
+}
+
+Offset archived_end(const SegmentListing& stored, const LogEnd& end) {
+  return std::min(end.offset, Lineage(stored.epochs).shared_with(end.epoch).until);
+}
+
+}  // namespace tributary::archive
