@@ -5,12 +5,15 @@
 #include <map>
 #include <set>
 
-#include "row_format.h"
-#include "row_writer.h"
+#include "tributary/formats/row_format.h"
+#include "tributary/formats/row_writer.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::archive {
 namespace {
+
+using formats::RowFile;
+using formats::RowFormat;
 
 // Says which batches were written in transactions that were aborted.
 class AbortedBatches {
@@ -117,7 +120,7 @@ class HourlySplit {
   const HourlyOptions& options_;
   RowFormat& format_;
   AbortedBatches aborted_;
-  RowWriter rows_;
+  formats::RowWriter rows_;
   std::vector<uint8_t> inflated_, row_;
   std::map<Hour, std::unique_ptr<RowFile>> files_;
   decltype(files_)::iterator last_ = files_.end();  // most records have the hour of the one before
@@ -128,7 +131,9 @@ class HourlySplit {
 }  // namespace
 
 Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions& options) {
-  TRIBUTARY_ASSIGN(const std::unique_ptr<RowFormat> format, RowFormat::make(options));
+  TRIBUTARY_ASSIGN(
+      const std::unique_ptr<RowFormat> format,
+      RowFormat::make(options.format, options.codec, options.values ? &*options.values : nullptr));
   HourlySplit split(piece, options, *format);
   for (ByteView rest = piece.batches; !rest.empty() && !split.is_full();) {
     const auto batch = wire::BatchView::parse(rest);

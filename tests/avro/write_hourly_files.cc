@@ -20,6 +20,7 @@ namespace {
 
 using namespace tributary;
 using namespace tributary::archive;
+using namespace tributary::formats;
 
 constexpr const char* kDays[] = {"2024-03-30", "2024-04-06", "2024-10-05", "2024-10-26",
                                  "2024-11-02", "2060-03-27", "2060-10-30", "2024-03-09"};
@@ -117,7 +118,7 @@ void save(const HourlyFiles& files, const std::filesystem::path& folder) {
 
 void write_large(const std::filesystem::path& folder) {
   HourlyOptions options;
-  options.format = HourlyFormat::kParquet;
+  options.format = FileFormat::kParquet;
   options.values = must(ValueSchema::read(kSchema));
   wire::BatchBuilder batch({});
   for (int i = 0; i < kLargeRecords; ++i)
@@ -127,7 +128,7 @@ void write_large(const std::filesystem::path& folder) {
   save(must(make_hourly_files({"large", 0, 0, log, {}}, options)), folder);
 }
 
-void write(const Sample& sample, HourlyFormat format, const std::vector<uint8_t>& log,
+void write(const Sample& sample, FileFormat format, const std::vector<uint8_t>& log,
            const std::filesystem::path& folder) {
   std::ifstream zone_file(std::string("/usr/share/zoneinfo/") + sample.zone, std::ios::binary);
   const std::string zone((std::istreambuf_iterator<char>(zone_file)), {});
@@ -146,9 +147,9 @@ void write(const Sample& sample, HourlyFormat format, const std::vector<uint8_t>
 
 int main(int count, char** arguments) {
   if (count != 3) return 2;
-  const HourlyFormat format =
-      std::string_view(arguments[2]) == "parquet" ? HourlyFormat::kParquet : HourlyFormat::kAvro;
+  const FileFormat format =
+      std::string_view(arguments[2]) == "parquet" ? FileFormat::kParquet : FileFormat::kAvro;
   const std::vector<uint8_t> log = make_log();
   for (const Sample& sample : kSamples) write(sample, format, log, arguments[1]);
-  if (format == HourlyFormat::kParquet) write_large(arguments[1]);
+  if (format == FileFormat::kParquet) write_large(arguments[1]);
 }

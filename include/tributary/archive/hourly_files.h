@@ -13,26 +13,25 @@
 #include <string_view>
 #include <vector>
 
-#include "tributary/archive/avro_codec.h"
 #include "tributary/archive/hour_folder.h"
-#include "tributary/archive/value_schema.h"
 #include "tributary/base/bytes.h"
 #include "tributary/base/ids.h"
 #include "tributary/base/result.h"
+#include "tributary/formats/avro_codec.h"
+#include "tributary/formats/file_format.h"
+#include "tributary/formats/value_schema.h"
 #include "tributary/storage/log.h"
 
 namespace tributary::archive {
 
-enum class HourlyFormat : uint8_t { kAvro, kParquet };  // the files' names end in it
-
 struct HourlyOptions {
-  HourlyFormat format = HourlyFormat::kAvro;
+  formats::FileFormat format = formats::FileFormat::kAvro;
   HourlyLayout layout = HourlyLayout::kCamus;
   TimeZone zone;
-  AvroCodec codec = AvroCodec::kSnappy;
-  std::optional<ValueSchema> values;        // null: the values are written as bytes
-  size_t memory_limit = size_t{256} << 20;  // of all files together
-  size_t batch_limit = size_t{512} << 20;   // of a batch when it is decompressed
+  formats::AvroCodec codec = formats::AvroCodec::kSnappy;
+  std::optional<formats::ValueSchema> values;  // null: the values are written as bytes
+  size_t memory_limit = size_t{256} << 20;     // of all files together
+  size_t batch_limit = size_t{512} << 20;      // of a batch when it is decompressed
 };
 
 struct LogPiece {

@@ -20,12 +20,12 @@ constexpr size_t kHourlyMemory = 128 << 20;  // of the files that are made at a 
 
 struct CodecName {
   std::string_view name;
-  archive::AvroCodec codec;
+  formats::AvroCodec codec;
 };
-constexpr CodecName kHourlyCodecs[] = {{"uncompressed", archive::AvroCodec::kNull},
-                                       {"deflate", archive::AvroCodec::kDeflate},
-                                       {"snappy", archive::AvroCodec::kSnappy},
-                                       {"zstandard", archive::AvroCodec::kZstandard}};
+constexpr CodecName kHourlyCodecs[] = {{"uncompressed", formats::AvroCodec::kNull},
+                                       {"deflate", formats::AvroCodec::kDeflate},
+                                       {"snappy", formats::AvroCodec::kSnappy},
+                                       {"zstandard", formats::AvroCodec::kZstandard}};
 
 }  // namespace
 
@@ -34,7 +34,7 @@ Status HourlyWriter::open(const config::Values& values) {
     return values.get_string(fmt::format("tributary.archive.hourly.{}", name));
   };
   options_.format =
-      setting("format") == "parquet" ? archive::HourlyFormat::kParquet : archive::HourlyFormat::kAvro;
+      setting("format") == "parquet" ? formats::FileFormat::kParquet : formats::FileFormat::kAvro;
   options_.layout =
       setting("layout") == "hive" ? archive::HourlyLayout::kHive : archive::HourlyLayout::kCamus;
   options_.codec = std::ranges::find(kHourlyCodecs, setting("codec"), &CodecName::name)->codec;
@@ -326,7 +326,7 @@ Result<archive::HourlyOptions> HourlyWriter::options_for(const std::string& topi
                                        path, error.message()));
   if (!has_schema) return options;
   TRIBUTARY_ASSIGN(const std::string text, config::real_surroundings().read_file(path));
-  auto schema = archive::ValueSchema::read(text);
+  auto schema = formats::ValueSchema::read(text);
   if (!schema) return fail(schema.error().code, fmt::format("{}: {}", path, schema.error().message));
   options.values = std::move(*schema);
   return options;

@@ -87,9 +87,9 @@ void run(std::span<char*> words) {
   const Log log = make_log();
   for (const int row : std::views::iota(0, 16)) {
     HourlyOptions options;
-    options.codec = static_cast<AvroCodec>(row / 4);
-    options.format = static_cast<HourlyFormat>(row / 2 % 2);
-    if (row % 2 == 1) options.values = *ValueSchema::read(kSchema);
+    options.codec = static_cast<formats::AvroCodec>(row / 4);
+    options.format = static_cast<formats::FileFormat>(row / 2 % 2);
+    if (row % 2 == 1) options.values = *formats::ValueSchema::read(kSchema);
     const std::string name =
         fmt::format("{} {} {}", kFormats[row / 2 % 2], kCodecs[row / 4], kValues[row % 2]);
     const auto is_in_name = [&](std::string_view word) { return name.find(word) != std::string::npos; };

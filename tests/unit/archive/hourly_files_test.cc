@@ -3,17 +3,20 @@
 
 #include <gtest/gtest.h>
 
-#include "avro_reader.h"
-#include "parquet_reader.h"
 #include "tributary/base/random.h"
 #include "tributary/base/time_text.h"
 #include "tributary/wire/record_batch.h"
+#include "unit/formats/avro_reader.h"
+#include "unit/formats/parquet_reader.h"
 
 namespace tributary::archive {
 namespace {
 
-using test::AvroContent;
-using test::AvroCursor;
+using formats::AvroCodec;
+using formats::FileFormat;
+using formats::ValueSchema;
+using formats::test::AvroContent;
+using formats::test::AvroCursor;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
@@ -209,6 +212,25 @@ TEST(HourlyFiles, ValuesOfASchema_AreTyped) {
   }
 }
 
+// Each hour has all columns, which take memory even with few records.
+TEST(HourlyFiles, ManyHoursInParquet_StayWithinTheLimit) {
+  std::string type = R"({"type": "record", "name": "R", "fields": [)";
+  for (int i = 0; i < 100; ++i)
+    type += fmt::format(R"({}{{"name": "f{}", "type": ["null", "int"]}})", i > 0 ? "," : "", i);
+  HourlyOptions options;
+  options.format = FileFormat::kParquet;
+  options.values = *ValueSchema::read(type + "]}");
+  options.memory_limit = 1 << 20;
+  wire::BatchBuilder builder({});
+  for (int i = 0; i < 1000; ++i) builder.append(TimestampMs{i} * 3'600'000, std::nullopt, as_bytes("{}"));
+  const std::vector<uint8_t> log = builder.build();
+  const auto made = make_hourly_files({"t", 1, 0, log, {}}, options);
+  ASSERT_TRUE(made);
+  EXPECT_GT(made->files.size(), 5);
+  EXPECT_LT(made->files.size(), 50);
+  EXPECT_EQ(made->next, made->files.size());
+}
+
 TEST(HourlyFiles, Damage_IsNamedWithItsOffset) {
   Batches log;
   log.add({0, 0});
@@ -301,7 +323,7 @@ TEST_P(RandomHourlyFiles, EachRecord_IsInOneFileOfItsHour) {
 }
 
 TEST_P(RandomHourlyFiles, Parquet_HasTheSameRows) {
-  options_.format = HourlyFormat::kParquet;
+  options_.format = FileFormat::kParquet;
   std::set<std::string> found, expected;
   for (const Row& row : expected_) expected.insert(json_of(row));
   for (LogPiece piece = log_.piece(); piece.first < log_.next();) {
@@ -310,7 +332,7 @@ TEST_P(RandomHourlyFiles, Parquet_HasTheSameRows) {
     ASSERT_GT(made->next, piece.first);
     for (const auto& [name, content] : made->files) {
       EXPECT_TRUE(name.ends_with(".parquet"));
-      const test::ParquetContent parquet(content);
+      const formats::test::ParquetContent parquet(content);
       for (const std::string& row : parquet.rows) EXPECT_TRUE(found.insert(row).second) << row;
     }
     piece.first = made->next;

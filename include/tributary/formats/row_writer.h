@@ -1,0 +1,36 @@
+// Turns Kafka's records into the rows of hourly files, in Avro's binary encoding. One thread.
+#pragma once
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tributary/formats/json_encoder.h"
+#include "tributary/formats/value_schema.h"
+#include "tributary/wire/record_batch.h"
+
+namespace tributary::formats {
+
+// The names of Avro types that every file defines.
+inline constexpr std::string_view kRowName = "KafkaRecord", kHeaderName = "KafkaHeader";
+inline constexpr std::string_view kRowTypes[] = {kRowName, kHeaderName};
+
+// Returns the rows' Avro schema. `values` says what the values are; null: bytes.
+std::string row_schema(const ValueSchema* values);
+
+class RowWriter {
+ public:
+  RowWriter(std::string_view topic, int32_t partition, const ValueSchema* values);
+
+  // Appends one row to `out`.
+  void write(const wire::BatchView& batch, const wire::RecordView& record, std::vector<uint8_t>& out);
+  uint64_t unparsed() const { return unparsed_; }  // how many values did not fit the schema
+
+ private:
+  const ValueSchema* values_;
+  JsonEncoder encoder_;
+  std::vector<uint8_t> place_;  // topic and partition, which all rows begin with
+  uint64_t unparsed_ = 0;
+};
+
+}  // namespace tributary::formats

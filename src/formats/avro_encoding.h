@@ -1,0 +1,49 @@
+// Avro's binary encoding of numbers, bytes and strings.
+#pragma once
+#include <optional>
+#include <vector>
+
+#include "tributary/base/bytes.h"
+#include "tributary/base/varint.h"
+
+namespace tributary::formats {
+
+inline void put_varint(std::vector<uint8_t>& out, uint64_t value) {
+  for (; value >= 0x80; value >>= 7) out.push_back(static_cast<uint8_t>(value | 0x80));
+  out.push_back(static_cast<uint8_t>(value));
+}
+
+// For int, long, lengths, counts, and the branch of a union.
+inline void put_long(std::vector<uint8_t>& out, int64_t value) { put_varint(out, zigzag64(value)); }
+
+inline void put_bytes(std::vector<uint8_t>& out, ByteView value) {
+  put_long(out, static_cast<int64_t>(value.size()));
+  out.insert(out.end(), value.begin(), value.end());
+}
+
+// For a union of null and bytes, in this order.
+inline void put_nullable_bytes(std::vector<uint8_t>& out, const std::optional<ByteView>& value) {
+  put_long(out, value ? 1 : 0);
+  if (value) put_bytes(out, *value);
+}
+
+// Reads what these functions have written; nothing is checked.
+class AvroInput {
+ public:
+  explicit AvroInput(ByteView in) : next_(in.data()) {}
+
+  int64_t take_long() {
+    const uint8_t* at = next_;
+    uint64_t value = *at & 0x7f;
+    for (int shift = 7; *at++ >= 0x80; shift += 7) value |= (*at & uint64_t{0x7f}) << shift;
+    next_ = at;
+    return unzigzag64(value);
+  }
+  ByteView take(size_t size) { return {std::exchange(next_, next_ + size), size}; }
+  ByteView take_bytes() { return take(static_cast<size_t>(take_long())); }
+
+ private:
+  const uint8_t* next_;
+};
+
+}  // namespace tributary::formats

@@ -1,0 +1,69 @@
+#include "avro_file.h"
+
+#include <isa-l.h>
+
+#include "avro_encoding.h"
+
+namespace tributary::formats {
+namespace {
+
+// Large enough to compress well, and small enough for a reader to skip to any place.
+constexpr size_t kBlockBytes = size_t{64} << 10;
+
+std::string_view codec_name(AvroCodec codec) {
+  switch (codec) {
+    case AvroCodec::kNull:
+      return "null";
+    case AvroCodec::kDeflate:
+      return "deflate";
+    case AvroCodec::kSnappy:
+      return "snappy";
+    case AvroCodec::kZstandard:
+      return "zstandard";
+  }
+  return {};
+}
+
+// Avro has the CRC-32 of the rows after a block that snappy has compressed.
+void put_checksum(ByteView rows, std::vector<uint8_t>& out) {
+  out.resize(out.size() + sizeof(uint32_t));
+  store_be(out.data() + out.size() - sizeof(uint32_t), crc32_gzip_refl(0, rows.data(), rows.size()));
+}
+
+}  // namespace
+
+AvroFile::AvroFile(std::string_view schema, BlockCompressor& compressor, const AvroMarker& marker)
+    : compressor_(compressor), marker_(marker), content_{'O', 'b', 'j', 1} {
+  put_long(content_, 2);
+  put_bytes(content_, as_bytes("avro.codec"));
+  put_bytes(content_, as_bytes(codec_name(compressor.codec())));
+  put_bytes(content_, as_bytes("avro.schema"));
+  put_bytes(content_, as_bytes(schema));
+  put_long(content_, 0);
+  content_.insert(content_.end(), marker_.begin(), marker_.end());
+}
+
+void AvroFile::add_row(ByteView row) {
+  rows_.insert(rows_.end(), row.begin(), row.end());
+  ++row_count_;
+  if (rows_.size() >= kBlockBytes) end_block();
+}
+
+void AvroFile::end_block() {
+  put_long(content_, row_count_);
+  const ByteView compressed = compressor_.compress(rows_);
+  const bool has_checksum = compressor_.codec() == AvroCodec::kSnappy;
+  put_long(content_, static_cast<int64_t>(compressed.size() + (has_checksum ? sizeof(uint32_t) : 0)));
+  content_.insert(content_.end(), compressed.begin(), compressed.end());
+  if (has_checksum) put_checksum(rows_, content_);
+  content_.insert(content_.end(), marker_.begin(), marker_.end());
+  rows_.clear();
+  row_count_ = 0;
+}
+
+std::vector<uint8_t> AvroFile::finish() && {
+  if (row_count_ > 0) end_block();
+  return std::move(content_);
+}
+
+}  // namespace tributary::formats

@@ -1,0 +1,35 @@
+// Compresses the blocks of Avro files and the pages of Parquet files. One thread.
+#pragma once
+#include <memory>
+#include <vector>
+
+#include "tributary/base/bytes.h"
+#include "tributary/formats/avro_codec.h"
+
+namespace tributary::formats {
+
+enum class DeflateForm : uint8_t { kRaw, kGzip };
+
+struct Deflater;
+
+class BlockCompressor {
+ public:
+  BlockCompressor(AvroCodec codec, DeflateForm form);
+  ~BlockCompressor();
+
+  AvroCodec codec() const { return codec_; }
+  // What this returns is valid as long as `block` is, and until the next call.
+  ByteView compress(ByteView block);
+
+ private:
+  ByteView deflate(ByteView block);
+  ByteView compress_snappy(ByteView block);
+  void grow(size_t size);
+
+  AvroCodec codec_;
+  DeflateForm form_;
+  std::vector<uint8_t> out_;
+  std::unique_ptr<Deflater> deflater_;
+};
+
+}  // namespace tributary::formats

@@ -1,0 +1,69 @@
+#include "parquet_file.h"
+
+#include "parquet_shredder.h"
+
+namespace tributary::formats {
+namespace {
+
+constexpr size_t kGroupBytes = size_t{64} << 20;  // of rows; readers take a whole row group or skip it
+constexpr size_t kCheckBytes = size_t{4} << 10;   // of rows, before the sizes of all columns are looked at
+constexpr std::string_view kMagic = "PAR1";
+
+// One allocation for much that comes in small parts, and few for many such.
+void reserve_more(std::vector<uint8_t>& out, size_t size) {
+  if (out.capacity() - out.size() < size) out.reserve(std::max(out.size() + size, out.capacity() * 2));
+}
+
+}  // namespace
+
+ParquetFile::ParquetFile(const ParquetSchema& schema, BlockCompressor& compressor)
+    : schema_(schema), compressor_(compressor), content_(kMagic.begin(), kMagic.end()) {}
+
+void ParquetFile::add_row(ByteView row) {
+  if (columns_.empty()) begin_group();
+  shred_row(row, schema_, columns_);
+  ++rows_;
+  row_bytes_ += row.size();
+  new_bytes_ += row.size();
+  if (new_bytes_ >= kCheckBytes) end_rows();
+  if (row_bytes_ >= kGroupBytes) end_group();
+}
+
+void ParquetFile::begin_group() {
+  columns_.reserve(schema_.columns.size());
+  for (const ParquetSchema::Column& column : schema_.columns) columns_.emplace_back(column, compressor_);
+  end_rows();
+}
+
+void ParquetFile::end_rows() {
+  group_size_ = 0;
+  for (ParquetColumn& column : columns_) group_size_ += column.end_rows();
+  new_bytes_ = 0;
+}
+
+void ParquetFile::end_group() {
+  reserve_more(content_, group_size_);
+  std::vector<ParquetChunk> chunks;
+  for (ParquetColumn& column : columns_) {
+    ParquetColumn last = std::move(column);  // so its memory is free before the next one is written
+    chunks.push_back(std::move(last).finish(content_));
+  }
+  put_row_group(schema_, compressor_.codec(), chunks, rows_, groups_.metadata);
+  ++groups_.count;
+  groups_.rows += rows_;
+  columns_.clear();
+  rows_ = 0;
+  row_bytes_ = new_bytes_ = group_size_ = 0;
+}
+
+std::vector<uint8_t> ParquetFile::finish() && {
+  if (rows_ > 0) end_group();
+  const size_t end = content_.size();
+  put_file_metadata(schema_, groups_, content_);
+  const auto size = static_cast<uint32_t>(content_.size() - end);
+  for (int shift = 0; shift < 32; shift += 8) content_.push_back(static_cast<uint8_t>(size >> shift));
+  content_.insert(content_.end(), kMagic.begin(), kMagic.end());
+  return std::move(content_);
+}
+
+}  // namespace tributary::formats

@@ -1,0 +1,31 @@
+// The columns of a Parquet file whose rows have an Avro schema. Arrays and maps become LIST and MAP groups of
+// three levels, and other logical types have Parquet's counterparts.
+#pragma once
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "tributary/formats/value_schema.h"
+
+namespace tributary::formats {
+
+struct ParquetSchema {
+  enum class Type : uint8_t { kBoolean = 0, kInt32 = 1, kInt64 = 2, kFloat = 4, kDouble = 5, kByteArray = 6 };
+  struct Column {
+    Type type;
+    std::vector<std::string> path;
+    uint16_t repetition;  // the highest levels
+    uint16_t definition;
+  };
+
+  // Returns kUnsupported with the field's name if Parquet has no columns for it.
+  static Result<ParquetSchema> make(ValueSchema rows);
+
+  ValueSchema rows;
+  std::vector<uint32_t> widths;  // how many columns each type in `rows` has
+  std::vector<Column> columns;
+  std::vector<uint8_t> elements;  // Thrift's SchemaElements, one after the other
+  uint32_t element_count = 0;
+};
+
+}  // namespace tributary::formats

@@ -1,0 +1,85 @@
+#include "parquet_shredder.h"
+
+namespace tributary::formats {
+namespace {
+
+class RowWalk {
+ public:
+  RowWalk(ByteView row, const ParquetSchema& schema, std::vector<ParquetColumn>& columns)
+      : in_(row), schema_(schema), next_(columns.data()) {}
+
+  // `depth` is the number of lists around the value.
+  void put(ValueSchema::Use use, ParquetLevels levels, uint16_t depth) {
+    if (use.null_at >= 0) {
+      if (in_.take_long() == use.null_at) return put_nulls(schema_.widths[use.type], levels);
+      ++levels.definition;
+    }
+    const ValueSchema::Type& type = schema_.rows.types[use.type];
+    switch (type.kind) {
+      case Kind::kRecord:
+        for (const ValueSchema::Field& field : type.fields) put(field.use, levels, depth);
+        return;
+      case Kind::kArray:
+      case Kind::kMap:
+        return put_items(use.type, levels, depth);
+      default:
+        return put_value(type, levels);
+    }
+  }
+
+ private:
+  using Kind = ValueSchema::Kind;
+
+  void put_nulls(uint32_t columns, ParquetLevels levels) {
+    for (; columns > 0; --columns) (next_++)->put_null(levels);
+  }
+
+  void put_items(uint32_t index, ParquetLevels levels, uint16_t depth) {
+    const ValueSchema::Type& type = schema_.rows.types[index];
+    int64_t count = in_.take_long();
+    if (count == 0) return put_nulls(schema_.widths[index], levels);
+    ParquetColumn* const first = next_;
+    ++levels.definition;
+    ++depth;
+    for (; count > 0; count = in_.take_long()) {
+      for (; count > 0; --count, levels.repetition = depth) {
+        next_ = first;
+        if (type.kind == Kind::kMap) (next_++)->put_bytes(levels, in_.take_bytes());
+        put(type.items, levels, depth);
+      }
+    }
+  }
+
+  void put_value(const ValueSchema::Type& type, ParquetLevels levels) {
+    ParquetColumn& column = *next_++;
+    switch (type.kind) {
+      case Kind::kBoolean:
+        return column.put_boolean(levels, in_.take(1)[0] != 0);
+      case Kind::kFloat:
+        return column.put_float(levels, in_.take(sizeof(float)));
+      case Kind::kDouble:
+        return column.put_float(levels, in_.take(sizeof(double)));
+      case Kind::kBytes:
+      case Kind::kString:
+        return column.put_bytes(levels, in_.take_bytes());
+      case Kind::kEnum:
+        return column.put_bytes(levels, as_bytes(type.symbols[static_cast<size_t>(in_.take_long())]));
+      case Kind::kNull:
+        return column.put_null(levels);
+      default:
+        return column.put_number(levels, in_.take_long());
+    }
+  }
+
+  AvroInput in_;
+  const ParquetSchema& schema_;
+  ParquetColumn* next_;  // where the next value belongs
+};
+
+}  // namespace
+
+void shred_row(ByteView row, const ParquetSchema& schema, std::vector<ParquetColumn>& columns) {
+  RowWalk(row, schema, columns).put({schema.rows.root}, {}, 0);
+}
+
+}  // namespace tributary::formats
