@@ -31,8 +31,12 @@ tributary_room(formats COLD TOGETHER json_encoder parquet_schema row_format row_
 tributary_room(archive COLD TOGETHER hourly_files LINKS tributary_storage tributary_formats nlohmann_json::nlohmann_json)
 tributary_room(admin COLD LINKS tributary_base tributary_asio prometheus-cpp-core)
 tributary_room(http COLD LINKS tributary_base curl)
-tributary_room(s3 COLD LINKS tributary_http crypto pugixml nlohmann_json::nlohmann_json)
+tributary_room(cloud COLD LINKS tributary_http crypto nlohmann_json::nlohmann_json)
+tributary_room(s3 COLD LINKS tributary_cloud pugixml)
+tributary_room(azure COLD LINKS tributary_cloud pugixml)
+tributary_room(gcs COLD LINKS tributary_s3)
 tributary_room(hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
+tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
 tributary_room(cli COLD TOGETHER .*_commands completion daemon_arguments man_page program run
                LINKS tributary_link rdkafka nlohmann_json::nlohmann_json)
 tributary_room(net LINKS tributary_storage tributary_config tributary_asio spdlog::spdlog resolv)
@@ -41,7 +45,7 @@ tributary_room(broker FOLDERS shard cluster controller partitions groups replica
                LINKS tributary_control tributary_group tributary_replica tributary_link tributary_archive tributary_admin tributary_net
                COLD_FOLDERS archive cluster controller partitions links)
 
-tributary_program(tributaryd main LINKS tributary_broker tributary_s3 tributary_hdfs tributary_cli tributary_config nlohmann_json::nlohmann_json)
+tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_cli tributary_config nlohmann_json::nlohmann_json)
 target_compile_definitions(tributaryd PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")
 tributary_program(tributary cli/main LINKS tributary_cli)
 

@@ -131,6 +131,7 @@ archive: build    ## records archived in a real object store while brokers and t
 	@tests/interop/archive-elections
 	@tests/interop/archive-replicas
 	@tests/interop/archive-idle
+	@tests/interop/object-stores ceph
 
 hourly: build java    ## hourly files read by Java's Avro, Apache Arrow and DuckDB, and written into Apache Hadoop
 	@.ci/install store

@@ -32,6 +32,17 @@ auto.create.topics.enable: false
 log.dirs: ${MESOS_SANDBOX:-/var/lib/tributary}/data/logs
 log.retention.ms: 30d
 
+# The archive keeps a copy of every topic in the bucket ARCHIVE_BUCKET, with the keys of the machine's role. Without that variable
+# nothing is archived, and the log says so. docs/object-stores.md shows other stores and keys.
+tributary.archive:
+  s3: {bucket: '${ARCHIVE_BUCKET:-}', prefix: kafka/, credentials: role}
+  topics: '${ARCHIVE_BUCKET:+.*}'
+  # Parquet files of each hour, for Spark and Hive.
+  hourly:
+    topics: '${ARCHIVE_BUCKET:+bids|.*[.](orders|payments)}'
+    format: parquet
+    layout: hive
+
 # A link copies from one other cluster. It runs in the brokers here, each copying the partitions it leads: the regions need to know
 # nothing of it but be reachable. Of each region come
 #   wins     of its bids those that won, into one topic `bids` for all regions, each exactly once

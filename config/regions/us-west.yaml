@@ -31,3 +31,9 @@ auto.create.topics.enable: false
 # The centre copies within seconds; three days is how long it may be cut off before anything is lost to it.
 log.dirs: ${MESOS_SANDBOX:-/var/lib/tributary}/data/logs
 log.retention.ms: 3d
+
+# The archive keeps a copy of every topic in the bucket ARCHIVE_BUCKET, with the keys of the machine's role. Without that variable
+# nothing is archived, and the log says so. docs/object-stores.md shows other stores and keys.
+tributary.archive:
+  s3: {bucket: '${ARCHIVE_BUCKET:-}', prefix: kafka/, credentials: role}
+  topics: '${ARCHIVE_BUCKET:+.*}'

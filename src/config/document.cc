@@ -150,7 +150,8 @@ inter.broker.listener.name: INTERNAL
 - Files are UTF-8, with or without a byte order mark and with any line ends. YAML may be UTF-16, too.
 - A listener is a map of `name`, `host` (default: all interfaces), `port` and `protocol` (default: plaintext), or text as in
   Kafka: `INTERNAL://[::1]:9192`.
-- `${NAME}` and `${NAME:-default}` in YAML values stand for environment variables. `$${` is a literal `${`.
+- `${NAME}` and `${NAME:-default}` in YAML values stand for environment variables. `${NAME:+text}` is `text` if
+  the variable has a value, and empty otherwise. `$${` is a literal `${`.
 - A secret can be read from a file: add `_file` to its key and give the path.
 - `listener.name.<listener>.<setting>`, a setting for one listener, is accepted as in Kafka, but has no effect yet. The log
   warns of it.

@@ -5,6 +5,7 @@
 
 #include "listeners.h"
 #include "text.h"
+#include "tributary/config/archive_store.h"
 #include "units.h"
 
 namespace tributary::config {
@@ -108,15 +109,18 @@ class Checks {
               fmt::format(
                   "{}: expected the web address of a name node, such as http://namenode1:9870, got \"{}\"",
                   kHdfs, url));
-    if (!values_.get_string("tributary.archive.s3.bucket").empty()) return;
-    require(values_.get_string("tributary.archive.topics").empty(), "tributary.archive.topics",
-            "tributary.archive.topics needs an object store; set tributary.archive.s3.bucket");
-    require(values_.get_string("tributary.archive.hourly.topics").empty(), "tributary.archive.hourly.topics",
-            "tributary.archive.hourly.topics needs an object store; set tributary.archive.s3.bucket");
+    std::ranges::move(check_archive_store(values_), std::back_inserter(found_));
+    if (!archive_store_kind(values_).empty()) return;
+    const auto needs_store = [](std::string_view what) {
+      return fmt::format("{}; set {}", what, kAnyArchiveStoreSetting);
+    };
+    for (const char* topics : {"tributary.archive.topics", "tributary.archive.hourly.topics"})
+      require(values_.get_string(topics).empty(), topics,
+              needs_store(fmt::format("{} needs an object store", topics)));
     require(values_.get_list(kHdfs).empty(), kHdfs,
-            "hourly files in HDFS are made from the archive; set tributary.archive.s3.bucket");
+            needs_store("hourly files in HDFS are made from the archive"));
     require(!values_.get_bool("remote.log.storage.system.enable"), "remote.log.storage.system.enable",
-            "tiered storage needs an object store; set tributary.archive.s3.bucket");
+            needs_store("tiered storage needs an object store"));
   }
 
   const Values& values_;

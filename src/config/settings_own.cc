@@ -90,9 +90,60 @@ constexpr Setting kRows[] = {
     {.name = "state.dir", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Directory for data that the broker derives from its logs and can rebuild. By default the first of "
             "`log.dirs` with `.state` appended."},
+    {.name = "tributary.archive.azure.account", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "Name of the storage account. By default AZURE_STORAGE_ACCOUNT, or the one in the connection string."},
+    {.name = "tributary.archive.azure.ca.file", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "PEM file with the authorities that may sign the certificate of the object store. By default the "
+            "system's."},
+    {.name = "tributary.archive.azure.container", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "Container of the archive, if it is in Azure Blob Storage."},
+    {.name = "tributary.archive.azure.credentials", .type = kString, .default_value = "secret",
+     .allowed = "secret|identity", .own = true, .listed = false,
+     .doc = "How brokers log in. `secret`: with a connection string, an account key or a shared access signature from "
+            "`credentials.file`, or else from AZURE_STORAGE_CONNECTION_STRING, AZURE_STORAGE_KEY or "
+            "AZURE_STORAGE_SAS_TOKEN. `identity`: as a workload identity, a service principal or a managed identity."},
+    {.name = "tributary.archive.azure.credentials.file", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "File with a connection string, an account key or a shared access signature. It may be replaced at any "
+            "time."},
+    {.name = "tributary.archive.azure.endpoint", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "Address of the storage account. By default the one in the connection string, or "
+            "https://ACCOUNT.blob.core.windows.net."},
+    {.name = "tributary.archive.azure.prefix", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "Folder of the archive in the container, such as `kafka/`."},
     {.name = "tributary.archive.cache.bytes", .type = kLong, .unit = kBytes, .default_value = "1073741824",
      .allowed = "[0,]", .own = true, .listed = false,
      .doc = "Disk space in `state.dir` for what consumers read from the archive."},
+    {.name = "tributary.archive.gcs.bucket", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "Bucket of the archive, if it is in Google Cloud Storage."},
+    {.name = "tributary.archive.gcs.ca.file", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "PEM file with the authorities that may sign the certificate of the object store. By default the "
+            "system's."},
+    {.name = "tributary.archive.gcs.credentials", .type = kString, .default_value = "key",
+     .allowed = "key|identity|hmac", .own = true, .listed = false,
+     .doc = "How brokers log in. `key`: with the key of a service account from `credentials.file`, or else from the "
+            "file GOOGLE_APPLICATION_CREDENTIALS. `identity`: as the service account of the machine or Kubernetes "
+            "workload. `hmac`: with an HMAC key from `credentials.file`, or else from GS_ACCESS_KEY_ID and "
+            "GS_SECRET_ACCESS_KEY."},
+    {.name = "tributary.archive.gcs.credentials.file", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "JSON file with the key of a service account, or with an HMAC key. It may be replaced at any time."},
+    {.name = "tributary.archive.gcs.endpoint", .type = kString, .default_value = "https://storage.googleapis.com",
+     .own = true, .listed = false,
+     .doc = "Address of Google Cloud Storage."},
+    {.name = "tributary.archive.gcs.kms.key", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "Name of the key in Cloud KMS that encrypts the objects. By default the bucket's."},
+    {.name = "tributary.archive.gcs.prefix", .type = kString, .default_value = "",
+     .own = true, .listed = false,
+     .doc = "Folder of the archive in the bucket, such as `kafka/`."},
     {.name = "tributary.archive.hourly.codec", .type = kString, .default_value = "snappy",
      .allowed = "uncompressed|deflate|snappy|zstandard", .own = true, .listed = false,
      .doc = "Compression of the hourly files."},
@@ -145,13 +196,16 @@ constexpr Setting kRows[] = {
      .doc = "How long the archive keeps records, by their timestamps, but never shorter than the topic's `retention.ms`. "
             "Compacted topics are kept whole. -1: for ever."},
     {.name = "tributary.archive.s3.bucket", .type = kString, .default_value = "", .own = true, .listed = false,
-     .doc = "Bucket of the archive. If it is empty, there is no archive."},
+     .doc = "Bucket of the archive, if it is in a store with the S3 API."},
     {.name = "tributary.archive.s3.ca.file", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "PEM file with the authorities that may sign the certificate of the object store. By default the system's."},
+    {.name = "tributary.archive.s3.checksum", .type = kString, .default_value = "auto",
+     .allowed = "auto|crc32c|md5|none", .own = true, .listed = false,
+     .doc = "Checksum with which the store verifies uploads. `auto`: CRC32C, and MD5 if the store refuses that."},
     {.name = "tributary.archive.s3.credentials", .type = kString, .default_value = "environment",
      .allowed = "environment|role", .own = true, .listed = false,
      .doc = "Where the keys for the bucket come from. `environment`: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the "
-            "credentials file of the AWS tools. `role`: the role of the machine, of the container or of the "
+            "profile of the AWS tools. `role`: the role of the machine, of the container or of the "
             "Kubernetes service account."},
     {.name = "tributary.archive.s3.encryption", .type = kString, .default_value = "", .allowed = "|AES256|aws:kms",
      .own = true, .listed = false,
@@ -170,9 +224,10 @@ constexpr Setting kRows[] = {
      .doc = "With an http:// endpoint, sign the content of each upload. `false` saves a third of the CPU time of "
             "archiving, but then only a CRC protects the content in transit. It has no effect with https://."},
     {.name = "tributary.archive.s3.prefix", .type = kString, .default_value = "", .own = true, .listed = false,
-     .doc = "What the names of all objects begin with, such as `kafka/`."},
+     .doc = "What the names of all objects begin with, such as `kafka/`. No slash is added."},
     {.name = "tributary.archive.s3.region", .type = kString, .default_value = "us-east-1", .own = true, .listed = false,
-     .doc = "Region of the bucket."},
+     .doc = "Region of the bucket. If it is not set, brokers try that of the AWS tools or else the default, and "
+            "change to the region that the store names."},
     {.name = "tributary.archive.topics", .type = kList,      .default_value = "", .allowed = "@patterns", .scope = kClusterWide,
      .reloadable = true, .own = true, .listed = false,
      .doc = "Topics that are archived, as regular expressions that match the whole name."},

@@ -120,7 +120,7 @@ constexpr Setting kRows[] = {
      .doc = "Prefix of the settings handed to the class that stores segments remotely."},
     {.name = "remote.log.storage.system.enable", .type = kBoolean, .default_value = "false",
      .standing = kIgnored,
-     .doc = "Has no effect: tiered storage is available if `tributary.archive.s3.bucket` is set. `true` without it "
+     .doc = "Has no effect: tiered storage is available if the archive has an object store. `true` without one "
             "refuses the start."},
 };
 // clang-format on

@@ -12,17 +12,20 @@ bool is_name(std::string_view text) {
 }
 
 Result<std::string> variable(std::string_view inside, const Surroundings& surroundings) {
-  const size_t mark = inside.find(":-");
+  const size_t mark = std::min(inside.find(":-"), inside.find(":+"));
   const std::string name(inside.substr(0, mark));
   if (!is_name(name))
     return fail(Errc::kInvalidArgument,
                 fmt::format("\"{}\" is not a valid name of an environment variable", name));
   const auto value = surroundings.environment(name);
-  if (mark == std::string_view::npos && !value)
+  if (mark == std::string_view::npos) {
+    if (value) return *value;
     return fail(Errc::kInvalidArgument, fmt::format("the environment variable {} is not set", name));
-  if (mark != std::string_view::npos && (!value || value->empty()))
-    return std::string(inside.substr(mark + 2));
-  return *value;
+  }
+  const bool has_value = value && !value->empty();
+  const std::string text(inside.substr(mark + 2));
+  if (inside[mark + 1] == '+') return has_value ? text : "";
+  return has_value ? *value : text;
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "tributary/base/parse_number.h"
+#include "tributary/config/archive_store.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/validate.h"
 
@@ -70,11 +71,15 @@ Checked<void> check_local_retention(const ConfigMap& configs, const ConfigView& 
 Checked<void> check_tiering(const ConfigMap& configs, const ConfigView& view) {
   const std::string* enabled = find_value(&configs, "remote.storage.enable");
   if (enabled == nullptr || *enabled != "true") return {};
-  if (view.broker_setting("tributary.archive.s3.bucket").value.value_or("").empty())
+  const auto is_set = [&](std::string_view name) {
+    return !view.broker_setting(name).value.value_or("").empty();
+  };
+  if (std::ranges::none_of(config::kArchiveStoreSettings, is_set))
     return refuse(
         ErrorCode::kInvalidConfig,
-        "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log "
-        "storage. Set tributary.archive.s3.bucket in the configuration of all brokers first.");
+        fmt::format("Tiered Storage functionality is disabled in the broker. Topic cannot be configured with "
+                    "remote log storage. Set {} in the configuration of all brokers first.",
+                    config::kAnyArchiveStoreSetting));
   TRIBUTARY_TRY_API(check_local_retention(configs, view, "retention.ms"));
   TRIBUTARY_TRY_API(check_local_retention(configs, view, "retention.bytes"));
   if (view.topic_value("cleanup.policy", &configs).value_or("").find("compact") != std::string::npos)

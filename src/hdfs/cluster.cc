@@ -36,6 +36,17 @@ std::string without_token(std::string text, const std::string& address) {
 
 }  // namespace
 
+// A name node with Kerberos puts a delegation token into the address of the data node. A gateway such as
+// HttpFS names itself without a token, and expects another login. Gateways accept only this content type.
+http::Request upload_request(const std::string& address, ByteView content, bool kerberos) {
+  const bool has_token = address.find(kTokenParameter, address.find('?')) != std::string::npos;
+  return {.method = "PUT",
+          .origin = address,
+          .headers = {{"content-type", "application/octet-stream"}},
+          .content = content,
+          .negotiates = kerberos && !has_token};
+}
+
 Cluster::Cluster(ClientOptions options)
     : options_(std::move(options)),
       connections_({.connect_timeout = options_.connect_timeout,
@@ -78,12 +89,7 @@ Result<http::Answer> Cluster::ask(const Operation& operation, http::Deadline dea
 
 Status Cluster::upload(const std::string& address, ByteView content, http::Deadline deadline) {
   const std::string node = address.substr(0, address.find('/', address.find("://") + 3));
-  // Gateways accept only this content type.
-  const http::Request request{.method = "PUT",
-                              .origin = address,
-                              .headers = {{"content-type", "application/octet-stream"}},
-                              .content = content};
-  TRIBUTARY_TRY(exchange(request, "data node " + node, deadline));
+  TRIBUTARY_TRY(exchange(upload_request(address, content, options_.kerberos), "data node " + node, deadline));
   return {};
 }
 

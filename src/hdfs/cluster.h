@@ -14,6 +14,9 @@ struct Operation {
   http::Parameters parameters;
 };
 
+// Returns the request that sends a file to the address that a name node has given for it.
+http::Request upload_request(const std::string& address, ByteView content, bool kerberos);
+
 class Cluster {
  public:
   explicit Cluster(ClientOptions options);

@@ -30,6 +30,7 @@ std::string encode(std::string_view text, std::string_view also_kept = "") {
 
 }  // namespace
 
+std::string encode_component(std::string_view text) { return encode(text); }
 std::string encode_path(std::string_view path) { return encode(path, "/"); }
 
 std::string encode_query(const Parameters& parameters) {
@@ -66,6 +67,22 @@ Result<Origin> parse_origin(const std::string& address) {
   if (is_known && !origin.host.empty() && origin.host.find_first_of("/?#@ ") == std::string::npos)
     return origin;
   return fail(Errc::kInvalidArgument, fmt::format("'{}' is not of the form http(s)://host[:port]", address));
+}
+
+std::optional<Parameters> parse_query(std::string_view query) {
+  std::string escaped;
+  for (const char c : query) escaped += c == '+' ? "%2B" : std::string(1, c);
+  Parameters parameters;
+  for (const auto part : std::views::split(escaped, '&')) {
+    const std::string_view pair(part.begin(), part.end());
+    if (pair.empty()) continue;
+    const size_t equals = pair.find('=');
+    if (equals == std::string_view::npos) return std::nullopt;
+    auto name = decode_uri(pair.substr(0, equals)), value = decode_uri(pair.substr(equals + 1));
+    if (!name || !value) return std::nullopt;
+    parameters.emplace_back(std::move(*name), std::move(*value));
+  }
+  return parameters;
 }
 
 }  // namespace tributary::http

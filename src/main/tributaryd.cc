@@ -9,8 +9,6 @@
 #include <csignal>
 #include <filesystem>
 
-#include "archive_store.h"
-#include "hourly_store.h"
 #include "logging.h"
 #include "neighbours.h"
 #include "ready.h"
@@ -25,12 +23,15 @@
 #include "tributary/broker/rebuild_quorum.h"
 #include "tributary/cli/daemon_arguments.h"
 #include "tributary/cli/http_api.h"
+#include "tributary/config/archive_store.h"
 #include "tributary/config/document.h"
 #include "tributary/config/load.h"
 #include "tributary/config/machine.h"
 #include "tributary/config/partition_limit.h"
 #include "tributary/config/reload.h"
 #include "tributary/config/resolve.h"
+#include "tributary/stores/archive_store.h"
+#include "tributary/stores/hourly_store.h"
 
 namespace tributary {
 namespace {
@@ -171,6 +172,22 @@ void reload(const config::Sources& sources, const config::Values& started, broke
     spdlog::warn("{} changed; the new value takes effect at the next start", name);
 }
 
+void choose_stores(const config::Values& values, broker::BrokerOptions& options) {
+  if (config::archive_store_kind(values).empty()) {
+    for (const std::string_view setting : config::kArchiveStoreSettings)
+      if (values.is_set(setting))
+        spdlog::warn("{}: {} is empty, so nothing is archived", values.origin(setting).where, setting);
+    return;
+  }
+  options.open_archive = [&values](const auto& cancelled) {
+    return stores::open_archive(values, cloud::real_surroundings(), cancelled);
+  };
+  if (!values.get_list("tributary.archive.hourly.hdfs.urls").empty())
+    options.open_hourly_store = [&values](NodeId node, const auto& cancelled) {
+      return stores::open_hdfs(values, node, cancelled);
+    };
+}
+
 int run(const DaemonArguments& arguments, const config::Values& values) {
   const SystemClock clock;
   keep_freed_memory();
@@ -184,12 +201,7 @@ int run(const DaemonArguments& arguments, const config::Values& values) {
   };
   broker::BrokerOptions options{&values, &clock, config::detect_machine(config::real_surroundings()),
                                 on_fault, say_waiting};
-  if (!values.get_string("tributary.archive.s3.bucket").empty())
-    options.open_archive = [&values](const auto& cancelled) { return open_archive(values, cancelled); };
-  if (!values.get_list("tributary.archive.hourly.hdfs.urls").empty())
-    options.open_hourly_store = [&values](NodeId node, const auto& cancelled) {
-      return open_hdfs(values, node, cancelled);
-    };
+  choose_stores(values, options);
   broker::Broker broker(options);
   admin::HttpServer http;
   add_routes(http, broker);

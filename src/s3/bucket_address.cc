@@ -2,16 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "tributary/http/text.h"
 #include "tributary/http/uri.h"
 
 namespace tributary::s3 {
 namespace {
-
-std::string endpoint_of(const ClientOptions& options) {
-  if (!options.endpoint.empty()) return options.endpoint;
-  const bool is_china = options.region.starts_with("cn-");
-  return fmt::format("https://s3.{}.amazonaws.com{}", options.region, is_china ? ".cn" : "");
-}
 
 bool is_numeric(std::string_view host) {
   return host.starts_with('[') ||
@@ -26,9 +21,25 @@ bool needs_path(const ClientOptions& options, const BucketAddress& address) {
 
 }  // namespace
 
-Result<BucketAddress> bucket_address(const ClientOptions& options) {
+std::string endpoint_of(const ClientOptions& options, const std::string& region) {
+  if (!options.endpoint.empty()) return options.endpoint;
+  return fmt::format("https://s3.{}.amazonaws.com{}", region, region.starts_with("cn-") ? ".cn" : "");
+}
+
+bool is_googles(const std::string& endpoint) {
+  const auto origin = http::parse_origin(endpoint);
+  return origin &&
+         http::lower_case(origin->host.substr(0, origin->host.find(':'))).ends_with(".googleapis.com");
+}
+
+bool is_region_name(std::string_view text) {
+  const auto fits = [](unsigned char c) { return std::isalnum(c) || c == '-' || c == '_'; };
+  return !text.empty() && std::ranges::all_of(text, fits);
+}
+
+Result<BucketAddress> bucket_address(const ClientOptions& options, const std::string& region) {
   if (options.bucket.empty()) return fail(Errc::kInvalidArgument, "no bucket is named");
-  const auto endpoint = http::parse_origin(endpoint_of(options));
+  const auto endpoint = http::parse_origin(endpoint_of(options, region));
   if (!endpoint) return fail(endpoint.error().code, "the endpoint " + endpoint.error().message);
   BucketAddress address{endpoint->scheme, endpoint->host, "/"};
   if (needs_path(options, address)) {

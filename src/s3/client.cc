@@ -2,106 +2,119 @@
 
 #include <fmt/format.h>
 
-#include "digest.h"
+#include "bucket_address.h"
 #include "listing.h"
-#include "sender.h"
+#include "signer.h"
+#include "store_error.h"
+#include "tributary/cloud/digest.h"
+#include "tributary/cloud/key_cache.h"
 
 namespace tributary::s3 {
 namespace {
 
-constexpr long kPreconditionFailed = 412;
-constexpr uint64_t kLargestListing = 16 << 20;  // a thousand keys of 1024 bytes, encoded, have 4 MiB
+constexpr const char* kCrcHeader = "x-amz-checksum-crc32c";
 
-std::string range_of(uint64_t position, uint64_t size) {
-  const bool is_open = size > UINT64_MAX - position;
-  return is_open ? fmt::format("bytes={}-", position)
-                 : fmt::format("bytes={}-{}", position, position + size - 1);
+class S3Api final : public cloud::Api {
+ public:
+  explicit S3Api(const ClientOptions& options)
+      : options_(options),
+        is_google_(options.is_google || is_googles(options.endpoint)),
+        keys_(options.credentials),
+        region_(options.region),
+        checksum_(options.checksum) {}
+
+  std::string bucket_url() const override { return (is_google_ ? "gs://" : "s3://") + options_.bucket; }
+  std::string endpoint() const override { return endpoint_of(options_, region()); }
+  Result<cloud::SignedRequest> request_for(const cloud::Call& call, cloud::Time now) override;
+  void forget_keys() override { keys_.forget(); }
+  cloud::Failure explain(const cloud::Call& call, const http::Request& request, const http::Answer& answer,
+                         cloud::Time now) override;
+  Result<cloud::Page> parse_page(ByteView answer) const override { return parse_listing(answer); }
+
+ private:
+  std::string region() const {
+    const std::scoped_lock lock(mutex_);
+    return region_;
+  }
+  void add_amazon_headers(const cloud::Call& call, http::Headers& headers) const;
+  void add_google_headers(const cloud::Call& call, http::Headers& headers) const;
+
+  const ClientOptions options_;
+  const bool is_google_;
+  cloud::KeyCache<Credentials> keys_;
+  mutable std::mutex mutex_;
+  std::string region_;  // guarded by mutex_
+  std::atomic<Checksum> checksum_;
+};
+
+Result<cloud::SignedRequest> S3Api::request_for(const cloud::Call& call, cloud::Time now) {
+  const SigningScope scope{region(), is_google_ ? "storage" : "s3", is_google_ ? kGoogle : kAmazon};
+  TRIBUTARY_ASSIGN(const BucketAddress address, bucket_address(options_, scope.region));
+  TRIBUTARY_ASSIGN(const Credentials keys, keys_.get(now));
+  http::Request request = cloud::plain_request(call);
+  request.origin = address.scheme + "://" + address.host;
+  request.path = address.path + http::encode_path(call.key);
+  if (call.verb == cloud::Verb::kList)
+    request.query = http::encode_query(listing_query(call.listing, call.token));
+  request.headers["host"] = address.host;
+  if (is_google_)
+    add_google_headers(call, request.headers);
+  else
+    add_amazon_headers(call, request.headers);
+  if (cloud::is_put(call.verb) && checksum_ == Checksum::kMd5)
+    request.headers["content-md5"] = cloud::md5_base64(call.content);
+  // TLS protects what is sent. Elsewhere the signature has to, which takes more CPU time than all else here.
+  const bool signs = call.content.empty() || (address.scheme != "https" && options_.signs_payload);
+  sign(request, signs ? cloud::sha256_hex(call.content) : "UNSIGNED-PAYLOAD", keys, scope, now);
+  return cloud::SignedRequest{
+      std::move(request),
+      std::hash<std::string>()(keys.access_key_id + keys.secret_access_key + keys.session_token)};
 }
 
-// Proxies may answer for the store, and not all admit it by their status.
-Status check_origin(const http::Answer& answer) {
-  if (!answer.header("etag").empty()) return {};
-  return fail(Errc::kIo, "the answer has no ETag, so it does not come from an S3 store");
+void S3Api::add_amazon_headers(const cloud::Call& call, http::Headers& headers) const {
+  if (!options_.owner.empty()) headers["x-amz-expected-bucket-owner"] = options_.owner;
+  if (!cloud::is_put(call.verb)) return;
+  if (call.verb == cloud::Verb::kPutNew) headers["if-none-match"] = "*";
+  if (checksum_ == Checksum::kAuto || checksum_ == Checksum::kCrc32c)
+    headers[kCrcHeader] = cloud::crc32c_base64(call.content);
+  if (!options_.encryption.empty()) headers["x-amz-server-side-encryption"] = options_.encryption;
+  if (!options_.encryption_key.empty())
+    headers["x-amz-server-side-encryption-aws-kms-key-id"] = options_.encryption_key;
+}
+
+// Google ignores If-None-Match in a PUT, and refuses requests that mix its own headers with Amazon's.
+void S3Api::add_google_headers(const cloud::Call& call, http::Headers& headers) const {
+  if (!cloud::is_put(call.verb)) return;
+  if (call.verb == cloud::Verb::kPutNew) headers["x-goog-if-generation-match"] = "0";
+  if (checksum_ == Checksum::kAuto || checksum_ == Checksum::kCrc32c)
+    headers["x-goog-hash"] = "crc32c=" + cloud::crc32c_base64(call.content);
+  if (!options_.encryption_key.empty()) headers["x-goog-encryption-kms-key-name"] = options_.encryption_key;
+}
+
+cloud::Failure S3Api::explain(const cloud::Call& call, const http::Request& request,
+                              const http::Answer& answer, cloud::Time now) {
+  const StoreError error(answer);
+  const std::string asked_region = signed_region(request);
+  cloud::Failure failure = error.failure({call.verb, asked_region, now, is_google_});
+  // The store denies access to the bucket of another account in the same words as to keys that lack a right.
+  if (answer.status == 403 && !options_.owner.empty())
+    failure.error.message += fmt::format("; also check that account {} owns the bucket", options_.owner);
+  if (const std::string right = error.right_region();
+      options_.region_is_guess && !right.empty() && right != asked_region) {
+    const std::scoped_lock lock(mutex_);
+    region_ = right;
+    failure.remedy = cloud::Remedy::kOtherForm;
+  } else if (request.headers.contains(kCrcHeader) && error.may_refuse_checksum()) {
+    failure.error.message += "; if the store knows no CRC32C, set tributary.archive.s3.checksum to md5";
+    if (options_.checksum != Checksum::kAuto) return failure;
+    checksum_ = Checksum::kMd5;
+    failure.remedy = cloud::Remedy::kOtherForm;
+  }
+  return failure;
 }
 
 }  // namespace
 
-struct Client::Impl {
-  Sender sender;
-
-  http::Request put_request(ByteView content) const;
-  Result<http::Answer> send(http::Request request, const std::string& key) {
-    // The same request without a key would mean the bucket.
-    if (key.empty()) return fail(Errc::kInvalidArgument, "an object needs a key");
-    return sender.send(std::move(request), key);
-  }
-  tl::unexpected<Error> cannot(std::string_view act, const std::string& key, const Error& error) const {
-    return fail(error.code,
-                fmt::format("cannot {} s3://{}/{}: {}", act, sender.options().bucket, key, error.message));
-  }
-};
-
-Client::Client(ClientOptions options) : impl_(new Impl{Sender(std::move(options))}) {}
-Client::~Client() = default;
-
-const ClientProbe& Client::probe() const { return impl_->sender.probe(); }
-
-http::Request Client::Impl::put_request(ByteView content) const {
-  const ClientOptions& options = sender.options();
-  http::Request request{
-      .method = "PUT", .headers = {{"x-amz-checksum-crc32c", crc32c_base64(content)}}, .content = content};
-  if (!options.encryption.empty()) request.headers["x-amz-server-side-encryption"] = options.encryption;
-  if (!options.encryption_key.empty())
-    request.headers["x-amz-server-side-encryption-aws-kms-key-id"] = options.encryption_key;
-  return request;
-}
-
-Status Client::put(const std::string& key, ByteView content) {
-  const Status stored = impl_->send(impl_->put_request(content), key).and_then(check_origin);
-  if (!stored) return impl_->cannot("store", key, stored.error());
-  return {};
-}
-
-Status Client::put_new(const std::string& key, ByteView content) {
-  http::Request request = impl_->put_request(content);
-  request.headers["if-none-match"] = "*";
-  const auto answer = impl_->send(std::move(request), key);
-  if (answer && answer->status == kPreconditionFailed)
-    return impl_->cannot("store", key, {Errc::kExists, "there is such an object"});
-  const Status stored = answer.and_then(check_origin);
-  if (!stored) return impl_->cannot("store", key, stored.error());
-  return {};
-}
-
-Result<std::vector<uint8_t>> Client::get(const std::string& key, uint64_t position, uint64_t size) {
-  if (size == 0) return {};
-  http::Request request{.largest_answer = size};
-  const bool is_part = position > 0 || size < UINT64_MAX;
-  if (is_part) request.headers["range"] = range_of(position, size);
-  auto answer = impl_->send(std::move(request), key);
-  if (!answer) return impl_->cannot("read", key, answer.error());
-  if (answer->status == 404) return impl_->cannot("read", key, {Errc::kNotFound, "there is no such object"});
-  if (answer->status == 416) return {};  // it ends before `position`
-  const Status genuine = check_origin(*answer);
-  if (!genuine) return impl_->cannot("read", key, genuine.error());
-  if (position > 0 && !answer->header("content-range").starts_with(fmt::format("bytes {}-", position)))
-    return impl_->cannot("read", key, {Errc::kInvalidArgument, "the store does not serve parts of objects"});
-  return std::move(answer->body);
-}
-
-Result<Listing> Client::list(const ListRequest& request) {
-  auto listing =
-      impl_->sender
-          .send({.query = http::encode_query(listing_query(request)), .largest_answer = kLargestListing})
-          .and_then([](const http::Answer& answer) { return parse_listing(answer.body); });
-  if (!listing) return impl_->cannot("list", request.prefix, listing.error());
-  return listing;
-}
-
-Status Client::remove(const std::string& key) {
-  const auto answer = impl_->send({.method = "DELETE"}, key);
-  if (!answer) return impl_->cannot("delete", key, answer.error());
-  return {};
-}
+Client::Client(const ClientOptions& options) : cloud::Client(std::make_unique<S3Api>(options), options) {}
 
 }  // namespace tributary::s3

@@ -1,8 +1,5 @@
 #include "credentials_file.h"
 
-#include <fmt/format.h>
-
-#include "tributary/base/text_input.h"
 #include "tributary/http/text.h"
 
 namespace tributary::s3 {
@@ -16,28 +13,36 @@ size_t comment_in(std::string_view line) {
   return line.size();
 }
 
+std::string profile_of(std::string_view header) {
+  const std::string section = http::trimmed(header.substr(1, header.size() - 2));
+  const bool has_word = section.starts_with("profile ") || section.starts_with("profile\t");
+  std::string name = has_word ? http::trimmed(section.substr(8)) : section;
+  const bool is_quoted = name.size() > 1 && name.starts_with('"') && name.ends_with('"');
+  return is_quoted ? name.substr(1, name.size() - 2) : name;
+}
+
 }  // namespace
 
-Result<Credentials> parse_credentials(std::string_view text, const std::string& profile) {
-  TRIBUTARY_ASSIGN(const std::string decoded, decode_text(as_bytes(text)));
-  std::string section;
-  std::map<std::string, std::string> values;  // of the profile
-  for (const auto part : std::views::split(decoded, '\n')) {
+// A setting without a value, such as "s3 =", begins a group. The lines that are indented further belong to
+// that group, and not to the profile.
+Profile parse_profile(std::string_view text, const std::string& name) {
+  Profile profile;
+  bool is_wanted = false;
+  size_t group_indent = SIZE_MAX;
+  for (const auto part : std::views::split(text, '\n')) {
     const std::string_view raw(part.begin(), part.end());
     const std::string line = http::trimmed(raw.substr(0, comment_in(raw)));
-    const size_t equals = line.find('=');
+    const size_t equals = line.find('='), indent = raw.find_first_not_of(" \t");
     if (line.starts_with('[') && line.ends_with(']')) {
-      section = http::trimmed(std::string_view(line).substr(1, line.size() - 2));
-    } else if (section == profile && equals != std::string::npos) {
-      values[http::lower_case(http::trimmed(line.substr(0, equals)))] =
-          http::trimmed(line.substr(equals + 1));
+      is_wanted = profile_of(line) == name;
+      group_indent = SIZE_MAX;
+    } else if (is_wanted && equals != std::string::npos && indent <= group_indent) {
+      std::string value = http::trimmed(line.substr(equals + 1));
+      group_indent = value.empty() ? indent : SIZE_MAX;
+      if (!value.empty()) profile[http::lower_case(http::trimmed(line.substr(0, equals)))] = std::move(value);
     }
   }
-  for (const char* name : {"aws_access_key_id", "aws_secret_access_key"})
-    if (values[name].empty())
-      return fail(Errc::kInvalidArgument, fmt::format("profile [{}] has no {}", profile, name));
-  return Credentials{values["aws_access_key_id"], values["aws_secret_access_key"],
-                     values["aws_session_token"], std::nullopt};
+  return profile;
 }
 
 }  // namespace tributary::s3

@@ -1,14 +1,14 @@
-// The format of ~/.aws/credentials.
+// The format of ~/.aws/credentials and ~/.aws/config.
 #pragma once
+#include <map>
 #include <string>
 #include <string_view>
 
-#include "tributary/base/result.h"
-#include "tributary/s3/credentials.h"
-
 namespace tributary::s3 {
 
-// Returns the keys of a profile. `text` may be in any encoding that editors write.
-Result<Credentials> parse_credentials(std::string_view text, const std::string& profile);
+using Profile = std::map<std::string, std::string>;  // The names are in lower case, and no value is empty.
+
+// Returns the settings in the sections [NAME] and [profile NAME].
+Profile parse_profile(std::string_view text, const std::string& name);
 
 }  // namespace tributary::s3

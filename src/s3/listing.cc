@@ -13,22 +13,13 @@ tl::unexpected<Error> no_listing(const std::string& why) {
   return fail(Errc::kIo, "the answer is not a list of objects: " + why);
 }
 
-// If `after` is one of the prefixes of an earlier answer, returns a key behind all keys with that prefix:
-// U+10FFFF sorts last.
-std::string first_key_after(const ListRequest& request) {
-  const auto& [prefix, after, delimiter, _] = request;
-  const bool is_prefix = !delimiter.empty() && after.size() > prefix.size() && after.starts_with(prefix) &&
-                         after.ends_with(delimiter);
-  return is_prefix ? after + "\xF4\x8F\xBF\xBF" : after;
-}
-
 class ListingReader {
  public:
   explicit ListingReader(pugi::xml_node root)
       : root_(root), is_encoded_(std::string_view(root.child_value("EncodingType")) == "url") {}
 
-  Result<Listing> read() const {
-    Listing listing;
+  Result<cloud::Page> read() const {
+    cloud::Page listing;
     for (const pugi::xml_node node : root_.children("Contents")) {
       TRIBUTARY_ASSIGN(std::string key, text(node, "Key"));
       const auto size = parse_number<uint64_t>(node.child_value("Size"));
@@ -40,8 +31,7 @@ class ListingReader {
       listing.prefixes.push_back(std::move(prefix));
     }
     listing.is_complete = std::string_view(root_.child_value("IsTruncated")) != "true";
-    if (!listing.is_complete && listing.objects.empty() && listing.prefixes.empty())
-      return no_listing("it says that there are more, but has none");
+    listing.token = root_.child_value("NextContinuationToken");
     return listing;
   }
 
@@ -59,18 +49,19 @@ class ListingReader {
 
 }  // namespace
 
-http::Parameters listing_query(const ListRequest& request) {
+http::Parameters listing_query(const cloud::ListRequest& request, const std::string& token) {
   http::Parameters query{{"list-type", "2"},
                          {"encoding-type", "url"},  // XML cannot hold every character that a key may have
                          {"max-keys", std::to_string(request.max_keys)}};
   for (const auto& [name, value] : {std::pair("prefix", request.prefix),
                                     {"delimiter", request.delimiter},
-                                    {"start-after", first_key_after(request)}})
+                                    {"continuation-token", token},
+                                    {"start-after", cloud::start_after(request)}})
     if (!value.empty()) query.emplace_back(name, value);
   return query;
 }
 
-Result<Listing> parse_listing(ByteView xml) {
+Result<cloud::Page> parse_listing(ByteView xml) {
   pugi::xml_document document;
   const auto parsed =
       document.load_buffer(xml.data(), xml.size(), pugi::parse_default | pugi::parse_ws_pcdata_single);

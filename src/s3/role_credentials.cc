@@ -1,32 +1,26 @@
 #include <fmt/format.h>
 
+#include "profile.h"
+#include "token_service.h"
 #include "tributary/base/json.h"
 #include "tributary/base/time_text.h"
-#include "tributary/http/connection.h"
+#include "tributary/cloud/identity.h"
+#include "tributary/http/text.h"
 #include "tributary/s3/credentials.h"
-#include "variable.h"
-#include "web_identity.h"
 
 namespace tributary::s3 {
 namespace {
 
-using std::chrono::milliseconds;
-
-// The services are on this machine. One that does not answer at once is not there.
-constexpr milliseconds kConnectTimeout{1'000};
-constexpr milliseconds kAnswerTimeout{2'000};
+// A container waits in vain for the machine's token, so this timeout is short.
+constexpr cloud::Service kRoleService{std::chrono::seconds(1), std::chrono::seconds(2), false};
 
 Result<std::string> ask_service(const http::Request& request) {
-  http::Connection connection(
-      {.connect_timeout = kConnectTimeout, .stall_timeout = kAnswerTimeout, .use_proxy = false});
-  const auto answer =
-      connection.exchange(request, std::chrono::steady_clock::now() + kConnectTimeout + kAnswerTimeout);
+  const auto answer = cloud::ask_service(kRoleService, request);
   const std::string url = request.origin + request.path;
   if (!answer) return fail(answer.error().code, fmt::format("{}: {}", url, answer.error().message));
   if (answer->is_success()) return std::string(as_text(answer->body));
-  const bool passes = answer->status == 429 || answer->status >= 500;
   return fail(
-      passes ? Errc::kIo : Errc::kInvalidArgument,
+      cloud::code_of_refusal(*answer),
       fmt::format("{} answered {}: does this machine or container have a role?", url, answer->status));
 }
 
@@ -51,46 +45,62 @@ Result<std::string> ask_machine(const std::string& service) {
   return ask_service({.origin = service, .path = roles + http::trimmed(*role), .headers = headers});
 }
 
-Result<std::string> ask_container(const std::string& url, const Surroundings& surroundings) {
-  std::string token = variable(surroundings, "AWS_CONTAINER_AUTHORIZATION_TOKEN");
-  const std::string file = variable(surroundings, "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
+Result<std::string> ask_container(const std::string& url, const cloud::Surroundings& surroundings) {
+  std::string token = surroundings.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN");
+  const std::string file = surroundings.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
   if (!file.empty()) {
-    TRIBUTARY_ASSIGN(token, surroundings.read_file(file));
+    TRIBUTARY_ASSIGN(token, surroundings.text_of(file));
   }
   http::Request request{.origin = url};
-  if (!token.empty()) request.headers["authorization"] = http::trimmed(token);
+  if (!token.empty()) request.headers["authorization"] = token;
   return ask_service(request);
 }
 
-Result<std::string> ask_for_keys(const RoleServices& services, const Surroundings& surroundings) {
-  const std::string url = variable(surroundings, "AWS_CONTAINER_CREDENTIALS_FULL_URI");
-  const std::string path = variable(surroundings, "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
+std::string machine_service(const RoleServices& services, const cloud::Surroundings& surroundings) {
+  std::string own =
+      aws_setting(surroundings, "AWS_EC2_METADATA_SERVICE_ENDPOINT", "ec2_metadata_service_endpoint");
+  if (!own.empty()) return own;
+  const std::string mode = aws_setting(surroundings, "AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE",
+                                       "ec2_metadata_service_endpoint_mode");
+  return http::lower_case(mode) == "ipv6" ? "http://[fd00:ec2::254]" : services.machine;
+}
+
+Result<std::string> ask_for_keys(const RoleServices& services, const cloud::Surroundings& surroundings) {
+  const std::string url = surroundings.variable("AWS_CONTAINER_CREDENTIALS_FULL_URI");
+  const std::string path = surroundings.variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
   if (!path.empty()) return ask_container(services.container + path, surroundings);
   if (!url.empty()) return ask_container(url, surroundings);
-  return ask_machine(services.machine);
+  if (http::lower_case(surroundings.variable("AWS_EC2_METADATA_DISABLED")) == "true")
+    return fail(
+        Errc::kInvalidArgument,
+        "found no role: AWS_EC2_METADATA_DISABLED forbids asking the machine, and the environment names "
+        "no role of a container or service account");
+  TRIBUTARY_ASSIGN(const http::Origin machine, http::parse_origin(machine_service(services, surroundings)));
+  return ask_machine(machine.scheme + "://" + machine.host);
 }
 
 Result<Credentials> parse_role_keys(const std::string& text) {
   const nlohmann::json document = read_json(text);
-  const auto field = [&](const char* name) {
-    const auto found = document.find(name);
-    return found != document.end() && found->is_string() ? found->get<std::string>() : "";
-  };
+  const auto field = [&](const char* name) { return cloud::json_field(document, name); };
   Credentials keys{field("AccessKeyId"), field("SecretAccessKey"), field("Token"), std::nullopt};
   if (keys.access_key_id.empty() || keys.secret_access_key.empty())
     return fail(Errc::kIo, "the service for roles answered without keys");
   if (const std::string expiration = field("Expiration"); !expiration.empty()) {
     TRIBUTARY_ASSIGN(const TimestampMs time, parse_timestamp(expiration, 0));
-    keys.expires_at = std::chrono::system_clock::time_point(milliseconds(time));
+    keys.expires_at = cloud::Time(std::chrono::milliseconds(time));
   }
   return keys;
 }
 
 }  // namespace
 
-CredentialSource role_credentials(RoleServices services, Surroundings surroundings) {
+CredentialSource role_credentials(RoleServices services, cloud::Surroundings surroundings) {
   return [services = std::move(services), surroundings = std::move(surroundings)] {
-    if (has_web_identity(surroundings)) return web_identity_keys(surroundings);
+    const Role role{surroundings.variable("AWS_ROLE_ARN"), surroundings.variable("AWS_ROLE_SESSION_NAME"),
+                    ""};
+    const std::string token_file = surroundings.variable("AWS_WEB_IDENTITY_TOKEN_FILE");
+    if (!role.arn.empty() && !token_file.empty())
+      return assume_role_with_token(surroundings, role, token_file);
     return ask_for_keys(services, surroundings).and_then(parse_role_keys);
   };
 }

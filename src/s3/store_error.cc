@@ -4,10 +4,14 @@
 
 #include <pugixml.hpp>
 
+#include "bucket_address.h"
+#include "tributary/http/text.h"
+
 namespace tributary::s3 {
 namespace {
 
-using std::chrono::system_clock;
+using cloud::Remedy;
+using cloud::Verb;
 
 struct KnownError {
   std::string_view code;
@@ -15,72 +19,101 @@ struct KnownError {
   std::string_view advice = "";
 };
 constexpr KnownError kKnownErrors[] = {
-    {"AccessDenied", Remedy::kNone,
-     "allow this access key ListBucket, GetObject and PutObject, and DeleteObject if old records are to be "
-     "deleted"},
+    {"AccessDenied", Remedy::kNewKeys},
+    {"AuthorizationHeaderMalformed", Remedy::kNewKeys, "check the region and the access key id"},
     {"BadDigest", Remedy::kWait},
     {"ConditionalRequestConflict", Remedy::kWait},
     {"ExpiredToken", Remedy::kNewKeys, "renew the session token"},
     {"IncompleteBody", Remedy::kWait},
     {"InvalidAccessKeyId", Remedy::kNewKeys, "check the access key id"},
+    {"InvalidObjectState", Remedy::kNone,
+     "the object is in an archive storage class such as Glacier; restore it there (aws s3api "
+     "restore-object), and "
+     "let no lifecycle rule move the archive to such a class"},
+    {"InvalidSecurity", Remedy::kNewKeys, "check the keys"},
     {"InvalidToken", Remedy::kNewKeys, "check the session token"},
+    {"InvalidTokenId", Remedy::kNewKeys, "check the session token"},
     {"NoSuchBucket", Remedy::kNone, "create the bucket, or correct its name"},
+    {"NoSuchKey", Remedy::kNone, "the endpoint must not have the name of the bucket in it"},
     {"OperationAborted", Remedy::kWait},
     {"RequestTimeout", Remedy::kWait},
-    {"SignatureDoesNotMatch", Remedy::kNone, "check the secret access key"},
+    {"SignatureDoesNotMatch", Remedy::kNewKeys, "check the secret access key"},
     {"SlowDown", Remedy::kWait},
+    {"TokenRefreshRequired", Remedy::kNewKeys, "renew the session token"},
+    {"XAmzContentChecksumMismatch", Remedy::kWait},
     {"XAmzContentSHA256Mismatch", Remedy::kWait},
 };
 
 // The status decides if the code is unknown, or the answer comes from a proxy and has none.
 KnownError known_error(std::string_view code, long status) {
   const auto* const known = std::ranges::find(kKnownErrors, code, &KnownError::code);
-  if (known != std::end(kKnownErrors)) return *known;
-  const bool passes = status == 408 || status == 429 || (status >= 500 && status != 501);
-  return {code, passes ? Remedy::kWait : Remedy::kNone};
+  return known != std::end(kKnownErrors) ? *known : KnownError{code, cloud::remedy_for(status)};
 }
 
-std::string advice_on_clock(const http::Answer& answer, system_clock::time_point now) {
-  const time_t theirs = curl_getdate(answer.header("date").c_str(), nullptr);
+std::string advice_on_clock(const std::string& date, cloud::Time now) {
+  const time_t theirs = curl_getdate(date.c_str(), nullptr);
   if (theirs < 0) return "set this machine's clock";
-  const int64_t ahead = system_clock::to_time_t(now) - theirs;
+  const int64_t ahead = std::chrono::system_clock::to_time_t(now) - theirs;
   return fmt::format("this machine's clock is {} s {} the store's: set it", std::abs(ahead),
                      ahead > 0 ? "ahead of" : "behind");
 }
 
-std::string advice_on_region(const http::Answer& answer, pugi::xml_node error, const std::string& region) {
-  std::string right = answer.header("x-amz-bucket-region");
-  if (right.empty()) right = error.child_value("Region");
-  if (!right.empty() && right != region)
-    return fmt::format("set the region to {} instead of {}", right, region);
-  const std::string_view endpoint = error.child_value("Endpoint");
-  return endpoint.empty() ? ""
-                          : fmt::format("the bucket is at {}: set region and endpoint accordingly", endpoint);
+std::string_view permission_for(const RefusedRequest& request) {
+  if (cloud::is_put(request.verb))
+    return request.is_google ? "storage.objects.create and storage.objects.delete" : "s3:PutObject";
+  if (request.verb == Verb::kGet) return request.is_google ? "storage.objects.get" : "s3:GetObject";
+  if (request.verb == Verb::kList) return request.is_google ? "storage.objects.list" : "s3:ListBucket";
+  return request.is_google ? "storage.objects.delete" : "s3:DeleteObject";
 }
 
 }  // namespace
 
-std::optional<Failure> find_failure(const http::Answer& answer, const std::string& region,
-                                    system_clock::time_point now) {
-  if (answer.is_success()) return std::nullopt;
+StoreError::StoreError(const http::Answer& answer)
+    : status_(answer.status), date_(answer.header("date")), region_(answer.header("x-amz-bucket-region")) {
   pugi::xml_document document;
   document.load_buffer(answer.body.data(), answer.body.size());
   const pugi::xml_node error = document.child("Error");
-  const std::string_view code = error.child_value("Code");
-  if (code == "NoSuchKey" || answer.status == 412 || answer.status == 416) return std::nullopt;
+  code_ = error.child_value("Code");
+  message_ = error.child_value("Message");
+  endpoint_ = error.child_value("Endpoint");
+  if (region_.empty()) region_ = error.child_value("Region");
+}
 
-  const KnownError known = known_error(code, answer.status);
-  std::string advice = advice_on_region(answer, error, region);
-  if (code == "RequestTimeTooSkewed") advice = advice_on_clock(answer, now);
-  if (advice.empty()) advice = known.advice;
-  if (code.empty() && known.remedy == Remedy::kNone) advice = "is the endpoint an S3 store?";
-  const std::string_view details = error.child_value("Message");
-  std::string message = fmt::format("the store answered {}", answer.status);
-  if (!code.empty()) message += fmt::format(" {}", code);
-  if (!details.empty()) message += fmt::format(" ({})", details);
-  if (!advice.empty()) message += ": " + advice;
-  return Failure{{known.remedy == Remedy::kWait ? Errc::kIo : Errc::kInvalidArgument, std::move(message)},
-                 known.remedy};
+cloud::Failure StoreError::failure(const RefusedRequest& request) const {
+  const Verb verb = request.verb;
+  if (code_ == "NoSuchKey" && (verb == Verb::kGet || verb == Verb::kRemove)) return cloud::no_such_object();
+  if (status_ == 412 && verb == Verb::kPutNew) return cloud::object_exists();
+  if (status_ == 416 && verb == Verb::kGet) return cloud::range_behind_end();
+  return cloud::refusal(status_, code_, message_, advice(request), known_error(code_, status_).remedy);
+}
+
+std::string StoreError::advice(const RefusedRequest& request) const {
+  if (code_ == "RequestTimeTooSkewed") return advice_on_clock(date_, request.time);
+  if (!region_.empty() && region_ != request.region)
+    return fmt::format("set the region to {} instead of {}", region_, request.region);
+  if (!endpoint_.empty())
+    return fmt::format("the bucket is at {}: set region and endpoint accordingly", endpoint_);
+  if (code_.starts_with("KMS.") || message_.find("kms:") != std::string::npos)
+    return "check that the KMS key is enabled, and allow these keys kms:GenerateDataKey and kms:Decrypt on "
+           "it";
+  if (code_ == "AccessDenied") return fmt::format("allow these keys {}", permission_for(request));
+  if (status_ == 501 && request.verb == Verb::kPutNew)
+    return "hourly files need a store that supports conditional writes (If-None-Match)";
+  const KnownError known = known_error(code_, status_);
+  return std::string(code_.empty() && known.remedy != Remedy::kWait ? "is the endpoint an S3 store?"
+                                                                    : known.advice);
+}
+
+// Stores that have only one region do not name it, and call it as AWS calls its first.
+std::string StoreError::right_region() const {
+  if (is_region_name(region_)) return region_;
+  return code_ == "AuthorizationHeaderMalformed" || code_ == "InvalidRegion" ? "us-east-1" : "";
+}
+
+bool StoreError::may_refuse_checksum() const {
+  if ((status_ != 400 && status_ != 501) || known_error(code_, status_).remedy != Remedy::kNone) return false;
+  return code_ == "NotImplemented" || code_ == "InvalidArgument" || code_ == "InvalidRequest" ||
+         http::lower_case(code_ + message_).find("checksum") != std::string::npos;
 }
 
 }  // namespace tributary::s3

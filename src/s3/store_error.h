@@ -1,27 +1,36 @@
-// What the errors of object stores mean, and what helps against them.
+// What the errors of stores with the S3 API mean, and what helps against them.
 #pragma once
-#include <chrono>
-#include <optional>
+#include <string>
 
-#include "tributary/base/result.h"
-#include "tributary/http/connection.h"
+#include "tributary/cloud/api.h"
 
 namespace tributary::s3 {
 
-enum class Remedy {
-  kNone,     // somebody has to change something
-  kWait,     // a later attempt may succeed
-  kNewKeys,  // the keys may have expired
+// The request that the store has refused.
+struct RefusedRequest {
+  cloud::Verb verb;
+  std::string region;  // for which it was signed
+  cloud::Time time;
+  bool is_google = false;
 };
 
-struct Failure {
-  Error error;
-  Remedy remedy;
-};
+class StoreError {
+ public:
+  // The status of `answer` is not a success.
+  explicit StoreError(const http::Answer& answer);
 
-// Returns nothing if the answer is what was asked for, or says that there is no such object (404) or range
-// (416). `region` and `now` are those that the request was signed for.
-std::optional<Failure> find_failure(const http::Answer& answer, const std::string& region,
-                                    std::chrono::system_clock::time_point now);
+  cloud::Failure failure(const RefusedRequest& request) const;
+  // Returns the region of the bucket, or "" if the answer does not tell it.
+  std::string right_region() const;
+  // Returns true if a checksum header that the store does not know may be the cause.
+  bool may_refuse_checksum() const;
+
+ private:
+  std::string advice(const RefusedRequest& request) const;
+
+  const long status_;
+  const std::string date_;
+  std::string code_, message_, region_, endpoint_;
+};
 
 }  // namespace tributary::s3

@@ -9,7 +9,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (listing) {
     for (const auto& object : listing->objects) TRIBUTARY_ASSERT(!object.key.empty());
   }
-  const auto failure = s3::find_failure({400, {}, {data, data + size}}, "us-east-1", {});
-  TRIBUTARY_ASSERT(!failure || !failure->error.message.empty());
+  const s3::StoreError error({400, {}, {data, data + size}});
+  TRIBUTARY_ASSERT(!error.failure({cloud::Verb::kGet, "us-east-1", {}}).error.message.empty());
   return 0;
 }

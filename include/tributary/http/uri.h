@@ -13,6 +13,7 @@ namespace tributary::http {
 
 using Parameters = std::vector<std::pair<std::string, std::string>>;  // name, value
 
+std::string encode_component(std::string_view text);
 // Leaves '/' as well.
 std::string encode_path(std::string_view path);
 // Sorts the parameters, as that signature needs them.
@@ -27,5 +28,8 @@ struct Origin {
 };
 // Reads http(s)://host[:port], with or without a '/' behind it.
 Result<Origin> parse_origin(const std::string& address);
+
+// Reads name=value&name=value, and decodes both. A '+' stays, as it does in base64 that nobody has encoded.
+std::optional<Parameters> parse_query(std::string_view query);
 
 }  // namespace tributary::http

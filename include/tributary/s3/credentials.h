@@ -1,11 +1,11 @@
-// Where the keys for an object store come from.
+// Where the keys for a store with the S3 API come from.
 #pragma once
-#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
 
-#include "tributary/base/result.h"
+#include "tributary/cloud/api.h"
+#include "tributary/cloud/surroundings.h"
 
 namespace tributary::s3 {
 
@@ -13,34 +13,30 @@ struct Credentials {
   std::string access_key_id;
   std::string secret_access_key;
   std::string session_token;  // empty for long-lived keys
-  std::optional<std::chrono::system_clock::time_point> expires_at;
+  std::optional<cloud::Time> expires_at;
 };
 
 // Returns the keys that are valid now. A client calls it again when they are about to expire and when the
 // store has refused them. Any thread.
 using CredentialSource = std::function<Result<Credentials>()>;
 
-// What the sources read. Tests give their own.
-struct Surroundings {
-  std::function<std::optional<std::string>(const std::string& name)> environment;
-  std::function<Result<std::string>(const std::string& path)> read_file;
-};
-Surroundings real_surroundings();
-
 // AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or else the profile AWS_PROFILE ("default")
-// of the file AWS_SHARED_CREDENTIALS_FILE (~/.aws/credentials), which is read each time. The error says what
-// was looked for.
-CredentialSource environment_credentials(Surroundings surroundings = real_surroundings());
+// of the files AWS_SHARED_CREDENTIALS_FILE (~/.aws/credentials) and AWS_CONFIG_FILE (~/.aws/config), which
+// are read each time. The profile may name a role. The error says what was looked for.
+CredentialSource environment_credentials(cloud::Surroundings surroundings);
+
+// Returns AWS_REGION, or else AWS_DEFAULT_REGION, or else the region of the profile, or else "".
+std::string environment_region(const cloud::Surroundings& surroundings);
 
 // Addresses of the services that know the keys of roles: http://address[:port].
 struct RoleServices {
-  std::string machine;    // IMDSv2
+  std::string machine;    // IMDSv2, unless AWS_EC2_METADATA_SERVICE_ENDPOINT or the profile names another
   std::string container;  // completes AWS_CONTAINER_CREDENTIALS_RELATIVE_URI
 };
 
 // The role AWS_ROLE_ARN if AWS_WEB_IDENTITY_TOKEN_FILE is set, or else that of the container if
 // AWS_CONTAINER_CREDENTIALS_FULL_URI or AWS_CONTAINER_CREDENTIALS_RELATIVE_URI is set, or else that of the
-// machine.
-CredentialSource role_credentials(RoleServices services, Surroundings surroundings = real_surroundings());
+// machine, unless AWS_EC2_METADATA_DISABLED is true.
+CredentialSource role_credentials(RoleServices services, cloud::Surroundings surroundings);
 
 }  // namespace tributary::s3

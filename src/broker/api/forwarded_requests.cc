@@ -4,6 +4,7 @@
 #include "api/handlers.h"
 #include "archive/archive_cache.h"
 #include "tributary/archive/cluster_manifest.h"
+#include "tributary/config/archive_store.h"
 #include "tributary/control/describe_settings.h"
 #include "tributary/wire/own_tags.h"
 
@@ -30,7 +31,7 @@ void restore_users(RequestPtr request, UsersRequest message, std::string cluster
   ArchiveContext& context = request->context<ArchiveContext>();
   if (!context.archiver)
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
-                        "There is no archive; set tributary.archive.s3.bucket.");
+                        fmt::format("There is no archive; set {}.", config::kAnyArchiveStoreSetting));
   if (is_under_kafkas_controllers(request->shard()))
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
                         "Apache Kafka's controllers cannot take a user without its password. Create the user "

@@ -114,6 +114,16 @@ TEST(RegionFiles, MarathonsEnvironment_IsEnough) {
   }
 }
 
+TEST(RegionFiles, Archive_IsOnOnceABucketIsNamed) {
+  for (const fs::path& file : files_in("config/regions")) {
+    EXPECT_EQ(loaded(file, {}).get_string("tributary.archive.topics"), "");
+    const auto values = loaded(file, {{"ARCHIVE_BUCKET", "backup"}});
+    EXPECT_EQ(values.get_string("tributary.archive.s3.bucket"), "backup");
+    EXPECT_EQ(values.get_string("tributary.archive.topics"), ".*");
+    EXPECT_EQ(values.get_list("tributary.archive.hourly.topics").size(), file.stem() == "central" ? 1u : 0u);
+  }
+}
+
 TEST(RegionFiles, OneNode_RunsAnywhere) {
   const fs::path file = kRoot / "config/one-node.yaml";
   EXPECT_EQ(loaded(file, {}).get_string("advertised.listeners"), "PLAINTEXT://:9092")

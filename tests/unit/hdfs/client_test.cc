@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "cluster.h"
 #include "fake_hdfs.h"
 
 namespace tributary::hdfs {
@@ -141,6 +142,14 @@ TEST(Client, Threads_ShareAClient) {
     });
   for (std::thread& thread : threads) thread.join();
   EXPECT_EQ(hdfs.files().size(), 80u);
+}
+
+// HttpFS redirects to itself, and gives no token as a name node does.
+TEST(Client, UploadWithKerberos_LogsInUnlessItHasAToken) {
+  const std::string address = "http://gateway:14000/webhdfs/v1/f?op=CREATE&data=true";
+  EXPECT_TRUE(upload_request(address, {}, true).negotiates);
+  EXPECT_FALSE(upload_request(address + "&delegation=t", {}, true).negotiates);
+  EXPECT_FALSE(upload_request(address, {}, false).negotiates);
 }
 
 }  // namespace

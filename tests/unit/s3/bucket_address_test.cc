@@ -11,9 +11,8 @@ std::string url_of(const std::string& endpoint, const std::string& bucket = "log
   ClientOptions options;
   options.endpoint = endpoint;
   options.bucket = bucket;
-  options.region = "cn-north-1";
   options.path_style = path_style;
-  const auto address = bucket_address(options);
+  const auto address = bucket_address(options, "cn-north-1");
   return address ? address->scheme + "://" + address->host + address->path : address.error().message;
 }
 
@@ -30,6 +29,19 @@ TEST(BucketAddress, WrongEndpoint_IsExplained) {
   for (const std::string endpoint : {"store:9000", "ftp://store", "http://", "https://store/path"})
     EXPECT_EQ(url_of(endpoint), "the endpoint '" + endpoint + "' is not of the form http(s)://host[:port]");
   EXPECT_EQ(url_of("http://store", ""), "no bucket is named");
+}
+
+// Naming a client sends nothing.
+TEST(BucketAddress, GooglesEndpoints_ChooseItsDialect) {
+  const auto is_google = [](const std::string& endpoint) {
+    ClientOptions options;
+    options.endpoint = endpoint;
+    return Client(options).name("").starts_with("gs://");
+  };
+  EXPECT_TRUE(is_google("https://storage.googleapis.com"));
+  EXPECT_TRUE(is_google("https://Storage.europe-west3.rep.googleapis.com:443/"));
+  EXPECT_FALSE(is_google("https://storage.googleapis.com.example"));
+  EXPECT_FALSE(is_google(""));
 }
 
 TEST(BucketAddress, Proxy_IsAskedForTheHost) {

@@ -69,6 +69,21 @@ TEST(Client, PutNew_DoesNotReplace) {
   EXPECT_EQ(store.requests().at(1).header("if-none-match"), "*");
 }
 
+TEST(Client, Google_GetsItsOwnConditionalWrite) {
+  FakeStore store({http("412 Precondition Failed")});
+  ClientOptions options = store.options();
+  options.is_google = true;
+  options.encryption = "AES256";
+  const Status done = Client(options).put_new("k", as_bytes("hello"));
+  ASSERT_FALSE(done);
+  EXPECT_EQ(done.error().code, Errc::kExists);
+  const Recorded request = store.requests().at(0);
+  EXPECT_EQ(request.header("x-goog-if-generation-match"), "0");
+  EXPECT_EQ(request.header("x-goog-hash"), "crc32c=mnG7TA==");
+  EXPECT_TRUE(request.header("authorization").starts_with("GOOG4-HMAC-SHA256 "));
+  EXPECT_EQ(request.head.find("x-amz-"), std::string::npos);
+}
+
 TEST(Client, EmptyContent_IsStored) {
   FakeStore store({http("200 OK")});
   ASSERT_TRUE(Client(store.options()).put("k", {}));

@@ -1,26 +1,16 @@
 #include "tributary/s3/credentials.h"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include "fake_store.h"
-#include "key_cache.h"
+#include "tributary/base/random.h"
+#include "unit/cloud/fake_surroundings.h"
 
 namespace tributary::s3 {
 namespace {
 
-using Texts = std::map<std::string, std::string>;
-
-Surroundings surroundings_of(const Texts& environment, const Texts& files = {}) {
-  return {[environment](const std::string& name) {
-            const auto found = environment.find(name);
-            return found == environment.end() ? std::nullopt : std::optional(found->second);
-          },
-          [files](const std::string& path) -> Result<std::string> {
-            const auto found = files.find(path);
-            if (found == files.end()) return fail(Errc::kIo, "cannot read " + path);
-            return found->second;
-          }};
-}
+using cloud::surroundings_of;
+using cloud::Texts;
 
 std::string text_of(const Result<Credentials>& keys) {
   return keys ? fmt::format("{} {} {}", keys->access_key_id, keys->secret_access_key, keys->session_token)
@@ -49,9 +39,9 @@ TEST(EnvironmentCredentials, File_IsReadAsPeopleSaveIt) {
   EXPECT_EQ(in_environment({{"HOME", "/h"}, {"AWS_PROFILE", "other"}}, files), "AK2 SK2 T==");
   EXPECT_EQ(in_environment({{"HOME", "/h"}, {"AWS_PROFILE", "half"}}, files),
             "found no keys: AWS_ACCESS_KEY_ID is not set; /h/.aws/credentials: profile [half] has no "
-            "aws_secret_access_key");
+            "aws_secret_access_key; cannot read /h/.aws/config");
   EXPECT_EQ(in_environment({{"AWS_SHARED_CREDENTIALS_FILE", "/f"}}, files),
-            "found no keys: AWS_ACCESS_KEY_ID is not set; cannot read /f");
+            "found no keys: AWS_ACCESS_KEY_ID is not set; cannot read /f; cannot read /.aws/config");
 }
 
 constexpr std::string_view kRoleKeys =
@@ -102,7 +92,7 @@ TEST(RoleCredentials, Container_IsAskedIfItHasARole) {
   EXPECT_EQ(service.requests().at(1).header("authorization"), "secret");
 }
 
-Surroundings service_account(const FakeStore& service) {
+cloud::Surroundings service_account(const FakeStore& service) {
   return surroundings_of({{"AWS_WEB_IDENTITY_TOKEN_FILE", "/token"},
                           {"AWS_ROLE_ARN", "arn:aws:iam::1:role/archiver"},
                           {"AWS_ENDPOINT_URL_STS", service.url() + "/"}},
@@ -135,8 +125,8 @@ TEST(RoleCredentials, ServiceAccountWithoutTheRole_IsTold) {
   ASSERT_FALSE(keys);
   EXPECT_EQ(keys.error().code, Errc::kInvalidArgument);
   EXPECT_EQ(text_of(keys), "no keys from " + service.url() +
-                               ": it answered 403 AccessDenied (Not authorized): may this service account "
-                               "take the role in AWS_ROLE_ARN?");
+                               ": it answered 403 AccessDenied (Not authorized): may this identity take the "
+                               "role arn:aws:iam::1:role/archiver?");
 }
 
 TEST(RoleCredentials, Errors_NameTheService) {
@@ -150,36 +140,72 @@ TEST(RoleCredentials, Errors_NameTheService) {
   EXPECT_EQ(text_of(source()), "the service for roles answered without keys");
 }
 
-TEST(KeyCache, Keys_AreRenewedBeforeTheyExpire) {
-  using namespace std::chrono_literals;
-  const std::chrono::system_clock::time_point begin{};
-  int calls = 0;
-  KeyCache cache([&]() -> Result<Credentials> {
-    if (++calls == 2) return fail(Errc::kIo, "not now");
-    return Credentials{std::to_string(calls), "SK", "", begin + calls * 1h};
+TEST(RoleCredentials, MetadataService_CanBeNamedAndForbidden) {
+  FakeStore usual({http("404 Not Found")});
+  FakeStore named([](const Recorded& request) {
+    return http("200 OK", request.line().find("/r ") == std::string::npos ? "r" : kRoleKeys);
   });
-  EXPECT_EQ(cache.get(begin)->access_key_id, "1");
-  EXPECT_EQ(cache.get(begin + 57min)->access_key_id, "1");
-  EXPECT_EQ(calls, 1);
-  EXPECT_EQ(cache.get(begin + 59min)->access_key_id, "1");  // still valid, and there are no new ones
-  EXPECT_EQ(cache.get(begin + 59min + 1s)->access_key_id, "1");
-  EXPECT_EQ(calls, 2);
-  EXPECT_EQ(cache.get(begin + 59min + 5s)->access_key_id, "3");
+  const auto keys_with = [&](const Texts& environment, const Texts& files = {}) {
+    return text_of(role_credentials({usual.url(), ""}, surroundings_of(environment, files))());
+  };
+  EXPECT_EQ(keys_with({{"AWS_EC2_METADATA_SERVICE_ENDPOINT", named.url() + "/"}}), "AK SK T");
+  EXPECT_EQ(keys_with({}, {{"/.aws/config", "[default]\nec2_metadata_service_endpoint = " + named.url()}}),
+            "AK SK T");
+  EXPECT_TRUE(keys_with({{"AWS_EC2_METADATA_DISABLED", "True"}})
+                  .starts_with("found no role: AWS_EC2_METADATA_DISABLED"));
+  EXPECT_TRUE(usual.requests().empty());
 }
 
-// Many threads need keys at the same time, and a service that does not answer takes seconds to say so.
-TEST(KeyCache, Failure_IsRememberedForSomeSeconds) {
-  using namespace std::chrono_literals;
-  const std::chrono::system_clock::time_point begin{};
-  int calls = 0;
-  KeyCache cache([&]() -> Result<Credentials> {
-    ++calls;
-    return fail(Errc::kIo, "silence");
-  });
-  for (int i = 0; i < 3; ++i) EXPECT_EQ(cache.get(begin + i * 1s).error().message, "silence");
-  EXPECT_EQ(calls, 1);
-  EXPECT_FALSE(cache.get(begin + 5s));
-  EXPECT_EQ(calls, 2);
+TEST(EnvironmentCredentials, ConfigFile_HasKeysAndRegion) {
+  const Texts files{
+      {"/h/c",
+       "[default]\nregion = eu-west-1\n[profile backup]\ns3 =\n  region = nested\nregion=eu-north-1\n"
+       "aws_access_key_id = AK\naws_secret_access_key = old\n[profile sso]\nsso_session = s\n"},
+      {"/h/.aws/credentials", "[backup]\naws_secret_access_key = SK\n"}};
+  Texts environment{{"HOME", "/h"}, {"AWS_CONFIG_FILE", "~/c"}};
+  EXPECT_EQ(environment_region(surroundings_of(environment, files)), "eu-west-1");
+  environment["AWS_PROFILE"] = "backup";
+  EXPECT_EQ(environment_region(surroundings_of(environment, files)), "eu-north-1");
+  EXPECT_EQ(in_environment(environment, files), "AK SK ");
+  environment["AWS_DEFAULT_REGION"] = "sa-east-1";
+  EXPECT_EQ(environment_region(surroundings_of(environment, files)), "sa-east-1");
+  environment["AWS_PROFILE"] = "sso";
+  EXPECT_TRUE(in_environment(environment, files).ends_with("; sso_session is not supported"));
+}
+
+TEST(EnvironmentCredentials, ProfileWithARole_TakesIt) {
+  FakeStore service(
+      {http("200 OK",
+            "<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>AK</AccessKeyId>"
+            "<SecretAccessKey>SK</SecretAccessKey><SessionToken>T</SessionToken><Expiration>"
+            "2013-05-24T00:00:00Z</Expiration></Credentials></AssumeRoleResult></AssumeRoleResponse>")});
+  const Texts files{
+      {"/.aws/config", "[default]\nrole_arn = r\nsource_profile = me\nexternal_id = e\nregion = eu-west-1"},
+      {"/.aws/credentials", "[me]\naws_access_key_id = MINE\naws_secret_access_key = s"}};
+  EXPECT_EQ(in_environment({{"AWS_ENDPOINT_URL_STS", service.url()}}, files), "AK SK T");
+  const Recorded request = service.requests().at(0);
+  EXPECT_EQ(request.body,
+            "Action=AssumeRole&ExternalId=e&RoleArn=r&RoleSessionName=tributary&Version=2011-06-15");
+  EXPECT_THAT(request.header("authorization"),
+              testing::ContainsRegex("Credential=MINE/[0-9]{8}/eu-west-1/sts/"));
+}
+
+TEST(EnvironmentCredentials, AnyLayoutOfAProfile_GivesItsKeys) {
+  Random random(1);
+  const auto any = [&](std::initializer_list<const char*> texts) {
+    return std::string(texts.begin()[random.below(texts.size())]);
+  };
+  for (int round = 0; round < 500; ++round) {
+    const auto blank = [&] { return any({"", " ", "\t "}); };
+    const auto end = [&] { return any({"\n", "\r\n", " # note\n", "\n\n; [x]\n"}); };
+    const std::string secret = fmt::format("s{}+/=", random.below(1000));
+    const std::string other = "[profile pp]" + end() + "aws_secret_access_key = other" + end();
+    const std::string text = other + "[" + blank() + any({"p", "profile p", "profile  \"p\""}) + blank() +
+                             "]" + end() + blank() + "aws_access_key_id" + blank() + "=" + blank() + "AK" +
+                             end() + blank() + "AWS_Secret_Access_Key" + blank() + "=" + blank() + secret +
+                             end() + other;
+    ASSERT_EQ(in_environment({{"AWS_PROFILE", "p"}}, {{"/.aws/config", text}}), "AK " + secret + " ") << text;
+  }
 }
 
 }  // namespace

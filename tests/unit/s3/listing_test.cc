@@ -47,12 +47,10 @@ TEST(Listing, OtherAnswers_AreErrors) {
   EXPECT_EQ(error_of("<ListBucketResult><EncodingType>url</EncodingType><CommonPrefixes><Prefix>%4</Prefix>"
                      "</CommonPrefixes></ListBucketResult>"),
             begin + "'%4' is no Prefix");
-  EXPECT_EQ(error_of("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>"),
-            begin + "it says that there are more, but has none");
 }
 
-std::string start_of(const ListRequest& request) {
-  for (const auto& [name, value] : listing_query(request))
+std::string start_of(const cloud::ListRequest& request) {
+  for (const auto& [name, value] : listing_query(request, ""))
     if (name == "start-after") return value;
   return "";
 }

@@ -109,6 +109,75 @@ TEST(Retry, ExpiredKeys_AreRenewedOnce) {
   EXPECT_EQ(calls, 3);
 }
 
+TEST(Retry, AnyAuthenticationError_HasTheKeysReadAgain) {
+  for (const std::string& refusal :
+       {error_answer("403 Forbidden", "SignatureDoesNotMatch"), error_answer("403 Forbidden", "AccessDenied"),
+        error_answer("400 Bad Request", "TokenRefreshRequired"), http("401 Unauthorized"),
+        http("403 Forbidden")}) {
+    FakeStore store({refusal, http("200 OK")});
+    ClientOptions options = store.options();
+    options.credentials = [calls = 0]() mutable {
+      return Credentials{"AK", std::to_string(++calls), "", std::nullopt};
+    };
+    EXPECT_TRUE(Client(options).put("k", as_bytes("x"))) << refusal;
+  }
+}
+
+TEST(Retry, PutNewWhoseAnswerIsLost_KnowsItsOwnObject) {
+  for (const std::string_view stored : {"mine", "other"}) {
+    FakeStore store({std::string(kHangUp), http("412 Precondition Failed"), http("200 OK", stored)});
+    const Status done = Client(store.options()).put_new("k", as_bytes("mine"));
+    EXPECT_TRUE(stored == "mine" ? done.has_value() : !done && done.error().code == Errc::kExists) << stored;
+  }
+}
+
+TEST(Retry, CallThatRepeats_IsADelay) {
+  std::optional<Client> client;
+  std::vector<std::string> delays;
+  FakeStore store([&](const Recorded&) {
+    delays.push_back(client->delay());
+    return delays.size() == 1 ? error_answer("503 Slow Down", "SlowDown") : http("200 OK");
+  });
+  client.emplace(store.options());
+  ASSERT_TRUE(client->put("k", as_bytes("x")));
+  ASSERT_EQ(store.requests().size(), 2u);
+  EXPECT_EQ(delays, (std::vector<std::string>{
+                        "", "cannot store s3://archive/k: the store answered 503 SlowDown (m)"}));
+  EXPECT_EQ(client->delay(), "");
+  EXPECT_EQ(client->name("p/"), "s3://archive/p/ at " + store.url());
+}
+
+TEST(Retry, StoreWithoutCrc32c_GetsMd5) {
+  FakeStore store([](const Recorded& request) {
+    return request.header("x-amz-checksum-crc32c").empty()
+               ? http("200 OK")
+               : error_answer("501 Not Implemented", "NotImplemented");
+  });
+  ClientOptions options = store.options();
+  Client client(options);
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE(client.put("k", as_bytes("hello")));
+  ASSERT_EQ(store.requests().size(), 3u);
+  EXPECT_EQ(store.requests().back().header("content-md5"), "XUFAKrxLKna5cZ2REBfFkg==");
+  options.checksum = Checksum::kNone;
+  EXPECT_TRUE(Client(options).put("k", as_bytes("hello")));
+  EXPECT_EQ(store.requests().back().header("content-md5"), "");
+  options.checksum = Checksum::kCrc32c;
+  const Status done = Client(options).put("k", as_bytes("hello"));
+  ASSERT_FALSE(done);
+  EXPECT_TRUE(done.error().message.ends_with("set tributary.archive.s3.checksum to md5"));
+}
+
+TEST(Retry, GuessedRegion_FollowsTheStore) {
+  FakeStore store([](const Recorded& request) {
+    if (request.header("authorization").find("/eu-west-1/s3/") != std::string::npos) return http("200 OK");
+    return http("301 Moved Permanently", "", "x-amz-bucket-region: eu-west-1\r\n");
+  });
+  ClientOptions options = store.options();
+  EXPECT_FALSE(Client(options).remove("k"));
+  options.region_is_guess = true;
+  EXPECT_TRUE(Client(options).remove("k"));
+}
+
 // A missing key must not look like a missing object.
 TEST(Retry, NoKeys_IsAConfigurationError) {
   FakeStore store({http("200 OK")});

@@ -1,10 +1,10 @@
 // What arrives at a store is what was signed.
 #include <gtest/gtest.h>
 
-#include "digest.h"
 #include "fake_store.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/random.h"
+#include "tributary/cloud/digest.h"
 
 namespace tributary::s3 {
 namespace {
@@ -52,11 +52,11 @@ std::string signature_for(const Recorded& request) {
     const std::string name = take_until(names, ";");
     canonical += name + ":" + request.header(name) + "\n";
   }
-  canonical += "\n" + all_names + "\n" + sha256_hex(as_bytes(request.body));
+  canonical += "\n" + all_names + "\n" + cloud::sha256_hex(as_bytes(request.body));
   std::string key = "AWS4SK";
-  for (std::string parts = scope; !parts.empty();) key = hmac_sha256(key, take_until(parts, "/"));
-  return to_hex(hmac_sha256(key, "AWS4-HMAC-SHA256\n" + request.header("x-amz-date") + "\n" + scope + "\n" +
-                                     sha256_hex(as_bytes(canonical))));
+  for (std::string parts = scope; !parts.empty();) key = cloud::hmac_sha256(key, take_until(parts, "/"));
+  return to_hex(cloud::hmac_sha256(key, "AWS4-HMAC-SHA256\n" + request.header("x-amz-date") + "\n" + scope +
+                                            "\n" + cloud::sha256_hex(as_bytes(canonical))));
 }
 
 TEST(SentRequest, AnyKey_ArrivesAsItWasSigned) {

@@ -7,12 +7,13 @@ namespace {
 
 const std::chrono::system_clock::time_point kNow{std::chrono::seconds(1'369'353'600)};  // 2013-05-24
 
-std::string message_of(long status, std::string_view error, http::Headers headers = {}) {
+std::string message_of(long status, std::string_view error, http::Headers headers = {},
+                       cloud::Verb verb = cloud::Verb::kGet) {
   const std::string body = fmt::format("<?xml version=\"1.0\"?>\n<Error>{}</Error>", error);
   const ByteView bytes = as_bytes(body);
-  const auto failure =
-      find_failure({status, std::move(headers), {bytes.begin(), bytes.end()}}, "us-east-1", kNow);
-  return failure ? failure->error.message : "";
+  return StoreError({status, std::move(headers), {bytes.begin(), bytes.end()}})
+      .failure({verb, "us-east-1", kNow})
+      .error.message;
 }
 
 TEST(StoreError, WrongClock_IsMeasured) {
@@ -37,11 +38,23 @@ TEST(StoreError, WrongRegion_IsCorrected) {
 }
 
 TEST(StoreError, OwnRegion_IsNoAdvice) {
-  EXPECT_EQ(
-      message_of(403, "<Code>AccessDenied</Code><Message>Access Denied</Message>",
-                 {{"x-amz-bucket-region", "us-east-1"}}),
-      "the store answered 403 AccessDenied (Access Denied): allow this access key ListBucket, GetObject "
-      "and PutObject, and DeleteObject if old records are to be deleted");
+  EXPECT_EQ(message_of(403, "<Code>AccessDenied</Code><Message>Access Denied</Message>",
+                       {{"x-amz-bucket-region", "us-east-1"}}),
+            "the store answered 403 AccessDenied (Access Denied): allow these keys s3:GetObject");
+}
+
+TEST(StoreError, MissingPermission_IsNamed) {
+  const std::string_view denied = "<Code>AccessDenied</Code>";
+  EXPECT_TRUE(message_of(403, denied, {}, cloud::Verb::kPutNew).ends_with("s3:PutObject"));
+  EXPECT_TRUE(message_of(403, denied, {}, cloud::Verb::kList).ends_with("s3:ListBucket"));
+  EXPECT_TRUE(message_of(403, denied, {}, cloud::Verb::kRemove).ends_with("s3:DeleteObject"));
+  EXPECT_TRUE(
+      message_of(403, "<Code>AccessDenied</Code><Message>not authorized to perform: kms:Decrypt</Message>")
+          .ends_with("kms:GenerateDataKey and kms:Decrypt on it"));
+}
+
+TEST(StoreError, ObjectInGlacier_IsExplained) {
+  EXPECT_NE(message_of(403, "<Code>InvalidObjectState</Code>").find("restore-object"), std::string::npos);
 }
 
 TEST(StoreError, OtherServers_AreNoticed) {

@@ -1,0 +1,48 @@
+// The keys or the token that a client uses, kept until shortly before they expire. Any thread.
+#pragma once
+#include <functional>
+#include <mutex>
+#include <optional>
+
+#include "tributary/cloud/api.h"
+
+namespace tributary::cloud {
+
+// `Keys` has a member `std::optional<Time> expires_at`.
+template <typename Keys>
+class KeyCache {
+ public:
+  explicit KeyCache(std::function<Result<Keys>()> source) : source_(std::move(source)) {}
+
+  Result<Keys> get(Time now) {
+    // Roles get their next keys five minutes before the old ones expire.
+    constexpr std::chrono::minutes kRenewal{2};
+    constexpr std::chrono::seconds kPause{5};
+    const std::scoped_lock lock(mutex_);
+    if (keys_ && (!keys_->expires_at || now + kRenewal < *keys_->expires_at)) return *keys_;
+    if (now >= retry_at_) {
+      auto renewed = source_();
+      if (renewed) return *(keys_ = std::move(*renewed));
+      fault_ = std::move(renewed.error());
+      retry_at_ = now + kPause;
+    }
+    if (keys_ && now < *keys_->expires_at) return *keys_;
+    return tl::unexpected(fault_);
+  }
+
+  // The store has refused the keys: the next get() asks the source.
+  void forget() {
+    const std::scoped_lock lock(mutex_);
+    keys_.reset();
+    retry_at_ = {};
+  }
+
+ private:
+  const std::function<Result<Keys>()> source_;
+  std::mutex mutex_;  // guards what follows
+  std::optional<Keys> keys_;
+  Error fault_;  // why there are no new keys; the source is not asked again before retry_at_
+  Time retry_at_;
+};
+
+}  // namespace tributary::cloud

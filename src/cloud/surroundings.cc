@@ -1,0 +1,30 @@
+#include "tributary/cloud/surroundings.h"
+
+#include "tributary/base/text_input.h"
+#include "tributary/http/text.h"
+
+namespace tributary::cloud {
+namespace {
+
+std::optional<std::string> real_variable(const std::string& name) {
+  const char* const value = std::getenv(name.c_str());
+  return value ? std::optional<std::string>(value) : std::nullopt;
+}
+
+}  // namespace
+
+std::string Surroundings::variable(const std::string& name) const {
+  return http::trimmed(environment(name).value_or(""));
+}
+
+Result<std::string> Surroundings::text_of(const std::string& path) const {
+  const auto bytes = read_file(path);
+  if (!bytes) return fail(Errc::kInvalidArgument, bytes.error().message);
+  const auto text = decode_text(as_bytes(*bytes));
+  if (!text) return fail(Errc::kInvalidArgument, path + ": " + text.error().message);
+  return http::trimmed(*text);
+}
+
+Surroundings real_surroundings() { return {real_variable, http::read_text}; }
+
+}  // namespace tributary::cloud

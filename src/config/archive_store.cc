@@ -1,0 +1,91 @@
+#include "tributary/config/archive_store.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+namespace tributary::config {
+namespace {
+
+std::string_view kind_in(std::string_view setting) {
+  setting.remove_prefix(std::string_view("tributary.archive.").size());
+  return setting.substr(0, setting.find('.'));
+}
+
+class StoreChecks {
+ public:
+  // `bucket` is one of kArchiveStoreSettings.
+  StoreChecks(const Values& values, std::string_view bucket, std::vector<Complaint>& found)
+      : values_(values), bucket_(bucket), kind_(kind_in(bucket)), found_(found) {}
+
+  void run() {
+    const std::string_view last = bucket_.substr(bucket_.rfind('.') + 1);
+    expect(last, R"([^/?\s]+)",
+           fmt::format(
+               "only the name, such as my-backup; put a folder into {} and the address of the store into {}",
+               name_of("prefix"), name_of("endpoint")));
+    if (kind_ == "azure") {
+      expect("container", "[a-z0-9][a-z0-9-]{2,62}", "3 to 63 lower-case letters, digits and hyphens");
+      expect("account", "[a-z0-9]*", "the name of the storage account, in lower-case letters and digits");
+      expect("endpoint", R"((https?://[^/?#@\s]+(/[a-z0-9]+)?/?)?)",
+             "https://ACCOUNT.blob.core.windows.net, or http://host:port/ACCOUNT for an emulator, without "
+             "container "
+             "or signature");
+      if (value_of("endpoint").find(".core.windows.net/" + value_of("container")) != std::string::npos)
+        complain("endpoint", "the address of the account, without the container");
+    } else {
+      expect("endpoint", kind_ == "s3" ? R"((https?://[^/?#@\s]+/?)?)" : R"(https?://[^/?#@\s]+/?)",
+             fmt::format("http(s)://host[:port] without a path; put the bucket into {} and a folder into {}",
+                         bucket_, name_of("prefix")));
+    }
+    if (kind_ == "s3") return;
+    if (re2::RE2::PartialMatch(value_of("prefix"), R"(://|\\)"))
+      complain("prefix", "a folder within the bucket, such as kafka/, without backslashes");
+    if (re2::RE2::PartialMatch(value_of("credentials.file"), R"((?i)AccountKey=|sig=|==$|[{"])"))
+      complain("credentials.file", "the path of a file, not the secret itself");
+    if (value_of("credentials") == "identity" && !value_of("credentials.file").empty())
+      complain("credentials.file", fmt::format("no file, because {} is identity", name_of("credentials")));
+  }
+
+ private:
+  std::string_view name_of(std::string_view end) const {
+    return std::ranges::find(broker_settings(), fmt::format("tributary.archive.{}.{}", kind_, end),
+                             &Setting::name)
+        ->name;
+  }
+  std::string value_of(std::string_view end) const { return values_.get_string(name_of(end)); }
+  void expect(std::string_view end, const char* pattern, std::string_view wanted) {
+    if (!re2::RE2::FullMatch(value_of(end), pattern)) complain(end, wanted);
+  }
+  void complain(std::string_view end, std::string_view wanted) {
+    found_.push_back({name_of(end), fmt::format("{}: expected {}", name_of(end), wanted)});
+  }
+
+  const Values& values_;
+  const std::string_view bucket_, kind_;
+  std::vector<Complaint>& found_;
+};
+
+}  // namespace
+
+std::string_view archive_store_kind(const Values& values) {
+  for (const std::string_view setting : kArchiveStoreSettings)
+    if (!values.get_string(setting).empty()) return kind_in(setting);
+  return "";
+}
+
+std::vector<Complaint> check_archive_store(const Values& values) {
+  std::vector<Complaint> found;
+  std::string_view first;
+  for (const std::string_view setting : kArchiveStoreSettings) {
+    if (values.get_string(setting).empty()) continue;
+    if (first.empty())
+      StoreChecks(values, first = setting, found).run();
+    else
+      found.push_back(
+          {setting, fmt::format("{} and {} are both set, but the archive has one store; remove one of them",
+                                first, setting)});
+  }
+  return found;
+}
+
+}  // namespace tributary::config
