@@ -49,7 +49,9 @@ Failure range_behind_end() {
 }
 
 Remedy remedy_for(long status) {
-  if (status == 401 || status == 403) return Remedy::kNewKeys;
+  // Stores report some wrong or expired keys with 400. The same keys are not sent again, so that costs
+  // little.
+  if (status == 400 || status == 401 || status == 403) return Remedy::kNewKeys;
   const bool passes = status == 408 || status == 429 || (status >= 500 && status != 501);
   return passes ? Remedy::kWait : Remedy::kNone;
 }

@@ -4,6 +4,7 @@
 
 #include "cluster.h"
 #include "tributary/base/json.h"
+#include "tributary/http/delays.h"
 #include "tributary/http/pauses.h"
 
 namespace tributary::hdfs {
@@ -29,6 +30,7 @@ Result<uint64_t> parse_length(ByteView answer) {
 
 struct Client::Impl {
   Cluster cluster;
+  http::Delays delays{};
 
   // Returns nothing if there is no such file.
   Result<std::optional<uint64_t>> length_of(const std::string& path, http::Deadline deadline);
@@ -87,16 +89,21 @@ Status Client::put(const std::string& path, ByteView content) {
   const ClientOptions& options = impl_->cluster.options();
   const http::Deadline deadline = std::chrono::steady_clock::now() + options.patience;
   http::Pauses pauses(deadline, options.cancelled);
+  http::Delays::Entry delay(impl_->delays);
+  const auto named = [&](const Error& cause) {
+    return fmt::format("cannot write {} to HDFS: {}", path, cause.message);
+  };
   while (true) {
     const Status done = impl_->write(path, content, deadline);
     if (done) return {};
     // If the hidden file is not found, another writer may have renamed it.
     const bool passes = done.error().code == Errc::kIo || done.error().code == Errc::kNotFound;
-    if (passes && pauses.wait_after(done.error())) continue;
-    const Error& cause = passes ? pauses.cause() : done.error();
-    return fail(passes ? Errc::kIo : cause.code,
-                fmt::format("cannot write {} to HDFS: {}", path, cause.message));
+    if (!passes) return fail(done.error().code, named(done.error()));
+    delay.set(named(done.error()));
+    if (!pauses.wait_after(done.error())) return fail(Errc::kIo, named(pauses.cause()));
   }
 }
+
+std::string Client::delay() const { return impl_->delays.oldest(); }
 
 }  // namespace tributary::hdfs

@@ -111,7 +111,7 @@ std::string StoreError::right_region() const {
 }
 
 bool StoreError::may_refuse_checksum() const {
-  if ((status_ != 400 && status_ != 501) || known_error(code_, status_).remedy != Remedy::kNone) return false;
+  if ((status_ != 400 && status_ != 501) || known_error(code_, status_).remedy == Remedy::kWait) return false;
   return code_ == "NotImplemented" || code_ == "InvalidArgument" || code_ == "InvalidRequest" ||
          http::lower_case(code_ + message_).find("checksum") != std::string::npos;
 }

@@ -10,12 +10,16 @@ namespace {
 
 class Hdfs final : public archive::FileStore {
  public:
-  explicit Hdfs(hdfs::ClientOptions options) : client_(std::move(options)) {}
+  explicit Hdfs(hdfs::ClientOptions options)
+      : name_(fmt::format("HDFS at {}", fmt::join(options.name_nodes, ", "))), client_(std::move(options)) {}
   Status put(const std::string& name, ByteView content) override {
     return client_.put("/" + cloud::cleaned_prefix(name), content);
   }
+  std::string name() const override { return name_; }
+  std::string delay() const override { return client_.delay(); }
 
  private:
+  const std::string name_;
   hdfs::Client client_;
 };
 

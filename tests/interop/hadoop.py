@@ -19,6 +19,7 @@ PATIENCE = 180
 SERVERS = "org.apache.hadoop.hdfs.server"
 DEPENDENCIES = [("org.apache.hadoop", "hadoop-client-minicluster", VERSION), ("org.slf4j", "slf4j-log4j12", "1.7.25"),
                 ("javax.xml.bind", "jaxb-api", "2.3.1")]
+GATEWAY = [("org.apache.hadoop", name, VERSION) for name in ("hadoop-hdfs-httpfs", "hadoop-hdfs-client")]
 REALM = "EXAMPLE.COM"
 ENVIRONMENT = os.environ | {"HADOOP_USER_NAME": "hdfs"}
 LOG = """log4j.rootLogger=INFO, o
@@ -60,6 +61,7 @@ class Hadoop:
         if not self.kerberos:
             return common
         return common | {"hadoop.security.authentication": "kerberos", "hadoop.http.authentication.type": "kerberos",
+                         "hadoop.proxyuser.hdfs.hosts": "*", "hadoop.proxyuser.hdfs.users": "*",
                          "hadoop.http.authentication.kerberos.principal": f"HTTP/localhost@{REALM}",
                          "hadoop.http.authentication.kerberos.keytab": f"{self.directory}/HTTP.keytab"}
 
@@ -113,6 +115,22 @@ class Hadoop:
         """A name node; if there are two, as a standby."""
         self.launch(name, f"{SERVERS}.namenode.NameNode", *self.identity(name))
         eventually(f"name node {name} answers", lambda: self.answers(name), PATIENCE)
+
+    def start_gateway(self) -> str:
+        """HttpFS, with Kerberos. Returns its address."""
+        address, conf = f"http://localhost:{self.port + 8}", self.directory / "conf"
+        self.configure("httpfs-site.xml", {
+            "httpfs.http.hostname": "localhost", "httpfs.http.port": str(self.port + 8), "httpfs.authentication.type": "kerberos",
+            "httpfs.authentication.kerberos.principal": f"HTTP/localhost@{REALM}",
+            "httpfs.authentication.kerberos.keytab": f"{self.directory}/HTTP.keytab", "httpfs.hadoop.authentication.type": "kerberos",
+            "httpfs.hadoop.authentication.kerberos.principal": f"hdfs/localhost@{REALM}",
+            "httpfs.hadoop.authentication.kerberos.keytab": f"{self.directory}/hdfs.keytab"})
+        jars = fetch_jars(f"hadoop-gateway-{VERSION}", GATEWAY)
+        folders = [f"-Dhttpfs.{name}.dir={conf}" for name in ("home", "config", "log", "temp")]
+        self.launch("gateway", "-cp", f"{conf}:{jars}/*", *folders, "org.apache.hadoop.fs.http.server.HttpFSServerWebServer")
+        status = ["curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", f"{address}/webhdfs/v1/?op=GETFILESTATUS"]
+        eventually("the gateway answers", lambda: subprocess.run(status, capture_output=True, check=False).stdout == b"401", PATIENCE)
+        return address
 
     def answers(self, name: str) -> bool:
         try:

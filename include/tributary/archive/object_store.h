@@ -1,5 +1,5 @@
-// A store of immutable objects under names, such as a bucket with the S3 API. Calls block; any thread may use
-// it.
+// A store of immutable objects under names, such as a bucket with the S3 API. Calls block, and any thread
+// may make them.
 //
 // Errors: kNotFound (no such object), kInvalidArgument (the store refuses this, and will until somebody
 // changes the configuration), kIo (try again later), kCancelled.
@@ -33,6 +33,11 @@ class FileStore {
   virtual ~FileStore() = default;
   // Whatever is stored under one name must always be the same bytes.
   virtual Status put(const std::string& key, ByteView content) = 0;
+  // For messages, such as "s3://backup/kafka/ at https://s3.example".
+  virtual std::string name() const { return "the object store"; }
+  // A call repeats its request for a while before it fails. Returns why the last attempt of such a call has
+  // failed, with bucket and key. Empty: no call is repeating its request.
+  virtual std::string delay() const { return {}; }
 };
 
 // Everything that was asked of a store since the start.
@@ -49,15 +54,11 @@ class ObjectStore : public FileStore {
   virtual Status replace(const std::string& key, ByteView content) { return put(key, content); }
   // Returns `size` bytes from `position` on, or fewer if the object ends before.
   virtual Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) = 0;
+  // A listing that is not complete has at least two entries, however short the pages of the store are.
   virtual Result<Listing> list(const ListRequest& request) = 0;
   // Succeeds also if there is no such object.
   virtual Status remove(const std::string& key) = 0;
   virtual Traffic traffic() const { return {}; }
-  // For messages, such as "s3://backup/kafka/ at https://s3.example".
-  virtual std::string name() const { return "the object store"; }
-  // A call repeats its request for a while before it fails. Returns why the last attempt of such a call has
-  // failed, with bucket and key. Empty: no call is repeating its request.
-  virtual std::string delay() const { return {}; }
 };
 
 // Lists everything that `request` asks for, with as many calls as that takes, and passes each part to

@@ -46,6 +46,8 @@ class Client {
 
   // Stores a file, and makes its folders. `path` is absolute.
   Status put(const std::string& path, ByteView content);
+  // Returns why the oldest call that is repeating its request does so. Empty: there is no such call.
+  std::string delay() const;
 
  private:
   struct Impl;

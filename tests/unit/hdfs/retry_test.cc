@@ -134,5 +134,22 @@ TEST(Retry, Cancelled_EndsTheCall) {
   }
 }
 
+TEST(Retry, CallThatRepeats_IsADelay) {
+  std::optional<Client> client;
+  std::vector<std::string> delays;
+  http::FakeServer node([&](const http::Recorded&) {
+    delays.push_back(client->delay());
+    return delays.size() == 1 ? standby() : exception("403 Forbidden", "AccessControlException");
+  });
+  ClientOptions options;
+  options.name_nodes = {node.url()};
+  client.emplace(options);
+  EXPECT_FALSE(client->put("/f", as_bytes("x")));
+  ASSERT_EQ(node.requests().size(), 2u);
+  EXPECT_EQ(delays[0], "");
+  EXPECT_TRUE(delays[1].starts_with("cannot write /f to HDFS: name node")) << delays[1];
+  EXPECT_EQ(client->delay(), "");
+}
+
 }  // namespace
 }  // namespace tributary::hdfs

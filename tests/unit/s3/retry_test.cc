@@ -112,8 +112,8 @@ TEST(Retry, ExpiredKeys_AreRenewedOnce) {
 TEST(Retry, AnyAuthenticationError_HasTheKeysReadAgain) {
   for (const std::string& refusal :
        {error_answer("403 Forbidden", "SignatureDoesNotMatch"), error_answer("403 Forbidden", "AccessDenied"),
-        error_answer("400 Bad Request", "TokenRefreshRequired"), http("401 Unauthorized"),
-        http("403 Forbidden")}) {
+        error_answer("400 Bad Request", "TokenRefreshRequired"),
+        error_answer("400 Bad Request", "UnknownKey"), http("401 Unauthorized"), http("403 Forbidden")}) {
     FakeStore store({refusal, http("200 OK")});
     ClientOptions options = store.options();
     options.credentials = [calls = 0]() mutable {
