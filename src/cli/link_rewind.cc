@@ -7,6 +7,7 @@
 #include "link_verbs.h"
 #include "links.h"
 #include "tributary/base/time_text.h"
+#include "typed_time.h"
 
 namespace tributary::cli {
 namespace {
@@ -20,13 +21,12 @@ Result<std::string> choose_flow(const LinkStatus& link, const std::string& wante
   return fail(Errc::kInvalidArgument, fmt::format("--flow must be one of: {}", fmt::join(names, ", ")));
 }
 
-Result<std::string> place_of(const Session& session, const LinkRewindOptions& options) {
+Result<std::string> place_of(Session& session, const LinkRewindOptions& options) {
   if (!options.offset.empty()) return options.offset;
   if (options.time.empty()) return fail(Errc::kInvalidArgument, "give --to-time or --to-offset");
-  const auto time = parse_timestamp(options.time, session.now());
-  if (!time || *time < 0)
-    return fail(Errc::kInvalidArgument, fmt::format("'{}' is not a time", options.time));
-  return to_rfc3339(*time);
+  TRIBUTARY_ASSIGN(const TimestampMs time, parse_typed_time(options.time, session.now()));
+  session.out.note("the flow reads again from " + describe_time(time, session.now()));
+  return to_rfc3339(time);
 }
 
 }  // namespace

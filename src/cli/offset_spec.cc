@@ -7,6 +7,7 @@
 #include "text.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
+#include "typed_time.h"
 
 namespace tributary::cli {
 namespace {
@@ -37,7 +38,7 @@ Result<OffsetBound> parse_plain(std::string_view text) {
 
 Result<OffsetBound> parse_time(std::string_view text, TimestampMs base) {
   if (text == "end") return OffsetBound{Kind::kEnd, 0};
-  TRIBUTARY_ASSIGN(const TimestampMs time, parse_timestamp(text, base));
+  TRIBUTARY_ASSIGN(const TimestampMs time, parse_typed_time(text, base));
   return OffsetBound{Kind::kTimestamp, time};
 }
 
@@ -53,7 +54,7 @@ Result<OffsetRange> parse_time_range(std::string_view text, TimestampMs now) {
       range.from = *from;
     }
     if (!right.empty()) {
-      const bool from_time = range.from.kind == Kind::kTimestamp && right[0] != '-';
+      const bool from_time = range.from.kind == Kind::kTimestamp && parse_duration(right);
       const auto until = parse_time(right, from_time ? range.from.value : now);
       if (!until) continue;
       range.until = *until;
@@ -82,6 +83,15 @@ Result<OffsetRange> parse_offset_range(std::string_view text, TimestampMs now) {
     TRIBUTARY_ASSIGN(range.until, parse_offset_bound(text.substr(colon + 1), now));
   }
   return range;
+}
+
+std::string describe_times(const OffsetRange& range, TimestampMs now) {
+  const auto describe = [now](const OffsetBound& bound) { return describe_time(bound.value, now); };
+  const bool begins = range.from.kind == Kind::kTimestamp;
+  const bool ends = range.until && range.until->kind == Kind::kTimestamp;
+  if (begins && ends) return describe_span(range.from.value, range.until->value, now);
+  if (begins) return "from " + describe(range.from) + " on";
+  return ends ? "up to " + describe(*range.until) : "";
 }
 
 Offset resolve(const OffsetBound& bound, const PartitionSpan& span) {

@@ -2,11 +2,12 @@
 //
 //   start  end  N  +N  -N         the first, the next to be written, exactly N, N after the first, N before
 //   the end N:  :N  N:M  :end  start:end  from, until (not included), both
-//   @T  @T:  :@T  @T:T2  @T:end   by time; forms of T are those of parse_timestamp, a duration as T2 counts
+//   @T  @T:  :@T  @T:T2  @T:end   by time; forms of T are those of typed_time.h, a duration as T2 counts
 //   from T
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "tributary/base/ids.h"
@@ -32,6 +33,8 @@ struct OffsetRange {
 Result<OffsetRange> parse_offset_range(std::string_view text, TimestampMs now);
 // Parses a single bound.
 Result<OffsetBound> parse_offset_bound(std::string_view text, TimestampMs now);
+// Says which times a range has, with their zone. Returns an empty text if it has none.
+std::string describe_times(const OffsetRange& range, TimestampMs now);
 
 // Holds what resolve() needs to know of a partition.
 struct PartitionSpan {
