@@ -35,17 +35,6 @@ std::optional<std::string> unsupported_refusal(std::string_view name, std::strin
   return std::nullopt;
 }
 
-std::optional<std::string> unsupported_topic_value(std::string_view name, std::string_view value) {
-  if (value != "true") return std::nullopt;
-  if (name == "remote.log.copy.disable")
-    return "This is not supported yet. remote.storage.enable=false stops copying, but consumers can then "
-           "read only what is still on the brokers' disks";
-  if (name == "remote.log.delete.on.disable")
-    return "This is not supported yet. tributary.archive.retention.ms limits how long the archive keeps "
-           "records; to delete them sooner, delete the objects in the object store";
-  return std::nullopt;
-}
-
 std::optional<std::string> no_effect_warning(std::string_view name, std::string_view value) {
   const Setting* setting = setting_of(name);
   if (!setting) return std::nullopt;

@@ -10,9 +10,6 @@ namespace tributary::config {
 // Returns why the start must fail with this value, or null. The name need not be in the table.
 std::optional<std::string> unsupported_refusal(std::string_view name, std::string_view value);
 
-// Returns why a topic must not get this value, or null.
-std::optional<std::string> unsupported_topic_value(std::string_view name, std::string_view value);
-
 // Returns the warning for a value that has no effect, or null if it has one or is the default.
 std::optional<std::string> no_effect_warning(std::string_view name, std::string_view value);
 

@@ -207,9 +207,7 @@ Result<std::string> normalize(const Setting& setting, std::string_view value, Sy
 Result<std::string> normalize_topic_config(std::string_view name, std::string_view value) {
   const TopicSetting* setting = find_topic_setting(name);
   if (!setting) return fail(Errc::kInvalidArgument, fmt::format("Unknown topic config name: {}", name));
-  TRIBUTARY_ASSIGN(std::string normal, normalize_rule(rule_of(*setting), value, Syntax::kPlain));
-  if (const auto why = unsupported_topic_value(name, normal)) return invalid(rule_of(*setting), normal, *why);
-  return normal;
+  return normalize_rule(rule_of(*setting), value, Syntax::kPlain);
 }
 
 Result<std::string> normalize_broker_config(std::string_view name, std::string_view value) {

@@ -16,6 +16,7 @@
 #include "tributary/config/validate.h"
 #include "tributary/control/config_requests.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 #include "update_features.h"
 
@@ -165,8 +166,11 @@ class ConfigAlterer {
   // Checks the complete new configuration, then adds records for the differences. Broker settings in
   // `touched` always get a record, so that the broker reloads the files that they name (KAFKA-14136).
   Checked<void> change(ResourceType type, std::string_view name, const ConfigMap& present, ConfigMap next,
-                       const SettingNames& touched) {
+                       const SettingNames& touched, const wire::UnknownTags& tags) {
     TRIBUTARY_TRY_API(check_configs(type, name, next, touched));
+    // The controller does not know where logs start. A client that has looked says so.
+    if (type == ResourceType::kTopic && !wire::find_own_tag(tags, wire::kAllRecordsLocalTag))
+      TRIBUTARY_TRY_API(check_end_of_tiering(present, next));
     if (brokers_ == Brokers::kAll) TRIBUTARY_TRY_API(check_strings(name, next, touched));
     if (type == ResourceType::kTopic && !needs_archive(&present))
       TRIBUTARY_TRY_API(check_archive_readers(image_, &next, *image_.find_topic(name)));
@@ -324,7 +328,8 @@ Checked<void> alter(ConfigAlterer& alterer,
   TRIBUTARY_TRY_API(next);
   SettingNames touched;
   for (const auto& config : resource.configs) touched.insert(config.name);
-  return alterer.change(type, resource.resource_name, present, *std::move(next), touched);
+  return alterer.change(type, resource.resource_name, present, *std::move(next), touched,
+                        resource.unknown_tags);
 }
 
 Checked<void> alter(ConfigAlterer& alterer, const wire::AlterConfigsRequest::AlterConfigsResource& resource) {
@@ -338,7 +343,7 @@ Checked<void> alter(ConfigAlterer& alterer, const wire::AlterConfigsRequest::Alt
     touched.insert(config.name);
   }
   return alterer.change(type, resource.resource_name, alterer.present(type, resource.resource_name),
-                        std::move(next), touched);
+                        std::move(next), touched, resource.unknown_tags);
 }
 
 template <typename Response, typename Request>

@@ -4,6 +4,7 @@
 
 #include <charconv>
 
+#include "archive_readers.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/config/archive_store.h"
 #include "tributary/config/resolve.h"
@@ -68,6 +69,19 @@ Checked<void> check_local_retention(const ConfigMap& configs, const ConfigView& 
                   *local, local_name, name, *total));
 }
 
+// Without copies, the disks have to keep the records for the whole retention.
+Checked<void> check_retention_without_copies(const ConfigMap& configs, const ConfigView& view,
+                                             std::string_view name) {
+  const std::string local_name = fmt::format("local.{}", name);
+  const auto local = number(view.topic_value(local_name, &configs));
+  if (!local || *local == -2 || local == number(view.topic_value(name, &configs))) return {};
+  return refuse(
+      ErrorCode::kInvalidConfig,
+      fmt::format("With remote.log.copy.disable=true, new records stay on the brokers' disks only. So "
+                  "{0} must be the same as {1}: set {0}=-2 in the same request.",
+                  local_name, name));
+}
+
 Checked<void> check_tiering(const ConfigMap& configs, const ConfigView& view) {
   const std::string* enabled = find_value(&configs, "remote.storage.enable");
   if (enabled == nullptr || *enabled != "true") return {};
@@ -82,6 +96,10 @@ Checked<void> check_tiering(const ConfigMap& configs, const ConfigView& view) {
                     config::kAnyArchiveStoreSetting));
   TRIBUTARY_TRY_API(check_local_retention(configs, view, "retention.ms"));
   TRIBUTARY_TRY_API(check_local_retention(configs, view, "retention.bytes"));
+  if (view.topic_value("remote.log.copy.disable", &configs) == "true") {
+    TRIBUTARY_TRY_API(check_retention_without_copies(configs, view, "retention.ms"));
+    TRIBUTARY_TRY_API(check_retention_without_copies(configs, view, "retention.bytes"));
+  }
   if (view.topic_value("cleanup.policy", &configs).value_or("").find("compact") != std::string::npos)
     return refuse(ErrorCode::kInvalidConfig, "Remote log storage is unsupported for the compacted topics");
   return {};
@@ -94,6 +112,19 @@ Checked<void> check_topic_configs(ConfigMap& configs, const SettingNames& touche
       normalize_touched(configs, touched, ErrorCode::kInvalidConfig, config::normalize_topic_config));
   TRIBUTARY_TRY_API(check_tiering(configs, view));
   return check_compaction_lag(configs, view);
+}
+
+Checked<void> check_end_of_tiering(const ConfigMap& present, const ConfigMap& next) {
+  const std::string* deletes = find_value(&next, "remote.log.delete.on.disable");
+  if (!needs_archive(&present) || needs_archive(&next) || (deletes != nullptr && *deletes == "true"))
+    return {};
+  return refuse(
+      ErrorCode::kInvalidConfig,
+      "It is invalid to disable remote storage without deleting remote data: consumers would lose the "
+      "records that only the archive has. To keep them readable and stop copying, leave "
+      "remote.storage.enable=true and set remote.log.copy.disable=true, local.retention.ms=-2 and "
+      "local.retention.bytes=-2. To give them up, set remote.storage.enable=false together with "
+      "remote.log.delete.on.disable=true.");
 }
 
 Checked<void> check_broker_configs(ConfigMap& configs, const SettingNames& touched, bool cluster_default) {

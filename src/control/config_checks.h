@@ -15,6 +15,9 @@ using SettingNames = std::set<std::string_view>;
 
 // `configs` is the topic's complete configuration.
 Checked<void> check_topic_configs(ConfigMap& configs, const SettingNames& touched, const ConfigView& view);
+// Refuses to turn remote.storage.enable off, unless the topic's archived records are to be deleted. Both
+// configurations are complete and in normal form.
+Checked<void> check_end_of_tiering(const ConfigMap& present, const ConfigMap& next);
 // `configs` is the complete dynamic configuration of the broker, or of the cluster-wide default.
 Checked<void> check_broker_configs(ConfigMap& configs, const SettingNames& touched, bool cluster_default);
 // Checks a subscription to client metrics. Only Apache Kafka's brokers use it (KIP-714).

@@ -79,6 +79,8 @@ void read_local_retention(const TopicReader& topic, storage::LogConfig& config) 
   constexpr int64_t kSameAsTotal = -2;
   config.total_retention_ms = config.retention_ms;
   config.total_retention_bytes = config.retention_bytes;
+  config.remote_copy_disabled = topic.flag("remote.log.copy.disable");
+  if (config.remote_copy_disabled) return;  // the disks keep new records for the whole retention
   int64_t ms = kSameAsTotal, bytes = kSameAsTotal;
   topic.number("local.retention.ms", ms);
   topic.number("local.retention.bytes", bytes);

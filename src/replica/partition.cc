@@ -235,7 +235,7 @@ bool Partition::advance_log_start() {
 
 Offset Partition::deletable_end() const {
   const Offset end = std::min(high_watermark_, kept_from_);
-  if (!log_->config().remote_storage) return end;
+  if (!log_->config().remote_storage || log_->config().remote_copy_disabled) return end;
   return std::min(end, std::max(is_leader() ? archived_end_ : 0, log_->start_offset()));
 }
 

@@ -49,6 +49,12 @@ inline constexpr uint32_t kNoMajorityTag = 10'045;
 inline constexpr uint32_t kLastBatchTag = 10'070;
 // In the same, without a value: the voter may have forgotten a later epoch than that of this leader.
 inline constexpr uint32_t kForgetfulTag = 10'071;
+// In Fetch, ListOffsets and DeleteRecords, without a value: the client understands wire::ArchiveNotes. For a
+// partition in their responses: these notes.
+inline constexpr uint32_t kArchiveNotesTag = 10'090;
+// For a topic in IncrementalAlterConfigs, without a value: the client has seen that the disks have all
+// records that consumers can read. So remote.storage.enable may be turned off.
+inline constexpr uint32_t kAllRecordsLocalTag = 10'091;
 
 inline std::optional<ByteView> find_own_tag(const UnknownTags& tags, uint32_t tag = kOwnTag) {
   const auto all = tags.view();

@@ -150,15 +150,6 @@ TEST(NormalizeTopicConfig, ThrottledReplicas_ArePairsOrAStar) {
     EXPECT_FALSE(normalize_topic_config(kName, bad)) << bad;
 }
 
-TEST(NormalizeTopicConfig, SwitchesOfTieredStorageThatDoNothing_CannotBeSet) {
-  for (const char* name : {"remote.log.copy.disable", "remote.log.delete.on.disable"}) {
-    EXPECT_EQ(normalize_topic_config(name, "False"), "false");
-    EXPECT_TRUE(fault(normalize_topic_config(name, "True"))
-                    .starts_with(fmt::format(
-                        "Invalid value true for configuration {}: This is not supported yet", name)));
-  }
-}
-
 TEST(NormalizeBrokerConfig, UnknownName_IsTaken) {
   EXPECT_EQ(normalize_broker_config("my.plugin.setting", "x"), "x");
   EXPECT_FALSE(normalize_broker_config("num.partitions", "x"));

@@ -99,6 +99,20 @@ TEST_F(AlterConfigs, RemoteStorage_NeedsBrokersThatCanReadIt) {
   EXPECT_EQ(alter(enable), ErrorCode::kNone);
 }
 
+TEST_F(AlterConfigs, RemoteStorage_IsNotTurnedOffByAccident) {
+  values_.set("tributary.archive.s3.bucket", "b", {});
+  ASSERT_TRUE(replay_.apply(config_record(ResourceType::kTopic, "t", "remote.storage.enable", "true")));
+  EXPECT_EQ(alter(request(kTopic, "t", {{"remote.storage.enable", kSet, "False"}})),
+            ErrorCode::kInvalidConfig);
+  EXPECT_EQ(alter(request(kTopic, "t", {{"remote.storage.enable", kDelete, std::nullopt}})),
+            ErrorCode::kInvalidConfig);
+  EXPECT_EQ(replace(kTopic, "t", {{"retention.ms", kSet, "5"}}), ErrorCode::kInvalidConfig);
+  EXPECT_EQ(alter(request(
+                kTopic, "t",
+                {{"remote.storage.enable", kSet, "false"}, {"remote.log.delete.on.disable", kSet, "TRUE"}})),
+            ErrorCode::kNone);
+}
+
 TEST_F(AlterConfigs, NothingNew_WritesNothing) {
   EXPECT_EQ(alter(request(kTopic, "t", {{"retention.ms", kDelete, std::nullopt}})), ErrorCode::kNone);
   EXPECT_EQ(records_, 0u);
