@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <ranges>
 
@@ -13,6 +14,7 @@
 namespace tributary::archive {
 namespace {
 
+constexpr size_t kMostDue = 10'000;  // objects that are removed under one mark
 constexpr std::string_view kHourly = "hourly-";
 constexpr std::string_view kHours = "hours";
 constexpr std::string_view kLastCharacter = "\xF4\x8F\xBF\xBF";  // no key has one that sorts behind it
@@ -41,11 +43,12 @@ class Pass {
   Status visit(const Listing::Object& object) {
     const auto place = place_of(object.key);
     if (!place) return {};
+    if (!due_.empty() && !object.key.starts_with(address_.prefix())) TRIBUTARY_TRY(remove_due());
     if (place->topic_path != topic_path_) {
       TRIBUTARY_TRY(end_topic());
       TRIBUTARY_TRY(begin_topic(*place));
     }
-    if (!rule_.is_deleted && is_deletion_mark(place->name)) return remove(object);  // of a mistake
+    if (!rule_.is_deleted && is_deletion_mark(place->name)) return remove(object);  // the mark is wrong
     if (rule_.before == 0 || place->folder.empty()) return {};
     if (const auto partition = parse_number<int32_t>(place->folder))
       return visit_segment(object, *partition, place->name);
@@ -53,6 +56,7 @@ class Pass {
   }
 
   Status end_topic() {
+    TRIBUTARY_TRY(remove_due());
     if (!rule_.is_deleted || rule_.before == 0 || !kept_from_.empty()) return {};
     Status removed;
     TRIBUTARY_TRY(list_all(store_, {topic_path_, "", ""}, [&](const Listing& part) {
@@ -62,7 +66,7 @@ class Pass {
     return removed;
   }
 
-  // Returns from where on to list after `last`. Of a partition whose other objects stay they are skipped.
+  // Returns the key behind which the listing continues. It skips the rest of a partition that stays.
   std::string next_key(std::string last) const {
     const auto place = place_of(last);
     const auto partition = place ? parse_number<int32_t>(place->folder) : std::nullopt;
@@ -91,13 +95,31 @@ class Pass {
     if (!segment || kept_from_.contains(partition)) return {};
     if (segment->latest < rule_.before) {
       TRIBUTARY_ASSIGN(const Offset hourly_end, hourly_end_of(partition));
-      if (segment->next <= hourly_end) return remove(object);
+      if (segment->next <= hourly_end) return add_due(object, *segment);
     }
     kept_from_.emplace(partition, segment->first);
-    return {};
+    due_until_ = std::min(due_until_, segment->first);  // objects can overlap
+    return remove_due();
   }
 
-  // Hourly files have all earlier records.
+  Status add_due(const Listing::Object& object, const SegmentObject& segment) {
+    due_.push_back(object);
+    due_until_ = std::max(due_until_, segment.next);
+    return due_.size() < kMostDue ? Status{} : remove_due();
+  }
+
+  // The mark comes first, so that readers never take expired records for a gap.
+  Status remove_due() {
+    const std::vector<Listing::Object> due = std::exchange(due_, {});
+    const Offset until = std::exchange(due_until_, 0);
+    if (due.empty()) return {};
+    TRIBUTARY_TRY(unless_refused(mark_absent(store_, address_, {0, until})));
+    for (const Listing::Object& object : due)
+      if (rule_.before > 0) TRIBUTARY_TRY(remove(object));
+    return rule_.before > 0 ? unless_refused(remove_marks_below(store_, address_, until)) : Status{};
+  }
+
+  // Returns the offset below which hourly files have all records.
   Result<Offset> hourly_end_of(int32_t partition) {
     if (hourly_end_ && address_.partition == partition) return *hourly_end_;
     address_.partition = partition;
@@ -138,13 +160,16 @@ class Pass {
     return kept == kept_from_.end() || until <= kept->second;
   }
 
+  // A refusal ends the expiry of this topic only. Other errors end the pass.
+  Status unless_refused(Status done) {
+    if (done || done.error().code != Errc::kInvalidArgument) return done;
+    if (!expired_.fault) expired_.fault = done.error();
+    rule_.before = 0;
+    return {};
+  }
+
   Status remove(const Listing::Object& object) {
-    if (Status removed = store_.remove(object.key); !removed) {
-      if (removed.error().code != Errc::kInvalidArgument) return removed;
-      if (!expired_.fault) expired_.fault = removed.error();
-      rule_.before = 0;
-      return {};
-    }
+    if (Status removed = store_.remove(object.key); !removed) return unless_refused(std::move(removed));
     ++expired_.objects;
     expired_.bytes += object.size;
     return {};
@@ -158,9 +183,11 @@ class Pass {
   PartitionAddress address_;
   std::map<int32_t, Offset> kept_from_;  // by partition: all later objects stay
   std::optional<Offset> hourly_end_;     // of the partition in address_
-  std::string marks_;                    // their folder
-  int64_t mark_ = 0;                     // the offset or time of the one that was visited last
-  std::optional<int64_t> later_mark_;    // of the one before it in the listing
+  std::vector<Listing::Object> due_;     // expired objects of that partition that are not removed yet
+  Offset due_until_ = 0;                 // the end of their offsets
+  std::string marks_;                    // the folder of the hourly mark that was visited last
+  int64_t mark_ = 0;                     // that mark's offset or time
+  std::optional<int64_t> later_mark_;    // the same of the mark before it in the listing
   Expired expired_;
 };
 
@@ -175,6 +202,24 @@ Status run(Pass& pass, ObjectStore& store, const std::string& cluster_id) {
 }
 
 }  // namespace
+
+Status remove_topic(ObjectStore& store, const std::string& topic_path,
+                    const std::function<bool()>& is_still_wanted) {
+  std::vector<std::string> keys;
+  TRIBUTARY_TRY(list_all(store, {topic_path, "", ""}, [&](const Listing& part) {
+    for (const Listing::Object& object : part.objects) keys.push_back(object.key);
+  }));
+  const auto rank = [&](std::string_view key) {
+    const size_t slash = key.rfind('/');
+    return SegmentObject::of(key.substr(slash + 1)) ? 2 : slash >= topic_path.size() ? 1 : 0;
+  };
+  std::ranges::sort(keys, {}, [&](std::string_view key) { return std::pair(rank(key), key); });
+  for (const std::string& key : keys | std::views::reverse) {
+    if (!is_still_wanted()) break;
+    TRIBUTARY_TRY(store.remove(key));
+  }
+  return {};
+}
 
 Expired expire(ObjectStore& store, const std::string& cluster_id, const ExpiryRules& rule_for) {
   Pass pass(store, cluster_id, rule_for);

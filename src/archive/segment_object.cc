@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "tributary/archive/object_checks.h"
 #include "tributary/storage/stored_segment.h"
 #include "tributary/wire/record_batch.h"
 
@@ -63,9 +64,13 @@ void take_tiering(std::string_view numbers, SegmentListing& listing) {
   listing.tiering = std::max(listing.tiering, mark);
 }
 
+std::string range_key(const PartitionAddress& address, std::string_view kind, const OffsetRange& range) {
+  return fmt::format("{}{}{:020}-{:020}", address.prefix(), kind, range.from, range.until);
+}
+
 Status put_range(ObjectStore& store, const PartitionAddress& address, std::string_view kind,
                  const OffsetRange& range) {
-  return store.put(fmt::format("{}{}{:020}-{:020}", address.prefix(), kind, range.from, range.until), {});
+  return store.put(range_key(address, kind, range), {});
 }
 
 }  // namespace
@@ -197,6 +202,17 @@ Status accept_gap(ObjectStore& store, const PartitionAddress& address, const Off
   return put_range(store, address, kAcceptedMark, gap);
 }
 
+Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, Offset start) {
+  TRIBUTARY_ASSIGN(const SegmentListing marks, list_marks(store, address));
+  for (const OffsetRange& range : marks.absent) {
+    if (range.until <= start && range != OffsetRange{0, start})
+      TRIBUTARY_TRY(store.remove(range_key(address, kAbsentMark, range)));
+  }
+  for (const OffsetRange& range : marks.accepted)
+    if (range.until <= start) TRIBUTARY_TRY(store.remove(range_key(address, kAcceptedMark, range)));
+  return {};
+}
+
 Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const TieringMark& mark) {
   const std::string start = mark.start ? fmt::format("-{:020}", *mark.start) : "";
   return store.put(
@@ -204,28 +220,39 @@ Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const T
       {});
 }
 
-Result<SegmentContent> read_segment(ObjectStore& store, const PartitionAddress& address,
-                                    const SegmentObject& object, Offset from, Offset until) {
+Result<std::vector<uint8_t>> read_batches(ObjectStore& store, const PartitionAddress& address,
+                                          const SegmentObject& object, Offset from, Offset until) {
   const std::string key = address.prefix() + object.name();
-  SegmentContent content;
-  TRIBUTARY_ASSIGN(content.batches, store.get(key, 0, UINT64_MAX));
+  TRIBUTARY_ASSIGN(std::vector<uint8_t> batches, store.get(key, 0, UINT64_MAX));
   size_t begin = 0, end = 0;
-  while (end < content.batches.size()) {
-    const auto batch = wire::BatchView::parse(ByteView(content.batches).subspan(end));
+  Offset next = object.first;
+  while (end < batches.size()) {
+    const auto batch = wire::BatchView::parse(ByteView(batches).subspan(end));
     if (!batch || !batch->crc_matches())
       return fail(Errc::kCorruption, fmt::format("{} is damaged at position {}", key, end));
-    if (batch->last_offset() >= until) break;  // it would overlap what another leader has written there
+    next = batch->next_offset();
+    if (next > until) break;  // it would overlap what another leader has written there
     end += batch->size();
-    if (batch->last_offset() < from) begin = end;
+    if (next <= from) begin = end;
   }
-  content.batches.resize(end);
-  content.batches.erase(content.batches.begin(), content.batches.begin() + static_cast<ptrdiff_t>(begin));
-  if (!object.has_txn_index) return content;
-  TRIBUTARY_ASSIGN(const auto txn_index,
-                   store.get(address.prefix() + object.txn_index_name(), 0, UINT64_MAX));
-  for (const auto& aborted : storage::decode_txn_index(txn_index)) {
-    if (aborted.last_offset >= from && aborted.first_offset < until) content.aborted.push_back(aborted);
+  if (next < until || until >= object.next) TRIBUTARY_TRY(check_length(key, object, batches));
+  batches.resize(end);
+  batches.erase(batches.begin(), batches.begin() + static_cast<ptrdiff_t>(begin));
+  return batches;
+}
+
+Result<SegmentContent> read_segment(ObjectStore& store, const PartitionAddress& address,
+                                    const SegmentObject& object, Offset from, Offset until) {
+  SegmentContent content;
+  TRIBUTARY_ASSIGN(content.batches, read_batches(store, address, object, from, until));
+  if (object.has_txn_index) {
+    TRIBUTARY_ASSIGN(const auto txn_index,
+                     store.get(address.prefix() + object.txn_index_name(), 0, UINT64_MAX));
+    for (const auto& aborted : storage::decode_txn_index(txn_index)) {
+      if (aborted.last_offset >= from && aborted.first_offset < until) content.aborted.push_back(aborted);
+    }
   }
+  TRIBUTARY_TRY(check_aborted(address.prefix() + object.name(), content.batches, content.aborted));
   return content;
 }
 

@@ -4,18 +4,20 @@
 
 #include <algorithm>
 
+#include "tributary/archive/gaps.h"
+#include "tributary/archive/object_checks.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::archive {
 
 Result<std::vector<uint8_t>> SpanReader::read(Offset offset) {
-  if (!is_known_) TRIBUTARY_TRY(find_span());
+  if (!is_located_) TRIBUTARY_TRY(locate());
   const Offset from = std::max(offset, begin_);
   for (const Piece* piece = timeline_.find(from); piece != nullptr && piece->from < end_;
        piece = timeline_.find(piece->until)) {
     auto batches = get(*piece, from, std::min(piece->until, end_));
     if (!batches) {
-      if (batches.error().code == Errc::kNotFound) is_known_ = false;  // somebody deleted the object
+      if (batches.error().code == Errc::kNotFound) is_located_ = false;  // somebody deleted the object
       return batches;
     }
     if (!batches->empty()) return batches;
@@ -23,16 +25,37 @@ Result<std::vector<uint8_t>> SpanReader::read(Offset offset) {
   return std::vector<uint8_t>{};
 }
 
-Status SpanReader::find_span() {
+Status SpanReader::locate(const RecordedEnds& recorded) {
   TRIBUTARY_ASSIGN(const auto stored, list_segments(store_, address_, 0));
-  timeline_ = Timeline::of(stored);
+  const Timeline whole = Timeline::of(stored);
+  timeline_ = whole;
   end_ = std::max(timeline_.end(), timeline_.deleted_until());
   timeline_.drop_before(timeline_.deleted_until());
   begin_ = timeline_.empty() ? end_ : timeline_.start();
   if (span_.from > 0) TRIBUTARY_TRY(find_begin());
   if (span_.until < INT64_MAX) TRIBUTARY_TRY(find_end());
   begin_ = std::min(begin_, end_);
-  is_known_ = true;
+  const auto known = recorded.find({address_.topic_id, address_.partition});
+  const Offset expected_end = known == recorded.end() ? 0 : archived_end(stored, known->second.end);
+  gaps_ = find_gaps(stored, whole, {INT64_MAX, expected_end});
+  std::erase_if(gaps_, [this](const OffsetRange& gap) { return !may_be_in_span(gap); });
+  is_located_ = true;
+  return {};
+}
+
+// The missing records are taken to be newer than the object before them, and older than the one behind them.
+bool SpanReader::may_be_in_span(const OffsetRange& gap) const {
+  if (gap.from >= begin_ && gap.until <= end_) return true;
+  const Piece *before = timeline_.find_before(gap.from), *behind = timeline_.find(gap.until);
+  return (before == nullptr || before->object.latest < span_.until) &&
+         (behind == nullptr || behind->object.earliest >= span_.from);
+}
+
+Status SpanReader::check_sizes() const {
+  for (const Piece& piece : timeline_.pieces()) {
+    if (piece.object.size == 0 && piece.until > begin_ && piece.from < end_)
+      return check_length(address_.prefix() + piece.object.name(), piece.object, {});
+  }
   return {};
 }
 
@@ -69,9 +92,9 @@ Status SpanReader::find_end() {
   return {};
 }
 
+// A log that gets these batches builds its own index of aborted transactions.
 Result<std::vector<uint8_t>> SpanReader::get(const Piece& piece, Offset from, Offset until) {
-  TRIBUTARY_ASSIGN(SegmentContent content, read_segment(store_, address_, piece.object, from, until));
-  return std::move(content.batches);
+  return read_batches(store_, address_, piece.object, from, until);
 }
 
 }  // namespace tributary::archive

@@ -56,6 +56,11 @@ const Piece* Timeline::find(Offset offset) const {
   return at == pieces_.end() ? nullptr : &*at;
 }
 
+const Piece* Timeline::find_before(Offset offset) const {
+  const auto at = std::ranges::upper_bound(pieces_, offset, {}, &Piece::until);
+  return at == pieces_.begin() ? nullptr : &*std::prev(at);
+}
+
 const Piece* Timeline::find_time(TimestampMs timestamp) const {
   const auto at = std::ranges::lower_bound(latest_, timestamp);
   return at == latest_.end() ? nullptr : &pieces_[static_cast<size_t>(at - latest_.begin())];

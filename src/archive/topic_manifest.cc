@@ -32,7 +32,7 @@ Result<TopicManifest> parse_manifest(std::string_view text) {
   return manifest;
 }
 
-// Takes the newest one that can be read. `keys` has the oldest first.
+// Takes the newest manifest that can be read. `keys` has the oldest first.
 Status take_manifest(ObjectStore& store, const std::vector<std::string>& keys, ArchivedTopic& topic) {
   for (const std::string& key : keys | std::views::reverse) {
     TRIBUTARY_ASSIGN(const auto content, store.get(key, 0, kLargestManifest));
@@ -48,7 +48,7 @@ Status take_manifest(ObjectStore& store, const std::vector<std::string>& keys, A
   return {};
 }
 
-// The part between the last two slashes, or behind the last one.
+// Returns the part between the last two slashes, or behind the last one.
 std::string last_part(std::string_view path) {
   if (path.ends_with('/')) path.remove_suffix(1);
   return std::string(path.substr(path.rfind('/') + 1));

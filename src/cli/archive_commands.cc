@@ -53,6 +53,8 @@ void add_restore_command(CLI::App& program, Session& session) {
            "Setting to use instead of the archived one");
   command.add_option("-r,--replicas", options.replicas, "Copies of each partition; default: the cluster's")
       ->type_name("NUMBER");
+  command.add_flag("-w,--wait", options.wait,
+                   "Show the progress until all records are restored, and count them");
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would be restored");
 }
 

@@ -34,6 +34,7 @@ struct RestoreOptions {
   std::string acl_file;              // for the access rules; empty: they are not saved
   int16_t replicas = -1;             // -1: the cluster's default
   bool dry_run = false;
+  bool wait = false;
 };
 // Creates topics with the records, offsets and settings that the archive has. They are read-only until all
 // records are here.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "archived_topics.h"
 #include "configs.h"
 #include "links.h"
 #include "tributary/base/parse_number.h"
@@ -67,7 +68,7 @@ Result<ArchiveStatus> read_archive_status(Session& session) {
 }
 
 Result<std::string> archiving_cluster(Session& session, const std::string& named) {
-  if (!named.empty()) return named;
+  if (!named.empty()) return check_archiving_cluster(session, named).map([&] { return named; });
   return read_archive_status(session).map([](const ArchiveStatus& status) { return status.cluster_id; });
 }
 

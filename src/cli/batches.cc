@@ -22,6 +22,7 @@ wire::FetchRequest fetch_for(const BatchRange& range) {
   request.isolation_level = static_cast<int8_t>(range.isolation);
   if (!range.filter.empty()) request.unknown_tags.add(wire::kOwnTag, as_bytes(range.filter));
   if (range.reach == Reach::kWholeArchive) request.unknown_tags.add(wire::kWholeArchiveTag, {});
+  wire::ask_for_archive_notes(request.unknown_tags);
   auto& topic = request.topics.emplace_back();
   topic.topic = range.partition.first;
   auto& partition = topic.partitions.emplace_back();
@@ -66,7 +67,9 @@ Status read_once(Cluster& cluster, BatchRange& range, const BatchVisitor& visit)
   TRIBUTARY_ASSIGN(const Offset next, visit_batches(data, range.from, visit));
   if (std::exchange(range.from, next) < next || next >= range.until) return {};
   // A response is empty while the broker loads records from the archive.
-  return fail(Errc::kIo, is_error ? describe(data.error_code, "") : "no records came in time");
+  if (!is_error) return fail(Errc::kIo, "no records came in time");
+  const auto notes = wire::find_archive_notes(data.unknown_tags).value_or(wire::ArchiveNotes{});
+  return fail(notes.is_damaged ? Errc::kCorruption : Errc::kIo, describe(data.error_code, notes.fault));
 }
 
 }  // namespace

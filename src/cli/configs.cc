@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "local_records.h"
 #include "text.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/wire/messages/describe_configs.h"
@@ -187,8 +188,9 @@ Status change_configs(Cluster& cluster, const std::vector<ConfigResource>& resou
                       const std::vector<ConfigChange>& changes, Commitment commitment,
                       std::vector<ConfigOutcome>& outcomes, std::optional<int32_t> via) {
   for (const auto& [node, chosen] : by_node(resources)) {
-    TRIBUTARY_ASSIGN(const auto answer, send_changes(cluster, via.value_or(node),
-                                                     alter_request(resources, chosen, changes, commitment)));
+    auto request = alter_request(resources, chosen, changes, commitment);
+    vouch_for_local_records(cluster, request);
+    TRIBUTARY_ASSIGN(const auto answer, send_changes(cluster, via.value_or(node), request));
     for (const auto& response : answer->responses) {
       outcomes.push_back({{ConfigResource::Type{response.resource_type}, std::string(response.resource_name)},
                           response.error_code,

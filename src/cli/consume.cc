@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "archive_watch.h"
 #include "consumer.h"
 #include "format.h"
 #include "interrupt.h"
@@ -41,12 +42,13 @@ RecordView to_view(const rd_kafka_message_t& message) {
 // Prints records until there are enough, the plan is done, or a signal comes, and remembers how far it got.
 class Printing {
  public:
-  Printing(Session& session, Consumer& consumer, Wakeup& wakeup, ReadingPlan* plan, Format format, bool json,
-           int64_t count)
+  Printing(Session& session, Consumer& consumer, Wakeup& wakeup, ReadingPlan* plan, ArchiveWatch& watch,
+           Format format, bool json, int64_t count)
       : out_(session.out),
         consumer_(consumer),
         wakeup_(wakeup),
         plan_(plan),
+        watch_(watch),
         format_(std::move(format)),
         json_(json),
         count_(count) {}
@@ -58,11 +60,14 @@ class Printing {
       } else {
         out_.flush();
         // A member of a group must poll regularly.
-        constexpr std::chrono::minutes kLong{1};
-        reader_gone_ = wakeup_.wait(STDOUT_FILENO, Wakeup::Watch::kReaderGone, kLong);
+        constexpr std::chrono::seconds kLong{60};
+        failed_ = !watch_.check();
+        const auto longest = watch_.is_waiting() ? ArchiveWatch::kAskEvery : kLong;
+        if (!failed_) reader_gone_ = wakeup_.wait(STDOUT_FILENO, Wakeup::Watch::kReaderGone, longest);
       }
     }
     out_.flush();
+    if (Interrupt::count() == 0) watch_.finish();
     if (Interrupt::count() > 0 || failed_) out_.close_with(summary());
   }
 
@@ -87,6 +92,7 @@ class Printing {
   void take(const rd_kafka_message_t& message) {
     if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
       if (plan_ != nullptr) plan_->reached(id_of(message), message.offset);
+      watch_.note_end(id_of(message), message.offset);
     } else if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
       const bool known = message.rkt != nullptr;
       out_.failure(known ? fmt::format("{} partition {}", rd_kafka_topic_name(message.rkt), message.partition)
@@ -95,6 +101,7 @@ class Printing {
       failed_ = true;
     } else {
       const PartitionId id = id_of(message);
+      watch_.note_record(id, message.offset);
       if (plan_ == nullptr || plan_->wants(id, message.offset)) print(message);
       if (plan_ != nullptr) plan_->reached(id, message.offset + 1);
       next_[id] = message.offset + 1;
@@ -122,6 +129,7 @@ class Printing {
   Consumer& consumer_;
   Wakeup& wakeup_;
   ReadingPlan* plan_;
+  ArchiveWatch& watch_;
   Format format_;
   bool json_;
   int64_t count_;
@@ -149,6 +157,7 @@ std::vector<std::pair<std::string, std::string>> settings_of(const ConsumeOption
 struct Reading {
   ReadingPlan plan;
   Positions from;
+  ArchiveWatch watch;
 };
 
 // A leader that is cut off may not know where a partition ends, but it knows where it starts.
@@ -156,7 +165,7 @@ Result<Spans> list_starts(Cluster& cluster, const Metadata& topics, Isolation is
   TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(cluster, topics, kEarliest, isolation));
   Spans spans;
   for (const auto& [id, start] : starts)
-    spans[id] = {start.error, {start.offset, start.offset, std::nullopt}};
+    spans[id] = {start.error, {start.offset, start.offset, std::nullopt}, start.has_notes, start.notes};
   return spans;
 }
 
@@ -170,10 +179,12 @@ Result<Reading> plan_reading(Session& session, const Metadata& topics, const Off
   if (range.until && range.until->kind == OffsetBound::Kind::kTimestamp) {
     TRIBUTARY_ASSIGN(end, list_spans(session.cluster(), topics, *range.until, isolation));
   }
-  Reading reading;
+  Reading reading{{}, {}, {session, topics, begin}};
   for (const auto& [id, entry] : begin) {
-    if (entry.error != wire::ErrorCode::kNone) {
-      session.out.failure(fmt::format("{} partition {}", id.first, id.second), entry.error);
+    if (const auto& worse = entry.error != wire::ErrorCode::kNone ? entry : end.at(id);
+        worse.error != wire::ErrorCode::kNone) {
+      session.out.failure(fmt::format("{} partition {}", id.first, id.second), worse.error,
+                          worse.notes.fault);
       continue;
     }
     // An exact offset may lie beyond the end: then the records before it are skipped.
@@ -185,6 +196,10 @@ Result<Reading> plan_reading(Session& session, const Metadata& topics, const Off
       const bool later = range.until->kind == OffsetBound::Kind::kExact;
       until = later ? range.until->value : resolve(*range.until, end.at(id).span);
     }
+    // A search by time that ends right behind a gap may have passed over records of the span.
+    const bool is_time = range.from.kind == OffsetBound::Kind::kTimestamp;
+    reading.watch.expect(id, is_time ? std::max<Offset>(first - 1, 0) : first, first,
+                         until.value_or(INT64_MAX));
     if (until && *until <= first) continue;
     reading.plan.add(id, first, until);
     reading.from[id] = from;
@@ -202,7 +217,8 @@ Status read_partitions(Session& session, const ConsumeOptions& options, const Of
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
   TRIBUTARY_ASSIGN(const auto consumer, open_partitions(std::move(config), *wakeup, reading.from));
   const bool json = session.out.json() || options.format == "json";
-  Printing(session, *consumer, *wakeup, &reading.plan, std::move(format), json, options.count).run();
+  Printing(session, *consumer, *wakeup, &reading.plan, reading.watch, std::move(format), json, options.count)
+      .run();
   consumer->close();
   return {};
 }
@@ -212,10 +228,12 @@ Status read_as_member(Session& session, const ConsumeOptions& options, const Met
   std::vector<std::string> names;
   names.reserve(topics.topics.size());
   for (const TopicInfo& topic : topics.topics) names.push_back(topic.name);
+  ArchiveWatch watch(session, topics,
+                     list_starts(session.cluster(), topics, Isolation::kReadUncommitted).value_or(Spans{}));
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
   TRIBUTARY_ASSIGN(const auto consumer, open_group(std::move(config), *wakeup, names));
   const bool json = session.out.json() || options.format == "json";
-  Printing(session, *consumer, *wakeup, nullptr, std::move(format), json, options.count).run();
+  Printing(session, *consumer, *wakeup, nullptr, watch, std::move(format), json, options.count).run();
   consumer->close();
   return {};
 }
@@ -235,6 +253,8 @@ Status consume(Session& session, const ConsumeOptions& options) {
     if (!options.partitions.empty())
       return fail(Errc::kInvalidArgument, "--partitions cannot be combined with --group");
   }
+  if (const std::string times = describe_times(range, session.now()); !times.empty())
+    session.out.note("reading " + times);
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics, options.regex));
   if (topics.topics.empty()) return {};
   TRIBUTARY_ASSIGN(KafkaConfig config,

@@ -5,12 +5,12 @@
 #include <map>
 
 #include "archived_offsets.h"
-#include "archives.h"
 #include "batches.h"
 #include "configs.h"
 #include "group_verbs.h"
 #include "groups.h"
 #include "links.h"
+#include "restore_wait.h"
 #include "restores.h"
 #include "topics.h"
 #include "tributary/base/name_patterns.h"
@@ -29,24 +29,15 @@ Result<ArchivedOffsets> read_copy(Cluster& cluster) {
   ArchivedOffsets offsets;
   for (const PartitionInfo& partition : copy.topics.front().partitions) {
     const PartitionId id{kCopy, partition.index};
+    for (const wire::ErrorCode error : {starts.at(id).error, ends.at(id).error}) {
+      if (error != wire::ErrorCode::kNone)
+        return fail(Errc::kBusy, fmt::format("cannot read {} partition {}: {}", kCopy, id.second,
+                                             wire::error_name(error)));
+    }
     TRIBUTARY_TRY(read_batches(cluster, {id, partition.leader, starts.at(id).offset, ends.at(id).offset},
                                [&](const wire::BatchView& batch) { return offsets.take(batch); }));
   }
   return offsets;
-}
-
-// The brokers say so in the topic's record.
-Status wait_until_restored(Session& session) {
-  const Deadline end = session.cluster().deadline();
-  do {
-    TRIBUTARY_ASSIGN(const std::string text,
-                     read_config(session.cluster(), {ConfigResource::Type::kBroker, ""}, mirror_key(kCopy)));
-    if (const auto record = parse_object(text); record && record->value("state", "") == "promoted") return {};
-  } while (Cluster::pause(end));
-  return fail(Errc::kBusy,
-              fmt::format("the offsets were not restored in time; 'link describe @archive' shows why. "
-                          "Delete the topic {} and try again with a longer --timeout",
-                          kCopy));
 }
 
 Status delete_copy(Session& session) {
@@ -67,7 +58,53 @@ Status delete_copy(Session& session) {
   return {};
 }
 
-// Only of partitions that exist here and that the group has no offset for, and never beyond their end.
+// An interrupted command leaves its copy behind. The brokers learn of the deletion a moment later.
+Status delete_earlier_copy(Session& session) {
+  const auto has_copy = [&] {
+    return session.cluster().metadata(std::vector<std::string>{kCopy}).map([](const Metadata& found) {
+      return found.find(kCopy) != nullptr && found.find(kCopy)->error == wire::ErrorCode::kNone;
+    });
+  };
+  TRIBUTARY_ASSIGN(const bool exists, has_copy());
+  TRIBUTARY_ASSIGN(const Json record, read_restore_record(session.cluster(), kCopy));
+  if (!exists || record.is_null()) return {};
+  TRIBUTARY_TRY(delete_copy(session));
+  const Deadline end = session.cluster().deadline();
+  while (has_copy().value_or(false) && Cluster::pause(end)) {
+  }
+  return {};
+}
+
+// Returns null if a broker has refused, which is reported then.
+Result<std::optional<ArchivedOffsets>> read_archived_offsets(Session& session,
+                                                             const GroupRestoreOptions& options) {
+  RestoreOptions copy;
+  copy.cluster = options.cluster;
+  copy.into = kCopy;
+  copy.from = options.since;
+  copy.configs = {"cleanup.policy=delete", "retention.ms=-1"};
+  TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, copy, "--since"));
+  TRIBUTARY_TRY(delete_earlier_copy(session));
+  TRIBUTARY_ASSIGN(auto order, plan_restore(session, copy, source, kOffsets));
+  if (!order) return std::nullopt;
+  report_findings(session.out, order->archived);
+  if (order->archived.is_known_to_be_empty())
+    return fail(Errc::kNotFound,
+                "the archive has no offsets that were committed in this span; try an earlier --since");
+  TRIBUTARY_ASSIGN(const bool begun, begin_restore(session, copy, source, *order));
+  if (!begun) return std::nullopt;
+  session.out.close_with(
+      "no offsets are restored; repeat the command, with a longer --timeout if it needs more time");
+  TRIBUTARY_TRY(wait_until_restored(session, {&*order, 1}, session.cluster().deadline()));
+  TRIBUTARY_TRY(count_restored(session, *order));
+  TRIBUTARY_ASSIGN(ArchivedOffsets offsets, read_copy(session.cluster()));
+  session.out.close_with(
+      order->archived.gaps.empty() ? "" : "because of the gaps, groups may lack offsets or have older ones");
+  TRIBUTARY_TRY(delete_copy(session));
+  return offsets;
+}
+
+// Returns the offsets of the partitions that exist here and that the group has none for, at most their ends.
 Result<Positions> missing_offsets(Session& session, const std::string& group, const Positions& archived) {
   TRIBUTARY_ASSIGN(const auto committed, committed_offsets(session.cluster(), group));
   std::vector<std::string> names;
@@ -91,20 +128,11 @@ Status group_restore(Session& session, const GroupRestoreOptions& options) {
   TRIBUTARY_ASSIGN(const NamePatterns wanted,
                    NamePatterns::compile(options.groups.names.empty() ? std::vector<std::string>{".*"}
                                                                       : options.groups.names));
-  RestoreOptions copy;
-  copy.cluster = options.cluster;
-  copy.into = kCopy;
-  copy.from = options.since;
-  copy.configs = {"cleanup.policy=delete", "retention.ms=-1"};
-  TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, copy));
-  TRIBUTARY_ASSIGN(const auto begun, begin_restore(session, copy, source, kOffsets));
-  if (!begun) return {};
-  TRIBUTARY_TRY(wait_until_restored(session));
-  TRIBUTARY_ASSIGN(const ArchivedOffsets offsets, read_copy(session.cluster()));
-  TRIBUTARY_TRY(delete_copy(session));
+  TRIBUTARY_ASSIGN(const auto offsets, read_archived_offsets(session, options));
+  if (!offsets) return {};
   Table table({"GROUP", "TOPIC", "PARTITION", "OFFSET"});
   Json json = Json::array();
-  for (const auto& [group, archived] : offsets.groups()) {
+  for (const auto& [group, archived] : offsets->groups()) {
     if (!wanted.match(group) || archived.empty()) continue;
     TRIBUTARY_ASSIGN(const Positions missing, missing_offsets(session, group, archived));
     if (missing.empty()) continue;

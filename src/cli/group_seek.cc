@@ -12,7 +12,7 @@
 #include "text.h"
 #include "text_file.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/base/time_text.h"
+#include "typed_time.h"
 
 namespace tributary::cli {
 namespace {
@@ -35,7 +35,7 @@ Result<OffsetBound> parse_to(std::string_view text, TimestampMs now) {
   if (text.starts_with('@')) return parse_offset_bound(text, now);
   if (text == "start" || text == "earliest") return OffsetBound{OffsetBound::Kind::kStart, 0};
   if (text == "end" || text == "latest") return OffsetBound{OffsetBound::Kind::kEnd, 0};
-  TRIBUTARY_ASSIGN(const TimestampMs time, parse_timestamp(text, now));
+  TRIBUTARY_ASSIGN(const TimestampMs time, parse_typed_time(text, now));
   return OffsetBound{OffsetBound::Kind::kTimestamp, time};
 }
 
@@ -71,6 +71,8 @@ Result<Target> target_of(Session& session, const GroupSeekOptions& options) {
   if (options.to_latest) return Target{OffsetBound{OffsetBound::Kind::kEnd, 0}, {}, {}};
   const std::string& text = options.to.empty() ? options.to_datetime : options.to;
   TRIBUTARY_ASSIGN(const OffsetBound bound, parse_to(text, session.now()));
+  if (bound.kind == OffsetBound::Kind::kTimestamp)
+    session.out.note("the group reads from " + describe_time(bound.value, session.now()) + " on");
   return Target{bound, {}, {}};
 }
 
@@ -135,7 +137,8 @@ Result<std::vector<Move>> plan(Session& session, const Metadata& topics, const T
     std::optional<Offset> prior;
     if (const auto found = committed.find(id); found != committed.end()) prior = found->second.offset;
     if (entry.error != wire::ErrorCode::kNone) {
-      session.out.failure(fmt::format("{} partition {}", id.first, id.second), entry.error);
+      session.out.failure(fmt::format("{} partition {}", id.first, id.second), entry.error,
+                          entry.notes.fault);
     } else if (const auto next = next_offset(target, id, prior, entry.span)) {
       moves.push_back({id, prior, *next, wire::ErrorCode::kNone});
     }

@@ -48,7 +48,8 @@ Json partition_json(const LinkPartition& partition) {
           {"lag", or_null(partition.lag)},
           {"lag_seconds", or_null(partition.lag_seconds)},
           {"kept", or_null(partition.kept)},
-          {"dropped", or_null(partition.dropped)}};
+          {"dropped", or_null(partition.dropped)},
+          {"lost_offsets", partition.lost}};
 }
 
 Json to_json(const LinkStatus& link) {

@@ -1,13 +1,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
+#include "archive_watch.h"
 #include "configs.h"
 #include "filter_count.h"
 #include "link_verbs.h"
 #include "links.h"
 #include "spans.h"
 #include "tributary/base/time_text.h"
+#include "typed_time.h"
 
 namespace tributary::cli {
 namespace {
@@ -20,48 +23,79 @@ struct ReplaySpan {
   Reach reach = Reach::kTopic;
 };
 
-Result<ReplaySpan> span_of(const Session& session, const ReplayOptions& options) {
-  ReplaySpan span{{}, session.now()};
+Result<ReplaySpan> span_of(Session& session, const ReplayOptions& options) {
+  const TimestampMs now = session.now();
+  ReplaySpan span{{}, now};
   if (!options.until.empty()) {
-    TRIBUTARY_ASSIGN(span.until, parse_timestamp(options.until, session.now()));
-    if (span.until > session.now())
-      return fail(Errc::kInvalidArgument, "--to is in the future; leave it out to copy everything up to now");
+    TRIBUTARY_ASSIGN(span.until, parse_typed_time(options.until, now));
+    if (span.until > now)
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("--to is in the future: {} (UTC); leave it out to copy everything up to now",
+                              to_rfc3339(span.until)));
   }
-  if (options.from.empty()) return span;
-  TRIBUTARY_ASSIGN(const TimestampMs from, parse_timestamp(options.from, session.now()));
-  if (from >= span.until) return fail(Errc::kInvalidArgument, "--to must be later than --from");
-  span.from = {OffsetBound::Kind::kTimestamp, from};
+  std::optional<TimestampMs> from;
+  if (!options.from.empty()) {
+    TRIBUTARY_ASSIGN(from, parse_typed_time(options.from, now));
+    TRIBUTARY_TRY(check_past("--from", options.from, *from, now));
+    if (*from >= span.until) return fail(Errc::kInvalidArgument, "--to must be later than --from");
+    span.from = {OffsetBound::Kind::kTimestamp, *from};
+  }
+  if (from || !options.until.empty()) session.out.note("the span is " + describe_span(from, span.until, now));
   return span;
 }
+
+using Gap = wire::ArchiveNotes::Gap;
 
 struct ReplayPart {
   int32_t partition;
   Offset start, end;
-  bool is_cut = false;  // the span may have earlier records, which the topic no longer keeps
+  bool is_cut = false;      // the span may have earlier records, which the topic no longer keeps
+  std::set<Gap> gaps = {};  // in the archive, that may have had records of the span
   std::optional<uint64_t> matching = {};  // records; only a dry run with a filter counts them
+
+  // A search for a time within a gap finds the first record behind the gap. Returns the gaps that are new.
+  std::vector<Gap> add_gaps(const wire::ArchiveNotes& notes) {
+    std::vector<Gap> added;
+    for (const Gap& gap : notes.gaps)
+      if (gap.until >= start && gap.from < end && gaps.insert(gap).second) added.push_back(gap);
+    return added;
+  }
 };
 
-// Finds the offsets that the brokers will find. A partition that does not answer is reported.
+bool has_answered(Session& session, const Spans& spans) {
+  for (const auto& [id, entry] : spans) {
+    if (entry.error != wire::ErrorCode::kNone)
+      session.out.failure(fmt::format("{} partition {}", id.first, id.second), entry.error,
+                          entry.notes.fault);
+  }
+  return !session.out.failed();
+}
+
+// Finds the offsets that the brokers will find. If a partition does not answer, it reports that and finds
+// none.
 Result<std::vector<ReplayPart>> find_parts(Session& session, const Metadata& topic, const ReplaySpan& span) {
   const OffsetBound until{OffsetBound::Kind::kTimestamp, span.until};
+  std::vector<ReplayPart> parts;
   TRIBUTARY_ASSIGN(const Spans starts,
                    list_spans(session.cluster(), topic, span.from, Isolation::kReadUncommitted, span.reach));
+  if (!has_answered(session, starts)) return parts;
   TRIBUTARY_ASSIGN(const Spans ends,
                    list_spans(session.cluster(), topic, until, Isolation::kReadUncommitted, span.reach));
-  std::vector<ReplayPart> parts;
+  if (!has_answered(session, ends)) return parts;
   for (const auto& [id, found] : ends) {
-    const SpanOrError& start = starts.at(id);
-    const wire::ErrorCode error = found.error != wire::ErrorCode::kNone ? found.error : start.error;
-    if (error != wire::ErrorCode::kNone)
-      session.out.failure(fmt::format("{} partition {}", id.first, id.second), error);
-    const Offset first = resolve(span.from, start.span);
-    parts.push_back({id.second, first, std::max(first, resolve(until, found.span)),
-                     first > 0 && first == start.span.start});
+    const PartitionSpan& kept = starts.at(id).span;
+    const Offset first = resolve(span.from, kept);
+    const bool is_first =
+        first == kept.start || std::ranges::count(found.notes.gaps, Gap{kept.start, first}) > 0;
+    parts.push_back(
+        {id.second, first, std::max(first, resolve(until, found.span)), kept.start > 0 && is_first});
+    parts.back().add_gaps(found.notes);
   }
   return parts;
 }
 
-// Says how much that is: the archive also has records of a backed-up topic that were deleted on purpose.
+// Says how many offsets the archive adds, because it also has records of a backed-up topic that were deleted
+// on purpose.
 Result<std::vector<ReplayPart>> add_archived(Session& session, const Metadata& topic, const ReplaySpan& span,
                                              const std::vector<ReplayPart>& kept) {
   TRIBUTARY_ASSIGN(auto parts, find_parts(session, topic, span));
@@ -111,6 +145,8 @@ void show_parts(Session& session, const ReplayOptions& options, const std::strin
     std::vector<std::string> row{std::to_string(part.partition), std::to_string(part.start),
                                  std::to_string(part.end), std::to_string(part.end - part.start)};
     list.push_back({{"partition", part.partition}, {"start_offset", part.start}, {"end_offset", part.end}});
+    Json& gaps = list.back()["gaps"] = Json::array();
+    for (const Gap& gap : part.gaps) gaps.push_back({{"start_offset", gap.from}, {"end_offset", gap.until}});
     if (part.matching) {
       row.push_back(std::to_string(*part.matching));
       list.back()["matching_records"] = *part.matching;
@@ -121,6 +157,8 @@ void show_parts(Session& session, const ReplayOptions& options, const std::strin
                            {"into", options.into},
                            {"link", options.dry_run ? Json() : Json(link)},
                            {"partitions", std::move(list)}});
+  for (const ReplayPart& part : parts)
+    for (const Gap& gap : part.gaps) report_gap(session.out, {options.topic, part.partition}, gap);
   if (!options.filter.empty() && !is_counted)
     session.out.note("these offsets are counted before the filter; fewer records may be copied");
 }
@@ -208,32 +246,69 @@ std::string progress_of(const Result<std::vector<LinkStatus>>& links, const std:
   return fmt::format("offsets left to read: {}", link->lag().value_or(0));
 }
 
-// The copy goes on while brokers fail, and so does this.
-Result<LinkStatus> wait_until_replayed(Session& session, const std::string& name, size_t partitions) {
+// Returns what the leaders say now about the archived records of each partition.
+OffsetList ask_about_archive(Session& session, const Metadata& topic, Reach reach) {
+  return list_offsets(session.cluster(), topic, kEarliest, Isolation::kReadUncommitted, reach)
+      .value_or(OffsetList{});
+}
+
+// Fails if all partitions that are not done wait for an object that only the operator can repair.
+Status check_damage(const LinkStatus& link, const OffsetList& archive) {
+  std::string damage;
+  for (const LinkPartition& one : link.partitions) {
+    if (one.state == "done") continue;
+    const auto source = archive.find({one.source_topic, one.source_partition});
+    if (one.state != "stalled" || source == archive.end() || !source->second.notes.is_damaged) return {};
+    damage = source->second.notes.fault;
+  }
+  if (damage.empty()) return {};
+  return fail(
+      Errc::kCorruption,
+      damage +
+          ". The replay continues when you have put the object back, or have deleted it to skip its records");
+}
+
+// The copy goes on while brokers or the store fail, and so does this.
+Result<LinkStatus> wait_until_replayed(Session& session, const std::string& name, const Metadata& topic,
+                                       Reach reach) {
   Deadline next_note = std::chrono::steady_clock::now() + kProgressEvery;
   for (;; Cluster::pause(Deadline::max())) {
     const auto links = read_links(session);
     if (!links && links.error().code == Errc::kCancelled) return tl::unexpected<Error>(links.error());
-    for (const LinkStatus& link : links.value_or(std::vector<LinkStatus>{})) {
-      if (link.name == name && is_replayed(link, partitions)) return link;
-    }
+    LinkStatus own;
+    for (const LinkStatus& link : links.value_or(std::vector<LinkStatus>{}))
+      if (link.name == name) own = link;
+    if (is_replayed(own, topic.topics.front().partitions.size())) return own;
     if (std::chrono::steady_clock::now() < next_note) continue;
-    next_note = std::chrono::steady_clock::now() + kProgressEvery;
     session.out.note(progress_of(links, name));
+    const OffsetList archive = ask_about_archive(session, topic, reach);
+    TRIBUTARY_TRY(check_damage(own, archive));
+    const auto failing =
+        std::ranges::find_if(archive, [](const auto& one) { return !one.second.notes.fault.empty(); });
+    if (failing != archive.end()) session.out.note("a broker " + failing->second.notes.fault);
+    next_note = std::chrono::steady_clock::now() + kProgressEvery;
   }
 }
 
-// The link goes when it has done its work.
-Status finish_replay(Session& session, const std::string& name, size_t partitions) {
-  TRIBUTARY_ASSIGN(const LinkStatus link, wait_until_replayed(session, name, partitions));
-  int64_t lost = 0;
-  for (const LinkPartition& partition : link.partitions) lost += partition.lost;
-  if (lost == 0) {
-    session.out.note("all records are copied");
-  } else {
+// The link goes when it has done its work. The brokers may have found more gaps meanwhile.
+Status finish_replay(Session& session, const std::string& name, const Metadata& topic, Reach reach,
+                     std::vector<ReplayPart>& parts) {
+  TRIBUTARY_ASSIGN(const LinkStatus link, wait_until_replayed(session, name, topic, reach));
+  int64_t skipped = 0, missing = 0;
+  for (const LinkPartition& partition : link.partitions) skipped += partition.lost;
+  const OffsetList archive = ask_about_archive(session, topic, reach);
+  for (ReplayPart& part : parts) {
+    const PartitionId id{topic.topics.front().name, part.partition};
+    if (const auto found = archive.find(id); found != archive.end())
+      for (const Gap& gap : part.add_gaps(found->second.notes)) report_gap(session.out, id, gap);
+    for (const Gap& gap : part.gaps) missing += gap.until - gap.from;
+  }
+  if (const int64_t lost = std::max(skipped, missing); lost > 0) {
     session.out.failure(
         name,
         fmt::format("{} offsets are neither in the topic nor in the archive; all others are copied", lost));
+  } else {
+    session.out.note("all records are copied");
   }
   TRIBUTARY_TRY(change_records(session, name, removal_of(link)));
   return {};
@@ -270,7 +345,7 @@ Status replay(Session& session, const ReplayOptions& options) {
         name));
     return {};
   }
-  const Status finished = finish_replay(session, name, parts.size());
+  const Status finished = finish_replay(session, name, chosen, span.reach, parts);
   if (!finished)
     session.out.close_with(fmt::format("link {0} stays; 'link describe {0}' shows its progress", name));
   return finished;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "archives.h"
+#include "restore_wait.h"
 #include "restored_settings.h"
 #include "restores.h"
 #include "tributary/base/time_text.h"
@@ -10,11 +10,48 @@
 namespace tributary::cli {
 namespace {
 
-Result<std::vector<std::string>> topics_of(Session& session, const RestoreOptions& options,
-                                           const std::string& cluster) {
-  if (!options.all) return options.topics;
-  TRIBUTARY_ASSIGN(const Json names, read_archive_contents(session, cluster + "/"));
-  return names.get<std::vector<std::string>>();
+using RestoreOrders = std::vector<RestoreOrder>;
+
+// Asks everything before anything is changed. A span without records must not look like a restored topic.
+Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& options,
+                                    const ArchiveSource& source, const std::vector<std::string>& topics) {
+  RestoreOrders orders;
+  for (const std::string& topic : topics) {
+    if (options.all && topic.starts_with("__")) continue;  // internal topics belong to each cluster
+    TRIBUTARY_ASSIGN(auto order, plan_restore(session, options, source, topic));
+    if (!order) continue;
+    const ArchivedTopic& archived = order->archived;
+    report_findings(session.out, archived);
+    if (!archived.is_known_to_be_empty()) {
+      orders.push_back(std::move(*order));
+    } else if (!source.has_span() && (options.all || archived.gaps.empty())) {
+      session.out.note(fmt::format("{}: the archive has no records of this topic, so it stays empty", topic));
+      orders.push_back(std::move(*order));
+    } else if (options.all) {
+      session.out.note(fmt::format("{}: not restored, because it has no records in this span", topic));
+    } else {
+      const std::string newest = to_rfc3339(archived.newest_record);
+      session.out.failure(topic,
+                          fmt::format("not restored, because the archive has no records of it{}{}",
+                                      source.has_span() ? " in this span" : "",
+                                      archived.newest_record > 0 ? "; it has some until " + newest : ""));
+    }
+  }
+  if (orders.empty() && source.has_span() && !session.out.failed())
+    return fail(Errc::kNotFound, "nothing is restored, because no topic has records in this span");
+  return orders;
+}
+
+// Somebody may have deleted the topic by mistake, so it comes back with the others.
+void note_deletion(Session& session, const RestoreOptions& options, const RestoreOrder& order) {
+  const ArchivedTopic& topic = order.archived;
+  if (!options.all || (topic.deleted == 0 && !topic.is_replaced)) return;
+  session.out.note(
+      fmt::format("{0}: this topic had been deleted{1}, and {2} back with the others; if you do not want it, "
+                  "run 'tributary "
+                  "topic delete {0}'",
+                  topic.name, topic.deleted > 0 ? " by " + to_rfc3339(topic.deleted) : "",
+                  options.dry_run ? "would come" : "comes"));
 }
 
 // The offsets must wait for the records, because no group gets one beyond the end of a partition.
@@ -27,7 +64,90 @@ void note_groups(Session& session, const std::vector<std::string>& archived, con
                   cluster));
 }
 
-std::string time_text(TimestampMs time) { return time > 0 ? to_rfc3339(time) : ""; }
+Json time_or_null(TimestampMs time) { return time > 0 ? Json(to_rfc3339(time)) : Json(nullptr); }
+
+Json gaps_as_json(const PartitionGaps& all) {
+  Json list = Json::array();
+  for (const auto& [partition, gaps] : all) {
+    for (const auto& gap : gaps)
+      list.push_back({{"partition", partition}, {"start_offset", gap.from}, {"end_offset", gap.until}});
+  }
+  return list;
+}
+
+// `counts` is empty unless the command has waited.
+void show_restores(Session& session, const RestoreOptions& options, const ArchiveSource& source,
+                   const RestoreOrders& orders, const std::vector<RestoredRecords>& counts) {
+  std::vector<std::string> columns{"TOPIC", "PARTITIONS", "FROM", "RECORDS-UNTIL", "DELETED", "STATUS"};
+  if (!counts.empty()) columns.emplace_back("RECORDS");
+  Table table(std::move(columns));
+  Json json = Json::array();
+  const auto cell = [](const Json& time) { return time.is_null() ? "-" : time.get<std::string>(); };
+  for (size_t i = 0; i < orders.size(); ++i) {
+    const ArchivedTopic& topic = orders[i].archived;
+    const bool is_done = !counts.empty() || orders[i].stage == RestoreOrder::Stage::kDone;
+    const std::string status = is_done ? "RESTORED" : options.dry_run ? "VALID" : "RESTORING";
+    const Json until = time_or_null(std::min(topic.newest_record, source.until)),
+               deleted = time_or_null(topic.deleted);
+    std::vector<std::string> row{orders[i].into,
+                                 std::to_string(topic.partitions),
+                                 fmt::format("{}/{}", source.cluster, topic.name),
+                                 cell(until),
+                                 cell(deleted),
+                                 status};
+    json.push_back({{"topic", orders[i].into},
+                    {"partitions", topic.partitions},
+                    {"cluster_id", source.cluster},
+                    {"source_topic", topic.name},
+                    {"source_topic_id", topic.id},
+                    {"records_until", until},
+                    {"deleted", deleted},
+                    {"status", status},
+                    {"gaps", gaps_as_json(topic.gaps)}});
+    if (!counts.empty()) {
+      row.push_back(fmt::format("{}{}", counts[i].is_exact ? "" : "<=", counts[i].count));
+      json.back()["records"] = counts[i].count;
+      json.back()["records_exact"] = counts[i].is_exact;
+    }
+    table.add(std::move(row));
+  }
+  session.out.show(table, json);
+}
+
+// The summary is the last line of the command.
+Result<std::vector<RestoredRecords>> await_restores(Session& session, RestoreOrders& orders) {
+  int64_t offsets = 0, missing = 0;
+  for (const RestoreOrder& order : orders) offsets += order.archived.offsets;
+  session.out.note(fmt::format("waiting for the brokers; offsets to restore: {}", offsets));
+  session.out.close_with("the brokers go on; 'link describe @archive' shows the progress");
+  TRIBUTARY_TRY(wait_until_restored(session, orders, Deadline::max()));
+  session.out.close_with("");
+  std::vector<RestoredRecords> counts;
+  RestoredRecords all;
+  for (RestoreOrder& order : orders) {
+    TRIBUTARY_ASSIGN(counts.emplace_back(), count_restored(session, order));
+    all = {all.count + counts.back().count, all.is_exact && counts.back().is_exact};
+    for (const auto& [partition, gaps] : order.archived.gaps)
+      for (const auto& gap : gaps) missing += gap.until - gap.from;
+  }
+  session.out.close_with(
+      fmt::format("restored {}{} records{}", all.is_exact ? "" : "up to ", all.count,
+                  missing > 0 ? fmt::format("; {} offsets are missing in the archive", missing) : ""));
+  return counts;
+}
+
+void note_next_steps(Session& session, const RestoreOptions& options, const RestoreOrders& orders) {
+  const auto is_running = [](const RestoreOrder& order) { return order.stage != RestoreOrder::Stage::kDone; };
+  if (std::ranges::none_of(orders, is_running))
+    return session.out.note("an earlier command has restored this already");
+  if (!options.wait)
+    session.out.note(
+        "clients can write when all records are restored; 'link describe @archive' shows the progress");
+  const bool has_retention = std::ranges::any_of(
+      options.configs, [](const std::string& config) { return config.starts_with("retention."); });
+  if (!options.all && !has_retention)
+    session.out.note("the records do not expire; set retention.ms when you know how long to keep them");
+}
 
 }  // namespace
 
@@ -36,39 +156,33 @@ Status restore(Session& session, const RestoreOptions& options) {
     return fail(Errc::kInvalidArgument, "name topics, or give --all");
   if (!options.into.empty() && options.topics.size() != 1)
     return fail(Errc::kInvalidArgument, "--into needs exactly one topic");
+  if (std::set(options.topics.begin(), options.topics.end()).size() < options.topics.size())
+    return fail(Errc::kInvalidArgument, "name each topic only once");
   TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, options));
-  TRIBUTARY_ASSIGN(const auto topics, topics_of(session, options, source.cluster));
+  TRIBUTARY_ASSIGN(const auto topics,
+                   options.all ? list_archived_topics(session, source.cluster) : options.topics);
+  TRIBUTARY_ASSIGN(RestoreOrders planned, plan_restores(session, options, source, topics));
   // Before the topics, whose retention may depend on them.
   if (options.all) TRIBUTARY_TRY(restore_settings(session, options, source.cluster));
-  Table table({"TOPIC", "PARTITIONS", "FROM", "RECORDS-UNTIL", "DELETED", "STATUS"});
-  Json json = Json::array();
-  for (const std::string& topic : topics) {
-    if (options.all && topic.starts_with("__")) continue;  // internal topics belong to each cluster
-    TRIBUTARY_ASSIGN(const auto restored, begin_restore(session, options, source, topic));
-    if (!restored) continue;
-    const std::string status = options.dry_run ? "VALID" : "RESTORING";
-    const std::string until = time_text(restored->until), deleted = time_text(restored->deleted);
-    table.add({restored->topic, std::to_string(restored->partitions),
-               fmt::format("{}/{}", source.cluster, topic), until.empty() ? "-" : until,
-               deleted.empty() ? "-" : deleted, status});
-    json.push_back({{"topic", restored->topic},
-                    {"partitions", restored->partitions},
-                    {"cluster_id", source.cluster},
-                    {"source_topic", topic},
-                    {"source_topic_id", restored->source_id},
-                    {"records_until", until.empty() ? Json(nullptr) : Json(until)},
-                    {"deleted", deleted.empty() ? Json(nullptr) : Json(deleted)},
-                    {"status", status}});
+  RestoreOrders orders;
+  for (RestoreOrder& order : planned) {
+    const auto begun = begin_restore(session, options, source, order);
+    if (!begun) {
+      session.out.close_with("repeat the command to restore the rest");
+      return tl::unexpected<Error>(begun.error());
+    }
+    if (!*begun) continue;
+    note_deletion(session, options, order);
+    orders.push_back(std::move(order));
   }
-  session.out.show(table, json);
-  if (options.all && !json.empty()) note_groups(session, topics, source.cluster);
-  if (options.dry_run || json.empty()) return {};
-  session.out.note(
-      "clients can write when all records are restored; 'link describe @archive' shows the progress");
-  const bool has_retention = std::ranges::any_of(
-      options.configs, [](const std::string& config) { return config.starts_with("retention."); });
-  if (!options.all && !has_retention)
-    session.out.note("the records do not expire; set retention.ms when you know how long to keep them");
+  const bool has_begun = !options.dry_run && !orders.empty();
+  std::vector<RestoredRecords> counts;
+  if (has_begun && options.wait) {
+    TRIBUTARY_ASSIGN(counts, await_restores(session, orders));
+  }
+  show_restores(session, options, source, orders, counts);
+  if (options.all && !orders.empty()) note_groups(session, topics, source.cluster);
+  if (has_begun) note_next_steps(session, options, orders);
   return {};
 }
 

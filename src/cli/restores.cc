@@ -4,121 +4,87 @@
 
 #include "restores.h"
 
+#include "archive_watch.h"
 #include "archives.h"
 #include "configs.h"
 #include "links.h"
-#include "tributary/base/time_text.h"
+#include "topics.h"
 #include "tributary/wire/messages/create_topics.h"
+#include "typed_time.h"
 
 namespace tributary::cli {
 namespace {
 
-// Settings that name brokers of the old cluster, or that brokers refuse, although old topics may have them.
-constexpr std::string_view kNotRestored[] = {"follower.replication.throttled.replicas",
-                                             "leader.replication.throttled.replicas",
-                                             "remote.log.copy.disable", "remote.log.delete.on.disable"};
+using Stage = RestoreOrder::Stage;
 
-struct Order {
-  std::string topic, into;
-  std::string topic_id;
-  int32_t partitions = 0;
-  TimestampMs until = 0, deleted = 0;  // as in Restored
-  std::vector<std::pair<std::string, std::string>> configs;
-  bool has_settings = true;  // the archive has them
-  Uuid restored_id = {};     // of the new topic, once it exists
-};
+// Settings that name brokers of the old cluster, or that would keep the new topic out of the archive.
+constexpr const char* kNotRestored[] = {"follower.replication.throttled.replicas",
+                                        "leader.replication.throttled.replicas", "remote.log.copy.disable",
+                                        "remote.log.delete.on.disable"};
 
-void set_config(Order& order, const std::string& name, const std::string& value) {
-  std::erase_if(order.configs, [&](const auto& config) { return config.first == name; });
-  order.configs.emplace_back(name, value);
-}
-
-// Topics of the same name that followed one another, the oldest first.
-void note_others(Session& session, const std::string& topic, const Json& found, const std::string& chosen) {
-  const char* age = "an older";
-  for (const Json& one : found) {
-    const std::string id = one.value("topic_id", "");
-    if (id == chosen) {
-      age = "a newer";
-      continue;
-    }
-    const TimestampMs until = one.value("stored_until_ms", TimestampMs{-1});  // earlier brokers do not tell
-    std::string records = until > 0 ? ", with records until " + to_rfc3339(until) : "";
-    if (until == 0) records = ", without records";
-    session.out.note(fmt::format("{}: the archive also has {} topic of this name{}; --topic-id {} chooses it",
-                                 topic, age, records, id));
-  }
-}
-
-void note_lost_settings(Session& session, const Order& order, const std::string& damage) {
-  if (!damage.empty())
-    session.out.note(fmt::format("{}: {}{}", order.topic, damage,
-                                 order.has_settings ? "; the topic gets older settings, so check them" : ""));
-  if (!order.has_settings)
-    session.out.note(
-        fmt::format("{}: the archive has no settings of this topic. It gets the defaults, but its records "
-                    "do not expire; set retention.ms and cleanup.policy as it had them",
-                    order.topic));
-}
-
-// A client may have created a deleted topic again, just by asking for it. So the newest one with records
-// counts, if any has some.
-Json::const_reverse_iterator choose(const Json& found, const std::string& topic_id) {
-  const auto chosen = std::find_if(found.rbegin(), found.rend(), [&](const Json& one) {
-    return topic_id.empty() ? one.value("stored_until_ms", TimestampMs{-1}) != 0
-                            : one.value("topic_id", "") == topic_id;
-  });
-  return chosen == found.rend() && topic_id.empty() ? found.rbegin() : chosen;
-}
-
-Result<Order> find_archived(Session& session, const RestoreOptions& options, const std::string& cluster,
-                            const std::string& topic) {
-  TRIBUTARY_ASSIGN(const Json found, read_archive_contents(session, fmt::format("{}/{}", cluster, topic)));
-  const auto chosen = choose(found, options.topic_id);
-  if (chosen == found.rend())
-    return fail(
-        Errc::kNotFound,
-        fmt::format(
-            "cluster {} has archived no topic {}{}; 'archive list' shows its topics, and 'archive list "
-            "--clusters' the clusters that you can name with --cluster",
-            cluster, topic, options.topic_id.empty() ? "" : " with this id"));
-  note_others(session, topic, found, chosen->value("topic_id", ""));
-  Order order{topic,
-              options.into.empty() ? topic : options.into,
-              chosen->value("topic_id", ""),
-              chosen->value("partitions", 0),
-              chosen->value("stored_until_ms", TimestampMs{0}),
-              chosen->value("deleted_ms", TimestampMs{0}),
-              {},
-              chosen->value("has_manifest", true)};
-  note_lost_settings(session, order, chosen->value("damage", ""));
-  const Json configs = chosen->value("configs", Json::object());
-  for (const auto& [name, value] : configs.items()) {
-    if (std::ranges::find(kNotRestored, name) == std::end(kNotRestored))
-      order.configs.emplace_back(name, value.get<std::string>());
-  }
-  return order;
-}
-
-std::string record_of(const Order& order, const ArchiveSource& source, const char* state) {
-  Json record{{"link", "@archive"},           {"flow", ""},
-              {"cluster_id", source.cluster}, {"topic", order.topic},
-              {"topic_id", order.topic_id},   {"state", state}};
+std::string record_of(const RestoreOrder& order, const ArchiveSource& source, const char* state) {
+  Json record{{"link", "@archive"},
+              {"flow", ""},
+              {"cluster_id", source.cluster},
+              {"topic", order.archived.name},
+              {"topic_id", order.archived.id},
+              {"state", state}};
   if (source.from > 0) record["from_ms"] = source.from;
   if (source.until < INT64_MAX) record["until_ms"] = source.until;
-  if (!order.restored_id.is_zero()) record["restored_id"] = order.restored_id.to_string();
+  if (!order.id.is_zero()) record["restored_id"] = order.id.to_string();
   return json_text(record);
 }
 
-// Without an error if it was created.
-Result<wire::CreateTopicsResponse::CreatableTopicResult> create(Session& session, const Order& order,
+// Returns how far an earlier command has brought the restore of `name` into the existing topic. Null: that
+// topic has other records.
+std::optional<Stage> earlier_stage(const Json& record, const RestoreOptions& options,
+                                   const ArchiveSource& source, const std::string& name,
+                                   const TopicInfo& existing) {
+  if (record.is_null() || text_in(record, "cluster_id") != source.cluster ||
+      text_in(record, "topic") != name ||
+      (!options.topic_id.empty() && text_in(record, "topic_id") != options.topic_id))
+    return std::nullopt;
+  if (text_in(record, "state") == "paused") return Stage::kCreated;
+  const bool is_same = text_in(record, "restored_id") == existing.id.to_string() &&
+                       record.value("from_ms", TimestampMs{0}) == source.from &&
+                       record.value("until_ms", TimestampMs{INT64_MAX}) == source.until;
+  if (!is_same) return std::nullopt;
+  return text_in(record, "state") == "promoted" ? Stage::kDone : Stage::kRunning;
+}
+
+// Whoever names a topic that was restored long ago expects the records that the archive has now.
+Result<bool> can_continue(Session& session, const RestoreOptions& options, const RestoreOrder& order,
+                          const Metadata& existing) {
+  if (order.stage == Stage::kRunning || (order.stage == Stage::kDone && options.all)) return true;
+  if (std::ssize(existing.topics.front().partitions) != order.archived.partitions) return false;
+  TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), existing, kLatest));
+  const std::vector<Offset>& archived = order.archived.ends;
+  return std::ranges::all_of(ends, [&](const auto& one) {
+    const auto partition = static_cast<size_t>(one.first.second);
+    if (order.stage == Stage::kCreated) return one.second.offset <= 0;
+    return partition < archived.size() && one.second.offset == archived[partition];
+  });
+}
+
+std::nullopt_t refuse_existing(Session& session, const std::string& topic, const Json& record) {
+  const bool is_restoring = !record.is_null() && text_in(record, "state") != "promoted";
+  session.out.failure(topic,
+                      fmt::format("the topic exists{}; give another name with --into, or delete it first",
+                                  is_restoring ? ", and is being restored with other options, which "
+                                                 "'link describe @archive' follows"
+                                               : ""));
+  return std::nullopt;
+}
+
+// The result has no error if the topic was created.
+Result<wire::CreateTopicsResponse::CreatableTopicResult> create(Session& session, const RestoreOrder& order,
                                                                 const RestoreOptions& options) {
   wire::CreateTopicsRequest request;
   request.timeout_ms = session.cluster().timeout_ms();
   request.validate_only = options.dry_run;
   auto& topic = request.topics.emplace_back();
   topic.name = order.into;
-  topic.num_partitions = order.partitions;
+  topic.num_partitions = order.archived.partitions;
   topic.replication_factor = options.replicas;
   for (const auto& [name, value] : order.configs) {
     auto& config = topic.configs.emplace_back();
@@ -137,63 +103,104 @@ Result<wire::CreateTopicsResponse::CreatableTopicResult> create(Session& session
   return result;
 }
 
-// The record comes first: it keeps clients from writing to the topic before its records are there. The
-// brokers begin when it says "promoting".
-Result<bool> carry_out(Session& session, Order& order, const ArchiveSource& source,
-                       const RestoreOptions& options) {
+// The record comes first: it keeps clients from writing to the topic before its records are there. If the
+// controller does not answer, the topic may exist, and the record stays for the next attempt.
+Result<bool> create_paused(Session& session, const RestoreOptions& options, const ArchiveSource& source,
+                           RestoreOrder& order) {
   const std::string key = mirror_key(order.into);
-  if (!options.dry_run) {
-    TRIBUTARY_ASSIGN(const Metadata known, session.cluster().metadata(std::vector{order.into}));
-    if (const TopicInfo* topic = known.find(order.into);
-        topic != nullptr && topic->error == wire::ErrorCode::kNone) {
-      session.out.failure(order.into, "the topic exists; give another name with --into, or delete it first");
-      return false;
-    }
-    TRIBUTARY_ASSIGN(const bool noted,
-                     change_records(session, order.into,
-                                    {{ConfigOperation::kSet, key, record_of(order, source, "paused")}}));
-    if (!noted) return false;
-  }
-  const auto created = create(session, order, options);
-  const bool ok = created && created->error_code == wire::ErrorCode::kNone;
-  if (!ok && !options.dry_run)
+  TRIBUTARY_ASSIGN(const bool noted,
+                   change_records(session, order.into,
+                                  {{ConfigOperation::kSet, key, record_of(order, source, "paused")}}));
+  if (!noted) return false;
+  TRIBUTARY_ASSIGN(const auto created, create(session, order, options));
+  order.id = created.topic_id;
+  if (created.error_code == wire::ErrorCode::kNone) return true;
+  if (created.error_code != wire::ErrorCode::kRequestTimedOut)
     TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));
-  if (!created) return tl::unexpected<Error>(created.error());
-  if (!ok || options.dry_run) return ok;
-  order.restored_id = created->topic_id;
-  return change_records(session, order.into,
-                        {{ConfigOperation::kSet, key, record_of(order, source, "promoting")}});
+  return false;
 }
 
 }  // namespace
 
-Result<ArchiveSource> find_source(Session& session, const RestoreOptions& options) {
-  ArchiveSource source;
-  TRIBUTARY_ASSIGN(source.cluster, archiving_cluster(session, options.cluster));
+Result<ArchiveSource> find_source(Session& session, const RestoreOptions& options,
+                                  std::string_view from_option) {
+  const TimestampMs now = session.now();
+  std::optional<TimestampMs> from, until;
   if (!options.from.empty()) {
-    TRIBUTARY_ASSIGN(source.from, parse_timestamp(options.from, session.now()));
+    TRIBUTARY_ASSIGN(from, parse_typed_time(options.from, now));
+    TRIBUTARY_TRY(check_past(from_option, options.from, *from, now));
   }
   if (!options.until.empty()) {
-    TRIBUTARY_ASSIGN(source.until, parse_timestamp(options.until, session.now()));
+    TRIBUTARY_ASSIGN(until, parse_typed_time(options.until, now));
   }
+  ArchiveSource source{"", from.value_or(0), until.value_or(INT64_MAX)};
   if (source.until <= source.from) return fail(Errc::kInvalidArgument, "--to must be later than --from");
+  if (from || until) session.out.note("the span is " + describe_span(from, until, now));
+  TRIBUTARY_ASSIGN(source.cluster, archiving_cluster(session, options.cluster));
   return source;
 }
 
-Result<std::optional<Restored>> begin_restore(Session& session, const RestoreOptions& options,
-                                              const ArchiveSource& source, const std::string& topic) {
+Result<Json> read_restore_record(Cluster& cluster, const std::string& topic) {
+  TRIBUTARY_ASSIGN(const std::string text,
+                   read_config(cluster, {ConfigResource::Type::kBroker, ""}, mirror_key(topic)));
+  const auto record = parse_object(text);
+  return record && text_in(*record, "link") == "@archive" ? *record : Json();
+}
+
+Result<std::optional<RestoreOrder>> plan_restore(Session& session, const RestoreOptions& options,
+                                                 const ArchiveSource& source, const std::string& topic) {
   TRIBUTARY_ASSIGN(const auto overrides, parse_assignments(options.configs, ConfigOperation::kSet));
-  TRIBUTARY_ASSIGN(Order order, find_archived(session, options, source.cluster, topic));
+  RestoreOrder order{{}, options.into.empty() ? topic : options.into};
+  TRIBUTARY_ASSIGN(const Metadata existing, session.cluster().metadata(std::vector{order.into}));
+  Json record;
+  if (const TopicInfo* here = existing.find(order.into);
+      here != nullptr && here->error == wire::ErrorCode::kNone) {
+    TRIBUTARY_ASSIGN(record, read_restore_record(session.cluster(), order.into));
+    const auto stage = earlier_stage(record, options, source, topic, *here);
+    if (!stage) return refuse_existing(session, order.into, record);
+    order.stage = *stage;
+    order.id = here->id;
+  }
+  const std::string id =
+      order.stage == Stage::kNew ? options.topic_id : std::string(text_in(record, "topic_id"));
+  TRIBUTARY_ASSIGN(order.archived, find_archived_topic(session, source, topic, id));
+  if (order.stage != Stage::kNew) {
+    TRIBUTARY_ASSIGN(const bool continues, can_continue(session, options, order, existing));
+    if (!continues) return refuse_existing(session, order.into, record);
+  }
+  order.configs = order.archived.configs;
+  for (const char* name : kNotRestored) order.configs.erase(name);
   // Whoever names a topic wants its records, also those that its retention would delete at once. The
   // default retention may be shorter than one that is lost.
-  if (!options.all || !order.has_settings) {
-    for (const char* limit : {"retention.ms", "retention.bytes"}) set_config(order, limit, "-1");
+  if (!options.all || !order.archived.has_settings)
+    order.configs["retention.ms"] = order.configs["retention.bytes"] = "-1";
+  for (const ConfigChange& change : overrides) order.configs[change.name] = change.value;
+  return order;
+}
+
+// The brokers begin when the record says "promoting".
+Result<bool> begin_restore(Session& session, const RestoreOptions& options, const ArchiveSource& source,
+                           RestoreOrder& order) {
+  if (order.stage > Stage::kCreated || (order.stage == Stage::kCreated && options.dry_run)) return true;
+  if (options.dry_run)
+    return create(session, order, options).map([](const auto& result) {
+      return result.error_code == wire::ErrorCode::kNone;
+    });
+  if (order.stage == Stage::kNew) {
+    TRIBUTARY_ASSIGN(const bool created, create_paused(session, options, source, order));
+    if (!created) return false;
   }
-  for (const ConfigChange& change : overrides) set_config(order, change.name, change.value);
-  TRIBUTARY_ASSIGN(const bool ok, carry_out(session, order, source, options));
-  if (!ok) return std::nullopt;
-  return Restored{order.into, order.partitions, order.topic_id, std::min(order.until, source.until),
-                  order.deleted};
+  order.stage = Stage::kRunning;
+  return change_records(
+      session, order.into,
+      {{ConfigOperation::kSet, mirror_key(order.into), record_of(order, source, "promoting")}});
+}
+
+void report_findings(Output& out, const ArchivedTopic& topic) {
+  for (const auto& [partition, gaps] : topic.gaps)
+    for (const auto& gap : gaps) report_gap(out, {topic.name, partition}, gap);
+  for (const std::string& damage : topic.damage)
+    out.failure(topic.name, damage + ". A restore waits there until you put the object back or delete it");
 }
 
 }  // namespace tributary::cli

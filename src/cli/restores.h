@@ -1,29 +1,42 @@
-// Creates topics that brokers fill from the archive.
+// Creates topics that brokers fill from the archive. A restore that was interrupted can be repeated.
 #pragma once
 #include <optional>
 #include <string>
 
 #include "archive_verbs.h"
+#include "archived_topics.h"
 
 namespace tributary::cli {
 
-// Whose records are restored, and which.
-struct ArchiveSource {
-  std::string cluster;
-  TimestampMs from = 0, until = INT64_MAX;
-};
-Result<ArchiveSource> find_source(Session& session, const RestoreOptions& options);
+// `from_option` is the name under which the user gave `options.from`. Notes the span that was understood.
+Result<ArchiveSource> find_source(Session& session, const RestoreOptions& options,
+                                  std::string_view from_option = "--from");
 
-struct Restored {
-  std::string topic;  // its name here
-  int32_t partitions = 0;
-  std::string source_id;  // of the archived topic
-  // Of the newest record in one of its partitions, and since when the topic is known to be deleted; 0: not
-  // known.
-  TimestampMs until = 0, deleted = 0;
+struct RestoreOrder {
+  enum class Stage {
+    kNew,
+    kCreated,  // an earlier command has created the topic, but has not told the brokers to begin
+    kRunning,
+    kDone,
+  };
+
+  ArchivedTopic archived;
+  std::string into;  // the name of the topic here
+  Uuid id = {};      // of that topic, once it exists
+  std::map<std::string, std::string> configs = {};
+  Stage stage = Stage::kNew;
 };
-// Returns null if a broker has refused it, which is reported then. The brokers go on after this has returned.
-Result<std::optional<Restored>> begin_restore(Session& session, const RestoreOptions& options,
-                                              const ArchiveSource& source, const std::string& topic);
+
+// Changes nothing. Returns null if another topic has the name, which is reported then.
+Result<std::optional<RestoreOrder>> plan_restore(Session& session, const RestoreOptions& options,
+                                                 const ArchiveSource& source, const std::string& topic);
+// Returns false if a broker has refused, which is reported then. The brokers go on after this has returned.
+Result<bool> begin_restore(Session& session, const RestoreOptions& options, const ArchiveSource& source,
+                           RestoreOrder& order);
+// Reports the gaps and damaged objects that the plan has found.
+void report_findings(Output& out, const ArchivedTopic& topic);
+
+// Returns the record that makes a topic here a mirror of the archive, or null if there is none.
+Result<Json> read_restore_record(Cluster& cluster, const std::string& topic);
 
 }  // namespace tributary::cli

@@ -10,6 +10,8 @@ namespace tributary::cli {
 struct SpanOrError {
   wire::ErrorCode error{};
   PartitionSpan span;
+  bool has_old_records = false;   // that only the archive has
+  wire::ArchiveNotes notes = {};  // on these; with an error, the fault is its cause
 };
 using Spans = std::map<PartitionId, SpanOrError>;
 

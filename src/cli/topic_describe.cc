@@ -79,11 +79,13 @@ void print_partitions(Output& out, const DescribedTopic& d) {
   out.print(table);
 }
 
-void report_failures(Output& out, const TopicInfo& topic, const OffsetList& end) {
+void report_failures(Output& out, const TopicInfo& topic, const OffsetList& starts, const OffsetList& ends) {
   for (const PartitionInfo& partition : topic.partitions) {
-    const ListedOffset& listed = at(end, topic, partition);
+    const ListedOffset &start = at(starts, topic, partition), &end = at(ends, topic, partition);
+    const ListedOffset& listed = end.error == wire::ErrorCode::kNone && start.has_notes ? start : end;
     if (listed.error != wire::ErrorCode::kNone) {
-      out.failure(fmt::format("{} partition {}", topic.name, partition.index), listed.error);
+      out.failure(fmt::format("{} partition {}", topic.name, partition.index), listed.error,
+                  listed.notes.fault);
     }
   }
 }
@@ -104,7 +106,7 @@ Status topic_describe(Session& session, const TopicDescribeOptions& options) {
     DescribedTopic d{&found.topics[i], std::move(configs[i]), &start, &end};
     if (!options.all_configs)
       std::erase_if(d.configs, [](const ConfigEntry& entry) { return entry.is_default(); });
-    report_failures(session.out, *d.topic, end);
+    report_failures(session.out, *d.topic, start, end);
     json.push_back(to_json(d));
     if (session.out.json()) continue;
     if (all || options.summary) print_summary(session.out, *d.topic);

@@ -8,6 +8,7 @@
 #include "spans.h"
 #include "topic_verbs.h"
 #include "tributary/wire/messages/delete_records.h"
+#include "typed_time.h"
 
 namespace tributary::cli {
 namespace {
@@ -25,7 +26,7 @@ Result<std::vector<Trim>> plan(Session& session, const Metadata& topics, const O
   for (const auto& [id, entry] : spans) {
     const std::string what = fmt::format("{} partition {}", id.first, id.second);
     if (entry.error != wire::ErrorCode::kNone) {
-      session.out.failure(what, entry.error);
+      session.out.failure(what, entry.error, entry.notes.fault);
     } else if (bound.kind == OffsetBound::Kind::kExact && bound.value > entry.span.end) {
       session.out.failure(what, wire::ErrorCode::kOffsetOutOfRange,
                           fmt::format("the partition ends at {}", entry.span.end));
@@ -55,6 +56,7 @@ Status confirm(const std::vector<Trim>& trims) {
 wire::DeleteRecordsRequest request_for(const std::vector<Trim>& trims, int32_t timeout_ms) {
   wire::DeleteRecordsRequest request;
   request.timeout_ms = timeout_ms;
+  wire::ask_for_archive_notes(request.unknown_tags);
   for (const Trim& trim : trims) {
     if (request.topics.empty() || request.topics.back().name != trim.id.first) {
       request.topics.emplace_back().name = trim.id.first;
@@ -70,8 +72,10 @@ class TrimResults {
  public:
   explicit TrimResults(Output& out) : out_(out) {}
 
-  void add(std::string_view topic, int32_t partition, Offset start, wire::ErrorCode code) {
-    if (code != wire::ErrorCode::kNone) out_.failure(fmt::format("{} partition {}", topic, partition), code);
+  void add(std::string_view topic, int32_t partition, Offset start, wire::ErrorCode code,
+           std::string_view message = {}) {
+    if (code != wire::ErrorCode::kNone)
+      out_.failure(fmt::format("{} partition {}", topic, partition), code, message);
     if (code == wire::ErrorCode::kNone)
       table_.add({std::string(topic), std::to_string(partition), std::to_string(start)});
     json_.push_back({{"topic", topic},
@@ -95,8 +99,10 @@ Status trim(Session& session, const std::vector<Trim>& trims, TrimResults& resul
     const auto request = request_for(its_trims, session.cluster().timeout_ms());
     TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask<wire::DeleteRecordsResponse>(leader, request));
     for (const auto& topic : answer->topics) {
-      for (const auto& p : topic.partitions)
-        results.add(topic.name, p.partition_index, p.low_watermark, p.error_code);
+      for (const auto& p : topic.partitions) {
+        const auto notes = wire::find_archive_notes(p.unknown_tags).value_or(wire::ArchiveNotes{});
+        results.add(topic.name, p.partition_index, p.low_watermark, p.error_code, notes.fault);
+      }
     }
   }
   return {};
@@ -106,6 +112,8 @@ Status trim(Session& session, const std::vector<Trim>& trims, TrimResults& resul
 
 Status topic_trim_prefix(Session& session, const TopicTrimOptions& options) {
   TRIBUTARY_ASSIGN(const OffsetBound bound, parse_offset_bound(options.offset, session.now()));
+  if (bound.kind == OffsetBound::Kind::kTimestamp)
+    session.out.note("the records from " + describe_time(bound.value, session.now()) + " on are kept");
   TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics.names, false));
   keep_partitions(session, topics, chosen);

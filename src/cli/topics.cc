@@ -78,8 +78,11 @@ Status ask_leaders(Cluster& cluster, const Metadata& topics, wire::ListOffsetsRe
     for (const auto& topic : answer->topics) {
       for (const auto& partition : topic.partitions) {
         const PartitionId id{std::string(topic.name), partition.partition_index};
-        offsets[id] = {partition.error_code, partition.offset};
-        if (is_worth_a_retry(partition.error_code)) pending.insert(id);
+        const auto notes = wire::find_archive_notes(partition.unknown_tags);
+        offsets[id] = {partition.error_code, partition.offset, notes.has_value(),
+                       notes.value_or(wire::ArchiveNotes{})};
+        // The broker has repeated its requests to the store already.
+        if (is_worth_a_retry(partition.error_code) && !notes) pending.insert(id);
       }
     }
   }
@@ -109,6 +112,7 @@ Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, Timest
   request.isolation_level = static_cast<int8_t>(isolation);
   request.timeout_ms = cluster.timeout_ms();
   if (reach == Reach::kWholeArchive) request.unknown_tags.add(wire::kWholeArchiveTag, {});
+  wire::ask_for_archive_notes(request.unknown_tags);
   OffsetList offsets;
   Pending pending;
   std::set<std::string> names;

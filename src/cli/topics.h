@@ -8,6 +8,7 @@
 #include "cluster.h"
 #include "session.h"
 #include "tributary/base/ids.h"
+#include "tributary/wire/archive_notes.h"
 
 namespace tributary::cli {
 
@@ -21,12 +22,15 @@ Result<Metadata> find_topics(Session& session, const std::vector<std::string>& n
 
 struct ListedOffset {
   wire::ErrorCode error{};
-  Offset offset = -1;  // -1: there is no record that late
+  Offset offset = -1;      // -1: there is no record that late
+  bool has_notes = false;  // the archive has to do with this answer
+  wire::ArchiveNotes notes = {};
 };
 
 // Sends ListOffsets to the leader of each partition of `topics`, and again if leadership moved.
 inline constexpr TimestampMs kEarliest = -2;
 inline constexpr TimestampMs kLatest = -1;
+inline constexpr TimestampMs kEarliestLocal = -4;
 enum class Isolation : int8_t { kReadUncommitted = 0, kReadCommitted = 1 };
 enum class Reach { kTopic, kWholeArchive };  // the second includes records that the topic no longer keeps
 using OffsetList = std::map<PartitionId, ListedOffset>;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "dead_letters.h"
+#include "source_refusal.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/crc32c.h"
 #include "tributary/link/start_points.h"
@@ -196,15 +197,30 @@ FetchAction GatherSource::skip_to(Offset start) {
   return {Kind::kBackOff, -1, why};
 }
 
+FetchAction GatherSource::skip_hole(const wire::ArchiveNotes& notes, const std::string& why) {
+  const Offset until = std::min(notes.continues_at, end_);
+  const bool is_lost = !notes.gaps.empty();
+  if (is_lost && flow_->lost == Lost::kStop) return fail(why);
+  if (is_lost) {
+    counters_.lost_offsets.add_unshared(static_cast<uint64_t>(until - next_));
+    last_gap = why;
+  }
+  go_on_from(until, kNoLeaderEpoch);
+  const FetchAction next = go_on();
+  return is_lost && next.kind == Kind::kFetch ? FetchAction{Kind::kBackOff, -1, why} : next;
+}
+
 FetchAction GatherSource::refused(const Answer& answer) {
-  const std::string why = fmt::format("the source answers {}", wire::error_name(answer.error_code));
+  const auto notes = wire::find_archive_notes(answer.unknown_tags).value_or(wire::ArchiveNotes{});
+  const std::string why = describe_refusal(answer.error_code, notes);
   if (answer.error_code != ErrorCode::kOffsetOutOfRange) return {Kind::kBackOff, -1, why};
   if (fetch_from_ != next_) {  // the batches before it have been deleted, so they are not asked for again
     fetch_from_ = next_;
     has_seen_ = true;
     return {};
   }
-  // An archive can have gaps. The answer then tells where the records go on.
+  if (notes.continues_at > next_) return skip_hole(notes, why);
+  // Older brokers tell only where the records continue behind a gap in their archive.
   if (flow_->archive && answer.log_start_offset > next_)
     return skip_to(std::min(answer.log_start_offset, end_));
   return {Kind::kAskOffsets, -1, why};

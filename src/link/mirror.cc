@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "same_records.h"
+#include "source_refusal.h"
 #include "tributary/base/assert.h"
 #include "tributary/link/start_points.h"
 #include "tributary/wire/control_record.h"
@@ -84,14 +85,13 @@ void MirrorPartition::on_own_batch(std::optional<std::vector<uint8_t>> batch) {
 void MirrorPartition::started() { enter(MirrorState::kMirroring); }
 
 FetchPosition MirrorPartition::position() const {
-  const Offset end = partition_.log().end_offset();
   if (state_ == MirrorState::kChecking)
     return {wire::BatchView::parse(*own_batch_)->last_offset(), kNoLeaderEpoch, leader_, -1};
-  return {end, source_epoch_, leader_, -1};
+  return {next(), source_epoch_, leader_, -1};
 }
 
 FetchAction MirrorPartition::on_answer(const Answer& answer) {
-  if (answer.error_code != ErrorCode::kNone) return refused(answer.error_code);
+  if (answer.error_code != ErrorCode::kNone) return refused(answer);
   if (answer.diverging_epoch.end_offset >= 0)
     return fail(fmt::format(
         "the source's log was truncated: its epoch {} ends at offset {}, but was copied up to {}",
@@ -106,14 +106,28 @@ void MirrorPartition::note_source(Offset start, Offset end) {
   if (first_end_ < 0) first_end_ = end;
 }
 
-FetchAction MirrorPartition::refused(ErrorCode code) {
-  const std::string why = fmt::format("the source answers {}", wire::error_name(code));
-  if (code == ErrorCode::kOffsetOutOfRange) return {Kind::kAskOffsets, -1, why};
-  return {Kind::kBackOff, -1, why};
+FetchAction MirrorPartition::refused(const Answer& answer) {
+  const auto notes = wire::find_archive_notes(answer.unknown_tags).value_or(wire::ArchiveNotes{});
+  const std::string why = describe_refusal(answer.error_code, notes);
+  if (answer.error_code != ErrorCode::kOffsetOutOfRange) return {Kind::kBackOff, -1, why};
+  if (notes.continues_at <= position().offset) return {Kind::kAskOffsets, -1, why};
+  if (state_ == MirrorState::kChecking) {  // the source no longer has the batch to compare with
+    enter(MirrorState::kMirroring);
+    return {};
+  }
+  const bool is_lost = !notes.gaps.empty();
+  if (is_lost && lost_ == Lost::kStop) return fail(why);
+  if (is_lost) {
+    counters_.lost_offsets.add_unshared(static_cast<uint64_t>(notes.continues_at - next()));
+    last_gap = why;
+  }
+  skipped_until_ = notes.continues_at;
+  source_epoch_ = kNoLeaderEpoch;
+  return is_lost ? FetchAction{Kind::kBackOff, -1, why} : FetchAction{};
 }
 
 FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset at_time) {
-  const Offset here = partition_.log().end_offset();
+  const Offset here = next();
   const bool is_cut = truncation_.is_cut(end < here);
   if (end < here) {
     std::string why = fmt::format(

@@ -1,6 +1,6 @@
 // Deletes stored records that are older than the archive is to keep them. One pass lists everything that a
 // cluster has stored. Like retention of a log, it deletes a partition's oldest objects only, up to the first
-// one that stays, so no gap arises.
+// one that stays. It marks their offsets as absent first, so no gap arises.
 #pragma once
 #include <functional>
 #include <string>
@@ -14,7 +14,7 @@ namespace tributary::archive {
 struct ExpiryRule {
   TimestampMs before = 0;   // objects whose records are all older may go; 0: none
   bool is_hourly = false;   // but not before hourly files have their records
-  bool is_deleted = false;  // the topic is no more: with its last records, all else that is stored of it goes
+  bool is_deleted = false;  // the topic is deleted: its marks and manifests go with its last records
 };
 using ExpiryRules = std::function<Result<ExpiryRule>(const std::string& topic, const Uuid& id)>;
 
@@ -26,5 +26,10 @@ struct Expired {
 // Calls `rule_for` once for each topic, after it has seen that there is something of it. If the store refuses
 // to delete an object, the other topics still have their turn. Other errors end the pass.
 Expired expire(ObjectStore& store, const std::string& cluster_id, const ExpiryRules& rule_for);
+
+// Deletes everything below CLUSTER/TOPIC/TOPIC-ID/, as long as `is_still_wanted` returns true. The newest
+// records of a partition go first, and the manifests go last. So an interrupted call leaves a valid archive.
+Status remove_topic(ObjectStore& store, const std::string& topic_path,
+                    const std::function<bool()>& is_still_wanted);
 
 }  // namespace tributary::archive

@@ -109,11 +109,16 @@ Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset 
 Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& range);
 // Records that the operator knows of a gap. Readers still report it. The mark is accepted-FROM-UNTIL.
 Status accept_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
+// Removes the marks of these two kinds that mark_absent({0, start}) has made superfluous.
+Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, Offset start);
 // The mark is tiering-EPOCH-NUMBER-START, or tiering-EPOCH-NUMBER.
 Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const TieringMark& mark);
 
-// The batches of an object with records in [from, until), checked, and the transactions among them that were
-// aborted.
+// Returns the batches of an object that have records in [from, until). Fails with kCorruption if the object
+// is damaged or cut.
+Result<std::vector<uint8_t>> read_batches(ObjectStore& store, const PartitionAddress& address,
+                                          const SegmentObject& object, Offset from, Offset until);
+// The same batches, and the transactions among them that were aborted.
 struct SegmentContent {
   std::vector<uint8_t> batches;
   std::vector<storage::AbortedTransaction> aborted;

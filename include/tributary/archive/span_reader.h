@@ -1,8 +1,10 @@
-// Reads the records of a partition from the store, in order: all that consumers could read, or those of a
-// span of time. Blocks; one thread at a time.
+// Reads the records of a partition from the store, in order: all that are not deleted, or those of a span of
+// time. Calls block; one thread at a time.
 #pragma once
+#include <optional>
 #include <vector>
 
+#include "tributary/archive/progress.h"
 #include "tributary/archive/timeline.h"
 
 namespace tributary::archive {
@@ -19,25 +21,38 @@ class SpanReader {
   SpanReader(ObjectStore& store, PartitionAddress address, TimeSpan span)
       : store_(store), address_(std::move(address)), span_(span) {}
 
-  // Returns whole batches, from `offset` or the span's beginning on, whichever is later. They are checked.
-  // None: that was all.
+  // Lists the partition and finds the offsets of the span. `recorded` shows whether the last objects are
+  // missing. It must have been read before this call, because the archive may still grow.
+  Status locate(const RecordedEnds& recorded = {});
+  // Is false again after a listed object was not found.
+  bool is_located() const { return is_located_; }
+
+  // Returns whole, checked batches from `offset` or the span's beginning on, whichever is later, and none at
+  // the end of the span. Skips gaps. Calls locate() if necessary.
   Result<std::vector<uint8_t>> read(Offset offset);
-  // Both are known after the first read(). The first batch can have earlier records, which are deleted.
+
+  // The following are known after locate(). The first batch can have deleted records before begin().
   Offset begin() const { return begin_; }
   Offset end() const { return end_; }
+  // The timestamps of missing records are unknown. So this has each gap that may have had records of the
+  // span.
+  const std::vector<OffsetRange>& gaps() const { return gaps_; }
+  // Fails if the listing already shows that an object of the span is damaged.
+  Status check_sizes() const;
 
  private:
-  Status find_span();
   Status find_begin();
   Status find_end();
+  bool may_be_in_span(const OffsetRange& gap) const;
   Result<std::vector<uint8_t>> get(const Piece& piece, Offset from, Offset until);
 
   ObjectStore& store_;
   const PartitionAddress address_;
   const TimeSpan span_;
-  bool is_known_ = false;
+  bool is_located_ = false;
   Timeline timeline_;
   Offset begin_ = 0, end_ = 0;
+  std::vector<OffsetRange> gaps_;
 };
 
 }  // namespace tributary::archive

@@ -23,7 +23,7 @@ struct Piece {
 
 class Timeline {
  public:
-  // Of the log of the leader with this epoch.
+  // Returns the timeline of the log of the leader with this epoch.
   static Timeline of(const SegmentListing& stored, LeaderEpoch leader = kNewestEpoch);
   // The store may not know the newest `epochs` yet. `stored` is the listing from offset 0 on.
   static Timeline of_log(SegmentListing stored, const Epochs& epochs);
@@ -42,13 +42,15 @@ class Timeline {
   std::span<const Piece> pieces() const { return pieces_; }
   // Returns the piece with `offset`, or the next one if there is none. Null: nothing is stored from there on.
   const Piece* find(Offset offset) const;
+  // Returns the last piece that ends at `offset` or before, or null.
+  const Piece* find_before(Offset offset) const;
   // Returns the first piece that has a record from `timestamp` on.
   const Piece* find_time(TimestampMs timestamp) const;
   // Like Log::end_offset_for_epoch(), for the epochs before the leader's. Null: the store does not tell.
   std::optional<storage::EpochEndOffset> end_offset_for_epoch(LeaderEpoch asked) const;
 
  private:
-  // In the order of the first offsets, as a store lists them.
+  // Objects must come in the order of their first offsets, as a store lists them.
   void add(const SegmentObject& object, const Lineage::Shared& shared);
   void index_times();
 

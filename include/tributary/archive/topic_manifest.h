@@ -1,5 +1,5 @@
-// What the records of a topic do not tell: how many partitions it has, and its settings. It is stored beside
-// them whenever it has changed, under a name that is never used again:
+// A topic's manifest has its number of partitions and its settings. Brokers store a new manifest beside the
+// records after each change, under a name that is never used again:
 //
 //   CLUSTER/TOPIC/TOPIC-ID/topic-TIME-UNIQUE.json
 #pragma once
@@ -17,7 +17,7 @@ namespace tributary::archive {
 struct TopicManifest {
   int32_t partitions = 0;
   std::map<std::string, std::string, std::less<>> configs;
-  std::string restored_from = {};  // CLUSTER/TOPIC/TOPIC-ID; empty: it was not restored
+  std::string restored_from = {};  // CLUSTER/TOPIC/TOPIC-ID; empty unless the topic was restored
   bool operator==(const TopicManifest&) const = default;
 };
 std::string to_json(const TopicManifest& manifest);
@@ -27,18 +27,18 @@ std::string manifest_key(const std::string& cluster_id, const std::string& topic
 // Topics of the same name that followed one another have different ids.
 struct ArchivedTopic {
   Uuid id;
-  TimestampMs written = 0;    // when its newest manifest was stored; 0: it has none
-  TimestampMs deleted = 0;    // since when it is known that the topic is no more; 0: that is not known
-  TopicManifest manifest;     // the newest one that can be read; without one, as far as the partitions tell
-  bool has_manifest = false;  // one could be read
-  std::string damage = {};    // why the newest one cannot be read; empty: it can
+  TimestampMs written = 0;    // when the newest manifest was stored; 0: there is none
+  TimestampMs deleted = 0;    // when a broker marked the topic as deleted; 0: it has no such mark
+  TopicManifest manifest;     // the newest readable one; without one, only the number of partition folders
+  bool has_manifest = false;  // a readable one
+  std::string damage = {};    // why the newest manifest cannot be read; empty if it can
 };
 Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
                                  const Uuid& id);
 Result<std::vector<ArchivedTopic>> find_topic(ObjectStore& store, const std::string& cluster_id,
                                               const std::string& topic);
 
-// Notes that the topic is no more: CLUSTER/TOPIC/TOPIC-ID/gone-TIME is an empty object.
+// Marks the topic as deleted, with the empty object CLUSTER/TOPIC/TOPIC-ID/gone-TIME.
 Status mark_deleted(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
                     const Uuid& id, TimestampMs now);
 bool is_deletion_mark(std::string_view name);

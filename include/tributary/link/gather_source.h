@@ -15,6 +15,7 @@
 #include "tributary/link/start_points.h"
 #include "tributary/link/truncation_detector.h"
 #include "tributary/replica/partition.h"
+#include "tributary/wire/archive_notes.h"
 
 namespace tributary::link {
 
@@ -112,6 +113,7 @@ class GatherSource final : public SourceTarget {
   replica::FetchAction fail(std::string why);
   replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction skip_to(Offset start);
+  replica::FetchAction skip_hole(const wire::ArchiveNotes& notes, const std::string& why);
   replica::FetchAction go_back(const wire::FetchResponse::EpochEndOffset& diverged);
   bool is_done() const { return flow_->end == done_until_ || (end_ >= 0 && next_ >= end_); }
   replica::FetchAction go_on();

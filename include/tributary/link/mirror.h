@@ -46,10 +46,12 @@ class MirrorPartition final : public SourceTarget {
   const std::string& reason() const override { return reason_; }  // set for kFailed
   // True if all in-sync replicas here have everything that the source had when this object began.
   bool has_come_to_the_end() const {
-    return state_ == MirrorState::kMirroring && first_end_ >= 0 && partition_.high_watermark() >= first_end_;
+    const bool is_all_committed = partition_.high_watermark() == partition_.log().end_offset();
+    return state_ == MirrorState::kMirroring && first_end_ >= 0 &&
+           (is_all_committed ? next() : partition_.high_watermark()) >= first_end_;
   }
   // Offsets here are the same as at the source.
-  Offset next() const override { return partition_.log().end_offset(); }
+  Offset next() const override { return std::max(partition_.log().end_offset(), skipped_until_); }
   Offset source_end() const override { return source_end_; }
   Offset source_log_start() const { return source_start_; }
   StartAt sought() const override { return start_; }
@@ -70,7 +72,7 @@ class MirrorPartition final : public SourceTarget {
   void check_invariants() const;
   replica::FetchAction fail(std::string why);
   replica::FetchAction begin_at(Offset source_start, Offset source_end, Offset at_time);
-  replica::FetchAction refused(wire::ErrorCode code);
+  replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
   void note_source(Offset start, Offset end);
   replica::FetchAction check(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction take(const wire::FetchResponse::PartitionData& answer);
@@ -86,6 +88,7 @@ class MirrorPartition final : public SourceTarget {
   std::optional<std::vector<uint8_t>> own_batch_;
   LeaderEpoch source_epoch_ = kNoLeaderEpoch;  // of the last record copied
   TruncationDetector truncation_;
+  Offset skipped_until_ = 0;  // the end of the last hole in the source's archive
   Offset source_end_ = -1;
   Offset source_start_ = -1;
   Offset first_end_ = -1;  // of the source, when it was first reported

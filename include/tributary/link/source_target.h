@@ -23,6 +23,9 @@ class SourceTarget : public replica::FetchTarget {
   virtual Offset source_end() const = 0;
   virtual const std::string& reason() const = 0;  // why it needs an operator; empty if it does not
 
+  // Names the last gap in the source's archive that the copy has skipped. Empty: there was none.
+  std::string last_gap;
+
   // Gets the names of both states at each change, for the log.
   std::function<void(std::string_view from, std::string_view to)> on_transition = [](auto, auto) {};
 };

@@ -28,6 +28,7 @@ struct FetchTerms {
   std::string rack;          // the consumer's rack
   bool only_leader = false;  // the client does not support reading from followers (KIP-392)
   ArchiveReach reach = ArchiveReach::kRetained;
+  bool wants_archive_notes = false;
 
   bool from_follower() const { return follower != kNoNode; }
   bool operator==(const FetchTerms&) const = default;

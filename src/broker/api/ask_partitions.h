@@ -45,8 +45,10 @@ template <typename Response, typename Message, typename Fill, typename Objection
 void ask_partitions(RequestPtr request, const Message& message, Fill fill, Objection objection,
                     FanOut::Who who = FanOut::Who::kLeader) {
   auto response = std::make_shared<Response>();
-  auto fan_out =
-      std::make_shared<FanOut>(std::move(request), [response](Request& to) { to.respond(*response); }, who);
+  // The answers may point into what `fill` owns.
+  auto fan_out = std::make_shared<FanOut>(
+      std::move(request),
+      [response, owner = std::make_shared<Fill>(fill)](Request& to) { to.respond(*response); }, who);
   response->topics.resize(message.topics.size());
   for (size_t t = 0; t < message.topics.size(); ++t) {
     const auto& topic = message.topics[t];

@@ -1,4 +1,5 @@
 // DeleteRecords. The response waits until all replicas have deleted the records.
+#include "api/archive_notes.h"
 #include "api/ask_partitions.h"
 #include "api/handlers.h"
 #include "archive/archive_context.h"
@@ -40,6 +41,7 @@ void delete_here(Shard& here, replica::Partition& partition, Offset before, int3
 
 // Tells the archive first that consumers must not read the records: the next leader will ask the archive.
 void delete_everywhere(Shard& here, replica::Partition& partition, Offset before, int32_t timeout_ms,
+                       const std::shared_ptr<ArchiveNoteWriter>& notes, wire::UnknownTags& answer_tags,
                        const Deleted& done) {
   if (before == -1) before = partition.high_watermark();
   if (before < 0 || before > partition.high_watermark()) return done(ErrorCode::kOffsetOutOfRange, -1);
@@ -47,22 +49,35 @@ void delete_everywhere(Shard& here, replica::Partition& partition, Offset before
     replica::Partition* found = here.find_partition(topic, index);
     return found != nullptr && found->is_leader() ? found : nullptr;
   };
-  const Deleted in_time = within(here, std::chrono::milliseconds(std::max(timeout_ms, 0)), done,
+  const auto fault = std::make_shared<std::optional<Error>>();
+  const Deleted with_fault = [fault, notes, &answer_tags, done](ErrorCode error, Offset start) {
+    if (*fault) notes->add(answer_tags, **fault);
+    done(error, start);
+  };
+  const Deleted in_time = within(here, std::chrono::milliseconds(std::max(timeout_ms, 0)), with_fault,
                                  ErrorCode::kRequestTimedOut, Offset{-1});
   const auto answer = [&here, find, before, done = in_time](ErrorCode error, Offset) {
     const replica::Partition* still_here = find();
     if (error != ErrorCode::kNone || still_here == nullptr) return done(error, before);
-    here.archive().old_records().find_start(
+    OldRecords& old_records = here.archive().old_records();
+    if (!old_records.has_some(*still_here, OldRecords::Reach::kRetained))
+      return done(error, std::max(before, still_here->log().start_offset()));
+    old_records.find_start(
         *still_here, OldRecords::Reach::kRetained,
         [before, done](const Result<Offset>& start) { done(ErrorCode::kNone, start.value_or(before)); });
   };
-  here.archive().old_records().delete_before(partition, before, [=, &here](const Status& status) {
+  const auto on_marked = [=, &here](const Status& marked) {
     replica::Partition* still_here = find();
-    if (!status) return answer(ErrorCode::kKafkaStorageError, -1);
+    if (!marked) {
+      *fault = marked.error();
+      return answer(ErrorCode::kKafkaStorageError, -1);
+    }
     if (still_here == nullptr) return answer(ErrorCode::kNotLeaderOrFollower, -1);
     here.archive().skip_until(*still_here, before);
     delete_here(here, *still_here, before, timeout_ms, answer);
-  });
+  };
+  here.archive().old_records().delete_before(partition, before,
+                                             notes->in_time<Status>(here, partition, on_marked));
 }
 
 ErrorCode check(const replica::Partition& partition) {
@@ -77,9 +92,10 @@ void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& messag
   const bool has_archive = request->context<ArchiveContext>().archiver != nullptr;
   ask_partitions<wire::DeleteRecordsResponse>(
       std::move(request), message,
-      [has_archive, timeout_ms = message.timeout_ms](Shard& here, replica::Partition& partition,
-                                                     const auto& asked, auto& answer,
-                                                     const FanOut::Done& done) {
+      [has_archive, timeout_ms = message.timeout_ms,
+       notes = std::make_shared<ArchiveNoteWriter>(message.unknown_tags, message.timeout_ms)](
+          Shard& here, replica::Partition& partition, const auto& asked, auto& answer,
+          const FanOut::Done& done) {
         const auto respond = [&answer, done](ErrorCode error, Offset low_watermark) {
           answer.error_code = error;
           answer.low_watermark = error == ErrorCode::kNone ? low_watermark : -1;
@@ -87,7 +103,8 @@ void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& messag
         };
         if (const ErrorCode error = check(partition); error != ErrorCode::kNone) return respond(error, -1);
         const bool is_tiered = has_archive && partition.log().config().remote_storage;
-        (is_tiered ? delete_everywhere : delete_here)(here, partition, asked.offset, timeout_ms, respond);
+        if (!is_tiered) return delete_here(here, partition, asked.offset, timeout_ms, respond);
+        delete_everywhere(here, partition, asked.offset, timeout_ms, notes, answer.unknown_tags, respond);
       });
 }
 

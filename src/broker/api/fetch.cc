@@ -11,6 +11,7 @@
 #include "api/leader_hints.h"
 #include "replication/filter_tag.h"
 #include "tributary/base/countdown.h"
+#include "tributary/wire/archive_notes.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
@@ -40,6 +41,7 @@ replica::FetchTerms terms_of(const wire::FetchRequest& message, int16_t version)
   if (version >= kFirstVersionOfRacks) terms.rack = message.rack_id;
   terms.only_leader = terms.from_follower() || version < kFirstVersionOfRacks;
   terms.reach = reach_in(message.unknown_tags);
+  terms.wants_archive_notes = wire::asks_for_archive_notes(message.unknown_tags);
   return terms;
 }
 

@@ -6,6 +6,8 @@
 #include "archive/shard_archive.h"
 #include "replication/shard_replicas.h"
 #include "shard/endpoint.h"
+#include "tributary/wire/batch_rewrite.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 
@@ -176,23 +178,64 @@ bool FetchPart::send_elsewhere(Shard& here, const replica::Partition& partition,
   return true;
 }
 
-// Reads from the archive if the log no longer has the offset. Returns null while the archive loads the
-// records: the fetch then waits for them as it waits for new records.
-Result<std::optional<storage::ReadPlan>> FetchPart::plan_read(Shard& here,
-                                                              const replica::Partition& partition,
-                                                              const storage::ReadRequest& request,
-                                                              bool has_old_records) {
-  if (!has_old_records || request.offset >= partition.log().start_offset())
-    return partition.log().plan_read(request, partition.high_watermark()).map([](auto plan) {
-      return std::optional(std::move(plan));
-    });
-  return here.archive().old_records().plan_read(partition, terms_.reach, request, [weak = weak_from_this()] {
+// Returns null if there is nothing to read. The item then has its answer, or waits for the archive.
+std::optional<storage::ReadPlan> FetchPart::plan_read(Shard& here, const replica::Partition& partition,
+                                                      const storage::ReadRequest& request, FetchItem& item) {
+  if (item.has_old_records && request.offset < partition.log().start_offset())
+    return plan_old_read(here, partition, request, item);
+  auto plan = partition.log().plan_read(request, partition.high_watermark());
+  if (plan) return std::move(*plan);
+  refuse(item, plan.error());
+  return std::nullopt;
+}
+
+// While the archive loads the records, the fetch waits for them as it waits for new records. A link decides
+// itself what to do at a hole, and gets an error with notes. A consumer skips the hole.
+std::optional<storage::ReadPlan> FetchPart::plan_old_read(Shard& here, const replica::Partition& partition,
+                                                          const storage::ReadRequest& request,
+                                                          FetchItem& item) {
+  const bool sees_holes = terms_.wants_archive_notes || terms_.reach == replica::ArchiveReach::kWhole;
+  const auto wake = [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (!self) return;
     self->has_news_ = true;
     self->gained_ += INT32_MAX;
     self->tell_gain();
-  });
+  };
+  auto read = here.archive().old_records().plan_read(partition, terms_.reach, sees_holes, request, wake);
+  if (!read) {
+    refuse(item, read.error());
+    if (read.error().code != Errc::kOutOfRange)
+      add_notes(item, {.fault = read.error().message, .is_damaged = read.error().code == Errc::kCorruption});
+    return std::nullopt;
+  }
+  if (!read->hole) return std::move(read->plan);
+  const auto [from, until] = read->hole->offsets;
+  answer_now_ = true;
+  if (sees_holes) {
+    item.answer.error_code = ErrorCode::kOffsetOutOfRange;
+    item.answer.log_start_offset = until;
+    item.has_old_records = false;
+    wire::ArchiveNotes notes{.continues_at = until};
+    if (read->hole->is_gap) notes.gaps.push_back({from, until});
+    add_notes(item, notes);
+  } else {  // no records follow, so a batch without records takes the consumer to the end
+    std::vector<uint8_t> batch;
+    wire::write_gap(from, std::min(until - 1, from + INT32_MAX), kNoLeaderEpoch, batch);
+    item.answer.records = buffers_->copy(batch);
+  }
+  return std::nullopt;
+}
+
+void FetchPart::refuse(FetchItem& item, const Error& error) {
+  item.answer.error_code =
+      error.code == Errc::kOutOfRange ? ErrorCode::kOffsetOutOfRange : ErrorCode::kKafkaStorageError;
+  answer_now_ = true;
+}
+
+void FetchPart::add_notes(FetchItem& item, const wire::ArchiveNotes& notes) {
+  if (terms_.wants_archive_notes)
+    item.answer.unknown_tags.add(wire::kArchiveNotesTag, buffers_->copy(wire::encode_archive_notes(notes)));
 }
 
 void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchItem& item) {
@@ -205,20 +248,8 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
   }
   if (from >= item.bound || (bytes_left_ == 0 && !nothing_yet_)) return;
   item.limit = std::min(ask.max_bytes, bytes_left_);
-  auto found = plan_read(here, partition, {from, item.limit, terms_.isolation, nothing_yet_, !filter_},
-                         item.has_old_records);
-  if (!found) {
-    item.answer.error_code = found.error().code == Errc::kOutOfRange ? ErrorCode::kOffsetOutOfRange
-                                                                     : ErrorCode::kKafkaStorageError;
-    if (item.has_old_records && terms_.reach == replica::ArchiveReach::kWhole) {
-      item.has_old_records = false;
-      item.answer.log_start_offset = here.archive().old_records().end_of_gap(partition, from);
-    }
-    answer_now_ = true;
-    return;
-  }
-  if (!*found) return;
-  std::optional<storage::ReadPlan>& plan = *found;
+  auto plan = plan_read(here, partition, {from, item.limit, terms_.isolation, nothing_yet_, !filter_}, item);
+  if (!plan) return;
   const auto size = plan->size(ReadMode::kCached);
   if (size && *size == 0) {
     answer_now_ |= filter_ && !nothing_yet_;  // the batch does not fit into the rest of the limit

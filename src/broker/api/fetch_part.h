@@ -12,6 +12,7 @@
 #include "shard/shard.h"
 #include "tributary/net/buffer.h"
 #include "tributary/replica/fetch_watch.h"
+#include "tributary/wire/archive_notes.h"
 #include "tributary/wire/messages/fetch.h"
 
 namespace tributary::broker {
@@ -94,9 +95,12 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   void read_item(Shard& here, FetchItem& item);
   bool send_elsewhere(Shard& here, const replica::Partition& partition, FetchItem& item) const;
   void read_records(Shard& here, replica::Partition& partition, FetchItem& item);
-  Result<std::optional<storage::ReadPlan>> plan_read(Shard& here, const replica::Partition& partition,
-                                                     const storage::ReadRequest& request,
-                                                     bool has_old_records);
+  std::optional<storage::ReadPlan> plan_read(Shard& here, const replica::Partition& partition,
+                                             const storage::ReadRequest& request, FetchItem& item);
+  std::optional<storage::ReadPlan> plan_old_read(Shard& here, const replica::Partition& partition,
+                                                 const storage::ReadRequest& request, FetchItem& item);
+  void refuse(FetchItem& item, const Error& error);
+  void add_notes(FetchItem& item, const wire::ArchiveNotes& notes);
   Result<size_t> take_records(FetchItem& item, storage::ReadPlan& plan, size_t size, storage::ReadMode mode);
   void read_later(Shard& here);
   void read_blocking(Shard& here, FetchItem& item);

@@ -2,10 +2,12 @@
 // questions about it.
 #include <set>
 
+#include "api/archive_notes.h"
 #include "api/ask_partitions.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
 #include "archive/shard_archive.h"
+#include "links/shard_links.h"
 #include "replication/filter_tag.h"
 #include "replication/shard_replicas.h"
 #include "shard/within.h"
@@ -104,6 +106,7 @@ struct Question {
   ErrorCode not_available;  // depends on the version
   OldRecords::Reach reach;
   bool may_be_outdated;  // another broker may lead the partition by now, and have more records
+  ArchiveNoteWriter& notes;
 };
 
 bool asks_for_start(int64_t timestamp) { return timestamp == kEarliest || timestamp == kEarliestLocal; }
@@ -150,15 +153,29 @@ void answer_archived(Shard& here, const replica::Partition& partition, int64_t q
   answer.leader_epoch = raw(epoch == kNoLeaderEpoch ? partition.leader_epoch() : epoch);
 }
 
+void answer_store_fault(const Question& question, const Error& error, ListedPartition& answer) {
+  answer.error_code = question.not_available;
+  if (error.code != Errc::kNotFound) question.notes.add(answer.unknown_tags, error);
+}
+
 void find_start(Shard& here, const replica::Partition& partition, const Question& question,
                 ListedPartition& answer, FanOut::Done done) {
-  here.archive().old_records().find_start(
-      partition, question.reach,
-      [&answer, error = question.not_available, done = std::move(done)](const Result<Offset>& start) {
-        if (start) answer.offset = *start;
-        if (!start) answer.error_code = error;
-        done();
-      });
+  const auto take = [&here, &answer, question, topic = partition.topic_id(),
+                     index = partition.name().partition,
+                     done = std::move(done)](const Result<Offset>& start) {
+    if (start) {
+      answer.offset = *start;
+      const replica::Partition* still_here = here.find_partition(topic, index);
+      if (still_here != nullptr && question.notes.is_wanted())
+        question.notes.add(answer.unknown_tags,
+                           here.archive().old_records().notes_of(*still_here, question.reach));
+    } else {
+      answer_store_fault(question, start.error(), answer);
+    }
+    done();
+  };
+  here.archive().old_records().find_start(partition, question.reach,
+                                          question.notes.in_time<Result<Offset>>(here, partition, take));
 }
 
 // `found` is the offset of the first record from a timestamp on, or -1.
@@ -170,8 +187,8 @@ bool has_older(const storage::Log& log, Offset found) {
 // record before its own match. Only then is the archive asked too, or for the largest timestamp.
 void look_up_across(Shard& here, replica::Partition& partition, const Question& question,
                     ListedPartition& answer, const FanOut::Done& done) {
-  const auto take = [&answer, error = question.not_available, done](const OldRecords::Found& found) {
-    if (!found) answer.error_code = error;
+  const auto take = [&answer, question, done](const OldRecords::Found& found) {
+    if (!found) answer_store_fault(question, found.error(), answer);
     if (found && found->offset >= 0) {
       answer.offset = found->offset;
       answer.timestamp = found->timestamp;
@@ -179,16 +196,17 @@ void look_up_across(Shard& here, replica::Partition& partition, const Question& 
     }
     done();
   };
-  const auto look_further = [&here, &answer, take, done, timestamp = question.timestamp,
-                             reach = question.reach, topic = partition.topic_id(),
+  const auto look_further = [&here, &answer, take, done, question, topic = partition.topic_id(),
                              index = partition.name().partition] {
     const replica::Partition* still_here = here.find_partition(topic, index);
     if (still_here == nullptr) answer.error_code = ErrorCode::kNotLeaderOrFollower;
     if (answer.error_code != ErrorCode::kNone) return done();
-    if (timestamp == kMaxTimestamp)
-      return here.archive().old_records().look_up_latest(*still_here, reach, answer.timestamp, take);
-    if (has_older(still_here->log(), answer.offset)) return done();
-    here.archive().old_records().look_up(*still_here, reach, timestamp, take);
+    const bool wants_latest = question.timestamp == kMaxTimestamp;
+    if (!wants_latest && has_older(still_here->log(), answer.offset)) return done();
+    OldRecords& old_records = here.archive().old_records();
+    const auto once = question.notes.in_time<OldRecords::Found>(here, *still_here, take);
+    if (wants_latest) return old_records.look_up_latest(*still_here, question.reach, answer.timestamp, once);
+    old_records.look_up(*still_here, question.reach, question.timestamp, once);
   };
   look_up_here(here, partition, question, answer, [&here, look_further] { here.post(look_further); });
 }
@@ -212,6 +230,8 @@ void answer_offset(Shard& here, replica::Partition& partition, const Question& q
       if (visible.beyond != ErrorCode::kNone) return done();
       answer.offset = visible.end;
       answer.leader_epoch = raw(partition.leader_epoch());
+      if (const auto* restored = here.links().find_restored(partition))
+        question.notes.add(answer.unknown_tags, restored->notes);
       return done();
     case kEarliest:
       if (reads_archive) return find_start(here, partition, question, answer, std::move(done));
@@ -261,13 +281,14 @@ void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message,
       std::move(request), message,
       [committed = message.isolation_level == 1, from_follower = message.replica_id >= 0,
        reach = reach_in(message.unknown_tags), has_lease,
+       notes = std::make_shared<ArchiveNoteWriter>(message.unknown_tags, message.timeout_ms),
        not_available = version >= kFirstVersionOfNotAvailable ? ErrorCode::kOffsetNotAvailable
                                                               : ErrorCode::kLeaderNotAvailable](
           Shard& here, replica::Partition& partition, const auto& asked, ListedPartition& answer,
           FanOut::Done done) {
         answer_offset(here, partition,
                       {asked.timestamp, asked.current_leader_epoch, committed, from_follower, not_available,
-                       reach, may_be_outdated(here, partition, has_lease)},
+                       reach, may_be_outdated(here, partition, has_lease), *notes},
                       answer, std::move(done));
       },
       [&](const auto& topic, const auto& asked) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tributary/archive/object_checks.h"
+
 namespace tributary::broker {
 
 namespace {
@@ -24,16 +26,36 @@ std::string key_of(const archive::PartitionAddress& address, const archive::Piec
   return fmt::format("{}{}:{}", address.prefix(), piece.object.name(), piece.until);
 }
 
-// The whole batches before `end`.
+// Returns the whole batches before `end`.
 ByteView cut_at(ByteView batches, Offset end) {
   size_t size = 0;
   while (size < batches.size()) {
     const auto batch = wire::BatchView::parse(batches.subspan(size));
-    if (batch && batch->last_offset() >= end) break;
-    if (!batch) return batches;  // whoever checks it says what is wrong
+    if (!batch || batch->last_offset() >= end) break;
     size += batch->size();
   }
   return batches.first(size);
+}
+
+// Returns the object that the same leader has stored next, if that one has aborted transactions.
+std::optional<archive::SegmentObject> successor_with_aborts(const archive::Timeline& timeline,
+                                                            const archive::Piece& piece) {
+  const archive::Piece* next = timeline.find(piece.until);
+  const bool follows =
+      next != nullptr && next->object.first == piece.object.next && next->object.epoch == piece.object.epoch;
+  return follows && next->object.has_txn_index ? std::optional(next->object) : std::nullopt;
+}
+
+// Without a complete index, consumers would take aborted records for committed ones.
+Status check_txn_index(archive::ObjectStore& store, const std::string& prefix,
+                       const archive::SegmentObject& object, ByteView content, ByteView txn_index,
+                       const std::optional<archive::SegmentObject>& successor) {
+  const std::string key = prefix + object.name();
+  const auto aborted = storage::decode_txn_index(txn_index);
+  TRIBUTARY_ASSIGN(const auto open, archive::check_aborted(key, content, aborted));
+  if (open.empty() || !successor) return {};
+  TRIBUTARY_ASSIGN(const auto later, store.get(prefix + successor->txn_index_name(), 0, UINT64_MAX));
+  return archive::check_aborted_later(key, object.next, aborted, storage::decode_txn_index(later));
 }
 
 }  // namespace
@@ -56,7 +78,7 @@ uint64_t ArchiveCache::size_bytes() const {
   return bytes_;
 }
 
-// With the mutex held.
+// Returns the piece if it is loaded, and makes it the most recently used one. The caller holds mutex_.
 ArchiveCache::SegmentPtr ArchiveCache::touch(const std::string& key) {
   const auto at = entries_.find(key);
   if (at == entries_.end() || !at->second.segment) return nullptr;
@@ -65,7 +87,8 @@ ArchiveCache::SegmentPtr ArchiveCache::touch(const std::string& key) {
 }
 
 ArchiveCache::SegmentPtr ArchiveCache::find(const archive::PartitionAddress& address,
-                                            const archive::Piece& piece, Loaded loaded) {
+                                            const archive::Timeline& timeline, const archive::Piece& piece,
+                                            Loaded loaded) {
   std::string key = key_of(address, piece);
   {
     const std::lock_guard lock(mutex_);
@@ -75,15 +98,16 @@ ArchiveCache::SegmentPtr ArchiveCache::find(const archive::PartitionAddress& add
     if (!is_new) return nullptr;
     at->second.use = uses_.end();
   }
-  run([this, address, piece, key = std::move(key)] {
+  run([this, address, piece, successor = successor_with_aborts(timeline, piece), key = std::move(key)] {
     uint64_t bytes = 0;
-    const auto outcome = fetch(address, piece, bytes);
+    const auto outcome = fetch(address, piece, successor, bytes);
     keep(key, outcome, bytes);
   });
   return nullptr;
 }
 
 Result<ArchiveCache::SegmentPtr> ArchiveCache::load(const archive::PartitionAddress& address,
+                                                    const archive::Timeline& timeline,
                                                     const archive::Piece& piece) {
   const std::string key = key_of(address, piece);
   {
@@ -91,11 +115,35 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::load(const archive::PartitionAddr
     if (auto segment = touch(key)) return segment;
   }
   uint64_t bytes = 0;
-  return fetch(address, piece, bytes);
+  auto segment = fetch(address, piece, successor_with_aborts(timeline, piece), bytes);
+  if (!segment) probe_.errors.add();
+  return segment;
+}
+
+Result<std::shared_ptr<const archive::RecordedEnds>> ArchiveCache::recorded_ends(
+    const std::string& cluster_id) {
+  constexpr std::chrono::seconds kSharedFor{2};
+  {
+    const std::lock_guard lock(recorded_mutex_);
+    if (recorded_.cluster_id == cluster_id && std::chrono::steady_clock::now() < recorded_.valid_until)
+      return recorded_.ends;
+  }
+  TRIBUTARY_ASSIGN(archive::RecordedEnds ends, archive::read_recorded_ends(store_, cluster_id));
+  const std::lock_guard lock(recorded_mutex_);
+  recorded_ = {cluster_id, std::chrono::steady_clock::now() + kSharedFor,
+               std::make_shared<const archive::RecordedEnds>(std::move(ends))};
+  return recorded_.ends;
+}
+
+Error ArchiveCache::silence() const {
+  const std::string delay = store_.delay();
+  return {Errc::kIo, delay.empty() ? "the store does not answer in time" : delay};
 }
 
 Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAddress& address,
-                                                     const archive::Piece& piece, uint64_t& bytes) {
+                                                     const archive::Piece& piece,
+                                                     const std::optional<archive::SegmentObject>& successor,
+                                                     uint64_t& bytes) {
   const std::string prefix = address.prefix();
   probe_.requests.add();
   TRIBUTARY_ASSIGN(const auto content,
@@ -106,6 +154,8 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAdd
   }
   bytes = content.size() + txn_index.size();
   probe_.bytes.add(bytes);
+  TRIBUTARY_TRY(archive::check_length(prefix + piece.object.name(), piece.object, content));
+  TRIBUTARY_TRY(check_txn_index(store_, prefix, piece.object, content, txn_index, successor));
   std::string directory;
   {
     const std::lock_guard lock(mutex_);

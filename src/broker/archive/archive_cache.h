@@ -1,7 +1,8 @@
-// Pieces of the archive that somebody reads, as files on the local disk. They are loaded by threads of their
-// own, so nobody who reads the logs waits for the object store. The least recently used ones are removed when
+// Keeps the pieces of the archive that clients read as files on the local disk. Threads of its own load them,
+// so nobody who reads the logs waits for the object store. The least recently used ones are removed when
 // there are too many; a read that still uses them is not disturbed. Any thread.
 #pragma once
+#include <chrono>
 #include <functional>
 #include <list>
 #include <map>
@@ -10,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "tributary/archive/progress.h"
 #include "tributary/archive/timeline.h"
 #include "tributary/base/metrics.h"
 #include "tributary/net/executors.h"
@@ -43,26 +45,33 @@ class ArchiveCache {
 
   // Returns the piece if it is here. Otherwise loads it, and then calls `loaded` on a thread of this object.
   using Loaded = std::function<void(const Status&)>;
-  SegmentPtr find(const archive::PartitionAddress& address, const archive::Piece& piece, Loaded loaded);
+  SegmentPtr find(const archive::PartitionAddress& address, const archive::Timeline& timeline,
+                  const archive::Piece& piece, Loaded loaded);
   // Runs `work` on a thread of this object, where it may wait for the store.
   void run(std::function<void()> work) { net::post(pool_, std::move(work)); }
   archive::ObjectStore& store() { return store_; }
   // Returns the piece, if necessary after loading it. Only for work given to run().
-  Result<SegmentPtr> load(const archive::PartitionAddress& address, const archive::Piece& piece);
+  Result<SegmentPtr> load(const archive::PartitionAddress& address, const archive::Timeline& timeline,
+                          const archive::Piece& piece);
+  // Returns archive::read_recorded_ends(), which the restores of many partitions share for some seconds. Only
+  // for work given to run().
+  Result<std::shared_ptr<const archive::RecordedEnds>> recorded_ends(const std::string& cluster_id);
+  // Returns the error for a caller that has waited for the store too long.
+  Error silence() const;
 
   const ArchiveReadProbe& probe() const { return probe_; }
   uint64_t size_bytes() const;
 
  private:
   struct Entry {
-    SegmentPtr segment;  // null: it is being loaded
+    SegmentPtr segment;  // null while the piece is being loaded
     uint64_t bytes = 0;
     std::vector<Loaded> waiting;
     std::list<std::string>::iterator use;
   };
 
   Result<SegmentPtr> fetch(const archive::PartitionAddress& address, const archive::Piece& piece,
-                           uint64_t& bytes);
+                           const std::optional<archive::SegmentObject>& successor, uint64_t& bytes);
   SegmentPtr touch(const std::string& key);
   void keep(const std::string& key, const Result<SegmentPtr>& outcome, uint64_t bytes);
 
@@ -74,6 +83,12 @@ class ArchiveCache {
   std::list<std::string> uses_;  // keys, the least recently used first
   uint64_t bytes_ = 0;
   uint64_t directories_ = 0;
+  std::mutex recorded_mutex_;  // guards recorded_
+  struct {
+    std::string cluster_id;
+    std::chrono::steady_clock::time_point valid_until;
+    std::shared_ptr<const archive::RecordedEnds> ends;
+  } recorded_;
   ArchiveReadProbe probe_;
   net::WorkerPool pool_;
 };

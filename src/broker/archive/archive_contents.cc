@@ -2,8 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <chrono>
+#include <ranges>
+
 #include "tributary/archive/cluster_manifest.h"
 #include "tributary/archive/segment_object.h"
+#include "tributary/archive/span_reader.h"
 #include "tributary/archive/topic_manifest.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/control/describe_settings.h"
@@ -38,16 +43,66 @@ json without_keys(const std::string& settings) {
   return items;
 }
 
+// Leaves out the folder of hourly files, and clusters whose brokers have only checked the store.
+Result<json> archiving_clusters(archive::ObjectStore& store) {
+  TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, ""));
+  json clusters = json::array();
+  for (const std::string& name : names) {
+    if (name == "hourly") continue;
+    bool has_more = false;
+    TRIBUTARY_TRY(archive::list_all(store, {name + "/", "", "/"}, [&](const archive::Listing& part) {
+      has_more |= !part.prefixes.empty() || std::ranges::any_of(part.objects, [&](const auto& object) {
+        return !object.key.starts_with(name + "/check-");
+      });
+    }));
+    if (has_more) clusters.push_back(name);
+  }
+  return clusters;
+}
+
+Status add_span(archive::SpanReader& reader, const archive::RecordedEnds& recorded, int32_t partition,
+                json& items) {
+  Status checked = reader.locate(recorded).and_then([&] { return reader.check_sizes(); });
+  if (!checked && checked.error().code != Errc::kCorruption) return checked;
+  if (!checked) items.push_back({{"partition", partition}, {"damage", checked.error().message}});
+  for (const archive::OffsetRange& gap : reader.gaps())
+    items.push_back({{"partition", partition}, {"gap", {gap.from, gap.until}}});
+  items.push_back({{"partition", partition}, {"offsets", {reader.begin(), reader.end()}}});
+  return {};
+}
+
+// The client asks again for the partitions that are left when the time is over.
+Result<json> spans_of(archive::ObjectStore& store, const std::vector<std::string>& parts) {
+  constexpr std::chrono::seconds kTimeForSpans{2};
+  const auto id = Uuid::parse(parts[2]);
+  const auto first = parse_number<int32_t>(parts[3]), partitions = parse_number<int32_t>(parts[4]);
+  const auto from = parse_number<TimestampMs>(parts[5]), until = parse_number<TimestampMs>(parts[6]);
+  if (!id || !first || !partitions || !from || !until)
+    return fail(Errc::kInvalidArgument, "expected CLUSTER/TOPIC/TOPIC-ID/FIRST/PARTITIONS/FROM/UNTIL");
+  TRIBUTARY_ASSIGN(const auto recorded, archive::read_recorded_ends(store, parts[0]));
+  const auto end = std::chrono::steady_clock::now() + kTimeForSpans;
+  json items = json::array();
+  for (int32_t partition = *first; partition < *partitions; ++partition) {
+    archive::SpanReader reader(store, {parts[0], parts[1], *id, partition}, {*from, *until});
+    TRIBUTARY_TRY(add_span(reader, recorded, partition, items));
+    if (std::chrono::steady_clock::now() >= end) break;
+  }
+  return items;
+}
+
 }  // namespace
 
 Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
-  const size_t slash = path.find('/');
-  if (slash == std::string::npos || slash + 1 == path.size()) {
-    TRIBUTARY_ASSIGN(auto names, archive::list_names(store, path));
-    if (path.empty()) std::erase(names, "hourly");
+  constexpr size_t kPartsOfSpans = 7;
+  if (path.empty()) return archiving_clusters(store);
+  std::vector<std::string> parts;
+  for (const auto part : std::views::split(path, '/')) parts.emplace_back(part.begin(), part.end());
+  if (parts.size() == kPartsOfSpans) return spans_of(store, parts);
+  if (parts.size() == 1 || parts[1].empty()) {
+    TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, path));
     return json(names);
   }
-  const std::string cluster = path.substr(0, slash), name = path.substr(slash + 1);
+  const std::string &cluster = parts[0], name = path.substr(cluster.size() + 1);
   if (name == "@settings") return archive::read_cluster(store, cluster).map(without_keys);
   TRIBUTARY_ASSIGN(const auto topics, archive::find_topic(store, cluster, name));
   json found = json::array();

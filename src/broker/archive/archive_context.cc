@@ -4,6 +4,7 @@
 #include "archive/archive_retention.h"
 #include "archive/archive_state.h"
 #include "archive/archiver.h"
+#include "archive/departed_topics.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 

@@ -11,6 +11,7 @@ class ArchiveCache;
 class ArchiveRetention;
 class ArchiveState;
 class Archiver;
+class DepartedTopics;
 class HourMarker;
 class HourlyWriter;
 
@@ -26,6 +27,7 @@ struct ArchiveContext : LinksContext {
   std::unique_ptr<HourlyWriter> hourly_writer;
   std::unique_ptr<HourMarker> hour_marker;
   std::unique_ptr<ArchiveRetention> archive_retention;
+  std::unique_ptr<DepartedTopics> departed_topics;
 
   explicit ArchiveContext(const ContextOptions& options);
   ~ArchiveContext();

@@ -15,10 +15,12 @@ namespace {
 using archive::ExpiryRule;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kFirstPause = std::chrono::hours(1), kPause = std::chrono::hours(24);
+constexpr milliseconds kFirstPause = std::chrono::hours(1), kPause = std::chrono::hours(24),
+                       kPauseAfterFault = std::chrono::minutes(5);
 constexpr ExpiryRule kKeepDeleted{0, false, true};
 
-// The topic exists. What its logs still have would be stored again by the next leader.
+// Returns the rule for a topic that exists. Its own retention counts too, because the next leader would store
+// again what its log still has.
 ExpiryRule rule_of(Shard& shard, const std::string& topic, int64_t retention_ms) {
   const auto config =
       control::resolve_log_config(*shard.image(), shard.values(), shard.context().node_id, topic);
@@ -30,37 +32,31 @@ ExpiryRule rule_of(Shard& shard, const std::string& topic, int64_t retention_ms)
 
 }  // namespace
 
+bool is_archive_keeper(const ArchiveContext& context, const control::Image& image) {
+  return context.may_lead(context.clock.monotonic_ns()) &&
+         link::coordinator_of(link::kArchiveLink, image) == context.node_id;
+}
+
 ArchiveRetention::ArchiveRetention(ArchiveContext& context, const config::Values& values)
     : context_(context),
       retention_(values.get_long("tributary.archive.retention.ms")),
-      shortest_pause_(values.get_long("tributary.archive.interval.ms")) {}
+      shortest_pause_(values.get_long("tributary.archive.interval.ms")),
+      problem_(context.archive_problems, ArchiveTrouble::kExpiry),
+      job_(context.archive_pool, [this] { run(); }) {}
 
+// The first pass waits, because this broker may not know all topics right after its start.
 void ArchiveRetention::start() {
-  if (retention_.count() >= 0) thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+  if (retention_.count() >= 0) schedule(kFirstPause);
 }
 
-void ArchiveRetention::stop() {
-  thread_.request_stop();
-  thread_ = {};
+void ArchiveRetention::schedule(milliseconds at_most) {
+  job_.run_after(std::min(at_most, std::max(retention_ / 10, shortest_pause_)));
 }
 
-// Not right after the start: this broker may not know all topics yet.
-void ArchiveRetention::run(const std::stop_token& stop) {
-  const milliseconds usual = std::max(retention_ / 10, shortest_pause_);
-  for (milliseconds pause = std::min(kFirstPause, usual);;
-       pause = std::min(fault_.empty() ? kPause : kFirstPause, usual)) {
-    std::unique_lock lock(mutex_);
-    never_.wait_for(lock, stop, pause, [] { return false; });
-    if (stop.stop_requested()) return;
-    if (is_chosen()) delete_old();
-  }
-}
-
-// If two take themselves for it, the second one finds nothing to delete.
-bool ArchiveRetention::is_chosen() const {
-  if (!context_.may_lead(context_.clock.monotonic_ns())) return false;
+void ArchiveRetention::run() {
   const auto image = ask_shard(*context_.shards[0], [](Shard& shard) { return shard.image(); });
-  return link::coordinator_of(link::kArchiveLink, *image) == context_.node_id;
+  is_archive_keeper(context_, *image) ? delete_old() : problem_.clear();
+  schedule(problem_.is_raised() ? kPauseAfterFault : kPause);
 }
 
 void ArchiveRetention::delete_old() {
@@ -72,11 +68,10 @@ void ArchiveRetention::delete_old() {
     spdlog::info(
         "deleted {} objects with {} bytes in the archive: they are older than tributary.archive.retention.ms",
         expired.objects, expired.bytes);
-  const std::string fault = expired.fault ? expired.fault->message : "";
-  if (!fault.empty()) failures_.add();
-  const bool is_new = std::exchange(fault_, fault) != fault;
-  if (is_new && !fault.empty() && expired.fault->code != Errc::kCancelled)
-    spdlog::error("cannot delete old records in the archive, trying again later: {}", fault);
+  if (!expired.fault) return problem_.clear();
+  failures_.add();
+  problem_.raise(fmt::format("cannot delete expired records in {}, trying again later: {}",
+                             context_.archive_store->name(), expired.fault->message));
 }
 
 Result<ExpiryRule> ArchiveRetention::rule_for(const std::string& topic, const Uuid& id) const {

@@ -1,10 +1,7 @@
-// Deletes what the archive has kept for long enough (archive/expiry.h). One broker of the cluster does that,
-// in a thread of its own, once a day.
+// Deletes what the archive has kept for long enough (archive/expiry.h). One broker of the cluster does that
+// once a day, on the archive's pool.
 #pragma once
-#include <condition_variable>
-#include <mutex>
 #include <string>
-#include <thread>
 
 #include "archive/archive_context.h"
 #include "tributary/archive/expiry.h"
@@ -12,18 +9,22 @@
 
 namespace tributary::broker {
 
+// Returns whether this broker looks after the objects of topics that have no leader to do so. Two brokers may
+// believe that for a moment; the second one then finds nothing to do.
+bool is_archive_keeper(const ArchiveContext& context, const control::Image& image);
+
 class ArchiveRetention {
  public:
   ArchiveRetention(ArchiveContext& context, const config::Values& values);
+
   void start();  // to be called when the shards run
-  void stop();   // while they still run
 
   uint64_t deleted_objects() const { return deleted_.value(); }
   uint64_t failures() const { return failures_.value(); }
 
  private:
-  void run(const std::stop_token& stop);
-  bool is_chosen() const;
+  void run();
+  void schedule(std::chrono::milliseconds at_most);
   void delete_old();
   Result<archive::ExpiryRule> rule_for(const std::string& topic, const Uuid& id) const;
   Result<archive::ExpiryRule> rule_for_deleted(const std::string& topic, const Uuid& id) const;
@@ -31,10 +32,8 @@ class ArchiveRetention {
   ArchiveContext& context_;
   const std::chrono::milliseconds retention_, shortest_pause_;
   Counter deleted_, failures_;
-  std::string fault_;  // the last one that was logged
-  std::mutex mutex_;
-  std::condition_variable_any never_;
-  std::jthread thread_;
+  ArchiveProblem problem_;
+  ArchivePool::Job job_;
 };
 
 }  // namespace tributary::broker

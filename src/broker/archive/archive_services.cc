@@ -4,6 +4,7 @@
 #include "archive/archive_retention.h"
 #include "archive/archive_state.h"
 #include "archive/archiver.h"
+#include "archive/departed_topics.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 
@@ -23,6 +24,7 @@ Status ArchiveServices::open(const BrokerOptions& options, std::string cache_dir
   context_.hourly_writer = std::make_unique<HourlyWriter>(context_);
   context_.hour_marker = std::make_unique<HourMarker>(context_);
   context_.archive_retention = std::make_unique<ArchiveRetention>(context_, values_);
+  context_.departed_topics = std::make_unique<DepartedTopics>(context_);
   TRIBUTARY_TRY(context_.hourly_writer->open(values_));
   return context_.archive_cache->open();
 }
@@ -34,6 +36,7 @@ void ArchiveServices::start() {
   context_.hour_marker->start();
   context_.archive_state->start();
   context_.archive_retention->start();
+  context_.departed_topics->note_change();
   context_.archive_pool.start();
 }
 
@@ -45,7 +48,6 @@ void ArchiveServices::stop() {
   context_.hourly_writer->stop();
   context_.hour_marker->stop();
   context_.archive_state->stop();
-  context_.archive_retention->stop();
   context_.archive_pool.stop();
   context_.archive_cache->stop();
 }

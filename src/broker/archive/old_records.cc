@@ -12,27 +12,34 @@ namespace tributary::broker {
 namespace {
 // That many take 75 MB. A partition with little traffic has a hundred thousand after a year.
 constexpr size_t kMostObjects = 500'000;
-constexpr int64_t kFaultLastsNs = 1'000'000'000;
+constexpr const char* kDeletionMarks = "deleted-";
+constexpr size_t kMostNotedGaps = 1'000;
+constexpr int64_t kGapIsTrustedNs = 2'000'000'000;
+constexpr int64_t kGapReportEveryNs = 60'000'000'000;
 
-// retention.bytes counts for all that can be read: what the log has, and the newest objects before it.
-Offset first_within(int64_t retention_bytes, const archive::Timeline& timeline, uint64_t log_bytes,
-                    Offset log_start) {
-  if (retention_bytes < 0) return 0;
-  const auto pieces = timeline.pieces();
-  size_t first = pieces.size();
-  for (uint64_t newer = log_bytes; first > 0 && newer < static_cast<uint64_t>(retention_bytes); --first) {
-    if (pieces[first - 1].from < log_start) newer += pieces[first - 1].object.size;
-  }
-  return first == 0 ? 0 : pieces[first - 1].until;
+template <typename Value>
+Status status_from(const Result<Value>& result) {
+  return result ? Status{} : tl::unexpected<Error>(result.error());
 }
-
 }  // namespace
 
 bool OldRecords::has_some(const replica::Partition& partition, Reach reach) const {
-  const bool is_stored = partition.log().config().remote_storage ||
-                         (reach == Reach::kWhole && shard_.archive().is_backed_up(partition.name().topic));
-  return is_stored && partition.log().start_offset() > 0 &&
-         shard_.context<ArchiveContext>().archive_cache != nullptr;
+  const bool is_tiered = partition.log().config().remote_storage;
+  if (!is_tiered && reach == Reach::kRetained) return false;
+  if (partition.log().start_offset() == 0 || !shard_.context<ArchiveContext>().archive_cache) return false;
+  if (reach == Reach::kRetained) return !shard_.archive().awaits_tiering_mark(partition);
+  return is_tiered || shard_.archive().is_backed_up(partition.name().topic);
+}
+
+// Tiering may have been turned off or on, and the objects may have been deleted meanwhile.
+void OldRecords::on_config(const replica::Partition& partition) {
+  const auto known = partitions_.find(key_of(partition));
+  if (known != partitions_.end()) known->second.outdated_from = 0;
+}
+
+void OldRecords::stop() {
+  partitions_.clear();
+  faults_.stop();
 }
 
 archive::PartitionAddress OldRecords::address_of(const replica::Partition& partition) const {
@@ -40,9 +47,11 @@ archive::PartitionAddress OldRecords::address_of(const replica::Partition& parti
           partition.name().partition};
 }
 
+ArchiveCache& OldRecords::cache() const { return *shard_.context<ArchiveContext>().archive_cache; }
+
 OldRecords::Known& OldRecords::known_of(const Key& key) {
   Known& known = partitions_[key];
-  known.used = ++uses_;
+  known.last_use = ++uses_;
   return known;
 }
 
@@ -52,7 +61,7 @@ void OldRecords::make_room(const Known& latest) {
   for (const auto& [key, known] : partitions_) objects += known.stored.objects.size() + 1;
   while (objects > kMostObjects) {
     const auto oldest = std::ranges::min_element(partitions_, {}, [&](const auto& one) {
-      return one.second.is_listing || &one.second == &latest ? UINT64_MAX : one.second.used;
+      return one.second.is_listing || &one.second == &latest ? UINT64_MAX : one.second.last_use;
     });
     if (oldest->second.is_listing || &oldest->second == &latest) return;
     objects -= oldest->second.stored.objects.size() + 1;
@@ -60,32 +69,53 @@ void OldRecords::make_room(const Known& latest) {
   }
 }
 
-Result<OldRecords::TimelinePtr> OldRecords::timeline_of(const replica::Partition& partition,
-                                                        std::function<void()> then) {
-  Known& known = known_of({partition.topic_id(), partition.name().partition});
-  if (shard_.now_ns() < known.retry_ns) return fail(Errc::kIo, known.fault);
-  // Another leader may have deleted records, or stored other ones.
-  if (known.epoch != partition.leader_epoch()) known.timeline = nullptr;
-  if (known.timeline && known.log_start == partition.log().start_offset()) return known.timeline;
+// ---- listings
+
+Result<OldRecords::OldLogPtr> OldRecords::old_log_of(const replica::Partition& partition,
+                                                     std::function<void()> then) {
+  Known& known = known_of(key_of(partition));
+  const LogState state{partition.log().start_offset(), partition.leader_epoch(),
+                       partition.log().config().total_retention_bytes,
+                       shard_.archive().awaits_tiering_mark(partition)};
+  const bool is_current = !known.is_listing && known.outdated_from == INT64_MAX && known.listed == state;
+  if (is_current) return known.old_log;
+  TRIBUTARY_TRY(faults_.check_pause(key_of(partition), ""));
   known.waiting.push_back(std::move(then));
-  if (!known.is_listing) list(partition, known);
+  if (!known.is_listing) list(partition, known, state);
   return nullptr;
 }
 
-// What was below the log start has not changed since.
-void OldRecords::list(const replica::Partition& partition, Known& known) {
+void OldRecords::with_old_log(
+    const Key& key, const std::function<void(Result<const replica::Partition*>, const OldLogPtr&)>& use) {
+  const replica::Partition* partition = shard_.find_partition(key.first, key.second);
+  if (partition == nullptr) return use(fail(Errc::kNotFound, "the partition has left this broker"), nullptr);
+  const auto old = old_log_of(*partition, [this, key, use] { with_old_log(key, use); });
+  if (!old) return use(tl::unexpected<Error>(old.error()), nullptr);
+  if (*old) use(partition, *old);
+}
+
+// A broker or the operator may have filled a gap since the listing, and the leader may have marked the
+// partition as tiered. Returns true if the partition will be listed again for that reason.
+bool OldRecords::doubt_listing(const Key& key) {
+  Known& known = known_of(key);
+  if (!known.old_log || known.is_listing || shard_.now_ns() - known.listed_ns < kGapIsTrustedNs) return false;
+  const archive::OldLog& old = *known.old_log;
+  if (old.gaps().empty() && !old.is_tiering_off()) return false;
+  const archive::Piece* before =
+      old.timeline().find_before(old.gaps().empty() ? old.end() : old.gaps()[0].from);
+  known.outdated_from = std::min(known.outdated_from, before == nullptr ? 0 : before->object.first);
+  return true;
+}
+
+// While the leader stays, the objects below the earlier log start do not change.
+void OldRecords::list(const replica::Partition& partition, Known& known, const LogState& state) {
   known.is_listing = true;
-  const storage::Log& log = partition.log();
-  const ListTask task{{partition.topic_id(), partition.name().partition},
-                      known.timeline ? known.log_start : 0,
-                      log.start_offset(),
-                      log.size_bytes(),
-                      log.config().total_retention_bytes,
-                      partition.leader_epoch(),
-                      archive::epochs_of(log)};
-  ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
-  cache.run([this, &cache, task, address = address_of(partition)] {
-    auto found = archive::list_segments(cache.store(), address, task.from);
+  const Offset unchanged = known.listed.leader_epoch == state.leader_epoch ? known.listed.start : 0;
+  const ListTask task{key_of(partition), std::min(unchanged, std::exchange(known.outdated_from, INT64_MAX)),
+                      state, partition.log().size_bytes(), archive::epochs_of(partition.log())};
+  faults_.begin(address_of(partition));
+  cache().run([this, &store = cache().store(), task, address = address_of(partition)] {
+    auto found = archive::list_segments(store, address, task.from);
     shard_.post([this, task, found = std::move(found)] { on_listed(task, found); });
   });
 }
@@ -93,184 +123,226 @@ void OldRecords::list(const replica::Partition& partition, Known& known) {
 void OldRecords::on_listed(const ListTask& task, const Result<archive::SegmentListing>& found) {
   Known& known = partitions_[task.key];
   known.is_listing = false;
+  faults_.end(task.key, "", status_from(found));
   if (found) {
-    archive::SegmentListing& stored = known.stored;
-    std::erase_if(stored.objects, [&](const auto& object) { return object.first >= task.from; });
-    stored.objects.insert(stored.objects.end(), found->objects.begin(), found->objects.end());
-    stored.epochs = found->epochs;
-    stored.deletions.insert(found->deletions.begin(), found->deletions.end());
-    auto timeline = std::make_shared<Timeline>(Timeline{archive::Timeline::of_log(stored, task.epochs)});
-    timeline->within_bytes = first_within(task.retention_bytes, *timeline, task.log_bytes, task.log_start);
-    timeline->drop_before(timeline->deleted_until());
-    known.epoch = task.epoch;
-    known.timeline = std::move(timeline);
-    known.log_start = task.log_start;
+    std::vector<archive::SegmentObject> objects = std::move(known.stored.objects);
+    std::erase_if(objects, [&](const auto& object) { return object.first >= task.from; });
+    objects.insert(objects.end(), found->objects.begin(), found->objects.end());
+    if (!known.vanished.empty() &&
+        std::ranges::find(objects, known.vanished, &archive::SegmentObject::name) == objects.end())
+      known.vanished.clear();
+    known.stored = *found;  // each listing has all marks
+    known.stored.objects = std::move(objects);
+    const archive::OldLog::LocalLog log{task.state.start, task.log_bytes, task.state.retention_bytes,
+                                        task.epochs};
+    known.old_log = std::make_shared<const archive::OldLog>(known.stored, log);
+    known.listed = task.state;
+    known.listed_ns = shard_.now_ns();
     make_room(known);
   } else {
-    note_fault(known, found.error());
+    known.outdated_from = std::min(known.outdated_from, task.from);
   }
   for (const auto& then : std::exchange(known.waiting, {})) then();
 }
 
 void OldRecords::delete_before(const replica::Partition& partition, Offset offset,
                                std::function<void(Status)> done) {
-  ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
-  const archive::Deletion deletion{offset, partition.leader_epoch()};
-  cache.run([this, &cache, address = address_of(partition), deletion,
-             epochs = archive::epochs_of(partition.log()), done = std::move(done)] {
-    const Status noted = archive::delete_records(cache.store(), address, deletion.until, epochs);
-    shard_.post([this, key = Key{address.topic_id, address.partition}, deletion, noted, done] {
-      Known& known = known_of(key);
-      if (noted) {
-        known.stored.deletions.insert(deletion);
-        known.timeline = nullptr;
-        known.retry_ns = 0;
-      } else {
-        note_fault(known, noted.error());
-      }
-      done(noted);
+  faults_.begin(address_of(partition));
+  cache().run([this, &store = cache().store(), key = key_of(partition), address = address_of(partition),
+               offset, epochs = archive::epochs_of(partition.log()), done = std::move(done)] {
+    const Status marked = archive::delete_records(store, address, offset, epochs);
+    shard_.post([this, key, marked, done] {
+      faults_.end(key, kDeletionMarks, marked);
+      known_of(key).outdated_from = 0;
+      done(faults_.check_pause(key, kDeletionMarks).and_then([&] { return marked; }));
     });
   });
 }
 
-// An object may be gone: then another listing shows it.
-void OldRecords::note_fault(Known& known, const Error& error) {
-  if (error.code == Errc::kNotFound) known.timeline = nullptr;
-  known.fault = error.message;
-  known.retry_ns = shard_.now_ns() + kFaultLastsNs;
-  if (shard_.context().storage_log.allow(shard_.now_ns()))
-    spdlog::error("cannot read old records from the archive: {}", error.message);
-}
+// ---- gaps
 
-// The topic's retention counts for what consumers can read. The objects stay.
+// The topic's retention decides what consumers can read. The objects stay.
 Offset OldRecords::first_readable(const replica::Partition& partition, Reach reach,
-                                  const Timeline& timeline) const {
-  const bool is_whole = reach == Reach::kWhole;
-  const int64_t retention = is_whole ? -1 : partition.log().config().total_retention_ms;
-  const Offset log_start = partition.log().start_offset();
-  const archive::Piece* first =
-      timeline.find_time(retention < 0 ? 0 : shard_.context().clock.wall_ms() - retention);
-  if (first == nullptr) return log_start;
-  return std::min(std::max(first->from, is_whole ? 0 : timeline.within_bytes), log_start);
+                                  const archive::OldLog& old) const {
+  if (reach == Reach::kWhole) return old.first_stored();
+  const storage::LogConfig& config = partition.log().config();
+  const int64_t retention = config.total_retention_ms;
+  return old.first_retained(retention < 0 ? 0 : shard_.context().clock.wall_ms() - retention,
+                            !config.remote_copy_disabled);
 }
 
-Offset OldRecords::end_of_gap(const replica::Partition& partition, Offset offset) const {
-  const auto known = partitions_.find({partition.topic_id(), partition.name().partition});
-  if (known == partitions_.end() || !known->second.timeline) return offset;
-  const archive::Piece* next = known->second.timeline->find(offset);
-  return std::max(offset, std::min(next == nullptr ? INT64_MAX : next->from, known->second.log_start));
+// Clients repeat their requests, so each gap is reported once a minute at most.
+void OldRecords::report_gap(const archive::PartitionAddress& address, const archive::OffsetRange& gap,
+                            std::string_view consequence) {
+  auto& reported_ns = known_of({address.topic_id, address.partition}).reported_ns;
+  const int64_t now = shard_.now_ns();
+  std::erase_if(reported_ns, [now](const auto& one) { return now - one.second >= kGapReportEveryNs; });
+  if (reported_ns.try_emplace(gap.from, now).second)
+    shard_.context<ArchiveContext>().archive_problems.note_gap(address, gap, consequence);
 }
 
-void OldRecords::note_gap(const replica::Partition& partition, Offset from, Offset until) {
-  if (from < until && shard_.context().storage_log.allow(shard_.now_ns()))
-    spdlog::error("{}-{}: the archive does not have offsets {} to {}, consumers skip them",
-                  partition.name().topic, partition.name().partition, from, until - 1);
+wire::ArchiveNotes OldRecords::notes_of(const replica::Partition& partition, Reach reach) const {
+  wire::ArchiveNotes notes;
+  if (const auto fault = faults_.of(key_of(partition))) {
+    notes.fault = fault->message;
+    notes.is_damaged = fault->code == Errc::kCorruption;
+  }
+  const auto known = partitions_.find(key_of(partition));
+  if (known == partitions_.end() || !known->second.old_log) return notes;
+  const Offset first = first_readable(partition, reach, *known->second.old_log);
+  for (const archive::OffsetRange& gap : known->second.old_log->gaps()) {
+    if (gap.until > first && notes.gaps.size() < kMostNotedGaps)
+      notes.gaps.push_back({std::max(gap.from, first), gap.until});
+  }
+  return notes;
 }
 
-Result<std::optional<storage::ReadPlan>> OldRecords::plan_read(const replica::Partition& partition,
-                                                               Reach reach,
-                                                               const storage::ReadRequest& request,
-                                                               const std::function<void()>& ready) {
-  const Offset log_start = partition.log().start_offset();
-  TRIBUTARY_ASSIGN(const TimelinePtr timeline, timeline_of(partition, ready));
-  if (!timeline) return std::nullopt;
-  // Whoever reads the whole archive decides what to do about a gap, and counts it.
-  const bool is_lost = reach == Reach::kWhole && end_of_gap(partition, request.offset) > request.offset;
-  if (is_lost || request.offset < first_readable(partition, reach, *timeline))
-    return fail(Errc::kOutOfRange, fmt::format("offset {} is no longer kept", request.offset));
-  ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
-  const auto loaded = [this, ready,
-                       key = Key{partition.topic_id(), partition.name().partition}](const Status& status) {
-    shard_.post([this, ready, key, status] {
-      if (!status) note_fault(known_of(key), status.error());
+// ---- reads
+
+// Returns null while the piece is being loaded.
+Result<ArchiveCache::SegmentPtr> OldRecords::load(const replica::Partition& partition,
+                                                  const archive::OldLog& old, const archive::Piece& piece,
+                                                  const std::function<void()>& ready) {
+  TRIBUTARY_TRY(faults_.check_pause(key_of(partition), piece.object.name()));
+  const archive::PartitionAddress address = address_of(partition);
+  const auto loaded = [this, ready, key = key_of(partition), object = piece.object](const Status& status) {
+    shard_.post([this, ready, key, object, status] {
+      (void)on_loaded(key, object, status);
       ready();
     });
   };
-  const auto as_found = [](storage::ReadPlan plan) { return std::optional(std::move(plan)); };
-  const archive::Piece* piece = timeline->find(request.offset);
-  while (piece != nullptr && piece->from < log_start) {
-    const auto segment = cache.find(address_of(partition), *piece, loaded);
-    if (!segment) return std::nullopt;
-    const archive::Piece* next = timeline->find(piece->until);
-    if (request.offset < segment->records_end()) {
-      note_gap(partition, request.offset, piece->from);
-      // Whoever reads one piece will soon want the next.
-      if (next != nullptr && next->from < log_start)
-        (void)cache.find(address_of(partition), *next, [](const Status&) {});
-      return segment->plan_read(request, log_start).map(as_found);
-    }
-    piece = next;
-  }
-  // An error would send the consumer back to the first offset, and it would read the same records again.
-  note_gap(partition, request.offset, log_start);
-  storage::ReadRequest from_log = request;
-  from_log.offset = log_start;
-  return partition.log().plan_read(from_log, partition.high_watermark()).map(as_found);
+  auto segment = cache().find(address, old.timeline(), piece, loaded);
+  if (!segment) faults_.begin(address);
+  // Whoever reads one piece will soon want the next.
+  const archive::Piece* next = old.timeline().find(piece.until);
+  if (segment && next != nullptr && next->from < old.end())
+    (void)cache().find(address, old.timeline(), *next, [](const Status&) {});
+  return segment;
 }
 
-void OldRecords::with_timeline(
-    const Key& key, const std::function<void(Result<const replica::Partition*>, const TimelinePtr&)>& use) {
-  const replica::Partition* partition = shard_.find_partition(key.first, key.second);
-  if (partition == nullptr) return use(fail(Errc::kNotFound, "the partition has left this broker"), nullptr);
-  const auto timeline = timeline_of(*partition, [this, key, use] { with_timeline(key, use); });
-  if (!timeline) return use(tl::unexpected<Error>(timeline.error()), nullptr);
-  if (*timeline) use(partition, *timeline);
+// Returns the error that the reader gets. An object that is not found for the first time is no error: the
+// next listing shows whether it has expired or has left a gap.
+Status OldRecords::on_loaded(const Key& key, const archive::SegmentObject& object, const Status& outcome) {
+  Known& known = known_of(key);
+  const bool is_missing = !outcome && outcome.error().code == Errc::kNotFound;
+  const bool awaits_listing = known.outdated_from == 0 || known.is_listing;
+  if (is_missing && !known.is_listing) known.outdated_from = 0;
+  if (!outcome && outcome.error().code == Errc::kCorruption)  // a repaired object may have another size
+    known.outdated_from = std::min(known.outdated_from, object.first);
+  const bool has_vanished =
+      is_missing && (std::exchange(known.vanished, object.name()) != object.name() || awaits_listing);
+  faults_.end(key, object.name(), has_vanished ? Status{} : outcome);
+  return faults_.check_pause(key, object.name());
 }
+
+Result<OldRecords::Read> OldRecords::plan_read(const replica::Partition& partition, Reach reach,
+                                               bool sees_holes, storage::ReadRequest request,
+                                               const std::function<void()>& ready) {
+  TRIBUTARY_ASSIGN(const OldLogPtr old, old_log_of(partition, ready));
+  if (!old) return Read{};
+  const Offset asked = request.offset;
+  if (asked < first_readable(partition, reach, *old)) {
+    if (doubt_listing(key_of(partition))) return plan_read(partition, reach, sees_holes, request, ready);
+    return fail(Errc::kOutOfRange, fmt::format("offset {} is no longer kept", asked));
+  }
+  const auto as_read = [](storage::ReadPlan plan) { return Read{std::move(plan)}; };
+  while (request.offset < old->end()) {
+    if (const auto hole = old->hole_at(request.offset)) {
+      if (hole->is_gap && doubt_listing(key_of(partition)))
+        return old_log_of(partition, ready).map([](const OldLogPtr&) { return Read{}; });
+      if (hole->is_gap) report_gap(address_of(partition), hole->offsets, "readers skip them");
+      if (sees_holes) return Read{.hole = hole};
+      request.offset = hole->offsets.until;
+      continue;
+    }
+    const archive::Piece& piece = *old->timeline().find(request.offset);
+    TRIBUTARY_ASSIGN(const auto segment, load(partition, *old, piece, ready));
+    if (!segment) return Read{};
+    if (request.offset < segment->records_end()) return segment->plan_read(request, old->end()).map(as_read);
+    request.offset = std::min(piece.until, old->end());
+    if (sees_holes) break;
+  }
+  // An error would send a consumer back to the first offset, and it would read the same records again.
+  if (sees_holes || request.offset >= partition.last_stable_offset())
+    return Read{.hole = archive::OldLog::Hole{{asked, request.offset}}};
+  return partition.log().plan_read(request, partition.high_watermark()).map(as_read);
+}
+
+// ---- lookups
 
 void OldRecords::find_start(const replica::Partition& partition, Reach reach,
                             std::function<void(Result<Offset>)> done) {
-  with_timeline({partition.topic_id(), partition.name().partition},
-                [this, reach, done = std::move(done)](const auto& here, const TimelinePtr& timeline) {
-                  done(here.map([&](const auto* one) { return first_readable(*one, reach, *timeline); }));
-                });
+  doubt_listing(key_of(partition));
+  with_old_log(key_of(partition),
+               [this, reach, done = std::move(done)](const auto& here, const OldLogPtr& old) {
+                 done(here.map([&](const auto* one) { return first_readable(*one, reach, *old); }));
+               });
 }
 
 void OldRecords::find_epoch_end(const replica::Partition& partition, LeaderEpoch epoch,
                                 std::function<void(EpochEnd)> done) {
-  with_timeline({partition.topic_id(), partition.name().partition},
-                [epoch, done = std::move(done)](const auto& here, const TimelinePtr& timeline) {
-                  done(here.map([&](const auto*) { return timeline->end_offset_for_epoch(epoch); }));
-                });
+  with_old_log(key_of(partition), [epoch, done = std::move(done)](const auto& here, const OldLogPtr& old) {
+    done(here.map([&](const auto*) { return old->timeline().end_offset_for_epoch(epoch); }));
+  });
 }
 
 void OldRecords::look_up(const replica::Partition& partition, Reach reach, TimestampMs timestamp,
                          std::function<void(Found)> done) {
-  const auto search = [this, reach, timestamp, done = std::move(done)](const auto& here,
-                                                                       const TimelinePtr& timeline) {
-    if (!here) return done(tl::unexpected<Error>(here.error()));
-    const replica::Partition& one = **here;
-    ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
-    cache.run([this, &cache, timeline, timestamp, done, address = address_of(one),
-               first = first_readable(one, reach, *timeline), log_start = one.log().start_offset(),
-               inflated_limit = one.log().config().inflated_limit] {
-      Found found = storage::OffsetAndTimestamp{};
-      for (const archive::Piece& piece : timeline->pieces()) {
-        if (piece.from >= log_start) break;
-        if (piece.from < first || piece.object.latest < timestamp) continue;
-        found = cache.load(address, piece).and_then([&](const ArchiveCache::SegmentPtr& segment) {
-          return segment->plan_timestamp_lookup(timestamp, piece.from, log_start, inflated_limit)
-              .execute(storage::ReadMode::kBlocking);
-        });
-        if (!found || found->offset >= 0) break;
-      }
-      shard_.post([done, found] { done(found); });
-    });
+  with_old_log(key_of(partition), [this, reach, timestamp, done = std::move(done)](const auto& here,
+                                                                                   const OldLogPtr& old) {
+    here ? search(**here, old, reach, timestamp, done) : done(tl::unexpected<Error>(here.error()));
+  });
+}
+
+void OldRecords::search(const replica::Partition& partition, const OldLogPtr& old, Reach reach,
+                        TimestampMs timestamp, const std::function<void(Found)>& done) {
+  const archive::PartitionAddress address = address_of(partition);
+  const Offset first = first_readable(partition, reach, *old);
+  const auto finish = [=, this, key = key_of(partition)](const Found& found,
+                                                         const archive::SegmentObject& last) {
+    if (const Status loaded = on_loaded(key, last, status_from(found)); !found) {
+      const replica::Partition* here = loaded ? shard_.find_partition(key.first, key.second) : nullptr;
+      if (here != nullptr) return look_up(*here, reach, timestamp, done);
+      return done(loaded ? found : tl::unexpected<Error>(loaded.error()));
+    }
+    const Offset offset = found->offset >= 0 ? found->offset : old->end();
+    const auto gap = std::ranges::find(old->gaps(), offset, &archive::OffsetRange::until);
+    if (gap != old->gaps().end() && offset > first)
+      report_gap(address, *gap, "a search by time ends behind them");
+    done(found);
   };
-  with_timeline({partition.topic_id(), partition.name().partition}, search);
+  faults_.begin(address);
+  cache().run([this, &cache = cache(), old, timestamp, address, first, finish,
+               inflated_limit = partition.log().config().inflated_limit] {
+    Found found = storage::OffsetAndTimestamp{};
+    archive::SegmentObject last;
+    for (const archive::Piece& piece : old->timeline().pieces()) {
+      if (piece.from >= old->end() || first >= old->end()) break;
+      if (piece.until <= first || piece.object.latest < timestamp) continue;
+      last = piece.object;
+      found =
+          cache.load(address, old->timeline(), piece).and_then([&](const ArchiveCache::SegmentPtr& segment) {
+            return segment
+                ->plan_timestamp_lookup(timestamp, std::max(piece.from, first), old->end(), inflated_limit)
+                .execute(storage::ReadMode::kBlocking);
+          });
+      if (!found || found->offset >= 0) break;
+    }
+    shard_.post([finish, found, last] { finish(found, last); });
+  });
 }
 
 void OldRecords::look_up_latest(const replica::Partition& partition, Reach reach, TimestampMs at_least,
                                 std::function<void(Found)> done) {
-  const auto search = [this, reach, at_least, done = std::move(done)](const auto& here,
-                                                                      const TimelinePtr& timeline) {
+  const auto find = [this, reach, at_least, done = std::move(done)](const auto& here, const OldLogPtr& old) {
     if (!here) return done(tl::unexpected<Error>(here.error()));
     TimestampMs latest = at_least;
-    const Offset first = first_readable(**here, reach, *timeline), log_start = (*here)->log().start_offset();
-    for (const archive::Piece& piece : timeline->pieces())
-      if (piece.from >= first && piece.from < log_start) latest = std::max(latest, piece.object.latest);
-    look_up(**here, reach, latest, done);
+    const Offset first = first_readable(**here, reach, *old);
+    for (const archive::Piece& piece : old->timeline().pieces())
+      if (piece.until > first && piece.from < old->end()) latest = std::max(latest, piece.object.latest);
+    search(**here, old, reach, latest, done);
   };
-  with_timeline({partition.topic_id(), partition.name().partition}, search);
+  with_old_log(key_of(partition), find);
 }
 
 }  // namespace tributary::broker

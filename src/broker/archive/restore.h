@@ -1,11 +1,13 @@
-// Copies a partition back from the archive. It is a mirror of the archive in the state kPromoting (see
-// link/mirror_topic.h), so clients can only read it, and the steps of a promotion make it writable once all
-// its partitions are here. Like that of any mirror, the log says how far the copy is. One object serves one
-// term as leader; it runs on the partition's shard.
+// Copies a partition back from the archive. The topic is a mirror of the archive in the state kPromoting (see
+// link/mirror_topic.h), so clients can only read it. The steps of a promotion make it writable once all its
+// partitions are here. The end of the log says how far the copy is. One object serves one term as leader, and
+// runs on the partition's shard.
 #pragma once
 #include <memory>
 #include <string>
 
+#include "archive/archive_problems.h"
+#include "links/shard_links.h"
 #include "shard/shard.h"
 #include "tributary/archive/span_reader.h"
 #include "tributary/link/mirror_topic.h"
@@ -19,21 +21,26 @@ class Restore {
   Restore(Shard& shard, replica::Partition& partition, const link::MirrorTopic& source);
 
  private:
-  // What a thread that may wait for the store has found.
+  // The result of one read from the store.
   struct Found {
     Result<std::vector<uint8_t>> batches;
-    Offset begin = 0, end = 0;
+    Offset begin = 0, end = 0;  // of the span
+    std::vector<archive::OffsetRange> gaps = {};
   };
-  void go_on();
+  void read_next();
+  void watch_store(std::chrono::seconds waited);
   void take(Found found);
+  void report_gaps(const std::vector<archive::OffsetRange>& gaps);
   Status append(Found& found);
-  void try_again(const Error& error);
+  void report_fault(const Error& error);
 
   Shard& shard_;
   replica::Partition& partition_;
+  const archive::PartitionAddress source_;
   const std::shared_ptr<archive::SpanReader> reader_;  // used by one thread at a time
-  net::TimerQueue::Handle retry_;
-  std::string fault_;
+  ShardLinks::Restored progress_;
+  ArchiveProblem problem_;
+  net::TimerQueue::Handle timer_;
   net::WhileAlive while_alive_;
 };
 

@@ -4,6 +4,7 @@
 
 #include "archive/archive_state.h"
 #include "archive/archiver.h"
+#include "archive/departed_topics.h"
 #include "archive/hourly_writer.h"
 #include "groups/offsets_topic.h"
 #include "links/shard_links.h"
@@ -59,6 +60,7 @@ bool TopicChoice::set(std::string_view setting, std::string patterns) {
 void ShardArchive::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
   if (!shard_.context<ArchiveContext>().archiver) return;
   reconfigure(*now);
+  if (shard_.index() == 0) shard_.context<ArchiveContext>().departed_topics->note_change();
   shard_.context<ArchiveContext>().archive_state->note_change();
   const auto defaults_of = [](const control::ImagePtr& of) {
     return of ? of->find_config(control::ResourceType::kBroker, "") : nullptr;
@@ -122,6 +124,7 @@ void ShardArchive::on_config(replica::Partition& partition) {
   const ArchiveContext& context = shard_.context<ArchiveContext>();
   if (!context.archiver) return;
   follow(partition);
+  old_records_.on_config(partition);
   if (partition.name().partition == 0)
     context.archive_state->note_manifest(partition.topic_id(), manifest_of(partition));
 }

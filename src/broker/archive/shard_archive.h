@@ -96,6 +96,7 @@ class ShardArchive final : public ShardPart, private replica::ProgressObserver {
   // The settings may have changed.
   void reconfigure(const control::Image& image);
 
+  bool awaits_tiering_mark(const replica::Partition&) const { return false; }
   OldRecords& old_records() { return old_records_; }
   // The first offset that is not archived yet. Null: the partition is not archived, or that is not known yet.
   std::optional<Offset> next_of(const replica::Partition& partition) const;

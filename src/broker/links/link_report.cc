@@ -114,7 +114,7 @@ json to_json(const CopyReport& copy) {
       {"source_topic", copy.source_topic},
       {"source_partition", copy.source_partition},
       {"state", copy.state},
-      {"reason", copy.reason},
+      {"reason", copy.reason.empty() ? copy.last_gap : copy.reason},
       {"position", known(copy.position)},
       {"source_end", known(copy.source_end)},
       {"lag", known(copy.lag())},

@@ -236,6 +236,7 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
     report.state = copy.mirror->has_come_to_the_end() ? link::kCopied : "promoting";
   report.position = target->next();
   report.source_end = target->source_end();
+  report.last_gap = target->last_gap;
   if (report.state == kDone) {
     if (is_committed(copy)) return report;
     report.state = name_of(link::GatherState::kGathering);
@@ -352,15 +353,29 @@ void ShardLinks::note_restored(const replica::Partition& partition, Restored pro
   restored_[{partition.topic_id(), partition.name().partition}] = std::move(progress);
 }
 
+const ShardLinks::Restored* ShardLinks::find_restored(const replica::Partition& partition) const {
+  const auto known = restored_.find({partition.topic_id(), partition.name().partition});
+  return known == restored_.end() ? nullptr : &known->second;
+}
+
 void ShardLinks::say_restored(const replica::Partition& partition, CopyReport& report) const {
   report.state = kRestoring;
   report.position = partition.log().end_offset();
-  const auto known = restored_.find({partition.topic_id(), partition.name().partition});
-  if (known == restored_.end()) return;
-  report.source_end = known->second.end;
-  report.reason = known->second.fault;
-  if (!report.reason.empty()) report.state = kStalled;
-  if (known->second.is_done && partition.high_watermark() == report.position) report.state = link::kCopied;
+  const Restored* restored = find_restored(partition);
+  if (restored == nullptr) return;
+  const wire::ArchiveNotes& notes = restored->notes;
+  report.source_end = restored->end;
+  for (const auto& gap : notes.gaps) report.lost_offsets += static_cast<uint64_t>(gap.until - gap.from);
+  if (!notes.fault.empty()) {
+    report.state = notes.is_damaged ? "failed" : kStalled;
+    report.reason = notes.fault;
+  } else if (restored->awaits_uploads) {
+    report.reason = "waiting until the restored records are archived again; see 'tributary archive status'";
+  } else if (!notes.gaps.empty()) {
+    report.reason = fmt::format("the archive does not have {}", to_string(notes.gaps.front()));
+    if (notes.gaps.size() > 1) report.reason += fmt::format(", and has {} more gaps", notes.gaps.size() - 1);
+  }
+  if (restored->is_done && partition.high_watermark() == report.position) report.state = link::kCopied;
 }
 
 // A step is done when all in-sync replicas have the result. The next leader then has it too.
@@ -410,7 +425,7 @@ void ShardLinks::take_step(replica::Partition& partition) {
 
 // Ends the copy. Once the metadata has its end offsets, aborts the transactions that the source left open.
 void ShardLinks::detach(replica::Partition& partition, const link::MirrorTopic& mirror) {
-  on_removing(partition);
+  end_copies(partition);
   if (mirror.ends.empty()) return;
   const Status ended = link::abort_open_transactions(partition, shard_.context().clock.wall_ms());
   if (ended) return shard_.appended(partition);
@@ -425,6 +440,10 @@ bool ShardLinks::is_mirror(std::string_view topic) const {
 
 void ShardLinks::on_removing(replica::Partition& partition) {
   restored_.erase({partition.topic_id(), partition.name().partition});
+  end_copies(partition);
+}
+
+void ShardLinks::end_copies(replica::Partition& partition) {
   for (auto& [name, link] : links_) link.end(partition);
   gatherings_.keep(partition, false);
 }

@@ -15,6 +15,7 @@
 #include "partitions/log_cuts.h"
 #include "tributary/link/gathered_topics.h"
 #include "tributary/link/plan.h"
+#include "tributary/wire/archive_notes.h"
 
 namespace tributary::broker {
 
@@ -138,13 +139,17 @@ class ShardLinks final : public ShardPart {
   struct Restored {
     Offset end = -1;  // where the copy will end; -1: not known yet
     bool is_done = false;
-    std::string fault;
+    bool awaits_uploads = false;  // the disk must not fill up with records that the archive lacks
+    wire::ArchiveNotes notes = {};
   };
   void note_restored(const replica::Partition& partition, Restored progress);
+  // Returns null unless this leader has restored the partition, or is doing so.
+  const Restored* find_restored(const replica::Partition& partition) const;
   // Returns null if the topic has never been a mirror.
   const link::MirrorTopic* mirror_of(std::string_view topic) const { return mirrors_->find(topic); }
 
  private:
+  void end_copies(replica::Partition& partition);
   void take_step(replica::Partition& partition);
   void keep_positions(replica::Partition& partition);
   void detach(replica::Partition& partition, const link::MirrorTopic& mirror);

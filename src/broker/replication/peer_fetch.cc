@@ -8,6 +8,7 @@
 #include "shard/shard.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/net/peer_frame.h"
+#include "tributary/wire/archive_notes.h"
 
 namespace tributary::broker {
 
@@ -177,6 +178,7 @@ void PeerFetch::ask_fetch() {
   name_topics(*request);
   if (*versions_->filters) add_own_text(request->unknown_tags, options_.filter);
   add_reach(request->unknown_tags, options_.reach);
+  if (options_.fetcher.self == kNoNode) wire::ask_for_archive_notes(request->unknown_tags);  // a link
   probe_.requests.add_unshared();
   exchange(*request, versions_->fetch, &PeerFetch::take_fetch);
 }

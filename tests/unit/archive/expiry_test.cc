@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "memory_store.h"
+#include "tributary/archive/gaps.h"
 #include "tributary/archive/hourly_group.h"
 #include "tributary/archive/segment_object.h"
 #include "tributary/archive/topic_manifest.h"
@@ -45,7 +46,7 @@ class ExpiryTest : public testing::Test {
       if (object)
         found.push_back(fmt::format("{}/{}:{}", key.substr(5, key.find('/', 5) - 5),
                                     folder.substr(folder.rfind('/') + 1), object->first));
-      else if (!name.ends_with(".txnindex"))
+      else if (!name.ends_with(".txnindex") && !name.starts_with("absent-"))
         found.push_back(name);
     }
     return found;
@@ -68,8 +69,34 @@ TEST_F(ExpiryTest, OldObjects_GoFromTheStartOfEachPartition) {
   EXPECT_EQ(expired.objects, 14u);  // with the index beside each
   EXPECT_EQ(expired.bytes, 14u * 7);
   EXPECT_THAT(left(), ElementsAre("t/0:20", "t/0:30"));
-  EXPECT_EQ(store_.objects().size(), 4u);
+  EXPECT_EQ(store_.objects().size(), 4u + 3) << "each partition has a mark";
   EXPECT_THAT(asked_, ElementsAre("t", "u"));
+}
+
+TEST_F(ExpiryTest, ExpiredRecords_AreNoGap) {
+  const PartitionAddress address{"mine", "t", kId, 0};
+  ASSERT_TRUE(mark_absent(store_, address, {0, 0}));
+  for (const Offset first : {0, 10, 30}) store(first, 100 + first);
+  store_.set_locked(".txnindex");
+  for (const bool is_interrupted : {true, false}) {
+    EXPECT_EQ(run({.before = 115}).fault.has_value(), is_interrupted);
+    const SegmentListing stored = list_segments(store_, address, 0).value();
+    EXPECT_THAT(find_gaps(stored, Timeline::of(stored)), ElementsAre(OffsetRange{20, 30}));
+    EXPECT_EQ(stored.absent.size(), is_interrupted ? 2u : 1u);
+    store_.set_locked("nothing");
+  }
+}
+
+TEST_F(ExpiryTest, RemovalOfATopic_LeavesItsOldestRecordsToTheLast) {
+  const std::string path = fmt::format("mine/t/{}/", kId.to_string());
+  ASSERT_TRUE(store_.put(path + "topic-1.json", as_bytes("{}")));
+  for (const Offset first : {0, 10}) store(first, 100);
+  store(0, 100, "u");
+  int allowed = 2;
+  ASSERT_TRUE(remove_topic(store_, path, [&] { return allowed-- > 0; }));
+  EXPECT_THAT(left(), ElementsAre("t/0:0", "topic-1.json", "u/0:0"));
+  ASSERT_TRUE(remove_topic(store_, path, [] { return true; }));
+  EXPECT_THAT(left(), ElementsAre("u/0:0"));
 }
 
 TEST_F(ExpiryTest, Producers_GoWithTheirRecords) {

@@ -94,6 +94,31 @@ TEST_F(SpanReaderTest, DeletedObject_IsSkippedByTheNextAttempt) {
   EXPECT_EQ(wire::BatchView::parse(*next)->base_offset(), 4);
 }
 
+TEST_F(SpanReaderTest, Gaps_AreThoseThatTheSpanMayReach) {
+  fill(6, 1);
+  for (const int index : {5, 2})
+    ASSERT_TRUE(store_.remove(std::next(store_.objects().begin(), index)->first));
+  const auto gaps = [&](TimeSpan span) {
+    SpanReader reader(store_, kAddress, span);
+    EXPECT_TRUE(reader.locate({{{kAddress.topic_id, 0}, {{12, LeaderEpoch{0}}}}}));
+    return reader.gaps();
+  };
+  EXPECT_EQ(gaps({}), (std::vector<OffsetRange>{{4, 6}, {10, 12}}));
+  EXPECT_EQ(gaps({2000, 2001}), (std::vector<OffsetRange>{{4, 6}}));
+  EXPECT_EQ(gaps({0, 1001}), std::vector<OffsetRange>{});
+  EXPECT_EQ(gaps({3001, 4001}), std::vector<OffsetRange>{});
+}
+
+TEST_F(SpanReaderTest, ObjectThatIsCutBetweenBatches_IsDamaged) {
+  fill(2, 2);
+  auto [key, content] = *store_.objects().begin();
+  content.resize(content.size() / 2);
+  ASSERT_TRUE(store_.remove(key) && store_.put(key, content));
+  const auto read = SpanReader(store_, kAddress, {}).read(0);
+  ASSERT_FALSE(read);
+  EXPECT_NE(read.error().message.find("lacks offsets 2 to 3"), std::string::npos) << read.error().message;
+}
+
 TEST_F(SpanReaderTest, DamagedObject_IsNamed) {
   fill(1, 1);
   auto object = *store_.objects().begin();

@@ -49,7 +49,8 @@ class GroupRestore : public testing::Test {
       config.name = asked.configuration_keys->at(0);
       config.value = config.name.ends_with("/__consumer_offsets")
                          ? R"({"items": [{"topic_id": "a", "partitions": 1}]})"
-                         : R"({"state": "promoted"})";
+                     : config.name.ends_with("/lost/") ? R"({"items": ["__consumer_offsets"]})"
+                                                       : R"({"link": "@archive", "state": "promoted"})";
       return response;
     });
     broker_.serve<wire::IncrementalAlterConfigsRequest>([](const auto& request) {

@@ -83,7 +83,9 @@ class Replay : public testing::Test {
     const Status done = replay(session, options);
     EXPECT_TRUE(done) << done.error().message;
     shown_ = capture.data;
-    return capture.remarks;
+    if (options.from.empty()) return capture.remarks;
+    EXPECT_THAT(capture.remarks, testing::StartsWith("the span is from 2026-12-20T10:00:00.000Z (UTC) to "));
+    return capture.remarks.substr(capture.remarks.find('\n') + 1);
   }
 
   std::map<Offset, std::vector<uint8_t>> batches_;  // by the offset behind them

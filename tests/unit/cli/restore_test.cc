@@ -17,6 +17,7 @@ constexpr std::string_view kTopic = R"({"items": [
     {"topic_id": "old", "partitions": 1, "stored_until_ms": 1700000000000, "deleted_ms": 1700000500000},
     {"topic_id": "new", "partitions": 2, "stored_until_ms": 1700001000000, "deleted_ms": 1700002000000},
     {"topic_id": "empty", "partitions": 1, "stored_until_ms": 0, "deleted_ms": 0}]})";
+constexpr std::string_view kSpan = R"({"items": [{"partition": 0, "offsets": [0, 10]}]})";
 constexpr std::string_view kSettings = R"({"items": [
     {"type": "config", "name": "log.retention.ms", "value": "-1"},
     {"type": "config", "name": "min.insync.replicas", "value": "2"},
@@ -37,10 +38,11 @@ class RestoreDryRun : public testing::Test {
                     auto& config = result.configs.emplace_back();
                     config.name = key;
                     config.config_source = key == "min.insync.replicas" ? kFromFile : kByDefault;
-                    config.value = key.ends_with("/t")           ? topic_
-                                   : key.ends_with("/@settings") ? kSettings
-                                   : key.ends_with("/")          ? topics_
-                                                                 : "1";
+                    config.value = std::ranges::count(key, '/') > 2 ? kSpan
+                                   : key.ends_with("/t")            ? topic_
+                                   : key.ends_with("/@settings")    ? kSettings
+                                   : key.ends_with("/")             ? topics_
+                                                                    : "1";
                     response.encode(out, version);
                     return true;
                   });
@@ -87,6 +89,7 @@ TEST_F(RestoreDryRun, AllTopics_TellWhatWasDeleted) {
   EXPECT_EQ(topic["source_topic_id"], "new");
   EXPECT_EQ(topic["records_until"], "2023-11-14T22:30:00.000Z");
   EXPECT_EQ(topic["deleted"], "2023-11-14T22:46:40.000Z");
+  EXPECT_NE(remarks_.find("t: this topic had been deleted"), std::string::npos) << remarks_;
   EXPECT_NE(remarks_.find(
                 "an older topic of this name, with records until 2023-11-14T22:13:20.000Z; --topic-id old"),
             std::string::npos)

@@ -1,0 +1,55 @@
+// The part of a partition below the start of its log, as a listing shows it: which offsets readers may get,
+// and where records are missing. Immutable.
+#pragma once
+#include <optional>
+#include <vector>
+
+#include "tributary/archive/timeline.h"
+
+namespace tributary::archive {
+
+class OldLog {
+ public:
+  struct LocalLog {
+    Offset start = 0;
+    uint64_t bytes = 0;
+    int64_t retention_bytes = -1;  // for the log and the archive together; -1: no limit
+    Epochs epochs = {};
+  };
+  // `stored` is the listing from offset 0 on.
+  OldLog(const SegmentListing& stored, const LocalLog& log);
+
+  const Timeline& timeline() const { return timeline_; }  // without what DeleteRecords has hidden
+  Offset end() const { return end_; }                     // the start of the log
+  const std::vector<OffsetRange>& gaps() const { return gaps_; }
+  // The store says that remote.storage.enable is off, so consumers get no old records.
+  bool is_tiering_off() const { return tiered_from_ == INT64_MAX; }
+
+  // Both return end() if there is nothing to read. If the first records are missing, they return the start of
+  // that gap, so that readers come to it.
+  Offset first_stored() const { return first_since(0); }
+  // For consumers. Records older than `since` have expired. Without `is_copied`, retention deletes records in
+  // the log that the archive never gets.
+  Offset first_retained(TimestampMs since, bool is_copied) const;
+
+  // Offsets without records.
+  struct Hole {
+    OffsetRange offsets;
+    bool is_gap = false;  // otherwise the records were removed on purpose
+    bool operator==(const Hole&) const = default;
+  };
+  // Returns the hole from `offset` on, which is below end(). Null: an object has this offset.
+  std::optional<Hole> hole_at(Offset offset) const;
+
+ private:
+  Offset first_since(TimestampMs since) const;
+  const OffsetRange* find_gap(Offset offset) const;
+
+  Timeline timeline_;
+  Offset end_;
+  Offset tiered_from_ = 0;   // consumers could no longer read earlier records when tiering was turned on
+  Offset within_bytes_ = 0;  // the records from here on fit into retention.bytes
+  std::vector<OffsetRange> gaps_;
+};
+
+}  // namespace tributary::archive

@@ -1,0 +1,77 @@
+#include "tributary/archive/object_checks.h"
+
+#include <fmt/format.h>
+
+#include "tributary/wire/control_record.h"
+#include "tributary/wire/record_batch.h"
+
+namespace tributary::archive {
+namespace {
+
+std::optional<wire::ControlType> control_type_of(const wire::BatchView& batch) {
+  constexpr size_t kLargestMarker = 1 << 20;
+  std::vector<uint8_t> scratch;
+  const auto plain = wire::plain_records(batch, scratch, kLargestMarker);
+  if (!plain) return std::nullopt;
+  const auto record = wire::RecordIterator(*plain, batch.record_count()).next();
+  return record && record->key ? wire::parse_control_key(*record->key) : std::nullopt;
+}
+
+std::set<Offset> abort_markers_in(std::span<const storage::AbortedTransaction> aborted) {
+  std::set<Offset> markers;
+  for (const storage::AbortedTransaction& one : aborted) markers.insert(one.last_offset);
+  return markers;
+}
+
+tl::unexpected<Error> lacks_abort(std::string_view key, Offset marker) {
+  return fail(Errc::kCorruption,
+              fmt::format("the .txnindex beside {} is missing or damaged: it lacks the transaction that was "
+                          "aborted at offset {}",
+                          key, marker));
+}
+
+}  // namespace
+
+Status check_length(std::string_view key, const SegmentObject& object, ByteView content) {
+  Offset next = object.first;
+  for (size_t position = 0; position < content.size();) {
+    const auto batch = wire::BatchView::parse(content.subspan(position));
+    if (!batch || batch->last_offset() < next || batch->last_offset() >= object.next)
+      return fail(Errc::kCorruption, fmt::format("{} is damaged at position {}", key, position));
+    next = batch->next_offset();
+    position += batch->size();
+  }
+  if (next == object.next) return {};
+  return fail(Errc::kCorruption, fmt::format("{} is damaged: it ends after {} bytes, and lacks {}", key,
+                                             content.size(), to_string(OffsetRange{next, object.next})));
+}
+
+Result<std::set<ProducerId>> check_aborted(std::string_view key, ByteView batches,
+                                           std::span<const storage::AbortedTransaction> aborted) {
+  const std::set<Offset> markers = abort_markers_in(aborted);
+  std::set<ProducerId> open;
+  while (const auto batch = wire::BatchView::parse(batches)) {
+    batches = batches.subspan(batch->size());
+    if (!batch->is_transactional() || batch->record_count() == 0) continue;
+    if (!batch->is_control()) {
+      open.insert(batch->producer_id());
+    } else if (open.erase(batch->producer_id()) > 0 && !markers.contains(batch->last_offset()) &&
+               control_type_of(*batch) == wire::ControlType::kAbort) {
+      return lacks_abort(key, batch->last_offset());
+    }
+  }
+  return open;
+}
+
+Status check_aborted_later(std::string_view key, Offset end,
+                           std::span<const storage::AbortedTransaction> aborted,
+                           std::span<const storage::AbortedTransaction> of_next_object) {
+  const std::set<Offset> markers = abort_markers_in(aborted);
+  for (const storage::AbortedTransaction& later : of_next_object) {
+    if (later.first_offset < end && !markers.contains(later.last_offset))
+      return lacks_abort(key, later.last_offset);
+  }
+  return {};
+}
+
+}  // namespace tributary::archive

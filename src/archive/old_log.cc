@@ -1,0 +1,66 @@
+#include "tributary/archive/old_log.h"
+
+#include <algorithm>
+
+#include "tributary/archive/gaps.h"
+
+namespace tributary::archive {
+namespace {
+
+// retention.bytes counts for all that can be read: what the log has, and the newest objects before it.
+Offset first_within_bytes(const Timeline& timeline, const OldLog::LocalLog& log) {
+  if (log.retention_bytes < 0) return 0;
+  const auto limit = static_cast<uint64_t>(log.retention_bytes);
+  const auto pieces = timeline.pieces();
+  uint64_t newer = log.bytes;
+  Offset first = log.start;
+  for (auto piece = pieces.rbegin(); piece != pieces.rend() && newer < limit; ++piece) {
+    if (piece->from >= log.start) continue;
+    newer += piece->object.size;
+    first = piece->from;
+  }
+  return newer < limit ? 0 : first;
+}
+
+}  // namespace
+
+OldLog::OldLog(const SegmentListing& stored, const LocalLog& log)
+    : timeline_(Timeline::of_log(stored, log.epochs)),
+      end_(log.start),
+      tiered_from_(stored.tiering ? stored.tiering->start.value_or(INT64_MAX) : 0),
+      within_bytes_(first_within_bytes(timeline_, log)),
+      gaps_(without(find_gaps(stored, timeline_, {INT64_MAX, end_}), {{end_, INT64_MAX}})) {
+  timeline_.drop_before(timeline_.deleted_until());
+}
+
+// The records of a gap are older than those behind it. If those have begun to expire, the gap has expired.
+Offset OldLog::first_since(TimestampMs since) const {
+  const Piece* first = timeline_.find_time(since);
+  const Offset from = std::min(first == nullptr ? end_ : first->from, end_);
+  if (first != nullptr && first->object.earliest < since) return from;
+  const Piece* expired = timeline_.find_before(first == nullptr ? INT64_MAX : first->from);
+  const OffsetRange* gap = find_gap(expired == nullptr ? 0 : expired->until);
+  return gap == nullptr ? from : std::min(gap->from, from);
+}
+
+Offset OldLog::first_retained(TimestampMs since, bool is_copied) const {
+  if (!is_copied && timeline_.find_time(since) == nullptr) return end_;
+  return std::min(std::max({first_since(since), tiered_from_, within_bytes_}), end_);
+}
+
+// Returns the gap that has `offset`, or the next one, or null.
+const OffsetRange* OldLog::find_gap(Offset offset) const {
+  const auto at = std::ranges::upper_bound(gaps_, offset, {}, &OffsetRange::until);
+  return at == gaps_.end() ? nullptr : &*at;
+}
+
+std::optional<OldLog::Hole> OldLog::hole_at(Offset offset) const {
+  const Piece* piece = timeline_.find(offset);
+  if (piece != nullptr && piece->from <= offset) return std::nullopt;
+  const OffsetRange* gap = find_gap(offset);
+  if (gap != nullptr && gap->from <= offset) return Hole{{offset, gap->until}, true};
+  return Hole{
+      {offset, std::min({end_, piece == nullptr ? end_ : piece->from, gap == nullptr ? end_ : gap->from})}};
+}
+
+}  // namespace tributary::archive
