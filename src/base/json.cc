@@ -23,6 +23,8 @@ Result<Json> parse_json(std::string_view bytes) {
     const size_t line = what.find("line ");
     return fail(Errc::kInvalidArgument,
                 "invalid JSON: " + std::string(line == std::string_view::npos ? what : what.substr(line)));
+  } catch (const typename Json::out_of_range&) {
+    return fail(Errc::kInvalidArgument, "invalid JSON: a number is too large");
   }
 }
 

@@ -27,6 +27,16 @@ inline void put_nullable_bytes(std::vector<uint8_t>& out, const std::optional<By
   if (value) put_bytes(out, *value);
 }
 
+// Avro's strings are UTF-8. Other text is taken for Latin-1.
+inline std::vector<uint8_t> latin1_to_utf8(ByteView text) {
+  std::vector<uint8_t> utf8;
+  for (const uint8_t c : text) {
+    if (c >= 0x80) utf8.push_back(static_cast<uint8_t>(0xc0 | (c >> 6)));
+    utf8.push_back(c < 0x80 ? c : static_cast<uint8_t>(0x80 | (c & 0x3f)));
+  }
+  return utf8;
+}
+
 // Reads what these functions have written; nothing is checked.
 class AvroInput {
  public:

@@ -1,34 +1,42 @@
 #include "tributary/formats/json_encoder.h"
 
+#include <fmt/format.h>
+
 #include <cmath>
 
 #include "avro_encoding.h"
-#include "tributary/base/time_text.h"
+#include "logical_values.h"
 
 namespace tributary::formats {
 namespace {
 
 using simdjson::dom::element;
 
-constexpr TimestampMs kDay = 86'400'000;
+constexpr int kExactDigits = 15;  // that a double always keeps
 
 // Encodes one value with all that it contains. Functions return false if something does not fit.
 class JsonWalk {
  public:
-  JsonWalk(const ValueSchema& schema, std::vector<uint8_t>& out) : schema_(schema), out_(out) {}
+  // Unions within unions could try a number of ways that is exponential in the size of the text.
+  JsonWalk(const ValueSchema& schema, JsonRules rules, size_t text_size, std::vector<uint8_t>& out)
+      : schema_(schema), rules_(rules), tries_left_(1000 + 10 * text_size), out_(out) {}
 
   bool put(ValueSchema::Use use, const element& json) {
     if (use.null_at >= 0) {
-      put_long(out_, json.is_null() ? use.null_at : 1 - use.null_at);
+      const int branch = json.is_null() ? use.null_at : 1 - use.null_at;
+      if (branch > 0 && rules_ == JsonRules::kDefault) return false;
+      put_long(out_, branch);
       if (json.is_null()) return true;
     }
-    return put(schema_.types[use.type], json);
+    const ValueSchema::Type& type = schema_.types[use.type];
+    return type.logical == Logical::kNone ? put_plain(type, json) : put_logical(type, json);
   }
 
  private:
   using Kind = ValueSchema::Kind;
+  using Logical = ValueSchema::Logical;
 
-  bool put(const ValueSchema::Type& type, const element& json) {
+  bool put_plain(const ValueSchema::Type& type, const element& json) {
     switch (type.kind) {
       case Kind::kNull:
         return json.is_null();
@@ -37,20 +45,16 @@ class JsonWalk {
       case Kind::kInt:
         return put_integer(json, INT32_MIN, INT32_MAX);
       case Kind::kLong:
-      case Kind::kTimestampMicros:
         return put_integer(json, INT64_MIN, INT64_MAX);
       case Kind::kFloat:
         return put_number<float>(json);
       case Kind::kDouble:
         return put_number<double>(json);
       case Kind::kBytes:
-        return put_latin1(json);
+      case Kind::kFixed:
+        return put_latin1(type, json);
       case Kind::kString:
         return put_string(json);
-      case Kind::kDate:
-        return put_time(json, kDay) || put_integer(json, INT32_MIN, INT32_MAX);
-      case Kind::kTimestampMillis:
-        return put_time(json, 1) || put_integer(json, INT64_MIN, INT64_MAX);
       case Kind::kRecord:
         return put_record(type, json);
       case Kind::kEnum:
@@ -59,6 +63,78 @@ class JsonWalk {
         return put_array(type, json);
       case Kind::kMap:
         return put_map(type, json);
+      case Kind::kUnion:
+        return put_union(type, json);
+    }
+    return false;
+  }
+
+  // Readers give up a file at a value that its logical type does not allow.
+  bool put_logical(const ValueSchema::Type& type, const element& json) {
+    std::string_view text;
+    const bool is_text = json.get(text) == simdjson::SUCCESS;
+    if (type.logical == Logical::kUuid && type.kind == Kind::kString)
+      return read_uuid(text) && put_string(json);
+    if (type.logical == Logical::kTimeOfDay && !is_text) return put_integer(json, 0, units_per_day(type) - 1);
+    if (rules_ == JsonRules::kDefault) return put_plain(type, json);
+    if (type.logical == Logical::kDecimal)
+      return put_decimal(type, is_text ? std::string(text) : digits_of(json));
+    if (!is_text) return put_plain(type, json);
+    if (type.logical != Logical::kUuid) return put_time(type, text);
+    const auto bytes = read_uuid(text);
+    if (bytes) out_.insert(out_.end(), bytes->begin(), bytes->end());
+    return bytes.has_value();
+  }
+
+  static int64_t units_per_day(const ValueSchema::Type& type) {
+    return kSecondsPerDay * units_per_second(type.scale);
+  }
+
+  bool put_time(const ValueSchema::Type& type, std::string_view text) {
+    std::optional<int64_t> time;
+    if (type.logical == Logical::kTimeOfDay) {
+      time = read_time_of_day(text, type.scale);
+      if (time >= units_per_day(type)) return false;
+    } else if (type.logical == Logical::kDate) {
+      constexpr int64_t kDayMs = kSecondsPerDay * 1000;
+      if (const auto ms = read_timestamp(text, 3, false); ms && *ms % kDayMs == 0) time = *ms / kDayMs;
+    } else {
+      time = read_timestamp(text, type.scale, type.logical == Logical::kLocalTimestamp);
+    }
+    if (time) put_long(out_, *time);
+    return time.has_value();
+  }
+
+  // The parser has turned a fraction into a double. Returns an empty text if that may have changed a digit.
+  static std::string digits_of(const element& json) {
+    if (json.is_int64()) return std::to_string(json.get_int64().value_unsafe());
+    if (json.is_uint64()) return std::to_string(json.get_uint64().value_unsafe());
+    double value = 0;
+    if (json.get(value) != simdjson::SUCCESS) return {};
+    std::string text = fmt::format("{:.{}e}", value, kExactDigits - 1);
+    return std::strtod(text.c_str(), nullptr) == value ? text : "";
+  }
+
+  bool put_decimal(const ValueSchema::Type& type, std::string_view text) {
+    const auto bytes = read_decimal(text, type.precision, type.scale);
+    if (!bytes) return false;
+    if (type.kind == Kind::kBytes) {
+      put_bytes(out_, *bytes);
+    } else {  // the precision makes sure that they fit
+      out_.insert(out_.end(), static_cast<size_t>(type.size) - bytes->size(),
+                  bytes->front() < 0x80 ? 0 : 0xff);
+      out_.insert(out_.end(), bytes->begin(), bytes->end());
+    }
+    return true;
+  }
+
+  bool put_union(const ValueSchema::Type& type, const element& json) {
+    const size_t before = out_.size(), branches = rules_ == JsonRules::kDefault ? 1 : type.fields.size();
+    for (size_t branch = 0; branch < branches && tries_left_ > 0; ++branch) {
+      --tries_left_;
+      put_long(out_, static_cast<int64_t>(branch));
+      if (put(type.fields[branch].use, json)) return true;
+      out_.resize(before);
     }
     return false;
   }
@@ -96,26 +172,17 @@ class JsonWalk {
     return true;
   }
 
-  bool put_latin1(const element& json) {
+  bool put_latin1(const ValueSchema::Type& type, const element& json) {
     std::string_view text;
     if (json.get(text) != simdjson::SUCCESS) return false;
     const auto size = std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; });
-    put_long(out_, size);
+    if (type.kind == Kind::kBytes) put_long(out_, size);
+    if (type.kind == Kind::kFixed && size != type.size) return false;
     for (size_t i = 0; i < text.size(); ++i) {
       const auto lead = static_cast<uint8_t>(text[i]);
       if (lead > 0xc3) return false;
       out_.push_back(lead < 0x80 ? lead : static_cast<uint8_t>((lead << 6) | (text[++i] & 0x3f)));
     }
-    return true;
-  }
-
-  bool put_time(const element& json, TimestampMs unit) {
-    std::string_view text;
-    // Other forms that parse_timestamp() knows are for people, not for data.
-    if (json.get(text) != simdjson::SUCCESS || text.size() < 10 || text[4] != '-') return false;
-    const auto time = parse_timestamp(text, 0);
-    if (!time || *time % unit != 0) return false;
-    put_long(out_, *time / unit);
     return true;
   }
 
@@ -178,26 +245,24 @@ class JsonWalk {
   }
 
   const ValueSchema& schema_;
+  const JsonRules rules_;
+  size_t tries_left_;  // of branches of unions
   std::vector<uint8_t>& out_;
 };
 
 }  // namespace
 
-bool encode_json(const element& json, const ValueSchema& schema, ValueSchema::Use use,
-                 std::vector<uint8_t>& out) {
-  const size_t before = out.size();
-  if (JsonWalk(schema, out).put(use, json)) return true;
-  out.resize(before);
-  return false;
-}
-
-bool JsonEncoder::encode(ByteView text, const ValueSchema& schema, std::vector<uint8_t>& out) {
+bool JsonEncoder::encode(ByteView text, const ValueSchema& schema, ValueSchema::Use use, JsonRules rules,
+                         std::vector<uint8_t>& out) {
   const size_t needed = text.size() + simdjson::SIMDJSON_PADDING;
   if (padded_.size() < needed) padded_.resize(needed);
   std::copy(text.begin(), text.end(), padded_.begin());
   element root;
-  return parser_.parse(padded_.data(), text.size(), false).get(root) == simdjson::SUCCESS &&
-         encode_json(root, schema, {schema.root}, out);
+  if (parser_.parse(padded_.data(), text.size(), false).get(root) != simdjson::SUCCESS) return false;
+  const size_t before = out.size();
+  if (JsonWalk(schema, rules, text.size(), out).put(use, root)) return true;
+  out.resize(before);
+  return false;
 }
 
 }  // namespace tributary::formats

@@ -19,12 +19,30 @@ struct Form {
   int32_t converted = -1;                   // ConvertedType, for readers that do not know the other
   int logical = 0;                          // the field in the union LogicalType
   int unit = 0;                             // of a timestamp: the field in the union TimeUnit
+  bool is_instant = true;                   // of a timestamp: it is not local time
+  int32_t precision = 0, scale = 0;         // of a decimal
 };
 
-Form form_of(ValueSchema::Kind kind) {
+// Spark and Hive refuse files with times of day, nanoseconds or more than 38 digits. So these have the form
+// of their underlying types.
+std::optional<Form> logical_form_of(const ValueSchema::Type& type) {
+  using Logical = ValueSchema::Logical;
+  using Type = ParquetSchema::Type;
+  constexpr int32_t kMostPrecision = 38;
+  const int unit = type.scale / 3;
+  if (type.logical == Logical::kDate) return Form{Type::kInt32, 6, 6};
+  if (type.logical == Logical::kTimestamp && unit < 3) return Form{Type::kInt64, 8 + unit, 8, unit};
+  if (type.logical == Logical::kLocalTimestamp && unit < 3) return Form{Type::kInt64, -1, 8, unit, false};
+  if (type.logical == Logical::kDecimal && type.precision <= kMostPrecision)
+    return Form{Type::kByteArray, 5, 5, 0, false, type.precision, type.scale};
+  return std::nullopt;
+}
+
+Form form_of(const ValueSchema::Type& type) {
   using Kind = ValueSchema::Kind;
   using Type = ParquetSchema::Type;
-  switch (kind) {
+  if (const auto form = logical_form_of(type)) return *form;
+  switch (type.kind) {
     case Kind::kNull:
     case Kind::kInt:
       return {Type::kInt32};
@@ -37,21 +55,17 @@ Form form_of(ValueSchema::Kind kind) {
     case Kind::kDouble:
       return {Type::kDouble};
     case Kind::kBytes:
+    case Kind::kFixed:
       return {Type::kByteArray};
     case Kind::kString:
     case Kind::kEnum:  // as ENUM, some readers would return bytes
       return {Type::kByteArray, 0, 1};
-    case Kind::kDate:
-      return {Type::kInt32, 6, 6};
-    case Kind::kTimestampMillis:
-      return {Type::kInt64, 9, 8, 1};
-    case Kind::kTimestampMicros:
-      return {Type::kInt64, 10, 8, 2};
     case Kind::kArray:
       return {{}, 3, 3};
     case Kind::kMap:
       return {{}, 1, 2};
     case Kind::kRecord:
+    case Kind::kUnion:
       break;
   }
   return {};
@@ -87,7 +101,8 @@ class SchemaWalk {
   }
 
   Status add_type(const ValueSchema::Type& type, Repetition repetition) {
-    const Form form = form_of(type.kind);
+    const Form form = form_of(type);
+    if (type.kind == ValueSchema::Kind::kUnion) return add_members(type, repetition);
     const bool is_record = type.kind == ValueSchema::Kind::kRecord;
     if (is_record && type.fields.empty()) return refuse("a record without fields");
     put_element(path_.back(), repetition, form, is_record ? type.fields.size() : 1);
@@ -101,6 +116,14 @@ class SchemaWalk {
     return {};
   }
 
+  // A union is a group with an optional field for each of its types.
+  Status add_members(const ValueSchema::Type& type, Repetition repetition) {
+    put_element(path_.back(), repetition, {}, type.fields.size());
+    for (const ValueSchema::Field& member : type.fields)
+      TRIBUTARY_TRY(add(member.name, {member.use.type, 0}));
+    return {};
+  }
+
   Status add_items(const ValueSchema::Type& type) {
     const bool is_map = type.kind == ValueSchema::Kind::kMap;
     path_.emplace_back(is_map ? "key_value" : "list");
@@ -109,7 +132,7 @@ class SchemaWalk {
     ++definition_;
     if (is_map) {
       path_.emplace_back("key");
-      put_element("key", Repetition::kRequired, form_of(ValueSchema::Kind::kString), 0);
+      put_element("key", Repetition::kRequired, form_of({ValueSchema::Kind::kString}), 0);
       TRIBUTARY_TRY(add_column(ParquetSchema::Type::kByteArray));
       path_.pop_back();
     }
@@ -135,6 +158,10 @@ class SchemaWalk {
     element.put_binary(4, as_bytes(name));
     if (!form.type) element.put_int32(5, static_cast<int32_t>(children));
     if (form.converted >= 0) element.put_int32(6, form.converted);
+    if (form.precision > 0) {
+      element.put_int32(7, form.scale);
+      element.put_int32(8, form.precision);
+    }
     if (form.logical > 0) put_logical_type(element, form);
     ++schema_.element_count;
   }
@@ -142,8 +169,12 @@ class SchemaWalk {
   static void put_logical_type(ThriftStruct& element, const Form& form) {
     ThriftStruct logical = element.put_struct(10);
     ThriftStruct type = logical.put_struct(form.logical);
+    if (form.precision > 0) {
+      type.put_int32(1, form.scale);
+      type.put_int32(2, form.precision);
+    }
     if (form.unit == 0) return;
-    type.put_flag(1, true);  // it is an instant, not local time
+    type.put_flag(1, form.is_instant);
     ThriftStruct unit = type.put_struct(2);
     unit.put_struct(form.unit);
   }

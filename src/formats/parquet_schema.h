@@ -1,5 +1,5 @@
 // The columns of a Parquet file whose rows have an Avro schema. Arrays and maps become LIST and MAP groups of
-// three levels, and other logical types have Parquet's counterparts.
+// three levels, and logical types have Parquet's counterparts where readers know them.
 #pragma once
 #include <cstdint>
 #include <string>

@@ -22,6 +22,8 @@ class RowWalk {
       case Kind::kArray:
       case Kind::kMap:
         return put_items(use.type, levels, depth);
+      case Kind::kUnion:
+        return put_members(type, levels, depth);
       default:
         return put_value(type, levels);
     }
@@ -32,6 +34,18 @@ class RowWalk {
 
   void put_nulls(uint32_t columns, ParquetLevels levels) {
     for (; columns > 0; --columns) (next_++)->put_null(levels);
+  }
+
+  // All members but one are null.
+  void put_members(const ValueSchema::Type& type, ParquetLevels levels, uint16_t depth) {
+    const auto& chosen = type.fields[static_cast<size_t>(in_.take_long())];
+    for (const ValueSchema::Field& member : type.fields) {
+      if (&member == &chosen && schema_.rows.types[member.use.type].kind != Kind::kNull) {
+        put(member.use, {levels.repetition, static_cast<uint16_t>(levels.definition + 1)}, depth);
+      } else {
+        put_nulls(schema_.widths[member.use.type], levels);
+      }
+    }
   }
 
   void put_items(uint32_t index, ParquetLevels levels, uint16_t depth) {
@@ -62,6 +76,8 @@ class RowWalk {
       case Kind::kBytes:
       case Kind::kString:
         return column.put_bytes(levels, in_.take_bytes());
+      case Kind::kFixed:
+        return column.put_bytes(levels, in_.take(static_cast<size_t>(type.size)));
       case Kind::kEnum:
         return column.put_bytes(levels, as_bytes(type.symbols[static_cast<size_t>(in_.take_long())]));
       case Kind::kNull:

@@ -17,16 +17,10 @@ std::optional<ByteView> take_sized(ByteView& in) {
   return taken;
 }
 
-// Avro's strings are UTF-8, and a reader gives up a file with another one. Kafka's clients could have written
-// other bytes too: they are taken for Latin-1.
+// A reader gives up a file with a string that is not UTF-8, but Kafka's clients can write any bytes.
 void put_header_key(std::vector<uint8_t>& out, ByteView key) {
   if (simdjson::validate_utf8(as_text(key))) return put_bytes(out, key);
-  put_long(out, static_cast<int64_t>(key.size()) +
-                    std::ranges::count_if(key, [](uint8_t c) { return c >= 0x80; }));
-  for (const uint8_t c : key) {
-    if (c >= 0x80) out.push_back(static_cast<uint8_t>(0xc0 | (c >> 6)));
-    out.push_back(c < 0x80 ? c : static_cast<uint8_t>(0x80 | (c & 0x3f)));
-  }
+  put_bytes(out, latin1_to_utf8(key));
 }
 
 // The sizes within `record.headers` were checked when the record was read.

@@ -4,187 +4,255 @@
 #include <re2/re2.h>
 
 #include <map>
+#include <set>
 
 #include "avro_encoding.h"
+#include "logical_types.h"
+#include "tributary/base/text_input.h"
 #include "tributary/formats/json_encoder.h"
 #include "tributary/formats/row_writer.h"
 
 namespace tributary::formats {
 namespace {
 
-using simdjson::dom::element;
+using Json = nlohmann::ordered_json;
 using Kind = ValueSchema::Kind;
 using Use = ValueSchema::Use;
 
-constexpr std::pair<std::string_view, Kind> kSimpleTypes[] = {
-    {"null", Kind::kNull},
-    {"boolean", Kind::kBoolean},
-    {"int", Kind::kInt},
-    {"long", Kind::kLong},
-    {"float", Kind::kFloat},
-    {"double", Kind::kDouble},
-    {"bytes", Kind::kBytes},
-    {"string", Kind::kString},
-    {"int date", Kind::kDate},
-    {"long timestamp-millis", Kind::kTimestampMillis},
-    {"long timestamp-micros", Kind::kTimestampMicros},
+constexpr int32_t kLargestFixed = 1 << 20;
+constexpr size_t kDeepestSchema = 400;  // levels of JSON
+
+constexpr std::pair<std::string_view, Kind> kPrimitiveTypes[] = {
+    {"null", Kind::kNull},   {"boolean", Kind::kBoolean}, {"int", Kind::kInt},     {"long", Kind::kLong},
+    {"float", Kind::kFloat}, {"double", Kind::kDouble},   {"bytes", Kind::kBytes}, {"string", Kind::kString},
 };
+
+std::optional<Kind> primitive_of(std::string_view name) {
+  const auto* found = std::ranges::find(kPrimitiveTypes, name, &std::pair<std::string_view, Kind>::first);
+  return found == std::end(kPrimitiveTypes) ? std::nullopt : std::optional(found->second);
+}
 
 tl::unexpected<Error> refuse(std::string reason) { return fail(Errc::kInvalidArgument, std::move(reason)); }
 
-// Returns an empty text if this is no text or not there.
-template <typename Json>
-std::string_view text_of(const Json& json) {
-  std::string_view text;
-  return json.get(text) == simdjson::SUCCESS ? text : std::string_view();
+// These return an empty text if there is none.
+std::string text_of(const Json& json) { return json.is_string() ? json.get<std::string>() : ""; }
+std::string text_of(const Json& json, const char* attribute) {
+  return json.contains(attribute) ? text_of(json[attribute]) : "";
 }
 
-// Readers refuse a whole file for a fault in its schema, so what they check is checked here.
+Status check_name(const std::string& name, std::set<std::string>& known) {
+  static const re2::RE2 kName(R"([A-Za-z_]\w*)");
+  if (!re2::RE2::FullMatch(name, kName))
+    return refuse(fmt::format("'{}' cannot be a name: only letters, digits and _ can be in it", name));
+  if (!known.insert(name).second) return refuse(fmt::format("the name '{}' is used twice", name));
+  return {};
+}
+
+// These attributes do not change the values. Readers refuse a file in which they are malformed.
+void drop_malformed_attributes(Json& json) {
+  const auto drop_unless = [&](const char* name, auto is_valid) {
+    if (json.contains(name) && !is_valid(json[name])) json.erase(name);
+  };
+  const auto is_text = [](const Json& value) { return value.is_string(); };
+  drop_unless("doc", is_text);
+  drop_unless("namespace", is_text);
+  drop_unless("aliases", [&](const Json& all) {
+    return all.is_array() && std::all_of(all.begin(), all.end(), is_text);
+  });
+  drop_unless("order", [](const Json& order) {
+    const std::string text = text_of(order);
+    return text == "ascending" || text == "descending" || text == "ignore";
+  });
+}
+
+// Readers refuse a whole file for a fault in its schema. So this class checks what they check, and changes
+// the JSON where only some of them accept it.
 class SchemaReader {
  public:
   SchemaReader(ValueSchema& schema, std::span<const std::string_view> taken)
       : schema_(schema), taken_(taken) {}
 
-  Result<uint32_t> read_type(const element& json) {
-    const std::string_view type = json.is_string() ? text_of(json) : text_of(json["type"]);
-    if (type == "record" || type == "enum") return read_named(json, type == "record");
-    if (type == "array") return read_container(json["items"], Kind::kArray);
-    if (type == "map") return read_container(json["values"], Kind::kMap);
-    const std::string_view logical = text_of(json["logicalType"]);
-    return find_type(logical.empty() ? std::string(type) : fmt::format("{} {}", type, logical));
+  Result<Use> read_use(Json& json) {
+    if (json.is_array()) return read_union(json);
+    TRIBUTARY_ASSIGN(const uint32_t type, read_type(json));
+    return Use{type};
   }
 
  private:
-  Result<uint32_t> find_type(const std::string& name) {
-    const auto* simple = std::ranges::find(kSimpleTypes, name, &std::pair<std::string_view, Kind>::first);
-    if (simple != std::end(kSimpleTypes)) return add(simple->second);
-    const auto known = names_.find(full_name(name));
-    if (known == names_.end()) return refuse(fmt::format("the type '{}' is not supported", name));
-    return known->second;
-  }
-
-  Result<Use> read_use(const simdjson::simdjson_result<element>& json) {
-    element whole;
-    if (json.get(whole) != simdjson::SUCCESS) return refuse("the type is missing");
-    if (!whole.is_array()) {
-      TRIBUTARY_ASSIGN(const uint32_t type, read_type(whole));
-      return Use{type};
+  Result<uint32_t> read_type(Json& json) {
+    const std::string name = json.is_string() ? text_of(json) : text_of(json, "type");
+    if (name.empty()) return refuse("a type must be a name, a union, or an object whose 'type' is a name");
+    if (json.is_object() && (name == "record" || name == "enum" || name == "fixed"))
+      return read_named(json, name);
+    ValueSchema::Type type;
+    if (const auto primitive = primitive_of(name)) {
+      type.kind = *primitive;
+    } else if (json.is_object() && (name == "array" || name == "map")) {
+      type.kind = name == "map" ? Kind::kMap : Kind::kArray;
+      TRIBUTARY_ASSIGN(type.items, read_part(json, name == "map" ? "values" : "items"));
+    } else {
+      const auto known = names_.find(full_name(name));
+      if (known == names_.end())
+        return refuse(
+            fmt::format("the type '{}' is not one of Avro's, and is not defined before this place", name));
+      json = name;
+      return known->second;
     }
-    const int8_t null_at = text_of(whole.at(0)) == "null" ? 0 : 1;
-    const auto other = whole.at(1 - null_at);
-    if (whole.get_array().size() != 2 || text_of(whole.at(null_at)) != "null" || text_of(other) == "null" ||
-        other.is_array())
-      return refuse("only unions of null and one other type are supported");
-    TRIBUTARY_ASSIGN(const uint32_t type, read_type(other.value_unsafe()));
-    return Use{type, null_at};
+    take_logical_type(json, type);
+    return add(std::move(type));
   }
 
-  Result<uint32_t> read_container(const simdjson::simdjson_result<element>& items, Kind kind) {
-    TRIBUTARY_ASSIGN(const Use use, read_use(items));
-    return add(kind, use);
+  Result<Use> read_part(Json& json, const char* attribute) {
+    if (!json.contains(attribute)) return refuse(fmt::format("'{}' is missing", attribute));
+    return read_use(json[attribute]);
+  }
+
+  Result<Use> read_union(Json& json) {
+    ValueSchema::Type all{Kind::kUnion};
+    std::set<std::pair<Kind, uint32_t>> seen;  // only named types can share a kind
+    for (Json& branch : json) {
+      if (branch.is_array()) return refuse("a union cannot contain a union");
+      TRIBUTARY_ASSIGN(const uint32_t type, read_type(branch));
+      const Kind kind = schema_.types[type].kind;
+      const bool is_named = kind == Kind::kRecord || kind == Kind::kEnum || kind == Kind::kFixed;
+      if (!seen.emplace(kind, is_named ? type : 0).second) return refuse("a union has the same type twice");
+      all.fields.push_back({fmt::format("member{}", all.fields.size()), {type}, std::nullopt});
+    }
+    if (all.fields.empty()) return refuse("a union has no types");
+    const int8_t null_at = all.fields.size() == 2 ? null_branch(all) : int8_t{-1};
+    return null_at < 0 ? Use{add(std::move(all))} : Use{all.fields[1 - null_at].use.type, null_at};
+  }
+
+  // Returns -1 if the type is no union with null.
+  int8_t null_branch(const ValueSchema::Type& type) const {
+    for (size_t i = 0; type.kind == Kind::kUnion && i < std::min<size_t>(type.fields.size(), INT8_MAX); ++i)
+      if (schema_.types[type.fields[i].use.type].kind == Kind::kNull) return static_cast<int8_t>(i);
+    return -1;
   }
 
   // A record can contain itself, so its name is known before its fields are. Until then it is an enum without
   // symbols, which no default fits.
-  Result<uint32_t> read_named(const element& json, bool is_record) {
+  Result<uint32_t> read_named(Json& json, const std::string& kind) {
+    static const re2::RE2 kFullName(R"((?:[A-Za-z_]\w*\.)*([A-Za-z_]\w*))");
+    drop_malformed_attributes(json);
     const std::string outer_space = space_;
-    if (json["namespace"].error() == simdjson::SUCCESS) space_ = text_of(json["namespace"]);
-    const std::string name = full_name(text_of(json["name"]));
-    if (!re2::RE2::FullMatch(name, R"([A-Za-z_]\w*(\.[A-Za-z_]\w*)*)"))
+    if (json.contains("namespace")) space_ = text_of(json, "namespace");
+    const std::string name = full_name(text_of(json, "name"));
+    std::string last_part;
+    if (!re2::RE2::FullMatch(name, kFullName, &last_part) || primitive_of(last_part))
       return refuse(fmt::format("'{}' cannot be the name of a type", name));
-    const uint32_t index = add(Kind::kEnum);
+    const uint32_t index = add({});
     if (std::ranges::count(taken_, name) > 0 || !names_.emplace(name, index).second)
       return refuse(fmt::format("the name '{}' is used twice", name));
-    space_ = name.substr(0, name.rfind('.') + 1);
-    if (!space_.empty()) space_.pop_back();
-    TRIBUTARY_TRY(is_record ? read_fields(json, index) : read_symbols(json, index));
+    space_ = name.substr(0, name.size() - std::min(name.size(), last_part.size() + 1));
+    TRIBUTARY_ASSIGN(ValueSchema::Type type, kind == "record"
+                                                 ? read_record(json)
+                                                 : (kind == "enum" ? read_enum(json) : read_fixed(json)));
+    take_logical_type(json, type);
+    schema_.types[index] = std::move(type);
     space_ = outer_space;
     return index;
   }
 
-  Status read_fields(const element& json, uint32_t index) {
-    ValueSchema::Type record{Kind::kRecord, {}, {}, {}};
-    simdjson::dom::array fields;
-    if (json["fields"].get(fields) != simdjson::SUCCESS) return refuse("a record has no fields");
-    for (const element& field : fields) {
-      const std::string_view name = text_of(field["name"]);
-      TRIBUTARY_TRY(check_new(name, std::ranges::count(record.fields, name, &ValueSchema::Field::name)));
-      auto read = read_field(field, std::string(name));
+  Result<ValueSchema::Type> read_record(Json& json) {
+    if (!json.contains("fields") || !json["fields"].is_array()) return refuse("a record has no fields");
+    ValueSchema::Type record{Kind::kRecord};
+    std::set<std::string> names;
+    for (Json& field : json["fields"]) {
+      const std::string name = text_of(field, "name");
+      TRIBUTARY_TRY(check_name(name, names));
+      auto read = read_field(field, name);
       if (!read) return refuse(fmt::format("field '{}': {}", name, read.error().message));
       record.fields.push_back(std::move(*read));
     }
-    schema_.types[index] = std::move(record);
-    return {};
+    return record;
   }
 
-  Result<ValueSchema::Field> read_field(const element& json, std::string name) {
-    TRIBUTARY_ASSIGN(const Use use, read_use(json["type"]));
-    ValueSchema::Field field{std::move(name), use, std::nullopt};
-    element value;
-    if (json["default"].get(value) == simdjson::SUCCESS) {
-      // Avro takes a default for the union's first type, and dates in defaults only as numbers.
-      const Kind kind = schema_.types[use.type].kind;
-      const bool is_date = kind == Kind::kDate || kind == Kind::kTimestampMillis;
-      if (use.null_at >= 0 && value.is_null() != (use.null_at == 0))
-        return refuse("the type of the default must come first in the union");
-      if ((is_date && value.is_string()) || !encode_json(value, schema_, use, field.missing.emplace()))
-        return refuse("the default does not fit the type");
-    } else if (use.null_at >= 0) {
-      put_long(field.missing.emplace(), use.null_at);
+  Result<ValueSchema::Field> read_field(Json& json, const std::string& name) {
+    drop_malformed_attributes(json);
+    TRIBUTARY_ASSIGN(const Use use, read_part(json, "type"));
+    ValueSchema::Field field{name, use, std::nullopt};
+    if (!json.contains("default")) {
+      const int8_t null_at = use.null_at >= 0 ? use.null_at : null_branch(schema_.types[use.type]);
+      if (null_at >= 0) put_long(field.missing.emplace(), null_at);
+      return field;
     }
+    // A default that only fits by the rules for values is used, but readers do not get to see it.
+    const std::string value = json_text(json["default"]);
+    if (encoder_.encode(as_bytes(value), schema_, use, JsonRules::kDefault, field.missing.emplace()))
+      return field;
+    if (!encoder_.encode(as_bytes(value), schema_, use, JsonRules::kValue, *field.missing))
+      return refuse("the default does not fit the type");
+    json.erase("default");
     return field;
   }
 
-  Status read_symbols(const element& json, uint32_t index) {
-    simdjson::dom::array symbols;
-    if (json["symbols"].get(symbols) != simdjson::SUCCESS) return refuse("an enum has no symbols");
-    std::vector<std::string>& known = schema_.types[index].symbols;
-    for (const element& symbol : symbols) {
-      TRIBUTARY_TRY(check_new(text_of(symbol), std::ranges::count(known, text_of(symbol))));
-      known.emplace_back(text_of(symbol));
-    }
-    return {};
+  static Result<ValueSchema::Type> read_enum(Json& json) {
+    if (!json.contains("symbols") || !json["symbols"].is_array()) return refuse("an enum has no symbols");
+    ValueSchema::Type type{Kind::kEnum};
+    std::set<std::string> symbols;
+    for (const Json& symbol : json["symbols"])
+      TRIBUTARY_TRY(check_name(type.symbols.emplace_back(text_of(symbol)), symbols));
+    if (!symbols.contains(text_of(json, "default"))) json.erase("default");  // only readers use it
+    return type;
   }
 
-  static Status check_new(std::string_view name, ptrdiff_t times_known) {
-    if (!re2::RE2::FullMatch(name, R"([A-Za-z_]\w*)"))
-      return refuse(fmt::format("'{}' cannot be a name: only letters, digits and _ can be in it", name));
-    if (times_known > 0) return refuse(fmt::format("the name '{}' is used twice", name));
-    return {};
+  static Result<ValueSchema::Type> read_fixed(const Json& json) {
+    const int32_t size = count_in(json, "size");
+    if (size < 0 || size > kLargestFixed)
+      return refuse(fmt::format("the size of a fixed must be a number from 0 to {}", kLargestFixed));
+    return ValueSchema::Type{.kind = Kind::kFixed, .size = size};
   }
 
-  std::string full_name(std::string_view name) const {
-    const bool is_full = space_.empty() || name.find('.') != std::string_view::npos;
-    return is_full ? std::string(name) : fmt::format("{}.{}", space_, name);
+  std::string full_name(const std::string& name) const {
+    const bool is_full = space_.empty() || name.find('.') != std::string::npos;
+    return is_full ? name : fmt::format("{}.{}", space_, name);
   }
-  uint32_t add(Kind kind, Use items = {}) {
-    schema_.types.push_back({kind, {}, {}, items});
+  uint32_t add(ValueSchema::Type type) {
+    schema_.types.push_back(std::move(type));
     return static_cast<uint32_t>(schema_.types.size() - 1);
   }
 
   ValueSchema& schema_;
   const std::span<const std::string_view> taken_;  // names that are defined elsewhere
-  std::map<std::string, uint32_t, std::less<>> names_;
+  std::map<std::string, uint32_t> names_;
   std::string space_;  // the namespace of names without one
+  JsonEncoder encoder_;
 };
 
-Result<ValueSchema> read_schema(std::string_view text, std::span<const std::string_view> taken) {
+// The functions that walk through JSON would overflow the stack if it had no limit.
+bool is_too_deep(std::string_view text, size_t deepest) {
   simdjson::dom::parser parser;
-  element json;
-  if (const auto error = parser.parse(text.data(), text.size()).get(json); error != simdjson::SUCCESS)
-    return refuse(fmt::format("the Avro schema is not JSON: {}", simdjson::error_message(error)));
-  ValueSchema schema{simdjson::minify(json), {}, 0};
-  auto root = SchemaReader(schema, taken).read_type(json);
+  return parser.allocate(text.size(), deepest) == simdjson::SUCCESS &&
+         parser.parse(text.data(), text.size()).error() == simdjson::DEPTH_ERROR;
+}
+
+Result<ValueSchema> read_schema(std::string_view text, std::span<const std::string_view> taken,
+                                size_t deepest) {
+  if (is_too_deep(text, deepest))
+    return refuse(fmt::format("the Avro schema has more than {} levels", deepest));
+  auto json = parse_json<Json>(text);
+  if (!json) return refuse("the Avro schema is " + json.error().message);
+  ValueSchema schema;
+  const auto root = SchemaReader(schema, taken).read_use(*json);
   if (!root) return refuse("the Avro schema cannot be used: " + root.error().message);
-  if (schema.types[*root].kind != Kind::kRecord) return refuse("the Avro schema is not one of a record");
-  schema.root = *root;
+  if (root->null_at >= 0 || schema.types[root->type].kind != Kind::kRecord)
+    return refuse("the Avro schema is not one of a record");
+  schema.root = root->type;
+  schema.text = json_text(*json);
   return schema;
 }
 
 }  // namespace
 
-Result<ValueSchema> ValueSchema::read(std::string_view text) { return read_schema(text, kRowTypes); }
+Result<ValueSchema> ValueSchema::read(std::string_view bytes) {
+  TRIBUTARY_ASSIGN(const std::string text, decode_text(as_bytes(bytes)));
+  if (simdjson::validate_utf8(text)) return read_schema(text, kRowTypes, kDeepestSchema);
+  return read_schema(as_text(latin1_to_utf8(as_bytes(text))), kRowTypes, kDeepestSchema);
+}
 
-Result<ValueSchema> ValueSchema::read_rows(std::string_view text) { return read_schema(text, {}); }
+Result<ValueSchema> ValueSchema::read_rows(std::string_view text) {
+  return read_schema(text, {}, 2 * kDeepestSchema);
+}
 
 }  // namespace tributary::formats

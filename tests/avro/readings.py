@@ -1,6 +1,7 @@
 """The records that write_hourly_files writes, as a reader of any format must return them."""
 import collections
 import datetime
+import decimal
 import pathlib
 import subprocess
 import tempfile
@@ -15,10 +16,12 @@ ZONES = {"null": "UTC", "deflate": "Europe/Berlin", "snappy": "Australia/Lord_Ho
 RECORDS = 8 * 4 * 48
 LAST = RECORDS + 1  # an aborted record and its marker follow
 DEFAULTS = {"day": None, "exact": datetime.datetime.fromtimestamp(0.000001, datetime.UTC), "is_new": True, "raw": b"\xff", "ratio": None,
-            "none": None, "grid": [], "checks": None}
+            "none": None, "grid": [], "checks": None, "price": decimal.Decimal("0.01"), "tax": 0, "code": b"ab", "other_code": None,
+            "iban": None}
 MORE: list[Row] = [
     {},
-    {"day": datetime.date(2024, 2, 29), "is_new": False, "ratio": 0.25, "grid": [[], [1, None], [2]], "checks": {}},
+    {"day": datetime.date(2024, 2, 29), "is_new": False, "ratio": 0.25, "grid": [[], [1, None], [2]], "checks": {},
+     "price": decimal.Decimal("-1234567890123456789012.34"), "tax": decimal.Decimal("-0.5"), "other_code": b"cd", "iban": "DE02"},
     {"exact": datetime.datetime(2023, 11, 14, 22, 13, 20, 123456, datetime.UTC), "raw": b"", "grid": [[]],
      "checks": {"x": None, "y": {"by": None, "notes": []}, "z": {"by": "me", "notes": ["", "b"]}}},
 ]

@@ -42,6 +42,11 @@ constexpr const char* kSchema = R"({"type": "record", "name": "Reading", "namesp
   {"name": "is_new", "type": "boolean", "default": true}, {"name": "raw", "type": "bytes", "default": "\u00ff"},
   {"name": "ratio", "type": ["null", "float"]}, {"name": "none", "type": "null", "default": null},
   {"name": "grid", "type": {"type": "array", "items": {"type": "array", "items": ["null", "int"]}}, "default": []},
+  {"name": "price", "type": {"type": "bytes", "logicalType": "decimal", "precision": 30, "scale": 2}, "default": "\u0001"},
+  {"name": "tax", "type": {"type": "fixed", "name": "Tax", "size": 4, "logicalType": "decimal", "precision": 9, "scale": 3}, "default": 0},
+  {"name": "code", "type": {"type": "fixed", "name": "Code", "size": 2, "logicalType": "decimal"}, "default": "ab", "aliases": ["key"]},
+  {"name": "other_code", "type": ["null", {"type": "Code"}], "doc": "refers to the type above"},
+  {"name": "iban", "type": [{"type": "string", "logicalType": "iban"}, "null"], "default": null},
   {"name": "checks", "type": ["null", {"type": "map", "values": ["null", {"type": "record", "name": "Check", "fields": [
     {"name": "by", "type": ["null", "string"]}, {"name": "notes", "type": {"type": "array", "items": "string"}}]}]}]}
 ]})";
@@ -71,7 +76,8 @@ T must(Result<T> result) {
 std::string value_of(Offset id, TimestampMs time) {
   constexpr const char* kMore[] = {
       "",
-      R"(, "day": "2024-02-29", "is_new": false, "ratio": 0.25, "grid": [[], [1, null], [2]], "checks": {})",
+      R"(, "day": "2024-02-29", "is_new": false, "ratio": 0.25, "grid": [[], [1, null], [2]], "checks": {},
+         "price": "-1234567890123456789012.34", "tax": -0.5, "other_code": "cd", "iban": "DE02")",
       R"(, "exact": 1700000000123456, "raw": "", "grid": [[]],
          "checks": {"x": null, "y": {"notes": []}, "z": {"by": "me", "notes": ["", "b"]}})"};
   if (id % 10 == 0) return fmt::format("reading {}", id);

@@ -2,7 +2,6 @@
 //
 // Members that the schema does not name are left out. A field that an object does not have gets its default,
 // or null if the schema allows that. Bytes are strings with a character for each byte, as in Avro's own JSON.
-// A date or timestamp-millis may also be text, such as 2024-05-01T10:00:00Z.
 #pragma once
 #include <simdjson.h>
 
@@ -13,14 +12,24 @@
 
 namespace tributary::formats {
 
-// Appends `json` to `out`. If it does not fit the schema, returns false and leaves `out` as it was.
-bool encode_json(const simdjson::dom::element& json, const ValueSchema& schema, ValueSchema::Use use,
-                 std::vector<uint8_t>& out);
+enum class JsonRules : uint8_t {
+  // A union takes the first of its types that fits. Dates and times may also be text, such as
+  // 2024-05-01T10:00:00Z. A decimal is a number, or a string with one.
+  kValue,
+  // As Avro has it for defaults: a union takes its first type, and a logical type is written like its
+  // underlying type.
+  kDefault,
+};
 
-// The same for the text of a whole value. One thread.
+// One thread.
 class JsonEncoder {
  public:
-  bool encode(ByteView text, const ValueSchema& schema, std::vector<uint8_t>& out);
+  // Appends the value in `text` to `out`. If it does not fit, returns false and leaves `out` as it was.
+  bool encode(ByteView text, const ValueSchema& schema, ValueSchema::Use use, JsonRules rules,
+              std::vector<uint8_t>& out);
+  bool encode(ByteView text, const ValueSchema& schema, std::vector<uint8_t>& out) {
+    return encode(text, schema, {schema.root}, JsonRules::kValue, out);
+  }
 
  private:
   simdjson::dom::parser parser_;

@@ -1,6 +1,5 @@
-// The Avro schema of a topic whose values are JSON objects. Supported are records, enums, arrays, maps, all
-// primitive types, unions of null and one other type, and the logical types date, timestamp-millis and
-// timestamp-micros.
+// The Avro schema of a topic whose values are JSON objects. All of Avro's types are supported. As the
+// specification demands, a logical type that is unknown or invalid counts as its underlying type.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -16,7 +15,7 @@ struct ValueSchema {
   // A type where it is used: by itself, or in a union with null.
   struct Use {
     uint32_t type = 0;    // its place in `types`
-    int8_t null_at = -1;  // null's branch in the union; -1: there is no union
+    int8_t null_at = -1;  // null's branch in the union; -1: there is no such union
   };
   struct Field {
     std::string name;
@@ -32,27 +31,32 @@ struct ValueSchema {
     kDouble,
     kBytes,
     kString,
-    kDate,
-    kTimestampMillis,
-    kTimestampMicros,
+    kFixed,
     kRecord,
     kEnum,
     kArray,
-    kMap
+    kMap,
+    kUnion,  // of anything but null and one other type
   };
+  enum class Logical : uint8_t { kNone, kDecimal, kUuid, kDate, kTimeOfDay, kTimestamp, kLocalTimestamp };
   struct Type {
     Kind kind = Kind::kEnum;
-    std::vector<Field> fields;         // of a record
-    std::vector<std::string> symbols;  // of an enum
-    Use items;                         // of an array or a map
+    std::vector<Field> fields = {};         // of a record, or the branches of a union
+    std::vector<std::string> symbols = {};  // of an enum
+    Use items = {};                         // of an array or a map
+    Logical logical = Logical::kNone;
+    int32_t size = 0;       // of a fixed, in bytes
+    int32_t precision = 0;  // of a decimal
+    int32_t scale = 0;      // digits behind the point, of a decimal or of the seconds of a time
   };
 
-  // Returns kUnsupported or kInvalidArgument with the field's name if something in the schema cannot be used.
-  static Result<ValueSchema> read(std::string_view text);
-  // The same for the schema of whole rows, which defines names that one of values may not define.
+  // Reads the bytes of a file that somebody has saved (base/text_input.h). Returns kInvalidArgument with the
+  // field's name if something in the schema cannot be used.
+  static Result<ValueSchema> read(std::string_view bytes);
+  // Reads the schema of whole rows, which defines names that a schema of values may not define.
   static Result<ValueSchema> read_rows(std::string_view text);
 
-  std::string text;
+  std::string text;  // for the head of a file: without the attributes that a reader could refuse
   std::vector<Type> types;
   uint32_t root = 0;  // the record that each value is
 };

@@ -99,6 +99,14 @@ TEST(ParquetFile, Values_AreWhatTheJsonSays) {
   }
 }
 
+TEST(ParquetFile, Unions_HaveAMemberForEachType) {
+  const auto file = file_of({R"({"f": [1, null, ["a"]]})"}, options_for(R"({"type": "array", "items":
+      ["null", "int", {"type": "array", "items": {"type": "fixed", "name": "F", "size": 1}}]})"));
+  EXPECT_EQ(fields_of(ParquetContent(file)).at(0),
+            R"([{"member0":null,"member1":1,"member2":null},{"member0":null,"member1":null,"member2":null},)"
+            R"({"member0":null,"member1":null,"member2":["a"]}])");
+}
+
 TEST(ParquetFile, OtherValues_AreNullWithTheirBytes) {
   const std::vector<uint8_t> file = file_of({"no JSON", R"({"f": 1})"}, options_for(R"("int")"));
   const std::string place = R"({"topic":"t","partition":1,"offset":)";
@@ -116,6 +124,12 @@ TEST(ParquetFile, LogicalTypes_AreThereForReadersOfAnyAge) {
       {R"({"type": "map", "values": "int"})", 1, 2},
       {R"({"type": "array", "items": "int"})", 3, 3},
       {R"({"type": "int", "logicalType": "date"})", 6, 6},
+      {R"({"type": "string", "logicalType": "date"})", 0, 1},
+      {R"({"type": "long", "logicalType": "unknown"})", kNone, kNone},
+      {R"({"type": "long", "logicalType": "timestamp-nanos"})", kNone, kNone},
+      {R"({"type": "long", "logicalType": "local-timestamp-millis"})", kNone, 8},
+      {R"({"type": "bytes", "logicalType": "decimal", "precision": 38})", 5, 5},
+      {R"({"type": "bytes", "logicalType": "decimal", "precision": 39})", kNone, kNone},
       {R"({"type": "long", "logicalType": "timestamp-millis"})", 9, 8},
       {R"({"type": "long", "logicalType": "timestamp-micros"})", 10, 8},
   };

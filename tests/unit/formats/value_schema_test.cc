@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "avro_reader.h"
+#include "tributary/base/random.h"
 #include "tributary/formats/json_encoder.h"
 
 namespace tributary::formats {
@@ -71,9 +72,108 @@ TEST(JsonEncoder, EachType_HasTheBytesOfTheSpecification) {
            {R"(["null", "int"])", "null", "00"},
            {R"(["int", "null"])", "1", "0002"},
            {R"(["int", "null"])", "null", "02"},
+           {R"([{"type": "null"}, "int"])", "null", "00"},
+           {R"(["int"])", "1", "0002"},
+           {R"(["null", "int", "string"])", R"("a")", "040261"},
+           {R"(["int", "double"])", "1.5", "02000000000000f83f"},
+           {R"(["int", "string"])", "true", "-"},
+           {R"({"type": "fixed", "name": "F", "size": 2})", R"("a\u00ff")", "61ff"},
+           {R"({"type": "fixed", "name": "F", "size": 2})", R"("a")", "-"},
        })
     EXPECT_EQ(encoded(field_of(one.type), fmt::format(R"({{"f": {}}})", one.value)), one.bytes)
         << one.type << " " << one.value;
+}
+
+std::string logical(const char* type, const char* name, const char* more = "") {
+  return fmt::format(R"({{"type": "{}", "name": "F", "logicalType": "{}"{}}})", type, name, more);
+}
+
+TEST(JsonEncoder, LogicalTypes_TakeOnlyWhatReadersAccept) {
+  const std::string money = logical("bytes", "decimal", R"(, "precision": 22, "scale": 2)");
+  const std::string fixed = logical("fixed", "decimal", R"(, "size": 3, "precision": 6)");
+  const std::tuple<std::string, const char*, const char*> cases[] = {
+      {money, "1.28", "040080"},
+      {money, R"("-1.28")", "0280"},
+      {money, "0", "0200"},
+      {money, "1e-2", "0201"},
+      {money, R"("1.2300")", "027b"},
+      {money, "1.234", "-"},
+      {money, R"("184467440737095516.16")", "12010000000000000000"},
+      {money, "184467440737095516.16", "-"},
+      {money, R"("1e20")", "-"},
+      {money, R"("")", "-"},
+      {fixed, "-2", "fffffe"},
+      {fixed, "999999", "0f423f"},
+      {logical("string", "uuid"), R"("no uuid")", "-"},
+      {logical("fixed", "uuid", R"(, "size": 16)"), R"("123e4567-e89b-12d3-A456-426614174000")",
+       "123e4567e89b12d3a456426614174000"},
+      {logical("int", "time-millis"), R"("00:00:00.064")", "8001"},
+      {logical("int", "time-millis"), "86400000", "-"},
+      {logical("long", "time-micros"), "-1", "-"},
+      {logical("long", "timestamp-micros"), R"("1970-01-01T01:00:00.0000649+01:00")", "8001"},
+      {logical("long", "timestamp-nanos"), R"("9999-01-01")", "-"},
+      {logical("long", "timestamp-millis"), R"("2023-02-29")", "-"},
+      {logical("long", "local-timestamp-millis"), R"("1970-01-01 00:00:00.001+01:00")", "02"},
+      {logical("string", "iban"), R"("a")", "0261"},
+      {logical("string", "date"), R"("a")", "0261"},
+      {logical("bytes", "decimal"), R"("a")", "0261"},
+  };
+  for (const auto& [type, value, bytes] : cases)
+    EXPECT_EQ(encoded(field_of(type), fmt::format(R"({{"f": {}}})", value)), bytes) << type << " " << value;
+}
+
+TEST(JsonEncoder, RandomDecimals_KeepTheirValue) {
+  const std::string schema =
+      field_of(logical("fixed", "decimal", R"(, "size": 8, "precision": 18, "scale": 3)"));
+  Random random(1);
+  for (int i = 0; i < 1000; ++i) {
+    const auto size = static_cast<int64_t>(random.below(uint64_t{1} << (1 + random.below(59))));
+    const char* sign = random.one_in(2) ? "-" : "";
+    EXPECT_EQ(encoded(schema, fmt::format(R"({{"f": "{}{}.{:03}"}})", sign, size / 1000, size % 1000)),
+              fmt::format("{:016x}", static_cast<uint64_t>(*sign == '-' ? -size : size)));
+  }
+}
+
+TEST(JsonEncoder, UnionsWithinUnions_AreNotTriedForever) {
+  const std::string schema = record_of(R"({"name": "f", "type": ["Order", {"type": "map", "values": ["Order",
+      {"type": "map", "values": "Order"}]}]})");
+  std::string deep = "1";
+  for (int i = 0; i < 200; ++i) deep = R"({"f":)" + deep + "}";
+  EXPECT_EQ(encoded(schema, deep), "-");
+}
+
+TEST(ValueSchema, WhatReadersCouldRefuse_IsLeftOutOfTheFile) {
+  const auto has = [](const std::string& schema, std::string_view word) {
+    return ValueSchema::read(schema).value().text.find(word) != std::string::npos;
+  };
+  for (const std::string& type :
+       {logical("string", "date"), logical("bytes", "decimal", R"(, "precision": 2, "scale": 3)"),
+        logical("fixed", "decimal", R"(, "size": 1, "precision": 3)"),
+        logical("fixed", "duration", R"(, "size": 4)"), logical("bytes", "big-decimal"),
+        std::string(R"({"type": "int", "logicalType": 1})")})
+    EXPECT_FALSE(has(field_of(type), "logicalType")) << type;
+  for (const std::string& type : {logical("string", "iban"), logical("fixed", "duration", R"(, "size": 12)")})
+    EXPECT_TRUE(has(field_of(type), "logicalType")) << type;
+  const std::string late_null = record_of(R"({"name": "f", "type": ["int", "null"], "default": null, "doc": 1,
+                                              "aliases": "g", "order": "up"})");
+  EXPECT_EQ(encoded(late_null, "{}"), "02");
+  for (const char* word : {"default", "doc", "aliases", "order"}) EXPECT_FALSE(has(late_null, word)) << word;
+  const std::string valid = record_of(R"({"name": "f", "type": ["int", "null"], "default": 1, "doc": "d",
+                                          "aliases": ["g"], "order": "ignore"})");
+  for (const char* word : {"default", "doc", "aliases", "order"}) EXPECT_TRUE(has(valid, word)) << word;
+}
+
+TEST(ValueSchema, FilesAsEditorsSaveThem_AreRead) {
+  const std::string latin1 =
+      "{\"type\": \"record\",\r\n\"name\": \"V\", \"doc\": \"\xe4\", \"fields\": []}\r\n";
+  std::string utf8 = latin1, little = "\xff\xfe", big;
+  utf8.replace(utf8.find('\xe4'), 1, "ä");
+  for (const char c : latin1) {
+    little += {c, '\0'};
+    big += {'\0', c};
+  }
+  for (const std::string& file : {latin1, "\xef\xbb\xbf" + utf8, little, big})
+    EXPECT_EQ(ValueSchema::read(file).value().text, R"({"type":"record","name":"V","doc":"ä","fields":[]})");
 }
 
 TEST(JsonEncoder, MissingFields_GetTheirDefaultOrNull) {
@@ -120,31 +220,30 @@ TEST(ValueSchema, Names_AreFoundInTheirNamespace) {
   EXPECT_THAT(fault_in(R"({"type": "record", "name": "Order", "namespace": "a", "fields": [
                              {"name": "e", "type": {"type": "enum", "name": "b.E", "symbols": ["x"]}},
                              {"name": "f", "type": "E"}]})"),
-              testing::HasSubstr("field 'f': the type 'E' is not supported"));
+              testing::HasSubstr("field 'f': the type 'E' is not one of Avro's"));
 }
 
 TEST(ValueSchema, WhatCannotBeUsed_IsNamed) {
   const std::pair<std::string, const char*> cases[] = {
-      {"{", "is not JSON"},
+      {"{\n,", "invalid JSON: line 2"},
+      {R"({"a": 1e999})", "a number is too large"},
       {R"("string")", "is not one of a record"},
-      {field_of(R"({"type": "fixed", "name": "F", "size": 4})"),
-       "field 'f': the type 'fixed' is not supported"},
-      {field_of(R"({"type": "bytes", "logicalType": "decimal", "precision": 4})"), "'bytes decimal'"},
-      {field_of(R"(["int", "string"])"), "only unions of null and one other type"},
-      {field_of(R"(["null", "int", "string"])"), "only unions of null and one other type"},
-      {field_of(R"(["null", "null"])"), "only unions of null and one other type"},
-      {field_of("[]"), "only unions of null and one other type"},
-      {record_of(R"({"name": "f"})"), "the type is missing"},
+      {field_of(R"({"type": "fixed", "name": "F"})"), "field 'f': the size of a fixed"},
+      {field_of(R"({"type": "fixed", "name": "int", "size": 1})"), "'int' cannot be the name"},
+      {field_of(R"({"type": {"type": "int"}})"), "a type must be a name"},
+      {field_of(R"(["null", "null"])"), "the same type twice"},
+      {field_of(R"(["int", {"type": "int", "logicalType": "date"}])"), "the same type twice"},
+      {field_of(R"(["null", ["int"]])"), "cannot contain a union"},
+      {field_of("[]"), "a union has no types"},
+      {record_of(R"({"name": "f"})"), "'type' is missing"},
       {record_of(R"({"name": "f-g", "type": "int"})"), "'f-g' cannot be a name"},
       {record_of(R"({"name": "f", "type": "int"}, {"name": "f", "type": "int"})"), "'f' is used twice"},
       {record_of(R"({"name": "f", "type": "int", "default": "x"})"), "the default does not fit the type"},
-      {record_of(R"({"name": "f", "type": ["int", "null"], "default": null})"),
-       "must come first in the union"},
       {record_of(R"({"name": "f", "type": "Order", "default": {}})"), "the default does not fit the type"},
       {field_of(R"({"type": "record", "name": "Order", "fields": []})"), "'Order' is used twice"},
       {field_of(R"({"type": "record", "name": "KafkaRecord", "fields": []})"), "'KafkaRecord' is used twice"},
       {R"({"type": "record", "name": "Order"})", "a record has no fields"},
-      {std::string(100'000, '['), "is not JSON"},
+      {std::string(100'000, '[') + std::string(100'000, ']'), "more than 400 levels"},
   };
   for (const auto& [schema, fault] : cases)
     EXPECT_THAT(fault_in(schema), testing::HasSubstr(fault)) << schema;

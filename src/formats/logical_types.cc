@@ -1,0 +1,80 @@
+#include "logical_types.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace tributary::formats {
+namespace {
+
+struct LogicalType {
+  using Kind = ValueSchema::Kind;
+  using Logical = ValueSchema::Logical;
+
+  std::string_view name;
+  Kind kind;
+  Logical logical;
+  int32_t scale = 0;
+  int32_t size = 0;  // of a fixed; 0: any
+};
+
+std::span<const LogicalType> logical_types() {
+  using enum ValueSchema::Kind;
+  using enum ValueSchema::Logical;
+  static constexpr LogicalType kTypes[] = {
+      {"decimal", kBytes, kDecimal},
+      {"decimal", kFixed, kDecimal},
+      {"uuid", kString, kUuid},
+      {"uuid", kFixed, kUuid, 0, 16},
+      {"date", kInt, kDate},
+      {"time-millis", kInt, kTimeOfDay, 3},
+      {"time-micros", kLong, kTimeOfDay, 6},
+      {"timestamp-millis", kLong, kTimestamp, 3},
+      {"timestamp-micros", kLong, kTimestamp, 6},
+      {"timestamp-nanos", kLong, kTimestamp, 9},
+      {"local-timestamp-millis", kLong, kLocalTimestamp, 3},
+      {"local-timestamp-micros", kLong, kLocalTimestamp, 6},
+      {"local-timestamp-nanos", kLong, kLocalTimestamp, 9},
+      {"duration", kFixed, kNone, 0, 12},  // any 12 bytes are one
+  };
+  return kTypes;
+}
+
+bool take_decimal(const nlohmann::ordered_json& schema, ValueSchema::Type& type) {
+  const int32_t precision = count_in(schema, "precision");
+  const int32_t scale = schema.contains("scale") ? count_in(schema, "scale") : 0;
+  if (precision < 1 || scale < 0 || scale > precision) return false;
+  if (type.kind == ValueSchema::Kind::kFixed && precision > (8.0 * type.size - 1) * std::log10(2.0))
+    return false;
+  type.precision = precision;
+  type.scale = scale;
+  return true;
+}
+
+}  // namespace
+
+int32_t count_in(const nlohmann::ordered_json& schema, const char* attribute) {
+  const auto found = schema.find(attribute);
+  const bool is_count =
+      found != schema.end() && found->is_number_unsigned() && found->get<uint64_t>() <= INT32_MAX;
+  return is_count ? found->get<int32_t>() : -1;
+}
+
+void take_logical_type(nlohmann::ordered_json& schema, ValueSchema::Type& type) {
+  const auto attribute = schema.find("logicalType");
+  if (attribute == schema.end()) return;
+  const std::string name = attribute->is_string() ? attribute->get<std::string>() : "";
+  // The bytes of a big-decimal have a structure that JSON values would not follow.
+  bool is_harmful = name.empty() || name == "big-decimal";
+  for (const LogicalType& known : logical_types()) {
+    if (known.name != name) continue;
+    is_harmful = true;
+    if (known.kind != type.kind || (known.size > 0 && known.size != type.size)) continue;
+    type.scale = known.scale;
+    if (known.logical == ValueSchema::Logical::kDecimal && !take_decimal(schema, type)) break;
+    type.logical = known.logical;
+    return;
+  }
+  if (is_harmful) schema.erase("logicalType");
+}
+
+}  // namespace tributary::formats

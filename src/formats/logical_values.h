@@ -1,0 +1,28 @@
+// Reads the values of Avro's logical types from text.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace tributary::formats {
+
+inline constexpr int64_t kSecondsPerDay = 86'400;
+
+constexpr int64_t units_per_second(int scale) { return scale == 0 ? 1 : 10 * units_per_second(scale - 1); }
+
+// Reads 2024-05-01, or 2024-05-01T10:00:00 with optional fraction and zone. Without a zone, the time is UTC.
+// Returns the time since 1970 in units of 10^-scale seconds; further digits are cut off. With `is_local`,
+// returns the time as it is written, whatever its zone.
+std::optional<int64_t> read_timestamp(std::string_view text, int scale, bool is_local);
+// Reads 10:00:00 with an optional fraction, in the same units.
+std::optional<int64_t> read_time_of_day(std::string_view text, int scale);
+
+// Reads a number such as -12.5 or 1e-3, and returns it multiplied by 10^scale: in two's complement, the
+// highest byte first, as short as possible. Returns null if that would lose a digit or exceed the precision.
+std::optional<std::vector<uint8_t>> read_decimal(std::string_view text, int precision, int scale);
+
+// Reads 123e4567-e89b-12d3-a456-426614174000, and returns its 16 bytes.
+std::optional<std::vector<uint8_t>> read_uuid(std::string_view text);
+
+}  // namespace tributary::formats
