@@ -29,7 +29,7 @@ tributary_room(group LINKS tributary_wire rocksdb)
 tributary_room(link LINKS tributary_replica tributary_control simdjson nlohmann_json::nlohmann_json)
 tributary_room(formats COLD TOGETHER json_encoder parquet_schema row_format row_writer value_schema
                LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
-tributary_room(archive COLD TOGETHER hourly_files LINKS tributary_storage tributary_formats nlohmann_json::nlohmann_json)
+tributary_room(archive COLD TOGETHER hourly_files LINKS tributary_storage tributary_formats cctz nlohmann_json::nlohmann_json)
 tributary_room(admin COLD LINKS tributary_base tributary_asio prometheus-cpp-core)
 tributary_room(http COLD LINKS tributary_base curl)
 tributary_room(cloud COLD LINKS tributary_http crypto nlohmann_json::nlohmann_json)

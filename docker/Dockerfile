@@ -9,7 +9,7 @@ RUN strip /stripped/*
 
 FROM docker.io/library/debian:bookworm-slim
 RUN apt-get update \
- && apt-get install -y --no-install-recommends ca-certificates libcurl4 libfmt9 libisal2 liblz4-1 libprometheus-cpp-core1.0 \
+ && apt-get install -y --no-install-recommends ca-certificates tzdata libcctz2 libcurl4 libfmt9 libisal2 liblz4-1 libprometheus-cpp-core1.0 \
       libpugixml1v5 librdkafka1 libre2-9 librocksdb7.8 libsimdjson14 libsnappy1v5 libspdlog1.10 libssl3 libyaml-cpp0.7 libzstd1 zlib1g \
  && rm -rf /var/lib/apt/lists/* \
  && useradd --system --uid 900 tributary && install -d -o tributary /var/lib/tributary

@@ -27,7 +27,7 @@ class AbortedBatches {
   bool contain(const wire::BatchView& batch) {
     for (; next_ < transactions_.size() && transactions_[next_].first_offset <= batch.last_offset();
          ++next_) {
-      // What has ended before says nothing of the producer's next transaction.
+      // A transaction that has ended before the batch says nothing of the producer's next one.
       if (transactions_[next_].last_offset >= batch.base_offset())
         open_.insert(transactions_[next_].producer_id);
     }
@@ -72,11 +72,9 @@ class HourlySplit {
     HourlyFiles result{{}, next_, rows_.unparsed()};
     while (!files_.empty()) {
       const auto file = files_.extract(files_.begin());  // so its memory is free before the next one ends
-      result.files.push_back({fmt::format("{}.{}.{:08x}.{}", name_of(file.key()), next_ - 1,
-                                          load_be<uint32_t>(piece_.topic_id.bytes.data()) +
-                                              static_cast<uint32_t>(piece_.repeated),
-                                          format_.extension()),
-                              std::move(*file.mapped()).finish()});
+      result.files.push_back({fmt::format("{}.{}.{}.{}", name_of(file.key()), next_ - 1,
+                                          file_tag(piece_.topic_id, piece_.repeated), format_.extension()),
+                              std::move(*file.mapped()).finish(), file.key()});
     }
     return result;
   }
@@ -90,7 +88,7 @@ class HourlySplit {
       if (offset < piece_.first) continue;
       row_.clear();
       rows_.write(batch, *record, row_);
-      RowFile& file = file_of(hour_of(wire::timestamp_of(batch, *record), options_.zone));
+      RowFile& file = file_of(wire::timestamp_of(batch, *record));
       const size_t before = file.size();
       file.add_row(row_);
       size_ += file.size() - before;
@@ -100,8 +98,10 @@ class HourlySplit {
     return records.at_end() ? Status{} : fail(Errc::kCorruption, "a record is malformed");
   }
 
-  RowFile& file_of(Hour hour) {
-    if (last_ != files_.end() && last_->first == hour) return *last_->second;
+  RowFile& file_of(TimestampMs timestamp) {
+    const bool is_same_second = std::exchange(last_second_, timestamp / 1000) == timestamp / 1000;
+    if (is_same_second && last_ != files_.end()) return *last_->second;
+    const Hour hour = hour_of(timestamp, options_.zone);
     last_ = files_.find(hour);
     if (last_ == files_.end()) {
       last_ = files_.emplace(hour, format_.open(name_of(hour))).first;
@@ -123,17 +123,20 @@ class HourlySplit {
   formats::RowWriter rows_;
   std::vector<uint8_t> inflated_, row_;
   std::map<Hour, std::unique_ptr<RowFile>> files_;
-  decltype(files_)::iterator last_ = files_.end();  // most records have the hour of the one before
+  decltype(files_)::iterator last_ = files_.end();  // the file of the record before
+  int64_t last_second_ = 0;                         // its timestamp in seconds
   size_t size_ = 0;                                 // of all files
   Offset next_;
 };
 
+Result<std::unique_ptr<RowFormat>> format_of(const HourlyOptions& options) {
+  return RowFormat::make(options.format, options.codec, options.values ? &*options.values : nullptr);
+}
+
 }  // namespace
 
 Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions& options) {
-  TRIBUTARY_ASSIGN(
-      const std::unique_ptr<RowFormat> format,
-      RowFormat::make(options.format, options.codec, options.values ? &*options.values : nullptr));
+  TRIBUTARY_ASSIGN(const std::unique_ptr<RowFormat> format, format_of(options));
   HourlySplit split(piece, options, *format);
   for (ByteView rest = piece.batches; !rest.empty() && !split.is_full();) {
     const auto batch = wire::BatchView::parse(rest);
@@ -145,6 +148,30 @@ Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions
     rest = rest.subspan(batch->size());
   }
   return std::move(split).finish();
+}
+
+Status check_schema(const HourlyOptions& options) {
+  TRIBUTARY_TRY(format_of(options));
+  return {};
+}
+
+std::string file_tag(const Uuid& topic_id, Offset repeated) {
+  return fmt::format("{:08x}", load_be<uint32_t>(topic_id.bytes.data()) + static_cast<uint32_t>(repeated));
+}
+
+Result<std::set<Hour>> hours_in(ByteView batches, const HourlyOptions& options) {
+  std::set<Hour> hours;
+  std::vector<uint8_t> inflated;
+  while (!batches.empty()) {
+    TRIBUTARY_ASSIGN(const wire::BatchView batch, wire::BatchView::parse(batches));
+    batches = batches.subspan(batch.size());
+    if (batch.is_control()) continue;
+    TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, inflated, options.batch_limit));
+    wire::RecordIterator records(plain, batch.record_count());
+    while (const auto record = records.next())
+      hours.insert(hour_of(wire::timestamp_of(batch, *record), options.zone));
+  }
+  return hours;
 }
 
 }  // namespace tributary::archive

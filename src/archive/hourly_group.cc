@@ -26,21 +26,22 @@ std::string key_of(const PartitionAddress& address, Offset from, Offset repeated
 Result<HourlyDecision> read_decision(ObjectStore& store, const std::string& key) {
   TRIBUTARY_ASSIGN(const auto content, store.get(key, 0, 100));
   // Older versions did not store the epoch.
-  static const re2::RE2 kNumbers(R"((\d+) (\d+) (\d+)(?: (\d+))?)");
+  static const re2::RE2 kNumbers(R"((\d+) (\d+) (\d+)(?: (\d+))?( inherited)?)");
   HourlyDecision decision;
-  std::string epoch;
+  std::string epoch, inherited;
   if (!re2::RE2::FullMatch(as_text(content), kNumbers, &decision.from, &decision.until, &decision.list_from,
-                           &epoch) ||
+                           &epoch, &inherited) ||
       decision.until <= decision.from || decision.list_from > decision.from)
     return fail(Errc::kCorruption, fmt::format("{} does not have the offsets of a group", key));
   if (const auto number = parse_number<int32_t>(epoch)) decision.epoch = LeaderEpoch{*number};
+  decision.is_inherited = decision.is_done = !inherited.empty();
   const auto place = parse_number<Offset>(std::string_view(key).substr(key.rfind('/') + 1));
   decision.repeated = INT64_MAX - place.value_or(INT64_MAX) - decision.from;
   return decision;
 }
 
-// Returns up to where files have the records of the leader's log. It may have had files before another log
-// replaced it, so this looks through the decisions back to `fork`, the last epoch that both logs have.
+// Returns up to where files have the records of the leader's log. That log may have had files before another
+// one replaced it, so this looks through the decisions back to `fork`, the last epoch that both logs have.
 Result<Offset> end_of_files(ObjectStore& store, const PartitionAddress& address, const Lineage& lineage,
                             LeaderEpoch fork) {
   Offset end = 0;
@@ -67,7 +68,7 @@ Result<Offset> first_of_later_leader(ObjectStore& store, const PartitionAddress&
     if (piece.object.epoch <= position.epoch) continue;
     TRIBUTARY_ASSIGN(const SegmentContent content, read_segment(store, address, piece.object, piece.from,
                                                                 std::min(piece.until, position.next)));
-    // It can begin with records that were stored before the election.
+    // The object can begin with records that were stored before the election.
     for (ByteView rest = content.batches; !rest.empty();) {
       const auto batch = wire::BatchView::parse(rest);
       if (batch->leader_epoch() > position.epoch) return batch->base_offset();
@@ -84,10 +85,10 @@ void move_to(HourlyPosition& position, Offset next) {
 
 }  // namespace
 
-Result<Timeline> list_waiting(ObjectStore& store, const PartitionAddress& address, Offset first_new,
-                              HourlyPosition& position) {
+Result<HourlyListing> list_waiting(ObjectStore& store, const PartitionAddress& address, Offset first_new,
+                                   HourlyPosition& position) {
   const Offset list_from = std::min(position.list_from, first_new);
-  TRIBUTARY_ASSIGN(const SegmentListing stored, list_segments(store, address, list_from));
+  TRIBUTARY_ASSIGN(SegmentListing stored, list_segments(store, address, list_from));
   const Lineage lineage(stored.epochs);
   if (const auto shared = lineage.shared_with(position.epoch); shared.until <= position.next) {
     TRIBUTARY_ASSIGN(const Offset end, end_of_files(store, address, lineage, shared.epoch));
@@ -100,21 +101,17 @@ Result<Timeline> list_waiting(ObjectStore& store, const PartitionAddress& addres
   Timeline timeline = Timeline::of(stored);
   TRIBUTARY_ASSIGN(const Offset next, first_of_later_leader(store, address, timeline, position));
   move_to(position, next);
-  return timeline;
+  return HourlyListing{list_from, std::move(stored), std::move(timeline)};
 }
 
-std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosition& position) {
+std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosition& position,
+                                      Offset limit) {
   const Offset from = position.next;
   const Piece* piece = timeline.find(from);
-  if (piece == nullptr) return std::nullopt;
-  HourlyGroup group{from,
-                    from,
-                    std::min(from, piece->object.first),
-                    timeline.leader(),
-                    position.repeated,
-                    end_of_hour(piece->object.latest),
-                    false};
-  for (uint64_t bytes = 0; piece != nullptr && !group.is_full; piece = timeline.find(piece->until)) {
+  const auto is_usable = [&] { return piece != nullptr && std::max(piece->from, from) < limit; };
+  if (!is_usable()) return std::nullopt;
+  HourlyGroup group{from, from, std::min(from, piece->object.first), timeline.leader(), position.repeated};
+  for (uint64_t bytes = 0; is_usable() && !group.is_full; piece = timeline.find(piece->until)) {
     group.until = piece->until;
     bytes += piece->object.size;
     group.is_full = bytes >= kHourlyGroupBytes;
@@ -124,9 +121,12 @@ std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosi
 
 Result<HourlyDecision> decide(ObjectStore& store, const PartitionAddress& address, const HourlyGroup& group) {
   const std::string key = key_of(address, group.from, group.repeated);
-  const Status stored = store.put_new(
-      key, as_bytes(fmt::format("{} {} {} {}", group.from, group.until, group.list_from, raw(group.epoch))));
-  if (stored) return HourlyDecision{group.from, group.until, group.list_from, group.epoch, group.repeated};
+  const Status stored =
+      store.put_new(key, as_bytes(fmt::format("{} {} {} {}{}", group.from, group.until, group.list_from,
+                                              raw(group.epoch), group.is_inherited ? " inherited" : "")));
+  if (stored)
+    return HourlyDecision{group.from,     group.until,        group.list_from,   group.epoch,
+                          group.repeated, group.is_inherited, group.is_inherited};
   if (stored.error().code != Errc::kExists) return tl::unexpected<Error>(stored.error());
   return read_decision(store, key);
 }
@@ -153,8 +153,12 @@ Result<std::optional<HourlyDecision>> last_decision(ObjectStore& store, const Pa
   TRIBUTARY_ASSIGN(const Listing newest, store.list({folder_of(address), "", ""}));
   if (newest.objects.empty()) return std::nullopt;
   const std::string& key = newest.objects[0].key;
+  // Without its decision, a note that the files are done cannot say how far they reach.
+  if (key.ends_with(kDone))
+    return fail(Errc::kCorruption,
+                fmt::format("the object beside {} is missing; put it back, or delete this one too", key));
   TRIBUTARY_ASSIGN(HourlyDecision decision, read_decision(store, key));
-  decision.is_done = newest.objects.size() > 1 && newest.objects[1].key == key + std::string(kDone);
+  if (newest.objects.size() > 1 && newest.objects[1].key == key + std::string(kDone)) decision.is_done = true;
   return decision;
 }
 

@@ -136,13 +136,11 @@ void write_large(const std::filesystem::path& folder) {
 
 void write(const Sample& sample, FileFormat format, const std::vector<uint8_t>& log,
            const std::filesystem::path& folder) {
-  std::ifstream zone_file(std::string("/usr/share/zoneinfo/") + sample.zone, std::ios::binary);
-  const std::string zone((std::istreambuf_iterator<char>(zone_file)), {});
   HourlyOptions options;
   options.format = format;
   options.layout = sample.layout;
   options.codec = sample.id;
-  options.zone = must(TimeZone::parse(as_bytes(zone)));
+  options.zone = must(load_zone(sample.zone));
   if (sample.is_typed) options.values = must(ValueSchema::read(kSchema));
   constexpr Offset kEnd = std::size(kDays) * kQuarters;
   const storage::AbortedTransaction aborted{kAborted, kEnd, kEnd + 1, kEnd};

@@ -186,8 +186,8 @@ class Leaders {
       term_.files = last ? last->end() : HourlyPosition{};
     }
     for (const Offset first_new = std::exchange(term_.first_new, INT64_MAX);;) {
-      TRIBUTARY_ASSIGN(const Timeline waiting, list_waiting(store_, kPlace, first_new, *term_.files));
-      const auto group = next_group(waiting, *term_.files);
+      TRIBUTARY_ASSIGN(const HourlyListing waiting, list_waiting(store_, kPlace, first_new, *term_.files));
+      const auto group = next_group(waiting.timeline, *term_.files);
       if (!group) return {};
       TRIBUTARY_ASSIGN(const HourlyDecision decision, decide(store_, kPlace, *group));
       TRIBUTARY_TRY(write_file(decision));

@@ -8,6 +8,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -40,7 +41,7 @@ struct LogPiece {
   Offset first = 0;                                      // earlier records in the batches are left out
   ByteView batches;                                      // whole ones
   std::span<const storage::AbortedTransaction> aborted;  // those that have records in the batches
-  // Names differ if a topic is deleted and created again, or if files had some offsets before.
+  // These two make names differ if a topic is created again, or if an unclean election repeats offsets.
   Uuid topic_id{};
   Offset repeated = 0;
 };
@@ -49,9 +50,10 @@ struct HourlyFiles {
   struct File {
     std::string name;
     std::vector<uint8_t> content;
+    Hour hour;
   };
   std::vector<File> files;
-  Offset next = 0;  // the piece was read up to here, exclusive: further than that the limit did not allow
+  Offset next = 0;  // the files have the records below; the memory limit can end them before the piece ends
   uint64_t unparsed = 0;  // values that did not fit the schema
 };
 
@@ -59,5 +61,12 @@ struct HourlyFiles {
 // kUnsupported with the field if Parquet cannot have the values' schema: a record that contains itself or has
 // no fields.
 Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions& options);
+// Returns the error that make_hourly_files() would return for the schema in the options.
+Status check_schema(const HourlyOptions& options);
+
+// Returns the last part of a file's name before its extension.
+std::string file_tag(const Uuid& topic_id, Offset repeated);
+// Returns the hours of the records in these batches.
+Result<std::set<Hour>> hours_in(ByteView batches, const HourlyOptions& options);
 
 }  // namespace tributary::archive

@@ -1,5 +1,5 @@
-// Decides which pieces of a partition become hourly files together: what follows the group before, as long as
-// that fits in memory.
+// Decides which objects of a partition become hourly files together. A group begins where the one before has
+// ended, and is as large as fits in memory.
 #pragma once
 #include <optional>
 #include <string>
@@ -11,46 +11,55 @@ namespace tributary::archive {
 
 inline constexpr uint64_t kHourlyGroupBytes = 32 << 20;
 
-// Returns when the hour of `time` is over, in UTC.
-constexpr TimestampMs end_of_hour(TimestampMs time) { return (time / 3'600'000 + 1) * 3'600'000; }
-
 // How far the files of a partition are.
 struct HourlyPosition {
-  Offset next = 0;                     // files have all earlier records
-  Offset list_from = 0;                // objects that begin before are of no interest
+  Offset next = 0;                     // the files have all earlier records
+  Offset list_from = 0;                // objects that begin earlier need not be listed
   LeaderEpoch epoch = kNoLeaderEpoch;  // of the leader whose log the last files were made of
-  Offset repeated = 0;                 // so many offsets had files already, with records that were lost since
+  // How often the position has gone back, in offsets. If files reach to 100 and an unclean election cuts the
+  // log at 70, `next` becomes 70 and `repeated` 30. The sum keeps growing, so names stay unique.
+  Offset repeated = 0;
 };
 
-// Lists what has no files yet. `first_new` is the lowest first offset of the objects that were stored since
-// the last call. After an unclean election the log continues differently from an earlier offset: then
-// `position` moves to the first record of the new log that is in no file.
-Result<Timeline> list_waiting(ObjectStore& store, const PartitionAddress& address, Offset first_new,
-                              HourlyPosition& position);
+struct HourlyListing {
+  Offset from = 0;  // objects that begin earlier are left out
+  SegmentListing stored;
+  Timeline timeline;
+};
+// Lists the objects that have no files yet. `first_new` is the lowest first offset of the objects that were
+// stored since the last call. After an unclean election the log continues differently from an earlier offset.
+// Then `position` moves to the first record of the new log that is in no file.
+Result<HourlyListing> list_waiting(ObjectStore& store, const PartitionAddress& address, Offset first_new,
+                                   HourlyPosition& position);
 
 struct HourlyGroup {
   Offset from = 0, until = 0;  // exclusive
-  Offset list_from = 0;        // its first object begins here
-  LeaderEpoch epoch{};         // of the leader whose log it is a part of
+  Offset list_from = 0;        // where the first object begins
+  LeaderEpoch epoch{};         // of the leader whose log the group is a part of
   Offset repeated = 0;         // as in the position
-  TimestampMs hour_end = 0;    // of the hour in which its first piece ends
-  bool is_full = false;        // otherwise pieces that are stored later can belong to it
+  bool is_full = false;        // otherwise objects that are stored later can join the group
+  bool is_inherited = false;   // the files of an earlier topic have the records, so the group gets none
 };
-// Returns null if nothing is stored from there on.
-std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosition& position);
+// Returns null if nothing is stored between the position and `limit`.
+std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosition& position,
+                                      Offset limit = INT64_MAX);
 
-// Where a group ends is decided once, even if two brokers take themselves for the leader: the first one
-// stores it in an object that the other finds. CLUSTER/TOPIC/TOPIC-ID/hourly-PARTITION/N has the numbers
-// `from`, `until`, `list_from` and `epoch`, and N.done is beside it when all files of the group are there. N
-// falls with each group by the number of its offsets, so the last decision is the first object of a listing.
+// Where a group ends is decided once, even if two brokers take themselves for the leader. The first one
+// stores the decision with a conditional PUT, and the other one follows it.
+//
+// CLUSTER/TOPIC/TOPIC-ID/hourly-PARTITION/N has the numbers `from`, `until`, `list_from` and `epoch`, and the
+// word `inherited` if that applies. N.done stands beside it when all files of the group are written. N falls
+// with each group by the number of its offsets, so a listing begins with the last decision.
 struct HourlyDecision {
   Offset from = 0, until = 0, list_from = 0;
   LeaderEpoch epoch = kNewestEpoch;  // as in the group
   Offset repeated = 0;
-  bool is_done = false;
+  bool is_inherited = false;
+  bool is_done = false;  // known to need no more files
 
   HourlyPosition end() const { return {until, list_from, epoch, repeated}; }
 };
+// Returns the decision that counts, which may be another broker's.
 Result<HourlyDecision> decide(ObjectStore& store, const PartitionAddress& address, const HourlyGroup& group);
 // Returns the records that the files are made of.
 Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& address,

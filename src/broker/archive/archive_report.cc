@@ -7,6 +7,7 @@
 #include "archive/archive_contents.h"
 #include "archive/archive_retention.h"
 #include "archive/archiver.h"
+#include "archive/hourly_survey.h"
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/json.h"
@@ -86,8 +87,8 @@ std::vector<std::string> status_of(ArchiveContext& context) {
                       {"lag", lag.records},
                       {"lag_bytes", lag.bytes},
                       {"lag_seconds", static_cast<double>(lag.ms) / 1000}});
-    if (lag.hourly_complete) topics.back()["hourly_complete_ms"] = *lag.hourly_complete;
   }
+  add_hourly_progress(context, lags, topics);
   return in_parts({{"broker", raw(context.node_id)},
                    {"cluster_id", context.cluster_id},
                    {"fault", context.archiver->fault()},

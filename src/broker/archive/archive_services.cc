@@ -32,7 +32,7 @@ Status ArchiveServices::open(const BrokerOptions& options, std::string cache_dir
 void ArchiveServices::start() {
   if (!context_.archiver) return;
   context_.archiver->start(values_.get_int("remote.log.manager.copier.thread.pool.size"));
-  context_.hourly_writer->start(values_.get_int("tributary.archive.hourly.threads"));
+  context_.hourly_writer->start();
   context_.hour_marker->start();
   context_.archive_state->start();
   context_.archive_retention->start();
@@ -45,7 +45,6 @@ void ArchiveServices::stop() {
   cancelled_ = true;
   if (!context_.archiver) return;
   context_.archiver->stop();
-  context_.hourly_writer->stop();
   context_.hour_marker->stop();
   context_.archive_state->stop();
   context_.archive_pool.stop();

@@ -1,64 +1,56 @@
-// Puts an empty file _SUCCESS into the folder of each hour whose hourly files are complete, as Hadoop's tools
-// expect it. The leader of a topic's first partition does that. It asks all brokers how far their files are.
-// It has a thread of its own.
+// Has the complete hours of topics marked with _SUCCESS (archive/hour_marks.h), on the archive's pool. The
+// leader of a topic's first partition does that, and asks the other leaders how far their files are.
 #pragma once
-#include <condition_variable>
+#include <deque>
 #include <map>
-#include <memory>
-#include <mutex>
-#include <string>
-#include <thread>
-#include <vector>
 
-#include "archive/archive_context.h"
-#include "tributary/archive/object_store.h"
-#include "tributary/net/peer_channel.h"
+#include "archive/deleted_hourly_topics.h"
+#include "archive/hourly_survey.h"
 
 namespace tributary::broker {
-
-// What the brokers say of a topic's partitions.
-struct HourlyProgress {
-  int64_t partitions = 0, index_sum = 0;
-  TimestampMs complete = INT64_MAX;  // files have all records that were appended before
-
-  // A partition that is just between two leaders can be missing, or be there twice.
-  bool has_all(int64_t count) const { return partitions == count && index_sum == count * (count - 1) / 2; }
-};
 
 class HourMarker {
  public:
   explicit HourMarker(ArchiveContext& context);
   void start();  // to be called when the shards run
-  void stop();   // while they and the control thread still run
+  void stop();   // to be called while they and the control thread still run
 
-  void wake();  // another topic may have to be marked
+  // These may be called by any thread.
+  void wake() { survey_job_.run_now(); }  // this broker leads another first partition
+  void note_deleted(const archive::HourlyTopic& topic) { deleted_.add(topic); }
 
  private:
   struct Topic {
-    std::string name;
-    Uuid id;
-    int64_t partitions = 0;
-  };
-  using Progress = std::map<std::string, HourlyProgress>;  // by topic
+    Topic(ArchiveContext& context, archive::HourlyTopic archived, TimestampMs now);
 
-  void run(const std::stop_token& stop);
-  TimestampMs allowance() const;
-  // Returns whether all hours until `hour` are marked.
-  Result<bool> mark_until(TimestampMs hour);
-  std::vector<Topic> led_topics() const;
-  Result<Progress> ask_brokers();
-  Status ask(const control::BrokerImage& broker, Progress& progress);
-  Status mark(const Topic& topic, TimestampMs until);
-  Result<std::optional<TimestampMs>> last_mark(const std::string& folder) const;
+    const archive::HourlyTopic address;
+    std::atomic<bool> has_task = false;  // then only the task's thread uses the members below
+    archive::HourMarks marks;
+    ArchiveProblem problem;
+    bool is_restoring = false;
+    TimestampMs surveyed;  // when all leaders have last answered
+  };
+  struct Task {
+    std::shared_ptr<Topic> topic;
+    Result<archive::HourlyProgress> progress;
+    TimestampMs now = 0;  // when the survey began
+  };
+
+  void survey();
+  // Returns the topics whose hours can be marked now, and the image that they are from.
+  std::vector<control::TopicPtr> follow_topics(control::ImagePtr& image);
+  void run_task();
+  // Returns false if more hours can be marked at once.
+  bool mark(Topic& topic, const Result<archive::HourlyProgress>& progress, TimestampMs now);
 
   ArchiveContext& context_;
-  const std::shared_ptr<net::PeerChannel> channel_;  // control thread
-  std::map<Uuid, TimestampMs> marked_;               // the hours until then
-  std::string fault_;                                // the last one that was logged
+  HourlySurvey survey_;
+  DeletedHourlyTopics deleted_;
+  ArchivePool::Job survey_job_;
+  ArchivePool::Job task_job_;  // has several threads, so a topic that waits for the store delays no other
+  std::map<Uuid, std::shared_ptr<Topic>> topics_;  // only the survey uses the map
   std::mutex mutex_;
-  std::condition_variable_any changed_;
-  bool is_awake_ = false;  // guarded by the mutex
-  std::jthread thread_;
+  std::deque<Task> tasks_;  // guarded by the mutex
 };
 
 }  // namespace tributary::broker

@@ -1,19 +1,19 @@
-// Makes hourly files of what is in the archive (archive/hourly_files.h). They are made from the stored
-// objects, which never change, so names and contents come out the same after any failure. It has threads of
-// its own. A partition's files are written when an hour is over, or when enough has come together.
+// Gives the partitions that are led here their turns at writing hourly files, on the archive's pool. The
+// decisions are in the archive room: when a turn is due (archive/hourly_backlog.h), and what it writes
+// (archive/hourly_partition.h).
 #pragma once
-#include <condition_variable>
-#include <deque>
+#include <array>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <set>
 #include <string>
-#include <thread>
 
 #include "archive/archive_context.h"
+#include "archive/hdfs_files.h"
 #include "archive/shard_archive.h"
-#include "tributary/archive/hourly_files.h"
-#include "tributary/archive/hourly_group.h"
+#include "tributary/archive/hour_marks.h"
+#include "tributary/archive/hourly_backlog.h"
 #include "tributary/base/metrics.h"
 
 namespace tributary::broker {
@@ -22,31 +22,24 @@ class HourlyWriter {
  public:
   explicit HourlyWriter(ArchiveContext& context) : context_(context) {}
 
-  // Reads the settings tributary.archive.hourly.* .
+  // Reads the settings tributary.archive.hourly.*. To be called before all other functions, which any thread
+  // may call.
   Status open(const config::Values& values);
-  void start(int threads);  // to be called when the shards run
-  void stop();              // while they still run
-  // This broker leads the partition now, with a log from `log_start` on. What an earlier leader has left is
-  // written. Any thread.
-  void begin(const ArchivePlace& place, const archive::PartitionAddress& address, Offset log_start);
-  // The archive had all records that were appended before a time, and with another object those before a
-  // later one.
-  struct Progress {
-    TimestampMs before = 0, with_object = 0;
-  };
-  // `object` was stored. Any thread.
-  void note(const ArchivePlace& place, const archive::PartitionAddress& address,
-            const archive::SegmentObject& object, const Progress& progress);
-  // Returns a time: the files have all records of the partition that were appended before. 0: not known yet.
-  // Any thread.
-  TimestampMs complete_until(const ArchiveLag& lag) const;
-  // Returns whether all that is stored of a partition that is led here has files. Any thread.
-  bool is_done(const Uuid& topic_id, int32_t partition) const;
+  void start();  // to be called when the shards run
+  const archive::HourlyTarget& target() const { return *target_; }
 
-  // Puts an empty file _SUCCESS into the folders of the hours that end after `after` and not later than
-  // `until`.
-  Status mark_hours(const std::string& topic, TimestampMs after, TimestampMs until) const;
-  TimestampMs grace_ms() const { return grace_ms_; }  // files are written so long after the end of an hour
+  // This broker leads the partition now, with a log from `log_start` on. What earlier leaders have left
+  // without files is written.
+  void begin(const ArchivePlace& place, const archive::PartitionAddress& address, Offset log_start);
+  // `object` has been stored.
+  void note(const ArchivePlace& place, const archive::PartitionAddress& address,
+            const archive::SegmentObject& object, const archive::UploadProgress& progress);
+
+  // Returns a time: the files have all records of the partition that were appended before. 0: not known yet.
+  TimestampMs complete_until(const ArchiveLag& lag) const { return progress_of(lag).complete; }
+  archive::HourlyProgress progress_of(const ArchiveLag& lag) const;
+  // Returns whether all that is stored of a partition that is led here has files.
+  bool is_done(const Uuid& topic_id, int32_t partition) const;
 
   TimestampMs begun() const { return begun_; }  // when start() was called
   uint64_t files() const { return files_.value(); }
@@ -55,61 +48,49 @@ class HourlyWriter {
 
  private:
   using Key = std::pair<Uuid, int32_t>;
-  static constexpr TimestampMs kNever = INT64_MAX;
-  using Position = std::optional<archive::HourlyPosition>;  // null: not known yet
-  struct Stored {
-    Offset until = 0;
-    LeaderEpoch epoch{};
-    uint64_t bytes = 0;
-    TimestampMs complete = 0;
-  };
-  struct Work {
-    ArchivePlace place;
-    archive::PartitionAddress address;
-    Position position;
-    bool is_busy = false;        // a thread is at it
-    TimestampMs due = kNever;    // when the next one must be
-    std::deque<Stored> waiting;  // stored since then, without files
-    uint64_t waiting_bytes = 0;
-    Offset first_new = INT64_MAX;  // nothing was stored from an earlier offset on since the last time
-    bool is_done = false;          // everything that is stored has files
-    TimestampMs over = kNever;     // when it must have
-    TimestampMs complete = 0;      // files have all records that were appended before
-    TimestampMs retry = 0;         // not earlier than this
-  };
+  // A partition during one term as its leader.
+  struct Term {
+    Term(ArchiveContext& context, const archive::HourlyTarget& target, const ArchivePlace& led,
+         const archive::PartitionAddress& stored_at);
+    Key key() const { return {place.topic_id, place.partition}; }
 
-  archive::FileStore& destination() const;
-  void run(const std::stop_token& stop);
-  std::optional<Key> next_due(const std::stop_token& stop);
-  Work& find_or_add(const ArchivePlace& place, const archive::PartitionAddress& address);
-  void schedule(const Key& key, Work& work, TimestampMs due);
-  void unschedule(const Key& key, Work& work);
-  Work take(const Key& key);
-  void take_progress(const Key& key, const Work& work, const Position& position,
-                     const Result<TimestampMs>& rest);
-  // Returns when the rest must be written; kNever: there is none.
-  Result<TimestampMs> advance(const Work& work, Position& position);
-  Result<archive::HourlyPosition> find_position(const Work& work);
-  // Writes what was decided before, or by another leader.
-  Status write_decided(const Work& work, const archive::HourlyDecision& decision);
-  Status write(const Work& work, const archive::Timeline& timeline, const archive::HourlyDecision& decision);
-  Result<archive::HourlyOptions> options_for(const std::string& topic) const;
-  // Who writes the rest of a partition: this broker also does that for deleted topics.
-  enum class Owner { kLeader, kOther, kNobody };
-  Owner owner_of(const ArchivePlace& place) const;
+    const ArchivePlace place;
+    const archive::PartitionAddress address;
+    // These belong to the thread that has the turn.
+    archive::HourlyPartition files;
+    ArchiveProblem problem;
+    // These are guarded by the mutex.
+    archive::HourlyBacklog backlog;
+    TimestampMs queued_for = archive::kNeverDue;
+    uint64_t notes_version;
+  };
+  using TermPtr = std::shared_ptr<Term>;
+  using Queue = std::set<std::pair<TimestampMs, Key>>;
+
+  Term& term_of(const ArchivePlace& place, const archive::PartitionAddress& address);
+  bool is_current(const Term& term) const;
+  void enqueue(Term& term);
+  void dequeue(Term& term);
+  void forget(Term& term);
+  Queue* first_queue();
+  void schedule();
+  void take_turn();
+  void review_later();
+  void review();
 
   ArchiveContext& context_;
-  archive::HourlyOptions options_;
-  std::string folder_, schemas_;
-  TimestampMs grace_ms_ = 0;
+  std::optional<HdfsFiles> hdfs_;
+  std::optional<archive::HourlyTarget> target_;
+  std::optional<ArchivePool::Job> turn_job_, review_job_;
+  int most_retries_ = 1;  // at a time, so that a topic that fails slowly leaves threads for the others
   std::atomic<TimestampMs> begun_{0};
-  mutable std::mutex mutex_;
-  std::condition_variable_any changed_;
-  std::map<Key, Work> partitions_;  // guarded by the mutex, like the next one
-  std::set<std::pair<TimestampMs, Key>> order_;
-  std::string fault_;  // the last one that was logged
+  ArchiveProblem hdfs_delay_{context_.archive_problems, ArchiveTrouble::kHourlyFiles};  // used by the review
   Counter files_, unparsed_, failures_;
-  std::vector<std::jthread> threads_;
+
+  mutable std::mutex mutex_;  // guards the members below
+  std::map<Key, TermPtr> terms_;
+  Queue turns_, retries_;
+  int running_retries_ = 0;
 };
 
 }  // namespace tributary::broker

@@ -3,19 +3,12 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <iterator>
-
 namespace tributary::archive {
 namespace {
 
 constexpr TimestampMs kHourLong = 3'600'000;
 
-TimeZone zone_of(const std::string& name) {
-  std::ifstream file("/usr/share/zoneinfo/" + name, std::ios::binary);
-  const std::string content{std::istreambuf_iterator<char>(file), {}};
-  return *TimeZone::parse(as_bytes(content));
-}
+TimeZone zone_of(const std::string& name) { return load_zone(name).value(); }
 
 // Those that end in the two days from `begin` on, which has 48 of them if no clock is changed.
 size_t hours_in_two_days(const std::string& zone, TimestampMs begin) {
@@ -46,7 +39,22 @@ TEST(EndedHours, ChangedClocks_RepeatOrSkipOne) {
   EXPECT_EQ(hours_in_two_days("Asia/Kolkata", kMarch30), 48);
   EXPECT_EQ(hours_in_two_days("Europe/Berlin", kMarch30), 48);
   EXPECT_EQ(hours_in_two_days("Europe/Berlin", kOctober26), 47);
+  EXPECT_EQ(hours_in_two_days("Antarctica/Troll", kOctober26), 46) << "its clocks go back by two hours";
 }
+
+TEST(EndedHours, NoRecord_ComesAfterTheEndOfItsHour) {
+  constexpr TimestampMs k2024 = 1'704'067'200'000, kQuarter = kHourLong / 4;
+  for (const char* name : {"Europe/Berlin", "Australia/Lord_Howe", "Pacific/Chatham", "Antarctica/Troll"}) {
+    const TimeZone zone = zone_of(name);
+    for (TimestampMs time = k2024; time < k2024 + kHourLong * 24 * 366; time += kQuarter) {
+      const Hour hour = hour_of(time, zone);
+      ASSERT_GT(end_of(hour, zone), time) << name;
+      ASSERT_EQ(hour_of(end_of(hour, zone) - 1, zone), hour) << name;
+    }
+  }
+}
+
+TEST(HourFolder, UnknownZone_IsRefused) { EXPECT_FALSE(load_zone("Europe/Nowhere")); }
 
 }  // namespace
 }  // namespace tributary::archive

@@ -307,7 +307,7 @@ TEST_P(RandomHourlyFiles, EachRecord_IsInOneFileOfItsHour) {
     const auto again = make_hourly_files(piece, options_);
     ASSERT_GT(made->next, piece.first);
     for (size_t i = 0; i < made->files.size(); ++i) {
-      const auto& [name, content] = made->files[i];
+      const auto& [name, content, hour] = made->files[i];
       EXPECT_TRUE(names.insert(name).second) << name;
       EXPECT_EQ(name, again->files.at(i).name);
       EXPECT_EQ(content, again->files.at(i).content);
@@ -330,7 +330,7 @@ TEST_P(RandomHourlyFiles, Parquet_HasTheSameRows) {
     const auto made = make_hourly_files(piece, options_);
     ASSERT_TRUE(made) << made.error().message;
     ASSERT_GT(made->next, piece.first);
-    for (const auto& [name, content] : made->files) {
+    for (const auto& [name, content, hour] : made->files) {
       EXPECT_TRUE(name.ends_with(".parquet"));
       const formats::test::ParquetContent parquet(content);
       for (const std::string& row : parquet.rows) EXPECT_TRUE(found.insert(row).second) << row;

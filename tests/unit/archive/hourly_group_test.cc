@@ -32,12 +32,10 @@ TEST(HourlyGroup, PiecesThatFit_ComeTogether) {
   const auto group = next_group(timeline, {0});
   ASSERT_TRUE(group);
   EXPECT_EQ(group->until, 40);
-  EXPECT_EQ(group->hour_end, 6 * kHour);
   EXPECT_TRUE(group->is_full);
   const auto last = next_group(timeline, {40});
   ASSERT_TRUE(last);
   EXPECT_EQ(last->until, 50);
-  EXPECT_EQ(last->hour_end, 7 * kHour);
   EXPECT_FALSE(last->is_full) << "more may come in this hour";
   EXPECT_FALSE(next_group(timeline, {50}));
 }
@@ -162,7 +160,7 @@ class HourlyHistory {
     HourlyPosition position = *last ? (*last)->end() : HourlyPosition{};
     const auto waiting = list_waiting(store_, kStoredPartition, 0, position);
     ASSERT_TRUE(waiting);
-    const auto group = next_group(*waiting, position);
+    const auto group = next_group(waiting->timeline, position);
     if (!group) return;
     const auto decision = decide(store_, kStoredPartition, *group);
     ASSERT_TRUE(decision && set_done(store_, kStoredPartition, *decision));

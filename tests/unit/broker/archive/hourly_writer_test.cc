@@ -107,7 +107,6 @@ TEST_P(HourlyWriterTest, SchemaThatCannotBeLookedFor_HoldsTheFilesBack) {
     EXPECT_EQ(files().size(), written);
     std::filesystem::remove(schemas);
     std::filesystem::create_directory(schemas);
-    broker.restart();  // the next attempt would come a minute later
     EXPECT_TRUE(eventually([&] { return files().size() == written + 1; }));
   }
 }

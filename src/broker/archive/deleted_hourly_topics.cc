@@ -1,0 +1,103 @@
+#include "archive/deleted_hourly_topics.h"
+
+#include <fmt/format.h>
+
+#include "archive/hourly_writer.h"
+#include "shard/ask_shard.h"
+#include "tributary/archive/topic_manifest.h"
+#include "tributary/control/current_settings.h"
+
+namespace tributary::broker {
+
+DeletedHourlyTopics::Topic::Topic(ArchiveContext& context, archive::HourlyTopic archived)
+    : address(std::move(archived)),
+      rest(context.hourly_writer->target(), address, context.clock.wall_ms()),
+      problem(context.archive_problems, ArchiveTrouble::kHourlyFiles) {}
+
+DeletedHourlyTopics::DeletedHourlyTopics(ArchiveContext& context)
+    : context_(context),
+      survey_(context),
+      job_(context.archive_pool, [this] { run(); }),
+      search_problem_(context.archive_problems, ArchiveTrouble::kHourlyFiles) {}
+
+void DeletedHourlyTopics::run_later() {
+  job_.run_after(std::chrono::milliseconds(archive::allowance_of(context_.hourly_writer->target())));
+}
+
+void DeletedHourlyTopics::stop() { survey_.stop(); }
+
+void DeletedHourlyTopics::add(const archive::HourlyTopic& topic) {
+  const std::lock_guard lock(mutex_);
+  added_.push_back(topic);
+  job_.run_now();
+}
+
+void DeletedHourlyTopics::run() {
+  std::unique_lock lock(mutex_);
+  for (const archive::HourlyTopic& topic : std::exchange(added_, {}))
+    topics_.try_emplace(topic.id, context_, topic);
+  lock.unlock();
+  if (const Status searched = search(); searched) {
+    search_problem_.clear();
+  } else {
+    search_problem_.raise("cannot look for deleted topics whose hourly files are incomplete: " +
+                          searched.error().message);
+  }
+  for (auto at = topics_.begin(); at != topics_.end();)
+    at = advance(at->second) ? topics_.erase(at) : std::next(at);
+  run_later();
+}
+
+// A broker that may not lead may not know all topics.
+Status DeletedHourlyTopics::search() {
+  if (!context_.may_lead(context_.clock.monotonic_ns())) return {};
+  Shard& shard = *context_.shards[0];
+  const std::string patterns = ask_shard(shard, [&](Shard& here) {
+    return control::broker_text(*here.image(), here.values(), context_.node_id,
+                                "tributary.archive.hourly.topics");
+  });
+  if (patterns.empty()) searched_patterns_.clear();
+  if (patterns == searched_patterns_) return {};
+  archive::ObjectStore& store = *context_.archive_store;
+  TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, context_.cluster_id + "/"));
+  for (const std::string& name : names) {
+    if (!ask_shard(shard, [&](Shard& here) { return here.archive().is_hourly(name); })) continue;
+    TRIBUTARY_ASSIGN(const auto namesakes, archive::list_namesakes(store, context_.cluster_id, name));
+    const control::ImagePtr image = ask_shard(shard, [](Shard& here) { return here.image(); });
+    for (const archive::HourlyTopic& topic : namesakes) {
+      if (image->find_topic(topic.id)) continue;
+      TRIBUTARY_ASSIGN(const archive::HourlyTopicFolder folder, archive::read_folder(store, topic));
+      if (folder.is_hourly() && !folder.is_closed) topics_.try_emplace(topic.id, context_, topic);
+    }
+  }
+  searched_patterns_ = patterns;
+  return {};
+}
+
+bool DeletedHourlyTopics::advance(Topic& topic) {
+  control::TopicPtr successor;
+  bool is_wanted = false, is_restoring = false;
+  const control::ImagePtr image = ask_shard(*context_.shards[0], [&](Shard& shard) {
+    is_wanted = shard.archive().is_hourly(topic.address.name) && !shard.image()->find_topic(topic.address.id);
+    successor = shard.image()->find_topic(topic.address.name);
+    is_restoring = successor && is_being_restored(shard, *successor);
+    return shard.image();
+  });
+  if (!is_wanted) return true;
+  const TimestampMs now = context_.clock.wall_ms();
+  // The successor's own marker reports a leader that does not answer.
+  constexpr archive::HourlyProgress kUnknown{0, 0, 0};
+  archive::HourlyProgress progress;
+  if (successor) progress = is_restoring ? kUnknown : survey_.ask(*image, {successor})[0].value_or(kUnknown);
+  const Result<bool> done = topic.rest.advance(progress, now);
+  if (done) {
+    topic.problem.clear();
+  } else {
+    topic.problem.raise(fmt::format(
+        "cannot complete the hourly files of the deleted topic {}, trying again until it works: {}",
+        topic.address.name, done.error().message));
+  }
+  return done.value_or(false);
+}
+
+}  // namespace tributary::broker

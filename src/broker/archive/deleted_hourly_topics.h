@@ -1,0 +1,48 @@
+// Completes the hourly files and the marks of deleted topics (archive/hour_marks.h), on the archive's pool.
+// The last leaders of a topic do that. Because they can fail, each broker also looks in the store for deleted
+// topics when it starts.
+#pragma once
+#include <map>
+#include <mutex>
+#include <vector>
+
+#include "archive/hourly_survey.h"
+
+namespace tributary::broker {
+
+class DeletedHourlyTopics {
+ public:
+  explicit DeletedHourlyTopics(ArchiveContext& context);
+  void start() { run_later(); }  // to be called when the shards run
+  void stop();                   // to be called while they and the control thread still run
+
+  void add(const archive::HourlyTopic& topic);  // any thread
+
+ private:
+  struct Topic {
+    Topic(ArchiveContext& context, archive::HourlyTopic archived);
+
+    const archive::HourlyTopic address;
+    archive::DeletedHourlyTopic rest;
+    ArchiveProblem problem;
+  };
+
+  void run_later();
+  void run();
+  Status search();
+  // Returns whether nothing is left to do.
+  bool advance(Topic& topic);
+
+  ArchiveContext& context_;
+  HourlySurvey survey_;
+  ArchivePool::Job job_;
+  std::mutex mutex_;
+  std::vector<archive::HourlyTopic> added_;  // guarded by the mutex
+
+  // Only the job uses these.
+  std::map<Uuid, Topic> topics_;
+  std::string searched_patterns_;  // tributary.archive.hourly.topics at the last search
+  ArchiveProblem search_problem_;
+};
+
+}  // namespace tributary::broker

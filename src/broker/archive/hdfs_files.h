@@ -1,0 +1,37 @@
+// Passes hourly files on to HDFS. Two threads never write the same file at a time, because they would share
+// its temporary name. Any thread.
+#pragma once
+#include <condition_variable>
+#include <mutex>
+#include <set>
+#include <string>
+
+#include "tributary/archive/object_store.h"
+
+namespace tributary::broker {
+
+class HdfsFiles final : public archive::FileStore {
+ public:
+  explicit HdfsFiles(archive::FileStore& hdfs) : hdfs_(hdfs) {}
+
+  Status put(const std::string& key, ByteView content) override {
+    std::unique_lock lock(mutex_);
+    written_.wait(lock, [&] { return keys_.insert(key).second; });
+    lock.unlock();
+    Status stored = hdfs_.put(key, content);
+    lock.lock();
+    keys_.erase(key);
+    written_.notify_all();
+    return stored;
+  }
+  std::string name() const override { return hdfs_.name(); }
+  std::string delay() const override { return hdfs_.delay(); }
+
+ private:
+  archive::FileStore& hdfs_;
+  std::mutex mutex_;
+  std::condition_variable written_;
+  std::set<std::string> keys_;  // of the files that are being written; guarded by the mutex
+};
+
+}  // namespace tributary::broker

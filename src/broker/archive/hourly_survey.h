@@ -1,0 +1,42 @@
+// Asks the leaders of topics how far their hourly files are. They answer with the report of `tributary
+// archive status`. One thread at a time, which waits for the answers.
+#pragma once
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "archive/archive_context.h"
+#include "archive/shard_archive.h"
+#include "tributary/archive/hour_marks.h"
+#include "tributary/base/json.h"
+#include "tributary/net/peer_channel.h"
+
+namespace tributary::broker {
+
+// Adds what a survey needs to the topics of this broker's report.
+void add_hourly_progress(const ArchiveContext& context, const std::vector<ArchiveLag>& lags,
+                         nlohmann::json& topics);
+
+// Returns whether records of the topic are still coming from the archive.
+bool is_being_restored(Shard& shard, const control::TopicImage& topic);
+
+class HourlySurvey {
+ public:
+  explicit HourlySurvey(ArchiveContext& context);
+  // Ends a survey that waits. Any thread, while the control thread still runs.
+  void stop();
+
+  // Returns the progress of each topic. An error says which partition or broker is missing.
+  std::vector<Result<archive::HourlyProgress>> ask(const control::Image& image,
+                                                   const std::vector<control::TopicPtr>& topics);
+
+ private:
+  using Report = std::map<std::string, nlohmann::json>;  // by topic
+  Result<Report> ask_broker(const control::Image& image, NodeId id);
+
+  ArchiveContext& context_;
+  const std::shared_ptr<net::PeerChannel> channel_;  // used on the control thread
+};
+
+}  // namespace tributary::broker

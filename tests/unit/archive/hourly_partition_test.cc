@@ -1,0 +1,268 @@
+// Each record gets into one hourly file: on time, after restores, and around gaps.
+#include "hourly_test.h"
+#include "tributary/archive/hourly_backlog.h"
+
+namespace tributary::archive::test {
+namespace {
+
+using HourlyTiming = HourlyTest;
+using HourlyRestore = HourlyTest;
+using HourlyGap = HourlyTest;
+using HourlyBacklogs = HourlyTest;
+
+TEST_F(HourlyTiming, Records_WaitForTheEndOfTheirLocalHour) {
+  target_.options.zone = load_zone("Asia/Kolkata").value();
+  const HourlyTopic topic = create();
+  upload(topic, {0, 5}, oclock(9, 10));
+  HourlyPartition files(target_, topic.partition(0));
+  const HourlyOutcome early = files.advance({}, oclock(9, 39));
+  EXPECT_EQ(early.due, oclock(9, 40));
+  EXPECT_EQ(early.oldest_waiting, oclock(9, 10));
+  EXPECT_TRUE(rows().empty());
+  EXPECT_EQ(files.advance({}, oclock(9, 40)).due, kNeverDue);
+  EXPECT_EQ(rows(), values_in({{0, 5}}));
+}
+
+TEST_F(HourlyTiming, ObjectAcrossTheFullHour_CountsForTheEarlierOne) {
+  EXPECT_EQ(target_.due_of({.earliest = oclock(9, 58), .latest = oclock(10, 2)}, oclock(10, 3)),
+            oclock(10, 10));
+  EXPECT_EQ(target_.due_of({.earliest = 0, .latest = oclock(10, 20)}, oclock(10, 21)), oclock(11, 10));
+  EXPECT_EQ(target_.due_of({.earliest = oclock(20), .latest = oclock(20)}, oclock(10, 21)), oclock(11, 10));
+}
+
+TEST_F(HourlyTiming, SchemaThatCannotBeRead_FailsBeforeTheHourEnds) {
+  target_.schema_of = [](const std::string&) { return fail(Errc::kIo, "no schema"); };
+  const HourlyTopic topic = create();
+  upload(topic, {0, 5}, oclock(9));
+  EXPECT_EQ(write(topic, oclock(9, 1)).error().message, "no schema");
+}
+
+TEST_F(HourlyRestore, SameName_AddsOnlyWhatHadNoFiles) {
+  const HourlyTopic old = create();
+  upload(old, {0, 8}, oclock(1));
+  ASSERT_TRUE(write(old, oclock(3)));
+  upload(old, {8, 10}, oclock(1));
+  const HourlyTopic restored = create(old);
+  upload(restored, {0, 4}, oclock(1));
+  ASSERT_TRUE(write(restored, oclock(3)));
+  upload(restored, {4, 10}, oclock(1));
+  ASSERT_TRUE(write(restored, oclock(3)));
+  EXPECT_EQ(rows(), values_in({{0, 10}}));
+  ASSERT_TRUE(write(old, oclock(3))) << "its last leader is late";
+  upload(restored, {10, 12}, oclock(1));
+  remove_keys_with(old.prefix());
+  ASSERT_TRUE(write(restored, oclock(3)));
+  EXPECT_EQ(rows(), values_in({{0, 12}}));
+}
+
+TEST_F(HourlyRestore, NewRecordsAtOldOffsets_GetFiles) {
+  const HourlyTopic old = create();
+  upload(old, {0, 10}, oclock(1));
+  ASSERT_TRUE(write(old, oclock(3)));
+  const HourlyTopic span = create(old);
+  upload(span, {3, 6}, oclock(1));
+  upload(span, {6, 12}, oclock(1), 100);
+  ASSERT_TRUE(write(span, oclock(3)));
+  EXPECT_EQ(rows(), values_in({{0, 10}, {100, 106}}));
+  const HourlyTopic again = create(span);
+  upload(again, {3, 6}, oclock(1));
+  upload(again, {6, 13}, oclock(1), 100);
+  ASSERT_TRUE(write(again, oclock(3)));
+  EXPECT_EQ(rows(), values_in({{0, 10}, {100, 107}}));
+}
+
+TEST_F(HourlyRestore, SecondRestoreOfATopicWithoutFiles_FindsThoseOfTheFirst) {
+  const HourlyTopic old = create();
+  upload(old, {0, 10}, oclock(1));
+  for (int round = 0; round < 2; ++round) {
+    const HourlyTopic restored = create(old);
+    upload(restored, {2, 6}, oclock(1));
+    ASSERT_TRUE(write(restored, oclock(3)));
+    EXPECT_EQ(rows(), values_in({{2, 6}}));
+  }
+}
+
+TEST_F(HourlyRestore, AnotherName_GetsAllFiles_AndTheWayBackNone) {
+  const HourlyTopic old = create(), copy = create(old, "c", "u"), back = create(copy);
+  for (const HourlyTopic& topic : {old, copy, back}) {
+    upload(topic, {0, 5}, oclock(1));
+    ASSERT_TRUE(write(topic, oclock(3)));
+  }
+  EXPECT_EQ(rows("files/t/"), values_in({{0, 5}}));
+  EXPECT_EQ(rows("files/u/"), values_in({{0, 5}}));
+}
+
+TEST_F(HourlyRestore, TopicThatIsOnlyCreatedAgain_GetsAllFiles) {
+  for (int round = 0; round < 2; ++round) {
+    const HourlyTopic topic = create();
+    upload(topic, {0, 1}, oclock(1));
+    ASSERT_TRUE(write(topic, oclock(3)));
+  }
+  EXPECT_EQ(rows().size(), 2);
+}
+
+TEST_F(HourlyRestore, AnotherCluster_GetsAllFilesOnlyInAnotherFolder) {
+  const HourlyTopic old = create();
+  upload(old, {0, 5}, oclock(1));
+  ASSERT_TRUE(write(old, oclock(3)));
+  int number = 0;
+  for (const bool is_of_older_version : {false, true}) {
+    if (is_of_older_version) remove_keys_with(old.prefix() + "files-");
+    for (const std::string& folder : {fmt::format("other{}/", number), std::string("files/")}) {
+      target_.folder = folder;
+      const HourlyTopic restored = create(old, fmt::format("new{}", ++number));
+      upload(restored, {0, 5}, oclock(1));
+      ASSERT_TRUE(write(restored, oclock(3)));
+      EXPECT_EQ(rows(folder), values_in({{0, 5}})) << folder;
+    }
+  }
+}
+
+TEST_F(HourlyRestore, Hdfs_IsKnownByOneOfItsNameNodes) {
+  MemoryStore hdfs;
+  const HourlyTopic old = create();
+  const auto files_after = [&](const HourlyTopic& topic, std::vector<std::string> name_nodes) {
+    const HourlyTarget target{store_, hdfs, "data/", std::move(name_nodes)};
+    upload(topic, {0, 5}, oclock(1));
+    EXPECT_TRUE(HourlyPartition(target, topic.partition(0)).advance({}, oclock(3)).status);
+    return hdfs.objects().size();
+  };
+  EXPECT_EQ(files_after(old, {"http://a", "http://b"}), 1);
+  EXPECT_EQ(files_after(create(old, "same"), {"http://b", "http://c"}), 1);
+  EXPECT_EQ(files_after(create(old, "other"), {"http://d"}), 2);
+}
+
+TEST_F(HourlyRestore, RecordsThatCompactionHasLeft_AreRecognised) {
+  const auto batch_of = [](std::initializer_list<int> values) {
+    wire::BatchBuilder builder({.leader_epoch = LeaderEpoch{0}});
+    for (const int value : values)
+      builder.append(oclock(1), std::nullopt, as_bytes(fmt::format("<value {}>", value)));
+    return builder.build();
+  };
+  const HourlyTopic old = create(), thinner = create(old), changed = create(old);
+  upload(old.partition(0), {0, 3}, batch_of({0, 1, 2}));
+  upload(thinner.partition(0), {0, 2}, batch_of({0, 1}));
+  upload(changed.partition(0), {0, 2}, batch_of({7, 8}));
+  for (const HourlyTopic& topic : {old, thinner, changed}) ASSERT_TRUE(write(topic, oclock(3)));
+  EXPECT_EQ(rows(), values_in({{0, 3}, {7, 9}}));
+}
+
+TEST_F(HourlyRestore, OriginInTheMetadata_NeedsNoManifest) {
+  const HourlyTopic old = create(), restored = create();
+  for (const HourlyTopic& topic : {old, restored}) upload(topic, {0, 5}, oclock(1));
+  ASSERT_TRUE(write(old, oclock(3)));
+  ASSERT_TRUE(HourlyPartition(target_, restored.partition(0)).advance({.origin = old}, oclock(3)).status);
+  EXPECT_EQ(rows(), values_in({{0, 5}}));
+}
+
+TEST_F(HourlyGap, Files_WaitUntilItIsFilledOrAccepted) {
+  const HourlyTopic topic = create();
+  for (const Offset from : {0, 4, 8}) upload(topic, {from, from + 2}, oclock(1));
+  HourlyPartition files(target_, topic.partition(0));
+  for (int round = 0; round < 2; ++round)
+    EXPECT_THAT(files.advance({}, oclock(3)).status.error().message, testing::HasSubstr("offsets 2 to 3"));
+  EXPECT_EQ(rows(), values_in({{0, 2}}));
+  upload(topic, {2, 4}, oclock(1));
+  EXPECT_THAT(files.advance({}, oclock(3)).status.error().message, testing::HasSubstr("offsets 6 to 7"));
+  ASSERT_TRUE(accept_gap(store_, topic.partition(0), {6, 8}));
+  EXPECT_TRUE(files.advance({}, oclock(3)).status);
+  EXPECT_EQ(rows(), values_in({{0, 6}, {8, 10}}));
+  EXPECT_EQ(gaps_, (std::vector<OffsetRange>{{2, 4}, {6, 8}})) << "each is reported once";
+}
+
+TEST_F(HourlyGap, FirstAndLastObjects_AreMissedToo) {
+  const HourlyTopic first = create(), last = create(), idle = create();
+  ASSERT_TRUE(mark_absent(store_, first.partition(0), {0, 0}));
+  upload(first, {3, 5}, oclock(1));
+  EXPECT_FALSE(write(first, oclock(3)));
+  upload(last, {0, 2}, oclock(1));
+  EXPECT_FALSE(HourlyPartition(target_, last.partition(0))
+                   .advance({.stored_end = {6, LeaderEpoch{0}}}, oclock(3))
+                   .status);
+  upload(idle, {0, 4}, oclock(1));
+  Progress progress;
+  progress.partitions[{idle.id, 0}].end = {9, LeaderEpoch{0}};
+  ASSERT_TRUE(write_progress(store_, "c", NodeId{1}, progress));
+  EXPECT_FALSE(HourlyPartition(target_, idle.partition(0)).advance({.log_start = 9}, oclock(3)).status);
+  EXPECT_EQ(gaps_, (std::vector<OffsetRange>{{0, 3}, {2, 6}, {4, 9}}));
+}
+
+TEST_F(HourlyGap, OffsetsThatAreAbsentOnPurpose_AreNone) {
+  const HourlyTopic topic = create();
+  for (const Offset from : {2, 6, 10}) upload(topic, {from, from + 2}, oclock(1));
+  ASSERT_TRUE(delete_until(store_, topic.partition(0), 6) &&
+              mark_absent(store_, topic.partition(0), {8, 10}));
+  EXPECT_TRUE(write(topic, oclock(3)));
+  EXPECT_TRUE(gaps_.empty());
+}
+
+TEST_F(HourlyGap, BehindTheFiles_StopsNothing) {
+  const HourlyTopic topic = create();
+  upload(topic, {0, 2}, oclock(1));
+  const SegmentObject middle = upload(topic, {2, 4}, oclock(1));
+  upload(topic, {4, 6}, oclock(1));
+  ASSERT_TRUE(write(topic, oclock(3)));
+  lose(topic, middle);
+  upload(topic, {6, 8}, oclock(1));
+  EXPECT_TRUE(write(topic, oclock(3)));
+  EXPECT_EQ(rows(), values_in({{0, 8}}));
+}
+
+TEST_F(HourlyGap, InAGroupThatIsDecided_HoldsItBack) {
+  const HourlyTopic topic = create();
+  upload(topic, {0, 2}, oclock(1));
+  ASSERT_TRUE(decide(store_, topic.partition(0), {0, 4, 0}));
+  EXPECT_FALSE(write(topic, oclock(3)));
+  EXPECT_TRUE(rows().empty());
+  ASSERT_TRUE(accept_gap(store_, topic.partition(0), {2, 4}));
+  EXPECT_TRUE(write(topic, oclock(3)));
+  EXPECT_EQ(rows(), values_in({{0, 2}}));
+}
+
+TEST_F(HourlyBacklogs, Progress_FollowsTheFiles) {
+  HourlyBacklog backlog(target_);
+  const SegmentObject first{0, 5, LeaderEpoch{0}, oclock(9, 20), oclock(9, 25)};
+  backlog.note(first, {oclock(9, 20), oclock(9, 25)}, oclock(9, 25));
+  EXPECT_EQ(backlog.due(), 0) << "the first turn";
+  (void)backlog.start_turn();
+  backlog.end_turn({.due = oclock(10, 10), .oldest_waiting = oclock(9, 20)}, oclock(9, 25));
+  EXPECT_EQ(backlog.due(), oclock(10, 10));
+  EXPECT_EQ(backlog.complete_until(oclock(10)), oclock(9, 20));
+
+  EXPECT_EQ(backlog.start_turn().deadline, oclock(10, 10));
+  backlog.note({5, 6, LeaderEpoch{0}, oclock(10, 10), oclock(10, 10)}, {oclock(10, 9), oclock(10, 11)},
+               oclock(10, 11));
+  backlog.end_turn({.position = {5, 0, LeaderEpoch{0}}}, oclock(10, 11));
+  EXPECT_FALSE(backlog.is_done()) << "an object has come during the turn";
+  EXPECT_EQ(backlog.complete_until(oclock(10, 11)), oclock(9, 25));
+  EXPECT_EQ(backlog.oldest_waiting(), oclock(10, 10));
+  (void)backlog.start_turn();
+  backlog.end_turn({}, oclock(11, 10));
+  EXPECT_EQ(backlog.complete_until(oclock(12)), oclock(12));
+  EXPECT_EQ(backlog.due(), kNeverDue);
+}
+
+TEST_F(HourlyBacklogs, FilledGap_DoesNotSpeakForTheRecordsBehindIt) {
+  HourlyBacklog backlog(target_);
+  backlog.begin(0, oclock(9));
+  (void)backlog.start_turn();
+  backlog.end_turn({.status = fail(Errc::kNotFound, "a gap"), .listed_end = 10}, oclock(9));
+  EXPECT_EQ(backlog.due(), oclock(9, 1));
+  backlog.note({2, 4, LeaderEpoch{0}, oclock(1), oclock(1)}, {oclock(9), oclock(9)}, oclock(9));
+  (void)backlog.start_turn();
+  backlog.end_turn({.status = fail(Errc::kNotFound, "another"), .position = {6, 0, LeaderEpoch{0}}},
+                   oclock(9, 1));
+  EXPECT_EQ(backlog.complete_until(oclock(9, 1)), 0);
+}
+
+TEST_F(HourlyBacklogs, NewLeader_TakesTheProgressFromTheWaitingRecords) {
+  HourlyBacklog backlog(target_);
+  backlog.begin(0, oclock(9, 30));
+  EXPECT_EQ(backlog.complete_until(oclock(9, 30)), 0);
+  (void)backlog.start_turn();
+  backlog.end_turn({.due = oclock(10, 10), .oldest_waiting = oclock(9, 12)}, oclock(9, 30));
+  EXPECT_EQ(backlog.complete_until(oclock(9, 30)), oclock(9, 12));
+}
+
+}  // namespace
+}  // namespace tributary::archive::test
