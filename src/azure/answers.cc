@@ -43,7 +43,7 @@ constexpr KnownError kKnownErrors[] = {
     {"BlobBeingRehydrated", Remedy::kNone, "wait until the blob has left the archive tier"},
     {"ContainerNotFound", Remedy::kNone, "create the container, or correct its name"},
     {"InvalidAuthenticationInfo", Remedy::kNewKeys,
-     "check that the identity belongs to the account's tenant"},
+     "check the key, or that the identity belongs to the account's tenant"},
     {"KeyBasedAuthenticationNotPermitted", Remedy::kNewKeys,
      "set tributary.archive.azure.credentials to identity"},
     {"Md5Mismatch", Remedy::kWait},

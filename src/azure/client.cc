@@ -48,7 +48,7 @@ std::string BlobApi::endpoint() const {
 
 // A new connection string may bring a new key, but it must not move the archive.
 Result<Account> BlobApi::account_for(const Credentials& credentials) {
-  TRIBUTARY_ASSIGN(const Account account, find_account(options_, credentials));
+  TRIBUTARY_ASSIGN(Account account, find_account(options_, credentials));
   const std::scoped_lock lock(mutex_);
   if (!account_) account_ = account;
   if (account == *account_) return account;

@@ -17,6 +17,14 @@ std::string first_of(const Page& page) {
                                : std::min(page.objects.front().key, page.prefixes.front());
 }
 
+const std::string* outside_of(const std::string& prefix, const Page& page) {
+  for (const StoredObject& object : page.objects)
+    if (!object.key.starts_with(prefix)) return &object.key;
+  for (const std::string& name : page.prefixes)
+    if (!name.starts_with(prefix)) return &name;
+  return nullptr;
+}
+
 }  // namespace
 
 void Bookmarks::add(const ListRequest& request, const std::string& first_key, const std::string& token) {
@@ -72,6 +80,10 @@ Result<Page> Pager::fetch() {
   if (!page) return tl::unexpected(sender_.named(call_, page.error()));
   std::ranges::sort(page->objects, {}, &StoredObject::key);
   std::ranges::sort(page->prefixes);
+  if (const std::string* stranger = outside_of(call_.listing.prefix, *page))
+    return tl::unexpected(sender_.named(
+        call_, {Errc::kInvalidArgument,
+                fmt::format("the store lists '{}', which does not begin with this prefix", *stranger)}));
   return page;
 }
 
@@ -79,12 +91,12 @@ Result<Page> Pager::fetch() {
 bool Pager::take(Page& page) {
   const ListRequest& request = call_.listing;
   if (const std::string first = first_of(page); !first.empty()) {
-    ignores_start_ = ignores_start_ || (first < request.after && first.starts_with(request.prefix));
+    ignores_start_ = ignores_start_ || first < request.after;
     if (ignores_start_ && !call_.token.empty()) bookmarks_.add(request, first, call_.token);
   }
   const std::string before = last_;
   const auto accept = [&](const std::string& key) {
-    if (key <= before || !key.starts_with(request.prefix)) return false;
+    if (key <= before) return false;
     last_ = std::max(last_, key);
     return true;
   };

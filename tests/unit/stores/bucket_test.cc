@@ -57,6 +57,14 @@ Keys numbered_keys(int count) {
   return keys;
 }
 
+TEST(Prefix, ThatTheStoreCleansInListings_IsFoundWithoutListingAll) {
+  const Keys keys = numbered_keys(100);
+  OddStore odd({.is_minio = true, .lists_without_slash = true}, {keys.begin(), keys.end()});
+  const auto store = odd.open({"s3.prefix=/p/"});
+  EXPECT_EQ(error_of(store->get("00002", 0, 1)), "");
+  EXPECT_LE(store->traffic().requests, 5u);
+}
+
 TEST(Pages, OfAnyLength_GiveEachKeyOnce) {
   const Keys keys = numbered_keys(330);
   for (uint64_t seed = 0; seed < 12; ++seed) {

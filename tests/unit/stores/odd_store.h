@@ -9,7 +9,8 @@
 namespace tributary::stores {
 
 struct Habits {
-  bool is_minio = false;  // drops leading slashes when it stores, and refuses "//", "./" and "../"
+  bool is_minio = false;             // drops leading slashes when it stores, and refuses "//", "./" and "../"
+  bool lists_without_slash = false;  // drops leading slashes from the prefix of a listing, too
   bool is_read_only = false;
   bool ignores_start = false;
   bool gives_tokens = true;
@@ -49,6 +50,7 @@ class OddStore {
     if (habits_.is_minio) key.erase(0, key.find_first_not_of('/'));
     if (habits_.is_minio && (key.find("//") != key.npos || key.find("./") != key.npos))
       return refusal("400 Bad Request", "XMinioInvalidObjectName");
+    if (!query.empty() && habits_.lists_without_slash) query["prefix"] = key;
     if (!query.empty()) return page(query);
     if (line.starts_with("PUT") && habits_.is_read_only) return refusal("403 Forbidden", "AccessDenied");
     if (line.starts_with("PUT")) keys_.insert(key);

@@ -35,6 +35,7 @@ inline std::vector<std::string> listed(archive::ObjectStore& store, const archiv
   std::vector<std::string> names;
   const Status done = archive::list_all(store, request, [&](const archive::Listing& part) {
     std::vector<std::string> keys;
+    keys.reserve(part.objects.size());
     for (const auto& object : part.objects) keys.push_back(object.key);
     std::ranges::merge(keys, part.prefixes, std::back_inserter(names));
   });
