@@ -39,7 +39,7 @@ tributary_room(gcs COLD LINKS tributary_s3)
 tributary_room(hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
 tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
 tributary_room(cli COLD TOGETHER .*_commands completion daemon_arguments man_page program run
-               LINKS tributary_link rdkafka nlohmann_json::nlohmann_json)
+               LINKS tributary_link tributary_archive rdkafka nlohmann_json::nlohmann_json)
 tributary_room(net LINKS tributary_storage tributary_config tributary_asio spdlog::spdlog resolv)
 # Its folders too, lowest first; what stands in the room itself may include them all.
 tributary_room(broker FOLDERS shard cluster controller partitions groups replication links archive api

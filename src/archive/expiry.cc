@@ -113,10 +113,12 @@ class Pass {
     const std::vector<Listing::Object> due = std::exchange(due_, {});
     const Offset until = std::exchange(due_until_, 0);
     if (due.empty()) return {};
-    TRIBUTARY_TRY(unless_refused(mark_absent(store_, address_, {0, until})));
+    TRIBUTARY_ASSIGN(const SegmentListing marks, list_marks(store_, address_));
+    const Absence expired{{0, until}, Lineage(marks.epochs).leader()};
+    TRIBUTARY_TRY(unless_refused(mark_absent(store_, address_, expired.offsets, expired.epoch)));
     for (const Listing::Object& object : due)
       if (rule_.before > 0) TRIBUTARY_TRY(remove(object));
-    return rule_.before > 0 ? unless_refused(remove_marks_below(store_, address_, until)) : Status{};
+    return rule_.before > 0 ? unless_refused(remove_marks_below(store_, address_, marks, expired)) : Status{};
   }
 
   // Returns the offset below which hourly files have all records.

@@ -6,9 +6,9 @@ namespace tributary::archive {
 
 std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline& timeline,
                                    OffsetRange expected) {
-  const bool has_marked_start = !stored.absent.empty() && stored.absent.begin()->from == 0;
-  Offset next =
-      has_marked_start ? 0 : std::min(expected.from, timeline.empty() ? INT64_MAX : timeline.start());
+  Offset next = stored.has_marked_start()
+                    ? 0
+                    : std::min(expected.from, timeline.empty() ? INT64_MAX : timeline.start());
   next = std::max(next, timeline.deleted_until());
   std::vector<OffsetRange> holes;
   for (const Piece& piece : timeline.pieces()) {
@@ -16,7 +16,14 @@ std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline&
     next = std::max(next, piece.until);
   }
   if (expected.until > next) holes.push_back({next, expected.until});
-  return without(holes, stored.absent);
+  // What another leader has left out of its log says nothing of this one's records with the same offsets.
+  const Lineage lineage(stored.epochs, timeline.leader());
+  std::set<OffsetRange> absent;
+  for (const auto& [offsets, epoch] : stored.absent) {
+    const Offset until = std::min(offsets.until, lineage.shared_with(epoch).until);
+    if (offsets.from < until) absent.insert({offsets.from, until});
+  }
+  return without(holes, absent);
 }
 
 std::vector<OffsetRange> without(const std::vector<OffsetRange>& ranges,

@@ -12,11 +12,16 @@ namespace {
 
 using nlohmann::json;
 
-constexpr uint64_t kLargestProgress = 64 << 20;        // a million partitions
-constexpr int64_t kHasHourlyFiles = 1, kIsTiered = 2;  // flags in the last number of a row
+constexpr uint64_t kLargestProgress = 64 << 20;                     // a million partitions
+constexpr int64_t kHasHourlyFiles = 1, kIsTiered = 2, kHasGap = 4;  // flags in the last number of a row
 
 std::string progress_key(const std::string& cluster_id, NodeId broker) {
   return fmt::format("{}/progress-{}.json", cluster_id, raw(broker));
+}
+
+int64_t flags_of(const Progress::Partition& partition) {
+  return (partition.has_hourly_files ? kHasHourlyFiles : 0) | (partition.is_tiered ? kIsTiered : 0) |
+         (partition.has_gap ? kHasGap : 0);
 }
 
 // A row is the id of a topic, and `numbers` integers behind it.
@@ -39,10 +44,9 @@ Status write_progress(ObjectStore& store, const std::string& cluster_id, NodeId 
                       const Progress& progress) {
   json partitions = json::array(), manifests = json::array();
   for (const auto& [key, partition] : progress.partitions) {
-    partitions.push_back(json::array(
-        {key.first.to_string(), key.second, partition.end.offset, raw(partition.end.epoch),
-         raw(partition.leader_epoch),
-         (partition.has_hourly_files ? kHasHourlyFiles : 0) | (partition.is_tiered ? kIsTiered : 0)}));
+    partitions.push_back(
+        json::array({key.first.to_string(), key.second, partition.end.offset, raw(partition.end.epoch),
+                     raw(partition.leader_epoch), flags_of(partition)}));
   }
   for (const auto& [topic, checksum] : progress.manifests)
     manifests.push_back(json::array({topic.to_string(), checksum}));
@@ -58,11 +62,13 @@ Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id
   if (!content) return progress;
   const json object = read_json(as_text(*content));
   for_each_row(object, "partitions", 5, [&](const Uuid& topic, const json& row) {
+    const auto has = [&](int64_t flag) { return (row[5].get<int64_t>() & flag) != 0; };
     progress.partitions[{topic, row[1].get<int32_t>()}] = {
         {row[2].get<Offset>(), LeaderEpoch{row[3].get<int32_t>()}},
         LeaderEpoch{row[4].get<int32_t>()},
-        (row[5].get<int64_t>() & kHasHourlyFiles) != 0,
-        (row[5].get<int64_t>() & kIsTiered) != 0};
+        has(kHasHourlyFiles),
+        has(kIsTiered),
+        has(kHasGap)};
   });
   for_each_row(object, "manifests", 1, [&](const Uuid& topic, const json& row) {
     progress.manifests[topic] = row[1].get<uint32_t>();
@@ -91,8 +97,8 @@ Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& c
   return ends;
 }
 
-bool is_archived(std::span<const Progress* const> all, const Progress::Key& partition, LogEnd end,
-                 bool needs_hourly_files) {
+bool is_archived(std::span<const Progress* const> all, const Progress::Key& partition,
+                 const Progress::Partition& needed) {
   const Progress::Partition* newest = nullptr;
   for (const Progress* progress : all) {
     const auto told = progress->partitions.find(partition);
@@ -100,7 +106,8 @@ bool is_archived(std::span<const Progress* const> all, const Progress::Key& part
         (newest == nullptr || told->second.leader_epoch > newest->leader_epoch))
       newest = &told->second;
   }
-  return newest != nullptr && newest->end == end && (newest->has_hourly_files || !needs_hourly_files);
+  return newest != nullptr && newest->end == needed.end && !newest->has_gap &&
+         (flags_of(needed) & ~flags_of(*newest)) == 0;
 }
 
 bool has_manifest(std::span<const Progress* const> all, const Uuid& topic, uint32_t checksum) {

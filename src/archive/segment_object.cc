@@ -19,6 +19,7 @@ constexpr std::string_view kDeleted = "deleted-";
 constexpr std::string_view kEpochMark = "epoch-";
 constexpr std::string_view kAbsentMark = "absent-";
 constexpr std::string_view kAcceptedMark = "accepted-";
+constexpr std::string_view kGapMark = "gap-";
 constexpr std::string_view kTieringMark = "tiering-";
 
 // Takes the number in front of the next hyphen, or the rest.
@@ -56,6 +57,23 @@ void take_range(std::string_view numbers, std::set<OffsetRange>& ranges) {
   if (from && until && *from <= *until) ranges.insert({*from, *until});
 }
 
+void take_absence(std::string_view numbers, SegmentListing& listing) {
+  const auto from = take_number<Offset>(numbers);
+  const auto until = take_number<Offset>(numbers);
+  const auto epoch = take_number<int32_t>(numbers);
+  if (from && until && *from <= *until)
+    listing.absent.insert({{*from, *until}, epoch ? LeaderEpoch{*epoch} : kNewestEpoch});
+}
+
+std::string epoch_suffix(LeaderEpoch epoch) {
+  return epoch == kNewestEpoch ? "" : fmt::format("-{:010}", raw(epoch));
+}
+
+std::string absence_key(const PartitionAddress& address, const Absence& absence) {
+  return fmt::format("{}{}{:020}-{:020}{}", address.prefix(), kAbsentMark, absence.offsets.from,
+                     absence.offsets.until, epoch_suffix(absence.epoch));
+}
+
 void take_tiering(std::string_view numbers, SegmentListing& listing) {
   const auto epoch = take_number<int32_t>(numbers);
   const auto number = take_number<int32_t>(numbers);
@@ -90,9 +108,11 @@ void SegmentListing::add(std::string_view name, uint64_t size) {
   } else if (name.starts_with(kEpochMark)) {
     take_epoch(name.substr(kEpochMark.size()), *this);
   } else if (name.starts_with(kAbsentMark)) {
-    take_range(name.substr(kAbsentMark.size()), absent);
+    take_absence(name.substr(kAbsentMark.size()), *this);
   } else if (name.starts_with(kAcceptedMark)) {
     take_range(name.substr(kAcceptedMark.size()), accepted);
+  } else if (name.starts_with(kGapMark)) {
+    had_gap = true;
   } else if (name.starts_with(kTieringMark)) {
     take_tiering(name.substr(kTieringMark.size()), *this);
   }
@@ -190,23 +210,28 @@ Result<std::optional<SegmentObject>> last_segment(ObjectStore& store, const Part
 }
 
 Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset until, LeaderEpoch epoch) {
-  const std::string whose = epoch == kNewestEpoch ? "" : fmt::format("-{:010}", raw(epoch));
-  return store.put(fmt::format("{}{}{:020}{}", address.prefix(), kDeleted, until, whose), {});
+  return store.put(fmt::format("{}{}{:020}{}", address.prefix(), kDeleted, until, epoch_suffix(epoch)), {});
 }
 
-Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& range) {
-  return put_range(store, address, kAbsentMark, range);
+Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets,
+                   LeaderEpoch epoch) {
+  return store.put(absence_key(address, {offsets, epoch}), {});
+}
+
+Status mark_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap) {
+  return put_range(store, address, kGapMark, gap);
 }
 
 Status accept_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap) {
   return put_range(store, address, kAcceptedMark, gap);
 }
 
-Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, Offset start) {
-  TRIBUTARY_ASSIGN(const SegmentListing marks, list_marks(store, address));
-  for (const OffsetRange& range : marks.absent) {
-    if (range.until <= start && range != OffsetRange{0, start})
-      TRIBUTARY_TRY(store.remove(range_key(address, kAbsentMark, range)));
+Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, const SegmentListing& marks,
+                          const Absence& expired) {
+  const Offset start = expired.offsets.until;
+  for (const Absence& absence : marks.absent) {
+    if (absence.offsets.until <= start && absence != expired)
+      TRIBUTARY_TRY(store.remove(absence_key(address, absence)));
   }
   for (const OffsetRange& range : marks.accepted)
     if (range.until <= start) TRIBUTARY_TRY(store.remove(range_key(address, kAcceptedMark, range)));

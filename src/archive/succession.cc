@@ -68,15 +68,14 @@ Epochs unmarked_epochs(const SegmentListing& stored, const Epochs& of_log) {
   return unmarked;
 }
 
-Status mark_epochs(ObjectStore& store, const PartitionAddress& address, const Epochs& of_log) {
-  if (of_log.empty()) return {};
-  TRIBUTARY_ASSIGN(const SegmentListing marks, list_marks(store, address));
+Status mark_epochs(ObjectStore& store, const PartitionAddress& address, const SegmentListing& marks,
+                   const Epochs& of_log) {
   TRIBUTARY_ASSIGN(const Epochs unmarked, find_unmarked(store, address, marks, of_log));
   return store_epochs(store, address, unmarked);
 }
 
-Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& address, Offset from,
-                                 const Epochs& of_log) {
+Result<SegmentListing> list_for_successor(ObjectStore& store, const PartitionAddress& address, Offset from,
+                                          const Epochs& of_log) {
   TRIBUTARY_ASSIGN(SegmentListing stored, list_segments(store, address, from));
   TRIBUTARY_ASSIGN(const Epochs unmarked, find_unmarked(store, address, stored, of_log));
   if (!unmarked.empty() && misleads_readers(stored, unmarked))
@@ -86,7 +85,10 @@ Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& add
 
 Status delete_records(ObjectStore& store, const PartitionAddress& address, Offset until,
                       const Epochs& of_log) {
-  TRIBUTARY_TRY(mark_epochs(store, address, of_log));
+  if (!of_log.empty()) {
+    TRIBUTARY_ASSIGN(const SegmentListing marks, list_marks(store, address));
+    TRIBUTARY_TRY(mark_epochs(store, address, marks, of_log));
+  }
   return delete_until(store, address, until, Lineage(of_log).leader());
 }
 

@@ -5,7 +5,8 @@
 #include <future>
 
 #include "api/fetch_session.h"
-#include "archive/archive_report.h"
+#include "archive/archive_status.h"
+#include "archive/shard_archive.h"
 #include "cluster/cluster_member.h"
 #include "controller/quorum_node.h"
 #include "groups/group_metrics.h"

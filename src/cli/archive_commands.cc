@@ -4,10 +4,22 @@
 namespace tributary::cli {
 
 void add_archive_commands(CLI::App& program, Session& session) {
-  CLI::App& archive = *program.add_subcommand("archive", "Show what is stored in the archive");
+  CLI::App& archive = *program.add_subcommand("archive", "Show and verify what is stored in the archive");
   archive.require_subcommand(1);
-  bind(*archive.add_subcommand("status", "Show how far the archive is behind each topic"), session,
-       archive_status);
+  bind(*archive.add_subcommand("status",
+                               "Show how far the archive is behind each topic, and what holds it up"),
+       session, archive_status);
+  bind(*archive.add_subcommand("check", "Try whether each broker can use the object store"), session,
+       archive_check);
+  CLI::App& verify = *archive.add_subcommand("verify", "Compare the archive with the logs, and find gaps");
+  auto& verified = bind(verify, session, archive_verify);
+  verify.add_option("topic", verified.topics, "Topics to verify; default: all")->type_name("TOPIC");
+  verify.add_option("--cluster", verified.cluster, "Id of the cluster that archived them; default: this one")
+      ->type_name("ID");
+  verify.add_flag("--deep", verified.deep, "Also read every object and check its CRCs");
+  verify.add_flag(
+      "--accept-gaps", verified.accept_gaps,
+      "Record that the gaps which no log can fill are known, so that they no longer count as problems");
   CLI::App& list = *archive.add_subcommand("list", "List the archived topics")->alias("ls");
   auto& listed = bind(list, session, archive_list);
   auto* cluster =

@@ -10,6 +10,19 @@ namespace tributary::cli {
 struct ArchiveStatusOptions {};
 Status archive_status(Session& session, const ArchiveStatusOptions& options);
 
+struct ArchiveCheckOptions {};
+// Has each broker try whether the store can do what the archive needs.
+Status archive_check(Session& session, const ArchiveCheckOptions& options);
+
+struct ArchiveVerifyOptions {
+  std::vector<std::string> topics;  // empty: all
+  std::string cluster;              // empty: this one
+  bool deep = false;                // also reads every object
+  bool accept_gaps = false;
+};
+// Compares the archive with the logs, and has the leaders upload again what it lacks.
+Status archive_verify(Session& session, const ArchiveVerifyOptions& options);
+
 struct ArchiveListOptions {
   std::string cluster;  // empty: this one
   bool clusters = false;

@@ -16,12 +16,36 @@ struct ArchiveTopicLag {
   double lag_seconds = 0;
   std::optional<TimestampMs> hourly_complete;  // hourly files have all earlier records; 0: not known
 };
+struct ArchiveFault {
+  int32_t broker = -1;
+  std::string kind;  // as in the metric tributary_archive_problems; empty if the broker does not tell
+  std::string reason;
+};
 struct ArchiveStatus {
   std::string cluster_id;
-  std::vector<std::pair<int32_t, std::string>> faults;  // by broker
-  std::vector<ArchiveTopicLag> topics;                  // by name
+  std::vector<ArchiveFault> faults;     // by broker
+  std::vector<ArchiveTopicLag> topics;  // by name
 };
 Result<ArchiveStatus> read_archive_status(Session& session);
+
+// A broker's answer to one of the questions in src/broker/archive/archive_questions.h.
+struct ArchiveAnswer {
+  int32_t broker = -1;
+  std::string fault;
+  Json head = Json::object();
+  Json rows = Json::array();
+};
+// Brokers that do not know the question are left out.
+Result<std::vector<ArchiveAnswer>> ask_every_archive(Session& session, const Json& question);
+// Asks the first broker that knows the question. A fault is an error.
+Result<ArchiveAnswer> ask_archive(Session& session, const Json& question);
+
+// A topic whose records must be archived.
+struct ChosenTopic {
+  std::string name, id;
+  int32_t partitions = 0;
+};
+Result<std::vector<ChosenTopic>> read_chosen_topics(Session& session);
 
 // Returns `named`, or the id of this cluster if that is empty.
 Result<std::string> archiving_cluster(Session& session, const std::string& named);

@@ -153,7 +153,9 @@ Result<std::vector<ConfigEntries>> describe_configs(Session& session,
                             result.error_message.value_or(""));
       }
       for (const auto& config : result.configs) lists[index].push_back(to_entry(config));
-      std::ranges::sort(lists[index], {}, &ConfigEntry::name);
+      // The parts of a report have the same name, and must keep their order.
+      if (!std::ranges::is_sorted(lists[index], {}, &ConfigEntry::name))
+        std::ranges::sort(lists[index], {}, &ConfigEntry::name);
     }
   }
   return lists;

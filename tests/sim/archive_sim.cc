@@ -1,9 +1,12 @@
 // archive_sim [--planted all], and what seeds.h says.
 //
 // Three replicas with real logs lead in any order, also with logs that others had replaced. Leaders append,
-// upload, note what is uploaded, delete it on their disks, hide records, write hourly files and let objects
-// expire. They crash between any two of these steps, and between any two requests to the store. Consumers,
-// restores and hourly files always get the last leader's records.
+// upload with the broker's own code, delete on their disks what is uploaded, hide records, write hourly files
+// and let objects expire. They crash between any two of these steps, and between any two requests to the
+// store. Somebody deletes objects whose records the leader still has.
+//
+// Consumers, restores and hourly files always get the last leader's records. When an interval ends, all
+// records are uploaded. A comparison with the log finds each deleted object, and no other gap.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -11,13 +14,14 @@
 #include <ranges>
 #include <set>
 
-#include "archive_replica.h"
+#include "archive_leader.h"
 #include "archive_store.h"
 #include "seeds.h"
 #include "tributary/archive/expiry.h"
 #include "tributary/archive/hourly_group.h"
 #include "tributary/archive/span_reader.h"
 #include "tributary/archive/succession.h"
+#include "tributary/archive/verification.h"
 
 namespace tributary::archive {
 namespace {
@@ -36,6 +40,7 @@ enum class Planted : uint8_t {
   kEpochsNotMarked,
   kDeletionInEveryLog,
   kExpiryBeforeFiles,
+  kRepairLeftOut,
 };
 
 Status violation(std::string_view what, Offset offset) {
@@ -50,7 +55,7 @@ class Leaders {
   }
 
   Status run() {
-    TRIBUTARY_TRY(log().begin_epoch(LeaderEpoch{epoch_}));
+    TRIBUTARY_TRY(begin_term());
     for (int i = 0; i < 150; ++i) {
       store_.crash_after(random_.one_in(6) ? random_.below(random_.one_in(2) ? 4 : 12) : UINT64_MAX);
       const Status done = step();
@@ -66,14 +71,13 @@ class Leaders {
  private:
   // What a leader forgets when it crashes.
   struct Term {
-    std::optional<Offset> next;      // the first record that is not archived
-    std::optional<Offset> uploaded;  // but not noted yet
-    bool is_marked = false;
+    std::unique_ptr<test::SimulatedLeader> uploader;
     std::optional<HourlyPosition> files;
     Offset first_new = INT64_MAX;
   };
 
   storage::Log& log() const { return leader_->log(); }
+  PartitionUpload& upload() const { return term_.uploader->upload(); }
   Epochs epochs() const { return planted_ == Planted::kEpochsNotMarked ? Epochs{} : epochs_of(log()); }
   Offset up_to(Offset most) { return static_cast<Offset>(random_.below(static_cast<uint64_t>(most) + 1)); }
 
@@ -92,7 +96,9 @@ class Leaders {
   Status step() {
     const uint64_t choice = random_.below(50);
     if (choice < 15) return append();
-    if (choice < 31) return archive();
+    if (choice < 29) return archive();
+    if (choice < 30) return catch_up();
+    if (choice < 31) return delete_object();
     if (choice < 35) return replicate();
     if (choice < 39) return remove_archived();
     if (choice < 43) return write_files();
@@ -105,7 +111,10 @@ class Leaders {
 
   Status append() {
     ++versions_[log().end_offset()];
-    return leader_->append(++written_);
+    const uint64_t before = log().size_bytes();
+    TRIBUTARY_TRY(leader_->append(++written_));
+    upload().on_committed(log().size_bytes() - before);
+    return {};
   }
 
   Status replicate() {
@@ -114,42 +123,96 @@ class Leaders {
   }
 
   Status elect() {
+    const auto remembered = upload().next();
     leader_ = &replicas_.at(random_.below(replicas_.size()));
-    const auto remembered = std::exchange(term_, {}).next;
-    if (planted_ == Planted::kOffsetFromMemory && remembered >= log().start_offset()) term_.next = remembered;
-    return log().begin_epoch(LeaderEpoch{++epoch_});
-  }
-
-  // Takes the next of three steps: list, upload, commit.
-  Status archive() {
-    if (!term_.next) {
-      TRIBUTARY_ASSIGN(const auto stored, take_over(store_, kPlace, log().start_offset(), epochs()));
-      term_.next = first_unarchived(stored.objects, log());
-      term_.first_new = log().start_offset();
-    } else if (term_.uploaded) {
-      term_.next = std::max(term_.next, std::exchange(term_.uploaded, std::nullopt));
-    } else if (*term_.next < log().end_offset()) {
-      return upload(*term_.next);
-    }
+    ++epoch_;
+    TRIBUTARY_TRY(begin_term());
+    if (planted_ == Planted::kOffsetFromMemory && !upload().next() && remembered >= log().start_offset())
+      upload().on_recorded({std::min(*remembered, log().end_offset()), {}});
     return {};
   }
 
-  Status upload(Offset from) {
-    const auto batches = leader_->read(from, 100 + random_.below(300));
-    const Offset next = numbers_in(batches).rbegin()->first + 1;
-    TRIBUTARY_ASSIGN(SegmentObject object, describe(batches, from, next, random_.next()));
-    if (planted_ == Planted::kDeletionBeforeCommit)
-      TRIBUTARY_TRY(log().apply_retention(0, log().end_offset(), next));
-    if (!std::exchange(term_.is_marked, true)) TRIBUTARY_TRY(mark_epochs(store_, kPlace, epochs()));
-    if (planted_ == Planted::kNameUsedTwice) object = names_.try_emplace(from, object).first->second;
-    TRIBUTARY_TRY(store_.put(kPlace.prefix() + object.name(), batches));
-    term_.uploaded = next;
-    term_.first_new = std::min(term_.first_new, from);
-    return check_restore(next);
+  Status begin_term() {
+    TRIBUTARY_TRY(log().begin_epoch(LeaderEpoch{epoch_}));
+    const UploadOptions options{true, false, is_hourly_,
+                                random_.one_in(3) ? kObjectBytes : 100 + random_.below(300),
+                                static_cast<int>(random_.below(3))};
+    term_ = {};
+    term_.uploader = std::make_unique<test::SimulatedLeader>(*leader_, options, random_);
+    if (upload().next()) term_.first_new = 0;
+    return {};
+  }
+
+  Status archive() {
+    if (random_.one_in(2)) term_.uploader->end_interval();
+    return upload_step();
+  }
+
+  Status upload_step() {
+    TRIBUTARY_ASSIGN(const auto outcome,
+                     term_.uploader->step(store_, kPlace, [this](auto& task) { return plant(task); }));
+    if (outcome.has_taken_over) term_.first_new = log().start_offset();
+    if (!outcome.object) return {};
+    term_.first_new = std::min(term_.first_new, outcome.object->first);
+    if (planted_ == Planted::kNameUsedTwice) TRIBUTARY_TRY(store_under_first_name(*outcome.object));
+    return check_restore(outcome.object->next);
+  }
+
+  Status plant(PartitionUpload::Task& task) {
+    auto* first = std::get_if<TakeOverTask>(&task);
+    auto* records = std::get_if<UploadTask>(&task);
+    if (planted_ == Planted::kEpochsNotMarked && first != nullptr) first->marks.epochs.clear();
+    if (planted_ == Planted::kEpochsNotMarked && records != nullptr && records->marks)
+      records->marks->epochs.clear();
+    if (planted_ != Planted::kDeletionBeforeCommit || records == nullptr) return {};
+    TRIBUTARY_TRY(log().apply_retention(0, log().end_offset(), records->offsets.until));
+    return {};
+  }
+
+  Status store_under_first_name(const SegmentObject& object) {
+    TRIBUTARY_ASSIGN(const auto batches, bucket_.get(kPlace.prefix() + object.name(), 0, UINT64_MAX));
+    return bucket_.put(kPlace.prefix() + names_.try_emplace(object.first, object).first->second.name(),
+                       batches);
+  }
+
+  // The promise of tributary.archive.interval.ms: one interval is enough, whatever the size of the segments.
+  Status catch_up() {
+    term_.uploader->end_interval();
+    while (term_.uploader->is_busy()) TRIBUTARY_TRY(upload_step());
+    if (!term_.uploader->lost().empty()) return violation("is nowhere", term_.uploader->lost().front().from);
+    return upload().is_idle() ? Status{}
+                              : violation("waits for another interval", upload().next().value_or(0));
+  }
+
+  Result<std::vector<OffsetRange>> gaps() {
+    TRIBUTARY_ASSIGN(const auto stored, list_segments(bucket_, kPlace, 0));
+    return examine(stored, upload().expected()).gaps;
+  }
+
+  // Takes an object that counts as a whole, and that the log can replace.
+  Status delete_object() {
+    TRIBUTARY_TRY(catch_up());
+    store_.crash_after(UINT64_MAX);
+    TRIBUTARY_ASSIGN(const auto stored, list_segments(bucket_, kPlace, 0));
+    const Timeline timeline = Timeline::of(stored);
+    const Piece* piece =
+        timeline.find(log().start_offset() + up_to(log().end_offset() - log().start_offset()));
+    if (piece == nullptr || piece->object.first < log().start_offset() || piece->until < piece->object.next ||
+        piece->until > log().end_offset() || piece->object.earliest < expired_ || is_undecidable())
+      return {};
+    TRIBUTARY_TRY(bucket_.remove(kPlace.prefix() + piece->object.name()));
+    TRIBUTARY_ASSIGN(const auto found, gaps());
+    if (planted_ != Planted::kRepairLeftOut) (void)upload().repair(found);
+    TRIBUTARY_TRY(remove_archived());
+    // A restore lacks the records until the last repair, so these steps are not checked one by one.
+    while (term_.uploader->is_busy())
+      TRIBUTARY_TRY(term_.uploader->step(store_, kPlace, [](auto&) { return Status{}; }));
+    term_.first_new = std::min(term_.first_new, piece->object.first);
+    return check_restore(log().end_offset());
   }
 
   Status remove_archived() {
-    TRIBUTARY_TRY(log().apply_retention(0, log().end_offset(), term_.next.value_or(0)));
+    TRIBUTARY_TRY(log().apply_retention(0, log().end_offset(), upload().deletable_end(true)));
     return {};
   }
 
@@ -160,7 +223,7 @@ class Leaders {
                       ? delete_until(store_, kPlace, until)
                       : delete_records(store_, kPlace, until, epochs()));
     for (Offset offset = 0; offset < until; ++offset) hidden_.insert(leader_->history().at(offset));
-    if (term_.next) term_.next = std::max(*term_.next, until);
+    upload().skip_until(until);
     TRIBUTARY_TRY(log().advance_start_offset(until, log().end_offset()));
     return {};
   }
@@ -179,7 +242,7 @@ class Leaders {
   }
 
   Status write_files() {
-    if (!is_hourly_ || !term_.next) return {};
+    if (!is_hourly_ || !upload().next()) return {};
     if (!term_.files) {
       TRIBUTARY_ASSIGN(const auto last, last_decision(store_, kPlace));
       if (last && !last->is_done) TRIBUTARY_TRY(write_file(*last));
@@ -266,9 +329,11 @@ class Leaders {
     is_finished_ = true;
     store_.crash_after(UINT64_MAX);
     TRIBUTARY_TRY(append());
-    while (term_.next < log().end_offset()) TRIBUTARY_TRY(archive());
+    TRIBUTARY_TRY(catch_up());
     store_.deliver_late();
     TRIBUTARY_TRY(check_restore(log().end_offset()));
+    TRIBUTARY_ASSIGN(const auto found, gaps());
+    if (!found.empty()) return violation("is reported as a gap", found.front().from);
     TRIBUTARY_TRY(write_files());
     return is_hourly_ ? check_files() : Status{};
   }
@@ -324,7 +389,8 @@ int find_planted() {
                    is_found(Planted::kOffsetFromMemory, "is nowhere") &&
                    is_found(Planted::kEpochsNotMarked, "has another leader's record") &&
                    is_found(Planted::kDeletionInEveryLog, "is nowhere") &&
-                   is_found(Planted::kExpiryBeforeFiles, "is in no file");
+                   is_found(Planted::kExpiryBeforeFiles, "is in no file") &&
+                   is_found(Planted::kRepairLeftOut, "is nowhere");
   return all ? 0 : 1;
 }
 

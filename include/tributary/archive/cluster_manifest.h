@@ -22,6 +22,8 @@ class ClusterManifest {
   // Stores the description unless it is the newest one there. While it stays the same, the store is asked
   // only now and then: another broker may have stored one that this one never saw.
   Status keep(std::string description, TimestampMs now, uint64_t unique);
+  // The next keep() asks the store in any case.
+  void forget() { stored_.clear(); }
 
  private:
   ObjectStore& store_;

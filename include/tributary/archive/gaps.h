@@ -1,8 +1,8 @@
 // A gap is a range of offsets that the archive should have, and lacks: somebody deleted an object, or
 // retention deleted records before they were uploaded.
 //
-// Compaction makes no gap, because the name of an object covers the removed offsets too. What DeleteRecords
-// hides and what mark_absent() has marked is no gap either.
+// Compaction makes no gap, because the name of an object covers the removed offsets too. Offsets that
+// DeleteRecords hides, or that an Absence names, are no gap either.
 #pragma once
 #include <set>
 #include <vector>

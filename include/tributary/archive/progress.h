@@ -30,6 +30,7 @@ struct Progress {
     LeaderEpoch leader_epoch{};
     bool has_hourly_files = false;  // of all that is stored
     bool is_tiered = false;         // the store has the mark that says so (TieringMark)
+    bool has_gap = false;           // one that the operator has not accepted
     bool operator==(const Partition&) const = default;
   };
   std::map<Key, Partition> partitions;
@@ -47,9 +48,10 @@ using RecordedEnds = std::map<Progress::Key, Progress::Partition>;
 Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& cluster_id);
 
 // These take the progress of all replicas' brokers.
-// Returns whether the newest leader that tells anything of the partition had archived a log with this end.
-bool is_archived(std::span<const Progress* const> all, const Progress::Key& partition, LogEnd end,
-                 bool needs_hourly_files);
+// Returns whether the newest leader that has recorded the partition had archived a log with the end of
+// `needed`, without a gap, and with the flags that `needed` has.
+bool is_archived(std::span<const Progress* const> all, const Progress::Key& partition,
+                 const Progress::Partition& needed);
 // Returns whether all that know the topic, and at least one, have stored this manifest last.
 bool has_manifest(std::span<const Progress* const> all, const Uuid& topic, uint32_t checksum);
 

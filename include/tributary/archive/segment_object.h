@@ -69,6 +69,15 @@ struct OffsetRange {
 };
 std::string to_string(const OffsetRange& range);  // "offsets 100 to 199"
 
+// No object has these offsets on purpose, so they are no gap: compaction or DeleteRecords removed them before
+// the upload, they have expired, or the archive began later. A range from offset 0 says where the archive of
+// the partition begins, and may be empty.
+struct Absence {
+  OffsetRange offsets;
+  LeaderEpoch epoch = kNewestEpoch;  // as in Deletion
+  auto operator<=>(const Absence&) const = default;
+};
+
 // Says whether the topic had remote.storage.enable. The mark with the highest epoch and number counts.
 struct TieringMark {
   LeaderEpoch epoch{};  // of the leader that stored the mark
@@ -81,10 +90,12 @@ struct SegmentListing {
   std::vector<SegmentObject> objects;
   Epochs epochs;
   std::set<Deletion> deletions;
-  std::set<OffsetRange> absent = {};    // see mark_absent()
+  std::set<Absence> absent = {};
   std::set<OffsetRange> accepted = {};  // see accept_gap()
   std::optional<TieringMark> tiering = {};
+  bool had_gap = false;  // see mark_gap()
 
+  bool has_marked_start() const { return !absent.empty() && absent.begin()->offsets.from == 0; }
   // Adds the object with this name, which is without the partition's prefix. Names must come in order.
   void add(std::string_view name, uint64_t size);
 };
@@ -103,14 +114,17 @@ Result<std::optional<SegmentObject>> last_segment(ObjectStore& store, const Part
 Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset until,
                     LeaderEpoch epoch = kNewestEpoch);
 
-// Records that no object has these offsets on purpose, so that they are no gap: compaction or DeleteRecords
-// removed them before the upload, they have expired, or the archive began later. A range from offset 0 says
-// where the archive of the partition begins, and may be empty. The mark is absent-FROM-UNTIL.
-Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& range);
+// Stores an Absence. The mark is absent-FROM-UNTIL-EPOCH, or absent-FROM-UNTIL.
+Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets,
+                   LeaderEpoch epoch = kNewestEpoch);
+// Records that a leader has found a gap, so that the next leader looks for it at once. The mark is
+// gap-FROM-UNTIL.
+Status mark_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
 // Records that the operator knows of a gap. Readers still report it. The mark is accepted-FROM-UNTIL.
 Status accept_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
-// Removes the marks of these two kinds that mark_absent({0, start}) has made superfluous.
-Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, Offset start);
+// Removes the absences and accepted gaps in `marks` that `expired`, which begins at offset 0, includes.
+Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, const SegmentListing& marks,
+                          const Absence& expired);
 // The mark is tiering-EPOCH-NUMBER-START, or tiering-EPOCH-NUMBER.
 Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const TieringMark& mark);
 

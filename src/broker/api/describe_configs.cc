@@ -77,9 +77,7 @@ std::optional<std::string> report_asked_for(const Resource& resource, NodeId sel
       resource.resource_name != std::to_string(raw(self)))
     return std::nullopt;
   for (const std::string_view key : *resource.configuration_keys) {
-    if (key == kLinksKey || key == kCutsKey || key == kArchiveStatusKey ||
-        key.starts_with(kArchiveContentsKey))
-      return std::string(key);
+    if (key == kLinksKey || key == kCutsKey || is_archive_key(key)) return std::string(key);
   }
   return std::nullopt;
 }

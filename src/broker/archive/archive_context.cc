@@ -3,10 +3,12 @@
 #include "archive/archive_cache.h"
 #include "archive/archive_retention.h"
 #include "archive/archive_state.h"
+#include "archive/archive_verifier.h"
 #include "archive/archiver.h"
 #include "archive/departed_topics.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
+#include "archive/store_watch.h"
 
 namespace tributary::broker {
 

@@ -10,19 +10,24 @@ namespace tributary::broker {
 class ArchiveCache;
 class ArchiveRetention;
 class ArchiveState;
+class ArchiveVerifier;
 class Archiver;
 class DepartedTopics;
 class HourMarker;
 class HourlyWriter;
+class StoreWatch;
 
 struct ArchiveContext : LinksContext {
   ArchiveProblems archive_problems{problems, clock};
   ArchivePool archive_pool;
+  std::atomic<std::chrono::milliseconds> archive_interval;  // the current tributary.archive.interval.ms
   // Null: there is no archive.
   std::unique_ptr<archive::ObjectStore> archive_store;
   std::unique_ptr<ArchiveCache> archive_cache;
   std::unique_ptr<ArchiveState> archive_state;
+  std::unique_ptr<StoreWatch> store_watch;
   std::unique_ptr<Archiver> archiver;
+  std::unique_ptr<ArchiveVerifier> archive_verifier;
   std::unique_ptr<archive::FileStore> hourly_store;  // null: the archive has the hourly files, too
   std::unique_ptr<HourlyWriter> hourly_writer;
   std::unique_ptr<HourMarker> hour_marker;

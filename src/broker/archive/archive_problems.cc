@@ -21,8 +21,8 @@ std::string health_kind(ArchiveTrouble kind) { return fmt::format("archive_{}", 
 }  // namespace
 
 std::string_view name_of(ArchiveTrouble kind) {
-  constexpr std::string_view kNames[] = {"store",   "upload",       "settings", "read",
-                                         "restore", "hourly_files", "expiry",   "verify"};
+  constexpr std::string_view kNames[] = {"store",        "upload", "settings", "read", "restore",
+                                         "hourly_files", "expiry", "verify",   "gap"};
   return kNames[static_cast<size_t>(kind)];
 }
 
@@ -52,7 +52,7 @@ void ArchiveProblems::stop() {
 void ArchiveProblems::note_gap(const archive::PartitionAddress& address, const archive::OffsetRange& gap,
                                std::string_view consequence) {
   gap_offsets_.add(static_cast<uint64_t>(gap.until - gap.from));
-  if (on_gap_) on_gap_(address);
+  suspect_gap(address);
   const std::lock_guard lock(mutex_);
   if (allow_line(clock_.monotonic_ns(), minute_, lines_))
     spdlog::error("{}-{}: the archive does not have {}, {}", address.topic, address.partition,

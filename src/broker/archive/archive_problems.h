@@ -21,7 +21,8 @@ enum class ArchiveTrouble : uint8_t {
   kRestore,
   kHourlyFiles,
   kExpiry,
-  kVerify,  // the periodic comparison with the logs fails, or finds a gap
+  kVerify,  // the comparison with the logs fails
+  kGap,
 };
 std::string_view name_of(ArchiveTrouble kind);
 
@@ -42,7 +43,9 @@ class ArchiveProblems {
   void note_gap(const archive::PartitionAddress& address, const archive::OffsetRange& gap,
                 std::string_view consequence);
   uint64_t gap_offsets() const { return gap_offsets_.value(); }
-  // `observer` is told of each of these gaps. To be called before any reader runs.
+  // Has the partition compared with its log soon, if it is led here.
+  void suspect_gap(const archive::PartitionAddress& address) const { on_gap_(address); }
+  // `observer` is told of the partitions of both calls. To be called before any reader runs.
   void observe_gaps(std::function<void(const archive::PartitionAddress&)> observer) {
     on_gap_ = std::move(observer);
   }

@@ -1,30 +1,25 @@
-// The state of the archive on this broker, for operators and metrics.
+// Answers what the operator's tool asks about the archive. It asks for a broker's configuration, with one of
+// these names.
 #pragma once
-#include <functional>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "archive/shard_archive.h"
-#include "tributary/base/metrics.h"
+#include "archive/report_parts.h"
 
 namespace tributary::broker {
 
-class Archiver;
 struct ArchiveContext;
 
-// Clients get these by asking a broker for its configuration with such a name: the state of the archive on
-// that broker, and what the store has. The second is followed by a path: "" for clusters, CLUSTER/ for its
-// topics, CLUSTER/TOPIC for one of them, CLUSTER/@settings for what archive/cluster_manifest.h describes.
+// The state of the archive on this broker.
 inline constexpr std::string_view kArchiveStatusKey = "tributary.archive.status";
+// What the store has. A path follows: "" for clusters, CLUSTER/ for its topics, CLUSTER/TOPIC for one of
+// them, CLUSTER/@settings for what archive/cluster_manifest.h describes.
 inline constexpr std::string_view kArchiveContentsKey = "tributary.archive.contents/";
+// A step of `tributary archive check` or `verify`. JSON follows (archive/archive_questions.h).
+inline constexpr std::string_view kArchiveQuestionKey = "tributary.archive.ask/";
 
-// Calls `done` with JSON, on a thread of the archive. Each text is a complete object, and short enough for a
-// string in a response.
-void ask_archive(ArchiveContext& context, std::string key,
-                 std::function<void(std::vector<std::string>)> done);
-
-// `lags` are those of all shards.
-void collect_archive(MetricSink& sink, const ArchiveContext& context, const std::vector<ArchiveLag>& lags);
+bool is_archive_key(std::string_view key);
+// Calls `done` once, on any thread.
+void ask_archive(ArchiveContext& context, std::string key, TakeReport done);
 
 }  // namespace tributary::broker

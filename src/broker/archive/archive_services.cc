@@ -3,10 +3,12 @@
 #include "archive/archive_cache.h"
 #include "archive/archive_retention.h"
 #include "archive/archive_state.h"
+#include "archive/archive_verifier.h"
 #include "archive/archiver.h"
 #include "archive/departed_topics.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
+#include "archive/store_watch.h"
 
 namespace tributary::broker {
 
@@ -15,10 +17,13 @@ Status ArchiveServices::open(const BrokerOptions& options, std::string cache_dir
   ArchiveCacheOptions cache{std::move(cache_directory),
                             static_cast<uint64_t>(values_.get_long("tributary.archive.cache.bytes")),
                             static_cast<size_t>(values_.get_int("remote.log.reader.threads"))};
+  context_.archive_interval = std::chrono::milliseconds(values_.get_long("tributary.archive.interval.ms"));
   context_.archive_store = options.open_archive(cancelled_);
   context_.archive_cache = std::make_unique<ArchiveCache>(std::move(cache), *context_.archive_store);
   context_.archive_state = std::make_unique<ArchiveState>(context_);
-  context_.archiver = std::make_unique<Archiver>(context_, *context_.archive_store);
+  context_.store_watch = std::make_unique<StoreWatch>(context_, values_);
+  context_.archiver = std::make_unique<Archiver>(context_, values_);
+  context_.archive_verifier = std::make_unique<ArchiveVerifier>(context_);
   if (options.open_hourly_store)
     context_.hourly_store = options.open_hourly_store(context_.node_id, cancelled_);
   context_.hourly_writer = std::make_unique<HourlyWriter>(context_);
@@ -31,10 +36,8 @@ Status ArchiveServices::open(const BrokerOptions& options, std::string cache_dir
 
 void ArchiveServices::start() {
   if (!context_.archiver) return;
-  context_.archiver->start(values_.get_int("remote.log.manager.copier.thread.pool.size"));
   context_.hourly_writer->start();
   context_.hour_marker->start();
-  context_.archive_state->start();
   context_.archive_retention->start();
   context_.departed_topics->note_change();
   context_.archive_pool.start();
@@ -44,9 +47,7 @@ void ArchiveServices::stop() {
   context_.archive_problems.stop();
   cancelled_ = true;
   if (!context_.archiver) return;
-  context_.archiver->stop();
   context_.hour_marker->stop();
-  context_.archive_state->stop();
   context_.archive_pool.stop();
   context_.archive_cache->stop();
 }

@@ -1,5 +1,6 @@
 #include "archive/archive_state.h"
 
+#include "archive/shard_archive.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/crc32c.h"
 #include "tributary/base/random.h"
@@ -14,19 +15,12 @@ uint32_t checksum_of(const archive::TopicManifest& manifest) {
 
 }  // namespace
 
-void ArchiveState::start() {
-  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
-}
-
-void ArchiveState::stop() {
-  thread_.request_stop();
-  thread_ = {};
-}
-
-void ArchiveState::note_change() {
-  const std::lock_guard lock(mutex_);
-  if (!std::exchange(has_changed_, true)) changed_.notify_one();
-}
+ArchiveState::ArchiveState(ArchiveContext& context)
+    : context_(context),
+      store_(*context.archive_store),
+      cluster_(store_, context.cluster_id),
+      problem_(context.archive_problems, ArchiveTrouble::kSettings),
+      keeping_(context.archive_pool, [this] { run(); }) {}
 
 void ArchiveState::note_manifest(const Uuid& topic, const archive::TopicManifest& manifest) {
   const uint32_t checksum = checksum_of(manifest);
@@ -35,29 +29,24 @@ void ArchiveState::note_manifest(const Uuid& topic, const archive::TopicManifest
   if (known != manifests_.end() && known->second != checksum) known->second.reset();
 }
 
-void ArchiveState::run(const std::stop_token& stop) {
-  while (await_turn(stop)) {
-    const Status kept = keep_all();
-    const std::string fault = kept ? "" : kept.error().message;
-    if (std::exchange(fault_, fault) != fault && !kept && !stop.stop_requested())
-      spdlog::warn("cannot archive the settings of the cluster and its topics, trying again later: {}",
-                   fault);
-    if (!kept) note_change();
-  }
+void ArchiveState::store_again(const Uuid& topic) {
+  const std::lock_guard lock(mutex_);
+  manifests_[topic].reset();
+  doubts_cluster_ = true;
+  keeping_.run_now();
 }
 
-// Returns false if the broker stops.
-bool ArchiveState::await_turn(const std::stop_token& stop) {
-  std::unique_lock lock(mutex_);
-  if (!changed_.wait(lock, stop, [this] { return has_changed_; })) return false;
-  lock.unlock();  // the shard may call note_change()
-  const std::chrono::milliseconds interval{ask_shard(*context_.shards[0], [](Shard& shard) {
-    return shard.values().get_long("tributary.archive.interval.ms");
-  })};
-  lock.lock();
-  changed_.wait_for(lock, stop, interval, [] { return false; });
-  has_changed_ = false;
-  return !stop.stop_requested();
+void ArchiveState::retry_if_failed() {
+  if (context_.archive_problems.has(ArchiveTrouble::kSettings)) keeping_.run_now();
+}
+
+void ArchiveState::run() {
+  constexpr std::chrono::milliseconds kLongestPause{10'000};
+  const Status kept = keep_all();
+  if (kept) return problem_.clear();
+  problem_.raise("cannot archive the settings of the cluster and its topics, trying again later: " +
+                 kept.error().message);
+  keeping_.run_after(std::min(context_.archive_interval.load(), kLongestPause));
 }
 
 // Topics without records get their manifests only here.
@@ -86,7 +75,7 @@ Status ArchiveState::keep_all() {
   return {};
 }
 
-// ---- what earlier leaders say
+// ---- the progress of earlier leaders
 
 // With progress_mutex_ held.
 Result<ArchiveState::Progresses> ArchiveState::progress_of(const std::vector<NodeId>& brokers) {
@@ -102,11 +91,11 @@ Result<ArchiveState::Progresses> ArchiveState::progress_of(const std::vector<Nod
   return all;
 }
 
-Result<bool> ArchiveState::is_archived(const ArchiveTask& task) {
+Result<bool> ArchiveState::is_archived(const ArchivePlace& place, const std::vector<NodeId>& replicas,
+                                       const archive::Progress::Partition& needed) {
   const std::lock_guard lock(progress_mutex_);
-  TRIBUTARY_ASSIGN(const Progresses all, progress_of(task.earlier_leaders));
-  return archive::is_archived(all, {task.address.topic_id, task.address.partition}, task.log_end,
-                              task.is_hourly);
+  TRIBUTARY_ASSIGN(const Progresses all, progress_of(replicas));
+  return archive::is_archived(all, {place.topic_id, place.partition}, needed);
 }
 
 Status ArchiveState::learn_manifest(const LedTopic& topic) {
@@ -124,12 +113,13 @@ Status ArchiveState::learn_manifest(const LedTopic& topic) {
 
 // ---- manifests
 
-Status ArchiveState::keep_manifests(const ArchiveTask& task) {
-  TRIBUTARY_TRY(keep_cluster(task.cluster));
-  return keep_topic(task.address.topic, task.address.topic_id, task.topic);
+Status ArchiveState::keep_manifests(const control::ImagePtr& image, const archive::PartitionAddress& topic,
+                                    const archive::TopicManifest& manifest) {
+  TRIBUTARY_TRY(keep_cluster(image));
+  return keep_topic(topic.topic, topic.topic_id, manifest);
 }
 
-// Others that store records of the topic at the same time need not store it, too.
+// The checksum is noted first, so that threads that upload other partitions store no second manifest.
 Status ArchiveState::keep_topic(const std::string& topic, const Uuid& id,
                                 const archive::TopicManifest& manifest) {
   const uint32_t checksum = checksum_of(manifest);
@@ -156,6 +146,7 @@ Status ArchiveState::keep_cluster(const control::ImagePtr& image) {
   }
   if (described_.lock() != image) description_ = control::describe_settings(*image);
   described_ = image;
+  if (doubts_cluster_.exchange(false)) cluster_.forget();
   return cluster_.keep(description_, context_.clock.wall_ms(), Random::from_system().next());
 }
 

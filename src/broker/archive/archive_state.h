@@ -1,14 +1,13 @@
 // Stores what the archive has beside the records: the settings of the cluster, the manifests of topics, and
-// this broker's progress (archive/progress.h). It has a thread of its own, which does that one
-// tributary.archive.interval.ms after something has changed.
+// this broker's progress (archive/progress.h). The archive's pool does that one tributary.archive.interval.ms
+// after something has changed.
 #pragma once
-#include <condition_variable>
+#include <atomic>
 #include <map>
 #include <mutex>
-#include <thread>
 
 #include "archive/archive_context.h"
-#include "archive/shard_archive.h"
+#include "archive/archive_place.h"
 #include "tributary/archive/cluster_manifest.h"
 #include "tributary/archive/progress.h"
 
@@ -16,28 +15,31 @@ namespace tributary::broker {
 
 class ArchiveState {
  public:
-  explicit ArchiveState(ArchiveContext& context)
-      : context_(context), store_(*context.archive_store), cluster_(store_, context.cluster_id) {}
+  explicit ArchiveState(ArchiveContext& context);
 
-  void start();  // to be called when the shards run
-  void stop();   // while they still run
-  // Any thread.
-  void note_change();
+  // ---- any thread
+
+  void note_change() { keeping_.run_after(context_.archive_interval); }
   // The settings of a topic may have changed. Another broker may store them, and they may be changed back
   // before this one does.
   void note_manifest(const Uuid& topic, const archive::TopicManifest& manifest);
+  // The store lacks the topic's manifest, and perhaps the cluster's settings too.
+  void store_again(const Uuid& topic);
+  void retry_if_failed();
 
-  // These may wait for the store.
-  // Returns whether an earlier leader says that there is nothing to do for the task's partition.
-  Result<bool> is_archived(const ArchiveTask& task);
-  // Stores what a restore of the task's records needs, unless it is there.
-  Status keep_manifests(const ArchiveTask& task);
+  // ---- these may wait for the store
+
+  // Returns whether one of the `replicas` has recorded the partition as archived, as `needed` describes it.
+  Result<bool> is_archived(const ArchivePlace& place, const std::vector<NodeId>& replicas,
+                           const archive::Progress::Partition& needed);
+  // Stores what a restore of the topic needs beside its records, unless the store has it.
+  Status keep_manifests(const control::ImagePtr& image, const archive::PartitionAddress& topic,
+                        const archive::TopicManifest& manifest);
 
  private:
   using Progresses = std::vector<const archive::Progress*>;
 
-  void run(const std::stop_token& stop);
-  bool await_turn(const std::stop_token& stop);
+  void run();
   Status keep_all();
   Status keep_cluster(const control::ImagePtr& image);
   Status keep_topic(const std::string& topic, const Uuid& id, const archive::TopicManifest& manifest);
@@ -46,21 +48,23 @@ class ArchiveState {
 
   ArchiveContext& context_;
   archive::ObjectStore& store_;
+
   std::mutex mutex_;
-  std::condition_variable_any changed_;
-  bool has_changed_ = false;  // guarded by the mutex, like the next one
-  std::map<Uuid, std::optional<uint32_t>>
-      manifests_;  // the checksums of the newest ones; null: it must be stored
-  // The other two mutexes are held while the store is asked.
-  std::mutex cluster_mutex_;
-  archive::ClusterManifest cluster_;  // guarded by it, like the next two
+  // Guarded by mutex_: the checksum of each topic's newest manifest. Null: it must be stored.
+  std::map<Uuid, std::optional<uint32_t>> manifests_;
+
+  std::mutex cluster_mutex_;  // guards the next three, and is held while the store is asked
+  archive::ClusterManifest cluster_;
   std::weak_ptr<const control::Image> described_;
   std::string description_;
-  std::mutex progress_mutex_;
-  std::map<NodeId, archive::Progress> read_;  // guarded by it; kept for one interval
-  archive::Progress written_;                 // only the own thread uses it, and the next one
-  std::string fault_;                         // the last one that was logged
-  std::jthread thread_;
+  std::atomic<bool> doubts_cluster_{false};
+
+  std::mutex progress_mutex_;                 // guards the next one, and is held while the store is asked
+  std::map<NodeId, archive::Progress> read_;  // kept for one interval
+
+  archive::Progress written_;  // only the job uses these two
+  ArchiveProblem problem_;
+  ArchivePool::Job keeping_;
 };
 
 }  // namespace tributary::broker

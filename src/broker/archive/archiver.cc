@@ -1,188 +1,203 @@
 #include "archive/archiver.h"
 
-#include <sys/resource.h>
-
 #include <algorithm>
 
 #include "archive/archive_state.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
+#include "archive/shard_archive.h"
+#include "archive/store_watch.h"
 #include "shard/ask_shard.h"
-#include "tributary/archive/succession.h"
 #include "tributary/base/random.h"
-#include "tributary/storage/stored_segment.h"
 
 namespace tributary::broker {
 
 namespace {
-constexpr int kArchiverNiceness = 5;
-constexpr std::chrono::milliseconds kFirstRest{250}, kLongestRest{60'000}, kThrottled{1'000};
-}  // namespace
 
-void Archiver::start(int threads) {
-  for (int i = 0; i < threads; ++i) threads_.emplace_back([this](const std::stop_token& stop) { run(stop); });
-}
+constexpr std::chrono::milliseconds kFirstUploadPause{250}, kLongestUploadPause{10'000}, kThrottled{1'000};
 
-void Archiver::stop() {
-  for (auto& thread : threads_) thread.request_stop();
-  threads_.clear();
-}
-
-void Archiver::submit(const ArchivePlace& place) {
-  const std::lock_guard lock(mutex_);
-  queue_.push_back(place);
-  changed_.notify_one();
-}
-
-std::string Archiver::fault() const {
-  const std::lock_guard lock(mutex_);
-  return fault_;
-}
-
-void Archiver::run(const std::stop_token& stop) {
-  ::setpriority(PRIO_PROCESS, 0, kArchiverNiceness);  // clients come first
-  while (const auto place = next(stop)) {
-    while (!stop.stop_requested() && throttle_.is_busy(context_.clock.monotonic_ns())) rest(stop, kThrottled);
-    const Result<bool> used_store = carry_out(*place);
-    if (stop.stop_requested()) return;
-    if (used_store) {
-      if (*used_store) note_success();
-      continue;
-    }
-    const auto pause = note_failure(used_store.error());
-    submit(*place);
-    rest(stop, pause);
-  }
-}
-
-std::optional<ArchivePlace> Archiver::next(const std::stop_token& stop) {
-  std::unique_lock lock(mutex_);
-  if (!changed_.wait(lock, stop, [this] { return !queue_.empty(); })) return std::nullopt;
-  const ArchivePlace place = queue_.front();
-  queue_.pop_front();
-  return place;
-}
-
-// Returns whether the store was asked. The error is the store's: then other partitions would fail as well.
-Result<bool> Archiver::carry_out(const ArchivePlace& place) {
-  const auto ask = [&place](Shard& shard) { return shard.archive().next_task(place); };
-  auto task = ask_shard(*context_.shards[place.shard], ask);
-  const bool lists = task && !task->records;
-  if (lists) {
-    TRIBUTARY_TRY(list(place, *task));
-    task = ask_shard(*context_.shards[place.shard], ask);
-  }
-  if (!task || !task->records) return lists;
-  TRIBUTARY_ASSIGN(const bool stored, store(place, *task));
-  return lists || stored;
-}
-
-// Only what the log may still have: the rest needs no comparison.
-Status Archiver::list(const ArchivePlace& place, const ArchiveTask& task) {
-  TRIBUTARY_ASSIGN(const bool is_archived, context_.archive_state->is_archived(task));
-  archive::SegmentListing stored;
-  if (!is_archived) {
-    TRIBUTARY_ASSIGN(stored, archive::take_over(store_, task.address, task.from, task.epochs));
-    if (task.is_hourly) context_.hourly_writer->begin(place, task.address, task.from);
-  }
-  if (task.is_hourly && place.partition == 0) context_.hour_marker->wake();
-  return ask_shard(*context_.shards[place.shard], [&](Shard& shard) {
-    is_archived ? shard.archive().on_found(place, task.log_end.offset)
-                : shard.archive().on_listed(place, stored.objects);
-    return Status{};
+// Calls `use` on the partition's shard and waits for it, unless the term has ended.
+void with_partition(ArchiveContext& context, const ArchivePlace& place,
+                    const std::function<void(LedPartition&)>& use) {
+  ask_shard(*context.shards[place.shard], [&](Shard& shard) {
+    LedPartition* led = shard.archive().find(place);
+    if (led != nullptr) use(*led);
+    return led != nullptr;
   });
 }
 
-namespace {
-
-struct Records {
-  std::unique_ptr<uint8_t[]> buffer;
-  ByteView bytes;
-  Offset next = 0;
-  std::vector<uint8_t> txn_index;  // empty if no transaction was aborted
-  std::vector<uint8_t> producers;  // empty if all of them have written later records
-};
-
-// A range without batches is what compaction leaves.
-Result<Records> read(ArchiveTask& task) {
-  TRIBUTARY_ASSIGN(const size_t size, task.records->size(storage::ReadMode::kBlocking));
-  if (size == 0) return Records{nullptr, {}, task.until, {}, {}};
-  Records records{std::make_unique_for_overwrite<uint8_t[]>(size), {}, 0, {}, {}};
-  const MutableBytes buffer{records.buffer.get(), size};
-  TRIBUTARY_ASSIGN(const auto outcome, task.records->execute(buffer, storage::ReadMode::kBlocking));
-  records.bytes = ByteView(buffer).first(outcome.bytes);
-  records.next = outcome.next_offset;
-  records.txn_index = storage::encode_txn_index(outcome.aborted);
-  if (task.producers.empty()) return records;
-  TRIBUTARY_ASSIGN(records.producers, storage::producers_before(task.producers, records.next));
-  return records;
-}
-
-// Readers find the records by their own object, so it comes last.
-Status put_records(archive::ObjectStore& store, const std::string& prefix,
-                   const archive::SegmentObject& object, const Records& records) {
-  if (!records.txn_index.empty())
-    TRIBUTARY_TRY(store.put(prefix + object.txn_index_name(), records.txn_index));
-  if (!records.producers.empty())
-    TRIBUTARY_TRY(store.put(prefix + object.snapshot_name(), records.producers));
-  return store.put(prefix + object.name(), records.bytes);
+// After an unclean election the store may have records that the log lacks, and only a listing shows them.
+bool is_cleanly_elected(const control::Image& image, const ArchivePlace& place) {
+  const auto topic = image.find_topic(place.topic_id);
+  const auto index = static_cast<size_t>(place.partition);
+  return topic && index < topic->partitions.size() && !topic->partitions[index].recovering;
 }
 
 }  // namespace
 
-Result<bool> Archiver::store(const ArchivePlace& place, ArchiveTask& task) {
-  Shard& shard = *context_.shards[place.shard];
-  const auto records = read(task);
-  if (!records) {
-    const Error& error = records.error();
-    if (error.code != Errc::kOutOfRange && error.code != Errc::kNotFound)
-      spdlog::warn("cannot read {}-{} from offset {} for the archive, trying again later: {}",
-                   task.address.topic, place.partition, task.from, error.message);
-    shard.post([&shard, place] { shard.archive().on_unreadable(place); });
-    return false;
-  }
-  if (!records->bytes.empty()) {
-    Random random = Random::from_system();
-    TRIBUTARY_ASSIGN(auto object, archive::describe(records->bytes, task.from, records->next, random.next(),
-                                                    context_.clock.wall_ms()));
-    TRIBUTARY_TRY(context_.archive_state->keep_manifests(task));
-    TRIBUTARY_TRY(archive::mark_epochs(store_, task.address, task.epochs));
-    TRIBUTARY_TRY(put_records(store_, task.address.prefix(), object, *records));
-    object.size = records->bytes.size();
-    if (task.is_hourly)
-      context_.hourly_writer->note(
-          place, task.address, object,
-          {task.complete, records->next >= task.seen_end ? task.seen : task.complete});
-    stored_objects_.add();
-    const size_t sent = records->bytes.size() + records->txn_index.size() + records->producers.size();
-    stored_bytes_.add(sent);
-    (void)throttle_.delay_ns(sent, context_.clock.monotonic_ns());
-  }
-  const size_t bytes = records->bytes.size();
-  shard.post([&shard, place, next = records->next, bytes] { shard.archive().on_stored(place, next, bytes); });
-  return bytes > 0;
-}
+// A task, and what else the uploader needs to know of the partition.
+struct Archiver::Assignment {
+  archive::PartitionUpload::Task task;
+  ArchivePlace place;
+  archive::PartitionAddress address;
+  bool is_hourly = false;
+  archive::TopicManifest manifest;
+  control::ImagePtr image;
+  std::vector<NodeId> replicas;
+};
 
-void Archiver::note_success() {
+Archiver::Archiver(ArchiveContext& context, const config::Values& values)
+    : context_(context),
+      store_(*context.archive_store),
+      threads_(static_cast<size_t>(values.get_int("remote.log.manager.copier.thread.pool.size"))),
+      serving_(
+          context.archive_pool, [this] { serve_next(); }, threads_),
+      retrying_(context.archive_pool, [this] { retry(threads_); }) {}
+
+void Archiver::submit(const ArchivePlace& place) {
   const std::lock_guard lock(mutex_);
-  if (!fault_.empty()) spdlog::info("the archive can be written again");
-  fault_.clear();
-  failed_in_a_row_ = 0;
+  ready_.push_back({place});
+  serving_.run_now();
 }
 
-std::chrono::milliseconds Archiver::note_failure(const Error& error) {
-  const std::lock_guard lock(mutex_);
-  failures_.add();
-  ++failed_in_a_row_;
-  if (std::exchange(fault_, error.message) != error.message)
-    spdlog::error("cannot archive records, trying again until it works: {}", fault_);
-  return std::min(kFirstRest * (1 << std::min(failed_in_a_row_, 10)), kLongestRest);
-}
-
-void Archiver::rest(const std::stop_token& stop, std::chrono::milliseconds pause) {
+void Archiver::serve_next() {
+  if (is_throttled()) return serving_.run_after(kThrottled);
   std::unique_lock lock(mutex_);
-  std::condition_variable_any never;
-  never.wait_for(lock, stop, pause, [] { return false; });
+  if (ready_.empty()) return;
+  const Submitted next = ready_.front();
+  ready_.pop_front();
+  if (!ready_.empty()) serving_.run_now();
+  lock.unlock();
+  const Result<bool> has_asked_store = carry_out(next.place);
+  if (!has_asked_store) return note_failure(next.place, has_asked_store.error());
+  if (next.has_failed) *has_asked_store ? note_recovery() : retry(1);
+}
+
+Result<bool> Archiver::carry_out(const ArchivePlace& place) {
+  TRIBUTARY_ASSIGN(Assignment assignment, assignment_for(place));
+  const auto* first = std::get_if<archive::TakeOverTask>(&assignment.task);
+  const bool takes_over = first != nullptr;
+  if (takes_over) {
+    TRIBUTARY_TRY(take_over(assignment, *first));
+    TRIBUTARY_ASSIGN(assignment, assignment_for(place));
+  }
+  auto* task = std::get_if<archive::UploadTask>(&assignment.task);
+  if (task != nullptr) TRIBUTARY_TRY(upload(assignment, *task));
+  return takes_over || task != nullptr;
+}
+
+Result<Archiver::Assignment> Archiver::assignment_for(const ArchivePlace& place) const {
+  return ask_shard(*context_.shards[place.shard], [&](Shard& shard) -> Result<Assignment> {
+    LedPartition* led = shard.archive().find(place);
+    if (led == nullptr) return Assignment{};
+    TRIBUTARY_ASSIGN(auto task, led->upload().next_task());
+    if (std::holds_alternative<std::monostate>(task)) {
+      led->upload_problem.clear();
+      return Assignment{};
+    }
+    return Assignment{std::move(task),
+                      place,
+                      led->address(),
+                      led->upload().options().is_hourly,
+                      shard.archive().manifest_of(led->partition()),
+                      shard.image(),
+                      led->partition().state().replicas};
+  });
+}
+
+Status Archiver::take_over(const Assignment& assignment, const archive::TakeOverTask& task) {
+  const ArchivePlace& place = assignment.place;
+  bool is_recorded = false;
+  if (is_cleanly_elected(*assignment.image, place) && !task.marks.was_untiered) {
+    const archive::Progress::Partition needed{task.log_end, {}, assignment.is_hourly, task.marks.is_tiered};
+    TRIBUTARY_ASSIGN(is_recorded, context_.archive_state->is_archived(place, assignment.replicas, needed));
+  }
+  archive::SegmentListing stored;
+  if (!is_recorded) {
+    TRIBUTARY_ASSIGN(stored, archive::take_over(store_, assignment.address, task));
+    if (assignment.is_hourly)
+      context_.hourly_writer->begin(place, assignment.address, task.marks.first_expected);
+  }
+  with_partition(context_, place, [&](LedPartition& led) {
+    is_recorded ? led.upload().on_recorded(task.log_end) : led.upload().on_listed(stored);
+    led.find_age();
+  });
+  if (assignment.is_hourly && place.partition == 0) context_.hour_marker->wake();
+  if (stored.had_gap) context_.archive_problems.suspect_gap(assignment.address);
+  return {};
+}
+
+Result<archive::UploadRecords> Archiver::read(const Assignment& assignment, archive::UploadTask& task) const {
+  auto records = archive::read_records(task, [&](const storage::ReadRequest& request) {
+    std::optional<storage::ReadPlan> plan;
+    with_partition(context_, assignment.place, [&](LedPartition& led) {
+      auto planned = led.partition().log().plan_read(request, led.partition().high_watermark());
+      if (planned) plan = std::move(*planned);
+    });
+    return plan;
+  });
+  if (records) return records;
+  return fail(records.error().code, fmt::format("cannot read its log from offset {}: {}", task.offsets.from,
+                                                records.error().message));
+}
+
+Status Archiver::upload(const Assignment& assignment, archive::UploadTask& task) {
+  const ArchivePlace& place = assignment.place;
+  TRIBUTARY_ASSIGN(const archive::UploadRecords records, read(assignment, task));
+  TRIBUTARY_TRY(
+      context_.archive_state->keep_manifests(assignment.image, assignment.address, assignment.manifest));
+  TRIBUTARY_ASSIGN(const auto object,
+                   archive::upload(store_, assignment.address, task, records, Random::from_system().next(),
+                                   context_.clock.wall_ms()));
+  if (object) {
+    if (assignment.is_hourly)
+      context_.hourly_writer->note(place, assignment.address, *object,
+                                   {task.complete, task.complete_with(object->next)});
+    stored_objects_.add();
+    stored_bytes_.add(records.size());
+    (void)throttle_.delay_ns(records.size(), context_.clock.monotonic_ns());
+  }
+  with_partition(context_, place, [&](LedPartition& led) {
+    led.upload_problem.clear();
+    led.upload().on_uploaded(records.next, records.batches.size());
+  });
+  return {};
+}
+
+// Retention or compaction may remove a segment while it is read. That is no failure; the next task goes on.
+void Archiver::note_failure(const ArchivePlace& place, const Error& error) {
+  if (error.code != Errc::kOutOfRange) {
+    with_partition(context_, place, [&](LedPartition& led) {
+      const auto& name = led.partition().name();
+      led.upload_problem.raise(fmt::format("cannot archive {}-{}, trying again until it works: {}",
+                                           name.topic, name.partition, error.message));
+    });
+    failures_.add();
+  }
+  const std::lock_guard lock(mutex_);
+  failed_.push_back(place);
+  retrying_.run_after(std::min(kFirstUploadPause * (1 << std::min(failed_rounds_, 10)), kLongestUploadPause));
+}
+
+// The store works again, so the others need not wait for the end of their pauses.
+void Archiver::note_recovery() {
+  retry(SIZE_MAX);
+  context_.store_watch->check_if_failed();
+  context_.archive_state->retry_if_failed();
+  const std::lock_guard lock(mutex_);
+  failed_rounds_ = 0;
+}
+
+// While the store fails, only a few partitions try after each pause.
+void Archiver::retry(size_t most) {
+  const std::lock_guard lock(mutex_);
+  if (failed_.empty()) return;
+  failed_rounds_ = std::min(failed_rounds_ + 1, 100);
+  for (; most > 0 && !failed_.empty(); --most) {
+    ready_.push_back({failed_.front(), true});
+    failed_.pop_front();
+  }
+  serving_.run_now();
 }
 
 }  // namespace tributary::broker

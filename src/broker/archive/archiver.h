@@ -1,17 +1,13 @@
-// Stores records in the archive. Its threads take one partition after another from a queue, ask the
-// partition's shard what to do, read the records and send them. If the store does not answer, all of them
-// wait and then try again, so no partition is forgotten.
+// Carries out the tasks of the partitions that are led here (archive/partition_upload.h), on several threads
+// of the archive's pool. A partition whose task fails is tried again after a pause, and holds no other one
+// up.
 #pragma once
-#include <condition_variable>
 #include <deque>
-#include <memory>
 #include <mutex>
-#include <string>
-#include <thread>
-#include <vector>
 
 #include "archive/archive_context.h"
-#include "archive/shard_archive.h"
+#include "archive/archive_place.h"
+#include "tributary/archive/upload.h"
 #include "tributary/base/metrics.h"
 #include "tributary/net/io_throttle.h"
 
@@ -19,39 +15,45 @@ namespace tributary::broker {
 
 class Archiver {
  public:
-  Archiver(ArchiveContext& context, archive::ObjectStore& store) : context_(context), store_(store) {}
+  Archiver(ArchiveContext& context, const config::Values& values);
 
-  void start(int threads);                 // to be called when the shards run
-  void stop();                             // while they still run
-  void submit(const ArchivePlace& place);  // any thread
+  // Any thread.
+  void submit(const ArchivePlace& place);
   void set_rate(int64_t bytes_per_second) { throttle_.set_rate(static_cast<double>(bytes_per_second)); }
+  bool is_throttled() { return throttle_.is_busy(context_.clock.monotonic_ns()); }
 
-  // Returns why nothing can be stored at the moment. Empty: all is well.
-  std::string fault() const;
   uint64_t stored_bytes() const { return stored_bytes_.value(); }
   uint64_t stored_objects() const { return stored_objects_.value(); }
   uint64_t failures() const { return failures_.value(); }
 
  private:
-  void run(const std::stop_token& stop);
-  std::optional<ArchivePlace> next(const std::stop_token& stop);
+  struct Submitted {
+    ArchivePlace place;
+    bool has_failed = false;
+  };
+  struct Assignment;
+
+  void serve_next();
+  // Returns whether the store was asked.
   Result<bool> carry_out(const ArchivePlace& place);
-  Status list(const ArchivePlace& place, const ArchiveTask& task);
-  Result<bool> store(const ArchivePlace& place, ArchiveTask& task);
-  void note_success();
-  std::chrono::milliseconds note_failure(const Error& error);  // returns how long to wait
-  void rest(const std::stop_token& stop, std::chrono::milliseconds pause);
+  Result<Assignment> assignment_for(const ArchivePlace& place) const;
+  Status take_over(const Assignment& assignment, const archive::TakeOverTask& task);
+  Status upload(const Assignment& assignment, archive::UploadTask& task);
+  Result<archive::UploadRecords> read(const Assignment& assignment, archive::UploadTask& task) const;
+  void note_failure(const ArchivePlace& place, const Error& error);
+  void note_recovery();
+  void retry(size_t most);
 
   ArchiveContext& context_;
-  net::IoThrottle throttle_;
   archive::ObjectStore& store_;
-  mutable std::mutex mutex_;
-  std::condition_variable_any changed_;
-  std::deque<ArchivePlace> queue_;  // guarded by the mutex, like the next two
-  std::string fault_;
-  int failed_in_a_row_ = 0;
+  const size_t threads_;
+  net::IoThrottle throttle_;
   Counter stored_bytes_, stored_objects_, failures_;
-  std::vector<std::jthread> threads_;
+  std::mutex mutex_;  // guards the next three
+  std::deque<Submitted> ready_;
+  std::deque<ArchivePlace> failed_;
+  int failed_rounds_ = 0;
+  ArchivePool::Job serving_, retrying_;
 };
 
 }  // namespace tributary::broker

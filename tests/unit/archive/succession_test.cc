@@ -13,7 +13,7 @@ TEST(Succession, LeaderWithoutNewRecords_StoresSomethingOnlyAfterAnUncleanElecti
   test::MemoryStore store;
   ASSERT_TRUE(store.put(place.prefix() + SegmentObject{0, 30, LeaderEpoch{0}}.name(), {}));
   const auto end_after = [&](int32_t epoch, Offset log_end) {
-    EXPECT_TRUE(take_over(store, place, 0, {{LeaderEpoch{epoch}, {log_end, LeaderEpoch{0}}}}));
+    EXPECT_TRUE(list_for_successor(store, place, 0, {{LeaderEpoch{epoch}, {log_end, LeaderEpoch{0}}}}));
     return Timeline::of(list_segments(store, place, 0).value()).end();
   };
   EXPECT_EQ(end_after(1, 30), 30);

@@ -1,0 +1,43 @@
+// What the shards and the archive's pool tell each other about partitions.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "tributary/archive/segment_object.h"
+#include "tributary/archive/topic_manifest.h"
+
+namespace tributary::broker {
+
+// A partition that is led here.
+struct ArchivePlace {
+  size_t shard = 0;
+  Uuid topic_id;
+  int32_t partition = 0;
+  uint64_t term = 0;  // differs each time the partition is taken over; work of an earlier term does not count
+};
+
+// A topic whose first partition is led here.
+struct LedTopic {
+  std::string name;
+  Uuid id;
+  archive::TopicManifest manifest;
+  std::vector<NodeId> replicas;  // of that partition
+};
+
+// How far the archive is behind a partition.
+struct ArchiveLag {
+  std::string topic;
+  Uuid topic_id;
+  int32_t partition = 0;
+  Offset archived = -1;  // the first offset that is not archived; -1: not known yet
+  Offset end = 0;        // the last stable offset
+  uint64_t bytes = 0;
+  int64_t ms = 0;                      // how long the oldest record has waited
+  TimestampMs complete = 0;            // the archive has all records that were appended before this time
+  bool is_hourly = false;              // hourly files are made of the partition
+  archive::OffsetRange expected = {};  // see PartitionUpload::expected()
+  Offset log_end = 0;
+  ArchivePlace place = {};
+};
+
+}  // namespace tributary::broker

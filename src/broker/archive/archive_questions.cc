@@ -1,0 +1,195 @@
+#include "archive/archive_questions.h"
+
+#include <algorithm>
+
+#include "archive/archive_cache.h"
+#include "archive/archive_status.h"
+#include "archive/archive_verifier.h"
+#include "archive/shard_archive.h"
+#include "archive/store_watch.h"
+#include "shard/within.h"
+#include "tributary/archive/verification.h"
+#include "tributary/control/current_settings.h"
+
+namespace tributary::broker {
+
+namespace {
+
+using nlohmann::json;
+
+constexpr size_t kMostObjectsAsked = 16;
+constexpr std::chrono::milliseconds kRepairWait{5'000};  // the comparison goes on after the answer
+
+std::string text_field(const json& object, const char* name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
+int64_t number_field(const json& object, const char* name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_number_integer() ? found->get<int64_t>() : -1;
+}
+
+json array_field(const json& object, const char* name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_array() ? *found : json::array();
+}
+
+Result<archive::PartitionAddress> address_in(const json& object) {
+  const auto id = Uuid::parse(text_field(object, "topic_id"));
+  const int64_t partition = number_field(object, "partition");
+  const std::string topic = text_field(object, "topic");
+  if (!id || partition < 0 || partition > INT32_MAX || topic.empty() || topic.find('/') != std::string::npos)
+    return fail(Errc::kInvalidArgument, "the request names no partition");
+  return archive::PartitionAddress{text_field(object, "cluster"), topic, *id,
+                                   static_cast<int32_t>(partition)};
+}
+
+ReportParts as_rows(const json& rows) { return in_parts(json::object(), "items", rows); }
+
+// ---- what the broker knows
+
+void answer_check(Shard& shard, const json&, const TakeReport& done) {
+  const auto& context = shard.context<ArchiveContext>();
+  context.store_watch->check([&context, done](const std::vector<archive::CheckedAbility>& checked) {
+    json rows = json::array();
+    for (const auto& one : checked) rows.push_back(json::array({name_of(one.ability), one.fault}));
+    done(in_parts({{"store", context.archive_store->name()}}, "items", rows));
+  });
+}
+
+void answer_chosen(Shard& shard, const json&, const TakeReport& done) {
+  const control::Image& image = *shard.image();
+  json rows = json::array();
+  image.for_each_topic([&](const control::TopicPtr& topic) {
+    // To resolve the settings of thousands of topics would hold up the shard.
+    const control::ConfigMap* own = image.find_config(control::ResourceType::kTopic, topic->name);
+    const storage::LogConfig config =
+        own != nullptr && own->contains("remote.storage.enable")
+            ? control::resolve_log_config(image, shard.values(), shard.context().node_id, topic->name)
+            : storage::LogConfig{};
+    if (shard.archive().is_uploaded(topic->name, config))
+      rows.push_back(json::array({topic->name, topic->id.to_string(), topic->partitions.size()}));
+  });
+  done(as_rows(rows));
+}
+
+void answer_partitions(Shard& shard, const json&, const TakeReport& done) {
+  net::post(shard.context().disk_pool, [&context = shard.context<ArchiveContext>(), done] {
+    json rows = json::array();
+    for (const ArchiveLag& lag : archive_lags(context)) {
+      if (lag.archived < 0) continue;
+      rows.push_back(
+          json::array({lag.topic_id.to_string(), lag.partition, lag.expected.from, lag.expected.until,
+                       lag.log_end, std::max<Offset>(lag.end - lag.archived, 0), is_late(context, lag)}));
+    }
+    done(as_rows(rows));
+  });
+}
+
+void answer_repair(Shard& shard, const json& question, const TakeReport& done) {
+  std::vector<Uuid> topics;
+  for (const json& text : array_field(question, "topic_ids")) {
+    const auto id = Uuid::parse(text.is_string() ? text.get<std::string>() : "");
+    if (id && shard.image()->find_topic(*id)) topics.push_back(*id);
+  }
+  const std::function<void()> answer = [done] { done(as_rows(json::array())); };
+  shard.context<ArchiveContext>().archive_verifier->verify(
+      topics, [&shard, once = within(shard, kRepairWait, answer)] { shard.post(once); });
+}
+
+// ---- what the store knows
+
+Result<ReportParts> list_page(ArchiveContext& context, const json& question) {
+  TRIBUTARY_ASSIGN(
+      const archive::Listing page,
+      context.archive_store->list({text_field(question, "prefix"), text_field(question, "after"), ""}));
+  json rows = json::array();
+  for (const archive::Listing::Object& object : page.objects)
+    rows.push_back(json::array({object.key, object.size}));
+  return in_parts({{"next", page.next}}, "items", rows);
+}
+
+Result<ReportParts> list_ends(ArchiveContext& context, const json& question) {
+  TRIBUTARY_ASSIGN(const auto ends,
+                   archive::read_recorded_ends(*context.archive_store, text_field(question, "cluster")));
+  json rows = json::array();
+  for (const auto& [key, recorded] : ends)
+    rows.push_back(
+        json::array({key.first.to_string(), key.second, recorded.end.offset, raw(recorded.end.epoch)}));
+  return as_rows(rows);
+}
+
+Result<ReportParts> accept_gap(ArchiveContext& context, const json& question) {
+  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(question));
+  const archive::OffsetRange gap{number_field(question, "from"), number_field(question, "until")};
+  if (address.cluster_id != context.cluster_id || gap.from < 0 || gap.until <= gap.from)
+    return fail(Errc::kInvalidArgument, "the request names no gap in the archive of this cluster");
+  TRIBUTARY_TRY(archive::accept_gap(*context.archive_store, address, gap));
+  spdlog::warn("{}-{}: an operator has accepted that the archive lacks {}", address.topic, address.partition,
+               archive::to_string(gap));
+  return as_rows(json::array());
+}
+
+template <Result<ReportParts> (*ask)(ArchiveContext&, const json&)>
+void answer_from_store(Shard& shard, const json& question, const TakeReport& done) {
+  auto& context = shard.context<ArchiveContext>();
+  context.archive_cache->run([&context, question, done] {
+    auto parts = ask(context, question);
+    done(parts ? std::move(*parts) : as_fault(parts.error().message));
+  });
+}
+
+Status check_object(archive::ObjectStore& store, const json& asked) {
+  if (!asked.contains("name")) return archive::check_settings(store, text_field(asked, "key"));
+  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked));
+  auto object = archive::SegmentObject::parse(text_field(asked, "name"));
+  if (!object) return fail(Errc::kInvalidArgument, "the request names no object");
+  object->size = static_cast<uint64_t>(std::max<int64_t>(number_field(asked, "size"), 0));
+  object->has_txn_index = number_field(asked, "txn_index") == 1;
+  return archive::check_records(store, address, *object);
+}
+
+// The objects are read side by side. The shard collects the rows.
+void answer_read(Shard& shard, const json& question, const TakeReport& done) {
+  const json objects = array_field(question, "objects");
+  if (objects.empty() || objects.size() > kMostObjectsAsked)
+    return done(as_fault(fmt::format("the request must name 1 to {} objects", kMostObjectsAsked)));
+  ArchiveCache& cache = *shard.context<ArchiveContext>().archive_cache;
+  const auto rows = std::make_shared<json>(json::array());
+  for (const json& asked : objects) {
+    cache.run([&shard, &cache, asked, rows, count = objects.size(), done] {
+      const Status checked = check_object(cache.store(), asked);
+      const json row = json::array({text_field(asked, "key"), checked ? "" : checked.error().message,
+                                    !checked && checked.error().code == Errc::kIo});
+      shard.post([rows, row, count, done] {
+        rows->push_back(row);
+        if (rows->size() == count) done(as_rows(*rows));
+      });
+    });
+  }
+}
+
+struct Question {
+  std::string_view name;
+  void (*answer)(Shard&, const json&, const TakeReport&);
+};
+constexpr Question kQuestions[] = {{"check", answer_check},
+                                   {"chosen", answer_chosen},
+                                   {"partitions", answer_partitions},
+                                   {"list", answer_from_store<list_page>},
+                                   {"read", answer_read},
+                                   {"ends", answer_from_store<list_ends>},
+                                   {"accept", answer_from_store<accept_gap>},
+                                   {"repair", answer_repair}};
+
+}  // namespace
+
+void answer_question(Shard& shard, const json& question, const TakeReport& done) {
+  const auto* known = std::ranges::find(kQuestions, text_field(question, "ask"), &Question::name);
+  if (known == std::end(kQuestions))
+    return done(as_fault("this broker does not know the request; upgrade it"));
+  known->answer(shard, question, done);
+}
+
+}  // namespace tributary::broker

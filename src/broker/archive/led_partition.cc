@@ -1,0 +1,131 @@
+#include "archive/led_partition.h"
+
+#include <algorithm>
+
+#include "archive/archive_state.h"
+#include "archive/archiver.h"
+#include "archive/shard_archive.h"
+#include "archive/store_watch.h"
+
+namespace tributary::broker {
+
+namespace {
+
+// Returns the timestamp of the plan's first batch. May wait for the disk.
+Result<TimestampMs> first_timestamp(storage::ReadPlan& plan) {
+  TRIBUTARY_ASSIGN(const size_t size, plan.size(storage::ReadMode::kBlocking));
+  std::vector<uint8_t> bytes(size);
+  TRIBUTARY_TRY(plan.execute(bytes, storage::ReadMode::kBlocking));
+  return wire::BatchView::parse(bytes).map(&wire::BatchView::max_timestamp);
+}
+
+}  // namespace
+
+LedPartition::LedPartition(Shard& shard, replica::Partition& partition, uint64_t term,
+                           const archive::UploadOptions& options)
+    : upload_problem(shard.context<ArchiveContext>().archive_problems, ArchiveTrouble::kUpload),
+      gap_problem(shard.context<ArchiveContext>().archive_problems, ArchiveTrouble::kGap),
+      shard_(shard),
+      partition_(partition),
+      term_(term),
+      upload_(*this, options) {
+  hook_.observer = this;
+  hook_.seen_bytes = partition.bytes_for(hook_);
+  partition.add_hook(hook_);
+  allow_deletion();
+  upload_.begin();
+}
+
+ArchivePlace LedPartition::place() const {
+  return {shard_.index(), partition_.topic_id(), partition_.name().partition, term_};
+}
+
+archive::PartitionAddress LedPartition::address() const {
+  return {shard_.context().cluster_id, partition_.name().topic, partition_.topic_id(),
+          partition_.name().partition};
+}
+
+ArchiveLag LedPartition::lag() const {
+  return {partition_.name().topic,
+          partition_.topic_id(),
+          partition_.name().partition,
+          upload_.next().value_or(-1),
+          partition_.last_stable_offset(),
+          upload_.waiting_bytes(),
+          upload_.waiting_ns() / 1'000'000,
+          upload_.is_idle() ? now().wall_ms : upload_.complete(),
+          upload_.options().is_hourly,
+          upload_.expected(),
+          log().end_offset(),
+          place()};
+}
+
+std::optional<archive::Progress::Partition> LedPartition::progress() const {
+  const Offset end = log().end_offset();
+  const bool is_trusted = shard_.context<ArchiveContext>().store_watch->is_trusted();
+  if (!upload_.is_idle() || end == 0 || !is_trusted) return std::nullopt;
+  return archive::Progress::Partition{{end, log().epoch_for_offset(end - 1)},
+                                      leader_epoch(),
+                                      false,
+                                      upload_.has_tiering_mark(),
+                                      gap_problem.is_raised()};
+}
+
+void LedPartition::allow_deletion() {
+  const Offset end = upload_.deletable_end(shard_.context<ArchiveContext>().store_watch->is_trusted());
+  const Offset given_up = is_over_limit_ ? log().begin_of_newest(shard_.archive().most_waiting_bytes()) : 0;
+  partition_.set_archived_end(std::max(end, given_up));
+}
+
+void LedPartition::find_age() {
+  const std::optional<Offset> next = upload_.next();
+  const Offset from = std::max(next.value_or(0), log().start_offset());
+  if (from >= log().end_offset()) return;
+  auto plan = log().plan_read({from, 1, storage::Isolation::kLogEnd, true}, high_watermark());
+  if (!plan) return;
+  net::post(shard_.context().disk_pool,
+            [&shard = shard_, plan = std::move(*plan), place = place(), next]() mutable {
+              shard.post([&shard, place, next, time = first_timestamp(plan).value_or(kNoTimestamp)] {
+                if (LedPartition* led = shard.archive().find(place))
+                  led->upload_.on_oldest_timestamp(next, time);
+              });
+            });
+}
+
+archive::Moment LedPartition::now() const { return {shard_.context().clock.wall_ms(), shard_.now_ns()}; }
+
+void LedPartition::submit() { shard_.context<ArchiveContext>().archiver->submit(place()); }
+
+void LedPartition::start_interval() { shard_.archive().start_interval(place()); }
+
+void LedPartition::on_archived() {
+  is_over_limit_ = is_over_limit_ && upload_.waiting_bytes() > shard_.archive().most_waiting_bytes();
+  allow_deletion();
+  shard_.context<ArchiveContext>().archive_state->note_change();
+}
+
+void LedPartition::on_lost(const archive::OffsetRange& offsets) {
+  shard_.archive().count_lost(offsets);
+  spdlog::error("{}-{}: {} were deleted before they were archived", partition_.name().topic,
+                partition_.name().partition, archive::to_string(offsets));
+  shard_.context<ArchiveContext>().archive_problems.suspect_gap(address());
+}
+
+void LedPartition::on_progress(replica::Partition& partition, replica::ProgressHook& hook) {
+  const uint64_t seen = partition.bytes_for(hook);
+  upload_.on_committed(seen - std::exchange(hook.seen_bytes, seen));
+  if (upload_.waiting_bytes() > shard_.archive().most_waiting_bytes()) give_up_oldest();
+}
+
+// The operator would rather lose the oldest records than have a full disk.
+void LedPartition::give_up_oldest() {
+  if (!upload_.options().is_tiered) return;
+  if (!std::exchange(is_over_limit_, true))
+    spdlog::error(
+        "{}-{}: {} bytes wait for the archive, more than tributary.archive.max.waiting.bytes: retention may "
+        "delete the oldest ones now",
+        partition_.name().topic, partition_.name().partition, upload_.waiting_bytes());
+  allow_deletion();
+}
+
+}  // namespace tributary::broker

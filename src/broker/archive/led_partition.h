@@ -1,0 +1,57 @@
+// Connects a partition that is led here to its archive::PartitionUpload, for one term. Runs on the shard.
+#pragma once
+#include <optional>
+
+#include "archive/archive_place.h"
+#include "archive/archive_problems.h"
+#include "shard/shard.h"
+#include "tributary/archive/partition_upload.h"
+#include "tributary/archive/progress.h"
+
+namespace tributary::broker {
+
+class ShardArchive;
+
+class LedPartition final : private archive::UploadHost, private replica::ProgressObserver {
+ public:
+  // The partition must be the leader and outlive this object.
+  LedPartition(Shard& shard, replica::Partition& partition, uint64_t term,
+               const archive::UploadOptions& options);
+
+  archive::PartitionUpload& upload() { return upload_; }
+  const archive::PartitionUpload& upload() const { return upload_; }
+  replica::Partition& partition() const { return partition_; }
+  ArchivePlace place() const;
+  archive::PartitionAddress address() const;
+  ArchiveLag lag() const;
+  // Returns what the next leader may rely on, or null if records wait.
+  std::optional<archive::Progress::Partition> progress() const;
+
+  // Tells the partition how far retention may delete.
+  void allow_deletion();
+  // Only their timestamps tell how long records have waited for earlier leaders. This reads the first one.
+  void find_age();
+
+  ArchiveProblem upload_problem, gap_problem;
+
+ private:
+  const storage::Log& log() const override { return partition_.log(); }
+  Offset high_watermark() const override { return partition_.high_watermark(); }
+  LeaderEpoch leader_epoch() const override { return partition_.leader_epoch(); }
+  archive::Moment now() const override;
+  void submit() override;
+  void start_interval() override;
+  void on_archived() override;
+  void on_lost(const archive::OffsetRange& offsets) override;
+  void on_progress(replica::Partition& partition, replica::ProgressHook& hook) override;
+  void give_up_oldest();
+
+  Shard& shard_;
+  replica::Partition& partition_;
+  const uint64_t term_;
+  archive::PartitionUpload upload_;
+  replica::ProgressHook hook_;
+  bool is_over_limit_ = false;  // more than tributary.archive.max.waiting.bytes wait
+};
+
+}  // namespace tributary::broker

@@ -1,0 +1,79 @@
+#include "archive/store_watch.h"
+
+#include <algorithm>
+
+#include "archive/archive_verifier.h"
+#include "archive/shard_archive.h"
+#include "tributary/base/random.h"
+
+namespace tributary::broker {
+
+namespace {
+constexpr std::chrono::milliseconds kCheckPause = std::chrono::minutes(5), kFailedCheckPause{10'000};
+}  // namespace
+
+StoreWatch::StoreWatch(ArchiveContext& context, const config::Values& values)
+    : context_(context),
+      deletes_(values.get_long("tributary.archive.retention.ms") >= 0),
+      problem_(context.archive_problems, ArchiveTrouble::kStore),
+      checking_(context.archive_pool, [this] { run(); }) {
+  checking_.run_now();
+}
+
+void StoreWatch::set_hourly(bool is_hourly) {
+  if (is_hourly_.exchange(is_hourly) != is_hourly) checking_.run_now();
+}
+
+void StoreWatch::check_if_failed() {
+  if (context_.archive_problems.has(ArchiveTrouble::kStore)) checking_.run_now();
+}
+
+void StoreWatch::check(Done done) {
+  const std::lock_guard lock(mutex_);
+  waiting_.push_back(std::move(done));
+  checking_.run_now();
+}
+
+void StoreWatch::run() {
+  std::unique_lock lock(mutex_);
+  const std::vector<Done> waiting = std::exchange(waiting_, {});
+  lock.unlock();
+  const std::string key = fmt::format("{}/check-{}", context_.cluster_id, raw(context_.node_id));
+  const auto checked = archive::check_store(*context_.archive_store, key, Random::from_system().next(),
+                                            {is_hourly_, deletes_});
+  std::vector<std::string> faults;
+  for (const archive::CheckedAbility& one : checked) {
+    if (!one.fault.empty()) faults.push_back(fmt::format("cannot {}: {}", name_of(one.ability), one.fault));
+  }
+  if (faults.empty()) {
+    problem_.clear();
+  } else {
+    problem_.raise(fmt::format("{} has failed its check; brokers {}", context_.archive_store->name(),
+                               fmt::join(faults, "; and ")));
+  }
+  update_trust(archive::keeps_records(checked));
+  has_checked_ = true;
+  for (const Done& done : waiting) done(checked);
+  checking_.run_after(faults.empty() ? kCheckPause
+                                     : std::min(context_.archive_interval.load(), kFailedCheckPause));
+}
+
+// A store that has failed may have lost what it accepted meanwhile. So it is trusted again only when all logs
+// have been compared with it, and know what they must upload again.
+void StoreWatch::update_trust(bool keeps_records) {
+  const std::lock_guard lock(mutex_);
+  if (!keeps_records) ++failed_checks_;
+  if (!keeps_records || failed_checks_ == 0) return set_trusted(keeps_records);
+  if (is_trusted_) return;
+  context_.archive_verifier->verify_all([this, failed = failed_checks_] {
+    const std::lock_guard again(mutex_);
+    if (failed == failed_checks_) set_trusted(true);
+  });
+}
+
+void StoreWatch::set_trusted(bool is_trusted) {
+  if (is_trusted_.exchange(is_trusted) == is_trusted) return;
+  for (auto& shard : context_.shards) shard->post([&here = *shard] { here.archive().allow_deletions(); });
+}
+
+}  // namespace tributary::broker

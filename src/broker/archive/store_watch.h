@@ -1,0 +1,44 @@
+// Checks the store at the start, every few minutes, and on request (archive/store_check.h). Retention deletes
+// nothing because of an upload unless the store has passed. Any thread.
+#pragma once
+#include <atomic>
+#include <functional>
+#include <mutex>
+#include <vector>
+
+#include "archive/archive_context.h"
+#include "tributary/archive/store_check.h"
+
+namespace tributary::broker {
+
+class StoreWatch {
+ public:
+  StoreWatch(ArchiveContext& context, const config::Values& values);
+
+  // Returns whether records that the store has accepted can be read again.
+  bool is_trusted() const { return is_trusted_; }
+  bool has_checked() const { return has_checked_; }
+
+  // Hourly files need conditional writes.
+  void set_hourly(bool is_hourly);
+  void check_if_failed();
+  // Begins another check, and calls `done` with the outcome on a thread of the pool.
+  using Done = std::function<void(const std::vector<archive::CheckedAbility>&)>;
+  void check(Done done);
+
+ private:
+  void run();
+  void update_trust(bool keeps_records);
+  void set_trusted(bool is_trusted);
+
+  ArchiveContext& context_;
+  const bool deletes_;
+  std::atomic<bool> is_hourly_{false}, is_trusted_{false}, has_checked_{false};
+  std::mutex mutex_;  // guards the next two
+  std::vector<Done> waiting_;
+  uint64_t failed_checks_ = 0;
+  ArchiveProblem problem_;  // only the job uses it
+  ArchivePool::Job checking_;
+};
+
+}  // namespace tributary::broker
