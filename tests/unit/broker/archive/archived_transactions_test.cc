@@ -106,6 +106,21 @@ TEST_P(ArchivedTransactions, AbortedOne_IsNamedOnBothSidesOfTheSeam) {
   EXPECT_EQ(aborted_at(client, topic_, 3), (Aborted{{kAborting, 1}}));
 }
 
+TEST_P(ArchivedTransactions, LostIndex_StopsConsumers_ButNoRestore) {
+  Client client = broker_->client();
+  ASSERT_TRUE(ends_both(client));
+  ASSERT_TRUE(eventually(
+      [&] { return !std::filesystem::exists(broker_->data_directory() + "/t-0/00000000000000000000.log"); }));
+  for (const std::string& key : keys_with(".txnindex")) ASSERT_TRUE(store_.remove(key));
+  const auto reply = client.call<wire::FetchResponse>(
+      fetch_request(topic_, {.offset = 1, .max_wait_ms = 20'000, .isolation = 1}), 17);
+  ASSERT_NE(only_partition(reply), nullptr);
+  EXPECT_EQ(only_partition(reply)->error_code, ErrorCode::kKafkaStorageError);
+  const Topic copy = restore_copy(client, cluster_of(client), topic_.id, "", {{"retention.ms", "-1"}});
+  ASSERT_TRUE(eventually([&] { return produce(client, copy).base_offset == 5; }));
+  EXPECT_EQ(aborted_at(client, copy, 0), (Aborted{{kAborting, 1}}));
+}
+
 TEST_P(ArchivedTransactions, AbortedOne_IsRestoredAsAborted) {
   Client client = broker_->client();
   ASSERT_TRUE(ends_both(client));
