@@ -98,27 +98,27 @@ class Pass {
       if (segment->next <= hourly_end) return add_due(object, *segment);
     }
     kept_from_.emplace(partition, segment->first);
-    due_until_ = std::min(due_until_, segment->first);  // objects can overlap
     return remove_due();
   }
 
   Status add_due(const Listing::Object& object, const SegmentObject& segment) {
     due_.push_back(object);
-    due_until_ = std::max(due_until_, segment.next);
+    due_until_[segment.epoch] = std::max(due_until_[segment.epoch], segment.next);
     return due_.size() < kMostDue ? Status{} : remove_due();
   }
 
-  // The mark comes first, so that readers never take expired records for a gap.
+  // The marks come first, so that readers never take expired records for a gap. Each epoch gets its own,
+  // because after an unclean election the same offsets may still be needed in another leader's log.
   Status remove_due() {
     const std::vector<Listing::Object> due = std::exchange(due_, {});
-    const Offset until = std::exchange(due_until_, 0);
-    if (due.empty()) return {};
-    TRIBUTARY_ASSIGN(const SegmentListing marks, list_marks(store_, address_));
-    const Absence expired{{0, until}, Lineage(marks.epochs).leader()};
-    TRIBUTARY_TRY(unless_refused(mark_absent(store_, address_, expired.offsets, expired.epoch)));
+    const std::map<LeaderEpoch, Offset> ends = std::exchange(due_until_, {});
+    for (const auto& [epoch, until] : ends)
+      TRIBUTARY_TRY(unless_refused(mark_absent(store_, address_, {0, until}, epoch)));
     for (const Listing::Object& object : due)
       if (rule_.before > 0) TRIBUTARY_TRY(remove(object));
-    return rule_.before > 0 ? unless_refused(remove_marks_below(store_, address_, marks, expired)) : Status{};
+    if (due.empty() || rule_.before == 0) return {};
+    return unless_refused(
+        remove_marks_below(store_, address_, {{0, ends.rbegin()->second}, ends.rbegin()->first}));
   }
 
   // Returns the offset below which hourly files have all records.
@@ -183,13 +183,13 @@ class Pass {
   std::string topic_path_;
   ExpiryRule rule_;
   PartitionAddress address_;
-  std::map<int32_t, Offset> kept_from_;  // by partition: all later objects stay
-  std::optional<Offset> hourly_end_;     // of the partition in address_
-  std::vector<Listing::Object> due_;     // expired objects of that partition that are not removed yet
-  Offset due_until_ = 0;                 // the end of their offsets
-  std::string marks_;                    // the folder of the hourly mark that was visited last
-  int64_t mark_ = 0;                     // that mark's offset or time
-  std::optional<int64_t> later_mark_;    // the same of the mark before it in the listing
+  std::map<int32_t, Offset> kept_from_;      // by partition: all later objects stay
+  std::optional<Offset> hourly_end_;         // of the partition in address_
+  std::vector<Listing::Object> due_;         // expired objects of that partition that are not removed yet
+  std::map<LeaderEpoch, Offset> due_until_;  // where the last of them ends, for each epoch
+  std::string marks_;                        // the folder of the hourly mark that was visited last
+  int64_t mark_ = 0;                         // that mark's offset or time
+  std::optional<int64_t> later_mark_;        // the same of the mark before it in the listing
   Expired expired_;
 };
 

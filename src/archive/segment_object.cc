@@ -226,11 +226,13 @@ Status accept_gap(ObjectStore& store, const PartitionAddress& address, const Off
   return put_range(store, address, kAcceptedMark, gap);
 }
 
-Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, const SegmentListing& marks,
-                          const Absence& expired) {
+Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, const Absence& expired) {
+  TRIBUTARY_ASSIGN(const SegmentListing marks, list_marks(store, address));
+  const Lineage lineage(marks.epochs, expired.epoch);
   const Offset start = expired.offsets.until;
   for (const Absence& absence : marks.absent) {
-    if (absence.offsets.until <= start && absence != expired)
+    const bool is_of_same_log = absence.offsets.until <= lineage.shared_with(absence.epoch).until;
+    if (is_of_same_log && absence.offsets.until <= start && absence != expired)
       TRIBUTARY_TRY(store.remove(absence_key(address, absence)));
   }
   for (const OffsetRange& range : marks.accepted)

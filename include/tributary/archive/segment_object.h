@@ -122,9 +122,8 @@ Status mark_absent(ObjectStore& store, const PartitionAddress& address, const Of
 Status mark_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
 // Records that the operator knows of a gap. Readers still report it. The mark is accepted-FROM-UNTIL.
 Status accept_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
-// Removes the absences and accepted gaps in `marks` that `expired`, which begins at offset 0, includes.
-Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, const SegmentListing& marks,
-                          const Absence& expired);
+// Removes the absences and accepted gaps that `expired`, which begins at offset 0, includes.
+Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, const Absence& expired);
 // The mark is tiering-EPOCH-NUMBER-START, or tiering-EPOCH-NUMBER.
 Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const TieringMark& mark);
 
