@@ -90,6 +90,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write to the archive"
           description: "Brokers keep trying. tributary archive status shows the reason"
+      - alert: ArchiveProblem
+        expr: tributary_archive_problems{kind!~"store|upload|settings"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive has {{ $value }} problems of the kind {{ $labels.kind }} on {{ $labels.instance }}"
+          description: "tributary archive status names the object and the cause"
       - alert: ArchiveBehind
         expr: tributary_archive_lag_seconds > 3600
         for: 5m
@@ -105,7 +112,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Hourly files of {{ $labels.topic }} lack records that are {{ $value }} s old"
-          description: "Their hours have no _SUCCESS yet, so jobs wait. The brokers' logs say what fails"
+          description: "Their hours have no _SUCCESS yet, so jobs wait. tributary archive status says what fails"
       - alert: ArchiveLostRecords
         expr: increase(tributary_archive_lost_offsets_total[10m]) > 0
         labels: {severity: critical}
@@ -186,7 +193,7 @@ groups:
           summary: "Node {{ $labels.instance }} has {{ $value }} problems of the kind {{ $labels.kind }}"
           description: "Stop no other node. tributary cluster health and the node's log name the cause and the next step"
       - alert: NodeNeedsAttention
-        expr: (tributary_health_problems{severity="warning"} or 0 * tributary_node_info) > 0
+        expr: (tributary_health_problems{severity="warning", kind!~"archive_.*"} or 0 * tributary_node_info) > 0
         for: 1m
         labels: {severity: warning}
         annotations:

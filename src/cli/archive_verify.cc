@@ -130,8 +130,8 @@ class TopicVerdict {
            std::optional<archive::OffsetRange> offsets) {
     findings_.push_back({{"kind", kind},
                          {"partition", index < 0 ? Json(nullptr) : Json(index)},
-                         {"first_offset", offsets ? Json(offsets->from) : Json(nullptr)},
-                         {"last_offset", offsets ? Json(offsets->until - 1) : Json(nullptr)},
+                         {"start_offset", offsets ? Json(offsets->from) : Json(nullptr)},
+                         {"end_offset", offsets ? Json(offsets->until) : Json(nullptr)},
                          {"message", text}});
   }
 
