@@ -75,7 +75,10 @@ std::vector<OffsetRange> PartitionUpload::repair(const std::vector<OffsetRange>&
   const auto more = without(without(gaps, {deleted, waiting}), {repairs_.begin(), repairs_.end()});
   repairs_.insert(repairs_.end(), more.begin(), more.end());
   std::ranges::sort(repairs_);
-  if (!more.empty()) host_.on_archived();
+  if (!more.empty()) {
+    marked_epoch_ = running_.epoch = kNoLeaderEpoch;  // the marks may be lost too
+    host_.on_archived();
+  }
   submit_if_due();
   return without(gaps, {{deleted.until, INT64_MAX}});
 }

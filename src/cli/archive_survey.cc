@@ -125,6 +125,7 @@ class ArchiveSurveyor {
     SurveyedPartition& partition = topic.partitions[address.partition];
     const PartitionKey key{address.topic_id, address.partition};
     examined_.insert(key);
+    has_marks_ = has_marks_ || (stored.tiering && stored.has_marked_start());
     archive::OffsetRange expected{INT64_MAX, 0};
     if (partition.log) {
       expected = partition.log->expected;
@@ -167,10 +168,10 @@ class ArchiveSurveyor {
     return {};
   }
 
-  // Brokers store the settings before the first records.
+  // Brokers store the settings before the first records. Versions without marks stored no empty ones.
   Status check_cluster_settings() {
     if (!settings_.empty()) return read_later({{"key", settings_}}, settings_damage_);
-    if (std::ranges::any_of(survey_.topics, [](const auto& topic) { return topic.second.objects() > 0; }))
+    if (has_marks_)
       survey_.settings_fault = fmt::format("the archive has no object {}/settings-...", survey_.cluster);
     return {};
   }
@@ -222,6 +223,7 @@ class ArchiveSurveyor {
   std::optional<std::map<PartitionKey, archive::LogEnd>> recorded_ends_;
   std::string settings_;  // the key of the newest ones
   std::vector<std::string> settings_damage_;
+  bool has_marks_ = false;
   Json unread_ = Json::array();
   std::map<std::string, std::vector<std::string>*> reading_;  // where the damage of each unread key goes
   uint64_t listed_objects_ = 0, read_bytes_ = 0;

@@ -133,7 +133,7 @@ TEST_P(ArchiverTest, StoreThatFails_GetsEverythingLater) {
   store_.set_fault(std::nullopt);
   for (int32_t i = 0; i < 8; ++i) EXPECT_TRUE(reaches(1, "t", i)) << i;
   EXPECT_TRUE(eventually([&] { return broker.metric(kLagBytes) == 0; }));
-  EXPECT_EQ(broker.metric("tributary_archive_up"), 1);
+  EXPECT_TRUE(eventually([&] { return broker.metric("tributary_archive_up") == 1; }));
 }
 
 // While the store does not answer, a new leader does not know how far the archive is.
