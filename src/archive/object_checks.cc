@@ -30,6 +30,16 @@ tl::unexpected<Error> lacks_abort(std::string_view key, Offset marker) {
                           key, marker));
 }
 
+// Takes the producer of a marker out of `open`. Fails if the marker aborts its records and is not in
+// `indexed`.
+Status check_marker(std::string_view key, const wire::BatchView& marker, const std::set<Offset>& indexed,
+                    std::set<ProducerId>& open) {
+  const bool is_unknown_abort = open.erase(marker.producer_id()) > 0 &&
+                                !indexed.contains(marker.last_offset()) &&
+                                control_type_of(marker) == wire::ControlType::kAbort;
+  return is_unknown_abort ? lacks_abort(key, marker.last_offset()) : Status{};
+}
+
 }  // namespace
 
 Status check_length(std::string_view key, const SegmentObject& object, ByteView content) {
@@ -53,11 +63,10 @@ Result<std::set<ProducerId>> check_aborted(std::string_view key, ByteView batche
   while (const auto batch = wire::BatchView::parse(batches)) {
     batches = batches.subspan(batch->size());
     if (!batch->is_transactional() || batch->record_count() == 0) continue;
-    if (!batch->is_control()) {
+    if (batch->is_control()) {
+      TRIBUTARY_TRY(check_marker(key, *batch, markers, open));
+    } else {
       open.insert(batch->producer_id());
-    } else if (open.erase(batch->producer_id()) > 0 && !markers.contains(batch->last_offset()) &&
-               control_type_of(*batch) == wire::ControlType::kAbort) {
-      return lacks_abort(key, batch->last_offset());
     }
   }
   return open;
@@ -70,6 +79,17 @@ Status check_aborted_later(std::string_view key, Offset end,
   for (const storage::AbortedTransaction& later : of_next_object) {
     if (later.first_offset < end && !markers.contains(later.last_offset))
       return lacks_abort(key, later.last_offset);
+  }
+  return {};
+}
+
+Status check_markers_later(std::string_view key, std::set<ProducerId> open,
+                           std::span<const storage::AbortedTransaction> aborted, ByteView next_batches) {
+  const std::set<Offset> markers = abort_markers_in(aborted);
+  while (const auto batch = wire::BatchView::parse(next_batches)) {
+    next_batches = next_batches.subspan(batch->size());
+    if (batch->is_control() && batch->is_transactional())
+      TRIBUTARY_TRY(check_marker(key, *batch, markers, open));
   }
   return {};
 }

@@ -44,6 +44,7 @@ RestoreProgress sum_up(const std::vector<LinkStatus>& links, std::span<const Res
     }
   }
   if (reported == 0) return {"waiting for the partitions' leaders"};
+  if (copying == 0 && reported == partitions) return {"the copy has ended; the topics become writable next"};
   const std::string text = fmt::format("restoring {} of {} partitions{}{}", copying, partitions,
                                        left > 0 ? fmt::format(", offsets left: {}", left) : "",
                                        reason.empty() ? "" : "; " + reason);

@@ -22,5 +22,9 @@ Result<std::set<ProducerId>> check_aborted(std::string_view key, ByteView batche
 Status check_aborted_later(std::string_view key, Offset end,
                            std::span<const storage::AbortedTransaction> aborted,
                            std::span<const storage::AbortedTransaction> of_next_object);
+// The same if the next object has no index either, by the markers among the batches with which it begins.
+// `open` is the result of check_aborted().
+Status check_markers_later(std::string_view key, std::set<ProducerId> open,
+                           std::span<const storage::AbortedTransaction> aborted, ByteView next_batches);
 
 }  // namespace tributary::archive

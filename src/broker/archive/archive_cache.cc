@@ -37,13 +37,13 @@ ByteView cut_at(ByteView batches, Offset end) {
   return batches.first(size);
 }
 
-// Returns the object that the same leader has stored next, if that one has aborted transactions.
-std::optional<archive::SegmentObject> successor_with_aborts(const archive::Timeline& timeline,
-                                                            const archive::Piece& piece) {
+// Returns the object that continues the log right behind this one.
+std::optional<archive::SegmentObject> successor_of(const archive::Timeline& timeline,
+                                                   const archive::Piece& piece) {
   const archive::Piece* next = timeline.find(piece.until);
   const bool follows =
-      next != nullptr && next->object.first == piece.object.next && next->object.epoch == piece.object.epoch;
-  return follows && next->object.has_txn_index ? std::optional(next->object) : std::nullopt;
+      next != nullptr && next->object.first == piece.object.next && next->from == piece.object.next;
+  return follows ? std::optional(next->object) : std::nullopt;
 }
 
 // Without a complete index, consumers would take aborted records for committed ones.
@@ -54,6 +54,12 @@ Status check_txn_index(archive::ObjectStore& store, const std::string& prefix,
   const auto aborted = storage::decode_txn_index(txn_index);
   TRIBUTARY_ASSIGN(const auto open, archive::check_aborted(key, content, aborted));
   if (open.empty() || !successor) return {};
+  if (!successor->has_txn_index) {
+    constexpr uint64_t kLookAhead = 256
+                                    << 10;  // transactions are short, and all of them are usually committed
+    TRIBUTARY_ASSIGN(const auto next, store.get(prefix + successor->name(), 0, kLookAhead));
+    return archive::check_markers_later(key, open, aborted, next);
+  }
   TRIBUTARY_ASSIGN(const auto later, store.get(prefix + successor->txn_index_name(), 0, UINT64_MAX));
   return archive::check_aborted_later(key, object.next, aborted, storage::decode_txn_index(later));
 }
@@ -98,7 +104,7 @@ ArchiveCache::SegmentPtr ArchiveCache::find(const archive::PartitionAddress& add
     if (!is_new) return nullptr;
     at->second.use = uses_.end();
   }
-  run([this, address, piece, successor = successor_with_aborts(timeline, piece), key = std::move(key)] {
+  run([this, address, piece, successor = successor_of(timeline, piece), key = std::move(key)] {
     uint64_t bytes = 0;
     const auto outcome = fetch(address, piece, successor, bytes);
     keep(key, outcome, bytes);
@@ -115,7 +121,7 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::load(const archive::PartitionAddr
     if (auto segment = touch(key)) return segment;
   }
   uint64_t bytes = 0;
-  auto segment = fetch(address, piece, successor_with_aborts(timeline, piece), bytes);
+  auto segment = fetch(address, piece, successor_of(timeline, piece), bytes);
   if (!segment) probe_.errors.add();
   return segment;
 }

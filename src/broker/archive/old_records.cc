@@ -203,7 +203,8 @@ wire::ArchiveNotes OldRecords::notes_of(const replica::Partition& partition, Rea
 Result<ArchiveCache::SegmentPtr> OldRecords::load(const replica::Partition& partition,
                                                   const archive::OldLog& old, const archive::Piece& piece,
                                                   const std::function<void()>& ready) {
-  TRIBUTARY_TRY(faults_.check_pause(key_of(partition), piece.object.name()));
+  const std::string name = piece.object.name();
+  TRIBUTARY_TRY(faults_.check_pause(key_of(partition), name));
   const archive::PartitionAddress address = address_of(partition);
   const auto loaded = [this, ready, key = key_of(partition), object = piece.object](const Status& status) {
     shard_.post([this, ready, key, object, status] {
@@ -212,7 +213,7 @@ Result<ArchiveCache::SegmentPtr> OldRecords::load(const replica::Partition& part
     });
   };
   auto segment = cache().find(address, old.timeline(), piece, loaded);
-  if (!segment) faults_.begin(address);
+  segment ? faults_.note_success(key_of(partition), name) : faults_.begin(address);
   // Whoever reads one piece will soon want the next.
   const archive::Piece* next = old.timeline().find(piece.until);
   if (segment && next != nullptr && next->from < old.end())

@@ -28,10 +28,12 @@ void ReadFaults::end(const Key& key, const std::string& object, const Status& ou
   --reads.pending;
   reads.waits_since_ns = shard_.now_ns();
   if (!outcome) return raise(reads, outcome.error(), object);
-  if (reads.failed_object.value_or(object) != object) return;
-  reads.fault.reset();
-  reads.failed_object.reset();
-  reads.problem.clear();
+  if (reads.failed_object.value_or(object) == object) reads.clear_fault();
+}
+
+void ReadFaults::note_success(const Key& key, const std::string& object) {
+  const auto at = partitions_.find(key);
+  if (at != partitions_.end() && at->second.failed_object == object) at->second.clear_fault();
 }
 
 std::optional<Error> ReadFaults::of(const Key& key) const {
@@ -86,9 +88,7 @@ void ReadFaults::review() {
     if (reads.pending > 0 && now - reads.waits_since_ns >= kReadSilenceNs) {
       if (!has_failed || !reads.failed_object) raise(reads, cache.silence(), std::nullopt);
     } else if (!has_failed) {
-      reads.fault.reset();
-      reads.failed_object.reset();
-      reads.problem.clear();
+      reads.clear_fault();
     }
     at = reads.pending == 0 && !reads.fault ? partitions_.erase(at) : std::next(at);
   }

@@ -20,6 +20,8 @@ class ReadFaults {
   // Each begin() is followed by one end(). `object` is the name of what was read, or empty for a listing.
   void begin(const archive::PartitionAddress& address);
   void end(const Key& key, const std::string& object, const Status& outcome);
+  // The object has been read, maybe ahead of its readers.
+  void note_success(const Key& key, const std::string& object);
 
   // Returns the partition's problem, if it has one. The message names partition, store and key.
   std::optional<Error> of(const Key& key) const;
@@ -41,6 +43,12 @@ class ReadFaults {
     std::optional<std::string> failed_object;  // null: the fault is that the store is silent
     int64_t failed_ns = 0;
     ArchiveProblem problem;
+
+    void clear_fault() {
+      fault.reset();
+      failed_object.reset();
+      problem.clear();
+    }
   };
 
   Error explain(const archive::PartitionAddress& address, const Error& cause) const;

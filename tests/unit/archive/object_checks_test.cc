@@ -51,6 +51,15 @@ TEST_F(ObjectChecks, AbortedRecords_NeedTheIndex) {
   EXPECT_EQ(check_aborted("key", content_, Aborted{{ProducerId{3}, 3, 4, 5}}), std::set<ProducerId>{});
 }
 
+TEST_F(ObjectChecks, NextObjectWithoutAnIndex_ShowsItsMarkers) {
+  add_marker(1, true);
+  add_record(1);
+  add_marker(1, false);
+  add_marker(2, false);
+  EXPECT_TRUE(check_markers_later("key", {ProducerId{1}}, {}, content_));
+  EXPECT_FALSE(check_markers_later("key", {ProducerId{2}}, {}, content_));
+}
+
 TEST_F(ObjectChecks, TransactionThatIsAbortedInTheNextObject_IsInBothIndexes) {
   const Aborted spanning{{ProducerId{3}, 8, 12, 13}};
   EXPECT_FALSE(check_aborted_later("key", 10, {}, spanning));
