@@ -1,5 +1,7 @@
 #include "cleaner_copier.h"
 
+#include <fmt/format.h>
+
 #include "cleaner_indexer.h"
 
 namespace tributary::storage {
@@ -46,7 +48,15 @@ Result<bool> GroupCopier::step() {
 }
 
 Status GroupCopier::copy(const BatchScanner::Item& item) {
-  const bool last = source_ == last_filled_ && scanner_->position() == group_[source_].segment->size;
+  // The CRC does not cover the base offset. Among compacted batches, a wrong one may no longer stand out.
+  const GroupedSegment& source = group_[source_];
+  if (item.header.base_offset < std::max(next_, source.segment->base) ||
+      item.header.last_offset >= source.end) {
+    return fail(Errc::kCorruption, fmt::format("the offsets are out of order at position {} of segment {}",
+                                               item.position, source.segment->base));
+  }
+  next_ = item.header.last_offset + 1;
+  const bool last = source_ == last_filled_ && scanner_->position() == source.segment->size;
   const size_t at = output_.buffered();
   TRIBUTARY_ASSIGN(const auto outcome,
                    tools_.filter.filter(item.header, item.bytes,

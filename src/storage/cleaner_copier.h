@@ -38,6 +38,7 @@ class GroupCopier {
   CleanedOutput output_;
   size_t last_filled_ = 0;  // index of the last source that has batches
   size_t source_ = 0;
+  Offset next_ = 0;  // the offset after the last batch that was read
   std::shared_ptr<File> file_;
   std::unique_ptr<BatchScanner> scanner_;  // of source_; null before its first batch
 };

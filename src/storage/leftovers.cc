@@ -16,6 +16,7 @@ class Cleanup {
       : fs_(fs), directory_(directory), names_(std::move(names)) {}
 
   Status run() {
+    TRIBUTARY_TRY(drop_unfinished_swap());
     TRIBUTARY_TRY(remove_temporary());
     TRIBUTARY_TRY(finish_swaps());
     return remove_orphans();
@@ -29,13 +30,28 @@ class Cleanup {
     return {};
   }
 
-  // Removes temporary files, and the *.swap files of a cleaning that had not finished.
-  Status remove_temporary() {
+  // Removes the *.swap files of a cleaning that had not finished. They go before the *.cleaned files: without
+  // those, the recovery after another crash would take them for a whole swap.
+  Status drop_unfinished_swap() {
     Offset first_cleaned = INT64_MAX;
+    for (const std::string& name : names_) {
+      const auto segment = parse_segment_name(name);
+      if (segment && segment->suffix.ends_with(kCleanedSuffix))
+        first_cleaned = std::min(first_cleaned, segment->base);
+    }
+    for (const std::string& name : std::set(names_)) {
+      const auto segment = parse_segment_name(name);
+      if (!segment || !segment->suffix.ends_with(kSwapSuffix) || segment->base < first_cleaned) continue;
+      was_changing_ = true;
+      TRIBUTARY_TRY(remove(name));
+    }
+    return {};
+  }
+
+  Status remove_temporary() {
     for (const std::string& name : std::set(names_)) {
       const auto segment = parse_segment_name(name);
       if (!segment) continue;
-      if (segment->suffix.ends_with(kCleanedSuffix)) first_cleaned = std::min(first_cleaned, segment->base);
       const bool temporary = segment->suffix.ends_with(kCleanedSuffix) ||
                              segment->suffix.ends_with(kDeletedSuffix) || segment->suffix.ends_with(".tmp");
       was_changing_ |= segment->suffix.ends_with(kDeletedSuffix) || segment->suffix.ends_with(kSwapSuffix);
@@ -45,11 +61,6 @@ class Cleanup {
       if (temporary) {
         TRIBUTARY_TRY(remove(name));
       }
-    }
-    for (const std::string& name : std::set(names_)) {
-      const auto segment = parse_segment_name(name);
-      if (segment && segment->suffix.ends_with(kSwapSuffix) && segment->base >= first_cleaned)
-        TRIBUTARY_TRY(remove(name));
     }
     return {};
   }
