@@ -153,11 +153,10 @@ std::optional<OffsetRange> HourlyPartition::first_open_gap(const SegmentListing&
 }
 
 Status HourlyPartition::wait_at(const OffsetRange& gap) const {
-  return fail(
-      Errc::kNotFound,
-      fmt::format("there is a gap: {} are missing below {} in {}. Put the objects back, or run 'tributary "
-                  "archive verify --accept-gaps' to go on without them",
-                  to_string(gap), address_.prefix(), target_.store.name()));
+  return fail(Errc::kNotFound,
+              fmt::format("there is a gap: {} are missing below {} in {}. Put the objects back, or run "
+                          "'tributary archive verify {} --accept-gaps' to go on without them",
+                          to_string(gap), address_.prefix(), target_.store.name(), address_.topic));
 }
 
 // ---- groups

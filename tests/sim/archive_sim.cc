@@ -6,7 +6,8 @@
 // store. Somebody deletes objects whose records the leader still has.
 //
 // Consumers, restores and hourly files always get the last leader's records. When an interval ends, all
-// records are uploaded. A comparison with the log finds each deleted object, and no other gap.
+// records are uploaded. A comparison with the log finds each deleted object, and no other gap. Hourly
+// files wait at a gap, and neither their progress nor _SUCCESS promises a record that is in no file.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -14,11 +15,11 @@
 #include <ranges>
 #include <set>
 
+#include "archive_hourly.h"
 #include "archive_leader.h"
 #include "archive_store.h"
 #include "seeds.h"
 #include "tributary/archive/expiry.h"
-#include "tributary/archive/hourly_group.h"
 #include "tributary/archive/span_reader.h"
 #include "tributary/archive/succession.h"
 #include "tributary/archive/verification.h"
@@ -41,6 +42,7 @@ enum class Planted : uint8_t {
   kDeletionInEveryLog,
   kExpiryBeforeFiles,
   kRepairLeftOut,
+  kBacklogIgnored,
 };
 
 Status violation(std::string_view what, Offset offset) {
@@ -52,12 +54,15 @@ class Leaders {
   Leaders(uint64_t seed, Planted planted, bool is_traced = false)
       : random_(seed), planted_(planted), is_hourly_(seed % 2 == 0), is_traced_(is_traced) {
     bucket_.set_page(seed % 3 == 0 ? 4 : 1000);
+    target_.options.codec = formats::AvroCodec::kNull;
+    target_.on_gap = [this](const auto&, const OffsetRange& gap, auto) { reported_gaps_.push_back(gap); };
   }
 
   Status run() {
     TRIBUTARY_TRY(begin_term());
     for (int i = 0; i < 150; ++i) {
       store_.crash_after(random_.one_in(6) ? random_.below(random_.one_in(2) ? 4 : 12) : UINT64_MAX);
+      crashing_files_.crash_after(random_.one_in(6) ? 0 : UINT64_MAX);
       const Status done = step();
       if (is_traced_) trace();
       TRIBUTARY_TRY(!done && done.error().code == Errc::kCancelled ? elect() : done);
@@ -72,8 +77,7 @@ class Leaders {
   // What a leader forgets when it crashes.
   struct Term {
     std::unique_ptr<test::SimulatedLeader> uploader;
-    std::optional<HourlyPosition> files;
-    Offset first_new = INT64_MAX;
+    std::unique_ptr<test::SimulatedHourlyTerm> hourly;
   };
 
   storage::Log& log() const { return leader_->log(); }
@@ -94,7 +98,8 @@ class Leaders {
   }
 
   Status step() {
-    const uint64_t choice = random_.below(50);
+    now_ += 1000;
+    const uint64_t choice = random_.below(52);
     if (choice < 15) return append();
     if (choice < 29) return archive();
     if (choice < 30) return catch_up();
@@ -105,7 +110,9 @@ class Leaders {
     if (choice < 46) return elect();
     if (choice < 48) return expire_old();
     if (choice < 49) return hide();
+    if (choice < 51) return mark_hours();
     store_.deliver_late();
+    crashing_files_.deliver_late();
     return {};
   }
 
@@ -113,6 +120,7 @@ class Leaders {
     ++versions_[log().end_offset()];
     const uint64_t before = log().size_bytes();
     TRIBUTARY_TRY(leader_->append(++written_));
+    appended_at_[written_] = now_;
     upload().on_committed(log().size_bytes() - before);
     return {};
   }
@@ -139,7 +147,7 @@ class Leaders {
                                 static_cast<int>(random_.below(3))};
     term_ = {};
     term_.uploader = std::make_unique<test::SimulatedLeader>(*leader_, options, random_);
-    if (upload().next()) term_.first_new = 0;
+    term_.hourly = std::make_unique<test::SimulatedHourlyTerm>(target_, kPlace, now_);
     return {};
   }
 
@@ -151,9 +159,8 @@ class Leaders {
   Status upload_step() {
     TRIBUTARY_ASSIGN(const auto outcome,
                      term_.uploader->step(store_, kPlace, [this](auto& task) { return plant(task); }));
-    if (outcome.has_taken_over) term_.first_new = log().start_offset();
+    note_for_files(outcome);
     if (!outcome.object) return {};
-    term_.first_new = std::min(term_.first_new, outcome.object->first);
     if (planted_ == Planted::kNameUsedTwice) TRIBUTARY_TRY(store_under_first_name(*outcome.object));
     return check_restore(outcome.object->next);
   }
@@ -193,6 +200,7 @@ class Leaders {
   Status delete_object() {
     TRIBUTARY_TRY(catch_up());
     store_.crash_after(UINT64_MAX);
+    crashing_files_.crash_after(UINT64_MAX);
     TRIBUTARY_ASSIGN(const auto stored, list_segments(bucket_, kPlace, 0));
     const Timeline timeline = Timeline::of(stored);
     const Piece* piece =
@@ -205,9 +213,13 @@ class Leaders {
     if (planted_ != Planted::kRepairLeftOut) (void)upload().repair(found);
     TRIBUTARY_TRY(remove_archived());
     // A restore lacks the records until the last repair, so these steps are not checked one by one.
-    while (term_.uploader->is_busy())
-      TRIBUTARY_TRY(term_.uploader->step(store_, kPlace, [](auto&) { return Status{}; }));
-    term_.first_new = std::min(term_.first_new, piece->object.first);
+    if (is_hourly_) (void)term_.hourly->write_files(now_);  // must not pass the gap
+    while (term_.uploader->is_busy()) {
+      TRIBUTARY_ASSIGN(const auto outcome,
+                       term_.uploader->step(store_, kPlace, [](auto&) { return Status{}; }));
+      note_for_files(outcome);
+    }
+    reported_gaps_.clear();
     return check_restore(log().end_offset());
   }
 
@@ -241,29 +253,46 @@ class Leaders {
     return done.fault ? tl::unexpected<Error>(*done.fault) : Status{};
   }
 
-  Status write_files() {
-    if (!is_hourly_ || !upload().next()) return {};
-    if (!term_.files) {
-      TRIBUTARY_ASSIGN(const auto last, last_decision(store_, kPlace));
-      if (last && !last->is_done) TRIBUTARY_TRY(write_file(*last));
-      term_.files = last ? last->end() : HourlyPosition{};
-    }
-    for (const Offset first_new = std::exchange(term_.first_new, INT64_MAX);;) {
-      TRIBUTARY_ASSIGN(const HourlyListing waiting, list_waiting(store_, kPlace, first_new, *term_.files));
-      const auto group = next_group(waiting.timeline, *term_.files);
-      if (!group) return {};
-      TRIBUTARY_ASSIGN(const HourlyDecision decision, decide(store_, kPlace, *group));
-      TRIBUTARY_TRY(write_file(decision));
-      term_.files = decision.end();
-    }
+  // Returns a time: the archive has all of the leader's records that were appended before.
+  TimestampMs archived_until() const {
+    if (!upload().next()) return 0;
+    const auto next = leader_->history().lower_bound(*upload().next());
+    return next == leader_->history().end() ? now_ : appended_at_.at(next->second);
   }
 
-  Status write_file(const HourlyDecision& decision) {
-    TRIBUTARY_ASSIGN(const auto stored, list_segments(store_, kPlace, decision.list_from));
-    TRIBUTARY_ASSIGN(const auto content,
-                     read_group(store_, kPlace, Timeline::of(stored, decision.epoch), decision));
-    files_[{decision.from, decision.repeated}] = numbers_in(content.batches);
-    return set_done(store_, kPlace, decision);
+  void note_for_files(const test::SimulatedLeader::Outcome& outcome) {
+    HourlyBacklog& backlog = term_.hourly->backlog();
+    if (outcome.has_taken_over) backlog.begin(log().start_offset(), now_);
+    if (!outcome.object) return;
+    const auto next = leader_->history().lower_bound(outcome.object->next);
+    backlog.note(*outcome.object,
+                 {archived_until(), next == leader_->history().end() ? now_ : appended_at_.at(next->second)},
+                 now_);
+  }
+
+  // A log that returns after its objects have expired can have real gaps. The operator accepts those.
+  Status write_files() {
+    if (!is_hourly_) return {};
+    Status written = term_.hourly->write_files(now_);
+    if (!written && written.error().code == Errc::kNotFound && !reported_gaps_.empty()) {
+      const OffsetRange gap = reported_gaps_.back();
+      return expired_ == 0 ? violation("stops the files as a gap", gap.from)
+                           : accept_gap(bucket_, kPlace, gap);
+    }
+    TRIBUTARY_TRY(written);
+    return check_files(term_.hourly->backlog().complete_until(archived_until()), "is in no file");
+  }
+
+  bool is_marked() const { return files_.objects().contains("t/hourly/1970/01/01/00/_SUCCESS"); }
+
+  Status mark_hours() {
+    if (!is_hourly_) return {};
+    const bool was_marked = is_marked();
+    HourlyProgress progress = term_.hourly->progress(archived_until());
+    if (planted_ == Planted::kBacklogIgnored) progress.complete = now_;
+    TRIBUTARY_TRY(term_.hourly->mark_hours(progress, now_));
+    return was_marked || !is_marked() ? Status{}
+                                      : check_files(term_.hourly->begun(), "is missing under _SUCCESS");
   }
 
   // Neither the log nor the store says which record came before the log: there were several, or it has
@@ -311,22 +340,32 @@ class Leaders {
     return check(numbers_in(old.batches), log().start_offset());
   }
 
-  Status check_files() const {
-    std::set<int64_t> in_files;
-    for (const auto& [name, numbers] : files_) {
-      for (const auto& [offset, number] : numbers)
-        if (!in_files.insert(number).second && number >= expired_)
-          return violation("is in two files", offset);
+  // Returns each number with its offset, as often as it occurs.
+  std::multimap<int64_t, Offset> numbers_in_files() const {
+    std::multimap<int64_t, Offset> found;
+    for (const auto& [name, content] : files_.objects()) {
+      if (!name.ends_with(".avro")) continue;
+      for (const auto& [offset, number] : test::numbers_in_file(content)) found.emplace(number, offset);
     }
+    return found;
+  }
+
+  // The files must have the leader's records that were appended before `complete`.
+  Status check_files(TimestampMs complete, std::string_view otherwise) const {
+    const auto in_files = numbers_in_files();
+    for (const auto& [number, offset] : in_files)
+      if (in_files.count(number) > 1 && number >= expired_) return violation("is in two files", offset);
     for (const auto& [offset, number] : leader_->history()) {
-      if (!in_files.contains(number) && !may_be_hidden_.contains(number) && !expired_unused_.contains(number))
-        return violation("is in no file", offset);
+      if (appended_at_.at(number) < complete && !in_files.contains(number) &&
+          !may_be_hidden_.contains(number) && !expired_unused_.contains(number))
+        return violation(otherwise, offset);
     }
     return {};
   }
 
   Status finish() {
     is_finished_ = true;
+    crashing_files_.crash_after(UINT64_MAX);
     store_.crash_after(UINT64_MAX);
     TRIBUTARY_TRY(append());
     TRIBUTARY_TRY(catch_up());
@@ -334,8 +373,15 @@ class Leaders {
     TRIBUTARY_TRY(check_restore(log().end_offset()));
     TRIBUTARY_ASSIGN(const auto found, gaps());
     if (!found.empty()) return violation("is reported as a gap", found.front().from);
-    TRIBUTARY_TRY(write_files());
-    return is_hourly_ ? check_files() : Status{};
+    if (!is_hourly_) return {};
+    while (!term_.hourly->backlog().is_done()) {
+      now_ += 1000;
+      TRIBUTARY_TRY(write_files());
+    }
+    TRIBUTARY_TRY(check_files(INT64_MAX, "is in no file"));
+    now_ += 1000;
+    TRIBUTARY_TRY(mark_hours());
+    return is_marked() || numbers_in_files().empty() ? Status{} : violation("has no _SUCCESS", 0);
   }
 
   Random random_;
@@ -343,13 +389,18 @@ class Leaders {
   const bool is_hourly_, is_traced_;
   test::MemoryStore bucket_;
   test::CrashingStore store_{bucket_, random_};
+  test::MemoryStore files_;  // refuses other bytes under a name that it has
+  test::CrashingStore crashing_files_{files_, random_};
+  HourlyTarget target_{store_, crashing_files_, ""};
   std::array<test::SimulatedReplica, 3> replicas_;
   test::SimulatedReplica* leader_ = replicas_.data();
   int32_t epoch_ = 0;
   Term term_;
-  std::map<std::pair<Offset, Offset>, Numbers> files_;  // by what their names are made of
-  std::map<Offset, SegmentObject> names_;               // for kNameUsedTwice
+  std::map<Offset, SegmentObject> names_;  // for kNameUsedTwice
 
+  TimestampMs now_ = 100 * kMsPerHour;  // all records are late ones of the first hour of 1970
+  std::map<int64_t, TimestampMs> appended_at_;
+  std::vector<OffsetRange> reported_gaps_;
   int64_t written_ = 0;
   std::map<Offset, int> versions_;  // how many records were written at each offset
   TimestampMs expired_ = 0;         // the archive need not keep earlier records
@@ -390,7 +441,8 @@ int find_planted() {
                    is_found(Planted::kEpochsNotMarked, "has another leader's record") &&
                    is_found(Planted::kDeletionInEveryLog, "is nowhere") &&
                    is_found(Planted::kExpiryBeforeFiles, "is in no file") &&
-                   is_found(Planted::kRepairLeftOut, "is nowhere");
+                   is_found(Planted::kRepairLeftOut, "is nowhere") &&
+                   is_found(Planted::kBacklogIgnored, "is missing under _SUCCESS");
   return all ? 0 : 1;
 }
 

@@ -24,8 +24,6 @@ class HdfsFiles final : public archive::FileStore {
     written_.notify_all();
     return stored;
   }
-  std::string name() const override { return hdfs_.name(); }
-  std::string delay() const override { return hdfs_.delay(); }
 
  private:
   archive::FileStore& hdfs_;

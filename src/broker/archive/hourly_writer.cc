@@ -13,8 +13,6 @@ namespace tributary::broker {
 namespace {
 
 constexpr TimestampMs kLongestReviewMs = 60'000;
-constexpr TimestampMs kHdfsReviewMs =
-    10'000;  // a write to HDFS repeats its requests for minutes before it fails
 
 // What a shard knows of a partition.
 struct HourlyStanding {
@@ -205,16 +203,13 @@ void HourlyWriter::take_turn() {
 }
 
 void HourlyWriter::review_later() {
-  const TimestampMs longest = hdfs_ ? kHdfsReviewMs : kLongestReviewMs;
-  review_job_->run_after(std::chrono::milliseconds(std::min(target_->grace_ms / 2, longest)));
+  review_job_->run_after(std::chrono::milliseconds(std::min(target_->grace_ms / 2, kLongestReviewMs)));
 }
 
 // Forgets the partitions that are no longer led here, and hands deleted topics over. If a topic is no longer
 // chosen for hourly files, what was waiting is still written, but a failure is not repeated.
 void HourlyWriter::review() {
   review_later();
-  const std::string delay = hdfs_ ? hdfs_->delay() : "";
-  delay.empty() ? hdfs_delay_.clear() : hdfs_delay_.raise("hourly files are delayed: " + delay);
   std::map<size_t, std::vector<TermPtr>> by_shard;
   std::unique_lock lock(mutex_);
   for (const auto& [key, term] : terms_) by_shard[term->place.shard].push_back(term);

@@ -84,7 +84,6 @@ class HourlyWriter {
   std::optional<ArchivePool::Job> turn_job_, review_job_;
   int most_retries_ = 1;  // at a time, so that a topic that fails slowly leaves threads for the others
   std::atomic<TimestampMs> begun_{0};
-  ArchiveProblem hdfs_delay_{context_.archive_problems, ArchiveTrouble::kHourlyFiles};  // used by the review
   Counter files_, unparsed_, failures_;
 
   mutable std::mutex mutex_;  // guards the members below
