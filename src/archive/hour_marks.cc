@@ -181,8 +181,10 @@ Result<bool> HourMarks::mark_noted(const HourlyProgress& progress, TimestampMs n
 // period, before any hour is marked.
 Result<bool> DeletedHourlyTopic::advance(const HourlyProgress& successor, TimestampMs now) {
   const bool is_settled = now >= since_ + target_.grace_ms;
-  if (!has_files_ || (is_settled && !unmarked_)) TRIBUTARY_TRY(finish_partitions(now));
-  has_files_ = true;
+  if (!written_at_ || (is_settled && *written_at_ < since_ + target_.grace_ms)) {
+    TRIBUTARY_TRY(finish_partitions(now));
+    written_at_ = now;
+  }
   if (!is_settled) return false;
   if (!unmarked_) TRIBUTARY_TRY(find_unmarked(now));
   const TimestampMs until = std::min(
@@ -204,23 +206,22 @@ Status DeletedHourlyTopic::finish_partitions(TimestampMs now) {
   return {};
 }
 
-// Nobody can tell to which hours the records of a gap belonged, so a gap leaves all remaining hours unmarked.
+// Nobody can tell to which hours the records of a gap belonged, so a gap holds all remaining hours back.
 Status DeletedHourlyTopic::find_unmarked(TimestampMs now) {
   TRIBUTARY_ASSIGN(const HourlyTopicFolder folder, read_folder(target_.store, topic_));
   TRIBUTARY_ASSIGN(FiledHours filed, read_filed_hours(target_.store, topic_));
   TRIBUTARY_ASSIGN(HourSpan known, read_marked_span(target_.store, topic_, now));
   if (filed.has_all) known.after = INT64_MIN;
+  Status is_whole;
   for (const int32_t partition : folder.partitions) {
     const PartitionAddress address = topic_.partition(partition);
     TRIBUTARY_ASSIGN(const SegmentListing stored, list_segments(target_.store, address, 0));
     const Timeline timeline = Timeline::of(stored);
-    if (const auto gaps = without(find_gaps(stored, timeline), stored.accepted); !gaps.empty()) {
-      target_.on_gap(address, gaps.front(), "so the last hours of this deleted topic get no _SUCCESS");
-      unmarked_.emplace();
-      return {};
-    }
+    const std::vector<OffsetRange> gaps = without(find_gaps(stored, timeline), stored.accepted);
+    if (!gaps.empty()) is_whole = wait_at_gap(target_, address, gaps.front());
     TRIBUTARY_TRY(add_hours(target_, address, timeline, INT64_MAX, known, filed.unmarked));
   }
+  if (!filed.unmarked.empty()) TRIBUTARY_TRY(is_whole);
   unmarked_ = std::move(filed.unmarked);
   return {};
 }

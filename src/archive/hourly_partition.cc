@@ -42,6 +42,13 @@ bool has_hole(const Timeline& timeline, Offset from, Offset end) {
 
 }  // namespace
 
+Status wait_at_gap(const HourlyTarget& target, const PartitionAddress& address, const OffsetRange& gap) {
+  return fail(Errc::kNotFound,
+              fmt::format("there is a gap: {} are missing below {} in {}. Put the objects back, or run "
+                          "'tributary archive verify {} --accept-gaps' to go on without them",
+                          to_string(gap), address.prefix(), target.store.name(), address.topic));
+}
+
 HourlyPartition::HourlyPartition(const HourlyTarget& target, PartitionAddress address)
     : target_(target), address_(std::move(address)), hours_(target, HourlyTopic::of(address_)) {}
 
@@ -82,7 +89,7 @@ Status HourlyPartition::write_due() {
   for (;;) {
     TRIBUTARY_ASSIGN(const Waiting waiting, list());
     TRIBUTARY_ASSIGN(const bool is_current, write_groups(waiting));
-    if (is_current) return waiting.gap ? wait_at(*waiting.gap) : Status{};
+    if (is_current) return waiting.gap ? wait_at_gap(target_, address_, *waiting.gap) : Status{};
   }
 }
 
@@ -152,13 +159,6 @@ std::optional<OffsetRange> HourlyPartition::first_open_gap(const SegmentListing&
   return std::nullopt;
 }
 
-Status HourlyPartition::wait_at(const OffsetRange& gap) const {
-  return fail(Errc::kNotFound,
-              fmt::format("there is a gap: {} are missing below {} in {}. Put the objects back, or run "
-                          "'tributary archive verify {} --accept-gaps' to go on without them",
-                          to_string(gap), address_.prefix(), target_.store.name(), address_.topic));
-}
-
 // ---- groups
 
 Result<bool> HourlyPartition::write_groups(const Waiting& waiting) {
@@ -199,7 +199,8 @@ bool HourlyPartition::postpone(const Timeline& timeline, const HourlyGroup& grou
 Status HourlyPartition::write_decided(const HourlyDecision& decision) {
   TRIBUTARY_ASSIGN(const SegmentListing stored, list_segments(target_.store, address_, 0));
   const Offset end = archived_end(stored, {decision.until, decision.epoch});
-  if (const auto gap = first_open_gap(stored, {decision.from, end}, end)) return wait_at(*gap);
+  if (const auto gap = first_open_gap(stored, {decision.from, end}, end))
+    return wait_at_gap(target_, address_, *gap);
   return write(Timeline::of(stored, decision.epoch), decision);
 }
 

@@ -15,7 +15,7 @@
 
 namespace tributary::formats {
 
-// Readers that begin in the middle of a file search for it, so it should not occur in the data.
+// Readers that begin in the middle of a file search for the marker, which should not occur in the data.
 using AvroMarker = std::array<uint8_t, 16>;
 
 class AvroFile final : public RowFile {

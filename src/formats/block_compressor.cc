@@ -46,7 +46,7 @@ ByteView BlockCompressor::deflate(ByteView block) {
   stream.level_buf = deflater_->work.data();
   stream.level_buf_size = static_cast<uint32_t>(deflater_->work.size());
   stream.end_of_stream = 1;
-  stream.next_in = mutable_bytes(block).data();  // it is only read
+  stream.next_in = mutable_bytes(block).data();  // the library only reads them
   stream.avail_in = static_cast<uint32_t>(block.size());
   stream.next_out = out_.data();
   stream.avail_out = static_cast<uint32_t>(out_.size());

@@ -37,7 +37,7 @@ class ParquetFile final : public RowFile {
   int64_t rows_ = 0;
   size_t row_bytes_ = 0;
   size_t new_bytes_ = 0;   // of rows since group_size_ was found
-  size_t group_size_ = 0;  // the memory that it takes
+  size_t group_size_ = 0;  // the memory that the row group takes
 };
 
 }  // namespace tributary::formats

@@ -16,7 +16,7 @@ struct ParquetPage {
   bool is_dictionary = false;
   ParquetEncoding encoding = ParquetEncoding::kPlain;
   int32_t values = 0;     // nulls count too
-  size_t plain_size = 0;  // before it was compressed
+  size_t plain_size = 0;  // before compression
   size_t size = 0;
 };
 
@@ -26,7 +26,7 @@ struct ParquetChunk {
   int64_t nulls = 0;
   size_t offset = 0;           // in the file
   size_t dictionary_size = 0;  // of the first page, if it is one
-  size_t plain_size = 0;       // before it was compressed
+  size_t plain_size = 0;       // before compression
   size_t size = 0;
   int64_t min = INT64_MAX;  // of numbers
   int64_t max = INT64_MIN;

@@ -19,7 +19,7 @@ struct Form {
   int32_t converted = -1;                   // ConvertedType, for readers that do not know the other
   int logical = 0;                          // the field in the union LogicalType
   int unit = 0;                             // of a timestamp: the field in the union TimeUnit
-  bool is_instant = true;                   // of a timestamp: it is not local time
+  bool is_instant = true;                   // of a timestamp; false: local time
   int32_t precision = 0, scale = 0;         // of a decimal
 };
 

@@ -76,8 +76,8 @@ class DeletedHourlyTopic {
   const HourlyTarget& target_;
   const HourlyTopic topic_;
   const TimestampMs since_;
-  bool has_files_ = false;
-  std::optional<std::set<Hour>> unmarked_;  // null: the last uploads may still arrive
+  std::optional<TimestampMs> written_at_;   // when the files were last completed
+  std::optional<std::set<Hour>> unmarked_;  // null: not known yet
 };
 
 }  // namespace tributary::archive

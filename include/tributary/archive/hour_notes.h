@@ -4,7 +4,7 @@
 //   while
 //                                           the time grows, so a listing begins with the newest.
 //   CLUSTER/TOPIC/TOPIC-ID/filed/HOUR       This hour has files, and its turn may be over or never come.
-//   CLUSTER/TOPIC/TOPIC-ID/filed/HOUR.done  It has _SUCCESS.
+//   CLUSTER/TOPIC/TOPIC-ID/filed/HOUR.done  This hour has _SUCCESS.
 //   CLUSTER/TOPIC/TOPIC-ID/filed/all        Such notes were also made for the files of older versions.
 //
 // For example, hourly files are turned on at 14:20 for a topic with records from 09:00 to 11:59. The first

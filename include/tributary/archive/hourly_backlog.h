@@ -1,6 +1,6 @@
-// Keeps track of what a leader has stored of a partition and what has no hourly files yet. From that it
-// decides when the partition's next turn is due (archive/hourly_partition.h), and says how far the files are.
-// It never asks the store. One object serves one term as leader.
+// Keeps track of what a leader has stored of a partition without hourly files. The backlog decides when the
+// partition's next turn is due (archive/hourly_partition.h), and says how far the files are. It never asks
+// the store. One object serves one term as leader.
 #pragma once
 #include <deque>
 

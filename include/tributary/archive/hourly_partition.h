@@ -27,9 +27,8 @@ struct HourlyTurn {
   TimestampMs deadline = kNeverDue;  // for writing all stored records to files
   LogEnd stored_end = {};            // of the last object that this leader has stored
   Offset log_start = 0;              // when this broker began to lead
-  bool is_deleted = false;           // no more records come, and nobody can fill a gap
-  std::optional<HourlyTopic> origin =
-      {};  // the topic that this one is restored from, if the metadata names it
+  bool is_deleted = false;           // no more records come, and no log can fill a gap
+  std::optional<HourlyTopic> origin = {};  // of a restored topic, if the metadata names it
 };
 
 struct HourlyOutcome {
@@ -41,12 +40,15 @@ struct HourlyOutcome {
   bool has_noted_hours = false;            // see archive/hour_notes.h
 };
 
+// Returns the error that tells the operator of a gap, and of the ways out.
+Status wait_at_gap(const HourlyTarget& target, const PartitionAddress& address, const OffsetRange& gap);
+
 class HourlyPartition {
  public:
   // The target must outlive this object.
   HourlyPartition(const HourlyTarget& target, PartitionAddress address);
 
-  // Writes the files that are due. It stops with an error at a gap that is not accepted.
+  // Writes the files that are due. Stops with an error at a gap that is not accepted.
   HourlyOutcome advance(const HourlyTurn& turn, TimestampMs now);
   // Writes all remaining files of a deleted topic's partition.
   Status finish(TimestampMs now);
@@ -68,7 +70,6 @@ class HourlyPartition {
   Result<Waiting> list();
   Result<Offset> expected_end(const SegmentListing& stored, const Timeline& timeline);
   std::optional<OffsetRange> first_open_gap(const SegmentListing& stored, OffsetRange within, Offset end);
-  Status wait_at(const OffsetRange& gap) const;
   // Returns false if another broker's decision has moved the position, so that the listing is out of date.
   Result<bool> write_groups(const Waiting& waiting);
   bool postpone(const Timeline& timeline, const HourlyGroup& group);

@@ -122,13 +122,17 @@ TEST_F(HourMarksTest, DeletedTopic_GetsItsLastFilesAndMarks) {
   EXPECT_TRUE(read_folder(store_, topic)->is_closed);
 }
 
-TEST_F(HourMarksTest, DeletedTopicWithAGap_GetsFilesButNoMarks) {
+TEST_F(HourMarksTest, DeletedTopicWithAGap_GetsMarksWhenItIsAccepted) {
   const HourlyTopic topic = create();
   for (const Offset from : {0, 4}) upload(topic, {from, from + 2}, oclock(9));
-  EXPECT_TRUE(DeletedHourlyTopic(target_, topic, oclock(14)).advance({}, oclock(15)).value());
+  DeletedHourlyTopic deleted(target_, topic, oclock(14));
+  EXPECT_THAT(deleted.advance({}, oclock(15)).error().message, testing::HasSubstr("offsets 2 to 3"));
   EXPECT_EQ(rows(), values_in({{0, 2}, {4, 6}}));
   EXPECT_THAT(gaps_, testing::Contains(OffsetRange{2, 4}));
   EXPECT_EQ(marked(), Hours{});
+  ASSERT_TRUE(accept_gap(store_, topic.partition(0), {2, 4}));
+  EXPECT_TRUE(deleted.advance({}, oclock(15)).value());
+  EXPECT_EQ(marked(), Hours{"09"});
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // Each record gets into one hourly file: on time, after restores, and around gaps.
 #include "hourly_test.h"
+#include "sim/archive_store.h"
 #include "tributary/archive/hourly_backlog.h"
 
 namespace tributary::archive::test {
@@ -154,6 +155,42 @@ TEST_F(HourlyRestore, OriginInTheMetadata_NeedsNoManifest) {
   ASSERT_TRUE(HourlyPartition(target_, restored.partition(0)).advance({.origin = old}, oclock(3)).status);
   EXPECT_EQ(rows(), values_in({{0, 5}}));
 }
+
+// Each topic is restored from a span of an earlier one, and gets new records. The leaders of all of them
+// write files in any order, and crash at any request.
+class RandomHourlyRestores : public HourlyTest, public testing::WithParamInterface<uint64_t> {};
+
+TEST_P(RandomHourlyRestores, EachRecord_IsInOneFile) {
+  Random random(GetParam());
+  CrashingStore crashing(store_, random);
+  HourlyTarget target{crashing, crashing, "files/", {}, target_.options};
+  std::vector<std::pair<HourlyTopic, std::map<Offset, int64_t>>> topics;
+  int64_t values = 0;
+  for (int round = 0; round < 5; ++round) {
+    std::map<Offset, int64_t> log;
+    std::optional<HourlyTopic> origin;
+    if (round > 0) std::tie(origin, log) = topics[random.below(topics.size())];
+    for (uint64_t cut = random.below(3); cut > 0 && log.size() > 1; --cut)
+      log.erase(random.one_in(2) ? log.begin() : std::prev(log.end()));
+    for (uint64_t more = 1 + random.below(4); more > 0; --more)
+      log.emplace(log.empty() ? 0 : log.rbegin()->first + 1, values++);
+    const HourlyTopic topic = topics.emplace_back(create(origin), log).first;
+    ASSERT_TRUE(note_place(target, topic));
+    for (const auto& [offset, value] : log) {
+      upload(topic, {offset, offset + 1}, oclock(1), value);
+      crashing.crash_after(random.below(40));
+      const HourlyTopic& other = topics[random.below(topics.size())].first;
+      const Status written = HourlyPartition(target, other.partition(0)).advance({}, oclock(3)).status;
+      ASSERT_TRUE(written || written.error().code == Errc::kCancelled) << written.error().message;
+    }
+    crashing.crash_after(UINT64_MAX);
+  }
+  crashing.deliver_late();
+  for (const auto& [topic, log] : topics | std::views::reverse) ASSERT_TRUE(write(topic, oclock(3)));
+  EXPECT_EQ(rows(), values_in({{0, values}}));
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, RandomHourlyRestores, testing::Range<uint64_t>(0, 50));
 
 TEST_F(HourlyGap, Files_WaitUntilItIsFilledOrAccepted) {
   const HourlyTopic topic = create();
