@@ -87,7 +87,7 @@ void PartitionUpload::submit_if_due() {
   check_invariants();
   if (is_submitted_) return;
   const bool is_due = next_ < due_.offset || waiting_bytes_ >= options_.object_bytes;
-  is_submitted_ = !absent_.empty() || !repairs_.empty() || (is_due && has_stable_records());
+  is_submitted_ = has_work_below_next() || (is_due && has_stable_records());
   if (is_submitted_) host_.submit();
 }
 
@@ -99,7 +99,7 @@ Result<PartitionUpload::Task> PartitionUpload::next_task() {
   if (!next_)
     return TakeOverTask{term_marks(), {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)}};
   note_deleted_by_retention();
-  if (has_stable_records() || !repairs_.empty() || !absent_.empty()) return plan_upload();
+  if (has_stable_records() || has_work_below_next()) return plan_upload();
   is_submitted_ = false;
   return Task{};
 }

@@ -19,8 +19,8 @@ class ClusterManifest {
   ClusterManifest(ObjectStore& store, std::string cluster_id)
       : store_(store), cluster_id_(std::move(cluster_id)) {}
 
-  // Stores the description unless it is the newest one there. While it stays the same, the store is asked
-  // only now and then: another broker may have stored one that this one never saw.
+  // Stores the description, unless the store's newest one is equal. An unchanged description is compared
+  // again every 15 minutes, because another broker may have stored a change that this one never saw.
   Status keep(std::string description, TimestampMs now, uint64_t unique);
   // The next keep() asks the store in any case.
   void forget() { stored_.clear(); }

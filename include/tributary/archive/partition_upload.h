@@ -83,8 +83,8 @@ class PartitionUpload {
   // Retention of a tiered topic deletes nothing at or above this offset. The store's word counts only if the
   // store `is_trusted`.
   Offset deletable_end(bool is_trusted) const;
-  // The archive has the whole log, and no repair waits.
-  bool is_idle() const { return next_ == host_.log().end_offset() && repairs_.empty() && absent_.empty(); }
+  bool has_work_below_next() const { return !repairs_.empty() || !absent_.empty(); }
+  bool is_idle() const { return next_ == host_.log().end_offset() && !has_work_below_next(); }
   bool has_tiering_mark() const { return has_tiering_mark_; }
   // Records of an open transaction, and those behind it, wait until the transaction has ended.
   bool has_stable_records() const { return next_ < last_stable_offset(); }

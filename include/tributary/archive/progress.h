@@ -1,9 +1,9 @@
-// What a broker knows to be archived of the partitions and topics that it leads:
+// Each broker records how far the partitions and topics that it leads are archived:
 //
 //   CLUSTER/progress-BROKER.json
 //
-// The next leader finds its idle partitions there, and need not list their objects. This is the only object
-// that is ever replaced. It only says what listings would say, so it may be missing, old, or the work of a
+// A new leader whose log ends where the record says need not list the partition's objects. Readers learn from
+// it that the last objects of a partition are missing. The object may be missing or old, or come from a
 // broker that leads nothing any more.
 #pragma once
 #include <map>
@@ -26,11 +26,11 @@ struct LogEnd {
 struct Progress {
   using Key = std::pair<Uuid, int32_t>;
   struct Partition {
-    LogEnd end;  // the archive has the whole log
+    LogEnd end;  // the archive has the log up to here
     LeaderEpoch leader_epoch{};
-    bool has_hourly_files = false;  // of all that is stored
-    bool is_tiered = false;         // the store has the mark that says so (TieringMark)
-    bool has_gap = false;           // one that the operator has not accepted
+    bool has_hourly_files = false;  // all archived records are in hourly files
+    bool is_tiered = false;         // the store has a TieringMark that says so
+    bool has_gap = false;           // there is a gap that the operator has not accepted
     bool operator==(const Partition&) const = default;
   };
   std::map<Key, Partition> partitions;
@@ -40,19 +40,20 @@ struct Progress {
 
 Status write_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker,
                       const Progress& progress);
-// Returns an empty one if there is none, if it is damaged, or if the store refuses it.
+// Returns an empty Progress if the object is missing or damaged, or if the store refuses to read it.
 Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker);
 
 // Returns what the newest leader of each partition has recorded, of all brokers that the cluster ever had.
 using RecordedEnds = std::map<Progress::Key, Progress::Partition>;
 Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& cluster_id);
 
-// These take the progress of all replicas' brokers.
+// The next two take the progress of the brokers of all replicas.
+
 // Returns whether the newest leader that has recorded the partition had archived a log with the end of
 // `needed`, without a gap, and with the flags that `needed` has.
 bool is_archived(std::span<const Progress* const> all, const Progress::Key& partition,
                  const Progress::Partition& needed);
-// Returns whether all that know the topic, and at least one, have stored this manifest last.
+// Returns whether at least one broker knows the topic, and all that do have stored this manifest last.
 bool has_manifest(std::span<const Progress* const> all, const Uuid& topic, uint32_t checksum);
 
 }  // namespace tributary::archive

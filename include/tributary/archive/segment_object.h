@@ -1,12 +1,10 @@
-// The objects that hold a partition's records. The content is a piece of the partition's log, batch by batch
-// as Kafka stores it. The name says all that is needed to find records:
+// The objects that hold a partition's records, and the marks beside them (docs/archive-format.md). An object
+// is a piece of the partition's log, batch by batch as Kafka stores it:
 //
 //   CLUSTER/TOPIC/TOPIC-ID/PARTITION/FIRST-LAST-EPOCH-EARLIEST-LATEST-UNIQUE.log
 //
-// So a listing is the index: nothing else is needed to find them. A name is never
-// used twice, and the numbers are padded so that a store lists the objects in the order of their first
-// offsets. If transactions were aborted, an object beside it has their index, and ends in .txnindex. One that
-// ends in .snapshot has the producers that had written nothing later when the records were stored.
+// The name tells which records an object has, so a listing is the index. A name is never used twice. The
+// numbers are padded, so a store lists the objects in the order of their first offsets, and the marks last.
 #pragma once
 #include <optional>
 #include <set>
@@ -34,8 +32,8 @@ struct PartitionAddress {
 };
 
 struct SegmentObject {
-  Offset first = 0;                      // it has all records of the log from here on
-  Offset next = 0;                       // up to here, exclusive
+  Offset first = 0;                      // the object has all records of the log from this offset on
+  Offset next = 0;                       // the first offset that the object does not cover
   LeaderEpoch epoch = kNoLeaderEpoch;    // of the last record
   TimestampMs earliest = 0, latest = 0;  // of the records, if they have timestamps
   uint64_t unique = 0;                   // drawn at random for each upload

@@ -61,9 +61,9 @@ ArchiveLag LedPartition::lag() const {
 }
 
 std::optional<archive::Progress::Partition> LedPartition::progress() const {
-  const Offset end = log().end_offset();
+  const Offset end = upload_.next().value_or(0);
   const bool is_trusted = shard_.context<ArchiveContext>().store_watch->is_trusted();
-  if (!upload_.is_idle() || end == 0 || !is_trusted) return std::nullopt;
+  if (end == 0 || upload_.has_work_below_next() || !is_trusted) return std::nullopt;
   return archive::Progress::Partition{{end, log().epoch_for_offset(end - 1)},
                                       leader_epoch(),
                                       false,

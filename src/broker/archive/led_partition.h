@@ -24,7 +24,7 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   ArchivePlace place() const;
   archive::PartitionAddress address() const;
   ArchiveLag lag() const;
-  // Returns what the next leader may rely on, or null if records wait.
+  // Returns what the next leader may rely on, or null if there is nothing yet.
   std::optional<archive::Progress::Partition> progress() const;
 
   // Tells the partition how far retention may delete.

@@ -65,8 +65,7 @@ class ShardArchive final : public ShardPart {
   // StoreWatch::is_trusted() has changed.
   void allow_deletions();
   std::vector<ArchiveLag> lags() const;
-  // Adds the partitions that are archived up to their ends, and the topics whose first partitions are led
-  // here.
+  // Adds how far each partition is archived, and the topics whose first partitions are led here.
   void add_progress(archive::Progress& progress, std::vector<LedTopic>& topics) const;
   uint64_t lost_offsets() const { return lost_offsets_.value(); }  // any thread
 
