@@ -15,6 +15,7 @@ std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline&
     if (piece.from > next) holes.push_back({next, piece.from});
     next = std::max(next, piece.until);
   }
+  if (stored.last_end) expected.until = std::max(expected.until, archived_end(stored, *stored.last_end));
   if (expected.until > next) holes.push_back({next, expected.until});
   // What another leader has left out of its log says nothing of this one's records with the same offsets.
   const Lineage lineage(stored.epochs, timeline.leader());

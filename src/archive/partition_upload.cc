@@ -104,6 +104,14 @@ Result<PartitionUpload::Task> PartitionUpload::next_task() {
   return Task{};
 }
 
+std::optional<UploadTask> PartitionUpload::last_task() {
+  if (!next_) return std::nullopt;
+  note_deleted_by_retention();
+  repairs_.clear();
+  auto task = plan_upload();
+  return task ? std::optional(std::move(*task)) : std::nullopt;
+}
+
 TermMarks PartitionUpload::term_marks() const {
   const storage::Log& log = host_.log();
   return {epochs_of(log),     host_.leader_epoch(), first_expected_,
@@ -119,7 +127,7 @@ void PartitionUpload::note_deleted_by_retention() {
   set_next(start);
 }
 
-Result<PartitionUpload::Task> PartitionUpload::plan_upload() {
+Result<UploadTask> PartitionUpload::plan_upload() {
   const storage::Log& log = host_.log();
   const Offset stable_end = last_stable_offset();
   UploadTask task;

@@ -19,6 +19,7 @@ constexpr std::string_view kDeleted = "deleted-";
 constexpr std::string_view kEpochMark = "epoch-";
 constexpr std::string_view kAbsentMark = "absent-";
 constexpr std::string_view kAcceptedMark = "accepted-";
+constexpr std::string_view kEndMark = "end-";
 constexpr std::string_view kGapMark = "gap-";
 constexpr std::string_view kTieringMark = "tiering-";
 
@@ -74,6 +75,12 @@ std::string absence_key(const PartitionAddress& address, const Absence& absence)
                      absence.offsets.until, epoch_suffix(absence.epoch));
 }
 
+void take_end(std::string_view numbers, SegmentListing& listing) {
+  const auto offset = take_number<Offset>(numbers);
+  const auto epoch = take_number<int32_t>(numbers);
+  if (offset && epoch) listing.last_end = {*offset, LeaderEpoch{*epoch}};
+}
+
 void take_tiering(std::string_view numbers, SegmentListing& listing) {
   const auto epoch = take_number<int32_t>(numbers);
   const auto number = take_number<int32_t>(numbers);
@@ -111,6 +118,8 @@ void SegmentListing::add(std::string_view name, uint64_t size) {
     take_absence(name.substr(kAbsentMark.size()), *this);
   } else if (name.starts_with(kAcceptedMark)) {
     take_range(name.substr(kAcceptedMark.size()), accepted);
+  } else if (name.starts_with(kEndMark)) {
+    take_end(name.substr(kEndMark.size()), *this);
   } else if (name.starts_with(kGapMark)) {
     had_gap = true;
   } else if (name.starts_with(kTieringMark)) {
@@ -216,6 +225,11 @@ Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset 
 Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets,
                    LeaderEpoch epoch) {
   return store.put(absence_key(address, {offsets, epoch}), {});
+}
+
+Status mark_end(ObjectStore& store, const PartitionAddress& address, const LogEnd& end) {
+  return store.put(
+      fmt::format("{}{}{:020}{}", address.prefix(), kEndMark, end.offset, epoch_suffix(end.epoch)), {});
 }
 
 Status mark_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap) {

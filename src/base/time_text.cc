@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "tributary/base/parse_number.h"
 
 namespace tributary {
@@ -132,7 +134,8 @@ Result<TimestampMs> parse_timestamp(std::string_view text, TimestampMs base) {
 
 std::string to_rfc3339(TimestampMs time) {
   using namespace std::chrono;
-  const sys_time<milliseconds> point{milliseconds(time)};
+  constexpr TimestampMs kEndOfYear9999 = 253'402'300'799'999;  // the format has no later times
+  const sys_time<milliseconds> point{milliseconds(std::min(time, kEndOfYear9999))};
   const auto day = floor<days>(point);
   const year_month_day date{day};
   const auto clock = hh_mm_ss(point - day);

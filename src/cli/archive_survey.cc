@@ -37,7 +37,8 @@ class ArchiveSurveyor {
     TRIBUTARY_ASSIGN(const std::string own, archiving_cluster(session_, ""));
     survey_.cluster = options_.cluster.empty() ? own : options_.cluster;
     survey_.is_own = survey_.cluster == own;
-    if (survey_.is_own) TRIBUTARY_TRY(ask_leaders());
+    // Another cluster may be running, so its ends must be older than the listing.
+    TRIBUTARY_TRY(survey_.is_own ? ask_leaders() : read_recorded_ends());
     if (options_.topics.empty()) TRIBUTARY_TRY(walk(survey_.cluster + "/"));
     for (const std::string& topic : std::set(options_.topics.begin(), options_.topics.end()))
       TRIBUTARY_TRY(walk(fmt::format("{}/{}/", survey_.cluster, topic)));
@@ -49,6 +50,7 @@ class ArchiveSurveyor {
     TRIBUTARY_TRY(read_now());
     if (!settings_damage_.empty()) survey_.settings_fault = settings_damage_.front();
     if (survey_.is_own) TRIBUTARY_TRY(update_log_ends());
+    if (survey_.is_own) TRIBUTARY_TRY(find_existing());
     return std::move(survey_);
   }
 
@@ -204,6 +206,15 @@ class ArchiveSurveyor {
         const auto now = logs.find({topic.id, index});
         if (partition.log) partition.log->end = now == logs.end() ? INT64_MAX : now->second.end;
       }
+    }
+    return {};
+  }
+
+  Status find_existing() {
+    TRIBUTARY_ASSIGN(const Metadata all, session_.cluster().metadata(std::nullopt));
+    for (const TopicInfo& topic : all.topics) {
+      const auto archived = survey_.topics.find({topic.name, topic.id});
+      if (archived != survey_.topics.end()) archived->second.exists = true;
     }
     return {};
   }

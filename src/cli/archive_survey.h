@@ -26,7 +26,8 @@ struct SurveyedPartition {
 struct SurveyedTopic {
   std::string name;
   Uuid id;
-  bool is_archived_now = false;  // the topic exists in this cluster, and is chosen for the archive
+  bool exists = false;           // in this cluster
+  bool is_archived_now = false;  // the topic exists, and is chosen for the archive
   std::string manifest;          // the key of the newest one; empty: there is none
   std::map<int32_t, SurveyedPartition> partitions;
   std::vector<std::string> damage;  // a message for each object that cannot be read

@@ -16,12 +16,19 @@ class TopicVerdict {
   TopicVerdict(Session& session, const ArchiveSurvey& survey, const SurveyedTopic& topic)
       : session_(session), survey_(survey), topic_(topic) {}
 
-  Status judge(bool accepts_gaps) {
+  Status judge(const ArchiveVerifyOptions& options) {
+    // Whoever names a topic asks whether the archive has it as it is now.
+    if (is_left_out()) {
+      const std::string text =
+          "the topic exists, but is no longer archived: its later records are only in its log";
+      options.topics.empty() || options.accept_gaps ? add_note(-1, "not_archived", text)
+                                                    : add_failure(-1, "not_archived", text);
+    }
     if (topic_.manifest.empty() && topic_.objects() > 0)
       add_failure(-1, "missing_settings", "the archive has records, but not the settings of the topic");
     for (const std::string& damage : topic_.damage) add_failure(-1, "damaged", damage);
     for (const auto& [index, partition] : topic_.partitions) {
-      TRIBUTARY_TRY(judge_gaps(index, partition, accepts_gaps));
+      TRIBUTARY_TRY(judge_gaps(index, partition, options.accept_gaps));
       judge_log(index, partition);
       for (const archive::OffsetRange& overlap : partition.found.overlaps)
         add_note(index, "overlap",
@@ -37,7 +44,7 @@ class TopicVerdict {
   int64_t waiting() const { return waiting_; }
 
   void add_to(Table& table, Json& json) const {
-    const std::string status = has_failed_ ? "FAILED" : has_accepted_ ? "ACCEPTED-GAPS" : "OK";
+    const std::string status = status_text();
     table.add({topic_.name, topic_.id.to_string(), std::to_string(topic_.objects()), std::to_string(bytes_),
                topic_.is_archived_now ? std::to_string(waiting_) : "-", status});
     json.push_back({{"topic", topic_.name},
@@ -50,6 +57,14 @@ class TopicVerdict {
   }
 
  private:
+  bool is_left_out() const { return topic_.exists && !topic_.is_archived_now; }
+
+  const char* status_text() const {
+    if (has_failed_) return "FAILED";
+    if (is_left_out()) return "NOT-ARCHIVED";
+    return has_accepted_ ? "ACCEPTED-GAPS" : "OK";
+  }
+
   Status judge_gaps(int32_t index, const SurveyedPartition& partition, bool accepts_gaps) {
     const Offset log_start = partition.log ? partition.log->expected.from : INT64_MAX;
     for (const archive::OffsetRange& gap : archive::without(partition.found.gaps, {{0, log_start}}))
@@ -121,7 +136,7 @@ class TopicVerdict {
   }
 
   void add_note(int32_t index, const char* kind, const std::string& text,
-                const archive::OffsetRange& offsets) {
+                std::optional<archive::OffsetRange> offsets = {}) {
     session_.out.note(fmt::format("{}: {}", subject(index), text));
     add(index, kind, text, offsets);
   }
@@ -191,7 +206,7 @@ Status archive_verify(Session& session, const ArchiveVerifyOptions& options) {
   if (!survey.settings_fault.empty()) session.out.failure("settings of the cluster", survey.settings_fault);
   for (const auto& [key, topic] : survey.topics) {
     TopicVerdict verdict(session, survey, topic);
-    TRIBUTARY_TRY(verdict.judge(options.accept_gaps));
+    TRIBUTARY_TRY(verdict.judge(options));
     verdict.add_to(table, topics);
     waiting += verdict.waiting();
     // The settings of the cluster are stored again with those of any topic.

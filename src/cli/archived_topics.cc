@@ -19,7 +19,8 @@ Result<Names> read_archived_names(Session& session, const std::string& path) {
 
 std::string offer_clusters(const Names& clusters) {
   if (clusters.empty())
-    return "it has no cluster at all, so check the bucket and the prefix in the brokers' settings";
+    return "it has no cluster at all. If 'archive status' shows records that wait, try again after their "
+           "upload; otherwise check the bucket and the prefix in the brokers' settings";
   return fmt::format("give --cluster=ID with one of the clusters that it has: {}", fmt::join(clusters, ", "));
 }
 

@@ -1,8 +1,10 @@
 // The archive has the committed offsets as the records of __consumer_offsets. They are restored into a topic
 // with another name, read from there and committed as by any client.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <map>
+#include <set>
 
 #include "archived_offsets.h"
 #include "batches.h"
@@ -13,6 +15,7 @@
 #include "restore_wait.h"
 #include "restores.h"
 #include "topics.h"
+#include "tributary/archive/offsets_copy.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/wire/messages/delete_topics.h"
 
@@ -20,7 +23,7 @@ namespace tributary::cli {
 namespace {
 
 constexpr const char* kOffsets = "__consumer_offsets";
-constexpr const char* kCopy = "tributary.restored-offsets";
+constexpr const char* kCopy = archive::kOffsetsCopy;
 
 Result<ArchivedOffsets> read_copy(Cluster& cluster) {
   TRIBUTARY_ASSIGN(const Metadata copy, cluster.metadata(std::vector<std::string>{kCopy}));
@@ -104,8 +107,32 @@ Result<std::optional<ArchivedOffsets>> read_archived_offsets(Session& session,
   return offsets;
 }
 
+// Archived offsets that are not restored.
+struct LeftOut {
+  size_t committed = 0;  // the group has one already
+  std::set<std::string> unknown_topics;
+};
+
+void report_left_out(Session& session, const LeftOut& left_out, bool has_restored) {
+  if (left_out.committed > 0)
+    session.out.note(fmt::format("{} offsets stay as they are, because their groups have committed them here",
+                                 left_out.committed));
+  const bool has_any = has_restored || left_out.committed > 0;
+  if (left_out.unknown_topics.empty()) {
+    if (!has_any && !session.out.failed())
+      session.out.failure("no offsets are restored", "the archive has none of such a group");
+    return;
+  }
+  const std::string text = fmt::format(
+      "this cluster lacks these topics, or partitions of them: {}. Restore them, and repeat the command",
+      fmt::join(left_out.unknown_topics, ", "));
+  has_any ? session.out.note("some offsets are left out, because " + text)
+          : session.out.failure("no offsets are restored", text);
+}
+
 // Returns the offsets of the partitions that exist here and that the group has none for, at most their ends.
-Result<Positions> missing_offsets(Session& session, const std::string& group, const Positions& archived) {
+Result<Positions> missing_offsets(Session& session, const std::string& group, const Positions& archived,
+                                  LeftOut& left_out) {
   TRIBUTARY_ASSIGN(const auto committed, committed_offsets(session.cluster(), group));
   std::vector<std::string> names;
   for (const auto& [id, offset] : archived)
@@ -116,8 +143,18 @@ Result<Positions> missing_offsets(Session& session, const std::string& group, co
   Positions missing;
   for (const auto& [id, offset] : archived) {
     const auto end = ends.find(id);
-    if (end == ends.end() || end->second.error != wire::ErrorCode::kNone || committed.contains(id)) continue;
-    missing[id] = std::min(offset, end->second.offset);
+    if (committed.contains(id)) {
+      ++left_out.committed;
+    } else if (end == ends.end()) {
+      left_out.unknown_topics.insert(id.first);
+    } else if (end->second.error != wire::ErrorCode::kNone) {
+      session.out.failure(fmt::format("{}: {}-{}", group, id.first, id.second), end->second.error);
+    } else {
+      missing[id] = std::min(offset, end->second.offset);
+      if (offset > end->second.offset)
+        session.out.note(fmt::format("{}: {}-{} ends at offset {}, so the group gets that instead of {}",
+                                     group, id.first, id.second, end->second.offset, offset));
+    }
   }
   return missing;
 }
@@ -132,9 +169,10 @@ Status group_restore(Session& session, const GroupRestoreOptions& options) {
   if (!offsets) return {};
   Table table({"GROUP", "TOPIC", "PARTITION", "OFFSET"});
   Json json = Json::array();
+  LeftOut left_out;
   for (const auto& [group, archived] : offsets->groups()) {
     if (!wanted.match(group) || archived.empty()) continue;
-    TRIBUTARY_ASSIGN(const Positions missing, missing_offsets(session, group, archived));
+    TRIBUTARY_ASSIGN(const Positions missing, missing_offsets(session, group, archived, left_out));
     if (missing.empty()) continue;
     TRIBUTARY_ASSIGN(const auto codes, commit_offsets(session.cluster(), group, missing));
     for (const auto& [id, offset] : missing) {
@@ -151,6 +189,7 @@ Status group_restore(Session& session, const GroupRestoreOptions& options) {
     }
   }
   session.out.show(table, json);
+  report_left_out(session, left_out, !json.empty());
   return {};
 }
 

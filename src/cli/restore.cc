@@ -5,12 +5,49 @@
 #include "restore_wait.h"
 #include "restored_settings.h"
 #include "restores.h"
+#include "topics.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
 
 namespace tributary::cli {
 namespace {
 
 using RestoreOrders = std::vector<RestoreOrder>;
+
+// The topic may still exist here, with records that came after its last upload.
+Status note_later_records(Session& session, const ArchiveSource& source, const ArchivedTopic& archived) {
+  if (source.until < INT64_MAX || archived.ends.empty()) return {};
+  TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector{archived.name}));
+  const TopicInfo* topic = here.find(archived.name);
+  if (topic == nullptr || topic->id.to_string() != archived.id) return {};
+  // A topic that is restored because its leaders are lost must not wait for them.
+  Cluster impatient = session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
+  int64_t later = 0;
+  for (const auto& [id, end] : list_offsets(impatient, here, kLatest).value_or(OffsetList{})) {
+    const auto index = static_cast<size_t>(id.second);
+    later += std::max<int64_t>(end.offset - (index < archived.ends.size() ? archived.ends[index] : 0), 0);
+  }
+  if (later > 0)
+    session.out.note(
+        fmt::format("{}: {} later offsets are not in the archive, and are not restored; see 'archive status'",
+                    archived.name, later));
+  return {};
+}
+
+// With --all, topics keep their retention, although the archive may have older records.
+void note_expiry(Session& session, const RestoreOrder& order) {
+  const auto own = order.configs.find("retention.ms");
+  const auto policy = order.configs.find("cleanup.policy");
+  if (own == order.configs.end() || (policy != order.configs.end() && policy->second == "compact")) return;
+  const int64_t kept_ms = parse_number<int64_t>(own->second).value_or(-1);
+  if (kept_ms < 0 || order.archived.newest_record <= 0 ||
+      session.now() - order.archived.newest_record <= kept_ms)
+    return;
+  session.out.note(
+      fmt::format("{}: its newest records are older than its retention.ms, so they are deleted at once; -c "
+                  "retention.ms=-1 keeps them",
+                  order.into));
+}
 
 // Asks everything before anything is changed. A span without records must not look like a restored topic.
 Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& options,
@@ -22,6 +59,8 @@ Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& opti
     if (!order) continue;
     const ArchivedTopic& archived = order->archived;
     report_findings(session.out, archived);
+    TRIBUTARY_TRY(note_later_records(session, source, archived));
+    note_expiry(session, *order);
     if (!archived.is_known_to_be_empty()) {
       orders.push_back(std::move(*order));
     } else if (!source.has_span() && (options.all || archived.gaps.empty())) {
@@ -147,6 +186,9 @@ void note_next_steps(Session& session, const RestoreOptions& options, const Rest
       options.configs, [](const std::string& config) { return config.starts_with("retention."); });
   if (!options.all && !has_retention)
     session.out.note("the records do not expire; set retention.ms when you know how long to keep them");
+  if (options.all && !has_retention)
+    session.out.note(
+        "the topics have their retention again, which deletes older records that the archive has");
 }
 
 }  // namespace

@@ -73,6 +73,10 @@ class PartitionUpload {
   // Ends an UploadTask, whose object had `bytes` and the offsets below `next`.
   void on_uploaded(Offset next, uint64_t bytes);
 
+  // The topic is being deleted. Returns the upload of what waits, or null if the store has not told yet what
+  // that is. Nothing else may be called afterwards.
+  std::optional<UploadTask> last_task();
+
   // ---- the state
 
   const UploadOptions& options() const { return options_; }
@@ -118,7 +122,7 @@ class PartitionUpload {
   void pass_over(Offset offset);
   void note_deleted_by_retention();
   void submit_if_due();
-  Result<Task> plan_upload();
+  Result<UploadTask> plan_upload();
   void check_invariants() const;
 
   UploadHost& host_;

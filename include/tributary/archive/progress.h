@@ -10,18 +10,11 @@
 #include <span>
 #include <string>
 
-#include "tributary/archive/object_store.h"
+#include "tributary/archive/segment_object.h"
 #include "tributary/base/ids.h"
 #include "tributary/base/uuid.h"
 
 namespace tributary::archive {
-
-// Two logs that end in the same way have the same records.
-struct LogEnd {
-  Offset offset = 0;
-  LeaderEpoch epoch = kNoLeaderEpoch;  // of the last record
-  bool operator==(const LogEnd&) const = default;
-};
 
 struct Progress {
   using Key = std::pair<Uuid, int32_t>;

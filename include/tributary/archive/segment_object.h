@@ -84,6 +84,13 @@ struct TieringMark {
   auto operator<=>(const TieringMark&) const = default;
 };
 
+// Two logs that end in the same way have the same records.
+struct LogEnd {
+  Offset offset = 0;
+  LeaderEpoch epoch = kNoLeaderEpoch;  // of the last record
+  bool operator==(const LogEnd&) const = default;
+};
+
 struct SegmentListing {
   std::vector<SegmentObject> objects;
   Epochs epochs;
@@ -91,7 +98,8 @@ struct SegmentListing {
   std::set<Absence> absent = {};
   std::set<OffsetRange> accepted = {};  // see accept_gap()
   std::optional<TieringMark> tiering = {};
-  bool had_gap = false;  // see mark_gap()
+  std::optional<LogEnd> last_end = {};  // see mark_end()
+  bool had_gap = false;                 // see mark_gap()
 
   bool has_marked_start() const { return !absent.empty() && absent.begin()->offsets.from == 0; }
   // Adds the object with this name, which is without the partition's prefix. Names must come in order.
@@ -115,6 +123,8 @@ Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset 
 // Stores an Absence. The mark is absent-FROM-UNTIL-EPOCH, or absent-FROM-UNTIL.
 Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets,
                    LeaderEpoch epoch = kNewestEpoch);
+// Records where the log ended when its topic was deleted. The mark is end-OFFSET-EPOCH.
+Status mark_end(ObjectStore& store, const PartitionAddress& address, const LogEnd& end);
 // Records that a leader has found a gap, so that the next leader looks for it at once. The mark is
 // gap-FROM-UNTIL.
 Status mark_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);

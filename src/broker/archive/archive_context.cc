@@ -8,6 +8,7 @@
 #include "archive/departed_topics.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
+#include "archive/last_uploads.h"
 #include "archive/store_watch.h"
 
 namespace tributary::broker {

@@ -15,6 +15,7 @@ class Archiver;
 class DepartedTopics;
 class HourMarker;
 class HourlyWriter;
+class LastUploads;
 class StoreWatch;
 
 struct ArchiveContext : LinksContext {
@@ -27,6 +28,7 @@ struct ArchiveContext : LinksContext {
   std::unique_ptr<ArchiveState> archive_state;
   std::unique_ptr<StoreWatch> store_watch;
   std::unique_ptr<Archiver> archiver;
+  std::unique_ptr<LastUploads> last_uploads;
   std::unique_ptr<ArchiveVerifier> archive_verifier;
   std::unique_ptr<archive::FileStore> hourly_store;  // null: the archive has the hourly files, too
   std::unique_ptr<HourlyWriter> hourly_writer;

@@ -8,6 +8,7 @@
 #include "archive/departed_topics.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
+#include "archive/last_uploads.h"
 #include "archive/store_watch.h"
 
 namespace tributary::broker {
@@ -23,6 +24,7 @@ Status ArchiveServices::open(const BrokerOptions& options, std::string cache_dir
   context_.archive_state = std::make_unique<ArchiveState>(context_);
   context_.store_watch = std::make_unique<StoreWatch>(context_, values_);
   context_.archiver = std::make_unique<Archiver>(context_, values_);
+  context_.last_uploads = std::make_unique<LastUploads>(context_);
   context_.archive_verifier = std::make_unique<ArchiveVerifier>(context_);
   if (options.open_hourly_store)
     context_.hourly_store = options.open_hourly_store(context_.node_id, cancelled_);

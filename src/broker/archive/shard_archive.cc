@@ -9,6 +9,7 @@
 #include "archive/store_watch.h"
 #include "groups/offsets_topic.h"
 #include "links/shard_links.h"
+#include "tributary/archive/offsets_copy.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/control/topic_names.h"
 
@@ -48,6 +49,10 @@ bool TopicChoice::set(std::string_view setting, std::string patterns) {
 void ShardArchive::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
   if (!shard_.context<ArchiveContext>().archiver) return;
   reconfigure(*now);
+  for (LastUpload& last : std::exchange(removed_, {})) {
+    if (!now->find_topic(last.address.topic_id))
+      shard_.context<ArchiveContext>().last_uploads->add(std::move(last));
+  }
   if (shard_.index() == 0) shard_.context<ArchiveContext>().departed_topics->note_change();
   shard_.context<ArchiveContext>().archive_state->note_change();
   const auto defaults_of = [](const control::ImagePtr& of) {
@@ -96,7 +101,16 @@ void ShardArchive::on_config(replica::Partition& partition) {
     context.archive_state->note_manifest(partition.topic_id(), manifest_of(partition));
 }
 
+void ShardArchive::keep_last_upload(LedPartition& led) {
+  auto task = led.upload().last_task();
+  if (!task || task->offsets.until == 0) return;
+  LastUpload last{led.place(), led.address(), led.upload().options().is_hourly, std::move(*task)};
+  if (shard_.image()->find_topic(last.address.topic_id)) return removed_.push_back(std::move(last));
+  shard_.context<ArchiveContext>().last_uploads->add(std::move(last));
+}
+
 void ShardArchive::on_removing(replica::Partition& partition) {
+  if (LedPartition* led = find(partition)) keep_last_upload(*led);
   partitions_.erase(key_of(partition));
   tiered_.erase(key_of(partition));
   restores_.erase(key_of(partition));
@@ -104,6 +118,7 @@ void ShardArchive::on_removing(replica::Partition& partition) {
 
 void ShardArchive::stop() {
   partitions_.clear();
+  removed_.clear();
   restores_.clear();
   old_records_.stop();
 }
@@ -128,7 +143,8 @@ void ShardArchive::update_tiering(const replica::Partition& partition, bool is_c
 }
 
 bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfig& config) const {
-  if (control::is_internal_topic(topic) && topic != kOffsetsTopic) return false;
+  if ((control::is_internal_topic(topic) && topic != kOffsetsTopic) || topic == archive::kOffsetsCopy)
+    return false;
   return (config.remote_storage && !config.remote_copy_disabled) || is_backed_up(topic);
 }
 

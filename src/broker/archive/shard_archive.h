@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "archive/last_uploads.h"
 #include "archive/led_partition.h"
 #include "archive/old_records.h"
 #include "archive/restore.h"
@@ -99,6 +100,7 @@ class ShardArchive final : public ShardPart {
   void end_upload(const replica::Partition& partition);
   void find_age_later(const ArchivePlace& place);
   void end_intervals();
+  void keep_last_upload(LedPartition& led);
 
   Shard& shard_;
   OldRecords old_records_;
@@ -107,6 +109,8 @@ class ShardArchive final : public ShardPart {
   // The tiered partitions that are led here. True: tiering was turned on, and no term has marked that yet.
   std::unordered_map<Key, bool, KeyHash> tiered_;
   std::map<Key, Restore> restores_;
+  // Partitions that were led here and are removed. The next image shows whether their topics are deleted.
+  std::vector<LastUpload> removed_;
   uint64_t terms_ = 0;
   uint64_t most_waiting_bytes_ = UINT64_MAX;  // of a partition
   Counter lost_offsets_;                      // deleted here before they were archived

@@ -1,6 +1,7 @@
 #include "control/alter_configs.h"
 
 #include "test_cluster.h"
+#include "tributary/config/archive_store.h"
 #include "tributary/control/config_requests.h"
 
 namespace tributary::control {
@@ -246,8 +247,8 @@ TEST_F(AlterConfigs, ValueThatWouldNotLetTheBrokerStart_IsRefused) {
     EXPECT_EQ(alter(request(kBroker, "", {{name, kSet, "orders"}})), ErrorCode::kInvalidRequest);
     EXPECT_EQ(message_,
               fmt::format("Invalid value orders for configuration {0}: {0} needs an object store; set "
-                          "tributary.archive.s3.bucket",
-                          name));
+                          "{1}",
+                          name, config::kAnyArchiveStoreSetting));
     EXPECT_EQ(alter(request(kBroker, "", {{name, kSet, ""}})), ErrorCode::kNone);
   }
   EXPECT_EQ(alter(request(kBroker, "1", {{"cordoned.log.dirs", kSet, "/elsewhere"}})),

@@ -1,0 +1,79 @@
+#include "archive/last_uploads.h"
+
+#include <algorithm>
+
+#include "archive/hourly_writer.h"
+#include "tributary/base/random.h"
+
+namespace tributary::broker {
+
+LastUploads::LastUploads(ArchiveContext& context)
+    : context_(context),
+      problem_(context.archive_problems, ArchiveTrouble::kUpload),
+      job_(context.archive_pool, [this] { run(); }) {}
+
+void LastUploads::add(LastUpload upload) {
+  const std::lock_guard lock(mutex_);
+  added_.push_back(std::move(upload));
+  job_.run_now();
+}
+
+void LastUploads::run() {
+  constexpr std::chrono::milliseconds kLongestPause{10'000};
+  std::unique_lock lock(mutex_);
+  std::ranges::move(std::exchange(added_, {}), std::back_inserter(waiting_));
+  lock.unlock();
+  for (has_manifest_.reset(); !waiting_.empty(); waiting_.pop_front()) {
+    const Status finished = finish(waiting_.front());
+    if (finished) continue;
+    problem_.raise(fmt::format("cannot finish the archive of the deleted topic {}, trying again later: {}",
+                               waiting_.front().address.topic, finished.error().message));
+    // The deletion must free the disks, however long the store fails.
+    for (LastUpload& last : waiting_) last.task.first_read.reset();
+    return job_.run_after(std::min(context_.archive_interval.load(), kLongestPause));
+  }
+  problem_.clear();
+}
+
+// A topic that was deleted before the store heard of it stays out of the archive.
+Status LastUploads::finish(LastUpload& last) {
+  archive::ObjectStore& store = *context_.archive_store;
+  const archive::PartitionAddress& address = last.address;
+  if (!has_manifest_ || has_manifest_->first != address.topic_id) {
+    TRIBUTARY_ASSIGN(const auto topic,
+                     archive::read_topic(store, address.cluster_id, address.topic, address.topic_id));
+    has_manifest_ = {address.topic_id, topic.written > 0};
+  }
+  const archive::OffsetRange& waiting = last.task.offsets;
+  if (has_manifest_->second) {
+    TRIBUTARY_TRY(upload_records(last));
+    if (waiting.from < waiting.until) TRIBUTARY_TRY(archive::accept_gap(store, address, waiting));
+    TRIBUTARY_TRY(archive::mark_end(store, address, {waiting.until, last.task.leader_epoch}));
+  }
+  if (waiting.from < waiting.until)
+    spdlog::warn("{}-{}: the topic was deleted before {} were archived", address.topic, address.partition,
+                 archive::to_string(waiting));
+  return {};
+}
+
+// Moves the task's offsets past what is stored. The files of closed segments may be gone already.
+Status LastUploads::upload_records(LastUpload& last) {
+  archive::UploadTask& task = last.task;
+  const auto no_more = [](const storage::ReadRequest&) { return std::nullopt; };
+  auto records = archive::read_records(task, no_more);
+  if (!records) {
+    task.first_read.reset();
+    records = archive::read_records(task, no_more);
+  }
+  TRIBUTARY_ASSIGN(const auto object,
+                   archive::upload(*context_.archive_store, last.address, task, records.value(),
+                                   Random::from_system().next(), context_.clock.wall_ms()));
+  if (object && last.is_hourly)
+    context_.hourly_writer->note(last.place, last.address, *object,
+                                 {task.complete, task.complete_with(object->next)});
+  task.offsets.from = records->next;
+  task.first_read.reset();
+  return {};
+}
+
+}  // namespace tributary::broker
