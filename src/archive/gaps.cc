@@ -44,6 +44,10 @@ std::vector<OffsetRange> without(const std::vector<OffsetRange>& ranges,
   return rest;
 }
 
+OffsetRange expected_by(const SegmentListing& stored, const Progress::Partition& recorded) {
+  return {recorded.has_start_mark ? 0 : INT64_MAX, archived_end(stored, recorded.end)};
+}
+
 Offset archived_end(const SegmentListing& stored, const LogEnd& end) {
   return std::min(end.offset, Lineage(stored.epochs).shared_with(end.epoch).until);
 }

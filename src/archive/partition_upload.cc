@@ -20,6 +20,7 @@ void PartitionUpload::begin() {
   waiting_bytes_ = log.size_bytes();
   is_submitted_ = true;
   host_.submit();
+  if (!options_.is_tiered) start_interval();
 }
 
 // ---- what happens to the partition
@@ -37,13 +38,24 @@ void PartitionUpload::on_committed(uint64_t new_bytes) {
     }
     committed_bytes_ += new_bytes;
     waiting_bytes_ += new_bytes;
-    if (!std::exchange(is_in_interval_, true)) host_.start_interval();
+    start_interval();
   }
   submit_if_due();
 }
 
+void PartitionUpload::start_interval() {
+  if (!std::exchange(is_in_interval_, true)) host_.start_interval();
+}
+
 void PartitionUpload::on_interval() {
   is_in_interval_ = false;
+  is_stalled_ = !std::exchange(has_progressed_, false) && is_submitted_;
+  flush();
+  if (options_.is_tiered || !is_submitted_) return;
+  is_stalled_ ? host_.on_archived() : start_interval();  // the next interval shows whether it has stalled
+}
+
+void PartitionUpload::flush() {
   due_ = {std::max(due_.offset, host_.high_watermark()), host_.now()};
   submit_if_due();
 }
@@ -123,6 +135,7 @@ void PartitionUpload::note_deleted_by_retention() {
   for (const OffsetRange& lost : without(repairs_, {{start, INT64_MAX}})) host_.on_lost(lost);
   repairs_ = without(repairs_, {{0, start}});
   if (start <= *next_) return;
+  has_unmarked_loss_ = !has_start_mark_;
   host_.on_lost({*next_, start});
   set_next(start);
 }
@@ -171,15 +184,21 @@ void PartitionUpload::on_listed(const SegmentListing& stored) {
   const Timeline timeline = Timeline::of_log(stored, epochs_of(log));
   const Offset known_from = timeline.empty() ? INT64_MAX : std::max(timeline.start(), log.start_offset());
   repairs_ = without(find_gaps(stored, timeline), {{0, known_from}, {next, INT64_MAX}});
+  has_start_mark_ = stored.has_marked_start();
   continue_from(next);
 }
 
-void PartitionUpload::on_recorded(const LogEnd& end) { continue_from(end.offset); }
+void PartitionUpload::on_recorded(const Progress::Partition& recorded) {
+  has_start_mark_ = recorded.has_start_mark;
+  continue_from(recorded.end.offset);
+}
 
 void PartitionUpload::continue_from(Offset next) {
   TRIBUTARY_ASSERT(is_submitted_ && !next_, "a partition is taken over twice");
   const storage::Log& log = host_.log();
   options_.was_untiered = false;
+  has_progressed_ = true;
+  is_stalled_ = false;
   has_tiering_mark_ = options_.is_tiered;
   next = std::max(next, skipped_until_);
   repairs_ = without(repairs_, {{0, skipped_until_}});
@@ -195,6 +214,8 @@ void PartitionUpload::on_uploaded(Offset next, uint64_t bytes) {
   std::erase_if(absent_,
                 [&](const OffsetRange& range) { return std::ranges::count(running_.absent, range) > 0; });
   marked_epoch_ = running_.epoch;
+  has_start_mark_ = true;
+  has_unmarked_loss_ = false;
   has_tiering_mark_ = options_.is_tiered;
   if (running_.is_repair) {
     repairs_ = without(repairs_, {{running_.offsets.from, next}});
@@ -202,6 +223,8 @@ void PartitionUpload::on_uploaded(Offset next, uint64_t bytes) {
     waiting_bytes_ = next >= running_.stable_end ? committed_bytes_ - running_.committed_bytes
                                                  : waiting_bytes_ - std::min(waiting_bytes_, bytes);
   }
+  has_progressed_ = true;
+  is_stalled_ = false;
   set_next(running_.is_repair ? *next_ : std::max(next, *next_));
   submit_if_due();
   uploads_in_a_row_ = is_submitted_ ? std::min(uploads_in_a_row_ + 1, options_.uploads_before_joining) : 0;
@@ -230,9 +253,16 @@ Offset PartitionUpload::deletable_end(bool is_trusted) const {
   return std::max(skipped_until_, is_trusted ? archived : 0);
 }
 
+Offset PartitionUpload::retention_hold() const {
+  constexpr uint64_t kMostHeldBytes = uint64_t{1} << 30;
+  const bool holds = !options_.is_tiered && !is_stalled_ && waiting_bytes_ <= kMostHeldBytes;
+  return holds ? deletable_end(true) : INT64_MAX;
+}
+
 OffsetRange PartitionUpload::expected() const {
   const Offset until = absent_.empty() ? next_.value_or(0) : absent_.front().from;
-  return {std::max(host_.log().start_offset(), skipped_until_), next_ ? until : 0};
+  // If the start mark is gone, the objects of its time are probably gone too.
+  return {has_start_mark_ ? 0 : std::max(first_expected_, skipped_until_), next_ ? until : 0};
 }
 
 int64_t PartitionUpload::waiting_ns() const {

@@ -12,8 +12,9 @@ namespace {
 
 using nlohmann::json;
 
-constexpr uint64_t kLargestProgress = 64 << 20;                     // a million partitions
-constexpr int64_t kHasHourlyFiles = 1, kIsTiered = 2, kHasGap = 4;  // flags in the last number of a row
+constexpr uint64_t kLargestProgress = 64 << 20;  // a million partitions
+constexpr int64_t kHasHourlyFiles = 1, kIsTiered = 2, kHasGap = 4,
+                  kHasStartMark = 8;  // flags in the last number of a row
 
 std::string progress_key(const std::string& cluster_id, NodeId broker) {
   return fmt::format("{}/progress-{}.json", cluster_id, raw(broker));
@@ -21,7 +22,7 @@ std::string progress_key(const std::string& cluster_id, NodeId broker) {
 
 int64_t flags_of(const Progress::Partition& partition) {
   return (partition.has_hourly_files ? kHasHourlyFiles : 0) | (partition.is_tiered ? kIsTiered : 0) |
-         (partition.has_gap ? kHasGap : 0);
+         (partition.has_gap ? kHasGap : 0) | (partition.has_start_mark ? kHasStartMark : 0);
 }
 
 // A row is the id of a topic, and `numbers` integers behind it.
@@ -68,7 +69,8 @@ Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id
         LeaderEpoch{row[4].get<int32_t>()},
         has(kHasHourlyFiles),
         has(kIsTiered),
-        has(kHasGap)};
+        has(kHasGap),
+        has(kHasStartMark)};
   });
   for_each_row(object, "manifests", 1, [&](const Uuid& topic, const json& row) {
     progress.manifests[topic] = row[1].get<uint32_t>();
@@ -97,8 +99,9 @@ Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& c
   return ends;
 }
 
-bool is_archived(std::span<const Progress* const> all, const Progress::Key& partition,
-                 const Progress::Partition& needed) {
+std::optional<Progress::Partition> find_archived(std::span<const Progress* const> all,
+                                                 const Progress::Key& partition,
+                                                 const Progress::Partition& needed) {
   const Progress::Partition* newest = nullptr;
   for (const Progress* progress : all) {
     const auto told = progress->partitions.find(partition);
@@ -106,8 +109,9 @@ bool is_archived(std::span<const Progress* const> all, const Progress::Key& part
         (newest == nullptr || told->second.leader_epoch > newest->leader_epoch))
       newest = &told->second;
   }
-  return newest != nullptr && newest->end == needed.end && !newest->has_gap &&
-         (flags_of(needed) & ~flags_of(*newest)) == 0;
+  const bool fits = newest != nullptr && newest->end == needed.end && !newest->has_gap &&
+                    (flags_of(needed) & ~flags_of(*newest)) == 0;
+  return fits ? std::optional(*newest) : std::nullopt;
 }
 
 bool has_manifest(std::span<const Progress* const> all, const Uuid& topic, uint32_t checksum) {

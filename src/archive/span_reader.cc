@@ -36,8 +36,8 @@ Status SpanReader::locate(const RecordedEnds& recorded) {
   if (span_.until < INT64_MAX) TRIBUTARY_TRY(find_end());
   begin_ = std::min(begin_, end_);
   const auto known = recorded.find({address_.topic_id, address_.partition});
-  const Offset expected_end = known == recorded.end() ? 0 : archived_end(stored, known->second.end);
-  gaps_ = find_gaps(stored, whole, {INT64_MAX, expected_end});
+  gaps_ = find_gaps(stored, whole,
+                    expected_by(stored, known == recorded.end() ? Progress::Partition{} : known->second));
   std::erase_if(gaps_, [this](const OffsetRange& gap) { return !may_be_in_span(gap); });
   is_located_ = true;
   return {};

@@ -29,6 +29,7 @@ Result<TopicManifest> parse_manifest(std::string_view text) {
     if (value.is_string()) manifest.configs.emplace(name, value.get<std::string>());
   if (const json origin = object.value("restored_from", json()); origin.is_string())
     manifest.restored_from = origin;
+  manifest.is_restoring = object.value("restoring", json()) == true;
   return manifest;
 }
 
@@ -86,6 +87,7 @@ Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_
 std::string to_json(const TopicManifest& manifest) {
   json object{{"partitions", manifest.partitions}, {"configs", manifest.configs}};
   if (!manifest.restored_from.empty()) object["restored_from"] = manifest.restored_from;
+  if (manifest.is_restoring) object["restoring"] = true;
   return json_text(object);
 }
 

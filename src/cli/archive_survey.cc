@@ -23,7 +23,7 @@ Result<std::map<PartitionKey, LeaderLog>> read_leader_logs(Session& session) {
   std::map<PartitionKey, LeaderLog> logs;
   for (const ArchiveAnswer& answer : answers) {
     for (const Json& row : answer.rows)
-      logs[key_in(row)] = {{row.at(2), row.at(3)}, row.at(4), row.at(5), row.at(6)};
+      logs[key_in(row)] = {{row.at(2), row.at(3)}, row.at(4), row.at(5), row.at(6), row.at(7)};
   }
   return logs;
 }
@@ -118,7 +118,8 @@ class ArchiveSurveyor {
                      ask_archive(session_, {{"ask", "ends"}, {"cluster", survey_.cluster}}));
     recorded_ends_.emplace();
     for (const Json& row : answer.rows)
-      (*recorded_ends_)[key_in(row)] = {row.at(2), LeaderEpoch{row.at(3).get<int32_t>()}};
+      (*recorded_ends_)[key_in(row)] = {.end = {row.at(2), LeaderEpoch{row.at(3).get<int32_t>()}},
+                                        .has_start_mark = row.at(4)};
     return {};
   }
 
@@ -134,7 +135,7 @@ class ArchiveSurveyor {
     } else {
       TRIBUTARY_TRY(read_recorded_ends());
       if (const auto end = recorded_ends_->find(key); end != recorded_ends_->end())
-        expected.until = archive::archived_end(stored, end->second);
+        expected = archive::expected_by(stored, end->second);
     }
     partition.found = archive::examine(stored, expected);
     for (const archive::SegmentObject& object : options_.deep ? stored.objects : partition.found.too_small) {
@@ -164,7 +165,7 @@ class ArchiveSurveyor {
       for (auto end = recorded_ends_->lower_bound({topic.id, 0});
            end != recorded_ends_->end() && end->first.first == topic.id; ++end) {
         if (!examined_.contains(end->first))
-          topic.partitions[end->first.second].found = archive::examine({}, {0, end->second.offset});
+          topic.partitions[end->first.second].found = archive::examine({}, {0, end->second.end.offset});
       }
     }
     return {};
@@ -231,7 +232,7 @@ class ArchiveSurveyor {
   const ArchiveVerifyOptions& options_;
   ArchiveSurvey survey_;
   std::set<PartitionKey> examined_;
-  std::optional<std::map<PartitionKey, archive::LogEnd>> recorded_ends_;
+  std::optional<archive::RecordedEnds> recorded_ends_;
   std::string settings_;  // the key of the newest ones
   std::vector<std::string> settings_damage_;
   bool has_marks_ = false;

@@ -12,10 +12,11 @@ namespace tributary::cli {
 
 // What a partition's leader says before the listing begins.
 struct LeaderLog {
-  archive::OffsetRange expected;  // from the log start to the first offset that is not archived
+  archive::OffsetRange expected;  // what the archive must have, as far as it has no mark that says otherwise
   Offset end = 0;
   int64_t waiting = 0;  // committed records that are not archived
   bool is_late = false;
+  Offset start = 0;
 };
 
 struct SurveyedPartition {

@@ -66,7 +66,7 @@ class TopicVerdict {
   }
 
   Status judge_gaps(int32_t index, const SurveyedPartition& partition, bool accepts_gaps) {
-    const Offset log_start = partition.log ? partition.log->expected.from : INT64_MAX;
+    const Offset log_start = partition.log ? partition.log->start : INT64_MAX;
     for (const archive::OffsetRange& gap : archive::without(partition.found.gaps, {{0, log_start}}))
       add_failure(index, "gap",
                   fmt::format("the archive lacks {}; the leader uploads them again now", to_string(gap)),

@@ -36,6 +36,7 @@ void note_others(Session& session, const std::string& topic, const Json& found, 
     const TimestampMs until = one.value("stored_until_ms", TimestampMs{-1});  // earlier brokers do not tell
     std::string records = until > 0 ? ", with records until " + to_rfc3339(until) : "";
     if (until == 0) records = ", without records";
+    if (!text_in(one, "unfinished_copy_of").empty()) records = ", an unfinished restore";
     session.out.note(fmt::format("{}: the archive also has {} topic of this name{}; --topic-id {} chooses it",
                                  topic, age, records, id));
   }
@@ -52,14 +53,19 @@ void note_lost_settings(Session& session, const ArchivedTopic& topic, const std:
                     topic.name));
 }
 
-// A client may have created a deleted topic again, just by asking for it. So the newest one with records
-// counts, if any has some.
+// A client may have created a deleted topic again, just by asking for it, and a restore may have been given
+// up. So the newest topic counts that has records and is no such copy, if there is one.
 Json::const_reverse_iterator choose(const Json& found, const std::string& topic_id) {
-  const auto chosen = std::find_if(found.rbegin(), found.rend(), [&](const Json& one) {
-    return topic_id.empty() ? one.value("stored_until_ms", TimestampMs{-1}) != 0
-                            : one.value("topic_id", "") == topic_id;
+  if (!topic_id.empty())
+    return std::find_if(found.rbegin(), found.rend(),
+                        [&](const Json& one) { return text_in(one, "topic_id") == topic_id; });
+  return std::max_element(found.rbegin(), found.rend(), [](const Json& one, const Json& other) {
+    const auto rank = [](const Json& topic) {
+      return std::pair(topic.value("stored_until_ms", TimestampMs{-1}) != 0,
+                       text_in(topic, "unfinished_copy_of").empty());
+    };
+    return rank(one) < rank(other);
   });
-  return chosen == found.rend() && topic_id.empty() ? found.rbegin() : chosen;
 }
 
 void add_finding(const Json& item, ArchivedTopic& topic) {
@@ -113,6 +119,11 @@ Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource&
                       chosen != found.rbegin(),
                       chosen->value("has_manifest", true)};
   note_others(session, name, found, topic.id);
+  if (const std::string_view origin = text_in(*chosen, "unfinished_copy_of"); !origin.empty())
+    session.out.failure(
+        name, fmt::format("the archive has only an unfinished restore of it, which may lack records. Restore "
+                          "its source instead, which is {} as CLUSTER/TOPIC/TOPIC-ID",
+                          origin));
   note_lost_settings(session, topic, chosen->value("damage", ""));
   const Json configs = chosen->value("configs", Json::object());
   for (const auto& [setting, value] : configs.items())

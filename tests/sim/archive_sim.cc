@@ -136,7 +136,7 @@ class Leaders {
     ++epoch_;
     TRIBUTARY_TRY(begin_term());
     if (planted_ == Planted::kOffsetFromMemory && !upload().next() && remembered >= log().start_offset())
-      upload().on_recorded({std::min(*remembered, log().end_offset()), {}});
+      upload().on_recorded({{std::min(*remembered, log().end_offset()), {}}});
     return {};
   }
 

@@ -22,6 +22,8 @@ std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline&
 // Returns the parts of `ranges` that are in none of `others`.
 std::vector<OffsetRange> without(const std::vector<OffsetRange>& ranges, const std::set<OffsetRange>& others);
 
+// Returns the offsets that a partition must have, by what a broker has recorded in its progress.
+OffsetRange expected_by(const SegmentListing& stored, const Progress::Partition& recorded);
 // Returns up to where the current leader's log was archived when a broker recorded `end` in its progress.
 Offset archived_end(const SegmentListing& stored, const LogEnd& end);
 

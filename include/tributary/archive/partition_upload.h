@@ -28,7 +28,7 @@ class UploadHost {
   virtual void submit() = 0;
   // The host must call on_interval() after tributary.archive.interval.ms, or earlier.
   virtual void start_interval() = 0;
-  // next() or deletable_end() has changed.
+  // next(), deletable_end() or retention_hold() has changed.
   virtual void on_archived() = 0;
   // Retention has deleted these offsets before their upload.
   virtual void on_lost(const OffsetRange& offsets) = 0;
@@ -55,6 +55,8 @@ class PartitionUpload {
   // The high watermark or the log start may have moved. This runs for each commit, so it must cost little.
   void on_committed(uint64_t new_bytes);
   void on_interval();
+  // Uploads all that is committed without waiting for the interval.
+  void flush();
   // The records below `offset` were deleted on purpose, and need no upload.
   void skip_until(Offset offset);
   // The first record that waited when next() had this value has this timestamp.
@@ -69,7 +71,7 @@ class PartitionUpload {
   Result<Task> next_task();
   // One of these two ends a TakeOverTask. The uploader must then call next_task() again.
   void on_listed(const SegmentListing& stored);
-  void on_recorded(const LogEnd& end);  // an earlier leader had archived a log with this end
+  void on_recorded(const Progress::Partition& recorded);  // by an earlier leader with the same log
   // Ends an UploadTask, whose object had `bytes` and the offsets below `next`.
   void on_uploaded(Offset next, uint64_t bytes);
 
@@ -87,8 +89,12 @@ class PartitionUpload {
   // Retention of a tiered topic deletes nothing at or above this offset. The store's word counts only if the
   // store `is_trusted`.
   Offset deletable_end(bool is_trusted) const;
-  bool has_work_below_next() const { return !repairs_.empty() || !absent_.empty(); }
+  // Retention of a topic that is only backed up waits at this offset, while the uploads make progress and
+  // little waits. Otherwise a backup that fails would fill the disks. INT64_MAX: retention does not wait.
+  Offset retention_hold() const;
+  bool has_work_below_next() const { return !repairs_.empty() || !absent_.empty() || has_unmarked_loss_; }
   bool is_idle() const { return next_ == host_.log().end_offset() && !has_work_below_next(); }
+  bool has_start_mark() const { return has_start_mark_; }  // see Absence
   bool has_tiering_mark() const { return has_tiering_mark_; }
   // Records of an open transaction, and those behind it, wait until the transaction has ended.
   bool has_stable_records() const { return next_ < last_stable_offset(); }
@@ -121,6 +127,7 @@ class PartitionUpload {
   void record_log_end();
   void pass_over(Offset offset);
   void note_deleted_by_retention();
+  void start_interval();
   void submit_if_due();
   Result<UploadTask> plan_upload();
   void check_invariants() const;
@@ -144,7 +151,10 @@ class PartitionUpload {
   RunningUpload running_;
 
   LeaderEpoch marked_epoch_ = kNoLeaderEpoch;  // the store has the TermMarks of this one
-  bool has_tiering_mark_ = false;
+  bool has_start_mark_ = false, has_tiering_mark_ = false;
+  bool has_unmarked_loss_ = false;  // without the start mark, the loss would not show as a gap
+  bool has_progressed_ = false;     // since the last interval ended
+  bool is_stalled_ = false;         // a whole interval has passed without progress
   int uploads_in_a_row_ = 0;
   bool is_submitted_ = false;
   bool is_in_interval_ = false;

@@ -24,6 +24,7 @@ struct Progress {
     bool has_hourly_files = false;  // all archived records are in hourly files
     bool is_tiered = false;         // the store has a TieringMark that says so
     bool has_gap = false;           // there is a gap that the operator has not accepted
+    bool has_start_mark = false;    // the store has an Absence from offset 0 on
     bool operator==(const Partition&) const = default;
   };
   std::map<Key, Partition> partitions;
@@ -42,10 +43,11 @@ Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& c
 
 // The next two take the progress of the brokers of all replicas.
 
-// Returns whether the newest leader that has recorded the partition had archived a log with the end of
+// Returns what the newest leader has recorded of the partition, if it had archived a log with the end of
 // `needed`, without a gap, and with the flags that `needed` has.
-bool is_archived(std::span<const Progress* const> all, const Progress::Key& partition,
-                 const Progress::Partition& needed);
+std::optional<Progress::Partition> find_archived(std::span<const Progress* const> all,
+                                                 const Progress::Key& partition,
+                                                 const Progress::Partition& needed);
 // Returns whether at least one broker knows the topic, and all that do have stored this manifest last.
 bool has_manifest(std::span<const Progress* const> all, const Uuid& topic, uint32_t checksum);
 

@@ -18,6 +18,7 @@ struct TopicManifest {
   int32_t partitions = 0;
   std::map<std::string, std::string, std::less<>> configs;
   std::string restored_from = {};  // CLUSTER/TOPIC/TOPIC-ID; empty unless the topic was restored
+  bool is_restoring = false;       // the topic does not have all records of `restored_from` yet
   bool operator==(const TopicManifest&) const = default;
 };
 std::string to_json(const TopicManifest& manifest);

@@ -153,6 +153,9 @@ class Partition {
   // that goes; followers remove what the leader has removed.
   void set_archived_end(Offset end) { archived_end_ = end; }
   Offset deletable_end() const;
+  // Retention, but not DeleteRecords, waits at this offset for the backup. INT64_MAX: it does not wait.
+  void hold_retention_at(Offset offset) { retention_hold_ = offset; }
+  Offset retention_end() const { return std::min(deletable_end(), retention_hold_); }
   // Where the log will begin once all requested deletions are done.
   Offset asked_log_start() const { return std::max(log_->start_offset(), asked_start_); }
   // Waits until no live replica has records below `offset`, or the leader's role ends. `done` is called once,
@@ -237,6 +240,7 @@ class Partition {
   Bounds shown_;  // the bounds that hooks were last told
   Offset kept_from_ = INT64_MAX;
   Offset archived_end_ = 0;
+  Offset retention_hold_ = INT64_MAX;
   Offset asked_start_ = 0;
   Offset acknowledged_alone_ = 0;  // the end of what was appended with acks=1
   uint64_t visible_bytes_ = 0;

@@ -36,8 +36,23 @@ void delete_here(Shard& here, replica::Partition& partition, Offset before, int3
                  const Deleted& done) {
   const ErrorCode error = partition.delete_records_before(before);
   if (error != ErrorCode::kNone) return done(error, -1);
-  here.archive().skip_until(partition, before == -1 ? partition.high_watermark() : before);
+  here.archive().skip_until(partition, before);
   wait_for_deletion(here, partition, timeout_ms, done);
+}
+
+// A backup keeps what DeleteRecords removes, so the records that wait for their upload go first.
+void delete_after_backup(Shard& here, replica::Partition& partition, Offset before, int32_t timeout_ms,
+                         const Deleted& done) {
+  if (before == -1) before = partition.high_watermark();
+  if (before < 0 || before > partition.high_watermark()) return done(ErrorCode::kOffsetOutOfRange, -1);
+  const auto go_on = [&here, topic = partition.topic_id(), index = partition.name().partition,
+                      epoch = partition.leader_epoch(), before, timeout_ms, done] {
+    replica::Partition* still_here = here.find_partition(topic, index);
+    if (still_here == nullptr || !still_here->is_leader() || still_here->leader_epoch() != epoch)
+      return done(ErrorCode::kNotLeaderOrFollower, -1);
+    delete_here(here, *still_here, before, timeout_ms, done);
+  };
+  here.archive().when_uploaded(partition, before, go_on);
 }
 
 // Tells the archive first that consumers must not read the records: the next leader will ask the archive.
@@ -104,7 +119,7 @@ void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& messag
         };
         if (const ErrorCode error = check(partition); error != ErrorCode::kNone) return respond(error, -1);
         const bool is_tiered = has_archive && partition.log().config().remote_storage;
-        if (!is_tiered) return delete_here(here, partition, asked.offset, timeout_ms, respond);
+        if (!is_tiered) return delete_after_backup(here, partition, asked.offset, timeout_ms, respond);
         delete_everywhere(here, partition, asked.offset, timeout_ms, notes, answer.unknown_tags, respond);
       });
 }

@@ -113,6 +113,7 @@ Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
                      {"deleted_ms", topic.deleted},
                      {"stored_until_ms", until},
                      {"has_manifest", topic.has_manifest},
+                     {"unfinished_copy_of", topic.manifest.is_restoring ? topic.manifest.restored_from : ""},
                      {"damage", topic.damage},
                      {"partitions", topic.manifest.partitions},
                      {"configs", topic.manifest.configs}});

@@ -5,6 +5,7 @@
 #include "archive/archive_state.h"
 #include "archive/archive_verifier.h"
 #include "archive/archiver.h"
+#include "archive/damaged_objects.h"
 #include "archive/departed_topics.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"

@@ -13,6 +13,7 @@ class ArchiveState;
 class ArchiveVerifier;
 class Archiver;
 class DepartedTopics;
+class DamagedObjects;
 class HourMarker;
 class HourlyWriter;
 class LastUploads;
@@ -28,6 +29,7 @@ struct ArchiveContext : LinksContext {
   std::unique_ptr<ArchiveState> archive_state;
   std::unique_ptr<StoreWatch> store_watch;
   std::unique_ptr<Archiver> archiver;
+  std::unique_ptr<DamagedObjects> damaged_objects;
   std::unique_ptr<LastUploads> last_uploads;
   std::unique_ptr<ArchiveVerifier> archive_verifier;
   std::unique_ptr<archive::FileStore> hourly_store;  // null: the archive has the hourly files, too

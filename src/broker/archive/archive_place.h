@@ -36,7 +36,7 @@ struct ArchiveLag {
   TimestampMs complete = 0;            // the archive has all records that were appended before this time
   bool is_hourly = false;              // hourly files are made of the partition
   archive::OffsetRange expected = {};  // see PartitionUpload::expected()
-  Offset log_end = 0;
+  Offset log_start = 0, log_end = 0;
   ArchivePlace place = {};
 };
 

@@ -22,6 +22,7 @@ enum class ArchiveTrouble : uint8_t {
   kHourlyFiles,
   kExpiry,
   kVerify,  // the comparison with the logs fails
+  kDamage,
   kGap,
 };
 std::string_view name_of(ArchiveTrouble kind);

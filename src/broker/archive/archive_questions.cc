@@ -5,6 +5,7 @@
 #include "archive/archive_cache.h"
 #include "archive/archive_status.h"
 #include "archive/archive_verifier.h"
+#include "archive/damaged_objects.h"
 #include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "shard/within.h"
@@ -79,9 +80,9 @@ void answer_partitions(Shard& shard, const json&, const TakeReport& done) {
     json rows = json::array();
     for (const ArchiveLag& lag : archive_lags(context)) {
       if (lag.archived < 0) continue;
-      rows.push_back(
-          json::array({lag.topic_id.to_string(), lag.partition, lag.expected.from, lag.expected.until,
-                       lag.log_end, std::max<Offset>(lag.end - lag.archived, 0), is_late(context, lag)}));
+      rows.push_back(json::array(
+          {lag.topic_id.to_string(), lag.partition, lag.expected.from, lag.expected.until, lag.log_end,
+           std::max<Offset>(lag.end - lag.archived, 0), is_late(context, lag), lag.log_start}));
     }
     done(as_rows(rows));
   });
@@ -93,6 +94,7 @@ void answer_repair(Shard& shard, const json& question, const TakeReport& done) {
     const auto id = Uuid::parse(text.is_string() ? text.get<std::string>() : "");
     if (id && shard.image()->find_topic(*id)) topics.push_back(*id);
   }
+  shard.context<ArchiveContext>().damaged_objects->read_again();
   const std::function<void()> answer = [done] { done(as_rows(json::array())); };
   shard.context<ArchiveContext>().archive_verifier->verify(
       topics, [&shard, once = within(shard, kRepairWait, answer)] { shard.post(once); });
@@ -115,8 +117,8 @@ Result<ReportParts> list_ends(ArchiveContext& context, const json& question) {
                    archive::read_recorded_ends(*context.archive_store, text_field(question, "cluster")));
   json rows = json::array();
   for (const auto& [key, recorded] : ends)
-    rows.push_back(
-        json::array({key.first.to_string(), key.second, recorded.end.offset, raw(recorded.end.epoch)}));
+    rows.push_back(json::array({key.first.to_string(), key.second, recorded.end.offset,
+                                raw(recorded.end.epoch), recorded.has_start_mark}));
   return as_rows(rows);
 }
 
@@ -140,14 +142,18 @@ void answer_from_store(Shard& shard, const json& question, const TakeReport& don
   });
 }
 
-Status check_object(archive::ObjectStore& store, const json& asked) {
+Status check_object(ArchiveContext& context, const json& asked) {
+  archive::ObjectStore& store = *context.archive_store;
   if (!asked.contains("name")) return archive::check_settings(store, text_field(asked, "key"));
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked));
   auto object = archive::SegmentObject::parse(text_field(asked, "name"));
   if (!object) return fail(Errc::kInvalidArgument, "the request names no object");
   object->size = static_cast<uint64_t>(std::max<int64_t>(number_field(asked, "size"), 0));
   object->has_txn_index = number_field(asked, "txn_index") == 1;
-  return archive::check_records(store, address, *object);
+  Status checked = archive::check_records(store, address, *object);
+  if (!checked && checked.error().code == Errc::kCorruption && address.cluster_id == context.cluster_id)
+    context.damaged_objects->add(address, *object, checked.error().message);
+  return checked;
 }
 
 // The objects are read side by side. The shard collects the rows.
@@ -155,11 +161,11 @@ void answer_read(Shard& shard, const json& question, const TakeReport& done) {
   const json objects = array_field(question, "objects");
   if (objects.empty() || objects.size() > kMostObjectsAsked)
     return done(as_fault(fmt::format("the request must name 1 to {} objects", kMostObjectsAsked)));
-  ArchiveCache& cache = *shard.context<ArchiveContext>().archive_cache;
+  auto& context = shard.context<ArchiveContext>();
   const auto rows = std::make_shared<json>(json::array());
   for (const json& asked : objects) {
-    cache.run([&shard, &cache, asked, rows, count = objects.size(), done] {
-      const Status checked = check_object(cache.store(), asked);
+    context.archive_cache->run([&shard, &context, asked, rows, count = objects.size(), done] {
+      const Status checked = check_object(context, asked);
       const json row = json::array({text_field(asked, "key"), checked ? "" : checked.error().message,
                                     !checked && checked.error().code == Errc::kIo});
       shard.post([rows, row, count, done] {

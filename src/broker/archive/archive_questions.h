@@ -5,12 +5,12 @@
 //
 //   check        checks the store: [ability, fault]
 //   chosen       the topics that must be archived: [topic, topic id, partitions]
-//   partitions   those led here: [topic id, partition, expected from, expected until, log end, waiting, late]
-//   list         one page of "prefix" behind "after": [key, size], and "next"
-//   read         checks "objects", each with "key", or with an address and "name": [key, fault, is store
-//   down] ends         the recorded ends of "cluster": [topic id, partition, offset, epoch] accept accepts
-//   the gap "from", "until" of the partition at an address of this cluster repair       compares "topic_ids"
-//   and the partitions with known gaps, and uploads what is missing
+//   partitions   those led here: [topic id, partition, expected from, until, log end, waiting, late, log
+//   start] list         one page of "prefix" behind "after": [key, size], and "next" read         checks
+//   "objects", each with "key", or with an address and "name": [key, fault, is store down] ends         the
+//   recorded ends of "cluster": [topic id, partition, offset, epoch, has start mark] accept accepts the gap
+//   "from", "until" of the partition at an address of this cluster repair       compares "topic_ids" and the
+//   partitions with known gaps, and uploads what is missing
 //
 // An address is "cluster", "topic", "topic_id" and "partition". No answer has the content of an object.
 #pragma once

@@ -5,6 +5,7 @@
 #include "archive/archive_state.h"
 #include "archive/archive_verifier.h"
 #include "archive/archiver.h"
+#include "archive/damaged_objects.h"
 #include "archive/departed_topics.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
@@ -24,6 +25,7 @@ Status ArchiveServices::open(const BrokerOptions& options, std::string cache_dir
   context_.archive_state = std::make_unique<ArchiveState>(context_);
   context_.store_watch = std::make_unique<StoreWatch>(context_, values_);
   context_.archiver = std::make_unique<Archiver>(context_, values_);
+  context_.damaged_objects = std::make_unique<DamagedObjects>(context_);
   context_.last_uploads = std::make_unique<LastUploads>(context_);
   context_.archive_verifier = std::make_unique<ArchiveVerifier>(context_);
   if (options.open_hourly_store)

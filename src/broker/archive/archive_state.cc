@@ -91,11 +91,12 @@ Result<ArchiveState::Progresses> ArchiveState::progress_of(const std::vector<Nod
   return all;
 }
 
-Result<bool> ArchiveState::is_archived(const ArchivePlace& place, const std::vector<NodeId>& replicas,
-                                       const archive::Progress::Partition& needed) {
+Result<std::optional<archive::Progress::Partition>> ArchiveState::find_archived(
+    const ArchivePlace& place, const std::vector<NodeId>& replicas,
+    const archive::Progress::Partition& needed) {
   const std::lock_guard lock(progress_mutex_);
   TRIBUTARY_ASSIGN(const Progresses all, progress_of(replicas));
-  return archive::is_archived(all, {place.topic_id, place.partition}, needed);
+  return archive::find_archived(all, {place.topic_id, place.partition}, needed);
 }
 
 Status ArchiveState::learn_manifest(const LedTopic& topic) {

@@ -20,6 +20,7 @@ class ArchiveState {
   // ---- any thread
 
   void note_change() { keeping_.run_after(context_.archive_interval); }
+  void note_urgent_change() { keeping_.run_now(); }
   // The settings of a topic may have changed. Another broker may store them, and they may be changed back
   // before this one does.
   void note_manifest(const Uuid& topic, const archive::TopicManifest& manifest);
@@ -29,9 +30,10 @@ class ArchiveState {
 
   // ---- these may wait for the store
 
-  // Returns whether one of the `replicas` has recorded the partition as archived, as `needed` describes it.
-  Result<bool> is_archived(const ArchivePlace& place, const std::vector<NodeId>& replicas,
-                           const archive::Progress::Partition& needed);
+  // See archive::find_archived(), for the progress of the `replicas`.
+  Result<std::optional<archive::Progress::Partition>> find_archived(
+      const ArchivePlace& place, const std::vector<NodeId>& replicas,
+      const archive::Progress::Partition& needed);
   // Stores what a restore of the topic needs beside its records, unless the store has it.
   Status keep_manifests(const control::ImagePtr& image, const archive::PartitionAddress& topic,
                         const archive::TopicManifest& manifest);

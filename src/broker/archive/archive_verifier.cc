@@ -133,6 +133,12 @@ Status ArchiveVerifier::compare_topic(const Partitions& partitions) {
 Status ArchiveVerifier::compare(const ArchiveLag& lag, const archive::SegmentListing& stored) {
   const archive::PartitionAddress address{context_.cluster_id, lag.topic, lag.topic_id, lag.partition};
   const archive::PartitionFindings found = archive::examine(stored, lag.expected);
+  // Without a start mark, other readers would not see that the first objects are missing.
+  if (!found.gaps.empty() && !stored.has_marked_start())
+    TRIBUTARY_TRY(archive::mark_absent(
+        *context_.archive_store, address,
+        {0, std::min(found.gaps.front().from,
+                     stored.objects.empty() ? INT64_MAX : stored.objects.front().first)}));
   if (!found.gaps.empty() && !stored.had_gap)
     TRIBUTARY_TRY(archive::mark_gap(*context_.archive_store, address, found.gaps.front()));
   const bool has_problem = ask_shard(*context_.shards[lag.place.shard], [&](Shard& shard) {

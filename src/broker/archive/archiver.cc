@@ -107,23 +107,27 @@ Result<Archiver::Assignment> Archiver::assignment_for(const ArchivePlace& place)
 
 Status Archiver::take_over(const Assignment& assignment, const archive::TakeOverTask& task) {
   const ArchivePlace& place = assignment.place;
-  bool is_recorded = false;
+  std::optional<archive::Progress::Partition> recorded;
   if (is_cleanly_elected(*assignment.image, place) && !task.marks.was_untiered) {
     const archive::Progress::Partition needed{task.log_end, {}, assignment.is_hourly, task.marks.is_tiered};
-    TRIBUTARY_ASSIGN(is_recorded, context_.archive_state->is_archived(place, assignment.replicas, needed));
+    TRIBUTARY_ASSIGN(recorded, context_.archive_state->find_archived(place, assignment.replicas, needed));
   }
   archive::SegmentListing stored;
-  if (!is_recorded) {
+  if (!recorded) {
     TRIBUTARY_ASSIGN(stored, archive::take_over(store_, assignment.address, task));
     if (assignment.is_hourly)
       context_.hourly_writer->begin(place, assignment.address, task.marks.first_expected);
   }
   with_partition(context_, place, [&](LedPartition& led) {
-    is_recorded ? led.upload().on_recorded(task.log_end) : led.upload().on_listed(stored);
+    recorded ? led.upload().on_recorded(*recorded) : led.upload().on_listed(stored);
     led.find_age();
   });
   if (assignment.is_hourly && place.partition == 0) context_.hour_marker->wake();
-  if (stored.had_gap) context_.archive_problems.suspect_gap(assignment.address);
+  // Retention may have deleted records before their upload, under a leader that could not mark that.
+  const Offset start = task.marks.first_expected;
+  const bool is_unconnected =
+      !recorded && start > 0 && (stored.objects.empty() || stored.objects.front().first > start);
+  if (stored.had_gap || is_unconnected) context_.archive_problems.suspect_gap(assignment.address);
   return {};
 }
 

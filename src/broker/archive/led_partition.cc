@@ -6,6 +6,7 @@
 #include "archive/archiver.h"
 #include "archive/shard_archive.h"
 #include "archive/store_watch.h"
+#include "shard/within.h"
 
 namespace tributary::broker {
 
@@ -36,6 +37,17 @@ LedPartition::LedPartition(Shard& shard, replica::Partition& partition, uint64_t
   upload_.begin();
 }
 
+LedPartition::~LedPartition() { partition_.hold_retention_at(INT64_MAX); }
+
+void LedPartition::when_uploaded(Offset offset, std::function<void()> done) {
+  constexpr std::chrono::milliseconds kUploadWait{2'000};
+  constexpr size_t kMostWaiting = 100;
+  if (upload_.next() >= offset || upload_problem.is_raised() || waiting_.size() == kMostWaiting)
+    return done();
+  waiting_.emplace_back(offset, within(shard_, kUploadWait, std::move(done)));
+  upload_.flush();
+}
+
 ArchivePlace LedPartition::place() const {
   return {shard_.index(), partition_.topic_id(), partition_.name().partition, term_};
 }
@@ -56,6 +68,7 @@ ArchiveLag LedPartition::lag() const {
           upload_.is_idle() ? now().wall_ms : upload_.complete(),
           upload_.options().is_hourly,
           upload_.expected(),
+          log().start_offset(),
           log().end_offset(),
           place()};
 }
@@ -68,13 +81,15 @@ std::optional<archive::Progress::Partition> LedPartition::progress() const {
                                       leader_epoch(),
                                       false,
                                       upload_.has_tiering_mark(),
-                                      gap_problem.is_raised()};
+                                      gap_problem.is_raised(),
+                                      upload_.has_start_mark()};
 }
 
 void LedPartition::allow_deletion() {
   const Offset end = upload_.deletable_end(shard_.context<ArchiveContext>().store_watch->is_trusted());
   const Offset given_up = is_over_limit_ ? log().begin_of_newest(shard_.archive().most_waiting_bytes()) : 0;
   partition_.set_archived_end(std::max(end, given_up));
+  partition_.hold_retention_at(upload_.retention_hold());
 }
 
 void LedPartition::find_age() {
@@ -101,6 +116,10 @@ void LedPartition::start_interval() { shard_.archive().start_interval(place()); 
 void LedPartition::on_archived() {
   is_over_limit_ = is_over_limit_ && upload_.waiting_bytes() > shard_.archive().most_waiting_bytes();
   allow_deletion();
+  std::erase_if(waiting_, [this](const auto& one) {
+    if (upload_.next() >= one.first) shard_.post(one.second);
+    return upload_.next() >= one.first;
+  });
   shard_.context<ArchiveContext>().archive_state->note_change();
 }
 

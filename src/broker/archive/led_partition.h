@@ -17,6 +17,9 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   // The partition must be the leader and outlive this object.
   LedPartition(Shard& shard, replica::Partition& partition, uint64_t term,
                const archive::UploadOptions& options);
+  LedPartition(const LedPartition&) = delete;
+  LedPartition& operator=(const LedPartition&) = delete;
+  ~LedPartition() override;
 
   archive::PartitionUpload& upload() { return upload_; }
   const archive::PartitionUpload& upload() const { return upload_; }
@@ -27,6 +30,8 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   // Returns what the next leader may rely on, or null if there is nothing yet.
   std::optional<archive::Progress::Partition> progress() const;
 
+  // Uploads the records below `offset` now. Calls `done` when they are archived, or after a short time.
+  void when_uploaded(Offset offset, std::function<void()> done);
   // Tells the partition how far retention may delete.
   void allow_deletion();
   // Only their timestamps tell how long records have waited for earlier leaders. This reads the first one.
@@ -51,6 +56,7 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   const uint64_t term_;
   archive::PartitionUpload upload_;
   replica::ProgressHook hook_;
+  std::vector<std::pair<Offset, std::function<void()>>> waiting_;  // see when_uploaded()
   bool is_over_limit_ = false;  // more than tributary.archive.max.waiting.bytes wait
 };
 

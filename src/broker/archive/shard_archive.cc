@@ -128,7 +128,9 @@ void ShardArchive::update_restore(replica::Partition& partition) {
   const bool is_wanted = partition.is_leader() && source != nullptr && source->link == link::kArchiveLink &&
                          source->state == link::MirrorTopicState::kPromoting;
   if (!is_wanted) {
-    restores_.erase(key_of(partition));
+    // The manifest says that the restore is unfinished.
+    if (restores_.erase(key_of(partition)) > 0)
+      shard_.context<ArchiveContext>().archive_state->note_urgent_change();
   } else {
     restores_.try_emplace(key_of(partition), shard_, partition, *source);
   }
@@ -233,15 +235,23 @@ archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& parti
   if (config.compact_policy)
     manifest.configs.try_emplace("cleanup.policy", config.delete_policy ? "compact,delete" : "compact");
   const link::MirrorTopic* source = shard_.links().mirror_of(partition.name().topic);
-  if (source != nullptr && source->restored_id == partition.topic_id())
+  if (source != nullptr && source->restored_id == partition.topic_id()) {
     manifest.restored_from =
         fmt::format("{}/{}/{}", source->cluster_id, source->topic, source->topic_id.to_string());
+    manifest.is_restoring = source->state == link::MirrorTopicState::kPromoting;
+  }
   return manifest;
 }
 
 std::optional<Offset> ShardArchive::next_of(const replica::Partition& partition) const {
   const LedPartition* led = find(partition);
   return led == nullptr ? std::nullopt : led->upload().next();
+}
+
+void ShardArchive::when_uploaded(const replica::Partition& partition, Offset offset,
+                                 std::function<void()> done) {
+  LedPartition* led = find(partition);
+  led != nullptr ? led->when_uploaded(offset, std::move(done)) : done();
 }
 
 void ShardArchive::skip_until(replica::Partition& partition, Offset offset) {

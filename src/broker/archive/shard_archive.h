@@ -46,6 +46,8 @@ class ShardArchive final : public ShardPart {
   OldRecords& old_records() { return old_records_; }
   // The first offset that is not archived yet. Null: the partition is not archived, or that is not known yet.
   std::optional<Offset> next_of(const replica::Partition& partition) const;
+  // See LedPartition::when_uploaded(). Calls `done` at once if the partition is not archived.
+  void when_uploaded(const replica::Partition& partition, Offset offset, std::function<void()> done);
   // The records below `offset` are deleted on purpose, and need no upload.
   void skip_until(replica::Partition& partition, Offset offset);
   // Returns whether tiering was just turned on, and the store does not know yet at which offset.

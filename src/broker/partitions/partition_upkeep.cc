@@ -13,7 +13,7 @@ void PartitionManager::apply_retention() {
     shard->post([this, &shard = *shard] {
       shard.for_each_partition([&](replica::Partition& partition) {
         auto removal = partition.log().apply_retention(context_.clock.wall_ms(), partition.high_watermark(),
-                                                       partition.deletable_end());
+                                                       partition.retention_end());
         shard.watch_sync(partition);  // a segment may have been closed
         if (!removal) {
           if (context_.storage_log.allow(shard.now_ns()))

@@ -79,9 +79,9 @@ TEST_F(PartitionUploadTest, SmallSegments_AreAllUploadedWhenOneIntervalEnds) {
   lead();
   append(234);
   EXPECT_FALSE(is_submitted_);
+  EXPECT_EQ(intervals_, 1);
   flush();
   EXPECT_EQ(upload_->next(), 234);
-  EXPECT_EQ(intervals_, 1);
   EXPECT_EQ(stored().objects.size(), 17u) << "the last object has all remaining segments";
 }
 
@@ -99,7 +99,7 @@ TEST_F(PartitionUploadTest, Lag_IsTheAgeOfTheOldestRecordThatWaits) {
 
 TEST_F(PartitionUploadTest, RecordsThatComeDuringABacklog_BeginTheirOwnInterval) {
   append(9);
-  lead();
+  lead({.is_tiered = true});
   step();
   append(30);
   EXPECT_EQ(intervals_, 1);
@@ -107,6 +107,17 @@ TEST_F(PartitionUploadTest, RecordsThatComeDuringABacklog_BeginTheirOwnInterval)
   EXPECT_EQ(upload_->next(), 9);
   flush();
   EXPECT_TRUE(upload_->is_idle());
+}
+
+TEST_F(PartitionUploadTest, Retention_WaitsForABackupUntilAnIntervalPassesWithoutAnUpload) {
+  lead();
+  append(9);
+  upload_->on_interval();
+  EXPECT_EQ(upload_->retention_hold(), 0);
+  upload_->on_interval();
+  EXPECT_EQ(upload_->retention_hold(), INT64_MAX);
+  step();
+  EXPECT_EQ(upload_->retention_hold(), 3);
 }
 
 TEST_F(PartitionUploadTest, StoreThatIsNotTrusted_AllowsOnlyDeletionsOnPurpose) {

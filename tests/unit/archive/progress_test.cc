@@ -44,17 +44,17 @@ TEST(Progress, DamagedObject_TellsNothing) {
 TEST(Progress, OnlyTheSameLog_IsArchived) {
   const Progress told = of_leader(4, kEnd);
   const std::array all{&told};
-  EXPECT_TRUE(is_archived(all, kFirst, {kEnd, {}, false}));
-  EXPECT_FALSE(is_archived(all, kFirst, {kEnd, {}, true}));
-  EXPECT_FALSE(is_archived(all, {kTopic, 1}, {kEnd, {}, false}));
-  EXPECT_FALSE(is_archived(all, kFirst, {{kEnd.offset + 1, kEnd.epoch}, {}, false}));
-  EXPECT_FALSE(is_archived(all, kFirst, {{kEnd.offset, LeaderEpoch{4}}, {}, false}));
+  EXPECT_TRUE(find_archived(all, kFirst, {kEnd, {}, false}));
+  EXPECT_FALSE(find_archived(all, kFirst, {kEnd, {}, true}));
+  EXPECT_FALSE(find_archived(all, {kTopic, 1}, {kEnd, {}, false}));
+  EXPECT_FALSE(find_archived(all, kFirst, {{kEnd.offset + 1, kEnd.epoch}, {}, false}));
+  EXPECT_FALSE(find_archived(all, kFirst, {{kEnd.offset, LeaderEpoch{4}}, {}, false}));
 }
 
 TEST(Progress, LaterLeader_OverrulesAnEarlierOne) {
   const Progress earlier = of_leader(4, kEnd), later = of_leader(6, {kEnd.offset + 9, LeaderEpoch{6}});
-  EXPECT_FALSE(is_archived(std::array{&earlier, &later}, kFirst, {kEnd, {}, false}));
-  EXPECT_FALSE(is_archived(std::array{&later, &earlier}, kFirst, {kEnd, {}, false}));
+  EXPECT_FALSE(find_archived(std::array{&earlier, &later}, kFirst, {kEnd, {}, false}));
+  EXPECT_FALSE(find_archived(std::array{&later, &earlier}, kFirst, {kEnd, {}, false}));
 }
 
 TEST(Progress, Manifest_IsThereIfNobodyKnowsAnother) {

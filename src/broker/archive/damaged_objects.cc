@@ -1,0 +1,41 @@
+#include "archive/damaged_objects.h"
+
+#include "tributary/archive/verification.h"
+
+namespace tributary::broker {
+
+DamagedObjects::DamagedObjects(ArchiveContext& context)
+    : context_(context), job_(context.archive_pool, [this] { run(); }) {}
+
+void DamagedObjects::add(const archive::PartitionAddress& address, const archive::SegmentObject& object,
+                         const std::string& fault) {
+  constexpr size_t kMostKept = 10;
+  const std::string key = address.prefix() + object.name();
+  const std::lock_guard lock(mutex_);
+  if (damaged_.size() == kMostKept || damaged_.contains(key)) return;
+  auto problem = std::make_shared<ArchiveProblem>(context_.archive_problems, ArchiveTrouble::kDamage);
+  problem->raise(
+      fmt::format("in {}, {}. Put back a good copy, or delete it", context_.archive_store->name(), fault));
+  damaged_.emplace(key, Damaged{address, object, std::move(problem)});
+  job_.run_after(context_.archive_interval);
+}
+
+void DamagedObjects::run() {
+  std::unique_lock lock(mutex_);
+  for (auto unread = damaged_; !unread.empty();) {
+    auto next = unread.extract(unread.begin());
+    Damaged& one = next.mapped();
+    lock.unlock();
+    // The object may have been put back together with its index.
+    const std::string index = one.address.prefix() + one.object.txn_index_name();
+    one.object.has_txn_index = context_.archive_store->get(index, 0, 1).has_value();
+    const Status checked = archive::check_records(*context_.archive_store, one.address, one.object);
+    const bool is_gone = !checked && checked.error().code == Errc::kNotFound;
+    if (is_gone) context_.archive_problems.suspect_gap(one.address);
+    lock.lock();
+    if (checked || is_gone) damaged_.erase(next.key());
+  }
+  if (!damaged_.empty()) job_.run_after(context_.archive_interval);
+}
+
+}  // namespace tributary::broker

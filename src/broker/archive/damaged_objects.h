@@ -1,0 +1,36 @@
+// Keeps the objects that `tributary archive verify` has found damaged as problems of this broker. It reads
+// them again in each interval, until they are put back or deleted. Any thread.
+#pragma once
+#include <map>
+#include <mutex>
+#include <string>
+
+#include "archive/archive_context.h"
+
+namespace tributary::broker {
+
+class DamagedObjects {
+ public:
+  explicit DamagedObjects(ArchiveContext& context);
+
+  // Only the first few are kept, because each one costs a read in each interval.
+  void add(const archive::PartitionAddress& address, const archive::SegmentObject& object,
+           const std::string& fault);
+  void read_again() { job_.run_now(); }
+
+ private:
+  struct Damaged {
+    archive::PartitionAddress address;
+    archive::SegmentObject object;
+    std::shared_ptr<ArchiveProblem> problem;
+  };
+
+  void run();
+
+  ArchiveContext& context_;
+  std::mutex mutex_;
+  std::map<std::string, Damaged> damaged_;  // by key; guarded by the mutex
+  ArchivePool::Job job_;
+};
+
+}  // namespace tributary::broker
