@@ -11,6 +11,7 @@ namespace tributary::archive {
 void PartitionUpload::begin() {
   const storage::Log& log = host_.log();
   first_expected_ = log.start_offset();
+  first_log_end_ = log.end_offset();
   committed_ = host_.high_watermark();
   record_log_end();
   began_ns_ = waiting_since_ns_ = log_end_.at.monotonic_ns;
@@ -109,7 +110,8 @@ Result<PartitionUpload::Task> PartitionUpload::next_task() {
   TRIBUTARY_ASSERT(is_submitted_, "a task is taken from a partition that was not submitted");
   const storage::Log& log = host_.log();
   if (!next_)
-    return TakeOverTask{term_marks(), {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)}};
+    return TakeOverTask{
+        term_marks(), {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)}, first_log_end_};
   note_deleted_by_retention();
   if (has_stable_records() || has_work_below_next()) return plan_upload();
   is_submitted_ = false;

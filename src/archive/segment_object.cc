@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "tributary/archive/object_checks.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/storage/stored_segment.h"
 #include "tributary/wire/record_batch.h"
 
@@ -19,6 +20,7 @@ constexpr std::string_view kDeleted = "deleted-";
 constexpr std::string_view kEpochMark = "epoch-";
 constexpr std::string_view kAbsentMark = "absent-";
 constexpr std::string_view kAcceptedMark = "accepted-";
+constexpr std::string_view kDivergedMark = "diverged-";
 constexpr std::string_view kEndMark = "end-";
 constexpr std::string_view kGapMark = "gap-";
 constexpr std::string_view kTieringMark = "tiering-";
@@ -118,6 +120,8 @@ void SegmentListing::add(std::string_view name, uint64_t size) {
     take_absence(name.substr(kAbsentMark.size()), *this);
   } else if (name.starts_with(kAcceptedMark)) {
     take_range(name.substr(kAcceptedMark.size()), accepted);
+  } else if (name.starts_with(kDivergedMark)) {
+    if (!diverged) diverged = parse_number<Offset>(name.substr(kDivergedMark.size()));
   } else if (name.starts_with(kEndMark)) {
     take_end(name.substr(kEndMark.size()), *this);
   } else if (name.starts_with(kGapMark)) {
@@ -225,6 +229,10 @@ Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset 
 Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets,
                    LeaderEpoch epoch) {
   return store.put(absence_key(address, {offsets, epoch}), {});
+}
+
+Status mark_diverged(ObjectStore& store, const PartitionAddress& address, Offset offset) {
+  return store.put(fmt::format("{}{}{:020}", address.prefix(), kDivergedMark, offset), {});
 }
 
 Status mark_end(ObjectStore& store, const PartitionAddress& address, const LogEnd& end) {

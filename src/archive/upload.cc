@@ -1,5 +1,7 @@
 #include "tributary/archive/upload.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "tributary/archive/succession.h"
@@ -54,6 +56,25 @@ Status mark_if_unknown(ObjectStore& store, const PartitionAddress& address, cons
   stored.had_gap = true;
   TRIBUTARY_TRY(mark_gap(store, address, {0, marks.first_expected}));
   return mark_absent(store, address, {0, 0});
+}
+
+// A node that was rolled back to a snapshot uses its leader epochs a second time. Its new records would pass
+// for the archived ones with the same offsets, so it must not upload any.
+Status refuse_diverged(ObjectStore& store, const PartitionAddress& address, const TakeOverTask& task,
+                       const SegmentListing& stored) {
+  const LeaderEpoch own = task.marks.leader_epoch;
+  const auto foreign = std::ranges::find_if(stored.objects, [&](const SegmentObject& object) {
+    return object.epoch > own || (object.epoch == own && object.next > task.first_log_end);
+  });
+  if (foreign == stored.objects.end() && !stored.diverged) return {};
+  // With a higher epoch, this leader may just not know yet that it has a successor.
+  if (!stored.diverged && foreign->epoch == own) TRIBUTARY_TRY(mark_diverged(store, address, foreign->first));
+  return fail(
+      Errc::kCorruption,
+      fmt::format("{} in {} has records from offset {} on that this log never had. Was a disk rolled back to "
+                  "a snapshot, or does a copy of this cluster use the bucket? See \"A cluster that was "
+                  "rolled back\" in docs/archive.md",
+                  address.prefix(), store.name(), stored.diverged ? *stored.diverged : foreign->first));
 }
 
 // The other marks name the leader's epoch, so the epochs come first.
@@ -132,6 +153,7 @@ Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& add
   const TermMarks& marks = task.marks;
   TRIBUTARY_ASSIGN(SegmentListing stored,
                    list_for_successor(store, address, marks.first_expected, marks.epochs));
+  TRIBUTARY_TRY(refuse_diverged(store, address, task, stored));
   if (!marks.is_tiered) return stored;
   TRIBUTARY_TRY(mark_if_unknown(store, address, marks, stored));
   TRIBUTARY_TRY(keep_tiering_mark(store, address, stored.tiering, marks));

@@ -76,10 +76,12 @@ Status archive_check(Session& session, const ArchiveCheckOptions&) {
   TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, {{"ask", "check"}}));
   Table table({"BROKER", "STORE", "ABILITY", "STATUS"});
   Json json = Json::array();
+  std::map<int32_t, std::string> stores;
   for (const ArchiveAnswer& answer : answers) {
     const std::string broker = fmt::format("broker {}", answer.broker),
                       store = answer.head.value("store", "");
     if (!answer.fault.empty()) session.out.failure(broker, answer.fault);
+    stores[answer.broker] = store;
     Json abilities = Json::array();
     for (const Json& row : answer.rows) {
       const std::string ability = row.at(0), fault = row.at(1);
@@ -93,6 +95,7 @@ Status archive_check(Session& session, const ArchiveCheckOptions&) {
                     {"abilities", abilities}});
   }
   session.out.show(table, json);
+  if (const std::string fault = compare_stores(stores); !fault.empty()) session.out.failure("archive", fault);
   return {};
 }
 

@@ -34,7 +34,10 @@ class ArchiveSurveyor {
       : session_(session), options_(options) {}
 
   Result<ArchiveSurvey> run() {
-    TRIBUTARY_ASSIGN(const std::string own, archiving_cluster(session_, ""));
+    TRIBUTARY_ASSIGN(const ArchiveStatus status, read_archive_status(session_));
+    const auto differing = std::ranges::find(status.faults, "stores", &ArchiveFault::kind);
+    if (differing != status.faults.end()) return fail(Errc::kUnsupported, differing->reason);
+    const std::string& own = status.cluster_id;
     survey_.cluster = options_.cluster.empty() ? own : options_.cluster;
     survey_.is_own = survey_.cluster == own;
     // Another cluster may be running, so its ends must be older than the listing.

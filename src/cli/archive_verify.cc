@@ -222,8 +222,7 @@ Status archive_verify(Session& session, const ArchiveVerifyOptions& options) {
   if (waiting > 0) session.out.note(fmt::format("{} records wait for their upload", waiting));
   if (!to_repair.empty())
     session.out.note(
-        "the leaders store again what they have. Delete damaged objects that you cannot put back, and run "
-        "this again");
+        "the leaders store again what the archive lacks and their logs have; then run this again");
   return survey.is_own ? ask_for_repairs(session, std::move(to_repair)) : Status{};
 }
 

@@ -101,21 +101,39 @@ void add_lags(const Json& part, std::map<std::string, ArchiveTopicLag>& topics) 
 
 }  // namespace
 
+// Each zone may have an endpoint of its own for the same bucket.
+std::string compare_stores(const std::map<int32_t, std::string>& stores) {
+  const auto place_of = [](std::string_view store) { return store.substr(0, store.rfind(" at ")); };
+  const auto first = std::ranges::find_if(stores, [](const auto& one) { return !one.second.empty(); });
+  for (const auto& [broker, store] : stores) {
+    if (!store.empty() && place_of(store) != place_of(first->second))
+      return fmt::format(
+          "broker {} uses {}, but broker {} uses {}, so each has only a part of the archive; give all "
+          "brokers the same bucket and prefix",
+          first->first, place_of(first->second), broker, place_of(store));
+  }
+  return {};
+}
+
 Result<ArchiveStatus> read_archive_status(Session& session) {
   TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
   ArchiveStatus status;
   std::map<std::string, ArchiveTopicLag> topics;
   bool is_known = false;
+  std::map<int32_t, std::string> stores;
   for (const ConfigResource& broker : brokers) {
     TRIBUTARY_ASSIGN(const auto parts, read_report(session, broker, std::string(kArchiveStatus)));
     if (parts.empty()) continue;
     is_known = true;
     status.cluster_id = parts.front().value("cluster_id", status.cluster_id);
+    stores[id_of(broker)] = parts.front().value("store", "");
     add_faults(id_of(broker), parts, status.faults);
     for (const Json& part : parts) add_lags(part, topics);
   }
   if (!is_known)
     return fail(Errc::kUnsupported, "no broker of this cluster has an archive; it needs Tributary");
+  if (std::string fault = compare_stores(stores); !fault.empty())
+    status.faults.push_back({-1, "stores", std::move(fault)});
   for (auto& [name, topic] : topics) status.topics.push_back(std::move(topic));
   return status;
 }

@@ -1,5 +1,6 @@
 // Asks brokers about the archive.
 #pragma once
+#include <map>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,9 @@ struct ArchiveStatus {
   std::vector<ArchiveTopicLag> topics;  // by name
 };
 Result<ArchiveStatus> read_archive_status(Session& session);
+
+// Takes the name of each broker's store. Returns a message if they differ.
+std::string compare_stores(const std::map<int32_t, std::string>& stores);
 
 // A broker's answer to one of the questions in src/broker/archive/archive_questions.h.
 struct ArchiveAnswer {

@@ -111,17 +111,34 @@ Result<std::optional<ArchivedOffsets>> read_archived_offsets(Session& session,
 struct LeftOut {
   size_t committed = 0;  // the group has one already
   std::set<std::string> unknown_topics;
+  std::map<std::string, bool> is_restoring;  // by topic
 };
 
-void report_left_out(Session& session, const LeftOut& left_out, bool has_restored) {
+// A group would get the present end of such a topic, and read the rest twice.
+Status find_restoring(Session& session, const Metadata& topics, LeftOut& left_out) {
+  for (const TopicInfo& topic : topics.topics) {
+    if (left_out.is_restoring.contains(topic.name)) continue;
+    TRIBUTARY_ASSIGN(const Json record, read_restore_record(session.cluster(), topic.name));
+    const bool is_restoring = !record.is_null() && record.value("state", "") != "promoted";
+    left_out.is_restoring[topic.name] = is_restoring;
+    if (is_restoring)
+      session.out.failure(
+          topic.name, "its restore has not ended, so no group gets offsets for it; repeat the command then");
+  }
+  return {};
+}
+
+void report_left_out(Session& session, const GroupRestoreOptions& options, const LeftOut& left_out,
+                     bool has_restored) {
   if (left_out.committed > 0)
     session.out.note(fmt::format("{} offsets stay as they are, because their groups have committed them here",
                                  left_out.committed));
   const bool has_any = has_restored || left_out.committed > 0;
   if (left_out.unknown_topics.empty()) {
-    if (!has_any && !session.out.failed())
-      session.out.failure("no offsets are restored", "the archive has none of such a group");
-    return;
+    if (has_any || session.out.failed()) return;
+    return options.groups.names.empty()
+               ? session.out.note("the archive has no group with offsets")
+               : session.out.failure("no offsets are restored", "the archive has none of such a group");
   }
   const std::string text = fmt::format(
       "this cluster lacks these topics, or partitions of them: {}. Restore them, and repeat the command",
@@ -139,6 +156,7 @@ Result<Positions> missing_offsets(Session& session, const std::string& group, co
     if (names.empty() || names.back() != id.first) names.push_back(id.first);
   TRIBUTARY_ASSIGN(Metadata topics, session.cluster().metadata(names));
   std::erase_if(topics.topics, [](const TopicInfo& topic) { return topic.error != wire::ErrorCode::kNone; });
+  TRIBUTARY_TRY(find_restoring(session, topics, left_out));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), topics, kLatest));
   Positions missing;
   for (const auto& [id, offset] : archived) {
@@ -149,7 +167,7 @@ Result<Positions> missing_offsets(Session& session, const std::string& group, co
       left_out.unknown_topics.insert(id.first);
     } else if (end->second.error != wire::ErrorCode::kNone) {
       session.out.failure(fmt::format("{}: {}-{}", group, id.first, id.second), end->second.error);
-    } else {
+    } else if (!left_out.is_restoring[id.first]) {
       missing[id] = std::min(offset, end->second.offset);
       if (offset > end->second.offset)
         session.out.note(fmt::format("{}: {}-{} ends at offset {}, so the group gets that instead of {}",
@@ -189,7 +207,7 @@ Status group_restore(Session& session, const GroupRestoreOptions& options) {
     }
   }
   session.out.show(table, json);
-  report_left_out(session, left_out, !json.empty());
+  report_left_out(session, options, left_out, !json.empty());
   return {};
 }
 

@@ -19,6 +19,12 @@ Result<bool> is_writable(Cluster& cluster, const RestoreOrder& order) {
          (order.id.is_zero() || text_in(record, "restored_id") == order.id.to_string());
 }
 
+// Somebody has deleted the link, or the topic with its record.
+bool is_cancelled(Cluster& cluster, const RestoreOrder& order) {
+  const auto record = read_restore_record(cluster, order.into);
+  return record && record->is_null();
+}
+
 struct RestoreProgress {
   std::string text;
   bool is_stuck = false;  // at damaged objects
@@ -59,9 +65,21 @@ Status wait_until_restored(Session& session, std::span<const RestoreOrder> order
   WaitNotes notes(session.out);
   RestoreProgress progress;
   auto waiting = orders.begin();
+  // A broker learns of a new record a moment later.
+  constexpr std::chrono::seconds kRecordWait{10};
+  auto last_seen = std::chrono::steady_clock::now();
   do {
     while (waiting != orders.end() && is_writable(session.cluster(), *waiting).value_or(false)) ++waiting;
     if (waiting == orders.end()) return {};
+    if (!is_cancelled(session.cluster(), *waiting)) last_seen = std::chrono::steady_clock::now();
+    if (std::chrono::steady_clock::now() > last_seen + kRecordWait) {
+      session.out.close_with("");
+      return fail(
+          Errc::kNotFound,
+          fmt::format(
+              "the restore of {} was cancelled; delete the topic if it exists, and repeat the command",
+              waiting->into));
+    }
     const auto links = read_links(session);
     if (!links && links.error().code == Errc::kCancelled) return tl::unexpected<Error>(links.error());
     progress = links ? sum_up(*links, orders) : RestoreProgress{links.error().message};
@@ -91,6 +109,13 @@ Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order) {
     for (const auto& gap : end.notes.gaps)
       if (order.archived.gaps[id.second].insert(gap).second)
         report_gap(session.out, {order.archived.name, id.second}, gap);
+    const auto index = static_cast<size_t>(id.second);
+    const Offset planned = index < order.archived.ends.size() ? order.archived.ends[index] : 0;
+    if (end.offset < planned && !order.archived.gaps.contains(id.second))
+      session.out.failure(
+          fmt::format("{}-{}", id.first, id.second),
+          fmt::format("the restore has ended at offset {} instead of {}; see 'archive status'", end.offset,
+                      planned));
     const bool is_counted = end.notes.restored_records >= 0;
     records.count += is_counted ? end.notes.restored_records : end.offset - start.offset;
     records.is_exact &= is_counted || end.offset == start.offset;

@@ -76,9 +76,13 @@ std::nullopt_t refuse_existing(Session& session, const std::string& topic, const
   return std::nullopt;
 }
 
-// The result has no error if the topic was created.
-Result<wire::CreateTopicsResponse::CreatableTopicResult> create(Session& session, const RestoreOrder& order,
-                                                                const RestoreOptions& options) {
+struct Created {
+  Uuid id;
+  wire::ErrorCode error;  // none if the topic was created
+  std::string message;
+};
+
+Result<Created> create(Session& session, const RestoreOrder& order, const RestoreOptions& options) {
   wire::CreateTopicsRequest request;
   request.timeout_ms = session.cluster().timeout_ms();
   request.validate_only = options.dry_run;
@@ -98,9 +102,33 @@ Result<wire::CreateTopicsResponse::CreatableTopicResult> create(Session& session
                    session.cluster().ask_controller<wire::CreateTopicsResponse>(request, code_of));
   if (answer->topics.empty()) return fail(Errc::kCorruption, "the controller returned no result");
   const auto& result = answer->topics.front();
-  if (result.error_code != wire::ErrorCode::kNone)
-    session.out.failure(order.into, result.error_code, result.error_message.value_or(""));
-  return result;
+  return Created{result.topic_id, result.error_code, std::string(result.error_message.value_or(""))};
+}
+
+bool succeeded(Session& session, const RestoreOrder& order, const Created& created) {
+  if (created.error != wire::ErrorCode::kNone)
+    session.out.failure(order.into, created.error, created.message);
+  return created.error == wire::ErrorCode::kNone;
+}
+
+// Returns null if the broker knows no such topic.
+Result<std::optional<TopicInfo>> find_existing(Session& session, const std::string& name) {
+  TRIBUTARY_ASSIGN(const Metadata existing, session.cluster().metadata(std::vector{name}));
+  const TopicInfo* topic = existing.find(name);
+  return topic != nullptr && topic->error == wire::ErrorCode::kNone ? std::optional(*topic) : std::nullopt;
+}
+
+// The topic has appeared since the record was written, so the same command runs twice. To take the record
+// back would cancel the other one's restore.
+Result<bool> join_twin(Session& session, RestoreOrder& order) {
+  const Deadline end = session.cluster().deadline();
+  do {
+    TRIBUTARY_ASSIGN(const auto topic, find_existing(session, order.into));
+    if (!topic) continue;
+    order.id = topic->id;
+    return std::ssize(topic->partitions) == order.archived.partitions;
+  } while (Cluster::pause(end));
+  return false;
 }
 
 // The record comes first: it keeps clients from writing to the topic before its records are there. If the
@@ -113,9 +141,13 @@ Result<bool> create_paused(Session& session, const RestoreOptions& options, cons
                                   {{ConfigOperation::kSet, key, record_of(order, source, "paused")}}));
   if (!noted) return false;
   TRIBUTARY_ASSIGN(const auto created, create(session, order, options));
-  order.id = created.topic_id;
-  if (created.error_code == wire::ErrorCode::kNone) return true;
-  if (created.error_code != wire::ErrorCode::kRequestTimedOut)
+  order.id = created.id;
+  if (created.error == wire::ErrorCode::kTopicAlreadyExists) {
+    TRIBUTARY_ASSIGN(const bool has_joined, join_twin(session, order));
+    if (has_joined) return true;
+  }
+  if (succeeded(session, order, created)) return true;
+  if (created.error != wire::ErrorCode::kRequestTimedOut)
     TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));
   return false;
 }
@@ -183,9 +215,19 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
                            RestoreOrder& order) {
   if (order.stage > Stage::kCreated || (order.stage == Stage::kCreated && options.dry_run)) return true;
   if (options.dry_run)
-    return create(session, order, options).map([](const auto& result) {
-      return result.error_code == wire::ErrorCode::kNone;
+    return create(session, order, options).map([&](const Created& created) {
+      return succeeded(session, order, created);
     });
+  if (order.stage == Stage::kNew) {
+    // The plan is some time old, and the record of another command must not be replaced.
+    TRIBUTARY_ASSIGN(const auto existing, find_existing(session, order.into));
+    if (existing) {
+      TRIBUTARY_ASSIGN(auto again, plan_restore(session, options, source, order.archived.name));
+      if (!again) return false;
+      order = std::move(*again);
+      if (order.stage > Stage::kCreated) return true;
+    }
+  }
   if (order.stage == Stage::kNew) {
     TRIBUTARY_ASSIGN(const bool created, create_paused(session, options, source, order));
     if (!created) return false;

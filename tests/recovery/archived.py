@@ -60,3 +60,14 @@ def says(done: subprocess.CompletedProcess[str], code: int, *texts: str) -> None
 
 def topics(cluster: Cluster) -> list[str]:
     return sorted(one["name"] for one in cluster.json("topic", "list"))
+
+
+def status_says(cluster: Cluster, code: int, *texts: str) -> None:
+    def has_said() -> bool:
+        says(cluster.attempt("archive", "status"), code, *texts)
+        return True
+    eventually(f"the status ends with {code}", has_said)
+
+
+def verifies(cluster: Cluster, *words: str) -> None:
+    eventually("the archive is complete", lambda: cluster.tool("archive", "verify", *words))

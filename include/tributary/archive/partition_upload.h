@@ -135,6 +135,7 @@ class PartitionUpload {
   UploadHost& host_;
   UploadOptions options_;
   Offset first_expected_ = 0;  // the log start when the term began, or a later one that was set on purpose
+  Offset first_log_end_ = 0;
   Offset skipped_until_ = 0;
   std::optional<Offset> next_;
   std::vector<OffsetRange> repairs_;  // in order, and below next_

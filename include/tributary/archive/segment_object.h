@@ -99,6 +99,7 @@ struct SegmentListing {
   std::set<OffsetRange> accepted = {};  // see accept_gap()
   std::optional<TieringMark> tiering = {};
   std::optional<LogEnd> last_end = {};  // see mark_end()
+  std::optional<Offset> diverged = {};  // see mark_diverged()
   bool had_gap = false;                 // see mark_gap()
 
   bool has_marked_start() const { return !absent.empty() && absent.begin()->offsets.from == 0; }
@@ -123,6 +124,9 @@ Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset 
 // Stores an Absence. The mark is absent-FROM-UNTIL-EPOCH, or absent-FROM-UNTIL.
 Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets,
                    LeaderEpoch epoch = kNewestEpoch);
+// Records that the objects from this offset on are of a log that no leader has, and that epochs cannot tell
+// it from the leader's. The mark is diverged-OFFSET.
+Status mark_diverged(ObjectStore& store, const PartitionAddress& address, Offset offset);
 // Records where the log ended when its topic was deleted. The mark is end-OFFSET-EPOCH.
 Status mark_end(ObjectStore& store, const PartitionAddress& address, const LogEnd& end);
 // Records that a leader has found a gap, so that the next leader looks for it at once. The mark is

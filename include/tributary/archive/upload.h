@@ -28,8 +28,10 @@ struct TermMarks {
 struct TakeOverTask {
   TermMarks marks;
   LogEnd log_end;
+  Offset first_log_end = 0;  // where the log ended when the term began
 };
-// Returns the objects that begin at `marks.first_expected` or later, and all marks.
+// Returns the objects that begin at `marks.first_expected` or later, and all marks. Fails with kCorruption if
+// the store has later records than the log, with epochs that this leader cannot supersede.
 Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& address,
                                  const TakeOverTask& task);
 

@@ -151,7 +151,9 @@ Status check_object(ArchiveContext& context, const json& asked) {
   object->size = static_cast<uint64_t>(std::max<int64_t>(number_field(asked, "size"), 0));
   object->has_txn_index = number_field(asked, "txn_index") == 1;
   Status checked = archive::check_records(store, address, *object);
-  if (!checked && checked.error().code == Errc::kCorruption && address.cluster_id == context.cluster_id)
+  if (checked || checked.error().code != Errc::kCorruption) return checked;
+  checked.error().message += "; put back a good copy, or else delete it";
+  if (address.cluster_id == context.cluster_id)
     context.damaged_objects->add(address, *object, checked.error().message);
   return checked;
 }

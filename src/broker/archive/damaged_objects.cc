@@ -14,8 +14,7 @@ void DamagedObjects::add(const archive::PartitionAddress& address, const archive
   const std::lock_guard lock(mutex_);
   if (damaged_.size() == kMostKept || damaged_.contains(key)) return;
   auto problem = std::make_shared<ArchiveProblem>(context_.archive_problems, ArchiveTrouble::kDamage);
-  problem->raise(
-      fmt::format("in {}, {}. Put back a good copy, or delete it", context_.archive_store->name(), fault));
+  problem->raise(fmt::format("in {}, {}", context_.archive_store->name(), fault));
   damaged_.emplace(key, Damaged{address, object, std::move(problem)});
   job_.run_after(context_.archive_interval);
 }
