@@ -1,8 +1,9 @@
+// The topic that `tributary group restore` works with.
 #pragma once
 
 namespace tributary::archive {
 
-// `tributary group restore` reads the archived offsets from this temporary topic, which is never archived.
+// The archived offsets are restored into this temporary topic, and read from there. It is never archived.
 inline constexpr const char* kOffsetsCopy = "tributary.restored-offsets";
 
 }  // namespace tributary::archive
