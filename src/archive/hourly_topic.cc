@@ -24,6 +24,7 @@ std::string place_note(std::string_view host, std::string_view folder) {
 // HDFS has a note for each name node, so that another cluster need not name exactly the same ones.
 std::vector<std::string> place_notes(const HourlyTarget& target) {
   std::vector<std::string> notes;
+  notes.reserve(target.name_nodes.size());
   for (const std::string& name_node : target.name_nodes)
     notes.push_back(place_note(name_node, target.folder));
   if (notes.empty()) notes.push_back(place_note("", target.folder));

@@ -50,10 +50,11 @@ void PartitionUpload::start_interval() {
 
 void PartitionUpload::on_interval() {
   is_in_interval_ = false;
-  is_stalled_ = !std::exchange(has_progressed_, false) && is_submitted_;
+  is_stalled_ = !std::exchange(has_progressed_, false) && (is_submitted_ || next_ < due_.offset);
   flush();
-  if (options_.is_tiered || !is_submitted_) return;
-  is_stalled_ ? host_.on_archived() : start_interval();  // the next interval shows whether it has stalled
+  if (options_.is_tiered) return;
+  if (is_stalled_) return host_.on_archived();
+  if (is_submitted_ || has_waiting_records()) start_interval();  // the next one shows whether it has stalled
 }
 
 void PartitionUpload::flush() {

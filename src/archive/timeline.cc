@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tributary/archive/succession.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::archive {
 
@@ -20,6 +21,7 @@ Timeline Timeline::of(const SegmentListing& stored, LeaderEpoch leader) {
     timeline.deleted_until_ = std::max(timeline.deleted_until_, until);
   }
   timeline.index_times();
+  timeline.check_invariants();
   return timeline;
 }
 
@@ -49,6 +51,16 @@ void Timeline::index_times() {
   latest_.clear();
   for (const Piece& piece : pieces_)
     latest_.push_back(std::max(piece.object.latest, latest_.empty() ? 0 : latest_.back()));
+}
+
+void Timeline::check_invariants() const {
+  Offset end = 0;
+  for (const Piece& piece : pieces_) {
+    TRIBUTARY_ASSERT(std::max(end, piece.object.first) <= piece.from && piece.from < piece.until &&
+                         piece.until <= piece.object.next,
+                     "the piece {} to {} is out of order, or outside of its object", piece.from, piece.until);
+    end = piece.until;
+  }
 }
 
 const Piece* Timeline::find(Offset offset) const {

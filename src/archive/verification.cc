@@ -32,8 +32,8 @@ class Walk {
   }
 
   // Returns from where on to list after `last`. No name in a partition's folder sorts behind a tilde.
-  std::string next_key(std::string last) const {
-    return folder_.empty() || is_wanted_ ? std::move(last) : std::max(last, folder_ + "~");
+  std::string next_key(const std::string& last) const {
+    return folder_.empty() || is_wanted_ ? last : std::max(last, folder_ + "~");
   }
 
  private:
@@ -83,9 +83,9 @@ Status walk_archive(const ListPage& list, const std::string& prefix, const Archi
   Walk walk(visitor);
   ListRequest request{prefix, "", ""};
   do {
-    TRIBUTARY_ASSIGN(Listing page, list(request));
+    TRIBUTARY_ASSIGN(const Listing page, list(request));
     for (const Listing::Object& object : page.objects) TRIBUTARY_TRY(walk.visit(object));
-    request.after = page.next.empty() ? "" : walk.next_key(std::move(page.next));
+    request.after = page.next.empty() ? "" : walk.next_key(page.next);
   } while (!request.after.empty());
   return walk.end_partition();
 }
@@ -122,13 +122,18 @@ Status check_records(ObjectStore& store, const PartitionAddress& address, const 
   return {};
 }
 
-Status check_settings(ObjectStore& store, const std::string& key) {
+Status check_settings(ObjectStore& store, const std::string& key, bool may_be_lost) {
   constexpr uint64_t kLargest = 64 << 20;
   TRIBUTARY_ASSIGN(const auto content, store.get(key, 0, kLargest));
   const nlohmann::json settings = read_json(as_text(content));
   const bool is_of_cluster = std::ranges::count(key, '/') == 1;
   const bool has_partitions =
       settings.is_object() && settings.value("partitions", nlohmann::json()).is_number_integer();
+  if (may_be_lost && has_partitions && settings.contains("restoring"))
+    return fail(
+        Errc::kCorruption,
+        fmt::format("{} is of an unfinished restore, which may lack records; verify the source that it names",
+                    key));
   if (is_of_cluster ? settings.is_array() : has_partitions) return {};
   return fail(Errc::kCorruption, fmt::format("{} is damaged: it is not the JSON that brokers store", key));
 }

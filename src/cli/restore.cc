@@ -22,10 +22,12 @@ Status note_later_records(Session& session, const ArchiveSource& source, const A
   if (topic == nullptr || topic->id.to_string() != archived.id) return {};
   // A topic that is restored because its leaders are lost must not wait for them.
   Cluster impatient = session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
+  OffsetList starts = list_offsets(impatient, here, kEarliest).value_or(OffsetList{});
   int64_t later = 0;
   for (const auto& [id, end] : list_offsets(impatient, here, kLatest).value_or(OffsetList{})) {
     const auto index = static_cast<size_t>(id.second);
-    later += std::max<int64_t>(end.offset - (index < archived.ends.size() ? archived.ends[index] : 0), 0);
+    const Offset archived_end = index < archived.ends.size() ? archived.ends[index] : 0;
+    later += std::max<int64_t>(end.offset - std::max(archived_end, starts[id].offset), 0);
   }
   if (later > 0)
     session.out.note(

@@ -155,7 +155,7 @@ class PartitionUpload {
   bool has_start_mark_ = false, has_tiering_mark_ = false;
   bool has_unmarked_loss_ = false;  // without the start mark, the loss would not show as a gap
   bool has_progressed_ = false;     // since the last interval ended
-  bool is_stalled_ = false;         // a whole interval has passed without progress
+  bool is_stalled_ = false;         // a whole interval has passed without progress, also behind a transaction
   int uploads_in_a_row_ = 0;
   bool is_submitted_ = false;
   bool is_in_interval_ = false;

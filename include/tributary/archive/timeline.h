@@ -53,6 +53,7 @@ class Timeline {
   // Objects must come in the order of their first offsets, as a store lists them.
   void add(const SegmentObject& object, const Lineage::Shared& shared);
   void index_times();
+  void check_invariants() const;
 
   std::vector<Piece> pieces_;
   std::vector<TimestampMs> latest_;  // for each piece, the largest timestamp up to it

@@ -36,6 +36,7 @@ PartitionFindings examine(const SegmentListing& stored, OffsetRange expected);
 // it is damaged.
 Status check_records(ObjectStore& store, const PartitionAddress& address, const SegmentObject& object);
 // Reads a manifest of a topic, or the settings of a cluster. Returns kCorruption if a restore cannot use it.
-Status check_settings(ObjectStore& store, const std::string& key);
+// In the archive of a cluster that may be lost, that includes the manifest of an unfinished restore.
+Status check_settings(ObjectStore& store, const std::string& key, bool may_be_lost);
 
 }  // namespace tributary::archive

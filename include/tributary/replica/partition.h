@@ -155,7 +155,9 @@ class Partition {
   Offset deletable_end() const;
   // Retention, but not DeleteRecords, waits at this offset for the backup. INT64_MAX: it does not wait.
   void hold_retention_at(Offset offset) { retention_hold_ = offset; }
-  Offset retention_end() const { return std::min(deletable_end(), retention_hold_); }
+  Offset retention_end() const {
+    return std::min(deletable_end(), std::max(retention_hold_, log_->start_offset()));
+  }
   // Where the log will begin once all requested deletions are done.
   Offset asked_log_start() const { return std::max(log_->start_offset(), asked_start_); }
   // Waits until no live replica has records below `offset`, or the leader's role ends. `done` is called once,

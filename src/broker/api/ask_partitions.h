@@ -42,7 +42,7 @@ auto& partition_number(Part& part) {
 // `fill(Shard&, Partition&, asked, answer, done)` runs on the partition's shard and calls `done` once, there
 // or later. Before that, `objection(topic, asked)` is called here; an error that it returns is the answer.
 template <typename Response, typename Message, typename Fill, typename Objection>
-void ask_partitions(RequestPtr request, const Message& message, Fill fill, Objection objection,
+void ask_partitions(RequestPtr request, const Message& message, const Fill& fill, Objection objection,
                     FanOut::Who who = FanOut::Who::kLeader) {
   auto response = std::make_shared<Response>();
   // The answers may point into what `fill` owns.
@@ -75,8 +75,8 @@ void ask_partitions(RequestPtr request, const Message& message, Fill fill, Objec
 }
 
 template <typename Response, typename Message, typename Fill>
-void ask_partitions(RequestPtr request, const Message& message, Fill fill) {
-  ask_partitions<Response>(std::move(request), message, std::move(fill),
+void ask_partitions(RequestPtr request, const Message& message, const Fill& fill) {
+  ask_partitions<Response>(std::move(request), message, fill,
                            [](const auto&, const auto&) { return wire::ErrorCode::kNone; });
 }
 

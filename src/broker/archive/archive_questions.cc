@@ -144,7 +144,9 @@ void answer_from_store(Shard& shard, const json& question, const TakeReport& don
 
 Status check_object(ArchiveContext& context, const json& asked) {
   archive::ObjectStore& store = *context.archive_store;
-  if (!asked.contains("name")) return archive::check_settings(store, text_field(asked, "key"));
+  const std::string key = text_field(asked, "key");
+  if (!asked.contains("name"))
+    return archive::check_settings(store, key, !key.starts_with(context.cluster_id + "/"));
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked));
   auto object = archive::SegmentObject::parse(text_field(asked, "name"));
   if (!object) return fail(Errc::kInvalidArgument, "the request names no object");

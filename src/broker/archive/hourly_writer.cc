@@ -218,6 +218,7 @@ void HourlyWriter::review() {
     const std::vector<TermPtr>& terms = on_shard.second;
     const auto standings = ask_shard(*context_.shards[on_shard.first], [&](Shard& shard) {
       std::vector<HourlyStanding> found;
+      found.reserve(terms.size());
       for (const TermPtr& term : terms) found.push_back(standing_of(shard, term->address));
       return found;
     });

@@ -37,13 +37,12 @@ LedPartition::LedPartition(Shard& shard, replica::Partition& partition, uint64_t
   upload_.begin();
 }
 
-LedPartition::~LedPartition() { partition_.hold_retention_at(INT64_MAX); }
-
 void LedPartition::when_uploaded(Offset offset, std::function<void()> done) {
-  constexpr std::chrono::milliseconds kUploadWait{2'000};
+  constexpr std::chrono::milliseconds kUploadWait{5'000};
   constexpr size_t kMostWaiting = 100;
-  if (upload_.next() >= offset || upload_problem.is_raised() || waiting_.size() == kMostWaiting)
-    return done();
+  const bool fails =
+      upload_problem.is_raised() || !shard_.context<ArchiveContext>().archive_store->delay().empty();
+  if (upload_.next() >= offset || fails || waiting_.size() == kMostWaiting) return done();
   waiting_.emplace_back(offset, within(shard_, kUploadWait, std::move(done)));
   upload_.flush();
 }

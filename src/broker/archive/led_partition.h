@@ -17,9 +17,6 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   // The partition must be the leader and outlive this object.
   LedPartition(Shard& shard, replica::Partition& partition, uint64_t term,
                const archive::UploadOptions& options);
-  LedPartition(const LedPartition&) = delete;
-  LedPartition& operator=(const LedPartition&) = delete;
-  ~LedPartition() override;
 
   archive::PartitionUpload& upload() { return upload_; }
   const archive::PartitionUpload& upload() const { return upload_; }

@@ -154,7 +154,8 @@ void OldRecords::delete_before(const replica::Partition& partition, Offset offse
     shard_.post([this, key, marked, done] {
       faults_.end(key, kDeletionMarks, marked);
       known_of(key).outdated_from = 0;
-      done(faults_.check_pause(key, kDeletionMarks).and_then([&] { return marked; }));
+      const Status paused = faults_.check_pause(key, kDeletionMarks);
+      done(paused ? marked : paused);
     });
   });
 }

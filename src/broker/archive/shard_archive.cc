@@ -152,7 +152,12 @@ bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfi
 
 void ShardArchive::update_upload(replica::Partition& partition) {
   const std::string& topic = partition.name().topic;
-  if (!partition.is_leader() || !is_uploaded(topic, partition.log().config())) return end_upload(partition);
+  const bool is_archived = is_uploaded(topic, partition.log().config());
+  if (!partition.is_leader() || !is_archived) {
+    end_upload(partition);
+    // A follower may have to upload what its leader has not. So it deletes only what the leader has deleted.
+    return partition.hold_retention_at(is_archived ? 0 : INT64_MAX);
+  }
   const archive::UploadOptions options{partition.log().config().remote_storage,
                                        awaits_tiering_mark(partition), hourly_.has(topic)};
   if (const LedPartition* led = find(partition)) {
@@ -256,7 +261,12 @@ void ShardArchive::when_uploaded(const replica::Partition& partition, Offset off
 
 void ShardArchive::skip_until(replica::Partition& partition, Offset offset) {
   LedPartition* led = find(partition);
-  led != nullptr ? led->upload().skip_until(offset) : partition.set_archived_end(offset);
+  if (led == nullptr) return partition.set_archived_end(offset);
+  const Offset next = led->upload().next().value_or(offset);
+  if (next < offset && !led->upload().options().is_tiered && !restores_.contains(key_of(partition)))
+    spdlog::warn("{}-{}: DeleteRecords removes {} before their upload, so the backup lacks them",
+                 partition.name().topic, partition.name().partition, archive::to_string({next, offset}));
+  led->upload().skip_until(offset);
 }
 
 bool ShardArchive::is_far_behind(const replica::Partition& partition) const {
