@@ -112,6 +112,13 @@ std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosi
   if (!is_usable()) return std::nullopt;
   HourlyGroup group{from, from, std::min(from, piece->object.first), timeline.leader(), position.repeated};
   for (uint64_t bytes = 0; is_usable() && !group.is_full; piece = timeline.find(piece->until)) {
+    // Another leader may still fill a hole. Files that are written again must come out the same, so the hole
+    // is a group of its own.
+    if (piece->from > group.until) {
+      if (group.until == from) group.until = piece->from;
+      group.is_full = true;
+      break;
+    }
     group.until = piece->until;
     bytes += piece->object.size;
     group.is_full = bytes >= kHourlyGroupBytes;

@@ -165,6 +165,7 @@ Result<bool> HourlyPartition::write_groups(const Waiting& waiting) {
   const Offset limit = waiting.gap ? waiting.gap->from : INT64_MAX;
   while (auto group = next_group(waiting.timeline, *position_, limit)) {
     position_->list_from = group->list_from;
+    if (group->from == 0) first_offset_ = waiting.timeline.start();
     if (may_inherit_) TRIBUTARY_TRY(find_inherited(waiting.timeline, *group));
     const bool may_grow = !group->is_full && !group->is_inherited && !waiting.gap && !turn_.is_deleted;
     if (may_grow && postpone(waiting.timeline, *group)) break;
@@ -188,7 +189,7 @@ bool HourlyPartition::postpone(const Timeline& timeline, const HourlyGroup& grou
     due = std::min(due, target_.due_of(piece->object, now_));
     oldest = std::min(oldest, piece->object.earliest);
   }
-  if (group.from == 0) due = std::min(due, target_.due_of(oldest));
+  if (group.from == first_offset_) due = std::min(due, target_.due_of(oldest));
   if (due <= now_) return false;
   outcome_.due = due;
   outcome_.oldest_waiting = oldest;

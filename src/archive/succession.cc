@@ -49,6 +49,15 @@ bool misleads_readers(const SegmentListing& stored, Epochs unmarked) {
              stored.deletions, [&](const auto& one) { return changes(one.epoch, one.until); });
 }
 
+// Returns whether there is an epoch between the store's newest one and the leader's that the log does not
+// have. Its leader may have had another log, and its mark may still be on the way.
+bool may_be_overtaken(const SegmentListing& stored, const Epochs& unmarked) {
+  const int64_t newest = raw(Lineage(stored.epochs).leader());
+  const auto known =
+      std::ranges::count_if(unmarked, [&](const auto& one) { return raw(one.first) > newest; });
+  return raw(unmarked.rbegin()->first) - newest > known;
+}
+
 }  // namespace
 
 Epochs epochs_of(const storage::Log& log) {
@@ -78,7 +87,7 @@ Result<SegmentListing> list_for_successor(ObjectStore& store, const PartitionAdd
                                           const Epochs& of_log) {
   TRIBUTARY_ASSIGN(SegmentListing stored, list_segments(store, address, from));
   TRIBUTARY_ASSIGN(const Epochs unmarked, find_unmarked(store, address, stored, of_log));
-  if (!unmarked.empty() && misleads_readers(stored, unmarked))
+  if (!unmarked.empty() && (may_be_overtaken(stored, unmarked) || misleads_readers(stored, unmarked)))
     TRIBUTARY_TRY(store_epochs(store, address, unmarked));
   return stored;
 }

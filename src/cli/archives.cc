@@ -127,6 +127,7 @@ Result<ArchiveStatus> read_archive_status(Session& session) {
     is_known = true;
     status.cluster_id = parts.front().value("cluster_id", status.cluster_id);
     stores[id_of(broker)] = parts.front().value("store", "");
+    status.last_uploads += parts.front().value("last_uploads", int64_t{0});
     add_faults(id_of(broker), parts, status.faults);
     for (const Json& part : parts) add_lags(part, topics);
   }

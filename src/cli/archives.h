@@ -25,6 +25,7 @@ struct ArchiveFault {
 struct ArchiveStatus {
   std::string cluster_id;
   std::vector<ArchiveFault> faults;     // by broker
+  int64_t last_uploads = 0;             // partitions of deleted topics whose archive is not finished
   std::vector<ArchiveTopicLag> topics;  // by name
 };
 Result<ArchiveStatus> read_archive_status(Session& session);

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "archives.h"
 #include "restore_wait.h"
 #include "restored_settings.h"
 #include "restores.h"
 #include "topics.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
+#include "wait_notes.h"
 
 namespace tributary::cli {
 namespace {
@@ -49,6 +51,24 @@ void note_expiry(Session& session, const RestoreOrder& order) {
       fmt::format("{}: its newest records are older than its retention.ms, so they are deleted at once; -c "
                   "retention.ms=-1 keeps them",
                   order.into));
+}
+
+// A restore right after the deletion of a topic would miss the records that the brokers are still uploading.
+Status await_last_uploads(Session& session, const ArchiveSource& source) {
+  TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector<std::string>{}));
+  if (here.cluster_id != source.cluster) return {};
+  WaitNotes notes(session.out);
+  const Deadline end = session.cluster().deadline();
+  do {
+    // An upload that fails has no records any more, and a broker that does not answer uploads nothing.
+    const auto status = read_archive_status(session);
+    if (!status || status->last_uploads == 0 ||
+        std::ranges::count(status->faults, "upload", &ArchiveFault::kind) > 0)
+      return {};
+    notes.say(fmt::format("waiting for the last uploads of {} deleted partitions", status->last_uploads));
+  } while (Cluster::pause(end));
+  return fail(Errc::kBusy,
+              "the brokers are still uploading the last records of deleted topics; repeat the command");
 }
 
 // Asks everything before anything is changed. A span without records must not look like a restored topic.
@@ -203,6 +223,7 @@ Status restore(Session& session, const RestoreOptions& options) {
   if (std::set(options.topics.begin(), options.topics.end()).size() < options.topics.size())
     return fail(Errc::kInvalidArgument, "name each topic only once");
   TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, options));
+  TRIBUTARY_TRY(await_last_uploads(session, source));
   TRIBUTARY_ASSIGN(const auto topics,
                    options.all ? list_archived_topics(session, source.cluster) : options.topics);
   TRIBUTARY_ASSIGN(RestoreOrders planned, plan_restores(session, options, source, topics));

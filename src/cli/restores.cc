@@ -118,17 +118,23 @@ Result<std::optional<TopicInfo>> find_existing(Session& session, const std::stri
   return topic != nullptr && topic->error == wire::ErrorCode::kNone ? std::optional(*topic) : std::nullopt;
 }
 
-// The topic has appeared since the record was written, so the same command runs twice. To take the record
-// back would cancel the other one's restore.
-Result<bool> join_twin(Session& session, RestoreOrder& order) {
-  const Deadline end = session.cluster().deadline();
+// The topic has appeared since the record was written, so another restore into this name runs too. The record
+// belongs to that one, which rewrites it next. If it does not, this command's record has come later.
+Result<bool> join_twin(Session& session, const ArchiveSource& source, RestoreOrder& order) {
+  const Deadline end = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  Json record;
   do {
     TRIBUTARY_ASSIGN(const auto topic, find_existing(session, order.into));
-    if (!topic) continue;
-    order.id = topic->id;
-    return std::ssize(topic->partitions) == order.archived.partitions;
+    TRIBUTARY_ASSIGN(record, read_restore_record(session.cluster(), order.into));
+    if (topic) order.id = topic->id;
+    if (topic && !record.is_null() && text_in(record, "restored_id") == topic->id.to_string()) break;
   } while (Cluster::pause(end));
-  return false;
+  const bool is_same = !record.is_null() && !order.id.is_zero() &&
+                       text_in(record, "topic_id") == order.archived.id &&
+                       record.value("from_ms", TimestampMs{0}) == source.from &&
+                       record.value("until_ms", TimestampMs{INT64_MAX}) == source.until;
+  if (!is_same) refuse_existing(session, order.into, record);
+  return is_same;
 }
 
 // The record comes first: it keeps clients from writing to the topic before its records are there. If the
@@ -142,10 +148,7 @@ Result<bool> create_paused(Session& session, const RestoreOptions& options, cons
   if (!noted) return false;
   TRIBUTARY_ASSIGN(const auto created, create(session, order, options));
   order.id = created.id;
-  if (created.error == wire::ErrorCode::kTopicAlreadyExists) {
-    TRIBUTARY_ASSIGN(const bool has_joined, join_twin(session, order));
-    if (has_joined) return true;
-  }
+  if (created.error == wire::ErrorCode::kTopicAlreadyExists) return join_twin(session, source, order);
   if (succeeded(session, order, created)) return true;
   if (created.error != wire::ErrorCode::kRequestTimedOut)
     TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));

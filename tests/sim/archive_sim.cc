@@ -196,7 +196,7 @@ class Leaders {
     return examine(stored, upload().expected()).gaps;
   }
 
-  // Takes an object that counts as a whole, and that the log can replace.
+  // Takes an object that counts as a whole, has no hidden records, and that the log can replace.
   Status delete_object() {
     TRIBUTARY_TRY(catch_up());
     store_.crash_after(UINT64_MAX);
@@ -205,8 +205,9 @@ class Leaders {
     const Timeline timeline = Timeline::of(stored);
     const Piece* piece =
         timeline.find(log().start_offset() + up_to(log().end_offset() - log().start_offset()));
-    if (piece == nullptr || piece->object.first < log().start_offset() || piece->until < piece->object.next ||
-        piece->until > log().end_offset() || piece->object.earliest < expired_ || is_undecidable())
+    if (piece == nullptr || piece->object.first < std::max(log().start_offset(), timeline.deleted_until()) ||
+        piece->until < piece->object.next || piece->until > log().end_offset() ||
+        piece->object.earliest < expired_ || is_undecidable())
       return {};
     TRIBUTARY_TRY(bucket_.remove(kPlace.prefix() + piece->object.name()));
     TRIBUTARY_ASSIGN(const auto found, gaps());

@@ -87,8 +87,9 @@ class HourlyPartition {
   bool has_noted_place_ = false;
   std::optional<HourlyPosition> position_;  // null: the store has not been asked yet
   Offset first_new_ = INT64_MAX;            // of all turns since the last successful one
-  Offset reported_until_ = 0;               // earlier gaps have been reported
-  std::optional<Offset> recorded_end_;      // what earlier leaders say they have stored
+  Offset first_offset_ = 0;             // where the archive begins, if this object has made the first group
+  Offset reported_until_ = 0;           // earlier gaps have been reported
+  std::optional<Offset> recorded_end_;  // what earlier leaders say they have stored
 
   bool may_inherit_ = true;                               // the partition has no files of its own yet
   std::optional<std::vector<Predecessor>> predecessors_;  // null: not searched yet

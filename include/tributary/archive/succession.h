@@ -17,7 +17,7 @@ Epochs unmarked_epochs(const SegmentListing& stored, const Epochs& of_log);
 Status mark_epochs(ObjectStore& store, const PartitionAddress& address, const SegmentListing& marks,
                    const Epochs& of_log);
 
-// Lists the objects from `from` on for a new leader. Marks the leader's epochs at once if readers would
+// Lists the objects from `from` on for a new leader. Marks the leader's epochs at once if readers might
 // otherwise get records that its log does not have.
 Result<SegmentListing> list_for_successor(ObjectStore& store, const PartitionAddress& address, Offset from,
                                           const Epochs& of_log);

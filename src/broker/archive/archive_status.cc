@@ -8,6 +8,7 @@
 #include "archive/archiver.h"
 #include "archive/hourly_survey.h"
 #include "archive/hourly_writer.h"
+#include "archive/last_uploads.h"
 #include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "shard/ask_shard.h"
@@ -145,6 +146,7 @@ ReportParts archive_status(ArchiveContext& context) {
                   {"cluster_id", context.cluster_id},
                   {"store", context.archive_store->name()},
                   {"fault", problems.empty() ? json("") : problems.front()["reason"]},
+                  {"last_uploads", context.last_uploads->pending()},
                   {"stored_bytes", context.archiver->stored_bytes()},
                   {"stored_objects", context.archiver->stored_objects()}};
   ReportParts parts = in_parts(head, "topics", topics);

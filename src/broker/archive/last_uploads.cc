@@ -14,6 +14,7 @@ LastUploads::LastUploads(ArchiveContext& context)
 
 void LastUploads::add(LastUpload upload) {
   const std::lock_guard lock(mutex_);
+  ++pending_;
   added_.push_back(std::move(upload));
   job_.run_now();
 }
@@ -23,7 +24,7 @@ void LastUploads::run() {
   std::unique_lock lock(mutex_);
   std::ranges::move(std::exchange(added_, {}), std::back_inserter(waiting_));
   lock.unlock();
-  for (has_manifest_.reset(); !waiting_.empty(); waiting_.pop_front()) {
+  for (has_manifest_.reset(); !waiting_.empty(); waiting_.pop_front(), --pending_) {
     const Status finished = finish(waiting_.front());
     if (finished) continue;
     problem_.raise(fmt::format("cannot finish the archive of the deleted topic {}, trying again later: {}",

@@ -2,6 +2,7 @@
 // marks where each log ended, because no leader is left to tell that. What one upload cannot take is lost,
 // and becomes an accepted gap. Runs on the archive's pool.
 #pragma once
+#include <atomic>
 #include <deque>
 #include <mutex>
 
@@ -21,7 +22,8 @@ struct LastUpload {
 class LastUploads {
  public:
   explicit LastUploads(ArchiveContext& context);
-  void add(LastUpload upload);  // any thread
+  void add(LastUpload upload);                 // any thread
+  size_t pending() const { return pending_; }  // any thread
 
  private:
   void run();
@@ -29,6 +31,7 @@ class LastUploads {
   Status upload_records(LastUpload& last);
 
   ArchiveContext& context_;
+  std::atomic<size_t> pending_{0};
   std::mutex mutex_;
   std::deque<LastUpload> added_;                       // guarded by the mutex
   std::deque<LastUpload> waiting_;                     // only the job uses the rest
