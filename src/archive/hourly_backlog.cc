@@ -12,7 +12,8 @@ constexpr TimestampMs kLongestRetryMs = 60'000;
 
 }  // namespace
 
-void HourlyBacklog::begin(Offset log_start, TimestampMs now) {
+void HourlyBacklog::begin(Offset log_start, TimestampMs now, const LogEnd& stored_end) {
+  if (stored_end.offset > next_turn_.stored_end.offset) next_turn_.stored_end = stored_end;
   next_turn_.first_new = std::min(next_turn_.first_new, log_start);
   next_turn_.log_start = log_start;
   is_due_now_ = true;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tributary/archive/succession.h"
+#include "tributary/archive/timeline.h"
 #include "tributary/storage/stored_segment.h"
 #include "tributary/wire/record_batch.h"
 
@@ -158,6 +159,12 @@ Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& add
   TRIBUTARY_TRY(mark_if_unknown(store, address, marks, stored));
   TRIBUTARY_TRY(keep_tiering_mark(store, address, stored.tiering, marks));
   return stored;
+}
+
+LogEnd end_of(const SegmentListing& stored, const TakeOverTask& task) {
+  const Timeline timeline = Timeline::of_log(stored, task.marks.epochs);
+  if (timeline.empty()) return {};
+  return {std::min(timeline.end(), task.log_end.offset), timeline.pieces().back().object.epoch};
 }
 
 Result<UploadRecords> read_records(UploadTask& task, const PlanMore& plan_more) {

@@ -133,6 +133,7 @@ Result<bool> join_twin(Session& session, const ArchiveSource& source, RestoreOrd
                        text_in(record, "topic_id") == order.archived.id &&
                        record.value("from_ms", TimestampMs{0}) == source.from &&
                        record.value("until_ms", TimestampMs{INT64_MAX}) == source.until;
+  if (is_same && text_in(record, "state") != "paused") order.stage = Stage::kRunning;
   if (!is_same) refuse_existing(session, order.into, record);
   return is_same;
 }
@@ -233,7 +234,7 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
   }
   if (order.stage == Stage::kNew) {
     TRIBUTARY_ASSIGN(const bool created, create_paused(session, options, source, order));
-    if (!created) return false;
+    if (!created || order.stage == Stage::kRunning) return created;
   }
   order.stage = Stage::kRunning;
   return change_records(

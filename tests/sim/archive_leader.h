@@ -28,7 +28,7 @@ class SimulatedLeader final : private UploadHost {
   }
 
   struct Outcome {
-    bool has_taken_over = false;
+    std::optional<LogEnd> taken_over_at;
     std::optional<SegmentObject> object;
   };
   Result<Outcome> step(ObjectStore& store, const PartitionAddress& address, const Tamper& tamper) {
@@ -45,8 +45,9 @@ class SimulatedLeader final : private UploadHost {
     TRIBUTARY_TRY(tamper(task));
     if (const auto* first = std::get_if<TakeOverTask>(&task)) {
       TRIBUTARY_ASSIGN(auto stored, take_over(store, address, *first));
+      const LogEnd end = end_of(stored, *first);
       report_ = [this, stored = std::move(stored)] { upload_.on_listed(stored); };
-      return Outcome{true, {}};
+      return Outcome{end, {}};
     }
     is_submitted_ = false;
     auto* records_task = std::get_if<UploadTask>(&task);
@@ -58,7 +59,7 @@ class SimulatedLeader final : private UploadHost {
     report_ = [this, next = records.next, bytes = records.batches.size()] {
       upload_.on_uploaded(next, bytes);
     };
-    return Outcome{false, object};
+    return Outcome{{}, object};
   }
 
   // An object may end with any segment.

@@ -263,7 +263,7 @@ class Leaders {
 
   void note_for_files(const test::SimulatedLeader::Outcome& outcome) {
     HourlyBacklog& backlog = term_.hourly->backlog();
-    if (outcome.has_taken_over) backlog.begin(log().start_offset(), now_);
+    if (outcome.taken_over_at) backlog.begin(log().start_offset(), now_, *outcome.taken_over_at);
     if (!outcome.object) return;
     const auto next = leader_->history().lower_bound(outcome.object->next);
     backlog.note(*outcome.object,

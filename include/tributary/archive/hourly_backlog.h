@@ -19,8 +19,9 @@ class HourlyBacklog {
   // The target must outlive this object.
   explicit HourlyBacklog(const HourlyTarget& target) : target_(target) {}
 
-  // Earlier leaders may have left records without files. The log starts at `log_start`.
-  void begin(Offset log_start, TimestampMs now);
+  // Earlier leaders may have left records without files. The log starts at `log_start`. Their objects
+  // end at `stored_end`, so that a later listing that ends before shows a gap.
+  void begin(Offset log_start, TimestampMs now, const LogEnd& stored_end = {});
   // The leader has stored an object. It may fill a gap.
   void note(const SegmentObject& object, const UploadProgress& progress, TimestampMs now);
 

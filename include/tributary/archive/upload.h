@@ -35,6 +35,9 @@ struct TakeOverTask {
 Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& address,
                                  const TakeOverTask& task);
 
+// Returns where the objects of the leader's log end in what take_over() has returned.
+LogEnd end_of(const SegmentListing& stored, const TakeOverTask& task);
+
 // Uploads one object with the first records of `offsets`, and marks.
 struct UploadTask {
   OffsetRange offsets;

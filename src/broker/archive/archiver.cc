@@ -116,7 +116,8 @@ Status Archiver::take_over(const Assignment& assignment, const archive::TakeOver
   if (!recorded) {
     TRIBUTARY_ASSIGN(stored, archive::take_over(store_, assignment.address, task));
     if (assignment.is_hourly)
-      context_.hourly_writer->begin(place, assignment.address, task.marks.first_expected);
+      context_.hourly_writer->begin(place, assignment.address, task.marks.first_expected,
+                                    archive::end_of(stored, task));
   }
   with_partition(context_, place, [&](LedPartition& led) {
     recorded ? led.upload().on_recorded(*recorded) : led.upload().on_listed(stored);

@@ -80,10 +80,10 @@ void HourlyWriter::start() {
 }
 
 void HourlyWriter::begin(const ArchivePlace& place, const archive::PartitionAddress& address,
-                         Offset log_start) {
+                         Offset log_start, const archive::LogEnd& stored_end) {
   const std::lock_guard lock(mutex_);
   Term& term = term_of(place, address);
-  term.backlog.begin(log_start, context_.clock.wall_ms());
+  term.backlog.begin(log_start, context_.clock.wall_ms(), stored_end);
   enqueue(term);
 }
 

@@ -30,7 +30,8 @@ class HourlyWriter {
 
   // This broker leads the partition now, with a log from `log_start` on. What earlier leaders have left
   // without files is written.
-  void begin(const ArchivePlace& place, const archive::PartitionAddress& address, Offset log_start);
+  void begin(const ArchivePlace& place, const archive::PartitionAddress& address, Offset log_start,
+             const archive::LogEnd& stored_end);
   // `object` has been stored.
   void note(const ArchivePlace& place, const archive::PartitionAddress& address,
             const archive::SegmentObject& object, const archive::UploadProgress& progress);

@@ -210,7 +210,7 @@ TEST_P(HourlyWriterTest, AfterAnUncleanElection_NewRecordsGetFiles) {
   broker.stop();
   wire::BatchOptions options;
   options.base_offset = 1;
-  options.leader_epoch = LeaderEpoch{100};
+  options.leader_epoch = LeaderEpoch{1};  // a broker refuses an archive with higher epochs than its own
   wire::BatchBuilder builder(options);
   for (int i = 0; i < 2; ++i) builder.append(kFirstHour, std::nullopt, as_bytes("of the new leader"));
   const auto batch = builder.build();
