@@ -142,7 +142,10 @@ class Leaders {
 
   Status begin_term() {
     TRIBUTARY_TRY(log().begin_epoch(LeaderEpoch{epoch_}));
-    const UploadOptions options{true, false, is_hourly_,
+    const UploadOptions options{true,
+                                false,
+                                is_hourly_,
+                                false,
                                 random_.one_in(3) ? kObjectBytes : 100 + random_.below(300),
                                 static_cast<int>(random_.below(3))};
     term_ = {};

@@ -28,7 +28,7 @@ struct TermMarks {
 struct TakeOverTask {
   TermMarks marks;
   LogEnd log_end;
-  Offset first_log_end = 0;  // where the log ended when the term began
+  Offset first_log_end = 0;  // later objects of the leader's own epoch are of another log
 };
 // Returns the objects that begin at `marks.first_expected` or later, and all marks. Fails with kCorruption if
 // the store has later records than the log, with epochs that this leader cannot supersede.
