@@ -11,7 +11,7 @@ namespace tributary::archive {
 void PartitionUpload::begin() {
   const storage::Log& log = host_.log();
   first_expected_ = log.start_offset();
-  first_log_end_ = options_.continues_epoch ? INT64_MAX : log.end_offset();
+  first_log_end_ = options_.is_failing_back ? INT64_MAX : log.end_offset();
   committed_ = host_.high_watermark();
   record_log_end();
   began_ns_ = waiting_since_ns_ = log_end_.at.monotonic_ns;

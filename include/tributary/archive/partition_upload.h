@@ -36,10 +36,9 @@ class UploadHost {
 
 struct UploadOptions {
   bool is_tiered = false;
-  bool was_untiered = false;  // as in TermMarks
-  bool is_hourly = false;     // hourly files are made of what is uploaded
-  // This leader has had a term in the same epoch, after which a failback may have truncated its log.
-  bool continues_epoch = false;
+  bool was_untiered = false;     // as in TermMarks
+  bool is_hourly = false;        // hourly files are made of what is uploaded
+  bool is_failing_back = false;  // a failback truncates the log within its leader epoch
   size_t object_bytes = kObjectBytes;
   // An object ends with its segment, so that retention removes the same records as in a log. But tiny
   // segments would take too many requests: after this many uploads without a pause, an object takes several.

@@ -22,7 +22,6 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   const archive::PartitionUpload& upload() const { return upload_; }
   replica::Partition& partition() const { return partition_; }
   ArchivePlace place() const;
-  LeaderEpoch first_epoch() const { return first_epoch_; }
   archive::PartitionAddress address() const;
   ArchiveLag lag() const;
   // Returns what the next leader may rely on, or null if there is nothing yet.
@@ -52,7 +51,6 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   Shard& shard_;
   replica::Partition& partition_;
   const uint64_t term_;
-  const LeaderEpoch first_epoch_ = partition_.leader_epoch();
   archive::PartitionUpload upload_;
   replica::ProgressHook hook_;
   std::vector<std::pair<Offset, std::function<void()>>> waiting_;  // see when_uploaded()

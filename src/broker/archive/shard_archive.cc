@@ -84,10 +84,11 @@ void ShardArchive::reconfigure(const control::Image& image) {
 // A leader that stays begins a new term as well: its log may have been truncated for the new epoch.
 void ShardArchive::on_role(replica::Partition& partition) {
   if (!shard_.context<ArchiveContext>().archiver) return;
+  end_upload(partition);
   restores_.erase(key_of(partition));
-  update_tiering(partition, false);
-  update_upload(partition, true);
   update_restore(partition);
+  update_tiering(partition, false);
+  update_upload(partition);
 }
 
 void ShardArchive::on_config(replica::Partition& partition) {
@@ -149,7 +150,7 @@ bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfi
   return (config.remote_storage && !config.remote_copy_disabled) || is_backed_up(topic);
 }
 
-void ShardArchive::update_upload(replica::Partition& partition, bool begins_term) {
+void ShardArchive::update_upload(replica::Partition& partition) {
   const std::string& topic = partition.name().topic;
   const bool is_archived = is_uploaded(topic, partition.log().config());
   if (!partition.is_leader() || !is_archived) {
@@ -157,13 +158,13 @@ void ShardArchive::update_upload(replica::Partition& partition, bool begins_term
     // A follower may have to upload what its leader has not. So it deletes only what the leader has deleted.
     return partition.hold_retention_at(is_archived ? 0 : INT64_MAX);
   }
-  archive::UploadOptions options{partition.log().config().remote_storage, awaits_tiering_mark(partition),
-                                 hourly_.has(topic)};
+  const link::MirrorTopic* mirror = shard_.links().mirror_of(topic);
+  const archive::UploadOptions options{
+      partition.log().config().remote_storage, awaits_tiering_mark(partition), hourly_.has(topic),
+      mirror != nullptr && mirror->state == link::MirrorTopicState::kReturning};
   if (const LedPartition* led = find(partition)) {
     const archive::UploadOptions& before = led->upload().options();
-    if (!begins_term && before.is_tiered == options.is_tiered && before.is_hourly == options.is_hourly)
-      return;
-    options.continues_epoch = led->first_epoch() == partition.leader_epoch();
+    if (before.is_tiered == options.is_tiered && before.is_hourly == options.is_hourly) return;
     end_upload(partition);
   }
   auto led = std::make_unique<LedPartition>(shard_, partition, ++terms_, options);

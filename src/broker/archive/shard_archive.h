@@ -98,7 +98,7 @@ class ShardArchive final : public ShardPart {
   LedPartition* find(const replica::Partition& partition) const;
   void update_restore(replica::Partition& partition);
   void update_tiering(const replica::Partition& partition, bool is_config_change);
-  void update_upload(replica::Partition& partition, bool begins_term = false);
+  void update_upload(replica::Partition& partition);
   void end_upload(const replica::Partition& partition);
   void find_age_later(const ArchivePlace& place);
   void end_intervals();
