@@ -278,7 +278,7 @@ net::Acceptor::Hooks Broker::Impl::accept_hooks(const net::BoundListener& listen
     return net::Acceptor::ConnectionLimits{most, static_cast<size_t>(limit("max.connections.per.ip")),
                                            limit("max.connection.creation.rate")};
   };
-  hooks.hand_over = [this, &listener, next = size_t{0}](net::Descriptor socket, const auto& peer,
+  hooks.hand_over = [this, &listener, next = size_t{0}](Descriptor socket, const auto& peer,
                                                         net::ConnectionCounts::Place place) mutable {
     context.shards[0]->submit(
         next, [peer, &listener, socket = std::move(socket), place = std::move(place)](Shard& shard) mutable {

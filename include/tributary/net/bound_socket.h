@@ -3,8 +3,8 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <string>
 
+#include "tributary/base/descriptor.h"
 #include "tributary/base/result.h"
-#include "tributary/net/descriptor.h"
 
 namespace tributary::net {
 

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "tributary/base/bytes.h"
+#include "tributary/base/descriptor.h"
 #include "tributary/net/bound_listener.h"
 #include "tributary/net/buffer.h"
 #include "tributary/net/connection_counts.h"
-#include "tributary/net/descriptor.h"
 #include "tributary/net/shard_loop.h"
 #include "tributary/storage/file_system.h"
 #include "tributary/wire/writer.h"

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "tributary/base/bytes.h"
+#include "tributary/base/descriptor.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/result.h"
 #include "tributary/net/buffer.h"
-#include "tributary/net/descriptor.h"
 #include "tributary/net/shard_loop.h"
 
 namespace tributary::net {

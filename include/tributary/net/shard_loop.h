@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "tributary/base/assert.h"
+#include "tributary/base/descriptor.h"
 #include "tributary/base/result.h"
-#include "tributary/net/descriptor.h"
 #include "tributary/net/timer_queue.h"
 #include "tributary/net/work.h"
 

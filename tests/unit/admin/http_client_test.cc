@@ -8,7 +8,7 @@
 #include <future>
 #include <thread>
 
-#include "tributary/net/descriptor.h"
+#include "tributary/base/descriptor.h"
 
 namespace tributary::admin {
 namespace {
@@ -42,7 +42,7 @@ TEST(HttpClient, AddressInBrackets_IsReached) {
 
 // As old servers answer. The response comes in two pieces.
 TEST(HttpClient, BodyWithoutALength_EndsWithTheConnection) {
-  const net::Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -52,7 +52,7 @@ TEST(HttpClient, BodyWithoutALength_EndsWithTheConnection) {
   ASSERT_EQ(::listen(listener.get(), 1), 0);
   ASSERT_EQ(::getsockname(listener.get(), any, &size), 0);
   std::thread server([&] {
-    const net::Descriptor peer(::accept(listener.get(), nullptr, nullptr));
+    const Descriptor peer(::accept(listener.get(), nullptr, nullptr));
     char request[1024];
     EXPECT_GT(::recv(peer.get(), request, sizeof request, 0), 0);
     for (const std::string_view piece : {"HTTP/1.0 200 OK\r\nContent-", "Type: text/plain\r\n\r\nhello"})

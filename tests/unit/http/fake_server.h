@@ -11,8 +11,8 @@
 #include <thread>
 #include <vector>
 
+#include "tributary/base/descriptor.h"
 #include "tributary/http/text.h"
-#include "tributary/net/descriptor.h"
 
 namespace tributary::http {
 
@@ -119,9 +119,9 @@ class FakeServer {
     return answerer_(requests_.back());
   }
 
-  const net::Descriptor listener_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  const Descriptor listener_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   uint16_t port_ = 0;
-  std::deque<net::Descriptor> sockets_;
+  std::deque<Descriptor> sockets_;
   std::deque<std::thread> threads_;  // the first one accepts
   std::mutex mutex_;
   const Answerer answerer_;         // called with mutex_ held

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace tributary::net {
+namespace tributary {
 
 class Descriptor {
  public:
@@ -28,4 +28,4 @@ class Descriptor {
   int descriptor_ = -1;
 };
 
-}  // namespace tributary::net
+}  // namespace tributary
