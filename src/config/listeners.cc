@@ -192,7 +192,7 @@ class Resolver {
 
 std::optional<SecurityProtocol> parse_protocol(std::string_view name) {
   for (const auto& [known, protocol] : kProtocols)
-    if (known == name) return protocol;
+    if (known == upper(name)) return protocol;
   return std::nullopt;
 }
 

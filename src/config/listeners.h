@@ -7,7 +7,4 @@ namespace tributary::config {
 // Parses "INTERNAL://[::1]:9092". Does not set the protocol. `setting` appears in the error.
 Result<Listener> parse_listener(std::string_view setting, std::string_view text);
 
-// Parses "SASL_SSL". Returns null if there is no such protocol.
-std::optional<SecurityProtocol> parse_protocol(std::string_view name);
-
 }  // namespace tributary::config

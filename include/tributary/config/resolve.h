@@ -15,6 +15,13 @@ namespace tributary::config {
 
 enum class SecurityProtocol : uint8_t { kPlaintext, kSsl, kSaslPlaintext, kSaslSsl };
 std::string_view protocol_name(SecurityProtocol protocol);
+std::optional<SecurityProtocol> parse_protocol(std::string_view name);  // in any case
+inline bool has_tls(SecurityProtocol protocol) {
+  return protocol == SecurityProtocol::kSsl || protocol == SecurityProtocol::kSaslSsl;
+}
+inline bool has_sasl(SecurityProtocol protocol) {
+  return protocol == SecurityProtocol::kSaslPlaintext || protocol == SecurityProtocol::kSaslSsl;
+}
 
 struct Listener {
   std::string name;  // as configured, upper case
@@ -31,6 +38,8 @@ struct Listeners {
   std::string inter_broker;          // the name of a listener in `advertised`
   std::vector<std::string> controller;
   std::vector<Listener> controller_advertised;  // for the voters
+  // Of the first name in `controller`. Brokers connect by it, although they have no such listener.
+  SecurityProtocol controller_protocol = SecurityProtocol::kPlaintext;
 };
 
 Result<Listeners> resolve_listeners(const Values& values);

@@ -1,0 +1,35 @@
+// The logins of this node: those that its listeners accept, and its own at other nodes.
+#pragma once
+#include <memory>
+#include <string>
+
+#include "shard/shard_context.h"
+#include "tributary/base/metrics.h"
+#include "tributary/config/resolve.h"
+#include "tributary/config/security_settings.h"
+#include "tributary/control/image.h"
+#include "tributary/sasl/client.h"
+#include "tributary/sasl/server.h"
+
+namespace tributary::broker {
+
+class NodeSasl {
+ public:
+  explicit NodeSasl(ShardContext& context);
+  ~NodeSasl();
+
+  // These are called at the start, before any thread runs and before the node has an id or metadata.
+  Result<std::shared_ptr<const sasl::Server>> server(const config::Listener& listener);
+  // For connections to this listener of other nodes.
+  Result<std::shared_ptr<const sasl::Client>> client(const std::string& listener, bool of_controllers);
+
+  // Called on the control thread with each image, from the first one that this node replays.
+  void reconfigure(const control::ImagePtr& image);
+  void report(MetricSink& sink) const;  // any thread
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace tributary::broker
