@@ -8,6 +8,7 @@
 #include "tributary/base/bytes.h"
 #include "tributary/base/result.h"
 #include "tributary/config/security_settings.h"
+#include "tributary/sasl/login_context.h"
 
 namespace tributary::sasl {
 
@@ -33,5 +34,16 @@ class Client {
 // Reads sasl.jaas.config and the other sasl.* keys of Kafka's clients.
 Result<std::shared_ptr<const Client>> make_client(std::string_view mechanism,
                                                   const config::SecuritySettings& settings);
+// The same with modules from elsewhere: a node logs in with those of its listener.
+Result<std::shared_ptr<const Client>> make_client(std::string_view mechanism, const LoginContext& context,
+                                                  const config::SecuritySettings& settings);
+
+struct PasswordLogin {
+  std::string user;
+  std::string password;
+  bool by_token = false;  // they are the id and the HMAC of a delegation token
+};
+// Returns the options username and password for PLAIN or SCRAM, if a module has both.
+std::optional<PasswordLogin> password_login(std::string_view mechanism, const LoginContext& context);
 
 }  // namespace tributary::sasl

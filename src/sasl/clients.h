@@ -1,0 +1,21 @@
+// The client's side of each mechanism.
+#pragma once
+#include <functional>
+
+#include "tributary/sasl/client.h"
+#include "tributary/sasl/scram.h"
+
+namespace tributary::sasl {
+
+using ClientPtr = std::shared_ptr<const Client>;
+using ClientToken = Result<std::optional<std::vector<uint8_t>>>;
+
+inline ClientToken client_token(std::string_view text) {
+  return std::optional(std::vector<uint8_t>(text.begin(), text.end()));
+}
+
+ClientPtr make_plain_client(const PasswordLogin& login);
+ClientPtr make_scram_client(ScramHash hash, PasswordLogin login,
+                            std::function<std::string()> make_nonce = random_text);
+
+}  // namespace tributary::sasl
