@@ -10,11 +10,11 @@
 #include "collect.h"
 #include "marathon.h"
 #include "own_address.h"
-#include "properties.h"
 #include "quorum.h"
 #include "security.h"
 #include "text.h"
 #include "tributary/base/text_input.h"
+#include "tributary/config/properties.h"
 #include "tributary/config/resolve.h"
 #include "unsupported.h"
 

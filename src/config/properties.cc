@@ -1,4 +1,4 @@
-#include "properties.h"
+#include "tributary/config/properties.h"
 
 namespace tributary::config {
 namespace {
