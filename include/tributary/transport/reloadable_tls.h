@@ -1,0 +1,79 @@
+// One side of TLS whose certificates can be replaced while it is in use. make_tls_server() and
+// make_tls_client() return such objects. A program that runs for long calls refresh() on all() of them from
+// time to time. Any thread; the functions that read files say so.
+#pragma once
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tributary/base/ids.h"
+#include "tributary/config/security_settings.h"
+#include "tributary/transport/tls.h"
+
+namespace tributary::transport {
+
+struct Context;
+
+enum class Side : uint8_t { kServer, kClient };
+
+// How nodes use a listener among themselves. They show its certificate in both roles and check it with its
+// trust store.
+enum class NodeUse : uint8_t { kNone, kServer, kServerAndClient };
+
+struct CertificateInUse {
+  std::string source;  // a path, or the name of the setting that has the text
+  std::string subject;
+  std::string serial;
+  TimestampMs expires = 0;
+  bool is_own = false;  // in the key store
+
+  auto operator<=>(const CertificateInUse&) const = default;
+};
+
+class ReloadableTls final : public TlsServer, public TlsClient {
+ public:
+  // Reads files.
+  static Result<std::shared_ptr<ReloadableTls>> open(Side side, const config::SecuritySettings& settings,
+                                                     NodeUse use = NodeUse::kNone);
+  // Those of this process that are still in use.
+  static std::vector<std::shared_ptr<ReloadableTls>> all();
+
+  std::unique_ptr<Transport> accept(Descriptor socket) const override;
+  std::unique_ptr<Transport> connect(Descriptor socket, const std::string& host) const override;
+
+  // Takes effect in the next refresh(). Returns false if these are the settings already.
+  bool change_settings(const config::SecuritySettings& settings);
+  // Reads the files again if the settings have changed, or if the files have changed and then stayed the same
+  // since the last call. Returns true if new connections get new stores now. After an error the old ones
+  // stay, and later calls try again. One thread at a time.
+  Result<bool> refresh(TimestampMs now);
+  // Reads files. Says why these settings must not replace the current ones, by Kafka's rules.
+  Status check_change(const config::SecuritySettings& settings, TimestampMs now) const;
+
+  // Why the last reload has failed, until one succeeds.
+  std::optional<std::string> failure() const;
+  std::vector<CertificateInUse> certificates() const;
+  // The prefix of the settings, such as listener.name.internal.
+  std::string name() const;
+
+ private:
+  ReloadableTls(std::shared_ptr<const Context> context, NodeUse use, std::string stamp);
+  std::shared_ptr<const Context> current() const;
+  Result<std::shared_ptr<const Context>> load_next(const config::SecuritySettings& settings,
+                                                   TimestampMs now) const;
+
+  const NodeUse use_;
+  mutable std::mutex mutex_;  // for the next four
+  std::shared_ptr<const Context> context_;
+  config::SecuritySettings wanted_;
+  bool settings_changed_ = false;
+  std::optional<std::string> failure_;
+  // Of refresh():
+  std::string seen_stamp_;
+  std::string tried_stamp_;
+  TimestampMs tried_at_ = 0;
+};
+
+}  // namespace tributary::transport

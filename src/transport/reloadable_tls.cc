@@ -1,0 +1,147 @@
+#include "tributary/transport/reloadable_tls.h"
+
+#include "certificate.h"
+#include "context.h"
+#include "store_checks.h"
+#include "tributary/base/assert.h"
+#include "tributary/transport/tls_context.h"
+
+namespace tributary::transport {
+namespace {
+
+// A failed reload may succeed with the same files: a certificate becomes valid, or descriptors become free.
+constexpr TimestampMs kRetryMs = 10'000;
+
+struct Registry {
+  std::mutex mutex;
+  std::vector<std::weak_ptr<ReloadableTls>> members;
+};
+
+Registry& registry() {
+  static Registry instance;
+  return instance;
+}
+
+}  // namespace
+
+ReloadableTls::ReloadableTls(std::shared_ptr<const Context> context, NodeUse use, std::string stamp)
+    : use_(use),
+      context_(std::move(context)),
+      wanted_(context_->settings),
+      seen_stamp_(stamp),
+      tried_stamp_(std::move(stamp)) {}
+
+Result<std::shared_ptr<ReloadableTls>> ReloadableTls::open(Side side,
+                                                           const config::SecuritySettings& settings,
+                                                           NodeUse use) {
+  std::string stamp = stamp_of_files(settings);
+  TRIBUTARY_ASSIGN(auto context, make_context(side, settings));
+  std::shared_ptr<ReloadableTls> opened(new ReloadableTls(std::move(context), use, std::move(stamp)));
+  const std::scoped_lock lock(registry().mutex);
+  std::erase_if(registry().members, [](const auto& member) { return member.expired(); });
+  registry().members.push_back(opened);
+  return opened;
+}
+
+std::vector<std::shared_ptr<ReloadableTls>> ReloadableTls::all() {
+  std::vector<std::shared_ptr<ReloadableTls>> alive;
+  const std::scoped_lock lock(registry().mutex);
+  for (const auto& member : registry().members) {
+    if (auto one = member.lock()) alive.push_back(std::move(one));
+  }
+  return alive;
+}
+
+std::shared_ptr<const Context> ReloadableTls::current() const {
+  const std::scoped_lock lock(mutex_);
+  return context_;
+}
+
+std::unique_ptr<Transport> ReloadableTls::accept(Descriptor socket) const {
+  auto context = current();
+  TRIBUTARY_ASSERT(context->side == Side::kServer, "a client cannot accept");
+  return make_tls_transport(std::move(context), std::move(socket), {});
+}
+
+std::unique_ptr<Transport> ReloadableTls::connect(Descriptor socket, const std::string& host) const {
+  auto context = current();
+  TRIBUTARY_ASSERT(context->side == Side::kClient, "a server cannot connect");
+  return make_tls_transport(std::move(context), std::move(socket), host);
+}
+
+bool ReloadableTls::change_settings(const config::SecuritySettings& settings) {
+  const auto of_tls = [](const config::SecuritySettings& all) {
+    auto entries = all.entries();
+    std::erase_if(entries, [](const auto& entry) { return !entry.first.starts_with("ssl."); });
+    return entries;
+  };
+  const std::scoped_lock lock(mutex_);
+  if (of_tls(settings) == of_tls(wanted_)) return false;
+  wanted_ = settings;
+  return settings_changed_ = true;
+}
+
+Result<std::shared_ptr<const Context>> ReloadableTls::load_next(const config::SecuritySettings& settings,
+                                                                TimestampMs now) const {
+  const auto old = current();
+  TRIBUTARY_ASSIGN(auto next, make_context(old->side, settings));
+  // If the old stores are no better, they must not stand in the way of the new ones.
+  if (Status usable = check_usable(*next, use_, now); !usable && check_usable(*old, use_, now))
+    return tl::unexpected(std::move(usable).error());
+  return next;
+}
+
+Result<bool> ReloadableTls::refresh(TimestampMs now) {
+  std::unique_lock lock(mutex_);
+  const config::SecuritySettings settings = wanted_;
+  const bool settings_changed = std::exchange(settings_changed_, false);
+  const bool retry = failure_ && std::abs(now - tried_at_) >= kRetryMs;
+  lock.unlock();
+  const std::string stamp = stamp_of_files(settings);
+  const bool is_at_rest = std::exchange(seen_stamp_, stamp) == stamp;
+  const bool is_new = settings_changed || stamp != tried_stamp_;
+  if (!settings_changed && !(is_at_rest && (is_new || retry))) return false;
+  tried_stamp_ = stamp;
+  tried_at_ = now;
+  auto next = load_next(settings, now);
+  lock.lock();
+  if (!next) {
+    failure_ = next.error().message;
+    if (!is_new) return false;
+    return tl::unexpected(std::move(next).error());
+  }
+  failure_.reset();
+  context_.swap(*next);
+  lock.unlock();
+  return true;
+}
+
+Status ReloadableTls::check_change(const config::SecuritySettings& settings, TimestampMs now) const {
+  TRIBUTARY_ASSIGN(const auto next, load_next(settings, now));
+  return check_same_names(*current(), *next);
+}
+
+std::optional<std::string> ReloadableTls::failure() const {
+  const std::scoped_lock lock(mutex_);
+  return failure_;
+}
+
+std::vector<CertificateInUse> ReloadableTls::certificates() const {
+  return certificates_in_use(current()->stores);
+}
+
+std::string ReloadableTls::name() const {
+  std::string prefix = current()->settings.name_of("");
+  if (prefix.ends_with('.')) prefix.pop_back();
+  return prefix;
+}
+
+Result<std::shared_ptr<const TlsServer>> make_tls_server(const config::SecuritySettings& settings) {
+  return ReloadableTls::open(Side::kServer, settings);
+}
+
+Result<std::shared_ptr<const TlsClient>> make_tls_client(const config::SecuritySettings& settings) {
+  return ReloadableTls::open(Side::kClient, settings);
+}
+
+}  // namespace tributary::transport

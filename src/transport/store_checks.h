@@ -1,0 +1,16 @@
+// Finds out from the stores alone whether handshakes will fail.
+#pragma once
+#include <vector>
+
+#include "context.h"
+
+namespace tributary::transport {
+
+// Fails if the own chain is not valid now, or if nodes would refuse each other.
+Status check_usable(const Context& context, NodeUse use, TimestampMs now);
+// Fails if the new certificate has another subject or fewer alternative names, unless the settings allow it.
+Status check_same_names(const Context& old, const Context& next);
+// The own chain and the trusted certificates. Of a bundle of public authorities, only the own chain's.
+std::vector<CertificateInUse> certificates_in_use(const Stores& stores);
+
+}  // namespace tributary::transport

@@ -1,0 +1,205 @@
+#include "stores.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include "certificate.h"
+#include "store_formats.h"
+#include "tributary/base/descriptor.h"
+#include "tributary/transport/tls_context.h"
+
+namespace tributary::transport {
+namespace {
+
+using config::SecuritySettings;
+
+constexpr off_t kLargestStore = 16 << 20;
+constexpr std::string_view kKeyFile = "ssl.keystore.location", kKeyText = "ssl.keystore.key",
+                           kChainText = "ssl.keystore.certificate.chain",
+                           kTrustFile = "ssl.truststore.location", kTrustText = "ssl.truststore.certificates";
+
+Result<std::string> read_store_file(const std::string& path) {
+  const auto failure = [] {
+    return fail(Errc::kIo, fmt::format("cannot be read: {}", std::strerror(errno)));
+  };
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  struct stat status{};
+  if (!file || ::fstat(file.get(), &status) != 0) return failure();
+  if (!S_ISREG(status.st_mode)) return fail(Errc::kInvalidArgument, "is not a regular file");
+  if (status.st_size > kLargestStore)
+    return fail(Errc::kTooLarge, "is larger than 16 MiB, so it is no store");
+  std::string bytes(static_cast<size_t>(status.st_size), '\0');
+  const ssize_t size = ::read(file.get(), bytes.data(), bytes.size());
+  if (size < 0) return failure();
+  bytes.resize(static_cast<size_t>(size));
+  return bytes;
+}
+
+// The decoded content of one setting.
+struct Store {
+  std::string source;
+  std::string title;  // names file and setting
+  std::vector<Key> keys;
+  std::vector<Certificate> certificates;
+
+  tl::unexpected<Error> fault(std::string_view what) const {
+    ERR_clear_error();
+    return fail(Errc::kInvalidArgument, fmt::format("{} {}", title, what));
+  }
+};
+
+Result<Store> fill_store(Store store, const Result<std::string>& bytes, const StoreAccess& access) {
+  if (!bytes) return store.fault(bytes.error().message);
+  const Result<StoreEntries> entries = decode_store(*bytes, access);
+  if (!entries) return store.fault(entries.error().message);
+  for (const std::string& der : entries->keys) {
+    if (!store.keys.emplace_back(from_der(d2i_AutoPrivateKey, der)))
+      return store.fault("has a key that is damaged or of an unknown kind");
+  }
+  for (const std::string& der : entries->certificates) {
+    if (!store.certificates.emplace_back(from_der(d2i_X509, der)))
+      return store.fault("has a damaged certificate");
+  }
+  return store;
+}
+
+Result<Store> open_store(const SecuritySettings& settings, std::string_view key, const StoreAccess& access) {
+  const std::string value = settings.get(key), name = settings.name_of(key);
+  if (!key.ends_with(".location")) return fill_store({name, name, {}, {}}, value, access);
+  if (value.find("-----BEGIN") != std::string::npos)
+    return fail(Errc::kInvalidArgument, fmt::format("{} has PEM text, but must be the path of a file", name));
+  return fill_store({value, fmt::format("{} ({})", value, name), {}, {}}, read_store_file(value), access);
+}
+
+Result<Store> open_plain_file(const std::string& path) {
+  const Password none{std::nullopt, "none, but remove it with openssl pkey"};
+  return fill_store({path, path, {}, {}}, read_store_file(path), {none, none});
+}
+
+Password password_of(const SecuritySettings& settings, std::string_view key) {
+  std::string text = settings.get(key);
+  return {text.empty() ? std::nullopt : std::optional(std::move(text)), settings.name_of(key)};
+}
+
+// Removes and returns the first certificate that fits, or null.
+template <typename Fits>
+Certificate take_certificate(std::vector<Certificate>& from, Fits fits) {
+  const auto found = std::ranges::find_if(from, [&](const Certificate& one) { return fits(one.get()); });
+  ERR_clear_error();
+  if (found == from.end()) return nullptr;
+  Certificate taken = std::move(*found);
+  from.erase(found);
+  return taken;
+}
+
+Status choose_key(Store& keys, Store& chain, Stores& stores) {
+  if (keys.keys.empty())
+    return keys.fault("has no private key; a key store needs the key and its certificate in one file");
+  if (chain.certificates.empty())
+    return chain.fault("has no certificate; a key store needs the key and its certificate in one file");
+  stores.chain_source = chain.source;
+  for (Key& key : keys.keys) {
+    Certificate next = take_certificate(
+        chain.certificates, [&](X509* one) { return X509_check_private_key(one, key.get()) == 1; });
+    if (!next) continue;
+    stores.key = std::move(key);
+    while (next) {
+      X509* last = stores.chain.emplace_back(std::move(next)).get();
+      next = take_certificate(chain.certificates, [&](X509* one) {
+        return X509_self_signed(last, 0) != 1 && X509_check_issued(one, last) == X509_V_OK;
+      });
+    }
+    return {};
+  }
+  return fail(
+      Errc::kInvalidArgument,
+      fmt::format("the key in {} does not fit its certificate {}; put the key and the certificate that "
+                  "was issued for it into {}",
+                  keys.source, shown(subject_of(chain.certificates.front().get())), chain.title));
+}
+
+// Returns true if the text counts and not the file. If both are set, the one with the longer prefix counts.
+Result<bool> uses_text(const SecuritySettings& settings, std::string_view text, std::string_view file) {
+  if (settings.get(text).empty() || settings.get(file).empty()) return !settings.get(text).empty();
+  const auto prefix_size = [&](std::string_view key) { return settings.name_of(key).size() - key.size(); };
+  if (prefix_size(text) != prefix_size(file)) return prefix_size(text) > prefix_size(file);
+  return fail(Errc::kInvalidArgument, fmt::format("{} and {} are both set; remove one of them",
+                                                  settings.name_of(text), settings.name_of(file)));
+}
+
+Status load_key_store(const SecuritySettings& settings, Stores& stores) {
+  StoreAccess access{password_of(settings, "ssl.keystore.password"),
+                     password_of(settings, "ssl.key.password")};
+  if (!access.key->text && access.store.text) {
+    access.key = {access.store.text,
+                  fmt::format("{} ({} is not set)", access.store.setting, access.key->setting)};
+  }
+  TRIBUTARY_ASSIGN(const bool is_text, uses_text(settings, kKeyText, kKeyFile));
+  if (!is_text && !settings.get(kKeyFile).empty()) {
+    TRIBUTARY_ASSIGN(Store file, open_store(settings, kKeyFile, access));
+    return choose_key(file, file, stores);
+  }
+  if (is_text == settings.get(kChainText).empty()) {
+    return fail(Errc::kInvalidArgument,
+                fmt::format("{} and {} must be set together", settings.name_of(kKeyText),
+                            settings.name_of(kChainText)));
+  }
+  if (!is_text) return {};
+  TRIBUTARY_ASSIGN(Store key, open_store(settings, kKeyText, access));
+  TRIBUTARY_ASSIGN(Store chain, open_store(settings, kChainText, {access.store, std::nullopt}));
+  return choose_key(key, chain, stores);
+}
+
+Status load_trust_store(const SecuritySettings& settings, Stores& stores) {
+  TRIBUTARY_ASSIGN(const bool is_text, uses_text(settings, kTrustText, kTrustFile));
+  if (!is_text && settings.get(kTrustFile).empty()) return {};
+  const StoreAccess access{password_of(settings, "ssl.truststore.password"), std::nullopt};
+  TRIBUTARY_ASSIGN(Store store, open_store(settings, is_text ? kTrustText : kTrustFile, access));
+  if (store.certificates.empty()) return store.fault("has no certificate");
+  stores.trusted = std::move(store.certificates);
+  stores.trust_source = store.source;
+  return {};
+}
+
+}  // namespace
+
+Result<Stores> load_stores(const SecuritySettings& settings) {
+  Stores stores;
+  TRIBUTARY_TRY(load_key_store(settings, stores));
+  TRIBUTARY_TRY(load_trust_store(settings, stores));
+  return stores;
+}
+
+Result<Key> read_key(const std::string& path) {
+  TRIBUTARY_ASSIGN(Store store, open_plain_file(path));
+  if (store.keys.empty()) return store.fault("has no private key");
+  return std::move(store.keys.front());
+}
+
+Result<Certificate> read_certificate(const std::string& path) {
+  TRIBUTARY_ASSIGN(Store store, open_plain_file(path));
+  if (store.certificates.empty()) return store.fault("has no certificate");
+  return std::move(store.certificates.front());
+}
+
+std::string stamp_of_files(const SecuritySettings& settings) {
+  std::string stamp;
+  for (const std::string_view key : {kKeyFile, kTrustFile}) {
+    struct stat file{};
+    if (const std::string path = settings.get(key); !path.empty()) ::stat(path.c_str(), &file);
+    stamp += fmt::format("{} {} {} {}.{};", file.st_dev, file.st_ino, file.st_size, file.st_ctim.tv_sec,
+                         file.st_ctim.tv_nsec);
+  }
+  return stamp;
+}
+
+Result<PemStores> read_as_pem(const SecuritySettings& settings) {
+  TRIBUTARY_ASSIGN(const Stores stores, load_stores(settings));
+  PemStores pem;
+  if (stores.key) pem.key = to_pem(stores.key.get());
+  for (const Certificate& certificate : stores.chain) pem.chain += to_pem(certificate.get());
+  for (const Certificate& certificate : stores.trusted) pem.trusted += to_pem(certificate.get());
+  return pem;
+}
+
+}  // namespace tributary::transport
