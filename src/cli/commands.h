@@ -24,6 +24,7 @@ void add_archive_commands(CLI::App& program, Session& session);
 void add_restore_command(CLI::App& program, Session& session);
 void add_produce_command(CLI::App& program, Session& session);
 void add_consume_command(CLI::App& program, Session& session);
+void add_tls_commands(CLI::App& program, Session& session);
 void add_completion_commands(CLI::App& program, Session& session);
 
 // Returns options that live as long as the command. `verb` runs with them if the command line chooses it.

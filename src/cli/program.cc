@@ -78,6 +78,7 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   add_replay_command(*program, session);
   add_archive_commands(*program, session);
   add_restore_command(*program, session);
+  add_tls_commands(*program, session);
   add_completion_commands(*program, session);
   program->footer(kExitCodes);  // after the commands, which would inherit it
   return program;
