@@ -18,6 +18,10 @@ bool belongs_to_future_topic(std::string_view name) {
                              [&](std::string_view prefix) { return name.starts_with(prefix); });
 }
 
+bool is_for_each_listener(std::string_view key) {
+  return key.starts_with("ssl.") || key.starts_with("sasl.") || key == "connections.max.reauth.ms";
+}
+
 // Brokers that used to find each other through ZooKeeper would each start their own cluster.
 std::optional<std::string> refuse_zookeeper(std::string_view servers) {
   const auto list = split_list(servers.substr(0, servers.find('/')));
@@ -39,7 +43,7 @@ std::optional<std::string> no_effect_warning(std::string_view name, std::string_
   const Setting* setting = setting_of(name);
   if (!setting) return std::nullopt;
   const std::string_view base = listener_override_base(name);
-  if (!base.empty() && setting->standing == Standing::kActive)
+  if (!base.empty() && setting->standing == Standing::kActive && !is_for_each_listener(base))
     return fmt::format("{} has no effect yet: set {}, which applies to all listeners", name, base);
   if (setting->default_value == value || belongs_to_future_topic(name)) return std::nullopt;
   if (setting->standing == Standing::kIgnored)

@@ -223,6 +223,10 @@ std::string normal_form(const TopicSetting& setting, std::string_view value) {
   return normalize_rule(rule_of(setting), value, Syntax::kPlain).value_or(std::string(value));
 }
 
+bool is_dynamic_store_setting(std::string_view name) {
+  return std::ranges::count(kOnlyPerListener, listener_override_base(name)) != 0;
+}
+
 std::optional<std::string> check_dynamic_update(std::string_view name, bool cluster_default) {
   const auto base = listener_override_base(name);
   const Setting* setting = find_setting(base.empty() ? name : base);
@@ -232,6 +236,12 @@ std::optional<std::string> check_dynamic_update(std::string_view name, bool clus
   if (base.empty() && std::ranges::find(kOnlyPerListener, name) != std::end(kOnlyPerListener))
     return fmt::format(
         "These security configs can be dynamically updated only per-listener using the listener prefix: [{}]",
+        name);
+  if (setting->name.starts_with("ssl.") && !is_dynamic_store_setting(name))
+    return fmt::format(
+        "Cannot update these configs dynamically: [{}]. Only a listener's key store and trust store change "
+        "at "
+        "run time; set this in the broker's file and restart it.",
         name);
   if (cluster_default && setting->scope != Scope::kClusterWide)
     return fmt::format(

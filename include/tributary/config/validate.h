@@ -31,6 +31,9 @@ std::string normal_form(const TopicSetting& setting, std::string_view value);
 // cluster's default if `cluster_default` is set.
 std::optional<std::string> check_dynamic_update(std::string_view name, bool cluster_default);
 
+// Returns true for the settings of a listener's key store and trust store, which may change at run time.
+bool is_dynamic_store_setting(std::string_view name);
+
 // Returns a warning if running brokers ignore a new value of this setting.
 std::optional<std::string> dynamic_update_warning(std::string_view name, std::string_view value);
 

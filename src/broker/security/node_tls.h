@@ -1,10 +1,13 @@
-// The certificates of this node: for its listeners, and for its connections to others.
+// The certificates of this node: for its listeners, and for its connections to others. A thread of its own
+// reloads all stores of the process when their files change, also those of the admin port, and watches their
+// expiry.
 #pragma once
 #include <memory>
 #include <string>
 
 #include "shard/shard_context.h"
 #include "tributary/base/metrics.h"
+#include "tributary/config/load.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/security_settings.h"
 #include "tributary/control/image.h"
@@ -28,9 +31,16 @@ class NodeTls {
   void reconfigure(const control::ImagePtr& image);
   void report(MetricSink& sink) const;  // any thread
 
+  // Says why `dynamic` must not become this node's dynamic configuration. It only looks at the listeners for
+  // which `touched` has a setting. Reads files; any thread.
+  Status check_change(const control::ConfigMap& dynamic, const std::vector<std::string>& touched) const;
+
  private:
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };
+
+// Adds what is wrong with the TLS settings of the listeners. Reads files.
+void check_tls(config::LoadResult& loaded);
 
 }  // namespace tributary::broker

@@ -177,9 +177,8 @@ TEST_P(Security, AskedFor_EndsTheStart) {
 INSTANTIATE_TEST_SUITE_P(
     Load, Security,
     testing::Values("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                    "super.users=User:admin", "sasl.enabled.mechanisms=PLAIN", "ssl.keystore.location=/k",
-                    "ssl.client.auth=required", "listener.name.a.ssl.keystore.location=/k",
-                    "listener.name.a.plain.sasl.jaas.config=x required;",
+                    "super.users=User:admin", "sasl.enabled.mechanisms=PLAIN", "ssl.provider=x",
+                    "listener.name.a.ssl.provider=x", "listener.name.a.plain.sasl.jaas.config=x required;",
                     "listener.name.a.scram-sha-512.sasl.server.callback.handler.class=x",
                     "delegation.token.secret.key=k", "security.inter.broker.protocol=SSL",
                     "listeners=SSL://:9093", "listeners=SASL_PLAINTEXT://:9093",

@@ -1,0 +1,121 @@
+#include "security/certificate_watch.h"
+
+#include <pthread.h>
+#include <spdlog/spdlog.h>
+
+#include "tributary/transport/tls_checks.h"
+
+namespace tributary::broker {
+namespace {
+
+using transport::ReloadableTls;
+
+// A file is read when it has stayed the same for one interval.
+constexpr std::chrono::milliseconds kStoreInterval{500}, kLongestHurry{250};
+
+HealthProblem expiry_problem(const transport::CertificateInUse& certificate, std::string text,
+                             TimestampMs now) {
+  const bool has_expired = certificate.expires <= now;
+  return {has_expired ? "certificate_expired" : "certificate_expires",
+          fmt::format("{} {}", certificate.source, certificate.serial), std::move(text),
+          has_expired && certificate.is_own ? HealthProblem::Severity::kUnhealthy
+                                            : HealthProblem::Severity::kWarning};
+}
+
+}  // namespace
+
+CertificateWatch::CertificateWatch(HealthProblems& problems)
+    : problems_(problems), thread_([this] { run(); }) {}
+
+CertificateWatch::~CertificateWatch() {
+  {
+    const std::scoped_lock lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_all();
+  thread_.join();
+}
+
+void CertificateWatch::hurry() {
+  std::unique_lock lock(mutex_);
+  const uint64_t own = ++asked_;
+  changed_.notify_all();
+  changed_.wait_for(lock, kLongestHurry, [&] { return answered_ >= own; });
+}
+
+void CertificateWatch::run() {
+  pthread_setname_np(pthread_self(), "certificates");
+  std::unique_lock lock(mutex_);
+  for (;;) {
+    changed_.wait_for(lock, kStoreInterval, [&] { return stopping_ || asked_ != answered_; });
+    if (stopping_) return;
+    const uint64_t asked = asked_;
+    lock.unlock();
+    look();
+    lock.lock();
+    answered_ = asked;
+    changed_.notify_all();
+  }
+}
+
+// A listener and the node's connections to it have the same name, and count once.
+void CertificateWatch::look() {
+  const TimestampMs now = clock_.wall_ms();
+  Problems found;
+  const auto add = [&](const HealthProblem& problem) {
+    found.try_emplace({problem.kind, problem.subject}, problem);
+  };
+  std::set<std::string> reloaded, failed;
+  for (const auto& tls : ReloadableTls::all()) {
+    const Result<bool> refreshed = tls->refresh(now);
+    const std::string name = tls->name();
+    if (!refreshed || *refreshed) (refreshed ? reloaded : failed).insert(name);
+    if (const auto failure = tls->failure()) {
+      add({"certificate_reload", name,
+           fmt::format("cannot reload the certificates of {}, so the old ones stay in use: {}", name,
+                       *failure),
+           HealthProblem::Severity::kWarning});
+    }
+    for (const transport::CertificateInUse& certificate : tls->certificates()) {
+      if (auto text = transport::expiry_warning(certificate, now))
+        add(expiry_problem(certificate, *std::move(text), now));
+    }
+  }
+  for (const std::string& name : reloaded) spdlog::info("reloaded the certificates of {}", name);
+  reloads_.add(reloaded.size());
+  failed_reloads_.add(failed.size());
+  publish(std::move(found));
+}
+
+void CertificateWatch::publish(Problems found) {
+  for (const auto& [key, problem] : raised_) {
+    const auto same = found.find(key);
+    if (same == found.end()) {
+      problems_.clear(problem.kind, problem.subject);
+    } else if (same->second.text != problem.text) {
+      spdlog::warn("{}", same->second.text);  // raise() only logs the first text
+    }
+  }
+  for (const auto& [key, problem] : found) problems_.raise(problem);
+  raised_ = std::move(found);
+}
+
+void CertificateWatch::report(MetricSink& sink) const {
+  std::set<transport::CertificateInUse> certificates;
+  for (const auto& tls : ReloadableTls::all()) {
+    for (auto& certificate : tls->certificates()) certificates.insert(std::move(certificate));
+  }
+  for (const auto& [source, subject, serial, expires, is_own] : certificates) {
+    sink.gauge(
+        "tributary_tls_certificate_expiry_timestamp_seconds", "When a certificate in use expires.",
+        {{"store", is_own ? "key" : "trust"}, {"source", source}, {"subject", subject}, {"serial", serial}},
+        static_cast<double>(expires) / 1000);
+  }
+  sink.counter("tributary_tls_reloads_total", "Reloads of key stores and trust stores.", {},
+               static_cast<double>(reloads_.value()));
+  sink.counter("tributary_tls_failed_reloads_total",
+               "Changes of stores that were refused, so the old ones stay in use.", {},
+               static_cast<double>(failed_reloads_.value()));
+}
+
+}  // namespace tributary::broker
