@@ -43,6 +43,7 @@
 #include "partitions/replica_moves.h"
 #include "partitions/reserving_file_system.h"
 #include "replication/shard_replicas.h"
+#include "security/node_security.h"
 #include "shard/shard.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/random.h"
@@ -192,6 +193,7 @@ struct Broker::Impl {
   const std::unique_ptr<storage::FileSystem> disk;
   BoundedFileSystem fs;  // the same, for all that is kept open
   BrokerContext context;
+  NodeSecurity security{context};
   CatchUp catch_up{context};
   ArchiveServices archive_services{context, values};
   config::Listeners listeners;
@@ -238,7 +240,7 @@ Status Broker::Impl::resolve_listeners() {
   TRIBUTARY_TRY(fill_hosts(listeners.advertised));
   TRIBUTARY_TRY(fill_hosts(listeners.controller_advertised));
   context.inter_broker_listener = listeners.inter_broker;
-  return {};
+  return security.open(listeners);
 }
 
 Status Broker::Impl::bind_listeners() {
@@ -250,7 +252,7 @@ Status Broker::Impl::bind_listeners() {
     const bool for_controllers = is_controller(bound.name);
     if (for_controllers && !config::is_cluster_controller(values))
       continue;  // there is no peer that could use it
-    context.listeners.push_back({bound.name, bound.protocol, bound.host, bound.port, for_controllers});
+    context.listeners.push_back(security.protect(bound, for_controllers));
   }
   for (net::BoundListener& listener : context.listeners) {
     auto acceptor = std::make_unique<net::Acceptor>(*context.shards[0], listener, accept_hooks(listener));
@@ -282,7 +284,7 @@ net::Acceptor::Hooks Broker::Impl::accept_hooks(const net::BoundListener& listen
                                                         net::ConnectionCounts::Place place) mutable {
     context.shards[0]->submit(
         next, [peer, &listener, socket = std::move(socket), place = std::move(place)](Shard& shard) mutable {
-          shard.adopt(std::move(socket), peer, listener, std::move(place));
+          shard.accept(std::move(socket), peer, listener, std::move(place));
         });
     next = (next + 1) % context.shards.size();
   };
@@ -299,10 +301,11 @@ void Broker::Impl::log_listeners() const {
     if (listener.for_controllers) told = "for controllers and brokers";
     spdlog::info("listener {}: listening on {}, {}", listener.name,
                  listening_address(listener.host, listener.port), told);
-    if (listener.protocol == config::SecurityProtocol::kPlaintext && !is_loopback(listener.host)) {
+    if (listener.protocol == config::SecurityProtocol::kPlaintext && !is_loopback(listener.host) &&
+        values.get_string("authorizer.class.name").empty()) {
       spdlog::warn(
           "listener {} has no authentication: everyone who can reach port {} can read, write and delete all "
-          "data; restrict access with a firewall, or listen on 127.0.0.1 only",
+          "data; see docs/security.md, or listen on 127.0.0.1 only",
           listener.name, listener.port);
     }
   }
@@ -341,7 +344,7 @@ Result<NodeIdentity> Broker::Impl::find_cluster(const std::string& metadata_path
   options.self = {configured.node_id, configured.metadata_id, {}};
   if (!configured.cluster_id.empty()) options.cluster_id = configured.cluster_id;
   options.random = &random;
-  TRIBUTARY_ASSIGN(const auto found, founding.run(values, listeners, std::move(options)));
+  TRIBUTARY_ASSIGN(const auto found, founding.run(context, listeners, std::move(options)));
   spdlog::info("this is node {} of {} cluster {}", raw(found.self.id),
                found.founders.empty() ? "the existing" : "the new", found.cluster_id);
   return NodeIdentity{found.cluster_id, found.self.id, found.self.directory_id};
@@ -356,7 +359,7 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_observer_source() {
   options.directory_id = directories.metadata_id;
   options.cluster_id = context.cluster_id;
   options.random = &random;
-  return std::make_unique<ObserverSource>(context.control, std::move(options),
+  return std::make_unique<ObserverSource>(context.controllers(), std::move(options),
                                           control::ReplayOptions{values.get_bool("allow_unenforced_acls")},
                                           context.clock);
 }
@@ -396,6 +399,8 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_quorum_node() {
   }
   options.rack = values.get_string("broker.rack");
   options.inter_broker_listener = listeners.inter_broker;
+  options.to_brokers = context.to_brokers;
+  options.protocol = listeners.controller_protocol;
   options.raft.random = options.controller.random = &random;
   options.controller.node_id = context.node_id;
   options.controller.values = context.values;
@@ -406,7 +411,7 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_quorum_node() {
   };
   options.controller.on_note = [](const std::string& note) { spdlog::info("controller: {}", note); };
   options.controller.on_warning = [](std::string_view warning) { spdlog::warn("controller: {}", warning); };
-  auto node = std::make_unique<QuorumNode>(context.control, std::move(options), context.clock);
+  auto node = std::make_unique<QuorumNode>(context.controllers(), std::move(options), context.clock);
   context.quorum_node = node.get();
   return node;
 }
@@ -614,6 +619,9 @@ Status Broker::stop() {
   impl.context.links.reset();
   for (auto& shard : impl.context.shards) shard->stop();
   for (auto& thread : impl.threads) thread.join();
+  for (auto& listener : impl.context.listeners) {
+    if (listener.workers) listener.workers->drop_handlers();
+  }
   if (impl.context.cleaner) impl.context.cleaner->stop();
   Status closed = impl.close_logs();
   impl.context.disk_pool.join();
@@ -765,9 +773,15 @@ std::string Broker::describe_partition(const std::string& topic, int32_t index) 
 
 std::string Broker::bootstrap() const {
   const auto& all = impl_->context.listeners;
-  const auto first = std::ranges::find(all, false, &net::BoundListener::for_controllers);
-  if (first == all.end()) return "";
-  return join_address(is_every_interface(first->host) ? "127.0.0.1" : first->host, first->port);
+  const auto own = std::ranges::find(all, impl_->context.inter_broker_listener, &net::BoundListener::name);
+  if (own == all.end()) return "";
+  // The certificate names the advertised host.
+  for (const auto& advertised : impl_->client_endpoints()) {
+    if (own->tls && advertised.listener == own->name) return join_address(advertised.host, advertised.port);
+  }
+  return join_address(is_every_interface(own->host) ? "127.0.0.1" : own->host, own->port);
 }
+
+const client::Security& Broker::own_security() const { return impl_->context.to_brokers; }
 
 }  // namespace tributary::broker

@@ -19,6 +19,7 @@
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
 #include "replication/shard_replicas.h"
+#include "security/node_security.h"
 #include "shard/health_report.h"
 #include "shard/shard.h"
 #include "tributary/admin/prometheus.h"
@@ -471,6 +472,7 @@ std::string render_broker_metrics(BrokerContext& context, const BoundedFileSyste
     collect_health(sink, context.problems);
     show_requests(sink, context);
     show_network(sink, context);
+    context.security->report(sink);
     show_storage(sink, context);
     show_files(sink, files);
     show_groups(sink, context);

@@ -10,6 +10,7 @@
 #include "controller/quorum_settings.h"
 #include "controller/seed_survey.h"
 #include "partitions/node_directories.h"
+#include "security/node_security.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/metadata_follower.h"
 #include "tributary/control/rebuilt_metadata.h"
@@ -129,8 +130,14 @@ class Rebuild {
   // A controller that runs may belong to a working majority, or to a quorum that was rebuilt elsewhere.
   Status check_stopped() const {
     TRIBUTARY_ASSIGN(const Seeds seeds, Seeds::from(values_));
+    const SystemClock clock;
+    const ApiTable no_apis({});
+    ShardContext node({values_, no_apis, no_apis, clock, {}, 0, 1});
+    NodeSecurity security(node);
+    TRIBUTARY_ASSIGN(const auto listeners, config::resolve_listeners(values_));
+    TRIBUTARY_TRY(security.open(listeners));
     boost::asio::io_context context;
-    SeedSurvey survey(context, directories_.cluster_id, directories_.node_id);
+    SeedSurvey survey({context, node.to_controllers}, directories_.cluster_id, directories_.node_id);
     std::vector<std::string> running;
     survey.ask(addresses_of(remains_.voters, seeds.look_up().servers), [&](const auto& answers) {
       for (const PeerAnswer& answer : answers)

@@ -6,7 +6,6 @@
 
 #include "port_probe.h"
 #include "tributary/wire/api_versions_table.h"
-#include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/header.h"
 #include "tributary/wire/request_frame.h"
 
@@ -14,8 +13,6 @@ namespace tributary::cli {
 namespace {
 
 constexpr std::string_view kClientId = "tributary-cli";
-// No answer to this program is nearly as long. A port that announces more does not speak Kafka.
-constexpr int32_t kLargestAnswer = 256 * 1024 * 1024;
 
 // If the answer to one of these requests is lost, the change may have been made or not.
 bool changes_something(wire::ApiKey key) {
@@ -28,78 +25,70 @@ bool changes_something(wire::ApiKey key) {
     case wire::ApiKey::kOffsetCommit:
     case wire::ApiKey::kOffsetDelete:
     case wire::ApiKey::kDeleteGroups:
+    case wire::ApiKey::kCreateAcls:
+    case wire::ApiKey::kDeleteAcls:
+    case wire::ApiKey::kAlterClientQuotas:
+    case wire::ApiKey::kAlterUserScramCredentials:
       return true;
     default:
       return false;
   }
 }
 
-std::vector<Feature> features_of(const wire::ApiVersionsResponse& response) {
-  std::vector<Feature> features;
-  features.reserve(response.supported_features.size());
-  for (const auto& supported : response.supported_features) {
-    features.push_back({std::string(supported.name), 0, supported.min_version, supported.max_version});
-  }
-  for (const auto& finalized : response.finalized_features) {
-    auto found = std::ranges::find(features, finalized.name, &Feature::name);
-    if (found == features.end())
-      found = features.insert(features.end(), {std::string(finalized.name), 0, 0, 0});
-    found->finalized = finalized.max_version_level;
-  }
-  std::ranges::sort(features, {}, &Feature::name);
-  return features;
-}
-
 }  // namespace
 
-Result<BrokerConnection> BrokerConnection::open(const Address& address, Deadline deadline, bool trace,
-                                                Deadline last) {
-  TRIBUTARY_ASSIGN(BrokerConnection connection, open_any(address, deadline, trace, last));
+BrokerConnection::BrokerConnection(Descriptor socket, Address address, const ConnectionOptions& options)
+    : address_(std::move(address)),
+      channel_(std::make_unique<client::Channel>(
+          std::move(socket), address_.host,
+          client::ChannelOptions{
+              .client_id = std::string(kClientId), .security = options.security, .may_block = true})),
+      trace_(options.trace) {}
+
+Result<BrokerConnection> BrokerConnection::open(const Address& address, Deadline deadline,
+                                                const ConnectionOptions& options) {
+  TRIBUTARY_ASSIGN(BrokerConnection connection, open_any(address, deadline, options));
   if (connection.serves(wire::ApiKey::kMetadata)) return connection;
   return fail(Errc::kIo, fmt::format("{} is a controller listener; give the address of a client listener",
                                      connection.address().to_string()));
 }
 
-Result<BrokerConnection> BrokerConnection::open_any(const Address& address, Deadline deadline, bool trace,
-                                                    Deadline last) {
-  TRIBUTARY_ASSIGN(Socket socket, Socket::connect(address, deadline));
-  BrokerConnection connection(std::move(socket), trace, last);
-  TRIBUTARY_TRY(connection.handshake(deadline));
+Result<BrokerConnection> BrokerConnection::open_any(const Address& address, Deadline deadline,
+                                                    const ConnectionOptions& options) {
+  TRIBUTARY_ASSIGN(Descriptor socket, connect_to(address, deadline));
+  BrokerConnection connection(std::move(socket), address, options);
+  if (options.trace) fmt::print(stderr, "{}: ApiVersions\n", address.to_string());
+  if (Status greeted = connection.advance(deadline); !greeted)
+    return tl::unexpected(connection.explain_failed_greeting(std::move(greeted.error()), options));
   return connection;
 }
 
-// A broker that does not know the version answers in version 0, with the versions that it knows (KIP-511).
-Status BrokerConnection::handshake(Deadline deadline) {
-  wire::ApiVersionsRequest request;
-  request.client_software_name = kClientId;
-  request.client_software_version = TRIBUTARY_VERSION;
-  int16_t version = wire::ApiVersionsRequest::kMaxVersion;
-  wire::Writer body;
-  request.encode(body, version);
-  TRIBUTARY_ASSIGN(std::vector<uint8_t> bytes, exchange(wire::ApiKey::kApiVersions, version, body, deadline));
-  wire::Reader peek(bytes);
-  peek.read_int32();
-  if (peek.read_int16() == static_cast<int16_t>(wire::ErrorCode::kUnsupportedVersion)) {
-    version = 0;
-    wire::Writer empty;
-    TRIBUTARY_ASSIGN(bytes, exchange(wire::ApiKey::kApiVersions, version, empty, deadline));
+Status BrokerConnection::advance(Deadline deadline) {
+  for (;;) {
+    const auto now = std::chrono::steady_clock::now().time_since_epoch();
+    const auto wait = channel_->advance(std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
+    if (!wait)
+      return fail(wait.error().code, fmt::format("{}: {}", address_.to_string(), wait.error().message));
+    if (*wait == transport::Wait::kNothing) return {};
+    TRIBUTARY_TRY(wait_for_socket(channel_->descriptor(), *wait, address_, deadline));
   }
-  wire::Reader in(bytes);
-  wire::ApiVersionsResponse response;
-  if (!decode_header(in, wire::ApiKey::kApiVersions, version) || !response.decode(in, version))
-    return not_kafka();
-  if (response.error_code != wire::ErrorCode::kNone) {
-    return fail(Errc::kUnsupported, fmt::format("{} refused ApiVersions: {}", address().to_string(),
-                                                wire::error_name(response.error_code)));
-  }
-  for (const auto& api : response.api_keys) served_[api.api_key] = {api.min_version, api.max_version};
-  features_ = features_of(response);
-  return {};
+}
+
+// If ApiVersions gets no proper answer in plaintext, the port may not belong to a broker.
+Error BrokerConnection::explain_failed_greeting(Error error, const ConnectionOptions& options) const {
+  if (error.code != Errc::kIo && error.code != Errc::kCorruption) return error;
+  if (options.security.tls || !channel_->greeting().apis.empty())
+    return {Errc::kIo, std::move(error.message)};
+  auto kind = identify_port(address_, options.last);
+  if (!kind && error.message.ends_with("in time")) return error;
+  return {Errc::kIo, fmt::format("{}: {}", address_.to_string(),
+                                 kind.value_or("this port does not speak the Kafka protocol"))};
 }
 
 Result<int16_t> BrokerConnection::negotiate(wire::ApiKey key, VersionRange ours) const {
-  const auto found = served_.find(static_cast<int16_t>(key));
-  if (found == served_.end()) {
+  const client::Served& served = channel_->greeting().apis;
+  const auto found = served.find(static_cast<int16_t>(key));
+  if (found == served.end()) {
     return fail(Errc::kUnsupported, fmt::format("the broker at {} does not serve {}", address().to_string(),
                                                 wire::api_name(key)));
   }
@@ -117,30 +106,20 @@ Result<int16_t> BrokerConnection::negotiate(wire::ApiKey key, VersionRange ours)
 Result<std::vector<uint8_t>> BrokerConnection::exchange(wire::ApiKey key, int16_t version, wire::Writer& body,
                                                         Deadline deadline) {
   if (trace_) fmt::print(stderr, "{}: {} v{}\n", address().to_string(), wire::api_name(key), version);
-  const auto frame = wire::frame_request(key, version, ++correlation_, kClientId,
-                                         [&](wire::Writer& out) { out.write_raw(body.to_vector()); });
-  TRIBUTARY_TRY(socket_.send(frame, deadline));
-  auto answer = receive_frame(key, deadline);
-  if (!answer && changes_something(key))
-    answer.error().message += fmt::format(
-        "; {} was sent, so it may still take effect: check before trying again", wire::api_name(key));
-  return answer;
-}
-
-Result<std::vector<uint8_t>> BrokerConnection::receive_frame(wire::ApiKey key, Deadline deadline) {
-  std::array<uint8_t, 4> prefix{};
-  auto received = socket_.receive(prefix, deadline);
-  // If the first request gets no answer, the port may not belong to a broker. Later the broker is just slow.
-  if (!received && received.error().code == Errc::kIo && served_.empty())
-    return not_kafka("no answer in time");
-  TRIBUTARY_TRY(received);
-  if (*received == 0 && !served_.empty()) return closed(key);
-  const auto size = load_be<int32_t>(prefix.data());
-  if (*received < prefix.size() || size < 4 || size > kLargestAnswer) return not_kafka();
-  std::vector<uint8_t> bytes(static_cast<size_t>(size));
-  TRIBUTARY_ASSIGN(const size_t body, socket_.receive(bytes, deadline));
-  if (body < bytes.size()) return closed(key);
-  return bytes;
+  channel_->send(wire::frame_request(key, version, ++correlation_, kClientId,
+                                     [&](wire::Writer& out) { out.write_raw(body.to_vector()); }));
+  Status answered = advance(deadline);
+  if (answered) return std::vector(channel_->answer().begin(), channel_->answer().end());
+  Error error = std::move(answered.error());
+  if (error.code == Errc::kCorruption) error.code = Errc::kIo;  // the connection is of no further use
+  if (channel_->was_closed() || error.message.ends_with("reset by peer"))
+    error.message = fmt::format(
+        "{}: the broker closed the connection on {}; it may be shutting down, or its listener needs SASL",
+        address_.to_string(), wire::api_name(key));
+  if (changes_something(key))
+    error.message += fmt::format("; {} was sent, so it may still take effect: check before trying again",
+                                 wire::api_name(key));
+  return tl::unexpected(std::move(error));
 }
 
 bool BrokerConnection::decode_header(wire::Reader& in, wire::ApiKey key, int16_t version) const {
@@ -157,18 +136,6 @@ tl::unexpected<Error> BrokerConnection::too_long(size_t bytes) {
 tl::unexpected<Error> BrokerConnection::undecodable(wire::ApiKey key, int16_t version) const {
   return fail(Errc::kCorruption, fmt::format("{}: the answer to {} v{} is malformed", address().to_string(),
                                              wire::api_name(key), version));
-}
-
-tl::unexpected<Error> BrokerConnection::not_kafka(std::string_view otherwise) const {
-  return fail(Errc::kIo, fmt::format("{}: {}", address().to_string(),
-                                     identify_port(address(), last_).value_or(std::string(otherwise))));
-}
-
-tl::unexpected<Error> BrokerConnection::closed(wire::ApiKey key) const {
-  return fail(Errc::kIo,
-              fmt::format("{}: the broker closed the connection on {}; it may be shutting down, or its "
-                          "listener needs SASL",
-                          address().to_string(), wire::api_name(key)));
 }
 
 }  // namespace tributary::cli

@@ -1,13 +1,15 @@
-// A BrokerConnection talks to one broker. It sends ApiVersions first, then one request at a time, each in the
-// newest version that both sides know. Transport errors are Errc::kIo; after one the connection cannot be
-// used any more. Errc::kCancelled means that a signal ended a wait, Errc::kUnsupported that the broker does
-// not serve the API, Errc::kCorruption that bytes do not decode. Only one thread may use it.
+// A BrokerConnection talks to one broker. It greets it and logs in, then sends one request at a time, each in
+// the newest version that both sides know. Transport errors are Errc::kIo; after one the connection cannot be
+// used any more. Errc::kDenied means that a certificate or the login was refused, Errc::kCancelled that a
+// signal ended a wait, Errc::kUnsupported that the broker does not serve the API, Errc::kCorruption that
+// bytes do not decode. Only one thread may use it.
 #pragma once
 #include <map>
 #include <string>
 #include <vector>
 
 #include "socket.h"
+#include "tributary/client/channel.h"
 #include "tributary/wire/api_key.h"
 #include "tributary/wire/long_string_watch.h"
 #include "tributary/wire/reader.h"
@@ -31,24 +33,22 @@ struct Answer {
   int16_t version = 0;
 };
 
-struct VersionRange {
-  int16_t min;
-  int16_t max;
-};
+using client::Feature;
+using client::VersionRange;
 
-struct Feature {
-  std::string name;
-  int16_t finalized = 0;  // 0 if the feature is not finalized
-  int16_t supported_min = 0, supported_max = 0;
+struct ConnectionOptions {
+  client::Security security;
+  bool trace = false;  // prints requests to stderr
+  Deadline last;       // after a failure, it finds out what the port speaks until then
 };
 
 class BrokerConnection {
  public:
-  // `trace` prints requests to stderr. After a failure it finds out what the port speaks, until `last`.
-  static Result<BrokerConnection> open(const Address& address, Deadline deadline, bool trace, Deadline last);
+  static Result<BrokerConnection> open(const Address& address, Deadline deadline,
+                                       const ConnectionOptions& options);
   // Also accepts the listener of a controller.
-  static Result<BrokerConnection> open_any(const Address& address, Deadline deadline, bool trace,
-                                           Deadline last);
+  static Result<BrokerConnection> open_any(const Address& address, Deadline deadline,
+                                           const ConnectionOptions& options);
 
   template <typename Response, typename Request>
   Result<Answer<Response>> call(const Request& request, Deadline deadline,
@@ -57,13 +57,14 @@ class BrokerConnection {
     return call_at<Response>(request, version, deadline);
   }
 
-  bool serves(wire::ApiKey key) const { return served_.contains(static_cast<int16_t>(key)); }
-  const Address& address() const { return socket_.address(); }
-  const std::vector<Feature>& features() const { return features_; }
+  bool serves(wire::ApiKey key) const {
+    return channel_->greeting().apis.contains(static_cast<int16_t>(key));
+  }
+  const Address& address() const { return address_; }
+  const std::vector<Feature>& features() const { return channel_->greeting().features; }
 
  private:
-  BrokerConnection(Socket socket, bool trace, Deadline last)
-      : socket_(std::move(socket)), trace_(trace), last_(last) {}
+  BrokerConnection(Descriptor socket, Address address, const ConnectionOptions& options);
 
   template <typename Response, typename Request>
   Result<Answer<Response>> call_at(const Request& request, int16_t version, Deadline deadline) {
@@ -81,25 +82,19 @@ class BrokerConnection {
     return answer;
   }
 
-  Status handshake(Deadline deadline);
+  Status advance(Deadline deadline);
+  Error explain_failed_greeting(Error error, const ConnectionOptions& options) const;
   Result<int16_t> negotiate(wire::ApiKey key, VersionRange ours) const;
   // Sends the frame and returns what follows the size of its answer.
   Result<std::vector<uint8_t>> exchange(wire::ApiKey key, int16_t version, wire::Writer& body,
                                         Deadline deadline);
-  Result<std::vector<uint8_t>> receive_frame(wire::ApiKey key, Deadline deadline);
   bool decode_header(wire::Reader& in, wire::ApiKey key, int16_t version) const;
   tl::unexpected<Error> undecodable(wire::ApiKey key, int16_t version) const;
-  // `otherwise` is the message if the port does not show what it speaks.
-  tl::unexpected<Error> not_kafka(
-      std::string_view otherwise = "this port does not speak the Kafka protocol") const;
   static tl::unexpected<Error> too_long(size_t bytes);
-  tl::unexpected<Error> closed(wire::ApiKey key) const;
 
-  Socket socket_;
+  Address address_;
+  std::unique_ptr<client::Channel> channel_;
   bool trace_;
-  Deadline last_;
-  std::map<int16_t, VersionRange> served_;  // empty until the handshake is done
-  std::vector<Feature> features_;
   int32_t correlation_ = 0;
 };
 

@@ -37,7 +37,7 @@ Result<BrokerConnection*> Cluster::connect(int32_t node) {
   if (!brokers_.contains(node)) TRIBUTARY_TRY(metadata(std::vector<std::string>{}));
   const auto broker = brokers_.find(node);
   if (broker == brokers_.end()) return fail(Errc::kNotFound, fmt::format("there is no broker {}", node));
-  auto connection = BrokerConnection::open(broker->second, deadline(), options_.trace, options_.end);
+  auto connection = BrokerConnection::open(broker->second, deadline(), options_.of_connections());
   if (!connection) {
     return fail(connection.error().code,
                 fmt::format("broker {}, at its advertised address: {}", node, connection.error().message));
@@ -54,7 +54,7 @@ Result<BrokerConnection*> Cluster::connect_any() {
     const auto patience = next_bootstrap_ + 1 < servers ? std::min(share, kLongestShare) : share;
     auto connection = BrokerConnection::open(
         options_.bootstrap[next_bootstrap_],
-        std::min(options_.end, std::chrono::steady_clock::now() + patience), options_.trace, options_.end);
+        std::min(options_.end, std::chrono::steady_clock::now() + patience), options_.of_connections());
     if (connection) return &connections_.emplace(kAnyBroker, std::move(*connection)).first->second;
     if (connection.error().code == Errc::kCancelled) return tl::unexpected(connection.error());
     reasons += (reasons.empty() ? "" : "; ") + connection.error().message;

@@ -28,6 +28,9 @@ struct ClusterOptions {
   std::chrono::milliseconds timeout{};
   bool trace = false;              // prints requests to stderr
   Deadline end = Deadline::max();  // of all requests
+  client::Security security = {};
+
+  ConnectionOptions of_connections() const { return {security, trace, end}; }
 };
 
 class Cluster {
@@ -51,7 +54,7 @@ class Cluster {
   Result<Answer<Response>> ask_at(const Address& address, const Request& request) const {
     const Deadline end = deadline();
     TRIBUTARY_ASSIGN(BrokerConnection connection,
-                     BrokerConnection::open_any(address, end, options_.trace, options_.end));
+                     BrokerConnection::open_any(address, end, options_.of_connections()));
     return connection.call<Response>(request, end);
   }
 

@@ -9,11 +9,16 @@ namespace {
 // Returns the first bytes that the port answers, or an empty text if it does not answer.
 std::string answer_to(const Address& address, ByteView question, Deadline last) {
   const Deadline deadline = std::min(last, std::chrono::steady_clock::now() + std::chrono::milliseconds(500));
-  auto socket = Socket::connect(address, deadline);
-  if (!socket || !socket->send(question, deadline)) return {};
-  std::array<uint8_t, 5> answer{};
-  const auto received = socket->receive(answer, deadline);
-  return received ? std::string(as_text(ByteView(answer).first(*received))) : std::string();
+  auto socket = connect_to(address, deadline);
+  if (!socket) return {};
+  const auto port = transport::plaintext(std::move(*socket));
+  iovec piece{const_cast<uint8_t*>(question.data()), question.size()};
+  if (!port->send({&piece, 1}, false) ||
+      !wait_for_socket(port->descriptor(), transport::Wait::kReadable, address, deadline))
+    return {};
+  std::array<char, 5> answer{};
+  piece = {answer.data(), answer.size()};
+  return {answer.data(), port->receive({&piece, 1}).value_or(0).value_or(0)};
 }
 
 // This hello offers TLS 1.2 with one cipher suite. A server answers it with a handshake or an alert record.
@@ -29,7 +34,7 @@ constexpr std::array<uint8_t, 50> kClientHello = {
 std::optional<std::string> identify_port(const Address& address, Deadline last) {
   const std::string tls = answer_to(address, kClientHello, last);
   if (tls.starts_with('\x15') || tls.starts_with('\x16')) {
-    return "it is a TLS port; give the address of a plaintext listener";
+    return "it is a TLS port; set security.protocol to SSL or SASL_SSL";
   }
   if (tls.starts_with("HTTP/") ||
       answer_to(address, as_bytes("GET / HTTP/1.0\r\n\r\n"), last).starts_with("HTTP/")) {

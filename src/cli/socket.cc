@@ -39,83 +39,42 @@ Result<AddressList> look_up(const Address& address) {
 
 }  // namespace
 
-Socket::~Socket() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
-Status Socket::wait(short events, Deadline deadline) const {
-  pollfd poll{descriptor_, events, 0};
+Status wait_for_socket(int socket, transport::Wait wait, const Address& address, Deadline deadline) {
+  pollfd poll{socket, wait == transport::Wait::kWritable ? short{POLLOUT} : short{POLLIN}, 0};
   for (;;) {
     const int ready = Interrupt::poll({&poll, 1}, time_until(deadline));
     if (ready > 0) return {};
-    if (ready == 0) return io(address_, "no answer in time");
-    if (errno != EINTR) return io(address_, std::strerror(errno));
+    if (ready == 0) return io(address, "no answer in time");
+    if (errno != EINTR) return io(address, std::strerror(errno));
     if (Interrupt::count() > 0)
-      return fail(Errc::kCancelled, fmt::format("{}: interrupted", address_.to_string()));
+      return fail(Errc::kCancelled, fmt::format("{}: interrupted", address.to_string()));
   }
 }
 
-Result<Socket> Socket::connect(const Address& address, Deadline deadline) {
+Result<Descriptor> connect_to(const Address& address, Deadline deadline) {
   TRIBUTARY_ASSIGN(const AddressList list, look_up(address));
   Status last = io(address, "the host name has no address");
   for (const addrinfo* at = list.get(); at != nullptr; at = at->ai_next) {
-    Socket socket(::socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0), address);
-    if (socket.descriptor_ < 0) {
+    Descriptor socket(::socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    if (!socket) {
       last = io(address, std::strerror(errno));
       continue;
     }
-    int error = ::connect(socket.descriptor_, at->ai_addr, at->ai_addrlen) == 0 ? 0 : errno;
+    int error = ::connect(socket.get(), at->ai_addr, at->ai_addrlen) == 0 ? 0 : errno;
     if (error == EINPROGRESS) {
-      if (last = socket.wait(POLLOUT, deadline); !last) continue;
+      if (last = wait_for_socket(socket.get(), transport::Wait::kWritable, address, deadline); !last)
+        continue;
       socklen_t size = sizeof error;
-      ::getsockopt(socket.descriptor_, SOL_SOCKET, SO_ERROR, &error, &size);
+      ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size);
     }
     if (error == 0) {
       const int on = 1;
-      ::setsockopt(socket.descriptor_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+      ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
       return socket;
     }
     last = io(address, std::strerror(error));
   }
   return tl::unexpected(last.error());
-}
-
-Status Socket::send(ByteView bytes, Deadline deadline) {
-  while (!bytes.empty()) {
-    const ssize_t sent = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (sent > 0) {
-      bytes = bytes.subspan(static_cast<size_t>(sent));
-    } else if (errno == EAGAIN) {
-      TRIBUTARY_TRY(wait(POLLOUT, deadline));
-    } else if (errno != EINTR) {
-      return io(address_, std::strerror(errno));
-    }
-  }
-  return {};
-}
-
-Result<size_t> Socket::receive_some(MutableBytes into, Deadline deadline) {
-  for (;;) {
-    const ssize_t received = ::recv(descriptor_, into.data(), into.size(), 0);
-    if (received >= 0) return static_cast<size_t>(received);
-    if (errno == EAGAIN) {
-      TRIBUTARY_TRY(wait(POLLIN, deadline));
-    } else if (errno == ECONNRESET) {
-      return 0;
-    } else if (errno != EINTR) {
-      return io(address_, std::strerror(errno));
-    }
-  }
-}
-
-Result<size_t> Socket::receive(MutableBytes into, Deadline deadline) {
-  size_t total = 0;
-  while (total < into.size()) {
-    TRIBUTARY_ASSIGN(const size_t received, receive_some(into.subspan(total), deadline));
-    if (received == 0) break;
-    total += received;
-  }
-  return total;
 }
 
 }  // namespace tributary::cli

@@ -1,11 +1,10 @@
 #include "tributary/client/security.h"
 
 #include "tributary/config/resolve.h"
-#include "tributary/transport/tls_context.h"
 
 namespace tributary::client {
 
-Result<Security> make_security(const config::SecuritySettings& settings) {
+Result<Security> make_security(const config::SecuritySettings& settings, const MakeTls& make_tls) {
   const std::string name = settings.find("security.protocol").value_or("PLAINTEXT");
   const auto protocol = config::parse_protocol(name);
   if (!protocol)
@@ -14,7 +13,7 @@ Result<Security> make_security(const config::SecuritySettings& settings) {
                             settings.name_of("security.protocol"), name));
   Security security;
   if (config::has_tls(*protocol)) {
-    TRIBUTARY_ASSIGN(security.tls, transport::make_tls_client(settings));
+    TRIBUTARY_ASSIGN(security.tls, make_tls(settings));
   }
   if (config::has_sasl(*protocol)) {
     TRIBUTARY_ASSIGN(security.sasl,

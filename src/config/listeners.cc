@@ -60,6 +60,7 @@ class Resolver {
     TRIBUTARY_TRY(advertise());
     TRIBUTARY_TRY(check_advertised());
     TRIBUTARY_TRY(choose_inter_broker());
+    TRIBUTARY_TRY(choose_own_protocols());
     return std::move(result_);
   }
 
@@ -86,9 +87,6 @@ class Resolver {
       return wrong(fmt::format("listener {} has no security protocol in listener.security.protocol.map",
                                listener.name));
     listener.protocol = protocol->second;
-    if (listener.protocol != SecurityProtocol::kPlaintext)
-      return wrong(fmt::format("listener {1} uses {0}, which is not supported yet",
-                               protocol_name(listener.protocol), listener.name));
     return listener;
   }
 
@@ -181,6 +179,20 @@ class Resolver {
           "brokers");
     result_.inter_broker = result_.advertised[0].name;
     return {};
+  }
+
+  // A node that is only a controller need not know the brokers' listener.
+  Status choose_own_protocols() {
+    if (const auto found = map_.find(result_.inter_broker); found != map_.end())
+      result_.inter_broker_protocol = found->second;
+    if (result_.controller.empty()) return {};
+    const auto found = map_.find(result_.controller.front());
+    if (found != map_.end()) return result_.controller_protocol = found->second, Status{};
+    const bool is_secured = std::ranges::any_of(
+        result_.bind, [](const Listener& one) { return one.protocol != SecurityProtocol::kPlaintext; });
+    if (!is_secured || is_single_node(values_)) return {};
+    return wrong(fmt::format("listener {} has no security protocol in listener.security.protocol.map",
+                             result_.controller.front()));
   }
 
   const Values& values_;

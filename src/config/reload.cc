@@ -5,6 +5,14 @@
 #include "collect.h"
 
 namespace tributary::config {
+namespace {
+
+bool is_reloadable(std::string_view name) {
+  const Setting* setting = setting_of(name);
+  return name.starts_with(kCredentialsPrefix) || (setting != nullptr && setting->reloadable);
+}
+
+}  // namespace
 
 Changes changes_between(const Values& before, const Values& after) {
   std::set<std::string_view> names;
@@ -16,7 +24,7 @@ Changes changes_between(const Values& before, const Values& after) {
     if (!setting || before.find(name) == after.find(name)) continue;
     if (before.origin(name).source == Source::kMachine && !after.is_set(name))
       continue;  // a reload does not ask the machine again
-    (setting->reloadable ? changes.reloadable : changes.need_restart).emplace_back(name);
+    (is_reloadable(name) ? changes.reloadable : changes.need_restart).emplace_back(name);
   }
   return changes;
 }
@@ -25,8 +33,7 @@ Values take_over(const Values& before, const Values& after) {
   Values merged;
   const auto take = [&](const Values& from, bool reloadable) {
     for (const auto& [name, entry] : from.explicit_values()) {
-      const Setting* setting = setting_of(name);
-      if ((setting && setting->reloadable) == reloadable) merged.set(name, entry.value, entry.origin);
+      if (is_reloadable(name) == reloadable) merged.set(name, entry.value, entry.origin);
     }
   };
   take(before, false);

@@ -22,31 +22,13 @@ bool is_default(std::string_view key, std::string_view value) {
   return setting && setting->default_value && value == *setting->default_value;
 }
 
-bool protects(std::string_view protocol) {
-  return protocol.starts_with("SSL") || protocol.starts_with("SASL");
-}
-
 std::string refusal(std::string_view what) {
-  return fmt::format("{} is not supported yet, so it would not protect anything", what);
-}
-
-// Ignores entries whose name is the protocol's own, like SSL:SSL, because these are Kafka's default map.
-std::optional<std::string> refuse_in_map(std::string_view value) {
-  for (const std::string& pair : split_list(value)) {
-    const size_t colon = pair.find(':');
-    if (colon == std::string::npos) continue;
-    const std::string name = upper(trim(std::string_view(pair).substr(0, colon)));
-    const std::string protocol = upper(trim(std::string_view(pair).substr(colon + 1)));
-    if (protects(protocol) && name != protocol)
-      return refusal(fmt::format("{} of listener {}", protocol, name));
-  }
-  return std::nullopt;
+  return fmt::format("{} is not supported, so it would not protect anything", what);
 }
 
 }  // namespace
 
 std::optional<std::string> security_refusal(std::string_view name, std::string_view value) {
-  if (name == "listener.security.protocol.map") return refuse_in_map(value);
   const auto base = listener_override_base(name);
   const std::string_view key = base.empty() ? name : base;
   if (!asks_for_security(key) || is_default(key, value)) return std::nullopt;

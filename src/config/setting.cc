@@ -23,6 +23,16 @@ const Row* find_row(std::span<const Row> rows, std::string_view name) {
   return found != rows.end() && found->name == name ? &*found : nullptr;
 }
 
+// `name` is NAME.KEY. Keys that brokers have too share their row.
+const Setting* find_credentials_row(std::string_view name) {
+  const size_t dot = name.find('.');
+  if (dot == 0 || dot == std::string_view::npos) return nullptr;
+  const std::string_view key = name.substr(dot + 1);
+  if (const Setting* own = find_row(broker_settings(), fmt::format("{}NAME.{}", kCredentialsPrefix, key)))
+    return own;
+  return key.starts_with("ssl.") || key.starts_with("sasl.") ? find_row(broker_settings(), key) : nullptr;
+}
+
 constexpr std::string_view kRoll[] = {"log.roll.ms", "log.roll.hours"};
 constexpr std::string_view kRollJitter[] = {"log.roll.jitter.ms", "log.roll.jitter.hours"};
 constexpr std::string_view kRetention[] = {"log.retention.ms", "log.retention.minutes",
@@ -50,6 +60,8 @@ std::span<const Setting> broker_settings() {
 }
 
 const Setting* find_setting(std::string_view name) {
+  if (name.starts_with(kCredentialsPrefix))
+    return find_credentials_row(name.substr(kCredentialsPrefix.size()));
   return find_row(broker_settings(), name.starts_with(kLinkPrefix) ? kLinkRow : name);
 }
 

@@ -165,7 +165,7 @@ constexpr Setting kRows[] = {
      .standing = kSecurity,
      .doc = "Maximum size of SASL messages before authentication."},
     {.name = "security.inter.broker.protocol", .type = kString, .default_value = "PLAINTEXT",
-     .allowed = "PLAINTEXT|SSL|SASL_PLAINTEXT|SASL_SSL", .standing = kSecurity,
+     .allowed = "PLAINTEXT|SSL|SASL_PLAINTEXT|SASL_SSL",
      .doc = "Security protocol between brokers, if `inter.broker.listener.name` is not set."},
     {.name = "security.providers", .type = kString, .standing = kSecurity,
      .doc = "Java classes that provide security algorithms."},

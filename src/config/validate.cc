@@ -228,6 +228,9 @@ bool is_dynamic_store_setting(std::string_view name) {
 }
 
 std::optional<std::string> check_dynamic_update(std::string_view name, bool cluster_default) {
+  if (name.starts_with(kCredentialsPrefix))
+    return fmt::format(
+        "Cannot update these configs dynamically: [{}]. Credentials belong in the brokers' files.", name);
   const auto base = listener_override_base(name);
   const Setting* setting = find_setting(base.empty() ? name : base);
   if (!setting) return std::nullopt;

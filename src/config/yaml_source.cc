@@ -23,7 +23,8 @@ bool is_listener_list(std::string_view name) { return name == "listeners" || nam
 
 bool is_prefix(std::string_view path) {
   const std::string prefix = fmt::format("{}.", path);
-  if (prefix.starts_with("listener.name.") || prefix == kLinks) return true;
+  if (prefix.starts_with("listener.name.") || prefix.starts_with(kCredentialsPrefix) || prefix == kLinks)
+    return true;
   return std::ranges::any_of(broker_settings(), [&](const Setting& s) { return s.name.starts_with(prefix); });
 }
 

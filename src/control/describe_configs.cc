@@ -154,6 +154,7 @@ class Describer {
       if (shown(setting) && setting.listed) names.insert(setting.name);
     }
     const auto add = [&](std::string_view name) {
+      if (name.starts_with(config::kCredentialsPrefix)) return;
       const config::Setting* setting = config::find_setting(name);
       if (setting == nullptr || shown(*setting) || wanted_.contains(name)) names.insert(name);
     };

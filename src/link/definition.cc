@@ -134,6 +134,7 @@ Status read_flows(const json* list, std::vector<FlowDefinition>& flows) {
 Status read_link(Fields& fields, LinkDefinition& link) {
   TRIBUTARY_TRY(fields.read("bootstrap", link.bootstrap));
   TRIBUTARY_TRY(fields.read("cluster_id", link.cluster_id));
+  TRIBUTARY_TRY(fields.read("credentials", link.credentials));
   TRIBUTARY_TRY(fields.read("client_rack", link.client_rack));
   TRIBUTARY_TRY(fields.read("paused", link.paused));
   TRIBUTARY_TRY(fields.read("connections", link.connections));
@@ -152,6 +153,7 @@ Status check_link(const LinkDefinition& link) {
   if (link.bootstrap.empty())
     return wrong("bootstrap", "required: the address of at least one source broker");
   for (const std::string& address : link.bootstrap) TRIBUTARY_TRY(check_address(address));
+  if (!link.credentials.empty()) TRIBUTARY_TRY(check_name("credentials", link.credentials));
   if (link.connections < 1 || link.connections > 64) return wrong("connections", "must be from 1 to 64");
   if (link.fetch_max_bytes < 1024) return wrong("fetch_max_bytes", "must be at least 1024");
   if (link.metadata_refresh_ms < 100) return wrong("metadata_refresh_ms", "must be at least 100");
@@ -238,6 +240,7 @@ std::string to_json(const LinkDefinition& link) {
               {"exclude_groups", link.exclude_groups},
               {"flows", json::array()}};
   if (!link.cluster_id.empty()) object["cluster_id"] = link.cluster_id;
+  if (!link.credentials.empty()) object["credentials"] = link.credentials;
   if (!link.client_rack.empty()) object["client_rack"] = link.client_rack;
   for (const FlowDefinition& flow : link.flows) object["flows"].push_back(flow_json(flow));
   return json_text(object);

@@ -65,7 +65,10 @@ class Fields {
   Status finish() const {
     for (const auto& [name, value] : object_.items()) {
       if (seen_.contains(name)) continue;
-      if (is_security(name)) return wrong(path(name), "links do not support TLS, SASL or ACLs yet");
+      if (is_security(name))
+        return wrong(path(name),
+                     "a link holds no secrets; define tributary.credentials.NAME in the brokers' files, and "
+                     "set credentials to that name");
       return wrong(path(name), "unknown field");
     }
     return {};
@@ -77,7 +80,7 @@ class Fields {
  private:
   static bool is_security(std::string_view name) {
     return name.starts_with("sasl") || name.starts_with("ssl") || name.starts_with("security") ||
-           name == "acls" || name == "tls";
+           name == "tls" || name == "password";
   }
   Status take(std::string_view name, const nlohmann::json& value, std::string& into) const {
     if (!value.is_string()) return wrong(path(name), "expected a string");

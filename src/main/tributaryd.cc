@@ -19,6 +19,7 @@
 #include "tributary/broker/adopt_check.h"
 #include "tributary/broker/broker.h"
 #include "tributary/broker/check_links.h"
+#include "tributary/broker/check_security.h"
 #include "tributary/broker/protocol_docs.h"
 #include "tributary/broker/rebuild_quorum.h"
 #include "tributary/cli/daemon_arguments.h"
@@ -49,6 +50,7 @@ config::Sources sources_of(const DaemonArguments& arguments) {
 config::LoadResult load(const config::Sources& sources) {
   auto loaded = config::load(sources, config::real_surroundings());
   for (auto& error : broker::check_links(loaded.values)) loaded.errors.push_back(std::move(error));
+  if (loaded.errors.empty()) broker::check_security(loaded);
   if (loaded.errors.empty())
     config::set_partition_limit(loaded.values, config::detect_machine(config::real_surroundings()));
   return loaded;

@@ -25,23 +25,20 @@ constexpr size_t kBytesPerTurn = kFileWindow;  // other connections wait while t
 constexpr int64_t kStallNs = 10'000'000;       // sending from the page cache takes far less
 
 // What the first four bytes look like when the peer does not speak Kafka at all.
-std::string_view guess_protocol(ByteView bytes) {
+std::string_view guess_protocol(ByteView bytes, bool has_logged_in) {
   if (bytes.size() >= 3 && bytes[0] == 0x16 && bytes[1] == 0x03)
-    return "a TLS handshake on a plaintext listener";
+    return "a TLS handshake on a plaintext listener; set security.protocol to PLAINTEXT or SASL_PLAINTEXT";
   const std::string_view text = as_text(bytes.first(std::min<size_t>(bytes.size(), kFrameLengthSize)));
   for (std::string_view verb : {"GET ", "POST", "HEAD", "PUT ", "OPTI", "DELE", "CONN"}) {
     if (text == verb) return "an HTTP request";
   }
-  return "a request larger than socket.request.max.bytes";
+  return has_logged_in ? "a request larger than socket.request.max.bytes"
+                       : "a request larger than sasl.server.max.receive.size before a login";
 }
 
-// Most reads have one piece, for which recv() is cheaper than recvmsg().
-ssize_t receive(int socket, std::span<iovec> pieces) {
-  if (pieces.size() == 1) return ::recv(socket, pieces[0].iov_base, pieces[0].iov_len, MSG_DONTWAIT);
-  msghdr message{};
-  message.msg_iov = pieces.data();
-  message.msg_iovlen = pieces.size();
-  return ::recvmsg(socket, &message, MSG_DONTWAIT);
+std::string host_of(const boost::asio::ip::address& address) {
+  return address.is_v4() ? security::host_text(address.to_v4().to_bytes())
+                         : security::host_text(address.to_v6().to_bytes());
 }
 
 // The last close of a deleted segment frees its blocks, which can take long.
@@ -56,10 +53,13 @@ Connection::Connection(IoThread& thread, Descriptor socket, const boost::asio::i
                        const BoundListener& listener, ConnectionCounts::Place place)
     : thread_(thread),
       place_(std::move(place)),
-      socket_(std::move(socket)),
+      socket_(socket.get()),
+      transport_(listener.tls ? listener.tls->accept(std::move(socket))
+                              : transport::plaintext(std::move(socket))),
       listener_(listener),
       host_("/" + peer.address().to_string()),
-      last_active_ns_(thread.now_ns()) {
+      last_active_ns_(thread.now_ns()),
+      caller_{{}, host_of(peer.address())} {
   peer_ = join_address(std::string_view(host_).substr(1), peer.port());
 }
 
@@ -72,20 +72,25 @@ void Connection::set_software(std::string_view name, std::string_view version) {
 void Connection::start() {
   self_ = shared_from_this();
   const int on = 1;
-  ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  ::setsockopt(socket_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   thread_.net_probe().connections.add(1);
   thread_.touch(*this);
   wanted_ = EPOLLIN;
-  if (const Status watched = thread_.loop().watch(socket_.get(), wanted_, *this); !watched)
-    close_loudly(watched.error().message);
+  if (const Status watched = thread_.loop().watch(socket_, wanted_, *this); !watched)
+    return close_loudly(watched.error().message);
+  if (listener_.protocol != config::SecurityProtocol::kPlaintext) begin_login();
 }
 
 void Connection::close(std::string_view why) {
   if (closed_) return;
   closed_ = true;
   spdlog::debug("connection {} closed: {}", peer_, why);
-  thread_.loop().forget(socket_.get());
-  socket_.close();
+  if (transport_) thread_.loop().forget(socket_);
+  transport_.reset();
+  counted_as_anonymous.reset();
+  login_deadline_.cancel();
+  pause_.cancel();
+  stop_waiting_for_stranger();
   if (is_linked()) unlink();
   for (Slot& slot : std::exchange(slots_, {})) {
     if (slot.cancel) slot.cancel();
@@ -113,7 +118,31 @@ void Connection::close_loudly(std::string_view why) {
   close(why);
 }
 
+void Connection::mute_for(std::chrono::nanoseconds time) {
+  const auto until = TimerQueue::Clock::now() + time;
+  if (closed_ || input_ended_ || until <= muted_until_) return;
+  muted_ = true;
+  muted_until_ = until;
+  pause_ = thread_.timers().after(time, [this] {
+    muted_ = false;
+    resume();
+  });
+}
+
+void Connection::close_after(std::chrono::nanoseconds time, std::string why) {
+  if (closed_) return;
+  muted_ = true;
+  want(0);
+  pause_ = thread_.timers().after(time, [this, why = std::move(why)] { close_loudly(why); });
+}
+
+bool Connection::can_read() const {
+  return !closed_ && !input_ended_ && !paused() && !backlog_ && !partial_is_full();
+}
+
 void Connection::on_ready(uint32_t events) {
+  if (!transport_) return;
+  if (stage_ == Stage::kHandshake) return muted_ ? close("the client has disconnected") : shake_hands();
   if (!closed_ && (events & EPOLLOUT) != 0) {
     want(wanted_ & ~uint32_t{EPOLLOUT});
     flush();
@@ -122,7 +151,7 @@ void Connection::on_ready(uint32_t events) {
   // All connections share the response memory, so a pause may have ended without a call to resume().
   if (!input_ended_) resume();
   if (closed_) return;
-  if (!input_ended_ && !paused() && !backlog_ && !partial_is_full()) return on_readable();
+  if (can_read()) return on_readable();
   // The client can no longer receive a response.
   if ((events & (EPOLLHUP | EPOLLERR)) != 0) return close("the client has disconnected");
   want(wanted_ & ~uint32_t{EPOLLIN});
@@ -131,11 +160,14 @@ void Connection::on_ready(uint32_t events) {
 void Connection::want(uint32_t events) {
   if (closed_ || events == wanted_) return;
   wanted_ = events;
-  thread_.loop().change(socket_.get(), events, *this);
+  thread_.loop().change(socket_, events, *this);
 }
 
+// What TLS has decrypted already does not make the socket readable, so flush() reads it.
 void Connection::want_input() {
-  if (!input_ended_) want(wanted_ | EPOLLIN);
+  if (input_ended_) return;
+  want(wanted_ | EPOLLIN);
+  if (transport_->has_input()) schedule_flush();
 }
 
 void Connection::on_readable() {
@@ -157,15 +189,16 @@ void Connection::on_readable() {
   if (!partial_ || partial_->size() >= partial_wanted_) {
     pieces[count++] = {unused.data() + in_chunk, unused.size() - in_chunk};
   }
-  const ssize_t result = receive(socket_.get(), {pieces, count});
-  if (result == 0) return on_end_of_input();
-  if (result < 0 && errno != EAGAIN && errno != EINTR) return close(std::strerror(errno));
-  const size_t received = result < 0 ? 0 : static_cast<size_t>(result);
+  const auto result = transport_->receive({pieces, count});
+  if (!result) return close(result.error().message);
+  if (!*result) return on_end_of_input();
+  const size_t received = **result;
   thread_.net_probe().bytes_received.add_unshared(received);
   const size_t to_partial = std::min(room, received);
   in_chunk += received - to_partial;
   input.use(in_chunk);
   take_input(to_partial, input.chunk(), unused.first(in_chunk));
+  if (can_read() && transport_->has_input()) schedule_flush();
 }
 
 // A client may stop sending but still read, so its requests are answered. Those that only wait end at once.
@@ -193,16 +226,20 @@ void Connection::take_input(size_t to_partial, const BufferPtr& chunk, ByteView 
   } else if (partial_is_full()) {
     grow_partial();
   }
-  if (bytes.empty() || closed_) return;
+  if (bytes.empty() || closed_ || input_ended_) return;
   if (backlog_) return append_to_backlog(bytes);  // the frame before still waits, so these bytes do, too
   consume(chunk, bytes);
 }
 
 void Connection::consume(const BufferPtr& owner, ByteView bytes) {
-  const size_t largest = thread_.net_context().limits.max_frame_bytes;
-  while (!closed_ && bytes.size() >= kFrameLengthSize) {
+  const bool is_open = stage_ == Stage::kOpen;
+  const size_t largest =
+      is_open ? thread_.net_context().limits.max_frame_bytes : listener_.sasl->max_frame_bytes();
+  while (!closed_ && !input_ended_ && bytes.size() >= kFrameLengthSize) {
+    if (!is_open && !slots_.empty())
+      return keep_waiting(owner, bytes);  // the login may end before this frame
     const auto size = load_be<int32_t>(bytes.data());
-    if (size < 0 || static_cast<size_t>(size) > largest) return reject(guess_protocol(bytes));
+    if (size < 0 || static_cast<size_t>(size) > largest) return reject(guess_protocol(bytes, is_open));
     const size_t whole = kFrameLengthSize + static_cast<size_t>(size);
     if (bytes.size() < whole) return keep_partial(owner, bytes, whole);
     if (paused() || must_wait_its_turn(bytes.subspan(kFrameLengthSize, whole - kFrameLengthSize)) ||
@@ -212,7 +249,7 @@ void Connection::consume(const BufferPtr& owner, ByteView bytes) {
     dispatch(bytes.subspan(kFrameLengthSize, whole - kFrameLengthSize), owner);
     bytes = bytes.subspan(whole);
   }
-  if (!closed_ && !bytes.empty()) keep_partial(owner, bytes, 0);
+  if (!closed_ && !input_ended_ && !bytes.empty()) keep_partial(owner, bytes, 0);
 }
 
 // Copies small input to a buffer of its own. It may wait long, and would keep the whole chunk in memory.
@@ -245,11 +282,13 @@ void Connection::wait_for_memory() {
 }
 
 bool Connection::hold_incoming(size_t capacity) {
-  MemoryBudget& budget = thread_.net_context().partial_frame_memory;
+  MemoryBudget& budget = incoming_budget();
   const size_t more = capacity - std::min(capacity, incoming_held_);
   if (capacity <= kSmall) {
     budget.take_anyway(more);
   } else if (!budget.try_take_more(more, this)) {
+    if (stage_ != Stage::kOpen)
+      return refuse_login("too many clients send large requests before a login"), false;
     budget.ask_for_call();
     if (!budget.try_take_more(more, this)) {
       wait_for_memory();
@@ -262,7 +301,7 @@ bool Connection::hold_incoming(size_t capacity) {
 
 void Connection::release_incoming() {
   if (incoming_held_ == 0) return;
-  MemoryBudget& budget = thread_.net_context().partial_frame_memory;
+  MemoryBudget& budget = incoming_budget();
   budget.end_overdraft(this);
   budget.give_back(std::exchange(incoming_held_, 0));
 }
@@ -272,6 +311,7 @@ void Connection::keep_partial(const BufferPtr& owner, ByteView rest, size_t whol
   const size_t capacity =
       whole == 0 ? rest.size() : std::min(whole, std::max(kSmall, kPartialGrowth * rest.size()));
   if (!hold_incoming(capacity)) {
+    if (closed_) return;
     backlog_ = owner;
     backlog_bytes_ = rest;
     return;
@@ -306,12 +346,13 @@ void Connection::dispatch(ByteView frame, const BufferPtr& owner) {
   slots_.emplace_back();
   lane_ = thread_.lane_of(frame);
   release_incoming();
+  if (session_ && !passes_login(sequence, frame, owner)) return;
   thread_.dispatch(shared_from_this(), sequence, frame, owner, std::move(reserved_));
 }
 
 bool Connection::paused() const {
   const Limits& limits = thread_.net_context().limits;
-  if (slots_.size() >= limits.max_requests_per_connection || waits_for_memory_) return true;
+  if (slots_.size() >= limits.max_requests_per_connection || waits_for_memory_ || muted_) return true;
   if (unsent_bytes_ == 0) return false;
   return unsent_bytes_ > limits.max_unsent_bytes || thread_.net_context().response_memory.available() == 0;
 }
@@ -368,6 +409,7 @@ void Connection::schedule_flush() {
 
 void Connection::flush() {
   flush_scheduled_ = false;
+  if (can_read() && transport_->has_input()) on_readable();
   const size_t before = unsent_bytes_;
   while (!closed_ && !reading_ahead_ && (wanted_ & EPOLLOUT) == 0 && !outbox_.empty()) {
     if (!send_once()) break;
@@ -396,21 +438,18 @@ bool Connection::send_from_memory() {
       pieces[count++] = {const_cast<uint8_t*>(piece.data()), piece.size()};
     }
   }
-  msghdr message{};
-  message.msg_iov = pieces;
-  message.msg_iovlen = count;
-  const int flags = MSG_DONTWAIT | MSG_NOSIGNAL | (more ? MSG_MORE : 0);
-  const ssize_t sent = ::sendmsg(socket_.get(), &message, flags);
-  if (sent < 0) {
-    if (errno == EAGAIN || errno == EINTR) {
-      want(wanted_ | EPOLLOUT);
-    } else {
-      close(std::strerror(errno));
-    }
-    return false;
+  return note_sent(transport_->send({pieces, count}, more));
+}
+
+bool Connection::note_sent(const Result<size_t>& sent) {
+  if (!sent) {
+    sent.error().code == Errc::kCorruption ? close_loudly(sent.error().message) : close(sent.error().message);
+  } else if (*sent == 0) {
+    want(wanted_ | EPOLLOUT);
+  } else {
+    forget_sent(*sent);
   }
-  forget_sent(static_cast<size_t>(sent));
-  return true;
+  return sent && *sent > 0;
 }
 
 bool Connection::send_from_file() {
@@ -424,24 +463,29 @@ bool Connection::send_from_file() {
     read_ahead(part, size);
     return false;
   }
-  const Result<size_t> sent = part.file->send_to(socket_.get(), part.position, size);
+  const bool copies = !transport_->can_send_files();
+  const Result<size_t> sent =
+      copies ? send_copy(part, size) : part.file->send_to(socket_, part.position, size);
   if (thread_.now_ns() - begun_ns > kStallNs) thread_.net_probe().sendfile_stalls.add_unshared();
-  if (!sent) {
-    sent.error().code == Errc::kCorruption ? close_loudly(sent.error().message) : close(sent.error().message);
-    return false;
-  }
-  if (*sent == 0) {
-    want(wanted_ | EPOLLOUT);
-    return false;
-  }
-  thread_.net_probe().sendfile_bytes.add_unshared(*sent);
-  part.position += *sent;
-  if (*sent == left) {
+  if (!copies) thread_.net_probe().sendfile_bytes.add_unshared(sent.value_or(0));
+  part.position += sent.value_or(0);
+  if (sent == left) {
     release(part, thread_.net_context().disk_pool);
     ++unsent.files_sent;
   }
-  forget_sent(*sent);
-  return true;
+  return note_sent(sent);
+}
+
+// TLS needs the bytes in memory. They are read piece by piece, so a large response still holds none.
+Result<size_t> Connection::send_copy(const FilePart& part, size_t size) {
+  const MutableBytes window = thread_.file_window();
+  const MutableBytes bytes = window.first(std::min(size, window.size()));
+  const auto read = part.file->read_at(part.position, bytes, storage::ReadMode::kBlocking);
+  if (!read || *read < bytes.size())
+    return fail(Errc::kCorruption,
+                read ? "a segment file is shorter than its records" : read.error().message);
+  iovec piece{bytes.data(), bytes.size()};
+  return transport_->send({&piece, 1}, false);
 }
 
 // The data was in the page cache when the response was made, but the client has been slow to read.

@@ -6,10 +6,18 @@ IoThread::IoThread(NetContext& context) : context_(context), loop_([this] { end_
 
 IoThread::~IoThread() = default;
 
-void IoThread::adopt(Descriptor socket, const boost::asio::ip::tcp::endpoint& peer,
-                     const BoundListener& listener, ConnectionCounts::Place place) {
+std::shared_ptr<Connection> IoThread::adopt(Descriptor socket, const boost::asio::ip::tcp::endpoint& peer,
+                                            const BoundListener& listener, ConnectionCounts::Place place) {
   probe_.connections_accepted.add_unshared();
-  std::make_shared<Connection>(*this, std::move(socket), peer, listener, std::move(place))->start();
+  auto connection = std::make_shared<Connection>(*this, std::move(socket), peer, listener, std::move(place));
+  connection->start();
+  return connection;
+}
+
+// It is small enough to stay in the CPU's cache.
+MutableBytes IoThread::file_window() {
+  if (!file_window_) file_window_ = make_buffer(128 << 10);
+  return file_window_->bytes();
 }
 
 void IoThread::retire(std::shared_ptr<Connection> connection) {

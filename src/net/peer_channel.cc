@@ -3,13 +3,11 @@
 #include <fmt/format.h>
 
 #include <boost/asio/connect.hpp>
-#include <boost/asio/read.hpp>
-#include <boost/asio/write.hpp>
+#include <boost/asio/post.hpp>
 
 #include "tributary/base/bytes.h"
 #include "tributary/net/buffer.h"
 #include "tributary/wire/api_versions_table.h"
-#include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/header.h"
 #include "tributary/wire/request_frame.h"
 
@@ -19,10 +17,31 @@ namespace {
 namespace asio = boost::asio;
 using boost::system::error_code;
 
-// Far more than any response between nodes has. A peer that announces more does not speak Kafka.
-constexpr int32_t kLargestAnswer = 256 << 20;
+int64_t steady_ms() {
+  const auto now = std::chrono::steady_clock::now().time_since_epoch();
+  return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
+}
 
 }  // namespace
+
+std::shared_ptr<PeerChannel> Peers::channel(std::string client_id,
+                                            std::optional<PeerChannel::LocalPeer> local) const {
+  return std::make_shared<PeerChannel>(context, client::ChannelOptions{std::move(client_id), security},
+                                       std::move(local));
+}
+
+PeerChannel::PeerChannel(asio::io_context& context, client::ChannelOptions options,
+                         std::optional<LocalPeer> local)
+    : resolver_(context),
+      socket_(context),
+      deadline_(context),
+      options_(std::move(options)),
+      local_(std::move(local)) {}
+
+PeerChannel::~PeerChannel() {
+  error_code ignored;
+  if (channel_) socket_.release(ignored);
+}
 
 template <typename Then>
 auto PeerChannel::guarded(std::string_view what, Then then) {
@@ -44,6 +63,7 @@ void PeerChannel::begin() {
   if (busy_ || calls_.empty()) return;
   if (closed_) return fail_call("this node is stopping");
   busy_ = true;
+  was_denied_ = false;
   const Call& call = calls_.front();
   deadline_.expires_after(std::chrono::milliseconds(call.timeout_ms));
   deadline_.async_wait([self = shared_from_this(), number = ++call_number_](const error_code& error) {
@@ -51,47 +71,50 @@ void PeerChannel::begin() {
   });
   if (connected_to_ == call.to) return send();
   disconnect();
-  is_local() ? greet(wire::ApiVersionsRequest::kMaxVersion) : connect();
+  if (!is_local()) return connect();
+  const auto handshake = std::make_shared<client::Handshake>(options_.client_id, nullptr, "", false);
+  greet_locally(handshake, handshake->begin());
 }
 
 void PeerChannel::connect() {
   const Endpoint& to = calls_.front().to;
+  if (options_.security.check_address) {
+    if (const Status allowed = options_.security.check_address(to); !allowed)
+      return fail_call(allowed.error().message);
+  }
   resolver_.async_resolve(
       to.host, std::to_string(to.port),
       [self = shared_from_this(), generation = generation_](const error_code& error, const auto& addresses) {
         if (generation != self->generation_) return;
         if (error) return self->fail_call(error.message());
-        asio::async_connect(self->socket_, addresses, self->guarded("connect", [self] {
-          self->socket_.set_option(asio::ip::tcp::no_delay(true));
-          self->greet(wire::ApiVersionsRequest::kMaxVersion);
-        }));
+        asio::async_connect(self->socket_, addresses,
+                            self->guarded("connect", [self] { self->take_connection(); }));
       });
 }
 
-// A node that does not support the version answers in version 0, with an error and its versions (KIP-511).
-void PeerChannel::greet(int16_t version) {
-  wire::ApiVersionsRequest request;
-  request.client_software_name = "tributary";
-  request.client_software_version = TRIBUTARY_VERSION;
-  exchange(frame_of(wire::ApiKey::kApiVersions, version,
-                    [&](wire::Writer& out, int16_t v) { request.encode(out, v); }),
-           [this, version] { take_greeting(version); });
+void PeerChannel::take_connection() {
+  error_code ignored;  // a broken socket fails at its first use
+  socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
+  socket_.native_non_blocking(true, ignored);
+  channel_ = std::make_shared<client::Channel>(Descriptor(socket_.native_handle()), calls_.front().to.host,
+                                               options_);
+  advance([this](ByteView) { take_greeting(channel_->greeting()); });
 }
 
-void PeerChannel::take_greeting(int16_t version) {
-  auto in = open_answer(wire::ApiKey::kApiVersions, version);
-  if (!in) return fail_call("it does not speak the Kafka protocol");
-  wire::Reader peek = *in;
-  if (version != 0 && peek.read_int16() == static_cast<int16_t>(wire::ErrorCode::kUnsupportedVersion))
-    return greet(0);
-  wire::ApiVersionsResponse response;
-  if (!response.decode(*in, version) || response.error_code != wire::ErrorCode::kNone)
-    return fail_call("it answered ApiVersions with an error");
-  served_.clear();
-  for (const auto& api : response.api_keys) served_[api.api_key] = {api.min_version, api.max_version};
+void PeerChannel::greet_locally(const std::shared_ptr<client::Handshake>& handshake, client::Frame frame) {
+  exchange_locally(std::move(frame), [this, handshake](ByteView answer) {
+    auto next = handshake->take(answer);
+    if (!next) return fail_call(next.error().message);
+    *next ? greet_locally(handshake, std::move(**next)) : take_greeting(handshake->greeting());
+  });
+}
+
+void PeerChannel::take_greeting(const client::Greeting& greeting) {
+  served_ = greeting.apis;
   connected_to_ = calls_.front().to;
+  const uint64_t generation = generation_;
   if (on_greeting_) on_greeting_(served_);
-  send();
+  if (generation == generation_) send();
 }
 
 void PeerChannel::send() {
@@ -104,36 +127,40 @@ void PeerChannel::send() {
   if (version < std::max(call.min_version, served->second.min))
     return fail_call(
         fmt::format("it does not support the version of {} that this node needs", wire::api_name(call.key)));
-  exchange(frame_of(call.key, version, call.encode), [this, version] {
-    auto in = open_answer(calls_.front().key, version);
+  client::Frame frame = wire::frame_request(call.key, version, ++correlation_, options_.client_id,
+                                            [&](wire::Writer& out) { call.encode(out, version); });
+  Next take = [this, version](ByteView answer) {
+    auto in = open_answer(answer, version);
     if (!in) return fail_call("the response belongs to another request");
     finish(&*in, version);
-  });
+  };
+  if (is_local()) return exchange_locally(std::move(frame), std::move(take));
+  channel_->send(std::move(frame));
+  advance(std::move(take));
 }
 
-std::vector<uint8_t> PeerChannel::frame_of(wire::ApiKey key, int16_t version,
-                                           const std::function<void(wire::Writer&, int16_t)>& encode) {
-  return wire::frame_request(key, version, ++correlation_, client_id_,
-                             [&](wire::Writer& out) { encode(out, version); });
-}
-
-void PeerChannel::exchange(std::vector<uint8_t> frame, Next then) {
-  if (is_local()) return exchange_locally(std::move(frame), std::move(then));
-  outgoing_ = std::move(frame);
-  asio::async_write(socket_, asio::buffer(outgoing_),
-                    guarded("send", [this, then = std::move(then)] { read_answer(then); }));
+void PeerChannel::advance(Next then) {
+  const auto channel = channel_;  // it has the response, and `then` may close it
+  const auto wait = channel->advance(steady_ms());
+  if (!wait) {
+    was_refused_ = false;
+    was_denied_ = wait.error().code == Errc::kDenied;
+    return fail_call(wait.error().message);
+  }
+  if (*wait == transport::Wait::kNothing) return then(channel->answer());
+  socket_.async_wait(
+      *wait == transport::Wait::kReadable ? asio::socket_base::wait_read : asio::socket_base::wait_write,
+      guarded("wait", [this, then = std::move(then)]() mutable { advance(std::move(then)); }));
 }
 
 // Posts the request and the response, so that neither side is called from within the other.
-void PeerChannel::exchange_locally(std::vector<uint8_t> frame, Next then) {
-  const auto request = std::make_shared<const std::vector<uint8_t>>(std::move(frame));
+void PeerChannel::exchange_locally(client::Frame frame, Next then) {
+  const auto request = std::make_shared<const client::Frame>(std::move(frame));
   const auto respond = [self = shared_from_this(), generation = generation_, request,
                         then = std::move(then)](ByteView answer) {
     asio::post(self->socket_.get_executor(),
-               [self, generation, then, bytes = std::vector(answer.begin(), answer.end())]() mutable {
-                 if (generation != self->generation_) return;
-                 self->incoming_ = std::move(bytes);
-                 then();
+               [self, generation, then, bytes = std::vector(answer.begin(), answer.end())] {
+                 if (generation == self->generation_) then(bytes);
                });
   };
   asio::post(socket_.get_executor(), [this, generation = generation_, request, respond] {
@@ -141,21 +168,10 @@ void PeerChannel::exchange_locally(std::vector<uint8_t> frame, Next then) {
   });
 }
 
-void PeerChannel::read_answer(Next then) {
-  incoming_.resize(kFrameLengthSize);
-  asio::async_read(socket_, asio::buffer(incoming_), guarded("receive", [this, then = std::move(then)] {
-                     const auto size = load_be<int32_t>(incoming_.data());
-                     if (size < 0 || size > kLargestAnswer)
-                       return fail_call("it does not speak the Kafka protocol");
-                     incoming_.resize(static_cast<size_t>(size));
-                     asio::async_read(socket_, asio::buffer(incoming_), guarded("receive", then));
-                   }));
-}
-
-std::optional<wire::Reader> PeerChannel::open_answer(wire::ApiKey key, int16_t version) {
-  wire::Reader in(incoming_);
+std::optional<wire::Reader> PeerChannel::open_answer(ByteView answer, int16_t version) const {
+  wire::Reader in(answer);
   wire::ResponseHeader header;
-  if (!header.decode(in, wire::response_header_version(static_cast<int16_t>(key), version)))
+  if (!header.decode(in, wire::response_header_version(static_cast<int16_t>(calls_.front().key), version)))
     return std::nullopt;
   if (header.correlation_id != correlation_) return std::nullopt;
   return in;
@@ -185,6 +201,8 @@ void PeerChannel::disconnect() {
   connected_to_.reset();
   resolver_.cancel();
   error_code ignored;
+  if (channel_) socket_.release(ignored);
+  channel_.reset();
   socket_.close(ignored);
 }
 

@@ -27,8 +27,8 @@ class Joiner {
   int run() {
     loaded_ = config::load({}, config::real_surroundings());
     broker::ClusterMemberOptions options = member_options();
-    broker::ObserverSource source(context_, observer_options(options.life), {}, clock_);
-    member_.emplace(context_, std::move(options), source, events());
+    broker::ObserverSource source({context_, {}}, observer_options(options.life), {}, clock_);
+    member_.emplace(net::Peers{context_, {}}, std::move(options), source, events());
     if (Status opened = member_->open(); !opened) return tell(opened);
     member_->start();
     context_.run();

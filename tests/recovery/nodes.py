@@ -145,6 +145,7 @@ class Cluster:
     def __init__(self, directory: pathlib.Path) -> None:
         self.directory = directory
         self.nodes: dict[int, Node] = {}
+        self.options: list[str] = []  # of the tool, for every command
         self.settings: Settings = {
             "controller.listener.names": "CONTROLLER", "listener.security.protocol.map": "CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT",
             "default.replication.factor": 3, "min.insync.replicas": 2, "network.threads": 3}
@@ -206,7 +207,7 @@ class Cluster:
     def command(self, *words: object, via: int | None = None) -> list[str]:
         """The command line that asks node `via`, or else the brokers that run."""
         asked = [n for n in self.running() if "broker" in self[n].roles] if via is None else [via]
-        return [str(BIN / "tributary"), "-X", ",".join(self[n].address for n in asked or [1]), *map(str, words)]
+        return [str(BIN / "tributary"), "-X", ",".join(self[n].address for n in asked or [1]), *self.options, *map(str, words)]
 
     def attempt(self, *words: object, via: int | None = None, text: str = "",
                 patience: float = PATIENCE) -> subprocess.CompletedProcess[str]:

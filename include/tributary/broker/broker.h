@@ -9,6 +9,7 @@
 #include "tributary/archive/object_store.h"
 #include "tributary/base/clock.h"
 #include "tributary/base/result.h"
+#include "tributary/client/security.h"
 #include "tributary/config/machine.h"
 #include "tributary/config/values.h"
 #include "tributary/storage/file_system.h"
@@ -71,8 +72,10 @@ class Broker {
   // The state of a partition that this broker has, as text. Empty if it does not have it, or if the
   // partition's thread does not answer within a second.
   std::string describe_partition(const std::string& topic, int32_t index) const;
-  // Returns the address at which this machine reaches the first listener for clients. Empty if there is none.
+  // Returns the address at which this machine reaches the listener for other brokers. Empty if there is none.
   std::string bootstrap() const;
+  // How the node connects and logs in there. Only while serving.
+  const client::Security& own_security() const;
 
  private:
   struct Impl;

@@ -7,7 +7,7 @@
 
 #include "tributary/base/endpoint.h"
 #include "tributary/sasl/client.h"
-#include "tributary/transport/tls.h"
+#include "tributary/transport/tls_context.h"
 
 namespace tributary::client {
 
@@ -19,6 +19,9 @@ struct Security {
 };
 
 // Reads security.protocol, sasl.mechanism and the ssl.* and sasl.* keys, as Kafka's clients do.
-Result<Security> make_security(const config::SecuritySettings& settings);
+using MakeTls =
+    std::function<Result<std::shared_ptr<const transport::TlsClient>>(const config::SecuritySettings&)>;
+Result<Security> make_security(const config::SecuritySettings& settings,
+                               const MakeTls& make_tls = transport::make_tls_client);
 
 }  // namespace tributary::client

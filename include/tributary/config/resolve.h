@@ -38,6 +38,7 @@ struct Listeners {
   std::string inter_broker;          // the name of a listener in `advertised`
   std::vector<std::string> controller;
   std::vector<Listener> controller_advertised;  // for the voters
+  SecurityProtocol inter_broker_protocol = SecurityProtocol::kPlaintext;
   // Of the first name in `controller`. Brokers connect by it, although they have no such listener.
   SecurityProtocol controller_protocol = SecurityProtocol::kPlaintext;
 };

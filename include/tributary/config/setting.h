@@ -79,6 +79,8 @@ struct TopicSetting {
 
 // The prefix of links' settings. The row tributary.link.NAME stands for all of them.
 inline constexpr std::string_view kLinkPrefix = "tributary.link.";
+// The prefix of the credentials for links. A name follows it, and then a key of Kafka's clients.
+inline constexpr std::string_view kCredentialsPrefix = "tributary.credentials.";
 
 std::span<const Setting> broker_settings();  // sorted by name
 const Setting* find_setting(std::string_view name);

@@ -69,6 +69,7 @@ struct LinkDefinition {
   std::string name;
   std::vector<std::string> bootstrap;  // host:port
   std::string cluster_id;              // empty: the first cluster that answers
+  std::string credentials;             // their name in the brokers' files; empty: plaintext
   std::string client_rack;
   bool paused = false;
   int connections = 4;               // to each source broker, per copying thread
@@ -83,8 +84,8 @@ struct LinkDefinition {
   bool operator==(const LinkDefinition&) const = default;
 };
 
-// Fails with kInvalidArgument and says which field is wrong and why. Fields that ask for security are refused
-// until links support it. Unknown fields are refused too, because a misspelt one would have no effect.
+// Fails with kInvalidArgument and says which field is wrong and why. Unknown fields are refused, because a
+// misspelt one would have no effect.
 Result<LinkDefinition> parse_link(std::string_view name, std::string_view json);
 std::string to_json(const LinkDefinition& link);
 // If a link is deleted while a configuration file defines it, {"deleted": true, "definitions": [...]} is

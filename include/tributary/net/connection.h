@@ -1,10 +1,12 @@
 // A client connection. Reads requests and sends the responses in the order of the requests. It lives on the
 // shard that owns its socket. It stops reading while too many of its requests are in progress or too little
 // memory is free, and TCP flow control then slows the client down. An idle connection holds no buffer.
+// Nothing but ApiVersions reaches the thread before TLS and the login have succeeded (connection_login.cc).
 #pragma once
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/intrusive/list.hpp>
 #include <functional>
+#include <list>
 #include <memory>
 #include <string>
 #include <vector>
@@ -61,9 +63,16 @@ class Connection final
   // Sends the responses that are ready. The shard calls this at the end of a turn.
   void flush();
   void memory_available();
+  // Takes no request for that long. Responses are still sent.
+  void mute_for(std::chrono::nanoseconds time);
+  // Takes no request any more, and closes the connection after that time.
+  void close_after(std::chrono::nanoseconds time, std::string why);
+  // Closes a connection that has not logged in, counts it, and logs it at most once a second.
+  void refuse_login(std::string_view why);
 
   IoThread& thread() { return thread_; }
   const BoundListener& listener() const { return listener_; }
+  const security::Caller& caller() const { return caller_; }
   const std::string& peer() const { return peer_; }
   const std::string& host() const { return host_; }  // of the peer, as Kafka writes it: "/127.0.0.1"
   // The client's software for log lines: `, software librdkafka 2.3.0`, or empty if it is unknown.
@@ -73,7 +82,15 @@ class Connection final
   bool closed() const { return closed_; }
   bool input_ended() const { return input_ended_; }  // the client will send no more
 
+  // The thread keeps the client's quotas here.
+  struct Note {
+    virtual ~Note() = default;
+  };
+  std::shared_ptr<const Note> quotas;
+  std::shared_ptr<const void> counted_as_anonymous;
+
  private:
+  enum class Stage : uint8_t { kHandshake, kLogin, kOpen };
   struct Slot {
     bool done = false;
     std::function<void()> cancel;
@@ -90,6 +107,7 @@ class Connection final
   void wait_for_memory();
   void want(uint32_t events);
   void want_input();
+  bool can_read() const;
   void on_readable();
   void on_end_of_input();
   void close_if_finished();
@@ -117,19 +135,50 @@ class Connection final
   bool send_once();
   bool send_from_memory();
   bool send_from_file();
+  Result<size_t> send_copy(const FilePart& part, size_t size);
+  bool note_sent(const Result<size_t>& sent);
   void read_ahead(const FilePart& part, size_t size);
   void forget_sent(size_t sent);
 
+  // connection_login.cc
+  void begin_login();
+  // Runs `work` on the listener's workers, and then `then` with its result here, unless the connection
+  // closes.
+  template <typename Compute, typename Then>
+  void compute(Compute work, Then then);
+  void shake_hands();
+  void take_handshake(const Result<transport::Wait>& wait);
+  // Returns false if the frame is not for the thread to serve, and takes care of it.
+  bool passes_login(uint64_t sequence, ByteView frame, const BufferPtr& owner);
+  void take_login_step(uint64_t sequence, sasl::ServerSession::Step step);
+  void answer_login(uint64_t sequence, const std::optional<std::vector<uint8_t>>& response);
+  void admit(security::Principal principal);
+  void note_refusal(std::string_view why);
+  void end_input();
+  void wait_for_stranger();
+  void stop_waiting_for_stranger();
+  MemoryBudget& incoming_budget() const;
+
   IoThread& thread_;
   const ConnectionCounts::Place place_;
-  Descriptor socket_;
-  std::shared_ptr<Connection> self_;  // while it is open
-  uint32_t wanted_ = 0;               // events that the loop watches for
+  const int socket_;                                 // the transport owns it
+  std::unique_ptr<transport::Transport> transport_;  // null while a worker has it, and after close()
+  std::shared_ptr<Connection> self_;                 // while it is open
+  uint32_t wanted_ = 0;                              // events that the loop watches for
   const BoundListener& listener_;
   std::string peer_;
   std::string host_;
   std::string software_;
   int64_t last_active_ns_;
+
+  Stage stage_ = Stage::kOpen;
+  security::Caller caller_;
+  std::shared_ptr<sasl::ServerSession> session_;  // null without SASL
+  std::optional<std::list<Connection*>::iterator> among_strangers_;
+  TimerQueue::Handle login_deadline_;
+  TimerQueue::Handle pause_;  // ends a mute, or the delay before a refusal
+  bool muted_ = false;
+  TimerQueue::TimePoint muted_until_;
 
   // Input is either one incomplete frame, in a buffer of its own, or complete frames in a chunk that wait
   // because the connection is paused.
@@ -152,7 +201,7 @@ class Connection final
   bool reading_ahead_ = false;  // nothing can be sent until the next part of a file is in the page cache
   bool read_ahead_ = false;     // it is there now
   bool waits_for_memory_ = false;
-  bool closed_ = false;
+  std::atomic<bool> closed_ = false;  // workers read it too
 };
 
 }  // namespace tributary::net

@@ -6,6 +6,7 @@
 #pragma once
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/intrusive/list.hpp>
+#include <list>
 #include <memory>
 #include <vector>
 
@@ -15,6 +16,7 @@
 #include "tributary/net/net_context.h"
 #include "tributary/net/shard_loop.h"
 #include "tributary/net/turn_list.h"
+#include "tributary/wire/error_code.h"
 
 namespace tributary::net {
 
@@ -29,6 +31,8 @@ struct NetProbe {
   Counter sendfile_stalls;  // the thread waited for the disk
   Counter rejected_frames;
   Counter idle_closed;
+  Counter tls_handshakes;
+  Counter refused_logins;  // including TLS handshakes
 };
 
 class IoThread {
@@ -48,8 +52,8 @@ class IoThread {
 
   void post(Work work) { loop_.post(std::move(work)); }
 
-  void adopt(Descriptor socket, const boost::asio::ip::tcp::endpoint& peer, const BoundListener& listener,
-             ConnectionCounts::Place place);
+  std::shared_ptr<Connection> adopt(Descriptor socket, const boost::asio::ip::tcp::endpoint& peer,
+                                    const BoundListener& listener, ConnectionCounts::Place place);
   void close_connections();
   void memory_released();
 
@@ -60,6 +64,12 @@ class IoThread {
   // Answers a complete frame, which comes without its length, or rejects the connection.
   virtual void dispatch(std::shared_ptr<Connection> connection, uint64_t sequence, ByteView frame,
                         const BufferPtr& owner, MemoryShare memory) = 0;
+  // Answers a frame with this error, and does nothing else for it. It may close the connection instead.
+  virtual void refuse(std::shared_ptr<Connection> connection, uint64_t sequence, ByteView frame,
+                      wire::ErrorCode error) = 0;
+  // The connections that have not logged in and whose client has to speak next, the longest silent first.
+  std::list<Connection*>& strangers() { return strangers_; }
+  MutableBytes file_window();  // for bytes on their way from a file to a transport
   // The connection is closed. It is kept until the end of the turn, because the loop may still have events
   // for it.
   void retire(std::shared_ptr<Connection> connection);
@@ -80,6 +90,8 @@ class IoThread {
   NetContext& context_;
   NetProbe probe_;
   InputSpace input_space_;
+  BufferPtr file_window_;
+  std::list<Connection*> strangers_;
   boost::intrusive::list<Connection, boost::intrusive::constant_time_size<false>>
       connections_;  // longest idle first
   ShardLoop loop_;

@@ -22,6 +22,8 @@ struct NetContext {
   // For records that were read but not sent yet. This budget is separate, so that clients that do not read
   // cannot block requests. When it is used up, a fetch returns only one batch.
   MemoryBudget response_memory;
+  // For the incomplete frames of clients that have not logged in, so that they take nothing from the others.
+  MemoryBudget login_memory{32 << 20};
   ConnectionCounts connection_counts;
   ConnectionRate connection_rate;  // used by the first shard
   // Resolves the names of other nodes. Without a working name server, each look-up takes half a minute.
@@ -29,6 +31,7 @@ struct NetContext {
   // For blocking work: syncs, cold reads, opening and closing logs.
   WorkerPool disk_pool;
   RateLimit reject_log;
+  RateLimit login_log;
 
   NetContext(const Clock& time, Limits bounds, size_t memory_limit, size_t disk_threads)
       : clock(time),

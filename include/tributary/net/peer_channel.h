@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "tributary/base/endpoint.h"
+#include "tributary/client/channel.h"
 #include "tributary/wire/api_key.h"
 #include "tributary/wire/reader.h"
 #include "tributary/wire/writer.h"
@@ -19,11 +20,7 @@ namespace tributary::net {
 
 class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
  public:
-  // The version ranges that the peer's ApiVersions response has, by API key.
-  struct Range {
-    int16_t min, max;
-  };
-  using Served = std::map<int16_t, Range>;
+  using Served = client::Served;
 
   // A peer on this thread. Calls to its address need no socket, and no listener there.
   struct LocalPeer {
@@ -33,12 +30,10 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
     std::function<void(ByteView frame, Respond respond)> serve;
   };
 
-  PeerChannel(boost::asio::io_context& context, std::string client_id, std::optional<LocalPeer> local = {})
-      : resolver_(context),
-        socket_(context),
-        deadline_(context),
-        client_id_(std::move(client_id)),
-        local_(std::move(local)) {}
+  // See Peers::channel().
+  PeerChannel(boost::asio::io_context& context, client::ChannelOptions options,
+              std::optional<LocalPeer> local);
+  ~PeerChannel();
 
   // The listener is called for each new connection, with the APIs that the peer supports.
   void on_greeting(std::function<void(const Served&)> listener) { on_greeting_ = std::move(listener); }
@@ -72,6 +67,8 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   // Returns true if the last call failed because nothing listens at the peer's address: its process has
   // ended.
   bool was_refused() const { return was_refused_; }
+  // Returns true if the last call failed because of a certificate or the login.
+  bool was_denied() const { return was_denied_; }
 
  private:
   struct Call {
@@ -82,22 +79,20 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
     std::function<void(wire::Writer&, int16_t)> encode;
     std::function<bool(wire::Reader*, int16_t)> done;  // false: the bytes were no valid response
   };
-  using Next = std::function<void()>;
+  using Next = std::function<void(ByteView answer)>;
 
   void enqueue(Call call);
   void begin();
   void connect();
-  void greet(int16_t version);
-  void take_greeting(int16_t version);
+  void take_connection();
+  void greet_locally(const std::shared_ptr<client::Handshake>& handshake, client::Frame frame);
+  void take_greeting(const client::Greeting& greeting);
   void send();
-  void exchange(std::vector<uint8_t> frame, Next then);
+  void advance(Next then);
   bool is_local() const { return local_ && local_->address == calls_.front().to; }
-  void exchange_locally(std::vector<uint8_t> frame, Next then);
-  void read_answer(Next then);
+  void exchange_locally(client::Frame frame, Next then);
   // Returns null if the header does not belong to the expected response.
-  std::optional<wire::Reader> open_answer(wire::ApiKey key, int16_t version);
-  std::vector<uint8_t> frame_of(wire::ApiKey key, int16_t version,
-                                const std::function<void(wire::Writer&, int16_t)>& encode);
+  std::optional<wire::Reader> open_answer(ByteView answer, int16_t version) const;
   void finish(wire::Reader* answer, int16_t version);
   void fail_call(std::string why);
   void disconnect();
@@ -106,9 +101,10 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   auto guarded(std::string_view what, Then then);
 
   boost::asio::ip::tcp::resolver resolver_;
-  boost::asio::ip::tcp::socket socket_;
+  boost::asio::ip::tcp::socket socket_;  // connects, and then waits for the descriptor that the channel owns
+  std::shared_ptr<client::Channel> channel_;
   boost::asio::steady_timer deadline_;
-  const std::string client_id_;
+  const client::ChannelOptions options_;
   const std::optional<LocalPeer> local_;
   std::deque<Call> calls_;  // the first one is in progress
   bool busy_ = false;
@@ -118,11 +114,19 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   std::optional<Endpoint> connected_to_;
   Served served_;
   std::function<void(const Served&)> on_greeting_;
-  std::vector<uint8_t> outgoing_;
-  std::vector<uint8_t> incoming_;
   int32_t correlation_ = 0;
   std::string fault_;
   bool was_refused_ = false;
+  bool was_denied_ = false;
+};
+
+// The way to one kind of peer: this cluster's brokers, its controllers, or the source of a link.
+struct Peers {
+  boost::asio::io_context& context;
+  client::Security security;
+
+  std::shared_ptr<PeerChannel> channel(std::string client_id,
+                                       std::optional<PeerChannel::LocalPeer> local = {}) const;
 };
 
 }  // namespace tributary::net

@@ -12,7 +12,7 @@
 #include "tributary/base/descriptor.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/result.h"
-#include "tributary/net/buffer.h"
+#include "tributary/client/channel.h"
 #include "tributary/net/shard_loop.h"
 
 namespace tributary::net {
@@ -25,16 +25,23 @@ class PeerSocket final : public ShardLoop::Watcher, public std::enable_shared_fr
   // that case the connection is closed.
   using Done = std::function<void(Result<ByteView>)>;
 
-  PeerSocket(IoThread& thread, size_t max_answer_bytes)
-      : thread_(thread), max_answer_bytes_(max_answer_bytes) {}
+  PeerSocket(IoThread& thread, client::ChannelOptions options)
+      : thread_(thread), options_(std::move(options)) {}
 
   // Sends `frame`, which has its length prefix. No other exchange may be in progress. `done` runs once,
   // later, unless close() is called before.
   void exchange(const Endpoint& to, std::vector<uint8_t> frame, int64_t timeout_ms, Done done);
+  // Like exchange(), without a request. After a success, greeting() is valid during `done`.
+  void greet(const Endpoint& to, int64_t timeout_ms, Done done) {
+    exchange(to, {}, timeout_ms, std::move(done));
+  }
+  const client::Greeting& greeting() const { return channel_->greeting(); }
   bool busy() const { return done_ != nullptr; }
-  bool is_receiving() const { return received_ > 0; }  // a response has arrived in part
+  bool is_receiving() const {
+    return channel_ && channel_->is_receiving();
+  }  // a response has arrived in part
   void close();
-  int handle() const { return connecting_ ? -1 : socket_.get(); }  // -1: there is no connection
+  int handle() const { return channel_ ? channel_->descriptor() : -1; }  // -1: there is no connection
 
   void on_ready(uint32_t events) override;
 
@@ -44,28 +51,25 @@ class PeerSocket final : public ShardLoop::Watcher, public std::enable_shared_fr
   void resolve();
   void connect_next();
   Status try_connect(const struct addrinfo& address);
+  void take_connection();
   void want(uint32_t events);
   void send();
-  void make_room();
-  void receive();
+  void advance();
   void finish(Result<ByteView> outcome);
   void drop_connection();
 
   IoThread& thread_;
-  const size_t max_answer_bytes_;
-  Descriptor socket_;
-  uint32_t wanted_ = 0;  // events that the loop watches for
+  const client::ChannelOptions options_;
+  Descriptor connecting_;
+  std::shared_ptr<client::Channel> channel_;  // once it is connected
+  uint32_t wanted_ = 0;                       // events that the loop watches for
   std::optional<Endpoint> connected_to_;
   Addresses addresses_;
   const struct addrinfo* next_address_ = nullptr;
-  bool connecting_ = false;
   uint64_t exchange_ = 0;  // the number of the current one
   Done done_;
   TimerQueue::Handle deadline_;
-  std::vector<uint8_t> outgoing_;
-  size_t sent_ = 0;
-  std::unique_ptr<Buffer> incoming_;  // kept as long as responses fill it
-  size_t received_ = 0;
+  std::vector<uint8_t> outgoing_;  // until there is a connection
 };
 
 }  // namespace tributary::net

@@ -4,6 +4,7 @@
 
 #include "api/handler.h"
 #include "api/handlers.h"
+#include "security/no_login_due.h"
 #include "tributary/wire/messages/add_raft_voter.h"
 #include "tributary/wire/messages/alter_client_quotas.h"
 #include "tributary/wire/messages/delete_topics.h"
@@ -85,6 +86,7 @@ constexpr auto make_table() {
       parked<SyncGroupRequest, &sync_group>(),
       handled<DescribeGroupsRequest, &describe_groups>(),
       handled<ListGroupsRequest, &list_groups>(),
+      row<SaslHandshakeRequest>(&no_login_due),
       row<ApiVersionsRequest>(&api_versions),
       forwarded(handled<CreateTopicsRequest, &forward_create_topics>()),
       forwarded<DeleteTopicsRequest>(),
@@ -102,6 +104,7 @@ constexpr auto make_table() {
       handled<AlterConfigsRequest, &alter_configs>(),
       controlled<AlterReplicaLogDirsRequest, &alter_replica_log_dirs>(),
       handled<DescribeLogDirsRequest, &describe_log_dirs>(),
+      row<SaslAuthenticateRequest>(&no_login_due),
       forwarded(handled<CreatePartitionsRequest, &forward_create_partitions>()),
       handled<DeleteGroupsRequest, &delete_groups>(),
       forwarded<ElectLeadersRequest>(),

@@ -65,6 +65,7 @@ class FetchOperation final : public std::enable_shared_from_this<FetchOperation>
   void one_part_read(size_t index);
   void all_parts_read();
   void keep_within_limits();
+  void keep_within_quota();
   void wait();
   void on_gain();
   void wait_no_longer();
@@ -113,11 +114,14 @@ void add_to(wire::FetchResponse& response, FetchItem& item) {
 FetchOperation::FetchOperation(RequestPtr request, const wire::FetchRequest& message)
     : request_(std::move(request)),
       terms_(terms_of(message, request_->version())),
-      max_bytes_(std::min(static_cast<size_t>(std::max(0, message.max_bytes)),
-                          request_->context().limits.fetch_max_bytes)),
+      max_bytes_(std::min({static_cast<size_t>(std::max(0, message.max_bytes)),
+                           request_->context().limits.fetch_max_bytes,
+                           terms_.from_follower() ? SIZE_MAX : request_->quota().largest_fetch()})),
       min_bytes_(std::min(static_cast<size_t>(std::max(0, message.min_bytes)), max_bytes_)),
       max_wait_(std::max(0, message.max_wait_ms)),
-      deadline_(std::chrono::steady_clock::now() + max_wait_) {}
+      deadline_(std::chrono::steady_clock::now() + max_wait_) {
+  if (terms_.from_follower()) request_->quota().exempt();
+}
 
 FetchOperation::~FetchOperation() {
   for (auto& part : parts_) part->release();
@@ -288,6 +292,23 @@ void FetchOperation::keep_within_limits() {
   }
 }
 
+// A filter has done its work by now, so its records are sent in any case, and all that it has read is
+// charged.
+void FetchOperation::keep_within_quota() {
+  RequestQuota& quota = request_->quota();
+  size_t bytes = 0;
+  for (const auto& part : parts_) {
+    bytes += part->scan().bytes;
+    quota.charge_time(part->scan().ns);
+    for (const FetchItem& item : part->items()) bytes += filter_ ? 0 : item.answer.records->size();
+  }
+  if (filter_) return quota.charge_scan(bytes);
+  if (quota.try_charge_fetch(bytes)) return;
+  for (const auto& part : parts_) {
+    for (FetchItem& item : part->items()) item.answer.records = ByteView{};
+  }
+}
+
 void FetchOperation::wait() {
   if (request_->connection().closed()) return give_up();
   if (request_->connection().input_ended()) return respond();  // the client has stopped sending: do not wait
@@ -358,6 +379,7 @@ void FetchOperation::respond() {
   waiting_ = false;
   timer_.cancel();
   keep_within_limits();
+  if (request_->quota().applies()) keep_within_quota();
   wire::FetchResponse response;
   response.session_id = session_ && keep_session() ? session_->id() : 0;
   bool failed = false;

@@ -356,9 +356,12 @@ Result<size_t> FetchPart::take_filtered(Shard& here, FetchItem& item, size_t siz
   const net::BufferPtr buffer = net::make_buffer(size);
   TRIBUTARY_ASSIGN(auto outcome, item.later->execute(buffer->bytes(), ReadMode::kBlocking));
   if (outcome.bytes == 0) return 0;
+  const int64_t begun_ns = here.now_ns();
   const auto left =
       filter_->apply(buffer->bytes().first(outcome.bytes), item.of->key->partition, item.inflated_limit,
                      here.context<BrokerContext>().fetch_sessions->filters());
+  scan_.bytes += outcome.bytes;
+  scan_.ns += here.now_ns() - begun_ns;
   outcome.bytes = left.batches.size();
   take_result(item, outcome, buffers_->copy(left.batches), left.batches.size(), left.kept);
   if (left.kept == 0) {

@@ -74,6 +74,12 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   // True if a consumer waits for records that another broker may be getting.
   bool waits_in_vain() const { return waits_in_vain_; }
   size_t partitions() const { return partitions_; }  // including those that were not read
+  // What the filter has cost, in all reads.
+  struct Scan {
+    size_t bytes = 0;
+    int64_t ns = 0;
+  };
+  const Scan& scan() const { return scan_; }
   size_t wanted_bytes() const { return wanted_bytes_; }
   std::shared_ptr<FetchBuffers> buffers() const { return buffers_; }
 
@@ -127,6 +133,7 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   std::unordered_map<const replica::FetchedPartition*, Passed> passed_;
   std::vector<std::pair<replica::FetchKey, std::optional<replica::FetchedPartition::Ask>>> changes_;
   std::vector<FetchItem> items_;
+  Scan scan_;
   size_t partitions_ = 0;
   size_t wanted_bytes_ = 0;
   std::shared_ptr<FetchBuffers> buffers_;

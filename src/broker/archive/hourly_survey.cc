@@ -90,7 +90,7 @@ bool is_being_restored(Shard& shard, const control::TopicImage& topic) {
 }
 
 HourlySurvey::HourlySurvey(ArchiveContext& context)
-    : context_(context), channel_(std::make_shared<net::PeerChannel>(context.control, "hourly-files")) {}
+    : context_(context), channel_(context.brokers().channel("hourly-files")) {}
 
 void HourlySurvey::stop() {
   net::post(context_.control, [channel = channel_] { channel->close(); });

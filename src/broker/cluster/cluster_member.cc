@@ -26,16 +26,16 @@ bool somebody_leaves(const control::Image& image) {
 
 }  // namespace
 
-ClusterMember::ClusterMember(boost::asio::io_context& context, ClusterMemberOptions options,
+ClusterMember::ClusterMember(const net::Peers& controllers, ClusterMemberOptions options,
                              MetadataSource& source, Events events)
-    : context_(context),
+    : controllers_(controllers),
       options_(std::move(options)),
       events_(std::move(events)),
       source_(source),
       follower_(source.follower()),
       life_(options_.life),
       controller_channel_(make_channel("broker")),
-      life_timer_(context) {
+      life_timer_(controllers.context) {
   controller_channel_->on_greeting([this](const net::PeerChannel::Served& apis) { greet(apis); });
   source_.set_events({[this] { take_progress(); },
                       [this](const std::string& fault) {
@@ -47,7 +47,7 @@ ClusterMember::ClusterMember(boost::asio::io_context& context, ClusterMemberOpti
 }
 
 std::shared_ptr<net::PeerChannel> ClusterMember::make_channel(std::string client_id) const {
-  return std::make_shared<net::PeerChannel>(context_, std::move(client_id), source_.local_controller());
+  return controllers_.channel(std::move(client_id), source_.local_controller());
 }
 
 Status ClusterMember::open() {

@@ -46,7 +46,7 @@ class ClusterMember {
   };
 
   // `source` must outlive the member.
-  ClusterMember(boost::asio::io_context& context, ClusterMemberOptions options, MetadataSource& source,
+  ClusterMember(const net::Peers& controllers, ClusterMemberOptions options, MetadataSource& source,
                 Events events);
 
   // Opens the directory, but does not use its content yet.
@@ -103,7 +103,7 @@ class ClusterMember {
   void say(Faults& faults, const std::string& fault);
   void end(Status why);
 
-  boost::asio::io_context& context_;
+  const net::Peers controllers_;
   ClusterMemberOptions options_;
   Events events_;
   MetadataSource& source_;

@@ -4,6 +4,7 @@
 #include "cluster/isr_proposals.h"
 #include "cluster/peer_survey.h"
 #include "cluster/remote_controller.h"
+#include "security/node_security.h"
 #include "shard/shard.h"
 #include "tributary/config/resolve.h"
 
@@ -56,7 +57,7 @@ Status ClusterMembership::open(ClusterMemberOptions options, std::unique_ptr<Met
     context_.metadata_source->quorum().set_bootstrap(std::move(found));
   });
   context_.member = std::make_unique<ClusterMember>(
-      context_.control, std::move(options), *context_.metadata_source,
+      context_.controllers(), std::move(options), *context_.metadata_source,
       ClusterMember::Events{[this](control::ImagePtr image) { on_image(std::move(image)); },
                             [this](BrokerLife life) { on_life(life); },
                             [this](int64_t epoch) { context_.broker_epoch = epoch; },
@@ -141,6 +142,7 @@ Status ClusterMembership::close() {
 
 void ClusterMembership::on_image(control::ImagePtr image) {
   context_.control.assert_owner();
+  context_.security->reconfigure(image);
   if (act_) return act_(image);
   const std::lock_guard lock(mutex_);
   newest_ = image;

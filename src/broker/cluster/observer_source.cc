@@ -11,13 +11,13 @@ constexpr int16_t kFirstFetchWithDirectories = 17;
 
 }  // namespace
 
-ObserverSource::ObserverSource(boost::asio::io_context& context, quorum::ObserverOptions options,
+ObserverSource::ObserverSource(const net::Peers& controllers, quorum::ObserverOptions options,
                                control::ReplayOptions replay, const Clock& clock)
     : options_(std::move(options)),
       clock_(clock),
       follower_(replay, clock.wall_ms()),
-      channel_(std::make_shared<net::PeerChannel>(context, "metadata")),
-      timer_(context) {
+      channel_(controllers.channel("metadata")),
+      timer_(controllers.context) {
   introduction_.node_id = raw(options_.self);
   introduction_.directory_id = options_.directory_id;
   introduction_.cluster_id = options_.cluster_id;

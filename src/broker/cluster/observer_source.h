@@ -13,7 +13,7 @@ namespace tributary::broker {
 
 class ObserverSource final : public MetadataSource {
  public:
-  ObserverSource(boost::asio::io_context& context, quorum::ObserverOptions options,
+  ObserverSource(const net::Peers& controllers, quorum::ObserverOptions options,
                  control::ReplayOptions replay, const Clock& clock);
 
   Status open() override;

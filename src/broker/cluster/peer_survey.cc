@@ -69,7 +69,7 @@ void PeerSurvey::begin_round() {
     Peer& peer = peers_[id];
     peer.address = {"", at->host, at->port};
     for (auto* channel : {&peer.survey, &peer.relay}) {
-      if (!*channel) *channel = std::make_shared<net::PeerChannel>(context_.control, "survey");
+      if (!*channel) *channel = context_.brokers().channel("survey");
     }
     questions_.add();
     ask_offset(id);

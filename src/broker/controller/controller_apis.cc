@@ -6,6 +6,7 @@
 #include "cluster/supported_features.h"
 #include "controller/introductions.h"
 #include "controller/quorum_node.h"
+#include "security/no_login_due.h"
 #include "shard/health_report.h"
 #include "shard/request.h"
 #include "tributary/control/config_requests.h"
@@ -170,10 +171,19 @@ constexpr Row disabled() {
   return row<Message>(&refuse_disabled<Message>);
 }
 
+// The connection's shard answers it.
+template <typename Message>
+constexpr Row of_logins() {
+  Row made = row<Message>(nullptr);
+  made.api.handle = &no_login_due;
+  return made;
+}
+
 constexpr int16_t kFirstFetchWithDirectories = 17;
 
 constexpr auto kServed = std::to_array<Row>({
     row<wire::FetchRequest>(&ask_quorum<wire::FetchRequest>, kFirstFetchWithDirectories),
+    of_logins<wire::SaslHandshakeRequest>(),
     row<wire::ApiVersionsRequest>(&api_versions),
     forwarded<wire::CreateTopicsRequest>(),
     forwarded<wire::DeleteTopicsRequest>(),
@@ -182,6 +192,7 @@ constexpr auto kServed = std::to_array<Row>({
     forwarded(disabled<wire::DeleteAclsRequest>()),
     row<wire::DescribeConfigsRequest>(&describe_configs),
     forwarded<wire::AlterConfigsRequest>(),
+    of_logins<wire::SaslAuthenticateRequest>(),
     forwarded<wire::CreatePartitionsRequest>(),
     forwarded(disabled<wire::CreateDelegationTokenRequest>()),
     forwarded(disabled<wire::RenewDelegationTokenRequest>()),

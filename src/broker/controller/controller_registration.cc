@@ -11,13 +11,14 @@ constexpr int64_t kRegistrationPauseMs = 2000;
 
 }  // namespace
 
-ControllerRegistration::ControllerRegistration(boost::asio::io_context& context, const quorum::Voter& self,
-                                               const Uuid& process)
-    : channel_(std::make_shared<net::PeerChannel>(context, "registration")) {
+ControllerRegistration::ControllerRegistration(const net::Peers& controllers, const quorum::Voter& self,
+                                               config::SecurityProtocol protocol, const Uuid& process)
+    : channel_(controllers.channel("registration")) {
   request_.controller_id = raw(self.id);
   request_.incarnation_id = process;
   for (const Endpoint& endpoint : self.endpoints)
-    request_.listeners.push_back({endpoint.name, endpoint.host, endpoint.port, 0, {}});
+    request_.listeners.push_back(
+        {endpoint.name, endpoint.host, endpoint.port, static_cast<int16_t>(protocol), {}});
   for (const control::SupportedFeature& feature : control::supported_features())
     request_.features.push_back({feature.name, feature.min_level, feature.max_level, {}});
 }

@@ -4,6 +4,7 @@
 #pragma once
 #include <memory>
 
+#include "tributary/config/resolve.h"
 #include "tributary/control/image.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/quorum/quorum.h"
@@ -14,7 +15,8 @@ namespace tributary::broker {
 class ControllerRegistration {
  public:
   // `self` must outlive the object.
-  ControllerRegistration(boost::asio::io_context& context, const quorum::Voter& self, const Uuid& process);
+  ControllerRegistration(const net::Peers& controllers, const quorum::Voter& self,
+                         config::SecurityProtocol protocol, const Uuid& process);
 
   // To be called regularly. Does nothing if `image` has this process.
   void renew(const control::Image& image, const Endpoint& leader, int64_t now_ms);

@@ -3,16 +3,10 @@
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
-#include <array>
 #include <boost/asio/post.hpp>
-#include <boost/asio/read.hpp>
-#include <boost/asio/write.hpp>
 
 #include "controller/introductions.h"
-#include "tributary/net/bound_socket.h"
-#include "tributary/wire/api_versions_table.h"
-#include "tributary/wire/messages/api_versions.h"
-#include "tributary/wire/messages/header.h"
+#include "security/node_security.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
@@ -21,89 +15,27 @@ namespace {
 namespace asio = boost::asio;
 using boost::system::error_code;
 
-constexpr auto kAcceptPause = std::chrono::milliseconds(100);
 constexpr auto kPatience = std::chrono::seconds(1);
 // Longer than the pause of a broker that looks for its controllers.
 constexpr auto kTimeForBrokers = std::chrono::milliseconds(1200);
 constexpr int64_t kAskTimeoutMs = 1000;
 constexpr int64_t kFirstPauseMs = 50;
 constexpr int kDoublings = 4;  // up to 0.8 s
-constexpr size_t kLargestFrame = 64 << 10;
-
-template <typename Response>
-std::vector<uint8_t> frame_of(const wire::RequestHeader& header, int16_t version, const Response& response) {
-  wire::Writer out;
-  out.write_int32(0);
-  wire::ResponseHeader head;
-  head.correlation_id = header.correlation_id;
-  head.encode(out, wire::response_header_version(header.api_key, header.api_version));
-  response.encode(out, version);
-  out.patch_int32(0, static_cast<int32_t>(out.size() - sizeof(int32_t)));
-  return out.to_vector();
-}
-
-std::vector<uint8_t> api_versions(const wire::RequestHeader& header) {
-  wire::ApiVersionsResponse response;
-  const auto add = [&](wire::ApiKey key, int16_t max) {
-    auto& row = response.api_keys.emplace_back();
-    row.api_key = static_cast<int16_t>(key);
-    row.max_version = max;
-  };
-  add(wire::ApiKey::kApiVersions, wire::ApiVersionsRequest::kMaxVersion);
-  add(wire::ApiKey::kFindFounders, wire::FindFoundersRequest::kMaxVersion);
-  const bool known = header.api_version <= wire::ApiVersionsRequest::kMaxVersion;
-  if (!known) response.error_code = wire::ErrorCode::kUnsupportedVersion;
-  return frame_of(header, known ? header.api_version : int16_t{0}, response);
-}
 
 }  // namespace
 
-// One connection of another founder.
-class FoundingHost::Session : public std::enable_shared_from_this<Session> {
- public:
-  Session(FoundingHost& host, asio::ip::tcp::socket socket) : host_(host), socket_(std::move(socket)) {}
-
-  void read() {
-    asio::async_read(socket_, asio::buffer(length_),
-                     [self = shared_from_this()](const error_code& error, size_t) {
-                       if (!error) self->read_frame(load_be<uint32_t>(self->length_.data()));
-                     });
-  }
-
- private:
-  void read_frame(size_t size) {
-    if (size > kLargestFrame) return;
-    frame_.resize(size);
-    asio::async_read(socket_, asio::buffer(frame_),
-                     [self = shared_from_this()](const error_code& error, size_t) {
-                       if (!error) self->answer();
-                     });
-  }
-
-  void answer() {
-    response_ = host_.answer(frame_);
-    if (response_.empty()) return;
-    asio::async_write(socket_, asio::buffer(response_),
-                      [self = shared_from_this()](const error_code& error, size_t) {
-                        if (!error) self->read();
-                      });
-  }
-
-  FoundingHost& host_;
-  asio::ip::tcp::socket socket_;
-  std::array<uint8_t, 4> length_{};
-  std::vector<uint8_t> frame_;
-  std::vector<uint8_t> response_;
-};
-
-Result<quorum::Founding::Outcome> FoundingHost::run(const config::Values& values,
-                                                    const config::Listeners& listeners,
+Result<quorum::Founding::Outcome> FoundingHost::run(ShardContext& node, const config::Listeners& listeners,
                                                     quorum::FoundingOptions options) {
+  const config::Values& values = *node.values;
+  security_ = node.to_controllers;
   is_controller_ = config::is_cluster_controller(values);
+  std::optional<FoundingListener> listener;
   if (is_controller_) {
     const config::Listener& advertised = listeners.controller_advertised.front();
     const auto bind = std::ranges::find(listeners.bind, advertised.name, &config::Listener::name);
-    bind_ = {bind->name, bind->host, bind->port};
+    listener_name_ = bind->name;
+    listener.emplace(node, values, node.security->protect(*bind, true), context_,
+                     [this](const auto& request, const auto& respond) { answer(request, respond); });
     options.self.endpoints = {{advertised.name, advertised.host, advertised.port}};
     options.size = config::quorum_size(values);
   }
@@ -113,13 +45,12 @@ Result<quorum::Founding::Outcome> FoundingHost::run(const config::Values& values
   search_.emplace(context_, std::move(seeds), [this](const auto& found) { set_seeds(found); });
   TRIBUTARY_ASSIGN(founding_, quorum::Founding::open(std::move(options)));
   had_promised_ = !founding_->introduce().promised.empty();
-  if (is_controller_) TRIBUTARY_TRY(serve_founders());
+  if (listener) TRIBUTARY_TRY(listener->start());
+  if (listener) wait_for_founders();
   if (is_controller_ && !had_promised_ && !config::has_role(values, "broker")) wait_for_brokers();
   set_seeds(endpoints);
   context_.run();
   set_waiting(false);
-  error_code ignored;
-  acceptor_.close(ignored);
   if (founding_->outcome()) return *founding_->outcome();
   return tl::unexpected<Error>(ended_.error());
 }
@@ -142,16 +73,13 @@ std::optional<std::string> FoundingHost::describe() const {
   return joining_.empty() ? "waiting for other nodes to form a cluster; the log names them" : joining_;
 }
 
-Status FoundingHost::serve_founders() {
-  TRIBUTARY_TRY(listen());
-  accept();
+void FoundingHost::wait_for_founders() {
   patience_.expires_after(kPatience);
   patience_.async_wait([this](const error_code& error) {
     if (error) return;
     set_waiting(true);
     on_waiting_();
   });
-  return {};
 }
 
 // If all controllers have lost their disks, only the brokers can tell that the cluster exists.
@@ -165,45 +93,10 @@ void FoundingHost::wait_for_brokers() {
   });
 }
 
-Status FoundingHost::listen() {
-  const auto complain = [&](Errc code, const std::string& why) {
-    return fail(code, fmt::format("cannot listen on {}: {}", join_address(bind_.host, bind_.port), why));
-  };
-  auto bound = net::bind_socket(bind_.host, bind_.port);
-  if (!bound) return complain(bound.error().code, bound.error().message);
-  error_code error;
-  acceptor_.assign(bound->address.protocol(), bound->socket.release(), error);
-  if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
-  return error ? complain(Errc::kIo, error.message()) : Status{};
-}
-
-void FoundingHost::accept() {
-  acceptor_.async_accept([this](const error_code& error, asio::ip::tcp::socket socket) {
-    if (error == asio::error::operation_aborted) return;
-    if (!error) {
-      std::make_shared<Session>(*this, std::move(socket))->read();
-      return accept();
-    }
-    // There may be too many open files. The next attempt succeeds when a connection has ended.
-    accept_again_.expires_after(kAcceptPause);
-    accept_again_.async_wait([this](const error_code& cancelled) {
-      if (!cancelled) accept();
-    });
-  });
-}
-
-std::vector<uint8_t> FoundingHost::answer(ByteView frame) {
-  if (frame.size() < 8) return {};
-  wire::Reader in(frame);
-  wire::RequestHeader header;
-  const auto key = load_be<int16_t>(frame.data());
-  const auto version = load_be<int16_t>(frame.data() + 2);
-  if (!header.decode(in, wire::request_header_version(key, version))) return {};
-  if (key == static_cast<int16_t>(wire::ApiKey::kApiVersions)) return api_versions(header);
-  wire::FindFoundersRequest request;
-  if (key != static_cast<int16_t>(wire::ApiKey::kFindFounders) || !request.decode(in, version)) return {};
+void FoundingHost::answer(const wire::FindFoundersRequest& request,
+                          const FoundingListener::Respond& respond) {
   const bool knew_cluster = founding_->knows_cluster();
-  Status taken = founding_->take(introduction_from(request, bind_.name));
+  Status taken = founding_->take(introduction_from(request, listener_name_));
   if (!knew_cluster && founding_->knows_cluster()) {
     spdlog::warn(
         "broker {} looks here for the controllers of cluster {:.64}, so this node forms no new cluster. If "
@@ -212,16 +105,15 @@ std::vector<uint8_t> FoundingHost::answer(ByteView frame) {
         request.node_id, request.cluster_id.value_or(""));
   }
   const quorum::Introduction own = founding_->introduce();
-  std::vector<uint8_t> response = frame_of(header, version, message_of<wire::FindFoundersResponse>(own));
+  respond(message_of<wire::FindFoundersResponse>(own));
   // Runs later, so that the response is sent first.
   asio::post(context_, [this, taken = std::move(taken)] { settle(taken); });
-  return response;
 }
 
 // ---- asking the others
 
 FoundingHost::SeedPtr FoundingHost::make_seed(const Endpoint& endpoint) {
-  auto seed = std::make_shared<Seed>(context_, endpoint);
+  auto seed = std::make_shared<Seed>(net::Peers{context_, security_}, endpoint);
   seed->channel->on_greeting([this, endpoint](const net::PeerChannel::Served& apis) {
     if (apis.contains(static_cast<int16_t>(wire::ApiKey::kFindFounders))) return;
     const std::string_view advice =
@@ -279,11 +171,15 @@ void FoundingHost::take(const SeedPtr& seed, const wire::FindFoundersResponse* r
   if (seed->gone) return;
   ask_later(seed);
   search_->search();
+  if (response == nullptr && seed->channel->was_denied() && seed->denial != seed->channel->fault()) {
+    seed->denial = seed->channel->fault();
+    spdlog::warn("cannot connect to the controller {}", seed->denial);
+  }
   if (response != nullptr && response->is_member) {
     const auto lost = wire::find_own_tag(response->unknown_tags, wire::kNoMajorityTag);
     lost_majority_ = lost ? as_text(*lost) : "";
   }
-  settle(response != nullptr ? founding_->take(seed->endpoint, introduction_from(*response, bind_.name))
+  settle(response != nullptr ? founding_->take(seed->endpoint, introduction_from(*response, listener_name_))
                              : founding_->miss(seed->endpoint));
 }
 

@@ -2,13 +2,14 @@
 // listeners, this serves the controllers' port and talks to the other founders.
 #pragma once
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <memory>
 #include <mutex>
 #include <vector>
 
 #include "cluster/seeds.h"
+#include "controller/founding_listener.h"
+#include "shard/shard_context.h"
 #include "tributary/config/resolve.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/quorum/founding.h"
@@ -23,7 +24,7 @@ class FoundingHost {
 
   // Returns when the cluster exists, or with kCancelled after cancel(). Fills in the addresses and the size
   // of `options`. A node that is no controller only joins, and listens on no port.
-  Result<quorum::Founding::Outcome> run(const config::Values& values, const config::Listeners& listeners,
+  Result<quorum::Founding::Outcome> run(ShardContext& node, const config::Listeners& listeners,
                                         quorum::FoundingOptions options);
   void cancel();  // any thread
   // True once on_waiting was called, until run() ends or finds a cluster that exists. Any thread.
@@ -33,28 +34,23 @@ class FoundingHost {
 
  private:
   struct Seed {
-    Seed(boost::asio::io_context& context, Endpoint where)
-        : endpoint(std::move(where)),
-          channel(std::make_shared<net::PeerChannel>(context, "founding")),
-          timer(context) {}
+    Seed(const net::Peers& founders, Endpoint where)
+        : endpoint(std::move(where)), channel(founders.channel("founding")), timer(founders.context) {}
     Endpoint endpoint;
     std::shared_ptr<net::PeerChannel> channel;
     boost::asio::steady_timer timer;
     wire::FindFoundersRequest request;
     quorum::Introduction told;  // what the request's views point into
     int failures = 0;
+    std::string denial;  // the last one that was logged
     bool asking = false;
     bool gone = false;  // DNS does not list it any more
   };
   using SeedPtr = std::shared_ptr<Seed>;
-  class Session;
 
-  Status serve_founders();
+  void wait_for_founders();
   void wait_for_brokers();
-  Status listen();
-  void accept();
-  // Returns the response to a frame, or nothing if it is none of the two requests that are served.
-  std::vector<uint8_t> answer(ByteView frame);
+  void answer(const wire::FindFoundersRequest& request, const FoundingListener::Respond& respond);
   void set_seeds(const std::vector<Endpoint>& endpoints);
   SeedPtr make_seed(const Endpoint& endpoint);
   void ask(const SeedPtr& seed);
@@ -71,13 +67,12 @@ class FoundingHost {
   std::string joining_;        // why the node cannot join the cluster that it has found
   std::string lost_majority_;  // as a member of that cluster has explained it
   bool is_controller_ = false;
-  Endpoint bind_;
+  std::string listener_name_;
+  client::Security security_;
   boost::asio::io_context context_;
-  boost::asio::ip::tcp::acceptor acceptor_{context_};
   boost::asio::steady_timer patience_{context_};
   boost::asio::steady_timer brokers_{context_};
   bool waits_for_brokers_ = false;
-  boost::asio::steady_timer accept_again_{context_};
   std::optional<quorum::Founding> founding_;
   std::vector<SeedPtr> seeds_;
   std::optional<SeedSearch> search_;

@@ -41,21 +41,22 @@ constexpr int16_t first_version() {
 
 }  // namespace
 
-QuorumNode::QuorumNode(boost::asio::io_context& context, QuorumNodeOptions options, const Clock& clock)
-    : context_(context),
+QuorumNode::QuorumNode(const net::Peers& controllers, QuorumNodeOptions options, const Clock& clock)
+    : controllers_(controllers),
       options_(std::move(options)),
       clock_(clock),
       follower_(options_.controller.replay, clock.wall_ms()),
-      watch_(context, options_.raft, health_,
+      watch_(controllers, options_.raft, health_,
              [this](Status checked) {
                if (!end_if_failed(std::move(checked))) run();
              }),
-      seat_(context,
+      seat_(controllers,
             {options_.raft.self, options_.rack, options_.voters, options_.controller.replace_after_ms},
             options_.raft.cluster_id, now().monotonic_ms),
-      registration_(context, options_.raft.self, Uuid::generate(*options_.raft.random)),
-      timer_(context),
-      handover_timer_(context) {}
+      registration_(controllers, options_.raft.self, options_.protocol,
+                    Uuid::generate(*options_.raft.random)),
+      timer_(context_),
+      handover_timer_(context_) {}
 
 quorum::Moment QuorumNode::now() const { return {clock_.monotonic_ns() / 1'000'000, clock_.wall_ms()}; }
 
@@ -243,7 +244,7 @@ void QuorumNode::probe_broker(const control::BrokerImage& broker) {
   if (to == nullptr) {
     for (const control::EndpointImage& other : broker.endpoints) {
       if (other.security_protocol == static_cast<int16_t>(config::SecurityProtocol::kPlaintext))
-        ask_for_answer(broker.id, {"", other.host, other.port});
+        ask_for_answer(broker.id, {"", other.host, other.port}, {});
     }
     return;
   }
@@ -253,18 +254,21 @@ void QuorumNode::probe_broker(const control::BrokerImage& broker) {
     controller_->expire_broker(id, epoch, now());
     run();
   });
-  ask_for_answer(broker.id, address);
+  ask_for_answer(broker.id, address, options_.to_brokers);
 }
 
-void QuorumNode::ask_for_answer(NodeId id, const Endpoint& address) {
+// The greeting is answer enough, and needs no login.
+void QuorumNode::ask_for_answer(NodeId id, const Endpoint& address, client::Security security) {
   static const wire::ApiVersionsRequest kAnyRequest{"tributary", TRIBUTARY_VERSION, {}};
-  const auto take = [this, id](const wire::ApiVersionsResponse* answer) {
-    if (answer == nullptr || ended_) return;
+  security.sasl.reset();
+  const auto channel = net::Peers{context_, std::move(security)}.channel("controller");
+  channel->on_greeting([this, id, &asked = *channel](const auto&) {
+    asked.close();
+    if (ended_) return;
     controller_->note_answer(id);
     run();
-  };
-  std::make_shared<net::PeerChannel>(context_, "controller")
-      ->call<wire::ApiVersionsResponse>(address, kAnyRequest, kAnswerLimitMs, take);
+  });
+  channel->call<wire::ApiVersionsResponse>(address, kAnyRequest, kAnswerLimitMs, [](const auto*) {});
 }
 
 void QuorumNode::hand_over(std::function<void()> done) {
@@ -305,7 +309,7 @@ std::shared_ptr<net::PeerChannel> QuorumNode::channel_to(const Endpoint& to, boo
     for (auto& [address, channel] : std::exchange(channels_, {})) channel->close();
   }
   auto& channel = channels_[{to.host + ":" + std::to_string(to.port), fetches}];
-  if (!channel) channel = std::make_shared<net::PeerChannel>(context_, fetches ? "metadata" : "quorum");
+  if (!channel) channel = controllers_.channel(fetches ? "metadata" : "quorum");
   return channel;
 }
 

@@ -25,6 +25,8 @@ struct QuorumNodeOptions {
   size_t voters = 3;  // how many the cluster should have
   std::string rack;
   std::string inter_broker_listener;
+  client::Security to_brokers;
+  config::SecurityProtocol protocol = config::SecurityProtocol::kPlaintext;  // of the controllers' listener
   bool all_directories_readable = true;  // if not, replicas may be in a directory that this node cannot read
 };
 
@@ -37,7 +39,7 @@ struct QuorumProbe {
 
 class QuorumNode final : public MetadataSource, private quorum::Listener {
  public:
-  QuorumNode(boost::asio::io_context& context, QuorumNodeOptions options, const Clock& clock);
+  QuorumNode(const net::Peers& controllers, QuorumNodeOptions options, const Clock& clock);
 
   Status open() override;
   void start() override;
@@ -84,13 +86,14 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   void take(const quorum::RaftNode::OutgoingRequest& sent, const Response* response,
             const net::PeerChannel& channel);
   void probe_broker(const control::BrokerImage& broker);
-  void ask_for_answer(NodeId id, const Endpoint& address);
+  void ask_for_answer(NodeId id, const Endpoint& address, client::Security security);
   void update_probe();
   std::shared_ptr<net::PeerChannel> channel_to(const Endpoint& to, bool fetches);
   void wake_later();
   bool end_if_failed(Status outcome);
 
-  boost::asio::io_context& context_;
+  const net::Peers controllers_;
+  boost::asio::io_context& context_ = controllers_.context;
   const QuorumNodeOptions options_;
   const Clock& clock_;
   control::MetadataFollower follower_;

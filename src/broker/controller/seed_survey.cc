@@ -14,17 +14,17 @@ constexpr int64_t kSurveyTimeoutMs = 1000;
 
 // The request names a node, so that the active controller hands out no id. It names no cluster, so that it
 // changes no decision of a node that is still forming one.
-SeedSurvey::SeedSurvey(boost::asio::io_context& context, std::string cluster_id, NodeId self)
-    : context_(context), cluster_id_(std::move(cluster_id)) {
+SeedSurvey::SeedSurvey(const net::Peers& controllers, std::string cluster_id, NodeId self)
+    : controllers_(controllers), cluster_id_(std::move(cluster_id)) {
   request_.node_id = raw(self);
 }
 
 void SeedSurvey::ask(const std::vector<Endpoint>& addresses, Done done) {
   done_ = std::move(done);
   awaited_ = addresses.size() + 1;
-  boost::asio::post(context_, [this] { take({}, nullptr); });  // ends a survey without addresses
+  boost::asio::post(controllers_.context, [this] { take({}, nullptr); });  // ends a survey without addresses
   for (const Endpoint& address : addresses) {
-    channels_.push_back(std::make_shared<net::PeerChannel>(context_, "survey"));
+    channels_.push_back(controllers_.channel("survey"));
     channels_.back()->call<wire::FindFoundersResponse>(
         address, request_, kSurveyTimeoutMs,
         [this, address](const wire::FindFoundersResponse* response) { take(address, response); });

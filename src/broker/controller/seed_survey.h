@@ -13,7 +13,7 @@ class SeedSurvey {
  public:
   using Done = std::function<void(std::vector<PeerAnswer>)>;
 
-  SeedSurvey(boost::asio::io_context& context, std::string cluster_id, NodeId self);
+  SeedSurvey(const net::Peers& controllers, std::string cluster_id, NodeId self);
 
   // Calls `done` with the answers, within a second. There is one survey at a time.
   void ask(const std::vector<Endpoint>& addresses, Done done);
@@ -23,7 +23,7 @@ class SeedSurvey {
  private:
   void take(const Endpoint& asked, const wire::FindFoundersResponse* response);
 
-  boost::asio::io_context& context_;
+  const net::Peers controllers_;
   const std::string cluster_id_;
   wire::FindFoundersRequest request_;
   std::vector<std::shared_ptr<net::PeerChannel>> channels_;

@@ -32,12 +32,12 @@ NodeId voter_at(const wire::DescribeQuorumResponse& response, const std::vector<
 
 }  // namespace
 
-VoterSeat::VoterSeat(boost::asio::io_context& context, SeatOptions options, std::string cluster_id,
+VoterSeat::VoterSeat(const net::Peers& controllers, SeatOptions options, std::string cluster_id,
                      int64_t now_ms)
     : options_(std::move(options)),
       cluster_id_(std::move(cluster_id)),
       plan_(options_, now_ms),
-      channel_(std::make_shared<net::PeerChannel>(context, "voter")) {
+      channel_(controllers.channel("voter")) {
   auto& topic = describe_.topics.emplace_back();
   topic.topic_name = "__cluster_metadata";
   topic.partitions.emplace_back();

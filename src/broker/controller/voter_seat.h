@@ -13,7 +13,7 @@ namespace tributary::broker {
 
 class VoterSeat {
  public:
-  VoterSeat(boost::asio::io_context& context, SeatOptions options, std::string cluster_id, int64_t now_ms);
+  VoterSeat(const net::Peers& controllers, SeatOptions options, std::string cluster_id, int64_t now_ms);
 
   // What this node's own log tells about the quorum. A change is a reason to ask the leader.
   struct Quorum {

@@ -24,13 +24,13 @@ std::string describe_log(const quorum::VoterStatus& status, const std::string& l
 
 }  // namespace
 
-VoterWatch::VoterWatch(boost::asio::io_context& context, const quorum::RaftOptions& self,
-                       QuorumHealth& health, std::function<void(Status)> on_checked)
+VoterWatch::VoterWatch(const net::Peers& controllers, const quorum::RaftOptions& self, QuorumHealth& health,
+                       std::function<void(Status)> on_checked)
     : self_(self),
       health_(health),
       on_checked_(std::move(on_checked)),
-      original_(context, self.cluster_id, self.self.id),
-      peers_(context, self.cluster_id, self.self.id) {}
+      original_(controllers, self.cluster_id, self.self.id),
+      peers_(controllers, self.cluster_id, self.self.id) {}
 
 void VoterWatch::close() {
   original_.close();

@@ -10,7 +10,7 @@ namespace tributary::broker {
 class VoterWatch {
  public:
   // `self` and `health` outlive the object. `on_checked` gets the outcome of the check in may_act().
-  VoterWatch(boost::asio::io_context& context, const quorum::RaftOptions& self, QuorumHealth& health,
+  VoterWatch(const net::Peers& controllers, const quorum::RaftOptions& self, QuorumHealth& health,
              std::function<void(Status)> on_checked);
 
   // If the log lists this voter at another address, the node has moved or is a copy. Returns false until that

@@ -18,7 +18,7 @@ AdminOffsetCommitter::AdminOffsetCommitter(GroupsContext& context, const std::st
     : context_(context),
       known_(known),
       fault_(std::move(fault)),
-      channel_(std::make_shared<net::PeerChannel>(context.control, fmt::format("link-{}-groups", link))) {}
+      channel_(context.brokers().channel(fmt::format("link-{}-groups", link))) {}
 
 AdminOffsetCommitter::~AdminOffsetCommitter() {
   while_alive_ = {};

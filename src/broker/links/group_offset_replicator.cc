@@ -20,14 +20,13 @@ bool fetches_many(const net::PeerChannel::Served& served) {
 
 }  // namespace
 
-GroupOffsetReplicator::GroupOffsetReplicator(LinksContext& context,
+GroupOffsetReplicator::GroupOffsetReplicator(LinksContext& context, const net::Peers& source,
                                              std::shared_ptr<const link::LinkDefinition> link)
     : context_(context),
       link_(std::move(link)),
       patterns_(*NamePatterns::compile(link_->groups, link_->exclude_groups)),
       commits_(context, link_->name, offsets_, [this](std::string fault) { note(std::move(fault)); }),
-      channel_(
-          std::make_shared<net::PeerChannel>(context.control, fmt::format("link-{}-groups", link_->name))),
+      channel_(source.channel(fmt::format("link-{}-groups", link_->name))),
       timer_(context.control) {
   channel_->on_greeting(
       [this](const net::PeerChannel::Served& served) { takes_many_ = fetches_many(served); });

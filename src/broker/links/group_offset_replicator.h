@@ -17,7 +17,8 @@ namespace tributary::broker {
 
 class GroupOffsetReplicator {
  public:
-  GroupOffsetReplicator(LinksContext& context, std::shared_ptr<const link::LinkDefinition> link);
+  GroupOffsetReplicator(LinksContext& context, const net::Peers& source,
+                        std::shared_ptr<const link::LinkDefinition> link);
   ~GroupOffsetReplicator();
 
   // Sets what the link copies into partitions that are led here, and from where.

@@ -24,14 +24,15 @@ std::vector<std::shared_ptr<const link::GatherFlow>> compile(const link::LinkDef
 }
 }  // namespace
 
-LinkAgent::LinkAgent(LinksContext& context, link::LinkDefinition definition)
+LinkAgent::LinkAgent(LinksContext& context, link::LinkDefinition definition, client::Security security)
     : context_(context),
       link_(std::make_shared<const link::LinkDefinition>(std::move(definition))),
+      security_(std::make_shared<const client::Security>(std::move(security))),
       gathers_(compile(*link_)),
       throttle_(throttle_of(*link_)),
-      source_(context.control, link_, [this] { plan_soon(); }),
+      source_({context.control, *security_}, link_, [this] { plan_soon(); }),
       coordinator_(context, link_->name, [this] { plan_soon(); }),
-      groups_(context, link_),
+      groups_(context, {context.control, *security_}, link_),
       plan_timer_(context.control),
       work_(context.shards.size()) {}
 
@@ -116,7 +117,8 @@ void LinkAgent::share_out(std::vector<link::Feed> feeds) {
   const bool topic_ids =
       std::ranges::none_of(source.topics, [](const auto& topic) { return topic.second.id.is_zero(); });
   std::vector<LinkWork> parts(
-      work_.size(), LinkWork{link_, gathers_, throttle_, source.cluster_id, source.brokers, topic_ids, {}});
+      work_.size(),
+      LinkWork{link_, security_, gathers_, throttle_, source.cluster_id, source.brokers, topic_ids, {}});
   for (link::Feed& feed : feeds)
     parts[context_.shard_of(feed.into, feed.into_partition)].feeds.push_back(std::move(feed));
   for (size_t i = 0; i < parts.size(); ++i) {

@@ -19,7 +19,7 @@ namespace tributary::broker {
 
 class LinkAgent {
  public:
-  LinkAgent(LinksContext& context, link::LinkDefinition definition);
+  LinkAgent(LinksContext& context, link::LinkDefinition definition, client::Security security);
   ~LinkAgent();  // the shards stop copying for this link
   LinkAgent(const LinkAgent&) = delete;
   LinkAgent& operator=(const LinkAgent&) = delete;
@@ -37,6 +37,7 @@ class LinkAgent {
 
   LinksContext& context_;
   const std::shared_ptr<const link::LinkDefinition> link_;
+  const std::shared_ptr<const client::Security> security_;
   const std::vector<std::shared_ptr<const link::GatherFlow>> gathers_;  // by flow
   const std::shared_ptr<LinkThrottle> throttle_;                        // null: no limit
   control::ImagePtr image_;

@@ -3,6 +3,8 @@
 #include <set>
 
 #include "links/shard_links.h"
+#include "security/link_credentials.h"
+#include "security/node_security.h"
 #include "shard/shard.h"
 
 namespace tributary::broker {
@@ -34,7 +36,11 @@ void Links::reconfigure(const control::ImagePtr& image) {
     std::erase_if(links_, [&](const auto& link) { return !wanted.contains(link.first); });
     for (const auto& [name, text] : wanted) {
       Held& held = links_[name];
-      if (held.text != text) define(name, text, held);
+      const bool is_current =
+          held.values && held.text == text &&
+          (held.values == values_ ||
+           (held.refusal.empty() && have_same_credentials(*held.values, *values_, held.credentials)));
+      if (!is_current) define(name, text, held);
     }
     tell_gathered(wanted);
   }
@@ -91,16 +97,21 @@ void Links::say_unused(const control::ConfigMap* defaults) const {
 
 void Links::define(const std::string& name, const std::string& text, Held& held) {
   held.text = text;
+  held.values = values_;
   held.agent.reset();
   held.refusal.clear();
   auto link = link::parse_link(name, text);
-  if (!link) {
-    held.refusal = link.error().message;
-    return spdlog::error("{}; the link copies nothing until this is corrected", held.refusal);
-  }
+  const auto refuse = [&](std::string why) {
+    held.refusal = std::move(why);
+    spdlog::error("{}; the link copies nothing until this is corrected", held.refusal);
+  };
+  if (!link) return refuse(link.error().message);
+  held.credentials = link->credentials;
   if (link->paused) return spdlog::info("link {} is paused", name);
+  auto security = link_security(*values_, *link, context_.security->tls());
+  if (!security) return refuse(fmt::format("link {}: {}", name, security.error().message));
   spdlog::info("link {} copies from {}", name, fmt::join(link->bootstrap, ","));
-  held.agent = std::make_unique<LinkAgent>(context_, std::move(*link));
+  held.agent = std::make_unique<LinkAgent>(context_, std::move(*link), std::move(*security));
 }
 
 // Includes paused links: without the positions, they would copy the same records again when they continue.

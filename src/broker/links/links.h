@@ -28,8 +28,10 @@ class Links {
  private:
   struct Held {
     std::string text;
-    std::unique_ptr<LinkAgent> agent;  // null: paused or refused
-    std::string refusal;               // what is wrong with the definition
+    std::string credentials;                       // that the definition names
+    std::shared_ptr<const config::Values> values;  // from which they were read
+    std::unique_ptr<LinkAgent> agent;              // null: paused or refused
+    std::string refusal;                           // what is wrong with the definition
   };
 
   std::map<std::string, std::string> definitions(const control::ConfigMap* defaults) const;

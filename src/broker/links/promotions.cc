@@ -31,7 +31,7 @@ void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& en
 Promotions::Promotions(LinksContext& context)
     : context_(context),
       writer_(context, "promotion", [this] { ask_again(); }),
-      channel_(std::make_shared<net::PeerChannel>(context.control, "link-promotion")),
+      channel_(context.brokers().channel("link-promotion")),
       timer_(context.control) {}
 
 Promotions::~Promotions() {

@@ -22,6 +22,7 @@ namespace tributary::broker {
 // A link's work for one shard, as planned on the control thread. Immutable.
 struct LinkWork {
   std::shared_ptr<const link::LinkDefinition> link;
+  std::shared_ptr<const client::Security> security;
   std::vector<std::shared_ptr<const link::GatherFlow>> gathers;  // by flow; null: a mirror
   std::shared_ptr<LinkThrottle> throttle;                        // of this broker; null: no limit
   std::string cluster_id;                                        // of the source

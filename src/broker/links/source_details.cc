@@ -69,8 +69,11 @@ void SourceDetails::take_configs(const wire::DescribeConfigsResponse* answer) {
     const auto topic = source_->topics.find(result.resource_name);
     if (topic == source_->topics.end()) continue;
     if (result.error_code != ErrorCode::kNone) {
-      topic->second.configs_fault = fmt::format("the source does not tell the topic's settings: {}",
-                                                wire::error_name(result.error_code));
+      topic->second.configs_fault = fmt::format("the source does not tell the topic's settings: {}{}",
+                                                wire::error_name(result.error_code),
+                                                result.error_code == ErrorCode::kTopicAuthorizationFailed
+                                                    ? "; grant the link's user DESCRIBE_CONFIGS on it there"
+                                                    : "");
       continue;
     }
     topic->second.configs_fault.clear();
@@ -103,6 +106,13 @@ void SourceDetails::ask_mirrors() {
 void SourceDetails::take_mirrors(const wire::DescribeConfigsResponse* answer) {
   if (answer == nullptr) return give_up();
   for (const auto& result : answer->results) {
+    // Without the answer, a loop of links would go unseen.
+    if (result.error_code == ErrorCode::kClusterAuthorizationFailed) {
+      fault_ =
+          "the source does not tell which of its topics are mirrors; grant the link's user DESCRIBE_CONFIGS "
+          "on the cluster there";
+      return std::exchange(done_, nullptr)(false);
+    }
     for (const auto& config : result.configs) {
       if (!config.name.starts_with(link::kMirrorConfigPrefix) || !config.value) continue;
       const auto topic = source_->topics.find(config.name.substr(link::kMirrorConfigPrefix.size()));

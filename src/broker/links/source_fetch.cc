@@ -38,6 +38,7 @@ PeerFetchOptions options_of(Shard& shard, const LinkWork& work, const SourceFetc
   options.client_id = fmt::format("link-{}-{}", link.name, raw(shard.context().node_id));
   options.timeout_ms = link.fetch_max_wait_ms + kSourceFetchTimeoutMs;
   options.asks_versions = true;
+  options.security = *work.security;
   if (!work.topic_ids) options.newest_fetch = kLastFetchByName;
   options.fetcher.max_wait_ms = link.fetch_max_wait_ms;
   const int64_t most = most_bytes(link), share = way.is_behind ? most : live_share(link);

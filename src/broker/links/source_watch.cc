@@ -37,12 +37,12 @@ void keep_newer(const link::SourceCatalog& known, link::SourceCatalog& told) {
 
 }  // namespace
 
-SourceWatch::SourceWatch(boost::asio::io_context& context, std::shared_ptr<const link::LinkDefinition> link,
+SourceWatch::SourceWatch(const net::Peers& source, std::shared_ptr<const link::LinkDefinition> link,
                          std::function<void()> changed)
     : link_(std::move(link)),
       changed_(std::move(changed)),
-      channel_(std::make_shared<net::PeerChannel>(context, fmt::format("link-{}", link_->name))),
-      timer_(context),
+      channel_(source.channel(fmt::format("link-{}", link_->name))),
+      timer_(source.context),
       addresses_(addresses_of(*link_, nullptr)),
       rest_(kShortestRest) {
   details_.emplace(channel_);

@@ -20,7 +20,7 @@ namespace tributary::broker {
 class SourceWatch {
  public:
   // `changed` is called each time the source has changed.
-  SourceWatch(boost::asio::io_context& context, std::shared_ptr<const link::LinkDefinition> link,
+  SourceWatch(const net::Peers& source, std::shared_ptr<const link::LinkDefinition> link,
               std::function<void()> changed);
   ~SourceWatch();
 

@@ -18,7 +18,8 @@ constexpr int32_t kPartition = 0;
 TopicWriter::TopicWriter(Shard& shard, std::string client_id)
     : shard_(shard),
       client_id_(std::move(client_id)),
-      socket_(std::make_shared<net::PeerSocket>(shard, kMostAnswerBytes)) {}
+      socket_(std::make_shared<net::PeerSocket>(
+          shard, client::ChannelOptions{client_id_, shard.context().to_brokers, kMostAnswerBytes, false})) {}
 
 // The event loop may still hold an event of the connection, so the socket is destroyed later.
 TopicWriter::~TopicWriter() {

@@ -22,7 +22,6 @@ constexpr int64_t kFaultEveryMs = 10'000;
 constexpr size_t kMostAnswerBytes = 512 << 20;
 constexpr int64_t kEarliest = -2, kLatest = -1;
 constexpr int16_t kLastFetchByName = 12;
-constexpr int16_t kVersionsWithAllFeatures = 4;
 
 }  // namespace
 
@@ -35,7 +34,10 @@ PeerFetch::PeerFetch(Shard& shard, PeerFetchOptions options, FetchProbe& probe)
                  const auto at = members_.find(key);
                  return at != members_.end() && held_back(key, *at->second.partition);
                }),
-      socket_(std::make_shared<net::PeerSocket>(shard, kMostAnswerBytes)),
+      socket_(std::make_shared<net::PeerSocket>(
+          shard,
+          client::ChannelOptions{options_.client_id, options_.security.value_or(shard.context().to_brokers),
+                                 kMostAnswerBytes, options_.asks_versions})),
       answered_ms_(now_ms()) {}
 
 // The event loop may still hold an event of the connection, so the socket is destroyed later.
@@ -110,10 +112,7 @@ void PeerFetch::ask() {
   if (!peer) return failed(peer.error().message);
   peer_ = std::move(*peer);
   if (!options_.asks_versions) versions_ = {options_.newest_fetch, options_.newest_list_offsets};
-  if (!versions_) return exchange(wire::ApiVersionsRequest{}, 0, &PeerFetch::take_versions);
-  if (!versions_->filters)
-    return exchange(wire::ApiVersionsRequest{"tributary", TRIBUTARY_VERSION, {}}, kVersionsWithAllFeatures,
-                    &PeerFetch::take_features);
+  if (!versions_) return ask_versions();
   lookups_.empty() ? ask_fetch() : look_up_offsets();
 }
 
@@ -142,30 +141,30 @@ void PeerFetch::failed(const std::string& why) {
   say(why);
 }
 
-void PeerFetch::take_versions(wire::ApiVersionsResponse& answer) {
+void PeerFetch::ask_versions() {
+  socket_->greet(peer_, options_.timeout_ms, while_alive_([this](const Result<ByteView>& greeted) {
+                   greeted ? take_versions(socket_->greeting()) : failed(greeted.error().message);
+                   pump_later();
+                 }));
+}
+
+void PeerFetch::take_versions(const client::Greeting& greeting) {
+  const auto newest = [&](wire::ApiKey key, int16_t min, int16_t max) {
+    const auto theirs = greeting.apis.find(static_cast<int16_t>(key));
+    if (theirs == greeting.apis.end()) return int16_t{-1};
+    max = std::min(max, theirs->second.max);
+    return max < std::max(min, theirs->second.min) ? int16_t{-1} : max;
+  };
   Versions common;
-  for (const auto& api : answer.api_keys) {
-    const auto newest = [&](int16_t min, int16_t max) {
-      max = std::min(max, api.max_version);
-      return max < std::max(min, api.min_version) ? int16_t{-1} : max;
-    };
-    if (api.api_key == static_cast<int16_t>(wire::ApiKey::kFetch))
-      common.fetch = newest(wire::FetchRequest::kMinVersion, options_.newest_fetch);
-    if (api.api_key == static_cast<int16_t>(wire::ApiKey::kListOffsets))
-      common.list_offsets = newest(wire::ListOffsetsRequest::kMinVersion, options_.newest_list_offsets);
-    if (api.api_key == static_cast<int16_t>(wire::ApiKey::kApiVersions) && !options_.filter.empty() &&
-        api.max_version >= kVersionsWithAllFeatures)
-      common.filters.reset();
-  }
+  common.fetch = newest(wire::ApiKey::kFetch, wire::FetchRequest::kMinVersion, options_.newest_fetch);
+  common.list_offsets =
+      newest(wire::ApiKey::kListOffsets, wire::ListOffsetsRequest::kMinVersion, options_.newest_list_offsets);
+  common.filters =
+      !options_.filter.empty() &&
+      std::ranges::count(greeting.features, control::kTributaryFeature, &client::Feature::name) > 0;
   if (common.fetch < 0 || common.list_offsets < 0)
     return failed("it supports no version of Fetch and ListOffsets that this broker supports");
   versions_ = common;
-}
-
-void PeerFetch::take_features(wire::ApiVersionsResponse& answer) {
-  using Feature = wire::ApiVersionsResponse::SupportedFeatureKey;
-  versions_->filters = std::ranges::find(answer.supported_features, control::kTributaryFeature,
-                                         &Feature::name) != answer.supported_features.end();
 }
 
 // ---- fetching
@@ -176,7 +175,7 @@ void PeerFetch::ask_fetch() {
   if (!request) return;
   request->replica_id = raw(options_.fetcher.self);  // the field for versions before 15
   name_topics(*request);
-  if (*versions_->filters) add_own_text(request->unknown_tags, options_.filter);
+  if (versions_->filters) add_own_text(request->unknown_tags, options_.filter);
   add_reach(request->unknown_tags, options_.reach);
   if (options_.fetcher.self == kNoNode) wire::ask_for_archive_notes(request->unknown_tags);  // a link
   probe_.requests.add_unshared();

@@ -14,7 +14,6 @@
 #include "tributary/replica/fetch_watch.h"
 #include "tributary/replica/fetcher.h"
 #include "tributary/replica/partition.h"
-#include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/list_offsets.h"
 
 namespace tributary::broker {
@@ -37,6 +36,7 @@ struct PeerFetchOptions {
   // Brokers of one cluster do not ask each other for their API versions, because metadata.version determines
   // them.
   bool asks_versions = false;
+  std::optional<client::Security> security = {};  // null: the peer is a broker of this cluster
   bool gives_up = false;  // ends a waiting fetch to include a partition that was added since
   int16_t newest_fetch = wire::FetchRequest::kMaxVersion;
   int16_t newest_list_offsets = wire::ListOffsetsRequest::kMaxVersion;
@@ -129,7 +129,7 @@ class PeerFetch {
   struct Versions {
     int16_t fetch = -1;
     int16_t list_offsets = -1;
-    std::optional<bool> filters = false;  // null: must be requested first
+    bool filters = false;
   };
 
   void log_fault(const std::string& what);
@@ -140,8 +140,8 @@ class PeerFetch {
   template <typename Response, typename Message>
   void exchange(const Message& message, int16_t version, void (PeerFetch::*take)(Response&));
   void failed(const std::string& why);
-  void take_versions(wire::ApiVersionsResponse& answer);
-  void take_features(wire::ApiVersionsResponse& answer);
+  void ask_versions();
+  void take_versions(const client::Greeting& greeting);
   void ask_fetch();
   void take_fetch(wire::FetchResponse& answer);
   void name_topics(wire::FetchRequest& request);

@@ -18,7 +18,8 @@ Request::Request(std::shared_ptr<net::Connection> connection, uint64_t sequence,
       body_(body),
       frame_(std::move(frame)),
       memory_(std::move(memory)),
-      received_ns_(shard().now_ns()) {}
+      received_ns_(shard().now_ns()),
+      quota_(shard(), *connection_, client_id()) {}
 
 Request::~Request() {
   if (answered_) return;
@@ -60,6 +61,12 @@ wire::Writer Request::begin_answer() const {
 
 void Request::respond_encoded(ByteView body, std::shared_ptr<const void> owner) {
   net::Outgoing out{begin_answer(), {std::move(owner)}, {}, {}};
+  if (body.size() >= sizeof(int32_t) && begins_with_throttle_time(api_.key, version())) {
+    out.writer.write_int32(quota_.finish(load_be<int32_t>(body.data())));
+    body = body.subspan(sizeof(int32_t));
+  } else {
+    quota_.finish();
+  }
   out.writer.write_raw_by_reference(body);
   finish(std::move(out), body.size());
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "shard/api.h"
+#include "shard/request_quota.h"
 #include "shard/shard.h"
 #include "tributary/base/bytes.h"
 #include "tributary/net/connection.h"
@@ -43,6 +44,8 @@ class Request {
   // After this call, only code that holds the frame may read what was decoded from it.
   void release_frame();
   net::Connection& connection() const { return *connection_; }
+  const security::Caller& caller() const { return connection_->caller(); }
+  RequestQuota& quota() { return quota_; }
   Shard& shard() const { return static_cast<Shard&>(connection_->thread()); }
   template <typename Context = ShardContext>
   Context& context() const {
@@ -63,7 +66,7 @@ class Request {
                   std::vector<std::shared_ptr<const void>> owners = {},
                   std::vector<net::FilePart> files = {}) {
     net::Outgoing out{begin_answer(), std::move(owners), std::move(files), {}};
-    response.encode(out.writer, body_version);
+    encode_with_pause(response, out.writer, body_version);
     finish(std::move(out));
   }
   // For responses that were encoded elsewhere. `body` is sent unchanged after the header.
@@ -78,6 +81,17 @@ class Request {
   void reject_malformed();
 
  private:
+  template <typename Response>
+  void encode_with_pause(const Response& response, wire::Writer& out, int16_t body_version) {
+    if constexpr (requires { response.throttle_time_ms; }) {
+      if (const int32_t pause_ms = quota_.finish(response.throttle_time_ms); pause_ms > 0) {
+        Response told = response;
+        told.throttle_time_ms = pause_ms;
+        return told.encode(out, body_version);
+      }
+    }
+    response.encode(out, body_version);
+  }
   wire::Writer begin_answer() const;
   ApiProbe& probe() const;
   void mark_answered();
@@ -92,6 +106,7 @@ class Request {
   net::MemoryShare memory_;
   wire::Arena arena_;
   int64_t received_ns_;
+  RequestQuota quota_;
   bool answered_ = false;
 };
 using RequestPtr = std::shared_ptr<Request>;

@@ -1,5 +1,6 @@
 #include "shard/shard.h"
 
+#include "shard/anonymous_clients.h"
 #include "shard/request.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/reader.h"
@@ -101,10 +102,36 @@ void Shard::dispatch(std::shared_ptr<net::Connection> connection, uint64_t seque
     header.correlation_id = load_be<int32_t>(frame.data() + 4);
   }
   probe_.of(*api, for_controllers).requests.add_unshared();
+  if (!connection->counted_as_anonymous && api->key != wire::ApiKey::kApiVersions &&
+      connection->caller().principal.is_anonymous())
+    connection->counted_as_anonymous = context_.anonymous_clients->add(
+        connection->listener().name, connection->caller().host, header.client_id.value_or(""));
   auto request = std::make_shared<Request>(std::move(connection), sequence, *api, std::move(header), body,
                                            owner, std::move(memory));
-  if (api->handle == nullptr) return context_.forward_to_controller(std::move(request), frame);
-  api->handle(std::move(request));
+  if (!request->quota().applies()) return serve(std::move(request), frame);
+  if (api->key == wire::ApiKey::kProduce) request->quota().charge_produce(frame.size());
+  serve(request, frame);
+  request->quota().charge_time(now_ns() - request->received_ns());
+}
+
+void Shard::serve(std::shared_ptr<Request> request, ByteView frame) {
+  const auto handle = request->api().handle;
+  handle != nullptr ? handle(std::move(request)) : context_.forward_to_controller(std::move(request), frame);
+}
+
+void Shard::refuse(std::shared_ptr<net::Connection> connection, uint64_t, ByteView, wire::ErrorCode error) {
+  connection->close(wire::error_name(error));
+}
+
+// As in Kafka, the connection is held for a moment, so that the client does not come back at once.
+void Shard::accept(Descriptor socket, const boost::asio::ip::tcp::endpoint& peer,
+                   const net::BoundListener& listener, net::ConnectionCounts::Place place) {
+  constexpr int64_t kLongestHoldMs = 1000;
+  const auto connection = adopt(std::move(socket), peer, listener, std::move(place));
+  const int64_t pause_ms = listener.for_controllers ? 0 : charge_connection(*this, connection->caller().host);
+  if (pause_ms > 0)
+    connection->close_after(std::chrono::milliseconds(std::min(pause_ms, kLongestHoldMs)),
+                            "its address is above its quota connection_creation_rate");
 }
 
 // ---- partitions

@@ -21,6 +21,10 @@
 #include "tributary/net/io_thread.h"
 #include "tributary/net/peer_channel.h"
 
+namespace tributary::security {
+class QuotaTable;
+}
+
 namespace tributary::broker {
 
 // Defined in the folders that build on this one.
@@ -93,6 +97,9 @@ class Shard final : public net::IoThread {
   void set_image(control::ImagePtr image);
   const config::Values& values() const { return *values_; }
   void set_values(std::shared_ptr<const config::Values> values) { values_ = std::move(values); }
+  // Null while the cluster has no quotas.
+  const std::shared_ptr<const security::QuotaTable>& quotas() const { return quotas_; }
+  void set_quotas(std::shared_ptr<const security::QuotaTable> quotas) { quotas_ = std::move(quotas); }
 
   // The APIs of the cluster's controller, as far as they are known. Null on a node that is its own
   // controller.
@@ -115,6 +122,11 @@ class Shard final : public net::IoThread {
   int lane_of(ByteView frame) const override;
   void dispatch(std::shared_ptr<net::Connection> connection, uint64_t sequence, ByteView frame,
                 const net::BufferPtr& owner, net::MemoryShare memory) override;
+  void refuse(std::shared_ptr<net::Connection> connection, uint64_t sequence, ByteView frame,
+              wire::ErrorCode error) override;
+  // Takes a new connection, unless its address is above its connection_creation_rate.
+  void accept(Descriptor socket, const boost::asio::ip::tcp::endpoint& peer,
+              const net::BoundListener& listener, net::ConnectionCounts::Place place);
 
   // Partitions.
   void add_partition(std::unique_ptr<replica::Partition> partition, const ReplicaRole& role);
@@ -162,6 +174,7 @@ class Shard final : public net::IoThread {
 
  private:
   void reject_unserved(net::Connection& connection, ByteView frame);
+  void serve(std::shared_ptr<Request> request, ByteView frame);
 
   struct TopicSlot {
     std::string name;
@@ -187,6 +200,7 @@ class Shard final : public net::IoThread {
   control::ImagePtr image_;
   std::shared_ptr<const config::Values> values_;
   std::shared_ptr<const net::PeerChannel::Served> controller_apis_;
+  std::shared_ptr<const security::QuotaTable> quotas_;
   MetadataCache metadata_cache_;
   std::unordered_map<Uuid, std::unique_ptr<TopicSlot>, UuidHash> topics_;
   std::unordered_map<std::string, TopicSlot*, NameHash, std::equal_to<>> topics_by_name_;

@@ -1,5 +1,7 @@
 #include "shard/shard_context.h"
 
+#include "shard/anonymous_clients.h"
+#include "shard/quota_meters.h"
 #include "shard/shard.h"
 #include "tributary/config/resolve.h"
 
@@ -10,6 +12,8 @@ ShardContext::ShardContext(const ContextOptions& options)
       values(std::make_shared<const config::Values>(options.values)),
       region(options.values.get_string("region")),
       is_single_node(config::is_single_node(options.values)),
+      quota_meters(std::make_unique<QuotaMeters>(options.values)),
+      anonymous_clients(std::make_unique<AnonymousClients>()),
       apis(options.apis),
       controller_apis(options.controller_apis),
       control(1) {

@@ -13,9 +13,13 @@
 #include "tributary/base/uuid.h"
 #include "tributary/config/values.h"
 #include "tributary/net/net_context.h"
+#include "tributary/net/peer_channel.h"
 
 namespace tributary::broker {
 
+class AnonymousClients;
+class NodeSecurity;
+class QuotaMeters;
 class Request;
 class Shard;
 
@@ -39,6 +43,10 @@ struct ShardContext : net::NetContext {
   std::string cluster_id;
   std::vector<net::BoundListener> listeners;
   std::string inter_broker_listener;
+  NodeSecurity* security = nullptr;             // defined in the next folder
+  client::Security to_brokers, to_controllers;  // how this node connects to the others
+  const std::unique_ptr<QuotaMeters> quota_meters;
+  const std::unique_ptr<AnonymousClients> anonymous_clients;
   const ApiTable& apis;
   const ApiTable& controller_apis;  // on the controllers' listeners
   // Forwards a request to the cluster's active controller.
@@ -52,6 +60,8 @@ struct ShardContext : net::NetContext {
   explicit ShardContext(const ContextOptions& options);
   ~ShardContext();
 
+  net::Peers brokers() { return {control, to_brokers}; }
+  net::Peers controllers() { return {control, to_controllers}; }
   size_t shard_of(const Uuid& topic, int32_t partition) const {
     return (UuidHash{}(topic) + static_cast<size_t>(partition)) % shards.size();
   }

@@ -157,7 +157,7 @@ TEST(NormalizeBrokerConfig, UnknownName_IsTaken) {
 
 TEST(NormalizeBrokerConfig, Security_IsRefused) {
   EXPECT_EQ(fault(normalize_broker_config("listener.name.a.ssl.keystore.location", "/k")),
-            "listener.name.a.ssl.keystore.location is not supported yet, so it would not protect anything");
+            "listener.name.a.ssl.keystore.location is not supported, so it would not protect anything");
   EXPECT_EQ(normalize_broker_config("ssl.client.auth", "none"), "none");
   EXPECT_FALSE(normalize_broker_config("listener.security.protocol.map", "A:SSL"));
 }

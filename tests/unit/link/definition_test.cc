@@ -85,9 +85,12 @@ TEST(LinkDefinition, Mistakes_AreNamed) {
 }
 
 TEST(LinkDefinition, Security_IsRefused) {
-  for (const std::string_view field : {"sasl_mechanism", "ssl_ca_file", "security_protocol", "acls", "tls"}) {
+  for (const std::string_view field :
+       {"sasl_mechanism", "ssl_ca_file", "security_protocol", "password", "tls"}) {
     EXPECT_EQ(fault(fmt::format(R"({{"bootstrap":"a:1","{}":"x","flows":[{{"topics":"a"}}]}})", field)),
-              fmt::format("link east: {}: links do not support TLS, SASL or ACLs yet", field));
+              fmt::format("link east: {}: a link holds no secrets; define tributary.credentials.NAME in the "
+                          "brokers' files, and set credentials to that name",
+                          field));
   }
 }
 

@@ -152,7 +152,7 @@ class RemoteControllerTest : public testing::Test {
   ClusterContext context_{{values_, no_apis_, no_apis_, clock_, {}, 1 << 20, 1}};
   FakeController before_, after_;
   FakeMetadata metadata_;
-  ClusterMember member_{context_.control, member_options(), metadata_, {}};
+  ClusterMember member_{context_.controllers(), member_options(), metadata_, {}};
   RemoteController remote_{context_, member_};
   std::promise<ErrorCode> created_;
   std::optional<boost::asio::executor_work_guard<net::EventLoop::executor_type>> guard_{
