@@ -199,6 +199,12 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} has {{ $value }} warnings of the kind {{ $labels.kind }}"
           description: "Clients are served. tributary cluster health and the node's log name the cause and the next step"
+      - alert: CertificateExpires
+        expr: (time() + 30 * 86400 - tributary_tls_certificate_expiry_timestamp_seconds or 0 * tributary_node_info) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate {{ $labels.subject }} of node {{ $labels.instance }} expires within 30 days, or has expired"
+          description: "Put a new one into {{ $labels.source }}. The node reloads it without a restart"
       - alert: CommittedRecordsTruncated
         expr: (tributary_health_problems{kind="truncated_records"} or 0 * tributary_node_info) > 0
         labels: {severity: critical}
