@@ -4,6 +4,7 @@
 #include "api/broker_logger.h"
 #include "api/forwarding.h"
 #include "api/handlers.h"
+#include "api/store_changes.h"
 #include "tributary/config/validate.h"
 #include "tributary/control/config_requests.h"
 #include "tributary/link/definition.h"
@@ -83,7 +84,7 @@ void alter_or_forward(RequestPtr request, Message message) {
   change_own(own, *request, response);
   response = joined(std::move(response), std::move(refused));
   response = joined(std::move(response), refuse_tiered(*request, rest));
-  forward_rest(std::move(request), rest, std::move(response));
+  check_stores_and_forward(std::move(request), std::move(rest), std::move(response));
 }
 
 }  // namespace

@@ -1,9 +1,13 @@
 #include "tributary/broker/check_security.h"
 
 #include "security/link_credentials.h"
+#include "security/node_tls.h"
 
 namespace tributary::broker {
 
-void check_security(config::LoadResult& loaded) { check_link_credentials(loaded); }
+void check_security(config::LoadResult& loaded) {
+  check_tls(loaded);
+  check_link_credentials(loaded);
+}
 
 }  // namespace tributary::broker

@@ -156,8 +156,8 @@ TEST(NormalizeBrokerConfig, UnknownName_IsTaken) {
 }
 
 TEST(NormalizeBrokerConfig, Security_IsRefused) {
-  EXPECT_EQ(fault(normalize_broker_config("listener.name.a.ssl.keystore.location", "/k")),
-            "listener.name.a.ssl.keystore.location is not supported, so it would not protect anything");
+  EXPECT_EQ(fault(normalize_broker_config("listener.name.a.ssl.provider", "x")),
+            "listener.name.a.ssl.provider is not supported, so it would not protect anything");
   EXPECT_EQ(normalize_broker_config("ssl.client.auth", "none"), "none");
   EXPECT_FALSE(normalize_broker_config("listener.security.protocol.map", "A:SSL"));
 }
@@ -193,6 +193,11 @@ TEST(CheckDynamicUpdate, SettingReadAtTheStart_IsTakenWithAWarning) {
 TEST(CheckDynamicUpdate, KeystoreWithoutListener_IsRefused) {
   EXPECT_NE(check_dynamic_update("ssl.keystore.location", false), std::nullopt);
   EXPECT_EQ(check_dynamic_update("listener.name.a.ssl.keystore.location", false), std::nullopt);
+}
+
+TEST(CheckDynamicUpdate, TlsSettingThatOnlyAStartApplies_IsRefused) {
+  EXPECT_NE(check_dynamic_update("ssl.client.auth", false), std::nullopt);
+  EXPECT_NE(check_dynamic_update("listener.name.a.ssl.principal.mapping.rules", false), std::nullopt);
 }
 
 }  // namespace

@@ -141,13 +141,12 @@ TEST(Yaml, VariableInAKey_IsNotReplaced) {
   EXPECT_EQ(machine.yaml("broker.${X}: a\n").errors.size(), 1u);
 }
 
-TEST(Yaml, SecretFile_IsReadAndRefusedUntilEnforced) {
+TEST(Yaml, SecretFile_IsRead) {
   FakeMachine machine;
   machine.files["/secret"] = "s3cret\n";
   const auto result = machine.yaml("ssl.keystore.password_file: /secret\n");
   EXPECT_EQ(result.values.get_string("ssl.keystore.password"), "s3cret");
-  EXPECT_EQ(errors_of(result),
-            "t.yaml:1:29: ssl.keystore.password is not supported, so it would not protect anything\n");
+  EXPECT_EQ(errors_of(result), "");
   EXPECT_EQ(errors_of(machine.yaml("ssl.keystore.password_file: /none\n")),
             "t.yaml:1:29: cannot open /none\n");
   EXPECT_EQ(machine.yaml("broker.rack_file: /secret\n").errors.size(), 1u);
