@@ -15,7 +15,8 @@ tl::unexpected<Error> bad(std::string_view text, std::string_view why) {
 Result<Address> parse_address(std::string_view text) {
   std::string_view rest = text;
   if (const size_t scheme = rest.find("://"); scheme != std::string_view::npos) {
-    if (rest.substr(0, scheme) != "PLAINTEXT") return bad(text, "only PLAINTEXT listeners are supported");
+    if (rest.substr(0, scheme) != "PLAINTEXT")
+      return bad(text, "give host:port, and --tls or --user if the listener needs them");
     rest.remove_prefix(scheme + 3);
   }
   const auto endpoint = parse_endpoint(rest, kDefaultPort);

@@ -44,8 +44,7 @@ Status broker_can_stop(Session& session, const BrokerCanStopOptions& options) {
   for (WaitNotes notes(session.out);;) {
     const auto survey = take_survey(session.cluster());
     if (!survey) {
-      if (survey.error().code == Errc::kCancelled || !Cluster::pause(end))
-        return tl::unexpected(survey.error());
+      if (is_final(survey.error()) || !Cluster::pause(end)) return tl::unexpected(survey.error());
       notes.say("waiting: " + survey.error().message);
       continue;
     }

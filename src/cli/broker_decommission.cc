@@ -54,6 +54,7 @@ Status take_vote(Session& session, const Survey& survey, int32_t node) {
   }
   Session quiet;  // its JSON would be a second document
   quiet.options = session.options;
+  quiet.login = session.login;
   quiet.options.output = "table";
   TRIBUTARY_TRY(quiet.open());
   TRIBUTARY_TRY(quorum_remove(quiet, {.node = node, .directory_id = ""}));

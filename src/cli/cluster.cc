@@ -21,6 +21,12 @@ Cluster Cluster::with_timeout(std::chrono::milliseconds at_most) const {
   return other;
 }
 
+Cluster Cluster::for_controllers() const {
+  Cluster other = until(options_.end);
+  other.options_.security = options_.controller_security;
+  return other;
+}
+
 // It begins with the server that has answered here.
 Cluster Cluster::until(Deadline end) const {
   Cluster other(options_);

@@ -29,6 +29,7 @@ struct ClusterOptions {
   bool trace = false;              // prints requests to stderr
   Deadline end = Deadline::max();  // of all requests
   client::Security security = {};
+  client::Security controller_security = {};  // see for_controllers()
 
   ConnectionOptions of_connections() const { return {security, trace, end}; }
 };
@@ -84,6 +85,8 @@ class Cluster {
   Cluster with_timeout(std::chrono::milliseconds at_most) const;
   // Returns another one whose requests all end by then.
   Cluster until(Deadline end) const;
+  // Returns another one whose ask_at() logs in as the controllers' listeners need it.
+  Cluster for_controllers() const;
   int32_t timeout_ms() const { return static_cast<int32_t>(options_.timeout.count()); }
   Deadline deadline() const {
     return std::min(options_.end, std::chrono::steady_clock::now() + options_.timeout);

@@ -184,8 +184,7 @@ Result<Health> wait_for_health(Session& session, std::chrono::milliseconds at_mo
   const Deadline end = std::chrono::steady_clock::now() + at_most;
   for (WaitNotes notes(session.out);;) {
     auto health = check(session);
-    const bool interrupted = !health && health.error().code == Errc::kCancelled;
-    if (is_healthy(health) || interrupted || !Cluster::pause(end)) return health;
+    if (is_healthy(health) || (!health && is_final(health.error())) || !Cluster::pause(end)) return health;
     notes.say("waiting: " + awaited(health));
   }
 }

@@ -1,6 +1,6 @@
 // Each function adds a group of verbs with their options to the program. What a verb does is in the file of
-// that name. Completion offers values by the type name of an option: TOPIC, GROUP, or words separated by
-// bars.
+// that name. Completion offers values by the type name of an option: TOPIC, GROUP, PROFILE, or words
+// separated by bars.
 #pragma once
 #include <fmt/format.h>
 
@@ -25,6 +25,8 @@ void add_restore_command(CLI::App& program, Session& session);
 void add_produce_command(CLI::App& program, Session& session);
 void add_consume_command(CLI::App& program, Session& session);
 void add_tls_commands(CLI::App& program, Session& session);
+void add_user_commands(CLI::App& program, Session& session);
+void add_profile_commands(CLI::App& program, Session& session);
 void add_completion_commands(CLI::App& program, Session& session);
 
 // Returns options that live as long as the command. `verb` runs with them if the command line chooses it.
@@ -35,6 +37,11 @@ Options& bind(CLI::App& command, Session& session, Status (*verb)(Session&, cons
     session.verb = [options, verb](Session& running) { return verb(running, *options); };
   });
   return *options;
+}
+
+// The command and its verbs work whatever the profile says, and ask for no password.
+inline void needs_no_cluster(CLI::App& command, Session& session) {
+  command.preparse_callback([&session](size_t) { session.needs_cluster = false; });
 }
 
 // Adds an option that takes one value and may be repeated.

@@ -1,6 +1,7 @@
 #include "completion.h"
 
 #include <algorithm>
+#include <map>
 
 #include "commands.h"
 #include "text.h"
@@ -26,11 +27,12 @@ const CLI::App* find_command(const CLI::App& app, const std::string& word) {
   return nullptr;
 }
 
-// Finds candidates by the name of the option's type: TOPIC, GROUP, or words separated by bars.
+// Finds candidates by the name of the option's type: TOPIC, GROUP, PROFILE, or words separated by bars.
 void complete_value(const CLI::Option& option, Completion& completion) {
   const std::string type = option.get_type_name();
   if (type == "TOPIC") completion.names = Completion::Names::kTopics;
   if (type == "GROUP") completion.names = Completion::Names::kGroups;
+  if (type == "PROFILE") completion.names = Completion::Names::kProfiles;
   if (type.find('|') != std::string::npos) completion.words = split(type, '|');
 }
 
@@ -46,9 +48,9 @@ void add_options(const CLI::App& app, std::vector<std::string>& words) {
 
 struct Position {
   const CLI::App* command;
-  const CLI::Option* awaiting;  // the option whose value comes next; null if none
-  std::string brokers;
-  std::string wrong;  // the first word that should be a verb but is not
+  const CLI::Option* awaiting;               // the option whose value comes next; null if none
+  std::map<std::string, std::string> given;  // the values of the options of every command, by name
+  std::string wrong;                         // the first word that should be a verb but is not
 };
 
 bool has_verbs(const CLI::App& app) {
@@ -70,11 +72,12 @@ Position walk(const CLI::App& program, const std::vector<std::string>& words) {
   for (size_t i = 0; i + 1 < words.size(); ++i) {
     const std::string& word = words[i];
     if (at.awaiting != nullptr) {
-      if (at.awaiting->check_lname("brokers")) at.brokers = word;
+      if (program.get_option_no_throw(words[i - 1]) == at.awaiting) at.given[at.awaiting->get_name()] = word;
       at.awaiting = nullptr;
     } else if (word.starts_with('-')) {
       const CLI::Option* option = find_option(*at.command, word);
       if (option != nullptr && takes_value(*option)) at.awaiting = option;
+      if (word == "--tls") at.given[word] = "yes";
     } else if (const CLI::App* sub = find_command(*at.command, word)) {
       at.command = sub;
     } else if (at.wrong.empty() && has_verbs(*at.command)) {
@@ -119,8 +122,19 @@ complete -c tributary -f -a '(__tributary_complete)'
 
 Completion complete(const CLI::App& program, const std::vector<std::string>& words) {
   Completion completion;
-  const Position at = walk(program, words);
-  completion.brokers = at.brokers;
+  Position at = walk(program, words);
+  completion.brokers = at.given["--brokers"];
+  // A password on standard input would keep the shell waiting.
+  completion.login = {.profile = at.given["--profile"],
+                      .command_config = at.given["--command-config"],
+                      .controller_config = "",
+                      .user = at.given["--user"],
+                      .mechanism = at.given["--sasl-mechanism"],
+                      .password_file = at.given["--password-file"] == "-" ? "" : at.given["--password-file"],
+                      .tls = at.given.contains("--tls"),
+                      .tls_ca = at.given["--tls-ca"],
+                      .tls_cert = at.given["--tls-cert"],
+                      .tls_key = at.given["--tls-key"]};
   if (at.awaiting != nullptr) {
     complete_value(*at.awaiting, completion);
   } else if (!words.empty() && words.back().starts_with('-')) {

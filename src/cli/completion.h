@@ -6,15 +6,18 @@
 #include <string_view>
 #include <vector>
 
+#include "login.h"
+
 namespace tributary::cli {
 
 inline constexpr std::string_view kCompleteVerb = "__complete";
 
 struct Completion {
-  enum class Names { kNone, kTopics, kGroups };
+  enum class Names { kNone, kTopics, kGroups, kProfiles };
   std::vector<std::string> words;  // these need no request
-  Names names = Names::kNone;      // the cluster has to be asked for these
+  Names names = Names::kNone;      // these have to be looked up
   std::string brokers;             // the value of --brokers so far, or empty
+  LoginOptions login;              // as far as they are given
 };
 
 // Returns what can replace the last of `words`, whatever that begins with. The words before it are complete.

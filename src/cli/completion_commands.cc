@@ -18,6 +18,7 @@ Status print_script(Session& session, const CompletionOptions& options) {
 
 void add_completion_commands(CLI::App& program, Session& session) {
   CLI::App& command = *program.add_subcommand("completion", "Print a completion script for your shell");
+  needs_no_cluster(command, session);
   auto& options = bind(command, session, print_script);
   command.add_option("shell", options.shell, "The shell")
       ->type_name("bash|zsh|fish")
@@ -29,6 +30,7 @@ void add_completion_commands(CLI::App& program, Session& session) {
       "fish: tributary completion fish | source");
 
   CLI::App& page = *program.add_subcommand("man", "Print the manual page in roff: tributary man | man -l -");
+  needs_no_cluster(page, session);
   page.callback([&program, &session] {
     session.verb = [&program](Session& running) {
       running.out.print(man_page(program));

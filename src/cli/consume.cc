@@ -57,6 +57,9 @@ class Printing {
     while (!finished()) {
       if (const KafkaMessage message = consumer_.poll()) {
         take(*message);
+      } else if (const Status status = consumer_.status(); !status) {
+        out_.failure("consume", status.error().message);
+        failed_ = true;
       } else {
         out_.flush();
         // A member of a group must poll regularly.
@@ -257,8 +260,7 @@ Status consume(Session& session, const ConsumeOptions& options) {
     session.out.note("reading " + times);
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics, options.regex));
   if (topics.topics.empty()) return {};
-  TRIBUTARY_ASSIGN(KafkaConfig config,
-                   make_config(session.cluster(), session.options.verbose, settings_of(options, from_end)));
+  TRIBUTARY_ASSIGN(KafkaConfig config, make_config(session, settings_of(options, from_end)));
   if (!options.group.empty())
     return read_as_member(session, options, topics, std::move(config), std::move(format));
   return read_partitions(session, options, range, std::move(topics), std::move(config), std::move(format));

@@ -6,13 +6,16 @@ namespace {
 class PartitionConsumer final : public Consumer {
  public:
   explicit PartitionConsumer(KafkaHandle handle)
-      : handle_(std::move(handle)), queue_(rd_kafka_queue_new(handle_.get())) {}
+      : handle_(std::move(handle)),
+        queue_(rd_kafka_queue_new(handle_.get())),
+        events_(rd_kafka_queue_get_main(handle_.get())) {}
   PartitionConsumer(const PartitionConsumer&) = delete;
   PartitionConsumer& operator=(const PartitionConsumer&) = delete;
   ~PartitionConsumer() override { stop(); }
 
   Status start(const Positions& from, Wakeup& wakeup) {
     rd_kafka_queue_io_event_enable(queue_.get(), wakeup.write_end(), "r", 1);
+    rd_kafka_queue_io_event_enable(events_.get(), wakeup.write_end(), "r", 1);
     for (const auto& [id, offset] : from) {
       auto& topic = topics_[id.first];
       if (!topic) topic.reset(rd_kafka_topic_new(handle_.get(), id.first.c_str(), nullptr));
@@ -28,6 +31,7 @@ class PartitionConsumer final : public Consumer {
     rd_kafka_poll(handle_.get(), 0);
     return KafkaMessage(rd_kafka_consume_queue(queue_.get(), 0));
   }
+  Status status() override { return refusal_of(handle_); }
   void done_with(const rd_kafka_message_t&) override {}
   void close() override { stop(); }
 
@@ -39,7 +43,7 @@ class PartitionConsumer final : public Consumer {
   }
 
   KafkaHandle handle_;
-  KafkaQueue queue_;
+  KafkaQueue queue_, events_;
   std::map<std::string, KafkaTopic> topics_;
   std::vector<PartitionId> started_;
 };
@@ -65,10 +69,13 @@ class GroupConsumer final : public Consumer {
   }
 
   KafkaMessage poll() override { return KafkaMessage(rd_kafka_consumer_poll(handle_.get(), 0)); }
+  Status status() override { return refusal_of(handle_); }
   void done_with(const rd_kafka_message_t& message) override {
     rd_kafka_offset_store(message.rkt, message.partition, message.offset);
   }
-  void close() override { rd_kafka_consumer_close(handle_.get()); }
+  void close() override {
+    if (status()) rd_kafka_consumer_close(handle_.get());
+  }
 
  private:
   KafkaHandle handle_;

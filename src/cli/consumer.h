@@ -19,6 +19,8 @@ class Consumer {
   // Returns the next record, end of partition or error, or null if there is none now. The Wakeup wakes for
   // the next.
   virtual KafkaMessage poll() = 0;
+  // Returns an error once a broker has refused the login or a certificate.
+  virtual Status status() = 0;
   // Marks this record and all before it in its partition as read.
   virtual void done_with(const rd_kafka_message_t& message) = 0;
   // Commits the offsets of records that are marked as read, and leaves the group.

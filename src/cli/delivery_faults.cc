@@ -20,7 +20,7 @@ bool is_wait(rd_kafka_resp_err_t code) {
 
 }  // namespace
 
-DeliveryFaults::DeliveryFaults(const Cluster& cluster) : cluster_({cluster.bootstrap(), kPatience}) {}
+DeliveryFaults::DeliveryFaults(const Cluster& cluster) : cluster_(cluster.with_timeout(kPatience)) {}
 
 std::string DeliveryFaults::explain(const RecordView& record, rd_kafka_resp_err_t code) {
   const auto [known, is_new] =

@@ -13,7 +13,8 @@ namespace tributary::cli {
 Input::int_type Input::underflow() {
   constexpr std::chrono::minutes kLong{1};
   while (Interrupt::count() == 0 && status_) {
-    idle_();
+    status_ = idle_();
+    if (!status_) break;
     if (!wakeup_.wait(descriptor_, Wakeup::Watch::kReadable, kLong)) continue;
     const ssize_t size = read(descriptor_, buffer_.data(), buffer_.size());
     if (size == 0) break;

@@ -1,5 +1,5 @@
 // An Input reads standard input as a stream. While it waits for data, `idle` runs whenever something else
-// woke the Wakeup. A signal ends the input. Only one thread may use it.
+// woke the Wakeup. A signal ends the input, and so does an error of `idle`. Only one thread may use it.
 #pragma once
 #include <functional>
 #include <streambuf>
@@ -11,7 +11,7 @@ namespace tributary::cli {
 
 class Input : public std::streambuf {
  public:
-  Input(int descriptor, Wakeup& wakeup, std::function<void()> idle)
+  Input(int descriptor, Wakeup& wakeup, std::function<Status()> idle)
       : descriptor_(descriptor), wakeup_(wakeup), idle_(std::move(idle)), buffer_(64 * 1024) {}
 
   // Returns an error if the input could not be read to its end.
@@ -23,7 +23,7 @@ class Input : public std::streambuf {
  private:
   int descriptor_;
   Wakeup& wakeup_;
-  std::function<void()> idle_;
+  std::function<Status()> idle_;
   std::vector<char> buffer_;
   Status status_;
 };

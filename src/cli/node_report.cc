@@ -1,6 +1,7 @@
 #include "node_report.h"
 
 #include "configs.h"
+#include "kafka_error.h"
 #include "tributary/base/parse_number.h"
 
 namespace tributary::cli {
@@ -9,6 +10,7 @@ namespace {
 constexpr std::string_view kHealthReport = "tributary.health";
 constexpr std::string_view kCutReport = "tributary.cuts";
 constexpr std::string_view kProcessRoles = "process.roles";
+constexpr std::string_view kAuthorizer = "authorizer.class.name";
 // A firewall may drop what is sent to a controller, and a broker that is fenced may be switched off.
 constexpr std::chrono::seconds kNodePatience{2};
 
@@ -31,7 +33,8 @@ void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
 // The request has a view of `node`.
 wire::DescribeConfigsRequest report_request(std::string_view node,
                                             std::vector<std::string_view> keys = {
-                                                kHealthReport, kProcessRoles, kDefaultReplicationFactor}) {
+                                                kHealthReport, kProcessRoles, kAuthorizer,
+                                                kDefaultReplicationFactor}) {
   wire::DescribeConfigsRequest request;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(ConfigResource::Type::kBroker);
@@ -40,12 +43,23 @@ wire::DescribeConfigsRequest report_request(std::string_view node,
   return request;
 }
 
+// A node that was not allowed to tell its problems must not pass for one that has none.
+Status check_allowed(const wire::DescribeConfigsResponse& response) {
+  for (const auto& result : response.results) {
+    if (result.error_code == wire::ErrorCode::kClusterAuthorizationFailed)
+      return fail(Errc::kDenied,
+                  describe(result.error_code, "this login lacks DESCRIBE_CONFIGS on the cluster"));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<NodeReport> ask_broker_report(Cluster& cluster, int32_t broker) {
   const std::string name = std::to_string(broker);
   TRIBUTARY_ASSIGN(const auto answer,
                    cluster.ask<wire::DescribeConfigsResponse>(broker, report_request(name)));
+  TRIBUTARY_TRY(check_allowed(*answer));
   return to_node_report(broker, *answer);
 }
 
@@ -54,6 +68,7 @@ Result<NodeReport> ask_node_report(Cluster& cluster, int32_t node, const Address
   const Cluster impatient = cluster.with_timeout(kNodePatience);
   TRIBUTARY_ASSIGN(const auto answer,
                    impatient.ask_at<wire::DescribeConfigsResponse>(address, report_request(name)));
+  TRIBUTARY_TRY(check_allowed(*answer));
   return to_node_report(node, *answer);
 }
 
@@ -61,6 +76,7 @@ Result<std::vector<NetworkCut>> ask_cuts(const Cluster& cluster, int32_t node, c
   const std::string name = std::to_string(node);
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask_at<wire::DescribeConfigsResponse>(
                                           address, report_request(name, {kCutReport})));
+  TRIBUTARY_TRY(check_allowed(*answer));
   return to_cuts(node, *answer);
 }
 
@@ -87,6 +103,7 @@ NodeReport to_node_report(int32_t node, const wire::DescribeConfigsResponse& res
     for (const auto& entry : result.configs) {
       const std::string_view value = entry.value.value_or("");
       if (entry.name == kHealthReport) add_health_entry(node, value, report);
+      if (entry.name == kAuthorizer) report.has_authorizer = !value.empty();
       if (entry.name == kDefaultReplicationFactor)
         report.default_replication_factor = parse_number<size_t>(value);
       if (entry.name != kProcessRoles || value.empty()) continue;

@@ -62,6 +62,7 @@ void Output::failure(std::string_view what, wire::ErrorCode code, std::string_vi
 
 void Output::failure(std::string_view what, std::string_view message) {
   failed_ = true;
+  missing_rights_.notice(message);
   flush();
   say(printable(fmt::format("{}: {}", what, message)));
 }

@@ -3,6 +3,7 @@
 #pragma once
 #include <string_view>
 
+#include "rights.h"
 #include "table.h"
 #include "tributary/base/json.h"
 #include "tributary/base/result.h"
@@ -46,6 +47,7 @@ class Output {
   const std::string& summary() const { return summary_; }
 
   bool failed() const { return failed_; }
+  const MissingRights& missing_rights() const { return missing_rights_; }
   // Returns false once stdout cannot be written, for example because the reader of a pipe has left.
   bool writable() const { return writable_; }
   void flush();
@@ -56,6 +58,7 @@ class Output {
   bool writable_ = true;
   bool in_sections_ = false;
   std::string summary_;
+  MissingRights missing_rights_;
 };
 
 // Returns the name of the error, or null if there is none.

@@ -20,7 +20,8 @@ void add_voter_problems(const Survey& survey, Problems& problems) {
     } else if (silent != survey.silent_controllers.end()) {
       problems.push_back({voter.id, "controller_not_asked", Severity::kWarning,
                           fmt::format("controller {} votes, but cannot be asked for its problems from here "
-                                      "({}); see its log and its metrics",
+                                      "({}); see its log and its metrics. If its listener needs another "
+                                      "login, give --controller-config",
                                       voter.id, silent->second)});
     }
   }

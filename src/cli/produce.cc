@@ -93,15 +93,15 @@ class Reporter {
   uint64_t failures() const { return failures_; }
 
  private:
-  // Records that were given up after a signal are only counted.
+  // Records that were given up after a signal or a refusal are only counted.
   void report_failure(const RecordView& record, rd_kafka_resp_err_t error) {
     constexpr uint64_t kShown = 10;
-    const bool given_up =
-        error == RD_KAFKA_RESP_ERR__PURGE_QUEUE || error == RD_KAFKA_RESP_ERR__PURGE_INFLIGHT;
+    const bool given_up = error == RD_KAFKA_RESP_ERR__PURGE_QUEUE ||
+                          error == RD_KAFKA_RESP_ERR__PURGE_INFLIGHT || is_denial(error);
     if (++failures_ <= kShown && !given_up)
       out_.failure(fmt::format("{} {} to {}", unit_, record.number, record.topic),
                    faults_.explain(record, error));
-    if (failures_ == kShown + 1) out_.note("further failures are only counted");
+    if (failures_ == kShown + 1 && !given_up) out_.note("further failures are only counted");
   }
 
   Output& out_;
@@ -160,6 +160,7 @@ Result<bool> send_all(const ProduceOptions& options, const Input& input, RecordR
     if (!known) return false;
     producer.send(record);
     last = record.number;
+    TRIBUTARY_TRY(producer.status());
   }
 }
 
@@ -198,11 +199,12 @@ Status produce(Session& session, const ProduceOptions& options) {
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
 
   Reporter reporter(session, std::move(report));
-  TRIBUTARY_ASSIGN(const auto producer, Producer::create(session.cluster(), session.options.verbose, settings,
-                                                         std::move(headers), *wakeup, std::ref(reporter)));
+  TRIBUTARY_ASSIGN(const auto producer,
+                   Producer::create(session, settings, std::move(headers), *wakeup, std::ref(reporter)));
   Input input(STDIN_FILENO, *wakeup, [&] {
     producer->poll();
     session.out.flush();
+    return producer->status();
   });
   TRIBUTARY_ASSIGN(RecordReader reader, RecordReader::open(std::move(format), input,
                                                            static_cast<size_t>(options.max_message_bytes)));
@@ -219,7 +221,7 @@ Status produce(Session& session, const ProduceOptions& options) {
   if (cut_short || Interrupt::count() > 0 || reporter.failures() > 0 || session.options.verbose)
     session.out.close_with(std::move(summary));
   if (!all_read) return tl::unexpected(all_read.error());
-  return {};
+  return producer->status();
 }
 
 }  // namespace tributary::cli

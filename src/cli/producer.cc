@@ -1,5 +1,7 @@
 #include "producer.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "interrupt.h"
@@ -9,7 +11,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kLongestWait{1000};
 
-RecordView to_view(const rd_kafka_message_t& message) {
+RecordView delivered_record(const rd_kafka_message_t& message) {
   RecordView record;
   if (message.rkt != nullptr) record.topic = rd_kafka_topic_name(message.rkt);
   record.partition = message.partition;
@@ -28,24 +30,26 @@ RecordView to_view(const rd_kafka_message_t& message) {
 }  // namespace
 
 Result<std::unique_ptr<Producer>> Producer::create(
-    const Cluster& cluster, bool verbose, const std::vector<std::pair<std::string, std::string>>& settings,
-    Headers headers, Wakeup& wakeup, Report report) {
-  TRIBUTARY_ASSIGN(KafkaConfig config, make_config(cluster, verbose, settings));
+    Session& session, const std::vector<std::pair<std::string, std::string>>& settings, Headers headers,
+    Wakeup& wakeup, Report report) {
+  TRIBUTARY_ASSIGN(KafkaConfig config, make_config(session, settings));
   std::unique_ptr<Producer> producer(new Producer(std::move(headers), wakeup, std::move(report)));
-  rd_kafka_conf_set_opaque(config.get(), producer.get());
-  rd_kafka_conf_set_dr_msg_cb(config.get(), &Producer::on_delivery);
+  config.context->owner = producer.get();
+  rd_kafka_conf_set_dr_msg_cb(config.conf.get(), &Producer::on_delivery);
   TRIBUTARY_ASSIGN(producer->handle_, make_handle(RD_KAFKA_PRODUCER, std::move(config)));
   producer->events_.reset(rd_kafka_queue_get_main(producer->handle_.get()));
   rd_kafka_queue_io_event_enable(producer->events_.get(), wakeup.write_end(), "r", 1);
   return producer;
 }
 
-void Producer::on_delivery(rd_kafka_t*, const rd_kafka_message_t* message, void* self) {
-  static_cast<Producer*>(self)->report(to_view(*message), message->err);
+void Producer::on_delivery(rd_kafka_t*, const rd_kafka_message_t* message, void* context) {
+  static_cast<Producer*>(static_cast<KafkaContext*>(context)->owner)->report(delivered_record(*message), message->err);
 }
 
 void Producer::report(const RecordView& record, rd_kafka_resp_err_t error) {
   ++reported_;
+  if (is_denial(error) && status())
+    refusal_of(handle_) = fail(Errc::kDenied, fmt::format("{}: {}", record.topic, describe(error)));
   report_(record, error);
 }
 
@@ -69,8 +73,7 @@ rd_kafka_resp_err_t Producer::enqueue(const OutgoingRecord& record) {
   for (const auto& [name, value] : headers_) {
     part(RD_KAFKA_VTYPE_HEADER).header = {name.c_str(), value.data(), static_cast<ssize_t>(value.size())};
   }
-  const std::unique_ptr<rd_kafka_error_t, FreeWith<rd_kafka_error_destroy>> error(
-      rd_kafka_produceva(handle_.get(), parts.data(), parts.size()));
+  const KafkaError error(rd_kafka_produceva(handle_.get(), parts.data(), parts.size()));
   return error ? rd_kafka_error_code(error.get()) : RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
@@ -93,7 +96,7 @@ void Producer::send(const OutgoingRecord& record) {
 void Producer::poll() { rd_kafka_poll(handle_.get(), 0); }
 
 void Producer::wait(std::chrono::milliseconds at_most) {
-  if (Interrupt::count() > 1)
+  if (Interrupt::count() > 1 || !status())
     rd_kafka_purge(handle_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
   if (rd_kafka_poll(handle_.get(), 0) == 0 && pending() > 0) wakeup_.wait(at_most);
 }

@@ -32,8 +32,8 @@ class Producer {
 
   // Wakes `wakeup` when there is something to poll for.
   static Result<std::unique_ptr<Producer>> create(
-      const Cluster& cluster, bool verbose, const std::vector<std::pair<std::string, std::string>>& settings,
-      Headers headers, Wakeup& wakeup, Report report);
+      Session& session, const std::vector<std::pair<std::string, std::string>>& settings, Headers headers,
+      Wakeup& wakeup, Report report);
 
   // Queues the record, and waits if there is no room. If it cannot be queued, it is reported as failed.
   void send(const OutgoingRecord& record);
@@ -43,6 +43,8 @@ class Producer {
   // Returns false if the time ran out.
   bool flush(std::chrono::milliseconds at_most);
 
+  // Returns an error once a broker has refused the login or a right. The remaining records are given up.
+  Status status() { return refusal_of(handle_); }
   uint64_t sent() const { return sent_; }
   uint64_t pending() const { return sent_ - reported_; }
 
@@ -53,7 +55,7 @@ class Producer {
   void report(const RecordView& record, rd_kafka_resp_err_t error);
   // Waits for reports; after the second signal the records that are left fail at once.
   void wait(std::chrono::milliseconds at_most);
-  static void on_delivery(rd_kafka_t*, const rd_kafka_message_t* message, void* self);
+  static void on_delivery(rd_kafka_t*, const rd_kafka_message_t* message, void* context);
 
   Headers headers_;
   Wakeup& wakeup_;

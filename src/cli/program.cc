@@ -38,10 +38,35 @@ class HelpFormatter : public CLI::Formatter {
   std::string make_footer(const CLI::App* app) const override {
     if (app->get_parent() == nullptr) return Formatter::make_footer(app);
     const std::string footer = Formatter::make_footer(app);
-    return fmt::format("{}{}Options of every command, such as --brokers and --output: tributary --help\n",
+    return fmt::format("{}{}Options of every command, such as --brokers and --user: tributary --help\n",
                        footer, footer.empty() ? "" : "\n");
   }
 };
+
+void add_login_options(CLI::App& program, LoginOptions& options) {
+  const auto add = [&](const char* name, std::string& value, const char* type, const char* description) {
+    return program.add_option(name, value, description)->type_name(type);
+  };
+  add("--profile", options.profile, "PROFILE",
+      "Brokers and login by name; default: $TRIBUTARY_PROFILE, or that of 'profile use'");
+  add("--command-config", options.command_config, "FILE",
+      "Client properties of Kafka or librdkafka, in place of a profile");
+  add("--user", options.user, "NAME",
+      "Log in with SASL; the password comes from --password-file, $TRIBUTARY_PASSWORD or a prompt");
+  add("--password-file", options.password_file, "FILE",
+      "File with the password of --user in its first line; - is standard input");
+  add("--sasl-mechanism", options.mechanism, "SCRAM-SHA-512|SCRAM-SHA-256|PLAIN|OAUTHBEARER|GSSAPI",
+      "How to log in; default with --user: SCRAM-SHA-512")
+      ->check(CLI::IsMember({"SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN", "OAUTHBEARER", "GSSAPI"},
+                            CLI::ignore_case)
+                  .description(""));
+  program.add_flag("--tls", options.tls, "Use TLS, and trust the system's authorities");
+  add("--tls-ca", options.tls_ca, "FILE", "Use TLS, and trust the authorities in this file");
+  add("--tls-cert", options.tls_cert, "FILE", "Use TLS, and show the certificate in this PEM file");
+  add("--tls-key", options.tls_key, "FILE", "The key of --tls-cert, if that file does not contain it");
+  add("--controller-config", options.controller_config, "FILE",
+      "Client properties for the controllers' listeners, if these need another login");
+}
 
 }  // namespace
 
@@ -54,10 +79,10 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   program->require_subcommand(1);
   GlobalOptions& options = session.options;
   program
-      ->add_option("-X,--brokers,--bootstrap-server", options.brokers,
-                   "Brokers to connect to first; default: $TRIBUTARY_BROKERS, or 127.0.0.1:9092")
-      ->type_name("HOST:PORT,...")
-      ->envname(kBrokersVariable);
+      ->add_option(
+          "-X,--brokers,--bootstrap-server", options.brokers,
+          "Brokers to connect to first; default: $TRIBUTARY_BROKERS, the profile's, or 127.0.0.1:9092")
+      ->type_name("HOST:PORT,...");
   program->add_option("--output", options.output, "Output format; default: table")
       ->type_name("table|json")
       ->check(CLI::IsMember({"table", "json"}).description(""));
@@ -66,6 +91,7 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
                    "Time limit for each request, such as 500ms or 10s; default: 30s")
       ->type_name("DURATION");
   program->add_flag("-v,--verbose", options.verbose, "Log each request to standard error");
+  add_login_options(*program, options.login);
   add_topic_commands(*program, session);
   add_group_commands(*program, session);
   add_config_commands(*program, session);
@@ -79,6 +105,8 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   add_archive_commands(*program, session);
   add_restore_command(*program, session);
   add_tls_commands(*program, session);
+  add_user_commands(*program, session);
+  add_profile_commands(*program, session);
   add_completion_commands(*program, session);
   program->footer(kExitCodes);  // after the commands, which would inherit it
   return program;

@@ -7,8 +7,6 @@
 
 namespace tributary::cli {
 
-inline constexpr const char* kBrokersVariable = "TRIBUTARY_BROKERS";
-
 // Parsing fills session.options and session.verb. The session has to live as long as the program.
 std::unique_ptr<CLI::App> make_program(Session& session);
 

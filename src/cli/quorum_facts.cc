@@ -20,7 +20,8 @@ Result<Quorum> ask_quorum(Cluster& cluster) {
     error = log.error_code;
     message = log.error_message.value_or("");
   }
-  return fail(Errc::kUnsupported, "cannot describe the quorum: " + describe(error, message));
+  return fail(error == wire::ErrorCode::kClusterAuthorizationFailed ? Errc::kDenied : Errc::kUnsupported,
+              "cannot describe the quorum: " + describe(error, message));
 }
 
 }  // namespace tributary::cli

@@ -12,21 +12,55 @@
 namespace tributary::cli {
 namespace {
 
-int finish(Session& session, const Status& status) {
+// Returns such as "topic create".
+std::string chosen_command(const CLI::App& app) {
+  for (const CLI::App* command : app.get_subcommands()) {
+    if (command->get_name().empty()) continue;
+    const std::string rest = chosen_command(*command);
+    return rest.empty() ? command->get_name() : command->get_name() + " " + rest;
+  }
+  return {};
+}
+
+Status log_in_and_run(Session& session) {
+  if (session.needs_cluster) {
+    TRIBUTARY_ASSIGN(session.login, find_login(session.options.login, Profiles::of_user(), ask_for_password));
+  }
+  TRIBUTARY_TRY(session.open());
+  return session.verb(session);
+}
+
+int finish(Session& session, const std::string& command, const Status& status) {
   session.out.flush();
   if (!status) fmt::print(stderr, "tributary: {}\n", printable(status.error().message));
+  MissingRights rights = session.out.missing_rights();
+  if (!status) rights.notice(status.error().message);
+  if (const std::string needed = rights.explain(command); !needed.empty()) session.out.note(needed);
   if (!session.out.summary().empty()) fmt::print(stderr, "tributary: {}\n", printable(session.out.summary()));
   if (Interrupt::signal() != 0) return kExitSignal + Interrupt::signal();
   if (!status) return exit_code_of(status.error());
   return session.out.failed() ? kExitFailed : kExitOk;
 }
 
+Result<std::string> password_without_prompt(const std::string&) {
+  std::string password = environment_variable(kPasswordVariable);
+  if (password.empty()) return fail(Errc::kNotFound, "there is no password");
+  return password;
+}
+
 Status print_names(Session& session, Completion::Names names) {
+  if (names == Completion::Names::kNone) return {};
+  if (names == Completion::Names::kProfiles) {
+    for (const std::string& name : Profiles::of_user().names()) session.out.print(name + "\n");
+    return {};
+  }
+  TRIBUTARY_ASSIGN(session.login,
+                   find_login(session.options.login, Profiles::of_user(), password_without_prompt));
   TRIBUTARY_TRY(session.open());
   if (names == Completion::Names::kTopics) {
     TRIBUTARY_ASSIGN(const Metadata all, session.cluster().metadata(std::nullopt));
     for (const TopicInfo& topic : all.topics) session.out.print(printable(topic.name) + "\n");
-  } else if (names == Completion::Names::kGroups) {
+  } else {
     TRIBUTARY_ASSIGN(const auto groups, list_groups(session, {}));
     for (const ListedGroup& group : groups) session.out.print(printable(group.name) + "\n");
   }
@@ -48,9 +82,8 @@ std::string explain(const CLI::App& program, const CLI::ParseError& error,
 int run_completion(const CLI::App& program, Session& session, const std::vector<std::string>& words) {
   const Completion completion = complete(program, words);
   for (const std::string& word : completion.words) session.out.print(word + "\n");
-  const char* from_environment = std::getenv(kBrokersVariable);
-  if (from_environment != nullptr && *from_environment != '\0') session.options.brokers = from_environment;
-  if (!completion.brokers.empty()) session.options.brokers = completion.brokers;
+  session.options.brokers = completion.brokers;
+  session.options.login = completion.login;
   session.options.timeout = "1s";
   static_cast<void>(print_names(session, completion.names));
   session.out.flush();
@@ -73,8 +106,7 @@ int run(int argc, char** argv) {
     return kExitUsage;
   }
   Interrupt::install();
-  const Status opened = session.open();
-  return finish(session, opened ? session.verb(session) : opened);
+  return finish(session, chosen_command(*program), log_in_and_run(session));
 }
 
 }  // namespace tributary::cli

@@ -7,13 +7,15 @@
 #include <string>
 
 #include "cluster.h"
+#include "login.h"
 #include "output.h"
 #include "tributary/base/ids.h"
 
 namespace tributary::cli {
 
 struct GlobalOptions {
-  std::string brokers = "127.0.0.1:9092";
+  std::string brokers;  // empty: those of the login
+  LoginOptions login;
   std::string output = "table";
   std::string timeout = "30s";
   bool verbose = false;
@@ -22,6 +24,7 @@ struct GlobalOptions {
 class Session {
  public:
   GlobalOptions options;
+  Login login;  // is set before open()
   Output out;
 
   // Checks the global options and prepares the cluster. It sends nothing yet.
@@ -31,6 +34,7 @@ class Session {
 
   // The command line chose this verb.
   std::function<Status(Session&)> verb;
+  bool needs_cluster = true;  // if not, nobody looks for a login
 
  private:
   std::unique_ptr<Cluster> cluster_;

@@ -41,9 +41,10 @@ Result<MinInsyncReplicas> min_insync_replicas(Cluster& cluster, const Metadata& 
   for (const auto& topic : answer->results) {
     if (topic.error_code == wire::ErrorCode::kUnknownTopicOrPartition) continue;  // it was just deleted
     if (topic.error_code != wire::ErrorCode::kNone) {
-      return fail(Errc::kUnsupported,
-                  fmt::format("topic {}: {}", topic.resource_name,
-                              describe(topic.error_code, topic.error_message.value_or(""))));
+      return fail(
+          topic.error_code == wire::ErrorCode::kTopicAuthorizationFailed ? Errc::kDenied : Errc::kUnsupported,
+          fmt::format("topic {}: {}", topic.resource_name,
+                      describe(topic.error_code, topic.error_message.value_or(""))));
     }
     for (const auto& entry : topic.configs) {
       if (entry.name == kMinIsr)
@@ -55,9 +56,15 @@ Result<MinInsyncReplicas> min_insync_replicas(Cluster& cluster, const Metadata& 
 
 Status add_log_dirs(Cluster& cluster, int32_t broker, Survey& survey) {
   wire::DescribeLogDirsRequest request;
-  request.topics.emplace();  // asks for no partitions
+  request.topics.emplace();                                                    // asks for no partitions
+  if (survey.report_of(broker).has_authorizer) request.topics = std::nullopt;  // see check_all_visible()
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeLogDirsResponse>(broker, request));
-  for (const auto& found : answer->results) survey.log_dirs.push_back(to_log_dir(broker, found));
+  if (answer->error_code == wire::ErrorCode::kClusterAuthorizationFailed)
+    return fail(Errc::kDenied, describe(answer->error_code, "this login lacks DESCRIBE on the cluster"));
+  for (const auto& found : answer->results) {
+    survey.log_dirs.push_back(to_log_dir(broker, found));
+    for (const auto& topic : found.topics) survey.stored_topics.emplace(topic.name);
+  }
   return {};
 }
 
@@ -89,9 +96,37 @@ Status add_node_at(Cluster& cluster, int32_t node, const Address& address, Surve
   return {};
 }
 
-Status add_controller(Cluster& cluster, int32_t node, const Address& address, Survey& survey) {
+Status add_controller(const Cluster& brokers, int32_t node, const Address& address, Survey& survey) {
+  Cluster cluster = brokers.for_controllers();
   TRIBUTARY_TRY(add_node_at(cluster, node, address, survey));
   TRIBUTARY_ASSIGN(survey.cuts, ask_cuts(cluster, node, address));
+  return {};
+}
+
+// One broker that refuses the login is a fault of the cluster. A missing right is not.
+bool lacks_a_right(const Error& error) {
+  return error.message.find(wire::error_name(wire::ErrorCode::kClusterAuthorizationFailed)) !=
+         std::string::npos;
+}
+
+// Brokers silently leave out the topics that a login may not describe, but they refuse if asked by name. The
+// name * stands for topics that no running broker stores.
+Status check_all_visible(Cluster& cluster, const Survey& survey) {
+  if (std::ranges::none_of(survey.reports, [](const auto& entry) { return entry.second.has_authorizer; }))
+    return {};
+  std::set<std::string> unseen = survey.stored_topics;
+  for (const TopicInfo& topic : survey.metadata.topics) unseen.erase(topic.name);
+  unseen.erase("__cluster_metadata");
+  unseen.insert("*");
+  TRIBUTARY_ASSIGN(const Metadata named, cluster.metadata(std::vector(unseen.begin(), unseen.end())));
+  for (const TopicInfo& topic : named.topics) {
+    if (topic.error != wire::ErrorCode::kTopicAuthorizationFailed) continue;
+    return fail(
+        Errc::kDenied,
+        describe(topic.error, fmt::format("cannot check all topics, because this login lacks DESCRIBE "
+                                          "on the topic '{}'",
+                                          topic.name)));
+  }
   return {};
 }
 
@@ -112,6 +147,7 @@ class NodeQuestions {
       begin([broker](Cluster& cluster, Survey& part) {
         const Status told = add_running_broker(cluster, broker, part);
         if (!told) part.silent_brokers[broker.id] = told.error().message;
+        if (!told && lacks_a_right(told.error())) part.denial = told.error();
       });
     }
     for (const RegisteredBroker& broker : survey.brokers) {
@@ -147,6 +183,8 @@ class NodeQuestions {
       survey.silent_brokers.merge(part.silent_brokers);
       survey.silent_controllers.merge(part.silent_controllers);
       survey.reports.merge(part.reports);
+      survey.stored_topics.merge(part.stored_topics);
+      if (part.denial) survey.denial = part.denial;
     }
   }
 
@@ -251,8 +289,11 @@ Result<Survey> take_survey(const Cluster& asked) {
   nodes.ask_brokers(survey);
   const Status told = has_quorum ? add_controllers(cluster, nodes, end, survey) : Status{};
   nodes.collect(survey);
+  if (survey.denial) return tl::unexpected(*survey.denial);
+  TRIBUTARY_TRY(check_all_visible(cluster, survey));
   if (!told) {
-    if (told.error().code == Errc::kCancelled) return tl::unexpected(told.error());
+    if (told.error().code == Errc::kCancelled || lacks_a_right(told.error()))
+      return tl::unexpected(told.error());
     survey.controller.reset();
     survey.voters.clear();
     survey.controller_fault = told.error().message;

@@ -3,6 +3,7 @@
 #pragma once
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,8 @@ struct Survey {
   std::vector<Voter> voters;                          // empty without an active controller
   std::map<std::string, std::vector<int32_t>> voters_at;  // by the address that they advertise
   std::vector<NetworkCut> cuts;                           // only to nodes that seem to work otherwise
+  std::set<std::string> stored_topics;                    // only of brokers with an authorizer
+  std::optional<Error> denial;  // the login lacks a right; take_survey() fails with it
 
   const RegisteredBroker* find_broker(int32_t id) const;  // returns null if there is none
   const NodeReport& report_of(int32_t node) const;        // an empty one if the node has not answered
@@ -46,6 +49,11 @@ struct Survey {
 
 // Asks all nodes at the same time, and ends within the cluster's timeout, or three seconds if that is less.
 Result<Survey> take_survey(const Cluster& asked);
+
+// Returns whether another survey would fail in the same way.
+inline bool is_final(const Error& error) {
+  return error.code == Errc::kCancelled || error.code == Errc::kDenied;
+}
 
 // Returns whether a voter reaches so many that work, apart from `node`, that they are a majority of `of`
 // voters.

@@ -19,6 +19,8 @@ std::optional<std::string> nearest(std::string_view name, const std::vector<std:
 // Replaces control characters by '?', so that a name cannot control the terminal.
 std::string printable(std::string text);
 
+std::string to_upper(std::string text);  // only ASCII letters
+
 bool is_utf8(std::string_view text);
 std::string to_base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);

@@ -6,6 +6,7 @@ namespace tributary::cli {
 void add_tls_commands(CLI::App& program, Session& session) {
   CLI::App& tls = *program.add_subcommand("tls", "Make certificates for a cluster");
   tls.require_subcommand(1);
+  needs_no_cluster(tls, session);
   CLI::App& init =
       *tls.add_subcommand("init", "Make a certificate authority, and certificates for nodes and clients");
   auto& options = bind(init, session, tls_init);
