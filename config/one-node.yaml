@@ -4,8 +4,12 @@ listeners: PLAINTEXT://:${PORT_CLIENTS:-9092}
 # Clients connect to the address that the broker tells them. It must be valid on their machines: set HOST to a name or address of this
 # one that they can use. Without HOST it is this machine's host name. Marathon sets HOST itself.
 advertised.listeners: PLAINTEXT://${HOST:-}:${PORT_CLIENTS:-9092}
-# No authentication: let a firewall admit only Prometheus, Marathon and operators.
-admin.listen: 0.0.0.0:${PORT_ADMIN:-9644}
+# Only the probes need no login. The variables have NAME:PASSWORD for each user, and the file with key and certificate for HTTPS.
+admin:
+  listen: 0.0.0.0:${PORT_ADMIN:-9644}
+  anonymous.role: none
+  users: {view: '${ADMIN_VIEWERS:-}', operate: '${ADMIN_OPERATORS:-}'}
+  ssl.keystore.location: ${ADMIN_KEYSTORE:-}
 log.dirs: ${MESOS_SANDBOX:-/var/lib/tributary}/data/logs
 
 # One node can keep only one replica.

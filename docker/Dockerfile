@@ -1,7 +1,8 @@
 # tributaryd and tributary on Debian 12, from a build on Debian 12. In the root of the tree, after `make build`:
 #   docker build -f docker/Dockerfile -t tributary:0.2.0 .        (or buildah bud, with the same arguments)
 #   docker run -p 9092:9092 -p 9644:9644 -v tributary:/var/lib/tributary tributary:0.2.0
-# Clients on other machines need its address: add -e HOST=ADDRESS.
+# Clients on other machines need its address: add -e HOST=ADDRESS. Metrics and commands on port 9644 need a login: add
+# --env-file FILE, with ADMIN_VIEWERS=NAME:PASSWORD and ADMIN_OPERATORS=NAME:PASSWORD in it.
 FROM docker.io/library/debian:bookworm-slim AS stripped
 RUN apt-get update && apt-get install -y --no-install-recommends binutils
 COPY build/release/bin/tributaryd build/release/bin/tributary /stripped/

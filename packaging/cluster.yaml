@@ -6,6 +6,7 @@
 # Examples for clusters: /usr/share/doc/tributary/examples. All settings: tributaryd(8).
 node.id: ${NODE_ID:-1}
 listeners: PLAINTEXT://127.0.0.1:9092
+# Before you open this port to the network, set admin.users.view and admin.users.operate.
 admin.listen: 127.0.0.1:9644
 log.dirs: /var/lib/tributary/data
 

@@ -17,8 +17,12 @@ listeners:
   - {name: INTERNAL, port: '${PORT_INTERNAL:-9192}'}
   - {name: CONTROLLER, port: '${PORT_CONTROLLER:-9093}'}
 inter.broker.listener.name: INTERNAL
-# No authentication: let a firewall admit only Prometheus, Marathon and operators.
-admin.listen: 0.0.0.0:${PORT_ADMIN:-9644}
+# Only the probes need no login. The variables have NAME:PASSWORD for each user, and the file with key and certificate for HTTPS.
+admin:
+  listen: 0.0.0.0:${PORT_ADMIN:-9644}
+  anonymous.role: none
+  users: {view: '${ADMIN_VIEWERS:-}', operate: '${ADMIN_OPERATORS:-}'}
+  ssl.keystore.location: ${ADMIN_KEYSTORE:-}
 
 # Copies of a partition stand in different zones, and consumers read the one in theirs. The machine knows the zone.
 rack.discovery: require

@@ -783,5 +783,6 @@ std::string Broker::bootstrap() const {
 }
 
 const client::Security& Broker::own_security() const { return impl_->context.to_brokers; }
+const client::Security& Broker::own_controller_security() const { return impl_->context.to_controllers; }
 
 }  // namespace tributary::broker

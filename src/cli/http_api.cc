@@ -215,9 +215,9 @@ ApiResponse refuse(unsigned status, const std::string& why) {
 
 // A cluster that is not healthy is an answer. So is a broker that cannot stop, but a script that looks only
 // at the status must not go on. Any other part that fails is an error.
-Result<ApiResponse> run_route(const std::string& brokers, const Route& route, Call& call) {
+Result<ApiResponse> run_route(const ApiCluster& cluster, const Route& route, Call& call) {
   Session session;
-  session.options.brokers = brokers;
+  session.login = {cluster.brokers, {}, cluster.to_brokers, cluster.to_controllers};
   session.options.output = "json";
   OutputCapture capture;
   TRIBUTARY_TRY(session.open());
@@ -230,7 +230,7 @@ Result<ApiResponse> run_route(const std::string& brokers, const Route& route, Ca
 
 }  // namespace
 
-ApiResponse call_api(const std::string& brokers, const ApiRequest& request) {
+ApiResponse call_api(const ApiCluster& cluster, const ApiRequest& request) {
   const std::string_view path(request.path.data(), request.path.size() - request.path.ends_with('/'));
   unsigned missing = 404;
   for (const Route& route : kRoutes) {
@@ -238,11 +238,11 @@ ApiResponse call_api(const std::string& brokers, const ApiRequest& request) {
     if (!name) continue;
     missing = 405;
     if (route.method != request.method) continue;
-    if (brokers.empty()) return refuse(503, "the broker is not ready yet");
+    if (cluster.brokers.empty()) return refuse(503, "the broker is not ready yet");
     auto options = parse_object(request.body.empty() ? "{}" : request.body);
     if (!options) return refuse(400, options.error().message);
     Call call(std::move(*name), std::move(*options));
-    auto printed = run_route(brokers, route, call);
+    auto printed = run_route(cluster, route, call);
     if (!printed) return refuse(status_of(printed.error()), printed.error().message);
     return std::move(*printed);
   }

@@ -10,9 +10,37 @@ using enum Scope;
 
 // clang-format off: one row of the table takes few lines
 constexpr Setting kRows[] = {
+    {.name = "admin.anonymous.role", .type = kString, .allowed = "none|view|operate", .reloadable = true, .own = true,
+     .listed = false,
+     .doc = "What callers of the admin port may do without a login. The default is none if `admin.users.view` or "
+            "`admin.users.operate` is set, even to nothing, and else operate."},
+    {.name = "admin.hosts", .type = kList, .default_value = "", .reloadable = true, .own = true, .listed = false,
+     .doc = "Names under which the admin port takes commands, besides addresses, localhost and the node's own names. "
+            "`*` allows all."},
     {.name = "admin.listen", .type = kString, .default_value = "127.0.0.1:9644", .own = true, .listed = false,
-     .doc = "Address of the HTTP server for health, metrics and the commands for operators, as host:port. It has no "
-            "authentication. An empty value disables it."},
+     .doc = "Address of the HTTP server for health, metrics and the commands for operators, as host:port. An empty "
+            "value disables it."},
+    {.name = "admin.ssl.cipher.suites", .type = kList, .default_value = "", .own = true, .listed = false,
+     .doc = "Cipher suites of the admin port; empty means the library's default."},
+    {.name = "admin.ssl.enabled.protocols", .type = kList, .default_value = "TLSv1.2,TLSv1.3", .own = true,
+     .listed = false,
+     .doc = "TLS versions of the admin port."},
+    {.name = "admin.ssl.key.password", .type = kPassword, .own = true, .listed = false,
+     .doc = "Password of the admin port's private key."},
+    {.name = "admin.ssl.keystore.certificate.chain", .type = kPassword, .own = true, .listed = false,
+     .doc = "Certificate chain of the admin port in PEM form."},
+    {.name = "admin.ssl.keystore.key", .type = kPassword, .own = true, .listed = false,
+     .doc = "Private key of the admin port in PEM form."},
+    {.name = "admin.ssl.keystore.location", .type = kString, .own = true, .listed = false,
+     .doc = "File with the admin port's private key and its certificates. With it, the port speaks only HTTPS."},
+    {.name = "admin.ssl.keystore.password", .type = kPassword, .own = true, .listed = false,
+     .doc = "Password of the file with the admin port's private key."},
+    {.name = "admin.ssl.keystore.type", .type = kString, .default_value = "JKS", .own = true, .listed = false,
+     .doc = "Not needed: PEM, PKCS12 and JKS are recognized by their content."},
+    {.name = "admin.users.operate", .type = kPassword, .reloadable = true, .own = true, .listed = false,
+     .doc = "Users who may do everything on the admin port, as NAME:PASSWORD, separated by blanks or lines."},
+    {.name = "admin.users.view", .type = kPassword, .reloadable = true, .own = true, .listed = false,
+     .doc = "Users who may read metrics and states on the admin port, in the same form."},
     {.name = "allow_unenforced_acls", .type = kBoolean, .default_value = "false", .own = true,
      .listed = false,
      .doc = "Start even if the cluster has ACLs, which this broker does not enforce."},

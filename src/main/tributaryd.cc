@@ -9,13 +9,11 @@
 #include <csignal>
 #include <filesystem>
 
+#include "admin_port.h"
 #include "logging.h"
 #include "neighbours.h"
 #include "ready.h"
 #include "signals.h"
-#include "tributary/admin/http_server.h"
-#include "tributary/base/endpoint.h"
-#include "tributary/base/parse_number.h"
 #include "tributary/broker/adopt_check.h"
 #include "tributary/broker/broker.h"
 #include "tributary/broker/check_links.h"
@@ -23,7 +21,6 @@
 #include "tributary/broker/protocol_docs.h"
 #include "tributary/broker/rebuild_quorum.h"
 #include "tributary/cli/daemon_arguments.h"
-#include "tributary/cli/http_api.h"
 #include "tributary/config/archive_store.h"
 #include "tributary/config/document.h"
 #include "tributary/config/load.h"
@@ -40,7 +37,6 @@ namespace {
 using cli::DaemonArguments;
 
 constexpr std::string_view kVersion = TRIBUTARY_VERSION;
-constexpr std::string_view kPartitionsPath = "/v1/debug/partitions/";
 
 config::Sources sources_of(const DaemonArguments& arguments) {
   return {arguments.yaml_files, arguments.properties_files, arguments.overrides};
@@ -53,6 +49,7 @@ config::LoadResult load(const config::Sources& sources) {
   if (loaded.errors.empty()) broker::check_security(loaded);
   if (loaded.errors.empty())
     config::set_partition_limit(loaded.values, config::detect_machine(config::real_surroundings()));
+  if (loaded.errors.empty()) check_admin_port(loaded);
   return loaded;
 }
 
@@ -92,73 +89,9 @@ void log_discovered_settings(const config::Values& values) {
       spdlog::info("{} is {} (from {})", name, entry.value, entry.origin.where);
 }
 
-admin::HttpResponse set_log_level(const admin::HttpRequest& request) {
-  const auto level = spdlog::level::from_str(request.body);
-  if (level == spdlog::level::off && request.body != "off") {
-    return {400, "text/plain; charset=utf-8", "expected trace, debug, info, warn, error, critical or off\n"};
-  }
-  spdlog::set_level(level);
-  return {200, "text/plain; charset=utf-8", request.body + "\n"};
-}
-
-admin::HttpResponse describe_partition(const broker::Broker& broker, const admin::HttpRequest& request) {
-  if (request.method != "GET") return {.status = 405, .body = "method not allowed\n"};
-  const std::string name = request.path.substr(kPartitionsPath.size());  // TOPIC/NUMBER
-  const size_t slash = std::min(name.rfind('/'), name.size());
-  const auto number = parse_number<int32_t>(std::string_view(name).substr(std::min(slash + 1, name.size())));
-  std::string text = number ? broker.describe_partition(name.substr(0, slash), *number) : "";
-  if (!text.empty()) return {.body = std::move(text)};
-  return {.status = 404,
-          .body = "no answer: this broker has no replica of that partition, or is busy; see /healthz\n"};
-}
-
-void log_admin_port(std::string_view host, uint16_t port) {
-  spdlog::info("admin port: listening on {}", listening_address(host, port));
-  if (is_loopback(host)) return;
-  spdlog::warn(
-      "the admin port has no authentication: everyone who can reach port {} can remove brokers and change "
-      "links; restrict access with a firewall, or set admin.listen to 127.0.0.1:{}",
-      port, port);
-}
-
-void add_routes(admin::HttpServer& http, broker::Broker& broker) {
-  http.route("GET", "/metrics", [&](const auto&) {
-    return admin::HttpResponse{200, "text/plain; version=0.0.4; charset=utf-8", broker.metrics()};
-  });
-  http.route("GET", "/healthz", [&](const auto&) {
-    const bool alive = broker.alive();
-    return admin::HttpResponse{alive ? 200u : 503u, "text/plain; charset=utf-8", alive ? "ok\n" : "stuck\n"};
-  });
-  http.route("GET", "/readyz", [&](const auto&) {
-    return admin::HttpResponse{broker.ready() ? 200u : 503u, "text/plain; charset=utf-8",
-                               broker.describe_state() + "\n"};
-  });
-  http.route("GET", "/servingz", [&](const auto&) {
-    const std::string why_not = broker.why_not_serving();
-    return admin::HttpResponse{why_not.empty() ? 200u : 503u, "text/plain; charset=utf-8",
-                               (why_not.empty() ? "serving" : why_not) + "\n"};
-  });
-  http.route("GET", "/version", [](const auto&) {
-    return admin::HttpResponse{200, "application/json", fmt::format("{{\"version\":\"{}\"}}\n", kVersion)};
-  });
-  http.route("GET", "/loglevel", [](const auto&) {
-    const auto name = spdlog::level::to_string_view(spdlog::get_level());
-    return admin::HttpResponse{200, "text/plain; charset=utf-8",
-                               std::string(name.data(), name.size()) + "\n"};
-  });
-  http.route("PUT", "/loglevel", set_log_level);
-  http.route_below(std::string(kPartitionsPath),
-                   [&](const auto& request) { return describe_partition(broker, request); });
-  http.route_below("/v1/", [&](const admin::HttpRequest& request) {
-    const bool serving = broker.state() == broker::BrokerState::kServing;
-    auto answer =
-        cli::call_api(serving ? broker.bootstrap() : "", {request.method, request.path, request.body});
-    return admin::HttpResponse{answer.status, "application/json", std::move(answer.body)};
-  });
-}
-
 // Applies what may change while the process runs, and logs what needs a restart.
-void reload(const config::Sources& sources, const config::Values& started, broker::Broker& broker) {
+void reload(const config::Sources& sources, const config::Values& started, broker::Broker& broker,
+            AdminPort& admin_port) {
   const auto loaded = load(sources);
   if (!loaded.errors.empty()) {
     spdlog::error("the configuration is invalid and was not reloaded:\n{}", config::describe(loaded.errors));
@@ -167,6 +100,7 @@ void reload(const config::Sources& sources, const config::Values& started, broke
   const auto changes = config::changes_between(started, loaded.values);
   spdlog::set_level(spdlog::level::from_str(loaded.values.get_string("logging.level")));
   broker.reload(loaded.values);
+  admin_port.reload(loaded.values);
   spdlog::info(
       "configuration reloaded; changed since start: {}",
       changes.reloadable.empty() ? "nothing" : fmt::format("{}", fmt::join(changes.reloadable, ", ")));
@@ -205,14 +139,10 @@ int run(const DaemonArguments& arguments, const config::Values& values) {
                                 on_fault, say_waiting};
   choose_stores(values, options);
   broker::Broker broker(options);
-  admin::HttpServer http;
-  add_routes(http, broker);
-  if (const std::string address = values.get_string("admin.listen"); !address.empty()) {
-    if (Status bound = http.start(address); !bound) {
-      spdlog::critical("{}", bound.error().message);
-      return exit_code_of(bound.error());
-    }
-    log_admin_port(split_address(address).host, http.port());
+  AdminPort admin_port(broker, clock);
+  if (Status bound = admin_port.start(values); !bound) {
+    spdlog::critical("{}", bound.error().message);
+    return exit_code_of(bound.error());
   }
   Signals signals([&] { broker.cancel_start(); });
   if (Status started = broker.start(); !started) {
@@ -225,10 +155,10 @@ int run(const DaemonArguments& arguments, const config::Values& values) {
   }
   spdlog::info("tributaryd {} ready", kVersion);
   say_ready(arguments.ready_fd);
-  signals.wait_for_stop([&] { reload(sources_of(arguments), values, broker); });
+  signals.wait_for_stop([&] { reload(sources_of(arguments), values, broker, admin_port); });
   spdlog::info("stopping");
   const Status closed = broker.stop();
-  http.stop();
+  admin_port.stop();
   spdlog::info("stopped");
   if (!closed && exit_code == 0) return 1;
   return exit_code;

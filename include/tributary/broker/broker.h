@@ -76,6 +76,7 @@ class Broker {
   std::string bootstrap() const;
   // How the node connects and logs in there. Only while serving.
   const client::Security& own_security() const;
+  const client::Security& own_controller_security() const;  // the same for the controllers' listeners
 
  private:
   struct Impl;

@@ -1,10 +1,17 @@
 // Runs commands of `tributary` for callers that have no command line: the daemon's HTTP port. They go to the
 // cluster as from any other client, with the same checks, and return the JSON that the program prints.
-// docs/cli.md lists the paths.
+// docs/admin-port.md lists the paths.
 #pragma once
 #include <string>
 
+#include "tributary/client/security.h"
+
 namespace tributary::cli {
+
+struct ApiCluster {
+  std::string brokers;  // empty if none serves yet
+  client::Security to_brokers = {}, to_controllers = {};
+};
 
 struct ApiRequest {
   std::string method;
@@ -19,7 +26,7 @@ struct ApiResponse {
   std::string body;  // JSON
 };
 
-// `brokers` is empty if none serves yet. Blocks for up to half a minute for each broker that does not answer.
-ApiResponse call_api(const std::string& brokers, const ApiRequest& request);
+// Blocks for up to half a minute for each broker that does not answer.
+ApiResponse call_api(const ApiCluster& cluster, const ApiRequest& request);
 
 }  // namespace tributary::cli

@@ -67,6 +67,10 @@ class HttpServerTest : public testing::Test {
     });
     server_.route_below("/slow/but/quick",
                         [](const HttpRequest&) { return HttpResponse{200, "text/plain", "quick\n"}; });
+    server_.guard([](const HttpRequest& request) -> std::optional<HttpResponse> {
+      if (!request.header("x-refuse")) return std::nullopt;
+      return {{401, "text/plain", std::string(*request.header("x-refuse")) + " from " + request.peer}};
+    });
     const Status started = server_.start("127.0.0.1:0");
     EXPECT_TRUE(started) << started.error().message;
   }
@@ -104,15 +108,30 @@ TEST_F(HttpServerTest, RouteThatTakesLong_HoldsUpNobodyElse) {
   EXPECT_NE(slow.get().find("DELETE /slow/x"), std::string::npos);
 }
 
-TEST_F(HttpServerTest, WebPage_MayNotChangeAnything) {
-  const std::string rest = " /healthz HTTP/1.1\r\nOrigin: http://x\r\nConnection: close\r\n\r\n";
-  EXPECT_NE(Peer(server_.port()).ask("GET" + rest).find("200 OK"), std::string::npos);
-  EXPECT_NE(Peer(server_.port()).ask("POST" + rest).find("403"), std::string::npos);
+TEST_F(HttpServerTest, Guard_ComesBeforeEveryRoute) {
+  for (const std::string path : {"/healthz", "/slow/x", "/other"}) {
+    const std::string answer =
+        Peer(server_.port()).ask("GET " + path + " HTTP/1.0\r\nX-Refuse: a\r\nx-REFUSE: b\r\n\r\n");
+    EXPECT_TRUE(answer.starts_with("HTTP/1.1 401")) << answer;
+    EXPECT_NE(answer.find("WWW-Authenticate: Basic"), std::string::npos);
+    EXPECT_NE(answer.find("X-Content-Type-Options: nosniff"), std::string::npos);
+    EXPECT_NE(answer.find("\r\n\r\na,b from 127.0.0.1:"), std::string::npos) << answer;
+  }
+}
+
+TEST_F(HttpServerTest, ManySilentPeers_DoNotEndARequestThatRuns) {
+  auto slow = std::async(std::launch::async, [&] { return get(server_.port(), "/slow/x"); });
+  begun_.get_future().wait();
+  std::vector<Peer> silent;
+  for (int i = 0; i < 400; ++i) silent.emplace_back(server_.port());
+  get(server_.port(), "/healthz");  // the server has accepted all before it
+  go_on_.set_value();
+  EXPECT_NE(slow.get().find("GET /slow/x"), std::string::npos);
 }
 
 TEST_F(HttpServerTest, ManySilentPeers_CannotShutOutAHealthCheck) {
   std::vector<Peer> silent;
-  for (int i = 0; i < 200; ++i) silent.emplace_back(server_.port());
+  for (int i = 0; i < 400; ++i) silent.emplace_back(server_.port());
   for (int i = 0; i < 3; ++i) EXPECT_NE(get(server_.port(), "/healthz").find("200 OK"), std::string::npos);
 }
 

@@ -5,6 +5,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "tributary/admin/access.h"
+#include "tributary/base/endpoint.h"
 #include "tributary/broker/check_links.h"
 #include "tributary/config/resolve.h"
 #include "tributary/link/definition.h"
@@ -121,6 +123,19 @@ TEST(RegionFiles, Archive_IsOnOnceABucketIsNamed) {
     EXPECT_EQ(values.get_string("tributary.archive.s3.bucket"), "backup");
     EXPECT_EQ(values.get_string("tributary.archive.topics"), ".*");
     EXPECT_EQ(values.get_list("tributary.archive.hourly.topics").size(), file.stem() == "central" ? 1u : 0u);
+  }
+}
+
+TEST(RegionFiles, AdminPort_IsOnLoopbackOrNeedsALogin) {
+  std::vector<fs::path> files = files_in("config/regions");
+  for (const char* file :
+       {"config/one-node.yaml", "config/laptop.yaml", "config/cluster.yaml", "packaging/cluster.yaml"})
+    files.push_back(kRoot / file);
+  for (const fs::path& file : files) {
+    const auto values = loaded(file, {{"NODE", "1"}});
+    if (is_loopback(split_address(values.get_string("admin.listen")).host)) continue;
+    EXPECT_EQ(admin::Access::from(values, {})->anonymous_role(), admin::Role::kNone) << file;
+    EXPECT_TRUE(admin::Access::from(loaded(file, {{"ADMIN_OPERATORS", "ops:x"}}), {})->has_users()) << file;
   }
 }
 

@@ -142,7 +142,7 @@ TEST_F(ClusterHealth, FullDisk_IsNotHealthy) {
   EXPECT_EQ(json["healthy"], false);
   EXPECT_EQ(json["log_dirs"][0]["state"], "FULL");
   EXPECT_EQ(remarks_, "cluster: full log directories: 1\n");
-  const ApiResponse response = call_api(broker_.address().to_string(), {"GET", "/v1/health", ""});
+  const ApiResponse response = call_api({broker_.address().to_string()}, {"GET", "/v1/health", ""});
   EXPECT_EQ(response.status, 200U) << "the admin port answers with what it found";
   EXPECT_EQ(Json::parse(response.body), json);
 }

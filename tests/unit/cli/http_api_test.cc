@@ -36,7 +36,7 @@ class HttpApi : public testing::Test {
   // Returns the status, and the body or its error.
   std::pair<unsigned, Json> call(const std::string& method, const std::string& path,
                                  const std::string& body = "") const {
-    const ApiResponse response = call_api(broker_.address().to_string(), {method, path, body});
+    const ApiResponse response = call_api({broker_.address().to_string()}, {method, path, body});
     Json json = Json::parse(response.body);
     return {response.status, json.is_object() && json.contains("error") ? json["error"] : json};
   }
@@ -91,8 +91,8 @@ TEST_F(HttpApi, NameThatNoRequestCanCarry_IsRefused) {
 }
 
 TEST(HttpApiAlone, NoBroker_IsUnavailable) {
-  EXPECT_EQ(call_api("", {"GET", "/v1/quorum", ""}).status, 503U);
-  EXPECT_EQ(call_api("", {"GET", "/v1/nosuch", ""}).status, 404U);
+  EXPECT_EQ(call_api({""}, {"GET", "/v1/quorum", ""}).status, 503U);
+  EXPECT_EQ(call_api({""}, {"GET", "/v1/nosuch", ""}).status, 404U);
 }
 
 }  // namespace

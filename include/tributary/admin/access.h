@@ -1,0 +1,65 @@
+// Decides who may do what on the admin port: logins and roles, and the guards against web pages. It does no
+// IO. Any thread.
+#pragma once
+#include <array>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tributary/admin/http_server.h"
+#include "tributary/config/values.h"
+
+namespace tributary::admin {
+
+// Each role includes those before it.
+enum class Role : uint8_t { kNone, kView, kOperate };
+
+// A browser sends it to another site only if that site agrees by CORS, which this one never does.
+inline constexpr std::string_view kBrowserHeader = "x-tributary-request";
+
+struct Refusal {
+  enum class Kind : uint8_t { kNoLogin, kWrongLogin, kRole, kHost, kOrigin };
+  Kind kind;
+  std::string why;  // for the caller and for the log; it has no secret
+
+  HttpResponse to_response() const;
+};
+
+struct Verdict {
+  std::string user;  // empty without a login
+  std::optional<Refusal> refusal;
+};
+
+class Access {
+ public:
+  // Reads admin.users.*, admin.anonymous.role and admin.hosts. `own_names` are the host names of this node.
+  static Result<Access> from(const config::Values& values, std::vector<std::string> own_names);
+
+  Verdict judge(const HttpRequest& request) const;
+
+  Role anonymous_role() const { return anonymous_; }
+  bool has_users() const { return !users_.empty(); }
+
+ private:
+  struct User {
+    std::string name;
+    std::array<uint8_t, 32> digest;  // of name:password
+    Role role;
+  };
+
+  Status add_users(const config::Values& values, std::string_view setting, Role role);
+  const User* find_user(std::string_view authorization) const;
+  bool is_own_host(std::string_view header) const;
+
+  std::vector<User> users_;
+  Role anonymous_ = Role::kNone;
+  std::vector<std::string> hosts_;  // in lower case
+};
+
+// Returns name:password of an Authorization header with the scheme Basic, or null for all others.
+std::optional<std::string> basic_credentials(std::string_view header);
+// Returns the host of a Host header in lower case, without port, brackets and a last dot. Returns null if the
+// header is malformed.
+std::optional<std::string> host_of(std::string_view header);
+
+}  // namespace tributary::admin

@@ -1,0 +1,179 @@
+#include "tributary/admin/access.h"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+#include <openssl/sha.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "tributary/base/bytes.h"
+#include "tributary/base/endpoint.h"
+#include "tributary/base/parse_number.h"
+
+namespace tributary::admin {
+namespace {
+
+constexpr std::string_view kViewers = "admin.users.view", kOperators = "admin.users.operate";
+constexpr std::string_view kProbes[] = {"/healthz", "/readyz", "/servingz"};
+constexpr size_t kLongestHost = 255;
+
+std::string in_lower_case(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<uint8_t>(c)));
+  return lower;
+}
+
+bool consists_of_letters_and(std::string_view text, std::string_view others) {
+  return std::ranges::all_of(text, [&](char c) {
+    return std::isalnum(static_cast<uint8_t>(c)) != 0 || others.find(c) != std::string_view::npos;
+  });
+}
+
+std::array<uint8_t, 32> digest_of(std::string_view text) {
+  std::array<uint8_t, 32> digest{};
+  SHA256(as_bytes(text).data(), text.size(), digest.data());
+  return digest;
+}
+
+bool is_address(const std::string& host) {
+  in6_addr address{};
+  return inet_pton(AF_INET, host.c_str(), &address) == 1 || inet_pton(AF_INET6, host.c_str(), &address) == 1;
+}
+
+Role role_needed_by(const HttpRequest& request) {
+  if (request.method != "GET") return Role::kOperate;
+  return std::ranges::count(kProbes, request.path) > 0 ? Role::kNone : Role::kView;
+}
+
+// Browsers name the page in Origin when they ask for a change. Scripts send neither header. A proxy may have
+// taken TLS off.
+bool is_from_another_page(const HttpRequest& request) {
+  const auto origin = request.header("origin");
+  if (!origin && !request.header("sec-fetch-site")) return false;
+  const std::string page = in_lower_case(origin.value_or("")),
+                    host = in_lower_case(request.header("host").value_or(""));
+  const bool is_own = page == "https://" + host || (!request.by_tls && page == "http://" + host);
+  return !is_own || !request.header(kBrowserHeader);
+}
+
+}  // namespace
+
+std::optional<std::string> basic_credentials(std::string_view header) {
+  constexpr std::string_view kScheme = "basic ";
+  if (in_lower_case(header.substr(0, kScheme.size())) != kScheme) return std::nullopt;
+  const std::string_view text =
+      header.substr(std::min(header.find_first_not_of(' ', kScheme.size()), header.size()));
+  const std::string_view digits = text.substr(0, text.find_last_not_of('=') + 1);
+  const size_t padding = text.size() - digits.size();
+  if (digits.empty() || text.size() % 4 != 0 || padding > 2 || !consists_of_letters_and(digits, "+/"))
+    return std::nullopt;
+  std::string pair(text.size() / 4 * 3, '\0');
+  if (EVP_DecodeBlock(reinterpret_cast<uint8_t*>(pair.data()), as_bytes(text).data(),
+                      static_cast<int>(text.size())) < 0)
+    return std::nullopt;
+  pair.resize(pair.size() - padding);
+  if (pair.find(':') == std::string::npos) return std::nullopt;
+  return pair;
+}
+
+std::optional<std::string> host_of(std::string_view header) {
+  auto [host, port] = split_address(header);
+  if (port && !parse_number<uint16_t>(*port)) return std::nullopt;
+  if (host.ends_with('.')) host.remove_suffix(1);
+  if (host.empty() || host.size() > kLongestHost || !consists_of_letters_and(host, ".-_:"))
+    return std::nullopt;
+  return in_lower_case(host);
+}
+
+HttpResponse Refusal::to_response() const {
+  const bool asks_for_login = kind == Kind::kNoLogin || kind == Kind::kWrongLogin;
+  return {.status = asks_for_login ? 401u : 403u, .body = why + "\n"};
+}
+
+Result<Access> Access::from(const config::Values& values, std::vector<std::string> own_names) {
+  Access access;
+  TRIBUTARY_TRY(access.add_users(values, kViewers, Role::kView));
+  TRIBUTARY_TRY(access.add_users(values, kOperators, Role::kOperate));
+  // A list of users that is empty by accident must not open the port.
+  const bool knows_logins = values.is_set(kViewers) || values.is_set(kOperators);
+  const std::string role = values.find("admin.anonymous.role").value_or(knows_logins ? "none" : "operate");
+  if (role == "view") access.anonymous_ = Role::kView;
+  if (role == "operate") access.anonymous_ = Role::kOperate;
+  std::ranges::copy(values.get_list("admin.hosts"), std::back_inserter(own_names));
+  own_names.emplace_back("localhost");
+  for (const std::string& name : own_names) access.hosts_.push_back(host_of(name).value_or(name));
+  return access;
+}
+
+// Errors quote nothing, because a misplaced password may look like a name.
+Status Access::add_users(const config::Values& values, std::string_view setting, Role role) {
+  std::istringstream entries(values.get_string(setting));
+  size_t number = 1;
+  for (std::string entry; entries >> entry; ++number) {
+    const auto refuse = [&](std::string_view why) {
+      return fail(Errc::kInvalidArgument, fmt::format("{}: entry {} {}", setting, number, why));
+    };
+    const size_t colon = entry.find(':');
+    if (colon == 0 || colon == std::string::npos || colon + 1 == entry.size())
+      return refuse("is not NAME:PASSWORD; separate users by blanks or lines");
+    std::string name = entry.substr(0, colon);
+    if (!consists_of_letters_and(name, ".-_@"))
+      return refuse("has a name with other characters than letters, digits and . - _ @");
+    if (std::ranges::any_of(users_, [&](const User& user) { return user.name == name && user.role != role; }))
+      return refuse("names a user that has the other role, too");
+    users_.push_back({std::move(name), digest_of(entry), role});
+  }
+  return {};
+}
+
+// Takes the same time whatever part of a name or a password is right.
+const Access::User* Access::find_user(std::string_view authorization) const {
+  const auto digest = digest_of(basic_credentials(authorization).value_or(""));
+  const User* found = nullptr;
+  for (const User& user : users_) {
+    if (CRYPTO_memcmp(digest.data(), user.digest.data(), digest.size()) == 0) found = &user;
+  }
+  return found;
+}
+
+bool Access::is_own_host(std::string_view header) const {
+  const auto host = host_of(header);
+  return host &&
+         (is_address(*host) || std::ranges::count(hosts_, *host) + std::ranges::count(hosts_, "*") > 0);
+}
+
+Verdict Access::judge(const HttpRequest& request) const {
+  using enum Refusal::Kind;
+  const Role needed = role_needed_by(request);
+  if (needed == Role::kNone) return {};
+  // A page whose name was made to point here passes for this site, but it still sends its own name.
+  const auto host = request.header("host");
+  if ((needed == Role::kOperate || request.path.starts_with("/v1")) && host && !is_own_host(*host))
+    return {
+        "",
+        Refusal{kHost, fmt::format(
+                           "{:?} is not a name of this node; use its address, or add the name to admin.hosts",
+                           host->substr(0, kLongestHost))}};
+  if (needed == Role::kOperate && is_from_another_page(request))
+    return {"", Refusal{kOrigin,
+                        "web pages may not change anything, unless they come from this address and send "
+                        "X-Tributary-Request"}};
+  // A proxy may pass its own logins on to a port that has none.
+  const auto authorization =
+      has_users() || anonymous_ < needed ? request.header("authorization") : std::nullopt;
+  const std::string_view role = needed == Role::kView ? "view" : "operate";
+  if (!authorization) {
+    if (anonymous_ >= needed) return {};
+    return {"", Refusal{kNoLogin,
+                        fmt::format("this needs a login with the role {0}; see admin.users.{0}", role)}};
+  }
+  const User* user = find_user(*authorization);
+  if (user == nullptr) return {"", Refusal{kWrongLogin, "the user name or the password is wrong"}};
+  if (std::max(user->role, anonymous_) >= needed) return {user->name, std::nullopt};
+  return {user->name, Refusal{kRole, fmt::format("{} lacks the role {}", user->name, role)}};
+}
+
+}  // namespace tributary::admin

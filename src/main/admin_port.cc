@@ -1,0 +1,189 @@
+#include "admin_port.h"
+
+#include <netdb.h>
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "admin_routes.h"
+#include "tributary/base/endpoint.h"
+#include "tributary/base/json.h"
+#include "tributary/config/resolve.h"
+#include "tributary/transport/tls_context.h"
+
+namespace tributary {
+namespace {
+
+constexpr size_t kLongestLoggedPath = 200;
+constexpr std::string_view kRefusalNames[] = {"no_login", "wrong_login", "role", "host", "origin"};
+
+// Returns null for plaintext.
+Result<std::shared_ptr<const transport::TlsServer>> tls_of_admin_port(const config::Values& values) {
+  const config::SecuritySettings given(values, {"admin.ssl."});
+  const auto asks_for_tls = [](const auto& entry) { return !entry.second.value.empty(); };
+  if (std::ranges::none_of(given.entries(), asks_for_tls)) return nullptr;
+  return transport::make_tls_server(config::SecuritySettings(values, {"admin."}));
+}
+
+bool protects_kafka_ports(const config::Values& values) {
+  const auto listeners = config::resolve_listeners(values);
+  return !values.get_string("authorizer.class.name").empty() ||
+         (listeners && std::ranges::any_of(listeners->bind, [](const config::Listener& listener) {
+            return listener.protocol != config::SecurityProtocol::kPlaintext;
+          }));
+}
+
+std::string doubt_about_admin_port(const config::Values& values, const admin::Access& access, bool has_tls) {
+  const std::string address = values.get_string("admin.listen");
+  const bool is_local = is_loopback(split_address(address).host);
+  if (access.anonymous_role() == admin::Role::kOperate && (!is_local || protects_kafka_ports(values)))
+    return fmt::format(
+        "the admin port has no authentication: everyone who can reach {} can remove brokers and change "
+        "links; "
+        "set admin.users.operate and admin.users.view",
+        address);
+  if (access.has_users() && !has_tls && !is_local)
+    return "passwords of the admin port cross the network in plaintext; set admin.ssl.keystore.location";
+  return {};
+}
+
+std::vector<std::string> names_of_this_machine() {
+  std::array<char, 256> name{};
+  if (gethostname(name.data(), name.size() - 1) != 0) return {};
+  std::vector<std::string> names = {name.data(), std::string(name.data(), std::strcspn(name.data(), "."))};
+  addrinfo wanted{}, *found = nullptr;
+  wanted.ai_flags = AI_CANONNAME;
+  if (getaddrinfo(name.data(), nullptr, &wanted, &found) != 0) return names;
+  if (found->ai_canonname != nullptr) names.emplace_back(found->ai_canonname);
+  freeaddrinfo(found);
+  return names;
+}
+
+// The other controllers' names do no harm: whoever owns them belongs to the cluster.
+std::vector<std::string> names_of_this_node(const config::Values& values) {
+  std::vector<std::string> names = names_of_this_machine();
+  const std::string own = values.get_string("admin.listen");
+  names.emplace_back(split_address(own).host);
+  for (const std::string& server : config::quorum_servers(values))
+    names.emplace_back(split_address(std::string_view(server).substr(server.find('@') + 1)).host);
+  const auto listeners = config::resolve_listeners(values).value_or(config::Listeners());
+  for (const auto* list : {&listeners.bind, &listeners.advertised, &listeners.controller_advertised})
+    for (const config::Listener& listener : *list) names.push_back(listener.host);
+  return names;
+}
+
+std::string caller_of(const admin::HttpRequest& request) {
+  return fmt::format("{} from {}", request.user.empty() ? "ANONYMOUS" : request.user, request.peer);
+}
+
+std::string summary_of(const admin::HttpRequest& request) {
+  return fmt::format("{:?}", (request.method + " " + request.path).substr(0, kLongestLoggedPath));
+}
+
+// No log level hides these lines, because a caller can change the level. The first is there even if the
+// change never ends. Bodies are left out: they may have a secret by mistake.
+admin::HttpResponse run_and_log(const admin::HttpServer::Handler& handler,
+                                const admin::HttpRequest& request) {
+  if (request.method == "GET") return handler(request);
+  const auto log = spdlog::default_logger()->clone("admin");
+  log->set_level(spdlog::level::info);
+  log->info("admin port: {} asks for {}", caller_of(request), summary_of(request));
+  admin::HttpResponse response = handler(request);
+  log->info("admin port: {} of {} ended with {}", summary_of(request), caller_of(request), response.status);
+  return response;
+}
+
+}  // namespace
+
+void check_admin_port(config::LoadResult& loaded) {
+  const config::Values& values = loaded.values;
+  if (values.get_string("admin.listen").empty()) return;
+  const auto access = admin::Access::from(values, {});
+  const auto tls = tls_of_admin_port(values);
+  if (!access) loaded.errors.push_back({"admin port", access.error().message});
+  if (!tls) loaded.errors.push_back({"admin port", tls.error().message});
+  if (!access || !tls) return;
+  if (std::string doubt = doubt_about_admin_port(values, *access, *tls != nullptr); !doubt.empty())
+    loaded.warnings.push_back(std::move(doubt));
+}
+
+AdminPort::AdminPort(broker::Broker& broker, const Clock& clock) : clock_(clock) {
+  for (AdminRoute& route : admin_routes(broker, [this] { return metrics(); })) {
+    auto logged = [handler = std::move(route.handler)](const auto& request) {
+      return run_and_log(handler, request);
+    };
+    if (route.method.empty()) {
+      http_.route_below(route.path, std::move(logged));
+    } else {
+      http_.route(route.method, route.path, std::move(logged));
+    }
+  }
+  http_.guard([this](admin::HttpRequest& request) { return guard(request); });
+}
+
+Status AdminPort::start(const config::Values& values) {
+  const std::string address = values.get_string("admin.listen");
+  if (address.empty()) return {};
+  own_names_ = names_of_this_node(values);
+  TRIBUTARY_ASSIGN(admin::Access access, admin::Access::from(values, own_names_));
+  if (!access.has_users() && access.anonymous_role() == admin::Role::kNone)
+    spdlog::info(
+        "admin port: only the probes answer, because admin.users.view and admin.users.operate name no user");
+  access_ = std::make_shared<const admin::Access>(std::move(access));
+  TRIBUTARY_ASSIGN(const auto tls, tls_of_admin_port(values));
+  http_.use_tls(tls, [this](const std::string& peer, const Error& error) {
+    ++failed_handshakes_;
+    log_refusal(peer, error.message);
+  });
+  TRIBUTARY_TRY(http_.start(address));
+  spdlog::info("admin port: listening on {}{}", listening_address(split_address(address).host, http_.port()),
+               tls ? " with TLS" : "");
+  return {};
+}
+
+void AdminPort::reload(const config::Values& values) {
+  auto access = admin::Access::from(values, own_names_);
+  if (!access) return spdlog::error("admin port: the users stay as they were: {}", access.error().message);
+  const std::lock_guard lock(mutex_);
+  if (access_ && access_->anonymous_role() < access->anonymous_role())
+    spdlog::warn("admin port: from now on it allows more without a login; see admin.anonymous.role");
+  access_ = std::make_shared<const admin::Access>(std::move(*access));
+}
+
+std::optional<admin::HttpResponse> AdminPort::guard(admin::HttpRequest& request) {
+  const auto access = [&] {
+    const std::lock_guard lock(mutex_);
+    return access_;
+  }();
+  const admin::Verdict verdict = access->judge(request);
+  request.user = verdict.user;
+  if (!verdict.refusal) return std::nullopt;
+  ++refused_.at(static_cast<size_t>(verdict.refusal->kind));
+  log_refusal(caller_of(request), fmt::format("{}: {}", summary_of(request), verdict.refusal->why));
+  admin::HttpResponse response = verdict.refusal->to_response();
+  if (!request.path.starts_with("/v1/")) return response;
+  return {{response.status, "application/json",
+           json_text(nlohmann::json{{"error", verdict.refusal->why}}) + "\n"}};
+}
+
+void AdminPort::log_refusal(std::string_view peer, std::string_view why) {
+  constexpr int64_t kSecond = 1'000'000'000;
+  if (clock_.monotonic_ns() < quiet_until_ns_) return;
+  quiet_until_ns_ = clock_.monotonic_ns() + kSecond;
+  spdlog::warn("admin port: refused {}: {}", peer, why);
+}
+
+std::string AdminPort::metrics() const {
+  constexpr std::string_view kName = "tributary_admin_refusals_total";
+  std::string text = fmt::format(
+      "# HELP {0} Requests and TLS handshakes that the admin port has refused.\n# TYPE {0} counter\n"
+      "{0}{{reason=\"tls\"}} {1}\n",
+      kName, failed_handshakes_);
+  for (size_t kind = 0; kind < refused_.size(); ++kind)
+    text += fmt::format("{}{{reason=\"{}\"}} {}\n", kName, kRefusalNames[kind], refused_[kind]);
+  return text;
+}
+
+}  // namespace tributary

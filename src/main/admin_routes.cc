@@ -1,0 +1,85 @@
+#include "admin_routes.h"
+
+#include <spdlog/spdlog.h>
+
+#include "tributary/base/parse_number.h"
+#include "tributary/cli/http_api.h"
+
+namespace tributary {
+namespace {
+
+constexpr std::string_view kPartitionsPath = "/v1/debug/partitions/";
+
+admin::HttpResponse probe_response(bool is_good, const std::string& text) {
+  return {.status = is_good ? 200u : 503u, .body = text + "\n"};
+}
+
+admin::HttpResponse get_log_level(const admin::HttpRequest&) {
+  const auto name = spdlog::level::to_string_view(spdlog::get_level());
+  return {.body = std::string(name.data(), name.size()) + "\n"};
+}
+
+admin::HttpResponse set_log_level(const admin::HttpRequest& request) {
+  const auto level = spdlog::level::from_str(request.body);
+  if (level == spdlog::level::off && request.body != "off") {
+    return {400, "text/plain; charset=utf-8", "expected trace, debug, info, warn, error, critical or off\n"};
+  }
+  spdlog::set_level(level);
+  return {200, "text/plain; charset=utf-8", request.body + "\n"};
+}
+
+admin::HttpResponse describe_partition(const broker::Broker& broker, const admin::HttpRequest& request) {
+  if (request.method != "GET") return {.status = 405, .body = "method not allowed\n"};
+  const std::string name = request.path.substr(kPartitionsPath.size());  // TOPIC/NUMBER
+  const size_t slash = std::min(name.rfind('/'), name.size());
+  const auto number = parse_number<int32_t>(std::string_view(name).substr(std::min(slash + 1, name.size())));
+  std::string text = number ? broker.describe_partition(name.substr(0, slash), *number) : "";
+  if (!text.empty()) return {.body = std::move(text)};
+  return {.status = 404,
+          .body = "no answer: this broker has no replica of that partition, or is busy; see /healthz\n"};
+}
+
+// The commands run with the node's own login, so the port's roles alone decide what a caller may do.
+admin::HttpResponse run_command(const broker::Broker& broker, const admin::HttpRequest& request) {
+  cli::ApiCluster cluster;
+  if (broker.state() == broker::BrokerState::kServing)
+    cluster = {broker.bootstrap(), broker.own_security(), broker.own_controller_security()};
+  auto answer = cli::call_api(cluster, {request.method, request.path, request.body});
+  return {answer.status, "application/json", std::move(answer.body)};
+}
+
+}  // namespace
+
+std::vector<AdminRoute> admin_routes(broker::Broker& broker, std::function<std::string()> own_metrics) {
+  const auto metrics = [&broker, own_metrics = std::move(own_metrics)](const auto&) {
+    return admin::HttpResponse{200, "text/plain; version=0.0.4; charset=utf-8",
+                               broker.metrics() + own_metrics()};
+  };
+  const auto alive = [&broker](const auto&) {
+    const bool is_alive = broker.alive();
+    return probe_response(is_alive, is_alive ? "ok" : "stuck");
+  };
+  const auto ready = [&broker](const auto&) {
+    const bool is_ready = broker.ready();
+    return probe_response(is_ready, broker.describe_state());
+  };
+  const auto serving = [&broker](const auto&) {
+    const std::string why_not = broker.why_not_serving();
+    return probe_response(why_not.empty(), why_not.empty() ? "serving" : why_not);
+  };
+  const auto version = [](const auto&) {
+    return admin::HttpResponse{200, "application/json", "{\"version\":\"" TRIBUTARY_VERSION "\"}\n"};
+  };
+  return {{"GET", "/metrics", metrics},
+          {"GET", "/healthz", alive},
+          {"GET", "/readyz", ready},
+          {"GET", "/servingz", serving},
+          {"GET", "/version", version},
+          {"GET", "/loglevel", get_log_level},
+          {"PUT", "/loglevel", set_log_level},
+          {"", std::string(kPartitionsPath),
+           [&broker](const auto& request) { return describe_partition(broker, request); }},
+          {"", "/v1/", [&broker](const auto& request) { return run_command(broker, request); }}};
+}
+
+}  // namespace tributary

@@ -1,0 +1,123 @@
+#include "tributary/admin/access.h"
+
+#include <gmock/gmock.h>
+#include <openssl/evp.h>
+
+#include <random>
+
+#include "tributary/base/bytes.h"
+
+namespace tributary::admin {
+namespace {
+
+using Texts = std::map<std::string, std::string, std::less<>>;
+
+std::string basic(std::string_view pair) {
+  std::string text(pair.size() * 2 + 4, '\0');
+  const int size = EVP_EncodeBlock(reinterpret_cast<uint8_t*>(text.data()), as_bytes(pair).data(),
+                                   static_cast<int>(pair.size()));
+  return "Basic " + text.substr(0, static_cast<size_t>(size));
+}
+
+Result<Access> access_with(const Texts& settings) {
+  config::Values values;
+  for (const auto& [name, value] : settings) values.set(name, value, {});
+  return Access::from(values, {"Broker-1.example"});
+}
+
+unsigned status_of(const Access& access, const std::string& method, const std::string& path,
+                   Texts headers = {}) {
+  const Verdict verdict = access.judge({path, "", "", method, std::move(headers)});
+  return verdict.refusal ? verdict.refusal->to_response().status : 200;
+}
+
+const Texts kUsers = {{"admin.users.view", "prom:look\nprom:next"}, {"admin.users.operate", " ops:a:b "}};
+
+TEST(AdminAccess, Roles_DecideByMethodAndPath) {
+  const Access access = access_with(kUsers).value();
+  struct Row {
+    const char *method, *path;
+    unsigned nobody, viewer;
+  };
+  for (const auto& [method, path, nobody, viewer] :
+       {Row{"GET", "/healthz", 200, 200}, Row{"GET", "/readyz", 200, 200}, Row{"GET", "/servingz", 200, 200},
+        Row{"GET", "/metrics", 401, 200}, Row{"GET", "/v1/links", 401, 200},
+        Row{"GET", "/healthz/", 401, 200}, Row{"PUT", "/loglevel", 401, 403},
+        Row{"POST", "/healthz", 401, 403}, Row{"DELETE", "/v1/links/a", 401, 403},
+        Row{"get", "/v1/links", 401, 403}}) {
+    EXPECT_EQ(status_of(access, method, path), nobody) << method << path;
+    EXPECT_EQ(status_of(access, method, path, {{"authorization", basic("prom:look")}}), viewer)
+        << method << path;
+    EXPECT_EQ(status_of(access, method, path, {{"authorization", basic("ops:a:b")}}), 200u) << method << path;
+  }
+}
+
+TEST(AdminAccess, Login_MustBeExact) {
+  const Access access = access_with(kUsers).value();
+  EXPECT_EQ(access.judge({"/metrics", "", "", "GET", {{"authorization", basic("prom:next")}}}).user, "prom");
+  for (const std::string& header :
+       {basic("prom:loo"), basic("prom:look "), basic("ops:look"), basic("Prom:look"), basic(":"),
+        std::string("Bearer look"), std::string("Basic "), std::string()})
+    EXPECT_EQ(status_of(access, "GET", "/metrics", {{"authorization", header}}), 401u) << header;
+}
+
+TEST(AdminAccess, WithoutALogin_OnlyAFileThatKnowsNoneIsOpen) {
+  EXPECT_EQ(status_of(*access_with({}), "PUT", "/loglevel"), 200u);
+  EXPECT_EQ(status_of(*access_with({}), "PUT", "/loglevel", {{"authorization", basic("of:proxy")}}), 200u);
+  EXPECT_EQ(status_of(*access_with({{"admin.users.view", ""}}), "GET", "/metrics"), 401u);
+  const Access viewing = access_with({{"admin.anonymous.role", "view"}}).value();
+  EXPECT_EQ(status_of(viewing, "GET", "/metrics"), 200u);
+  EXPECT_EQ(status_of(viewing, "PUT", "/loglevel"), 401u);
+}
+
+TEST(AdminAccess, MalformedUsers_AreRefusedWithoutQuotingThem) {
+  for (const char* users : {"secret", ":secret", "secret:", "a:b secret", "secret!:x"}) {
+    const auto access = access_with({{"admin.users.view", users}});
+    ASSERT_FALSE(access) << users;
+    EXPECT_THAT(access.error().message, testing::Not(testing::HasSubstr("secret")));
+  }
+  EXPECT_FALSE(access_with({{"admin.users.view", "a:x"}, {"admin.users.operate", "a:y"}}));
+}
+
+TEST(AdminAccess, ForeignHostName_GetsOnlyProbesAndMetrics) {
+  const Access access = access_with({{"admin.hosts", "alias.example"}}).value();
+  for (const char* host :
+       {"10.0.0.7:9644", "[::1]:9644", "LOCALHOST", "broker-1.example.:1", "alias.example"})
+    EXPECT_EQ(status_of(access, "GET", "/v1/links", {{"host", host}}), 200u) << host;
+  for (const char* host : {"other.example", "127.0.0.1.other.example", "localhost.other.example", "",
+                           "localhost,other.example", "localhost:1@other.example"}) {
+    EXPECT_EQ(status_of(access, "GET", "/v1/links", {{"host", host}}), 403u) << host;
+    EXPECT_EQ(status_of(access, "PUT", "/loglevel", {{"host", host}}), 403u) << host;
+    EXPECT_EQ(status_of(access, "GET", "/metrics", {{"host", host}}), 200u) << host;
+  }
+  EXPECT_EQ(status_of(*access_with({{"admin.hosts", "*"}}), "GET", "/v1/links", {{"host", "any"}}), 200u);
+}
+
+TEST(AdminAccess, ChangeByAWebPage_NeedsOurOriginAndOurHeader) {
+  const Access access = access_with({}).value();
+  const auto change = [&](Texts headers) {
+    headers.emplace("host", "localhost:9644");
+    return status_of(access, "POST", "/v1/topics/elect", std::move(headers));
+  };
+  const std::string mark(kBrowserHeader);
+  EXPECT_EQ(change({{"origin", "http://localhost:9644"}, {mark, "1"}}), 200u);
+  EXPECT_EQ(change({{"origin", "http://localhost:9644"}}), 403u);
+  EXPECT_EQ(change({{"sec-fetch-site", "cross-site"}, {mark, "1"}}), 403u);
+  for (const char* origin : {"http://localhost:9645", "http://other.example", "null", ""})
+    EXPECT_EQ(change({{"origin", origin}, {mark, "1"}}), 403u) << origin;
+}
+
+TEST(AdminHeaders, RandomCredentials_ComeBack) {
+  std::mt19937 random(7);
+  for (int round = 0; round < 2000; ++round) {
+    std::string pair(random() % 40, '\0');
+    for (char& c : pair) c = static_cast<char>(random());
+    pair.insert(random() % (pair.size() + 1), ":");
+    const std::string header = basic(pair);
+    ASSERT_EQ(basic_credentials(header), pair);
+    ASSERT_EQ(basic_credentials(header.substr(0, header.size() - 1)), std::nullopt);
+  }
+}
+
+}  // namespace
+}  // namespace tributary::admin
