@@ -62,7 +62,7 @@ Result<BrokerConnection*> Cluster::connect_any() {
         options_.bootstrap[next_bootstrap_],
         std::min(options_.end, std::chrono::steady_clock::now() + patience), options_.of_connections());
     if (connection) return &connections_.emplace(kAnyBroker, std::move(*connection)).first->second;
-    if (connection.error().code == Errc::kCancelled) return tl::unexpected(connection.error());
+    if (is_final(connection.error())) return tl::unexpected(connection.error());
     reasons += (reasons.empty() ? "" : "; ") + connection.error().message;
   }
   next_bootstrap_ = 0;

@@ -18,10 +18,12 @@ namespace tributary::cli {
 
 inline constexpr int32_t kAnyBroker = -1;
 
-// Returns true if no broker can be reached or a signal came: further requests would fail in the same way.
-inline bool ends_the_run(const Error& error) {
-  return error.code == Errc::kIo || error.code == Errc::kCancelled;
+// Returns true if a signal came or the login was refused: waiting would not help.
+inline bool is_final(const Error& error) {
+  return error.code == Errc::kCancelled || error.code == Errc::kDenied;
 }
+// Also if no broker can be reached: further requests would fail in the same way.
+inline bool ends_the_run(const Error& error) { return error.code == Errc::kIo || is_final(error); }
 
 struct ClusterOptions {
   std::vector<Address> bootstrap;

@@ -82,7 +82,7 @@ class MoveWait {
       if (ended && *ended) return {};
       if (ended) {
         silent_until = session_.cluster().deadline();
-      } else if (ended.error().code == Errc::kCancelled || SteadyClock::now() > silent_until) {
+      } else if (is_final(ended.error()) || SteadyClock::now() > silent_until) {
         session_.out.close_with("the moves go on; see: tributary topic moves");
         return tl::unexpected(ended.error());
       } else {

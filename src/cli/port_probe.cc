@@ -34,7 +34,7 @@ constexpr std::array<uint8_t, 50> kClientHello = {
 std::optional<std::string> identify_port(const Address& address, Deadline last) {
   const std::string tls = answer_to(address, kClientHello, last);
   if (tls.starts_with('\x15') || tls.starts_with('\x16')) {
-    return "it is a TLS port; set security.protocol to SSL or SASL_SSL";
+    return "it is a TLS port; give --tls or --tls-ca, or set security.protocol to SSL or SASL_SSL";
   }
   if (tls.starts_with("HTTP/") ||
       answer_to(address, as_bytes("GET / HTTP/1.0\r\n\r\n"), last).starts_with("HTTP/")) {

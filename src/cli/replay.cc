@@ -274,7 +274,7 @@ Result<LinkStatus> wait_until_replayed(Session& session, const std::string& name
   Deadline next_note = std::chrono::steady_clock::now() + kProgressEvery;
   for (;; Cluster::pause(Deadline::max())) {
     const auto links = read_links(session);
-    if (!links && links.error().code == Errc::kCancelled) return tl::unexpected<Error>(links.error());
+    if (!links && is_final(links.error())) return tl::unexpected<Error>(links.error());
     LinkStatus own;
     for (const LinkStatus& link : links.value_or(std::vector<LinkStatus>{}))
       if (link.name == name) own = link;

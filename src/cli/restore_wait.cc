@@ -81,7 +81,7 @@ Status wait_until_restored(Session& session, std::span<const RestoreOrder> order
               waiting->into));
     }
     const auto links = read_links(session);
-    if (!links && links.error().code == Errc::kCancelled) return tl::unexpected<Error>(links.error());
+    if (!links && is_final(links.error())) return tl::unexpected<Error>(links.error());
     progress = links ? sum_up(*links, orders) : RestoreProgress{links.error().message};
     if (progress.is_stuck)
       return fail(Errc::kCorruption,

@@ -50,11 +50,6 @@ struct Survey {
 // Asks all nodes at the same time, and ends within the cluster's timeout, or three seconds if that is less.
 Result<Survey> take_survey(const Cluster& asked);
 
-// Returns whether another survey would fail in the same way.
-inline bool is_final(const Error& error) {
-  return error.code == Errc::kCancelled || error.code == Errc::kDenied;
-}
-
 // Returns whether a voter reaches so many that work, apart from `node`, that they are a majority of `of`
 // voters.
 bool has_majority_without(const Survey& survey, int32_t node, size_t of);
