@@ -48,6 +48,8 @@ Result<Json> read_definition(const std::string& file) {
 
 Result<Json> definition_of(const LinkDefineOptions& options) {
   if (!options.definition.is_null()) return options.definition;
+  if (!options.file.empty() && !options.credentials.empty())
+    return fail(Errc::kInvalidArgument, "with --file, write \"credentials\" into the definition");
   if (!options.file.empty()) return read_definition(options.file);
   if (options.source.empty() || options.topics.empty())
     return fail(Errc::kInvalidArgument, "a link needs --source and --topic, or --file");
@@ -57,6 +59,7 @@ Result<Json> definition_of(const LinkDefineOptions& options) {
   if (!options.filter.empty()) flow["filter"] = options.filter;
   if (!options.start.empty()) flow["start"] = options.start;
   Json definition = {{"bootstrap", options.source}, {"flows", Json::array({flow})}};
+  if (!options.credentials.empty()) definition["credentials"] = options.credentials;
   if (!options.groups.empty()) definition["groups"] = options.groups;
   return definition;
 }

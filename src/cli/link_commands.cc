@@ -16,6 +16,11 @@ void add_definition(CLI::App& command, LinkDefineOptions& options) {
       ->type_name("HOST:PORT")
       ->delimiter(',')
       ->allow_extra_args(false);
+  command
+      .add_option(
+          "--credentials", options.credentials,
+          "TLS and login at the source, as the brokers' files define them in tributary.credentials.NAME")
+      ->type_name("NAME");
   add_list(command, "-t,--topic", options.topics, "REGEX",
            "Source topics to copy; must match the whole name");
   add_list(command, "--exclude", options.exclude, "REGEX", "Source topics to leave out");

@@ -20,7 +20,7 @@ struct LinkDefineOptions {
   std::string file;  // has a definition in JSON, or is -; if empty, the fields below define one flow
   Json definition;   // the definition itself, if the caller has it
   std::vector<std::string> source, topics, exclude, groups;
-  std::string mode = "mirror", into, filter, start;
+  std::string mode = "mirror", into, filter, start, credentials;
   bool dry_run = false;
 };
 // link_create adds a link, link_alter replaces its definition, and link_put does whichever applies.

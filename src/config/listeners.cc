@@ -5,7 +5,7 @@
 #include "quorum.h"
 #include "text.h"
 #include "tributary/base/endpoint.h"
-#include "units.h"
+#include "tributary/config/units.h"
 
 namespace tributary::config {
 namespace {

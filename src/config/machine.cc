@@ -5,7 +5,7 @@
 #include <sys/sysinfo.h>
 
 #include "text.h"
-#include "units.h"
+#include "tributary/config/units.h"
 
 namespace tributary::config {
 namespace {

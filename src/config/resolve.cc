@@ -6,7 +6,7 @@
 #include "listeners.h"
 #include "text.h"
 #include "tributary/config/archive_store.h"
-#include "units.h"
+#include "tributary/config/units.h"
 
 namespace tributary::config {
 namespace {

@@ -1,4 +1,4 @@
-#include "units.h"
+#include "tributary/config/units.h"
 
 #include <charconv>
 

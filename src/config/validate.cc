@@ -7,7 +7,7 @@
 #include "security.h"
 #include "text.h"
 #include "tributary/base/name_patterns.h"
-#include "units.h"
+#include "tributary/config/units.h"
 #include "unsupported.h"
 
 namespace tributary::config {

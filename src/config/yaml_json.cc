@@ -5,7 +5,7 @@
 #include "substitute.h"
 #include "text.h"
 #include "tributary/base/json.h"
-#include "units.h"
+#include "tributary/config/units.h"
 
 namespace tributary::config {
 namespace {

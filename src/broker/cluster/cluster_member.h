@@ -71,6 +71,7 @@ class ClusterMember {
   const control::ImagePtr& image() const { return acted_on_; }  // the newest; null before the first
   // Returns whether `image` has this process, and not an earlier one with the same id. Any thread.
   bool is_registered_in(const control::Image& image) const;
+  const std::vector<control::EndpointImage>& endpoints() const { return options_.life.endpoints; }
   const control::BrokerLifecycle& life() const { return life_; }
   struct Probe {
     Counter faults;                // of the metadata log, the registration and the heartbeats

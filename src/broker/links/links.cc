@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "cluster/cluster_member.h"
 #include "links/shard_links.h"
 #include "security/link_credentials.h"
 #include "security/node_security.h"
@@ -17,6 +18,16 @@ void log_mirror_steps(const link::MirrorTopics& before, const link::MirrorTopics
     spdlog::info("link {}: mirror {}: {} -> {}", mirror.link, topic, name_of(was->state),
                  name_of(mirror.state));
   });
+}
+
+// A link from this cluster itself uses the node's login. So the definition must not choose the address.
+Result<client::Security> turn_to_own_brokers(link::LinkDefinition& link, const ClusterContext& context) {
+  const auto& endpoints = context.member->endpoints();
+  const auto own =
+      std::ranges::find(endpoints, context.inter_broker_listener, &control::EndpointImage::listener);
+  if (own == endpoints.end()) return {};  // this node is only a controller, and copies nothing
+  link.bootstrap = {join_address(own->host, own->port)};
+  return context.to_brokers;
 }
 }  // namespace
 
@@ -108,7 +119,9 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
   if (!link) return refuse(link.error().message);
   held.credentials = link->credentials;
   if (link->paused) return spdlog::info("link {} is paused", name);
-  auto security = link_security(*values_, *link, context_.security->tls());
+  const bool is_replay = link->credentials.empty() && link->cluster_id == context_.cluster_id;
+  auto security = is_replay ? turn_to_own_brokers(*link, context_)
+                            : link_security(*values_, *link, context_.security->tls());
   if (!security) return refuse(fmt::format("link {}: {}", name, security.error().message));
   spdlog::info("link {} copies from {}", name, fmt::join(link->bootstrap, ","));
   held.agent = std::make_unique<LinkAgent>(context_, std::move(*link), std::move(*security));

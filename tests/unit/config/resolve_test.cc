@@ -67,7 +67,6 @@ TEST(Listeners, Mistakes_AreSaid) {
             "listener A has no security protocol in listener.security.protocol.map");
   EXPECT_EQ(error_of(of({{"listeners", "PLAINTEXT://:1,plaintext://:2"}})),
             "listener PLAINTEXT appears twice in listeners");
-  EXPECT_EQ(error_of(of({{"listeners", "SSL://:1"}})), "listener SSL uses SSL, which is not supported yet");
   EXPECT_EQ(error_of(of({{"listeners", "PLAINTEXT://0.0.0.0:1"}})),
             "listener PLAINTEXT cannot be advertised with the address 0.0.0.0, because clients cannot "
             "connect to it; set advertised.listeners");

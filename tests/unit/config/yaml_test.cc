@@ -173,11 +173,14 @@ TEST(Yaml, ListenersAsMaps_BecomeKafkasForm) {
 TEST(Yaml, ListenerWithoutProtocol_IsPlaintextUnlessItsNameSaysMore) {
   FakeMachine machine;
   EXPECT_EQ(errors_of(machine.yaml("listeners: [{name: A, port: 1}]\n")), "");
-  EXPECT_EQ(errors_of(machine.yaml("listeners: [{name: SSL, port: 1}]\n")),
-            "t.yaml:1:12: listener SSL uses SSL, which is not supported yet\n");
-  EXPECT_EQ(
-      errors_of(machine.yaml("listeners: [{name: A, port: 1}]\nlistener.security.protocol.map: 'A:SSL'\n")),
-      "t.yaml:2:33: SSL of listener A is not supported yet, so it would not protect anything\n");
+  const auto protocol_of = [&](const std::string& yaml) {
+    return resolve_listeners(machine.yaml(yaml).values)->bind.at(0).protocol;
+  };
+  EXPECT_EQ(protocol_of("listeners: [{name: A, port: 1}]\n"), SecurityProtocol::kPlaintext);
+  EXPECT_EQ(protocol_of("listeners: [{name: SSL, port: 1}]\n"), SecurityProtocol::kSsl);
+  EXPECT_EQ(protocol_of("listeners: [{name: A, port: 1, protocol: SASL_SSL}]\n"), SecurityProtocol::kSaslSsl);
+  EXPECT_EQ(protocol_of("listeners: [{name: A, port: 1}]\nlistener.security.protocol.map: 'A:SSL'\n"),
+            SecurityProtocol::kSsl);
   EXPECT_EQ(errors_of(machine.yaml("listeners: [{name: A, port: 1, protocol: PLAINTEXT}]\n"
                                    "listener.security.protocol.map: 'A:PLAINTEXT'\n")),
             "t.yaml:1:13: set protocols either here or in listener.security.protocol.map, not in both\n");
@@ -198,8 +201,6 @@ TEST(Yaml, WrongListenerMaps_AreRefused) {
             "t.yaml:1:23: unknown key \"prot\" in a listener; use name, host, port and protocol\n");
   EXPECT_EQ(errors_of(machine.yaml("listeners: [{name: A}]\n")),
             "t.yaml:1:13: a listener needs a name and a port\n");
-  EXPECT_EQ(errors_of(machine.yaml("listeners: [{name: A, port: 1, protocol: SSL}]\n")),
-            "t.yaml:1:13: SSL of listener A is not supported yet, so it would not protect anything\n");
 }
 
 TEST(Yaml, SeveralFiles_LaterOneWins) {

@@ -31,6 +31,7 @@ class FileServer final : public IoThread {
     answer.files.push_back({std::move(file_), 0});
     connection->complete(sequence, std::move(answer));
   }
+  void refuse(std::shared_ptr<Connection>, uint64_t, ByteView, wire::ErrorCode) override { FAIL(); }
 
  private:
   void end_turn() override { flush_connections(); }
