@@ -44,6 +44,7 @@
 #include "partitions/reserving_file_system.h"
 #include "replication/shard_replicas.h"
 #include "security/node_security.h"
+#include "security/node_users.h"
 #include "shard/shard.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/random.h"
@@ -407,7 +408,9 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_quorum_node() {
   options.controller.replace_after_ms = values.get_long("lost.broker.replacement.delay.ms");
   options.controller.replay = {values.get_bool("allow_unenforced_acls")};
   options.controller.read_bootstrap = [this] {
-    return control::read_formatted_records(fs, directories.metadata_path);
+    return control::read_formatted_records(fs, directories.metadata_path).and_then([this](auto records) {
+      return with_initial_users(std::move(records), values);
+    });
   };
   options.controller.on_note = [](const std::string& note) { spdlog::info("controller: {}", note); };
   options.controller.on_warning = [](std::string_view warning) { spdlog::warn("controller: {}", warning); };
@@ -667,6 +670,7 @@ void Broker::Impl::take_over(const config::Values& loaded) {
   const auto overrides = net::connection_overrides_of(*next);
   if (!overrides) return spdlog::error("cannot reload the configuration: {}", overrides.error().message);
   context.values = next;
+  security.sasl().reload();
   if (context.quorum_node != nullptr) context.quorum_node->active_controller().set_values(next);
   for (auto& shard : context.shards) {
     shard->post([&shard = *shard, next] {

@@ -10,4 +10,11 @@ namespace tributary::config {
 // may be listener.name.<l>.<key>.
 std::optional<std::string> security_refusal(std::string_view name, std::string_view value);
 
+// Returns true for the settings of SASL, which each listener may have for itself.
+inline bool is_for_logins(std::string_view key) {
+  return (key.starts_with("sasl.") && !key.starts_with("sasl.scram.") &&
+          !key.starts_with("sasl.mechanism.")) ||
+         key == "connections.max.reauth.ms" || key == "connection.failed.authentication.delay.ms";
+}
+
 }  // namespace tributary::config

@@ -39,11 +39,6 @@ constexpr std::string_view kRetention[] = {"log.retention.ms", "log.retention.mi
                                            "log.retention.hours"};
 constexpr std::string_view kFlush[] = {"log.flush.interval.ms", "log.flush.scheduler.interval.ms"};
 
-// A mechanism may precede these in a listener's settings: listener.name.x.scram-sha-256.sasl.jaas.config.
-constexpr std::string_view kPerMechanism[] = {"sasl.jaas.config", "sasl.login.callback.handler.class",
-                                              "sasl.login.class", "sasl.server.callback.handler.class",
-                                              "connections.max.reauth.ms"};
-
 std::span<const std::string_view> family(std::string_view name) {
   for (std::span<const std::string_view> group :
        {std::span<const std::string_view>(kRoll), {kRollJitter}, {kRetention}})
@@ -79,9 +74,10 @@ std::string_view listener_override_base(std::string_view name) {
   const size_t dot = rest.find('.');
   if (dot == std::string_view::npos || dot == 0) return {};
   const std::string_view key = rest.substr(dot + 1);
-  for (const std::string_view tail : kPerMechanism)
-    if (key.ends_with(tail)) return tail;
-  return key;
+  const std::string_view behind_mechanism = key.substr(key.find('.') + 1);
+  const bool has_mechanism =
+      behind_mechanism.starts_with("sasl.") || behind_mechanism == "connections.max.reauth.ms";
+  return has_mechanism ? behind_mechanism : key;
 }
 
 std::string_view type_name(ValueType type) {

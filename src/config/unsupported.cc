@@ -4,6 +4,7 @@
 
 #include "collect.h"
 #include "quorum.h"
+#include "security.h"
 #include "text.h"
 #include "tributary/config/setting.h"
 
@@ -18,9 +19,7 @@ bool belongs_to_future_topic(std::string_view name) {
                              [&](std::string_view prefix) { return name.starts_with(prefix); });
 }
 
-bool is_for_each_listener(std::string_view key) {
-  return key.starts_with("ssl.") || key.starts_with("sasl.") || key == "connections.max.reauth.ms";
-}
+bool is_for_each_listener(std::string_view key) { return key.starts_with("ssl.") || is_for_logins(key); }
 
 // Brokers that used to find each other through ZooKeeper would each start their own cluster.
 std::optional<std::string> refuse_zookeeper(std::string_view servers) {

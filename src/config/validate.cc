@@ -246,6 +246,12 @@ std::optional<std::string> check_dynamic_update(std::string_view name, bool clus
         "at "
         "run time; set this in the broker's file and restart it.",
         name);
+  if (is_for_logins(setting->name) || setting->name.starts_with("sasl."))
+    return fmt::format(
+        "Cannot update these configs dynamically: [{}]. Set this in the broker's file. SIGHUP applies new "
+        "login "
+        "modules and PLAIN users; the other settings need a restart.",
+        name);
   if (cluster_default && setting->scope != Scope::kClusterWide)
     return fmt::format(
         "Cannot update these configs at default cluster level, broker id must be specified: [{}]", name);

@@ -9,6 +9,7 @@
 #include "record_strings.h"
 #include "tributary/base/assert.h"
 #include "tributary/control/metadata_version.h"
+#include "tributary/control/scram_users.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -20,7 +21,6 @@ using wire::ErrorCode;
 using ScramDeletion = AlterUserScramCredentialsRequest::ScramCredentialDeletion;
 using ScramUpsertion = AlterUserScramCredentialsRequest::ScramCredentialUpsertion;
 
-constexpr int16_t kScramMetadataVersion = 11;
 constexpr int8_t kScramSha256 = 1, kScramSha512 = 2;
 constexpr int32_t kFewestIterations = 4096, kMostIterations = 16'384;
 // A salt has a few dozen bytes, and a salted password is as long as a hash.

@@ -46,9 +46,6 @@ constexpr int64_t kRetryMs = 100;
 constexpr int64_t kElectAgainMs = 1000;  // while partitions have no leader
 constexpr std::string_view kQuotasWarning =
     "a client changes quotas. Only brokers of Apache Kafka enforce them; Tributary's brokers do not";
-constexpr std::string_view kScramWarning =
-    "a client changes SCRAM users. Only brokers of Apache Kafka check them; Tributary's brokers let "
-    "everybody in";
 
 // For responses that have one error code and no items.
 template <typename Response>
@@ -523,11 +520,8 @@ void QuorumController::handle(const wire::AlterClientQuotasRequest& request, Cal
 
 void QuorumController::handle(const wire::AlterUserScramCredentialsRequest& request, Call call,
                               Reply<wire::AlterUserScramCredentialsResponse> reply) {
-  impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
-    auto planned = plan_alter_scram_credentials(context, request);
-    if (!planned.records.empty()) impl_->options.on_warning(kScramWarning);
-    return planned;
-  });
+  impl_->run(request, call, std::move(reply),
+             [&](const OperationContext& context) { return plan_alter_scram_credentials(context, request); });
 }
 
 void QuorumController::handle(const wire::ElectLeadersRequest& request, Call call,

@@ -14,11 +14,15 @@ void add_level(RecordList& records, std::string_view feature, int16_t level) {
   records.add(record);
 }
 
+bool is_feature_level(const std::string& value) {
+  const auto frame = parse_frame(as_bytes(value));
+  return frame && frame->type == md::FeatureLevelRecord::kType;
+}
+
 int16_t formatted_elr_level(std::span<const std::string> formatted) {
   for (const std::string& value : formatted) {
-    const auto frame = parse_frame(as_bytes(value));
-    if (!frame || frame->type != md::FeatureLevelRecord::kType) continue;
-    const auto record = decode_record<md::FeatureLevelRecord>(*frame);
+    if (!is_feature_level(value)) continue;
+    const auto record = decode_record<md::FeatureLevelRecord>(*parse_frame(as_bytes(value)));
     if (record && record->name == kElrFeature) return record->feature_level;
   }
   return 0;
@@ -32,13 +36,13 @@ RecordList bootstrap_records(std::span<const std::string> formatted, int16_t elr
   begin.name = "Bootstrap records";
   RecordList records;
   records.add(begin);
-  for (const std::string& value : formatted) records.add_encoded(as_bytes(value));
-  if (formatted.empty()) {
+  if (std::ranges::none_of(formatted, is_feature_level)) {
     add_level(records, kMetadataVersionFeature, kMaxMetadataVersion);
     if (elr_level > 0) add_level(records, kElrFeature, elr_level);
   } else {
     elr_level = formatted_elr_level(formatted);
   }
+  for (const std::string& value : formatted) records.add_encoded(as_bytes(value));
   if (elr_level > 0) {
     md::ConfigRecord min_insync;
     min_insync.resource_type = static_cast<int8_t>(ResourceType::kBroker);

@@ -1,4 +1,6 @@
 #include "clients.h"
+#include "settings.h"
+#include "tributary/sasl/java_classes.h"
 
 namespace tributary::sasl {
 
@@ -17,13 +19,16 @@ std::optional<PasswordLogin> password_login(std::string_view mechanism, const Lo
 }
 
 Result<ClientPtr> make_client(std::string_view mechanism, const LoginContext& context,
-                              const config::SecuritySettings&) {
+                              const config::SecuritySettings& settings) {
+  for (const auto& [key, entry] : settings.entries())
+    TRIBUTARY_TRY(check_java_class(entry.name, entry.value));
+  static const SystemClock clock;  // tokens and tickets expire by the time of those who issue them
+  if (mechanism == "OAUTHBEARER") return make_oauth_client(context, settings, clock);
+  if (mechanism == "GSSAPI") return make_kerberos_client(context, settings, clock);
   const auto hash = scram_hash_of(mechanism);
   if (!hash && mechanism != "PLAIN")
-    return fail(
-        Errc::kInvalidArgument,
-        fmt::format("the SASL mechanism {:?} is not supported; use PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512",
-                    mechanism));
+    return fail(Errc::kInvalidArgument,
+                fmt::format("the SASL mechanism {:?} is not supported; use {}", mechanism, kMechanismNames));
   const auto login = password_login(mechanism, context);
   if (!login)
     return fail(Errc::kInvalidArgument,

@@ -2,6 +2,7 @@
 #pragma once
 #include <functional>
 
+#include "tributary/base/clock.h"
 #include "tributary/sasl/client.h"
 #include "tributary/sasl/scram.h"
 
@@ -17,5 +18,10 @@ inline ClientToken client_token(std::string_view text) {
 ClientPtr make_plain_client(const PasswordLogin& login);
 ClientPtr make_scram_client(ScramHash hash, PasswordLogin login,
                             std::function<std::string()> make_nonce = random_text);
+// `clock` must outlive these.
+Result<ClientPtr> make_oauth_client(const LoginContext& context, const config::SecuritySettings& settings,
+                                    const Clock& clock);
+Result<ClientPtr> make_kerberos_client(const LoginContext& context, const config::SecuritySettings& settings,
+                                       const Clock& clock);
 
 }  // namespace tributary::sasl

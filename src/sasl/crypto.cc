@@ -10,7 +10,7 @@
 namespace tributary::sasl {
 namespace {
 
-constexpr size_t kSaltCharacters = 25;
+constexpr std::string_view kSaltAlphabet = "0123456789abcdefghijklmnopqrstuvwxyz";
 
 const EVP_MD* algorithm_of(ScramHash hash) {
   return hash == ScramHash::kSha256 ? EVP_sha256() : EVP_sha512();
@@ -73,13 +73,17 @@ ScramCredential scram_credential(ScramHash hash, std::string_view salted_passwor
 }
 
 std::string salt_text(std::string_view bytes) {
-  std::string text(bytes.substr(0, kSaltCharacters));
-  for (char& c : text) c = "0123456789abcdefghijklmnopqrstuvwxyz"[static_cast<uint8_t>(c) % 36];
+  std::string text(bytes);
+  for (char& c : text) c = kSaltAlphabet[static_cast<uint8_t>(c) % kSaltAlphabet.size()];
   return text;
 }
 
+bool is_salt_text(std::string_view bytes) {
+  return bytes.find_first_not_of(kSaltAlphabet) == std::string_view::npos;
+}
+
 std::string random_text() {
-  std::string bytes(kSaltCharacters, '\0');
+  std::string bytes(kRandomCharacters, '\0');
   const int done = RAND_bytes(bytes_of(bytes), static_cast<int>(bytes.size()));
   TRIBUTARY_ASSERT(done == 1, "OpenSSL has no random numbers");
   return salt_text(bytes);

@@ -15,8 +15,15 @@ class JaasParser {
     return module;
   }
 
+  Result<JaasOptions> only_options() {
+    form_ = Form::kOptions;
+    JaasOptions options;
+    while (!at_end()) TRIBUTARY_TRY(next_option(options, "a name"));
+    return options;
+  }
+
   Result<JaasSections> sections() {
-    is_file_ = true;
+    form_ = Form::kFile;
     JaasSections all;
     while (!at_end()) {
       TRIBUTARY_ASSIGN(const std::string name, word("the name of a section"));
@@ -33,6 +40,8 @@ class JaasParser {
   }
 
  private:
+  enum class Form : uint8_t { kModule, kFile, kOptions };
+
   static constexpr std::string_view kBlanks = " \t\r\n\f\v";
   static constexpr std::string_view kMarks = "=;{}\"'";
 
@@ -44,20 +53,25 @@ class JaasParser {
     flag = http::lower_case(std::move(flag));
     if (flag != "required" && flag != "requisite" && flag != "sufficient" && flag != "optional")
       return expected(kFlags);
-    while (!take(';')) {
-      TRIBUTARY_ASSIGN(std::string key, word("an option, or ';' behind the last one"));
-      if (!take('=')) return expected("'=' behind the name of an option");
-      TRIBUTARY_ASSIGN(std::string value, word("the value of an option"));
-      // Java would put a property there. Taken as it stands, it would be a password that anybody can guess.
-      if (is_file_ && value.find("${") != std::string::npos)
-        return expected("a value without ${...}, because there are no Java properties");
-      module.options.insert_or_assign(std::move(key), std::move(value));
-    }
+    while (!take(';')) TRIBUTARY_TRY(next_option(module.options, "an option, or ';' behind the last one"));
     return module;
   }
 
+  Status next_option(JaasOptions& options, std::string_view what) {
+    TRIBUTARY_ASSIGN(std::string key, word(what));
+    if (!take('=')) return expected("'=' behind a name");
+    TRIBUTARY_ASSIGN(std::string value, word("a value; put it in quotes if it has special characters"));
+    // Java would put a property there. Taken as it stands, it would be a password that anybody can guess.
+    if (form_ != Form::kModule && value.find("${") != std::string::npos)
+      return expected("a value without ${...}, because nothing replaces it here");
+    options.insert_or_assign(std::move(key), std::move(value));
+    return {};
+  }
+
   std::string_view rest() const { return text_.substr(at_); }
-  bool at_comment() const { return rest().starts_with("//") || rest().starts_with("/*"); }
+  bool at_comment() const {
+    return form_ != Form::kOptions && (rest().starts_with("//") || rest().starts_with("/*"));
+  }
 
   bool at_end() {
     while (true) {
@@ -125,7 +139,7 @@ class JaasParser {
 
   std::string_view text_;
   size_t at_ = 0;
-  bool is_file_ = false;
+  Form form_ = Form::kModule;
 };
 
 std::string jaas_quoted(std::string_view text) {
@@ -158,6 +172,8 @@ bool JaasModule::is_true(std::string_view key) const { return http::lower_case(o
 Result<JaasModule> parse_jaas_module(std::string_view text) { return JaasParser(text).only_module(); }
 
 Result<JaasSections> parse_jaas_file(std::string_view text) { return JaasParser(text).sections(); }
+
+Result<JaasOptions> parse_jaas_options(std::string_view text) { return JaasParser(text).only_options(); }
 
 std::string to_text(const JaasModule& module) {
   std::string text = jaas_word(module.name) + " required";

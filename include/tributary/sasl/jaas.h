@@ -15,9 +15,11 @@ inline constexpr std::string_view kOAuthModule =
     "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule";
 inline constexpr std::string_view kKerberosModule = "com.sun.security.auth.module.Krb5LoginModule";
 
+using JaasOptions = std::map<std::string, std::string, std::less<>>;
+
 struct JaasModule {
   std::string name;  // of the Java class
-  std::map<std::string, std::string, std::less<>> options;
+  JaasOptions options;
 
   std::string option(std::string_view key) const;  // empty if it is not there
   bool is_true(std::string_view key) const;
@@ -32,5 +34,7 @@ std::string to_text(const JaasModule& module);
 
 // Reads sections such as KafkaServer { MODULE... }; and reports errors in the same way.
 Result<JaasSections> parse_jaas_file(std::string_view text);
+// Reads NAME=VALUE NAME="VALUE" without a module, a semicolon or comments.
+Result<JaasOptions> parse_jaas_options(std::string_view text);
 
 }  // namespace tributary::sasl

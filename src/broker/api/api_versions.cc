@@ -6,20 +6,12 @@
 #include "api/handlers.h"
 #include "cluster/supported_features.h"
 #include "shard/shard.h"
+#include "tributary/wire/software_name.h"
 
 namespace tributary::broker {
 namespace {
 
 using wire::ErrorCode;
-
-// Matches [a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])? (KIP-511) without a regex: it runs for each connection.
-bool is_software_name(std::string_view text) {
-  const auto alnum = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-  };
-  if (text.empty() || !alnum(text.front()) || !alnum(text.back())) return false;
-  return std::all_of(text.begin(), text.end(), [&](char c) { return alnum(c) || c == '-' || c == '.'; });
-}
 
 void add_api(wire::ApiVersionsResponse& response, const Api& api) {
   auto& row = response.api_keys.emplace_back();
@@ -63,9 +55,7 @@ void api_versions(RequestPtr taken) {
   wire::ApiVersionsRequest message;
   wire::Reader reader(request->body());
   if (!message.decode(reader, version)) return request->reject_malformed();
-  const bool named = version < 3 || (is_software_name(message.client_software_name) &&
-                                     is_software_name(message.client_software_version));
-  if (!named) {
+  if (!wire::names_its_software(message, version)) {
     response.error_code = ErrorCode::kInvalidRequest;
     request->count_error();
     return request->respond(response);

@@ -25,6 +25,8 @@ class NodeSasl {
 
   // Called on the control thread with each image, from the first one that this node replays.
   void reconfigure(const control::ImagePtr& image);
+  // Called there after SIGHUP. Reads the login modules again, also those of a JAAS file.
+  void reload();
   void report(MetricSink& sink) const;  // any thread
 
  private:

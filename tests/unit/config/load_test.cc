@@ -177,16 +177,14 @@ TEST_P(Security, AskedFor_EndsTheStart) {
 INSTANTIATE_TEST_SUITE_P(
     Load, Security,
     testing::Values("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                    "super.users=User:admin", "sasl.enabled.mechanisms=PLAIN", "ssl.provider=x",
-                    "listener.name.a.ssl.provider=x", "listener.name.a.plain.sasl.jaas.config=x required;",
-                    "listener.name.a.scram-sha-512.sasl.server.callback.handler.class=x",
-                    "delegation.token.secret.key=k", "security.inter.broker.protocol=SSL",
-                    "listeners=SSL://:9093", "listeners=SASL_PLAINTEXT://:9093",
+                    "super.users=User:admin", "sasl.oauthbearer.assertion.file=/a", "ssl.provider=x",
+                    "listener.name.a.ssl.provider=x", "delegation.token.secret.key=k",
+                    "security.inter.broker.protocol=SSL", "listeners=SSL://:9093",
+                    "listeners=SASL_PLAINTEXT://:9093",
                     "listeners=A://:9092\nlistener.security.protocol.map=A:SASL_SSL",
                     "principal.builder.class=x", "ssl.some.new.thing=1", "sasl.some.new.thing=1",
                     "listener.name.a.ssl.some.new.thing=1", "listener.name.a.oauthbearer.sasl.new.thing=1",
-                    "connections.max.reauth.ms=1000", "create.topic.policy.class.name=x",
-                    "allow.everyone.if.no.acl.found=true"));
+                    "create.topic.policy.class.name=x", "allow.everyone.if.no.acl.found=true"));
 
 TEST(Load, SecurityAtItsDefault_IsFine) {
   FakeMachine machine;

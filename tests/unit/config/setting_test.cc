@@ -89,6 +89,9 @@ TEST(Settings, BrokerSynonyms_StandInOrderOfPrecedence) {
 TEST(Settings, ListenerOverrideBase_SkipsListenerAndMechanism) {
   EXPECT_EQ(listener_override_base("listener.name.a.ssl.keystore.type"), "ssl.keystore.type");
   EXPECT_EQ(listener_override_base("listener.name.a.scram-sha-256.sasl.jaas.config"), "sasl.jaas.config");
+  EXPECT_EQ(listener_override_base("listener.name.a.oauthbearer.sasl.oauthbearer.scope"),
+            "sasl.oauthbearer.scope");
+  EXPECT_EQ(listener_override_base("listener.name.a.sasl.oauthbearer.scope"), "sasl.oauthbearer.scope");
   EXPECT_EQ(listener_override_base("listener.name.a"), "");
   EXPECT_EQ(listener_override_base("listener.name..b"), "");
   EXPECT_EQ(listener_override_base("num.partitions"), "");

@@ -169,8 +169,6 @@ class ScramUsers : public QuorumControllerTest {
 // Python's hmac and hashlib have computed the keys.
 TEST_F(ScramUsers, Credential_IsStoredAsItsKeysAndRemoved) {
   EXPECT_EQ(change(upsertion("alice", kSha256)), ErrorCode::kNone);
-  EXPECT_THAT(note_, StartsWith("warning: "));
-  EXPECT_THAT(note_, HasSubstr("let everybody in"));
   EXPECT_EQ(change(upsertion("alice", kSha512, 16'384)), ErrorCode::kNone);
   EXPECT_EQ(stored("alice", kSha256),
             "salt 4096 a4324f74d5b895be92062738ff8c57185f6bce711d2135ede0bb017b918e2b8a "

@@ -1,0 +1,136 @@
+#include "crypto.h"
+#include "mechanism.h"
+#include "scram_messages.h"
+#include "tributary/cloud/digest.h"
+
+namespace tributary::sasl {
+namespace {
+
+// Makes up the credential of a user who does not exist. Tools choose salts of different lengths and
+// alphabets, so it takes these and the iterations from a real user. No password fits it.
+ScramCredential decoy_for(ScramHash hash, const ScramUsers& users, std::string_view user) {
+  const std::string seed = hmac(hash, users.decoy_key(), user);
+  const auto model = users.find_near(hash, salt_text(hmac(hash, seed, "model")));
+  const size_t size = model ? model->salt.size() : kRandomCharacters;
+  std::string salt;
+  while (salt.size() < size) salt += hmac(hash, seed, std::to_string(salt.size()));
+  salt.resize(size);
+  if (!model || is_salt_text(model->salt)) {
+    salt = salt_text(salt);
+    if (size == kRandomCharacters + 1) salt[0] = '1';  // Kafka's tools write a number of 130 bits
+  }
+  const std::string no_key(seed.size(), '\0');
+  return {std::move(salt), no_key, no_key, model ? model->iterations : kFewestIterations};
+}
+
+class ScramServer final : public Mechanism {
+ public:
+  ScramServer(ScramHash hash, std::shared_ptr<const ScramUsers> users,
+              std::function<std::string()> make_nonce)
+      : hash_(hash), users_(std::move(users)), make_nonce_(std::move(make_nonce)) {}
+
+  std::unique_ptr<ServerExchange> begin() const override { return std::make_unique<Exchange>(*this); }
+
+ private:
+  class Exchange final : public ServerExchange {
+   public:
+    explicit Exchange(const ScramServer& server) : server_(server), hash_(server.hash_) {}
+
+    Outcome step(std::string_view token, TimestampMs now) override {
+      // A connection keeps parts of the first message several times.
+      constexpr size_t kLongestMessage = 4 * security::kLongestUserName;
+      if (token.size() > kLongestMessage)
+        return refuse(fmt::format("the message has {} bytes", token.size()));
+      return challenge_.empty() ? take_first(token) : take_final(token, now);
+    }
+
+   private:
+    // Does the same work whether or not the user exists.
+    Outcome take_first(std::string_view token) {
+      auto first = parse_client_first(token);
+      if (!first) return refuse("the first message is malformed, is not ASCII, or asks for channel binding");
+      first_ = std::move(*first);
+      if (!first_.acting_as.empty() && first_.acting_as != first_.user)
+        return refuse_acting_as(first_.user, first_.acting_as);
+      ScramCredential decoy = decoy_for(hash_, *server_.users_, first_.user);
+      if (first_.by_token) {
+        decoy.iterations = kFewestIterations;
+      } else {
+        credentials_ = server_.users_->find(hash_, first_.user);
+      }
+      is_known_ = !credentials_.empty();
+      if (!is_known_) credentials_.push_back(std::move(decoy));
+      nonce_ = first_.nonce + server_.make_nonce_();
+      challenge_ = fmt::format("r={},s={},i={}", nonce_, cloud::to_base64(credentials_[0].salt),
+                               credentials_[0].iterations);
+      return Turn{challenge_};
+    }
+
+    Outcome take_final(std::string_view token, TimestampMs now) {
+      const auto last = parse_client_final(token);
+      if (!last) return refuse("the final message is malformed");
+      // librdkafka before 2.6.1 puts its own nonce in front once more.
+      if (last->nonce != nonce_ && last->nonce != first_.nonce + nonce_)
+        return refuse(
+            "the final message has a wrong nonce: neither that of the challenge, nor the repeated one "
+            "of librdkafka before 2.6.1");
+      if (last->header != first_.header) return refuse("the final message has another header than the first");
+      if (!first_.by_token) return verify(*last, Login{first_.user});
+      const auto found = server_.users_->find_token(first_.user);
+      if (!found) return refuse(fmt::format("there is no delegation token {}", shown(first_.user)));
+      if (found->expiry_ms < now)
+        return refuse(fmt::format("delegation token {} has expired", shown(first_.user)));
+      const std::string salt = credentials_[0].salt;
+      credentials_[0] = scram_credential(
+          hash_, salted_password(hash_, cloud::to_base64(found->hmac), salt, kFewestIterations), salt,
+          kFewestIterations);
+      is_known_ = true;
+      return verify(*last, Login{found->owner, true, found->expiry_ms});
+    }
+
+    Outcome verify(const ClientFinal& last, Login login) const {
+      const std::string exchanged = fmt::format("{},{},{}", first_.bare, challenge_, last.without_proof);
+      for (const ScramCredential& credential : credentials_) {
+        const std::string signature = hmac(hash_, credential.stored_key, exchanged);
+        if (last.proof.size() == signature.size() &&
+            same_secret(digest(hash_, exclusive_or(last.proof, signature)), credential.stored_key) &&
+            is_known_)
+          return Turn{"v=" + cloud::to_base64(hmac(hash_, credential.server_key, exchanged)),
+                      std::move(login)};
+      }
+      return refuse(cause_of_refusal());
+    }
+
+    std::string cause_of_refusal() const {
+      const std::string user = shown(first_.user);
+      if (first_.by_token) return fmt::format("wrong HMAC for delegation token {}", user);
+      const ScramHash other = hash_ == ScramHash::kSha256 ? ScramHash::kSha512 : ScramHash::kSha256;
+      const bool has_other = !server_.users_->find(other, first_.user).empty();
+      if (is_known_) return fmt::format("wrong password for user {}", user);
+      if (has_other)
+        return fmt::format("user {} has {}, not {}", user, mechanism_name(other), mechanism_name(hash_));
+      return fmt::format("there is no SCRAM user {}", user);
+    }
+
+    const ScramServer& server_;
+    const ScramHash hash_;
+    ClientFirst first_;
+    std::vector<ScramCredential> credentials_;
+    bool is_known_ = false;  // else the only credential is a decoy
+    std::string nonce_;
+    std::string challenge_;
+  };
+
+  const ScramHash hash_;
+  const std::shared_ptr<const ScramUsers> users_;
+  const std::function<std::string()> make_nonce_;
+};
+
+}  // namespace
+
+MechanismPtr make_scram_server(ScramHash hash, std::shared_ptr<const ScramUsers> users,
+                               std::function<std::string()> make_nonce) {
+  return std::make_shared<ScramServer>(hash, std::move(users), std::move(make_nonce));
+}
+
+}  // namespace tributary::sasl
