@@ -8,7 +8,7 @@
 #include "password.h"
 #include "text.h"
 #include "text_file.h"
-#include "tributary/config/properties.h"
+#include "tributary/config/providers.h"
 #include "tributary/sasl/jaas.h"
 
 namespace tributary::cli {
@@ -48,7 +48,7 @@ Status refuse_unsupported_properties(const ClientProperties& properties) {
   for (const auto& [key, value] : properties) {
     if (properties.contains("config.providers") && value.find("${") != std::string::npos)
       return fail(Errc::kInvalidArgument,
-                  fmt::format("config.providers is not supported; write the value of {} itself", key));
+                  fmt::format("{} refers to a provider that config.providers does not declare", key));
   }
   return {};
 }
@@ -157,11 +157,9 @@ Status add_sasl_settings(const ClientProperties& properties, const AskPassword& 
   return {};
 }
 
-}  // namespace
-
-ClientProperties parse_client_properties(std::string_view text) {
+ClientProperties to_client_properties(std::vector<config::Property> lines) {
   ClientProperties properties;
-  for (config::Property& property : config::parse_properties(text)) {
+  for (config::Property& property : lines) {
     const auto* other = std::ranges::find(kOtherNames, property.key, &KeyPair::first);
     if (other != std::end(kOtherNames)) property.key = other->second;
     std::string& value = property.value;
@@ -175,8 +173,18 @@ ClientProperties parse_client_properties(std::string_view text) {
   return properties;
 }
 
+}  // namespace
+
+ClientProperties parse_client_properties(std::string_view text) {
+  return to_client_properties(config::parse_properties(text));
+}
+
 Result<ClientProperties> read_client_properties(const std::string& path) {
-  return read_text_file(path).map(parse_client_properties);
+  TRIBUTARY_ASSIGN(const std::string text, read_text_file(path));
+  std::vector<config::Property> lines = config::parse_properties(text);
+  if (const Status resolved = config::resolve_providers(lines, config::real_surroundings()); !resolved)
+    return fail(Errc::kInvalidArgument, fmt::format("{}: {}", path, resolved.error().message));
+  return to_client_properties(std::move(lines));
 }
 
 std::string to_text(const ClientProperties& properties) {

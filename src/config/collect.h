@@ -44,7 +44,8 @@ Result<std::string> read_text(const std::string& path, const Surroundings& surro
 // Load one form of configuration each. `path` appears in errors.
 void load_yaml(const std::string& path, std::string_view text, const Surroundings& surroundings,
                Collector& collector);
-void load_properties(const std::string& path, std::string_view text, Collector& collector);
+void load_properties(const std::string& path, std::string_view text, const Surroundings& surroundings,
+                     Collector& collector);
 void load_override(std::string_view assignment, Collector& collector);
 
 }  // namespace tributary::config

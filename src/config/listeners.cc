@@ -132,6 +132,10 @@ class Resolver {
     for (const Listener& listener : result_.bind)
       if (is_controller(listener.name) && !find(result_.controller_advertised, listener.name))
         result_.controller_advertised.push_back(listener);
+    // Nodes use the first of controller.listener.names.
+    std::ranges::sort(result_.controller_advertised, {}, [this](const Listener& one) {
+      return std::ranges::find(result_.controller, one.name);
+    });
     return {};
   }
 

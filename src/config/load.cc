@@ -15,6 +15,7 @@
 #include "text.h"
 #include "tributary/base/text_input.h"
 #include "tributary/config/properties.h"
+#include "tributary/config/providers.h"
 #include "tributary/config/resolve.h"
 #include "unsupported.h"
 
@@ -83,7 +84,7 @@ void each_file(const std::vector<std::string>& paths, Utf16 utf16, const Surroun
   }
 }
 
-// Returns whether the value has a reference like ${file:...}, which Kafka's config.providers would replace.
+// Returns whether the value still has a reference like ${file:...}.
 bool needs_a_provider(const Values::Entry& entry) {
   const size_t start = entry.value.find("${");
   return entry.origin.source == Source::kProperties && start != std::string::npos &&
@@ -99,10 +100,8 @@ void check_support(LoadResult& result) {
     if (auto refusal = refusal_of(name, entry.value)) {
       refuse(*std::move(refusal));
     } else if (has_providers && needs_a_provider(entry)) {
-      refuse(fmt::format(
-          "config.providers is not supported, so {} would be \"{}\" as it stands; write the value itself, "
-          "or use YAML, where ${{NAME}} is an environment variable",
-          name, entry.value));
+      refuse(fmt::format("{} refers to a provider that config.providers in the same file does not declare",
+                         name));
     } else if (const auto warning = no_effect_warning(name, entry.value)) {
       result.warnings.push_back(fmt::format("{}: {}", entry.origin.where, *warning));
     }
@@ -185,8 +184,12 @@ void Collector::assign(std::string_view name, const Setting& setting, std::strin
   result_.values.set(name, *std::move(normal), std::move(origin));
 }
 
-void load_properties(const std::string& path, std::string_view text, Collector& collector) {
-  for (const Property& property : parse_properties(text)) {
+void load_properties(const std::string& path, std::string_view text, const Surroundings& surroundings,
+                     Collector& collector) {
+  std::vector<Property> properties = parse_properties(text);
+  if (const Status resolved = resolve_providers(properties, surroundings); !resolved)
+    return collector.error(path, resolved.error().message);
+  for (const Property& property : properties) {
     const std::string where = fmt::format("{}:{}", path, property.line);
     const Setting* setting = setting_of(property.key);
     if (setting) {
@@ -221,7 +224,9 @@ LoadResult load(const Sources& sources, const Surroundings& surroundings) {
               load_yaml(path, text, surroundings, collector);
             });
   each_file(sources.properties_files, Utf16::kRefused, surroundings, collector,
-            [&](const std::string& path, std::string_view text) { load_properties(path, text, collector); });
+            [&](const std::string& path, std::string_view text) {
+              load_properties(path, text, surroundings, collector);
+            });
   for (const std::string& assignment : sources.overrides) load_override(assignment, collector);
   share_identity(result.values);
   if (const Status advertised = advertise_by_marathon(result.values, surroundings); !advertised)

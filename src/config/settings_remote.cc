@@ -12,9 +12,9 @@ using enum Standing;
 // clang-format off: one row of the table takes few lines
 constexpr Setting kRows[] = {
     {.name = "config.providers", .type = kList, .default_value = "", .scope = kClusterWide,
-     .standing = kIgnored,
-     .doc = "Java classes that resolve references such as ${file:...} in values. Values with such references are "
-            "refused."},
+     .only_at_start = true,
+     .doc = "Providers that resolve references such as ${file:/path:key} in the same file of properties. Kafka's "
+            "providers for files, directories and the environment work."},
     {.name = "follower.fetch.last.tiered.offset.enable", .type = kBoolean, .default_value = "false",
      .scope = kClusterWide, .standing = kIgnored,
      .doc = "Let a new follower start at the last offset in tiered storage."},

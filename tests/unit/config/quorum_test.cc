@@ -119,7 +119,7 @@ TEST(Unsupported, WhatWouldLoseData_EndsTheStart) {
             "");
   EXPECT_EQ(errors_of(machine.properties("remote.log.storage.system.enable=false\n")), "");
   EXPECT_THAT(errors_of(machine.properties("config.providers=env\nlog.dirs=/a/${env:DIR}\n")),
-              testing::StartsWith("t.properties:2: config.providers is not supported, so log.dirs would be"));
+              testing::StartsWith("t.properties: line 2: log.dirs: provider env: its class must be"));
   EXPECT_EQ(errors_of(machine.properties("config.providers=env\nlog.dirs=/a/${DIR}\n")), "");
 }
 
