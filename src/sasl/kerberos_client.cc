@@ -137,7 +137,7 @@ class KerberosClientExchange final : public ClientExchange {
       : source_(std::move(source)), ticket_(std::move(ticket)) {}
   // The server may have got new keys.
   ~KerberosClientExchange() override {
-    if (!is_established_) source_->distrust();
+    if (context_.handle != GSS_C_NO_CONTEXT && !is_established_) source_->distrust();
   }
 
   ClientToken step(ByteView challenge) override {

@@ -30,24 +30,20 @@ class ConfiguredServer final : public ListenerServer {
   }
 
   void report(MetricSink& sink) const override {
-    const std::string_view listener = offers_->listener;
-    uint64_t expired = 0;
     for (const Offer& offer : offers_->all) {
-      const auto count = [&](std::string_view name, std::string_view help, const Counter& good,
-                             const Counter& bad) {
-        for (const auto& [outcome, counter] : {std::pair("success", &good), std::pair("failure", &bad)})
-          sink.counter(name, help, {{"listener", listener}, {"mechanism", offer.name}, {"outcome", outcome}},
-                       static_cast<double>(counter->value()));
+      const auto count = [&](std::string_view name, std::string_view help, const Counter& counter) {
+        sink.counter(fmt::format("kafka_server_socket_server_metrics_{}", name), help,
+                     {{"listener", offers_->listener}, {"mechanism", offer.name}},
+                     static_cast<double>(counter.value()));
       };
-      count("tributary_sasl_logins_total", "First logins of connections.", offer.logins, offer.failed_logins);
-      count("tributary_sasl_reauthentications_total", "Logins that renew a session.", offer.renewals,
-            offer.failed_renewals);
-      expired += offer.expired_sessions.value();
-      offer.mechanism()->report(sink, listener);
+      count("successful_authentication_total", "Logins by SASL that have succeeded.", offer.logins);
+      count("failed_authentication_total", "Logins by SASL that have failed.", offer.failed_logins);
+      count("successful_reauthentication_total", "Sessions that were renewed.", offer.renewals);
+      count("failed_reauthentication_total", "Renewals of sessions that have failed.", offer.failed_renewals);
+      count("expired_connections_killed_count", "Connections closed at the end of their session.",
+            offer.expired_sessions);
+      offer.mechanism()->report(sink, offers_->listener);
     }
-    sink.counter("kafka_server_socket_server_metrics_expired_connections_killed_count",
-                 "Connections that were closed because their session had ended.", {{"listener", listener}},
-                 static_cast<double>(expired));
   }
 
  private:

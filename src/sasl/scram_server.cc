@@ -38,7 +38,7 @@ class ScramServer final : public Mechanism {
 
     Outcome step(std::string_view token, TimestampMs now) override {
       // A connection keeps parts of the first message several times.
-      constexpr size_t kLongestMessage = 4 * security::kLongestUserName;
+      constexpr size_t kLongestMessage = security::kLongestUserName + 1024;
       if (token.size() > kLongestMessage)
         return refuse(fmt::format("the message has {} bytes", token.size()));
       return challenge_.empty() ? take_first(token) : take_final(token, now);
@@ -74,7 +74,9 @@ class ScramServer final : public Mechanism {
         return refuse(
             "the final message has a wrong nonce: neither that of the challenge, nor the repeated one "
             "of librdkafka before 2.6.1");
-      if (last->header != first_.header) return refuse("the final message has another header than the first");
+      // Some clients leave their authorization id out here.
+      if (last->header != first_.header && last->header != "n,,")
+        return refuse("the final message has another header than the first");
       if (!first_.by_token) return verify(*last, Login{first_.user});
       const auto found = server_.users_->find_token(first_.user);
       if (!found) return refuse(fmt::format("there is no delegation token {}", shown(first_.user)));

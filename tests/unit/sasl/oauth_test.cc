@@ -177,6 +177,16 @@ TEST_F(OAuthTest, AnyChangeOfAToken_IsRefused) {
   }
 }
 
+TEST_F(OAuthTest, DeeplyNestedJson_IsRefused) {
+  const auto nested = [](size_t depth) {
+    return to_base64url("{\"sub\":" + std::string(depth, '[') + std::string(depth, ']') + "}");
+  };
+  EXPECT_FALSE(bearer(nested(6000) + "..").step.principal);
+  settings_[kModule] = fmt::format("{} required unsecuredValidatorRequiredScope=b;", kOAuthModule);
+  ASSERT_EQ(open(settings_), "");
+  EXPECT_FALSE(bearer(to_base64url(R"({"alg":"none"})") + "." + nested(150'000) + ".").step.principal);
+}
+
 TEST_F(OAuthTest, UnsignedTokens_NeedExplicitOptions) {
   const auto log_in_unsigned = [&](std::string_view scope) {
     return log_in(client(

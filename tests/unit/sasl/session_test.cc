@@ -69,6 +69,17 @@ TEST_F(SessionTest, WrongPasswordAndUnknownUser_LookAlike) {
   EXPECT_EQ(unknown.step.failure, "PLAIN login failed: this listener has no user \"eve\\n\"");
 }
 
+TEST_F(SessionTest, AnyUserName_IsOneShortLineInTheLog) {
+  for (uint64_t seed = 0; seed < 1000; ++seed) {
+    Random random(seed);
+    std::string name(1 + random.below(300), ' ');
+    for (char& c : name) c = static_cast<char>(1 + random.below(255));
+    connect();
+    const std::string failure = plain(name, "x").step.failure;
+    ASSERT_TRUE(failure.size() < 1100 && failure.find_first_of("\r\n\x1B") == std::string::npos) << seed;
+  }
+}
+
 TEST_F(SessionTest, BareTokens_AfterHandshake0) {
   take(handshake_frame("PLAIN", 0));
   const auto good = take(as_bytes("ann\0ann\0secret"s));
