@@ -111,7 +111,7 @@ bool lacks_a_right(const Error& error) {
 
 // Brokers silently leave out the topics that a login may not describe, but they refuse if asked by name. The
 // name * stands for topics that no running broker stores.
-Status check_all_visible(Cluster& cluster, const Survey& survey) {
+Status check_all_visible(Cluster cluster, const Survey& survey) {
   if (std::ranges::none_of(survey.reports, [](const auto& entry) { return entry.second.has_authorizer; }))
     return {};
   std::set<std::string> unseen = survey.stored_topics;
@@ -290,7 +290,7 @@ Result<Survey> take_survey(const Cluster& asked) {
   const Status told = has_quorum ? add_controllers(cluster, nodes, end, survey) : Status{};
   nodes.collect(survey);
   if (survey.denial) return tl::unexpected(*survey.denial);
-  TRIBUTARY_TRY(check_all_visible(cluster, survey));
+  TRIBUTARY_TRY(check_all_visible(asked.with_timeout(kShortestSurvey), survey));  // `end` may have passed
   if (!told) {
     if (told.error().code == Errc::kCancelled || lacks_a_right(told.error()))
       return tl::unexpected(told.error());
