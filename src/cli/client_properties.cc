@@ -143,7 +143,10 @@ Status add_sasl_settings(const ClientProperties& properties, const AskPassword& 
   if (const std::string text = value_of(properties, "sasl.jaas.config"); !text.empty()) {
     auto parsed = sasl::parse_jaas_module(text);
     if (!parsed) return fail(Errc::kInvalidArgument, "sasl.jaas.config: " + parsed.error().message);
-    module = std::move(*parsed);
+    module.options = std::move(parsed->options);
+    // The same name and password serve PLAIN and SCRAM.
+    if (!parsed->name.ends_with(".PlainLoginModule") && !parsed->name.ends_with(".ScramLoginModule"))
+      module.name = parsed->name;
   }
   if (mechanism == "GSSAPI") {
     add_kerberos_options(properties, module);

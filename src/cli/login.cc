@@ -28,6 +28,10 @@ Status apply_tls_options(const LoginOptions& options, ClientProperties& properti
 }
 
 Status apply_sasl_options(const LoginOptions& options, ClientProperties& properties) {
+  const std::string mechanism = to_upper(options.mechanism);
+  if (!options.user.empty() && (mechanism == "GSSAPI" || mechanism == "OAUTHBEARER"))
+    return fail(Errc::kInvalidArgument,
+                "with GSSAPI and OAUTHBEARER, the ticket or token names the user; leave out --user");
   // The password of one user is never sent in the name of another.
   if (!options.user.empty() && options.user != user_of(properties)) {
     const std::string before = to_upper(value_of(properties, "sasl.mechanism"));
@@ -35,7 +39,7 @@ Status apply_sasl_options(const LoginOptions& options, ClientProperties& propert
     if (before == "PLAIN" || before.starts_with("SCRAM-")) properties["sasl.mechanism"] = before;
     properties["sasl.username"] = options.user;
   }
-  if (!options.mechanism.empty()) properties["sasl.mechanism"] = to_upper(options.mechanism);
+  if (!mechanism.empty()) properties["sasl.mechanism"] = mechanism;
   if (options.password_file.empty()) return {};
   if (user_of(properties).empty())
     return fail(Errc::kInvalidArgument,
