@@ -8,6 +8,7 @@
 #include <cstring>
 
 #include "admin_routes.h"
+#include "tributary/admin/prometheus.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/json.h"
 #include "tributary/config/resolve.h"
@@ -176,14 +177,15 @@ void AdminPort::log_refusal(std::string_view peer, std::string_view why) {
 }
 
 std::string AdminPort::metrics() const {
-  constexpr std::string_view kName = "tributary_admin_refusals_total";
-  std::string text = fmt::format(
-      "# HELP {0} Requests and TLS handshakes that the admin port has refused.\n# TYPE {0} counter\n"
-      "{0}{{reason=\"tls\"}} {1}\n",
-      kName, failed_handshakes_);
-  for (size_t kind = 0; kind < refused_.size(); ++kind)
-    text += fmt::format("{}{{reason=\"{}\"}} {}\n", kName, kRefusalNames[kind], refused_[kind]);
-  return text;
+  return admin::render_metrics([this](MetricSink& sink) {
+    const auto count = [&](std::string_view reason, uint64_t refusals) {
+      sink.counter("tributary_admin_refusals_total",
+                   "Requests and TLS handshakes that the admin port has refused", {{"reason", reason}},
+                   static_cast<double>(refusals));
+    };
+    count("tls", failed_handshakes_);
+    for (size_t kind = 0; kind < refused_.size(); ++kind) count(kRefusalNames[kind], refused_[kind]);
+  });
 }
 
 }  // namespace tributary
