@@ -26,6 +26,9 @@ cluster: programs    ## build, start three brokers as one cluster with config/cl
 demo: programs    ## two regions and a centre on this machine, three brokers each: real records gathered while a broker dies, and counted
 	@tests/interop/demo
 
+secure-demo: programs    ## the same with TLS, logins and rules everywhere; then a stranger is refused at each port
+	@tests/interop/secure-demo
+
 archive-demo: programs    ## what the archive is good for, shown with real records and a real object store: backup, old records, replay, restore, hourly files
 	@.ci/install store
 	@tests/interop/archive-demo
@@ -170,5 +173,5 @@ tools:
 java:
 	@.ci/install java
 
-.PHONY: help run cluster demo archive-demo programs build install package clean test lint format races asan tsan sim planted fuzz bad-days
+.PHONY: help run cluster demo secure-demo archive-demo programs build install package clean test lint format races asan tsan sim planted fuzz bad-days
 .PHONY: fault recovery interop upgrade disks links wan archive hourly mixed transactions compaction checks tiered bench tools java

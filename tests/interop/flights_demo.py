@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Two regions and a centre on this machine, three brokers each: flights of two airports are produced where they happen, and gathered in
-the centre. Meanwhile the broker that leads the centre is killed, and started again.
-
-    demo [--stay]     --stay: the nine brokers go on until Ctrl-C, to look around
+"""What `demo` and `secure-demo` share: nine brokers, the flights, the table and the count.
 
 The brokers of a cluster share config/demo/CLUSTER.yaml. Their data is in build/demo while they run, and deleted at the end. The table is
 what the centre says of its links while they work; at the end every record is read back and counted against what was produced.
@@ -68,10 +64,37 @@ def work_folder() -> Iterator[None]:
             os.unlink(lock.name)
 
 
+class Setup:
+    """How the clusters are set up and used: open to everybody."""
+
+    def prepare(self) -> None:
+        """Runs before any broker."""
+
+    def files(self, cluster: str) -> list[str]:
+        return [f"config/demo/{cluster}.yaml"]
+
+    def environment(self, cluster: str, node: int) -> dict[str, str]:
+        return {"NODE": str(node)}
+
+    def admit(self, cluster: str) -> None:
+        """Runs when the cluster has formed, before clients and links use it."""
+
+    def tool_options(self) -> list[str]:
+        return []
+
+    def kcat_options(self, user: str) -> list[str]:
+        return []
+
+    def finale(self) -> bool:
+        """Runs after the count. Returns whether all went well."""
+        return True
+
+
 class Clusters:
     """The three brokers of each cluster."""
 
-    def __init__(self) -> None:
+    def __init__(self, setup: Setup) -> None:
+        self.setup = setup
         self.processes: dict[tuple[str, int], Process] = {}
 
     def start(self, brokers: list[tuple[str, int]]) -> None:
@@ -85,9 +108,10 @@ class Clusters:
     def launch(self, cluster: str, node: int) -> int:
         """The end of a pipe to which the broker writes a line when it is ready."""
         ready, said = os.pipe()
-        command = [str(BIN / "tributaryd"), "--config", f"config/demo/{cluster}.yaml", "--set=network.threads=3", "--ready-fd", str(said)]
+        files = [f"--config={file}" for file in self.setup.files(cluster)]
+        command = [str(BIN / "tributaryd"), *files, "--set=network.threads=3", "--ready-fd", str(said)]
         with open(WORK / f"{cluster}-{node}.log", "a") as log:
-            environment = os.environ | {"NODE": str(node)}
+            environment = os.environ | self.setup.environment(cluster, node)
             self.processes[cluster, node] = subprocess.Popen(command, env=environment, pass_fds=[said], stdout=log, stderr=log)
         os.close(said)
         return ready
@@ -119,10 +143,10 @@ def split_flights() -> tuple[int, int]:
     return total, late
 
 
-def produce(region: str) -> Process:
+def produce(setup: Setup, region: str) -> Process:
     """Writes a region's flights to the region in small parts, all within ten seconds."""
     flights, parts = (WORK / f"{region}.txt").read_bytes().splitlines(keepends=True), 200
-    command = ["kcat", "-b", addresses(region), "-t", "flights", "-P", "-K\t"]
+    command = ["kcat", *setup.kcat_options("airport"), "-b", addresses(region), "-t", "flights", "-P", "-K\t"]
     process = subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL)
 
     def feed(records: IO[bytes]) -> None:
@@ -136,8 +160,8 @@ def produce(region: str) -> Process:
     return process
 
 
-def ask(*words: str) -> Any:
-    command = [str(BIN / "tributary"), "-X", addresses("centre"), "--output", "json", *words]
+def ask(setup: Setup, *words: str) -> Any:
+    command = [str(BIN / "tributary"), "-X", addresses("centre"), *setup.tool_options(), "--output", "json", *words]
     answer = subprocess.run(command, capture_output=True, text=True, check=False)
     if not answer.stdout:
         sys.exit(f"demo: {answer.stderr}")
@@ -147,13 +171,14 @@ def ask(*words: str) -> Any:
 class Progress:
     """What the centre says of its links, redrawn in place on a terminal, else printed with each piece of news."""
 
-    def __init__(self) -> None:
+    def __init__(self, setup: Setup) -> None:
+        self.setup = setup
         self.drawn = 0
 
     def show_until(self, done: Callable[[list[Link]], bool], news: str) -> None:
         end = time.monotonic() + PATIENCE
         while True:
-            links = [ask("link", "describe", link["name"]) for link in ask("link", "list")]
+            links = [ask(self.setup, "link", "describe", link["name"]) for link in ask(self.setup, "link", "list")]
             last = done(links)
             lines = [*table(links), news]
             if sys.stdout.isatty():
@@ -180,23 +205,23 @@ def table(links: list[Link]) -> list[str]:
     return lines
 
 
-def gather(clusters: Clusters, total: int) -> None:
+def gather(setup: Setup, clusters: Clusters, total: int) -> None:
     def gathered(links: list[Link]) -> int:
         if any(producer.poll() for producer in producers):
             sys.exit("demo: a producer failed")
         return sum(position(link, "all") for link in links)
 
     def finished(links: list[Link]) -> bool:
-        return gathered(links) == total and all(link["lag"] == 0 for link in links) and ask("cluster", "health")["healthy"]
+        return gathered(links) == total and all(link["lag"] == 0 for link in links) and ask(setup, "cluster", "health")["healthy"]
 
-    progress = Progress()
-    producers = [produce(region) for region in REGIONS]
+    progress = Progress(setup)
+    producers = [produce(setup, region) for region in REGIONS]
     with ending(producers):
         progress.show_until(lambda links: gathered(links) > total / 4, "all nine brokers run")
-        leader = ask("quorum", "describe")["leader"]
+        leader = ask(setup, "quorum", "describe")["leader"]
         clusters.kill("centre", leader)
         begin = time.monotonic()
-        successor = ask("quorum", "describe")["leader"]
+        successor = ask(setup, "quorum", "describe")["leader"]
         taken_after = time.monotonic() - begin
         news = f"broker {leader}, the centre's active controller, was killed; broker {successor} took over after {taken_after:.1f} s"
         progress.show_until(lambda links: gathered(links) > total / 2, news)
@@ -204,44 +229,49 @@ def gather(clusters: Clusters, total: int) -> None:
         progress.show_until(finished, f"{news}; broker {leader} is back")
 
 
-def read_back(topic: str) -> list[str]:
-    command = ["kcat", "-b", addresses("centre"), "-t", topic, "-C", "-e", "-q", "-f", "%k\t%s\n"]
+def read_back(setup: Setup, topic: str) -> list[str]:
+    command = ["kcat", *setup.kcat_options("analyst"), "-b", addresses("centre"), "-t", topic, "-C", "-e", "-q", "-f", "%k\t%s\n"]
     return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout.splitlines()
 
 
-def verify(late: int) -> bool:
+def verify(setup: Setup, late: int) -> bool:
     """Every record once: nothing lost, nothing doubled, nothing changed."""
     produced = {f"{region}.flights": sorted((WORK / f"{region}.txt").read_text().splitlines()) for region in REGIONS}
     produced["flights"] = sorted(line for lines in produced.values() for line in lines)
-    equal = {topic: sorted(read_back(topic)) == lines for topic, lines in produced.items()}
-    equal["late-flights"] = len(read_back("late-flights")) == late
+    equal = {topic: sorted(read_back(setup, topic)) == lines for topic, lines in produced.items()}
+    equal["late-flights"] = len(read_back(setup, "late-flights")) == late
     for topic, good in equal.items():
         count = len(produced[topic]) if topic in produced else late
         print(f"{topic:14} {count:9,} records, {'equal' if good else 'NOT EQUAL to what was produced'}")
     return all(equal.values())
 
 
-def main() -> int:
+def show(setup: Setup) -> int:
     os.chdir(ROOT)
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit("demo: ended by a signal"))
-    clusters = Clusters()
+    clusters = Clusters(setup)
     with work_folder(), ending(clusters.processes.values()):
         total, late = split_flights()
-        clusters.start([(cluster, node) for cluster in PORTS for node in NODES])
-        gather(clusters, total)
-        good = verify(late)
+        setup.prepare()
+        for together in (REGIONS, ["centre"]):
+            clusters.start([(cluster, node) for cluster in together for node in NODES])
+            for cluster in together:
+                setup.admit(cluster)
+        gather(setup, clusters, total)
+        good = verify(setup, late) and setup.finale()
         if "--stay" in sys.argv[1:]:
             for cluster in PORTS:
                 print(f"{cluster:8} {addresses(cluster)}")
             print("Try in another terminal, until Ctrl-C ends all:\n"
-                  f"  build/release/bin/tributary -X 127.0.0.1:{PORTS['centre']}192 link describe jfk", flush=True)
+                  f"  build/release/bin/tributary -X 127.0.0.1:{PORTS['centre']}192 link describe jfk", *setup.tool_options(), flush=True)
             signal.pause()
         return 0 if good else 1
 
 
-if __name__ == "__main__":
+def run(setup: Setup) -> int:
+    """Returns the exit code."""
     try:
-        sys.exit(main())
+        return show(setup)
     except KeyboardInterrupt:
-        sys.exit(130)
+        return 130
