@@ -21,6 +21,7 @@ num.partitions: 4
 links:
   jfk:
     bootstrap: [127.0.0.1:11192, 127.0.0.1:11292, 127.0.0.1:11392]
+    credentials: '${LINK_CREDENTIALS:-}'
     metadata_refresh_ms: 500
     flows:
       - {name: copy, topics: [flights], mode: mirror, into: "{link}.{topic}"}
@@ -28,6 +29,7 @@ links:
       - {name: late, topics: [flights], mode: gather, into: late-flights, filter: 'json("/dep_delay") =~ "^[0-9]{3}"'}
   lga:
     bootstrap: [127.0.0.1:12192, 127.0.0.1:12292, 127.0.0.1:12392]
+    credentials: '${LINK_CREDENTIALS:-}'
     metadata_refresh_ms: 500
     flows:
       - {name: copy, topics: [flights], mode: mirror, into: "{link}.{topic}"}

@@ -55,42 +55,49 @@ tributary.archive:
 links:
   ap-northeast:
     bootstrap: [broker-1.ap-northeast.example:9092, broker-2.ap-northeast.example:9092, broker-3.ap-northeast.example:9092]
+    credentials: '${LINK_CREDENTIALS:-}'
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
       - {name: whole, topics: [orders, payments], mode: mirror, into: '{link}.{topic}'}
   ap-south:
     bootstrap: [broker-1.ap-south.example:9092, broker-2.ap-south.example:9092, broker-3.ap-south.example:9092]
+    credentials: '${LINK_CREDENTIALS:-}'
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
       - {name: whole, topics: [orders, payments], mode: mirror, into: '{link}.{topic}'}
   eu-central:
     bootstrap: [broker-1.eu-central.example:9092, broker-2.eu-central.example:9092, broker-3.eu-central.example:9092]
+    credentials: '${LINK_CREDENTIALS:-}'
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
       - {name: whole, topics: [orders, payments], mode: mirror, into: '{link}.{topic}'}
   eu-west:
     bootstrap: [broker-1.eu-west.example:9092, broker-2.eu-west.example:9092, broker-3.eu-west.example:9092]
+    credentials: '${LINK_CREDENTIALS:-}'
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
       - {name: whole, topics: [orders, payments], mode: mirror, into: '{link}.{topic}'}
   sa-east:
     bootstrap: [broker-1.sa-east.example:9092, broker-2.sa-east.example:9092, broker-3.sa-east.example:9092]
+    credentials: '${LINK_CREDENTIALS:-}'
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
       - {name: whole, topics: [orders, payments], mode: mirror, into: '{link}.{topic}'}
   us-east:
     bootstrap: [broker-1.us-east.example:9092, broker-2.us-east.example:9092, broker-3.us-east.example:9092]
+    credentials: '${LINK_CREDENTIALS:-}'
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
       - {name: whole, topics: [orders, payments], mode: mirror, into: '{link}.{topic}'}
   us-west:
     bootstrap: [broker-1.us-west.example:9092, broker-2.us-west.example:9092, broker-3.us-west.example:9092]
+    credentials: '${LINK_CREDENTIALS:-}'
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}

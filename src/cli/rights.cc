@@ -56,9 +56,11 @@ constexpr NeededRights kNeededRights[] = {
     {"restore", "CREATE, READ and DESCRIBE_CONFIGS", "READ", kToOperate},
     {"user list", "", "", "DESCRIBE"},
     {"user", "", "", "ALTER"},
-    {"acl list", "", "", "DESCRIBE"},
-    {"acl", "", "", "ALTER (to read the rules, DESCRIBE)"},
+    {"acl add", "", "", "ALTER"},
+    {"acl remove", "", "", "ALTER"},
+    {"acl", "", "", kToReport},
     {"quota list", "", "", "DESCRIBE_CONFIGS"},
+    {"quota show", "", "", "DESCRIBE_CONFIGS"},
     {"quota", "", "", "ALTER_CONFIGS and DESCRIBE_CONFIGS"},
 };
 
@@ -82,7 +84,7 @@ std::string MissingRights::explain(std::string_view command) const {
   if (cluster_ && !needed->cluster.empty())
     rights.push_back(fmt::format("{} on the cluster", needed->cluster));
   if (rights.empty()) return {};
-  return fmt::format("'{}' needs {}. An administrator grants rights with: tributary acl", command,
+  return fmt::format("'{}' needs {}. An administrator grants rights with: tributary acl add", command,
                      fmt::join(rights, ", and "));
 }
 
