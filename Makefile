@@ -165,7 +165,8 @@ tiered: build    ## the scenario of every client family, with topics whose recor
 ## Measure
 
 bench: build java    ## this broker and Apache Kafka in turns; ROWS and PAIRS choose what and how often
-	@tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(PAIRS),--pairs $(PAIRS))
+	@$(if $(filter security,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(PAIRS),--pairs $(PAIRS)))
+	@$(if $(filter-out security,$(ROWS)),,tests/bench/security $(if $(PAIRS),--pairs $(PAIRS)))
 
 tools:
 	@.ci/install

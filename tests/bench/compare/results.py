@@ -34,7 +34,7 @@ def pairs_of(entries, row):
 
 
 def values(pairs, side, figure):
-    return [p[side]["figures"][figure.name] * figure.shift for p in pairs if p[side]]
+    return [p[side]["figures"][figure.name] * figure.shift for p in pairs if p[side] and figure.name in p[side]["figures"]]
 
 
 def number(value):
@@ -46,7 +46,7 @@ def median(found):
 
 
 def ratios_of(pairs, figure):
-    both = [(o["figures"][figure.name], k["figures"][figure.name]) for o, k in pairs if o and k]
+    both = [(o["figures"][figure.name], k["figures"].get(figure.name)) for o, k in pairs if o and k]
     return [ours / kafka for ours, kafka in both if kafka]
 
 

@@ -1,12 +1,13 @@
 #include "loop.h"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <charconv>
 #include <ctime>
 
@@ -64,9 +65,7 @@ void Loop::run() {
   while (!all_done()) wait(tick_all());
 }
 
-namespace {
-
-int connect_to(const Address& address) {
+Descriptor connect_to(const Address& address) {
   sockaddr_in to{};
   to.sin_family = AF_INET;
   to.sin_port = htons(address.port);
@@ -77,30 +76,49 @@ int connect_to(const Address& address) {
     die("the broker cannot be reached");
   int on = 1;
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  return fd;
+  fcntl(fd, F_SETFL, O_NONBLOCK);
+  return Descriptor(fd);
+}
+
+namespace {
+
+std::unique_ptr<transport::Transport> open_transport(const Address& address) {
+  if (address.security.sasl) die("only the mode reconnect logs in");
+  if (!address.security.tls) return transport::plaintext(connect_to(address));
+  auto opened = address.security.tls->connect(connect_to(address), address.host);
+  for (;;) {
+    const Result<transport::Wait> wait = opened->handshake();
+    if (!wait) die(wait.error().message);
+    if (*wait == transport::Wait::kNothing) return opened;
+    pollfd watched{opened->descriptor(), short(*wait == transport::Wait::kReadable ? POLLIN : POLLOUT), 0};
+    poll(&watched, 1, -1);
+  }
 }
 
 }  // namespace
 
 Connection::Connection(Loop& loop, const Address& address, size_t receive_buffer)
-    : loop_(loop), fd_(connect_to(address)), in_(receive_buffer) {
+    : loop_(loop), transport_(open_transport(address)), in_(receive_buffer) {
   epoll_event event{EPOLLIN, {.ptr = this}};
-  epoll_ctl(loop_.epoll(), EPOLL_CTL_ADD, fd_, &event);
+  epoll_ctl(loop_.epoll(), EPOLL_CTL_ADD, transport_->descriptor(), &event);
 }
 
-Connection::~Connection() { close(fd_); }
+size_t Connection::send_some(ByteView bytes) {
+  iovec piece{mutable_bytes(bytes).data(), bytes.size()};
+  const Result<size_t> sent = transport_->send({&piece, 1}, false);
+  if (!sent) die("the broker closed a connection");
+  return *sent;
+}
 
 void Connection::watch(uint32_t events) {
   epoll_event event{events, {.ptr = this}};
-  epoll_ctl(loop_.epoll(), EPOLL_CTL_MOD, fd_, &event);
+  epoll_ctl(loop_.epoll(), EPOLL_CTL_MOD, transport_->descriptor(), &event);
 }
 
 void Connection::send(ByteView frame) {
   size_t taken = 0;
   if (backlog_.empty()) {
-    ssize_t n = ::send(fd_, frame.data(), frame.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
-    if (n < 0 && errno != EAGAIN) die("the broker closed a connection");
-    taken = n < 0 ? 0 : size_t(n);
+    taken = send_some(frame);
     if (taken == frame.size()) return;
     watch(EPOLLIN | EPOLLOUT);
   }
@@ -108,9 +126,7 @@ void Connection::send(ByteView frame) {
 }
 
 void Connection::flush() {
-  ssize_t n = ::send(fd_, backlog_.data() + sent_, backlog_.size() - sent_, MSG_DONTWAIT | MSG_NOSIGNAL);
-  if (n < 0 && errno != EAGAIN) die("the broker closed a connection");
-  if (n > 0) sent_ += size_t(n);
+  sent_ += send_some(ByteView(backlog_).subspan(sent_));
   if (sent_ < backlog_.size()) return;
   backlog_.clear();
   sent_ = 0;
@@ -120,13 +136,14 @@ void Connection::flush() {
 void Connection::ready(uint32_t events) {
   if ((events & EPOLLOUT) != 0 && backlogged()) flush();
   if ((events & ~uint32_t(EPOLLOUT)) != 0) receive();
+  while (transport_->has_input()) receive();
 }
 
 void Connection::receive() {
-  ssize_t n = recv(fd_, in_.data() + filled_, in_.size() - filled_, MSG_DONTWAIT);
-  if (n < 0 && errno == EAGAIN) return;
-  if (n <= 0) die("the broker closed a connection");
-  filled_ += size_t(n);
+  iovec room{in_.data() + filled_, in_.size() - filled_};
+  const auto received = transport_->receive({&room, 1});
+  if (!received || !*received) die("the broker closed a connection");
+  filled_ += **received;
   size_t used = 0;
   while (size_t frame = parse(used)) used += frame;
   if (used > 0) std::memmove(in_.data(), in_.data() + used, filled_ - used);

@@ -6,14 +6,18 @@
 #include <string>
 
 #include "encode.h"
+#include "tributary/client/security.h"
 
 namespace tributary::bench {
 
 struct Address {
   std::string host;
   uint16_t port = 0;
+  client::Security security;  // a Connection uses its TLS, and reconnect() its login too
   static Address parse(std::string_view text);
 };
+
+Descriptor connect_to(const Address& address);  // the socket does not block
 
 uint64_t now_ns();  // monotonic
 
@@ -58,7 +62,6 @@ class Connection {
   using OnFrame = std::function<void(int32_t correlation_id, ByteView body)>;
 
   Connection(Loop& loop, const Address& address, size_t receive_buffer = 64 << 10);
-  ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
@@ -71,12 +74,13 @@ class Connection {
 
  private:
   void watch(uint32_t events);
+  size_t send_some(ByteView bytes);
   void flush();
   void receive();
   size_t parse(size_t from);
 
   Loop& loop_;
-  int fd_;
+  const std::unique_ptr<transport::Transport> transport_;
   Buffer in_;
   size_t filled_ = 0;
   Buffer backlog_;

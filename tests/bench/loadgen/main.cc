@@ -8,6 +8,7 @@
 #include "groups.h"
 #include "ledger.h"
 #include "options.h"
+#include "reconnect.h"
 #include "sync.h"
 #include "traffic.h"
 
@@ -209,6 +210,10 @@ int main_of(const Options& options) {
     return 0;
   }
   if (options.mode == "coordinator") return await_coordinator(options.broker), 0;
+  if (options.mode == "reconnect") {
+    fmt::print("{{\"mode\": \"reconnect\", \"connections\": {}}}\n", reconnect(options));
+    return 0;
+  }
   if (options.mode == "rebalance") return gather(options);
   if (options.mode == "ledger") return keep_ledger(options);
   return options.mode == "hold" ? hold(options) : load(options);

@@ -3,6 +3,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <fstream>
+
+#include "tributary/config/properties.h"
 
 namespace tributary::bench {
 namespace {
@@ -24,8 +27,21 @@ std::vector<int32_t> numbers(const char* text) {
   return found;
 }
 
+client::Security security_in(const char* path) {
+  std::ifstream file(path);
+  if (!file) die(std::string("cannot read ") + path);
+  config::SecuritySettings settings;
+  for (auto& property : config::parse_properties(std::string(std::istreambuf_iterator<char>(file), {})))
+    settings.set(property.key, std::move(property.value));
+  auto security = client::make_security(settings);
+  if (!security) die(security.error().message);
+  return *std::move(security);
+}
+
 constexpr Flag kFlags[] = {
     {"broker", "HOST:PORT", [](Options& o, const char* v) { o.broker = Address::parse(v); }},
+    {"client-config", "Kafka's client properties, after --broker; not for creating topics",
+     [](Options& o, const char* v) { o.broker.security = security_in(v); }},
     {"topic", "name, or the prefix of several [bench]", [](Options& o, const char* v) { o.topic = v; }},
     {"topics", "how many [1]", [](Options& o, const char* v) { o.topics = whole(v); }},
     {"partitions", "of each topic [1]", [](Options& o, const char* v) { o.partitions = whole(v); }},
@@ -79,7 +95,7 @@ void set(Options& options, std::string_view name, const char* value) {
 std::string Options::usage() {
   std::string text =
       "tributary_loadgen "
-      "create|alter-topic|produce|tail|consume|api-versions|metadata|hold|first-produce|ledger|"
+      "create|alter-topic|produce|tail|consume|api-versions|metadata|hold|reconnect|first-produce|ledger|"
       "coordinator|commit|offset-fetch|fill-offsets|heartbeat|rebalance|first-offset-fetch --key value...\n";
   for (const Flag& flag : kFlags) text += "  --" + std::string(flag.name) + ": " + flag.help + "\n";
   return text;
