@@ -101,10 +101,12 @@ Result<bool> ReloadableTls::refresh(TimestampMs now) {
   const bool is_at_rest = std::exchange(seen_stamp_, stamp) == stamp;
   const bool is_new = settings_changed || stamp != tried_stamp_;
   if (!settings_changed && !(is_at_rest && (is_new || retry))) return false;
+  auto next = load_next(settings, now);
+  const bool was_written_meanwhile = stamp_of_files(settings) != stamp;
+  lock.lock();
+  if (was_written_meanwhile) return false;
   tried_stamp_ = stamp;
   tried_at_ = now;
-  auto next = load_next(settings, now);
-  lock.lock();
   if (!next) {
     failure_ = next.error().message;
     if (!is_new) return false;

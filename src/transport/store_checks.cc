@@ -63,14 +63,12 @@ Status verify_own_chain(const Context& context, int purpose, TimestampMs now) {
   }
 }
 
-Status check_times(const Stores& stores, TimestampMs now) {
-  for (const Certificate& certificate : stores.chain) {
-    if (const auto fault = time_fault(certificate.get(), now)) {
-      return fail(Errc::kInvalidArgument, fmt::format("{} {}; put a valid certificate there",
-                                                      own_name(stores, certificate.get()), *fault));
-    }
-  }
-  return {};
+// An issuer that has expired need not matter: a peer may trust one below it.
+Status check_time(const Stores& stores, TimestampMs now) {
+  const auto fault = stores.key ? time_fault(stores.chain.front().get(), now) : std::nullopt;
+  if (!fault) return {};
+  return fail(Errc::kInvalidArgument, fmt::format("{} {}; put a valid certificate there",
+                                                  own_name(stores, stores.chain.front().get()), *fault));
 }
 
 void add_warnings(const ListenerToCheck& listener, const Context& context, TimestampMs now,
@@ -88,7 +86,7 @@ void add_warnings(const ListenerToCheck& listener, const Context& context, Times
                                          listener.settings.name_of("ssl.enabled.protocols"), version));
   }
   for (const CertificateInUse& certificate : certificates_in_use(context.stores)) {
-    if (certificate.is_own && certificate.expires <= now) continue;  // check_times() has it
+    if (certificate.is_leaf && certificate.expires <= now) continue;  // check_time() has it
     if (auto warning = expiry_warning(certificate, now)) found.warnings.push_back(*std::move(warning));
   }
 }
@@ -96,7 +94,7 @@ void add_warnings(const ListenerToCheck& listener, const Context& context, Times
 }  // namespace
 
 Status check_usable(const Context& context, NodeUse use, TimestampMs now) {
-  TRIBUTARY_TRY(check_times(context.stores, now));
+  TRIBUTARY_TRY(check_time(context.stores, now));
   if (use == NodeUse::kNone || !context.stores.key) return {};
   Status good = verify_own_chain(context, X509_PURPOSE_SSL_SERVER, now);
   if (good && use == NodeUse::kServerAndClient)
@@ -132,7 +130,7 @@ Status check_same_names(const Context& old, const Context& next) {
 std::vector<CertificateInUse> certificates_in_use(const Stores& stores) {
   std::vector<CertificateInUse> all;
   const auto add = [&](const X509* one, const std::string& source, bool is_own) {
-    all.push_back({source, subject_of(one), serial_of(one), valid_until(one), is_own});
+    all.push_back({source, subject_of(one), serial_of(one), valid_until(one), is_own, is_own && all.empty()});
   };
   for (const Certificate& one : stores.chain) add(one.get(), stores.chain_source, true);
   for (const Certificate& one : stores.trusted) {

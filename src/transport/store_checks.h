@@ -6,7 +6,7 @@
 
 namespace tributary::transport {
 
-// Fails if the own chain is not valid now, or if nodes would refuse each other.
+// Fails if the own certificate is not valid now, or if nodes would refuse each other.
 Status check_usable(const Context& context, NodeUse use, TimestampMs now);
 // Fails if the new certificate has another subject or fewer alternative names, unless the settings allow it.
 Status check_same_names(const Context& old, const Context& next);

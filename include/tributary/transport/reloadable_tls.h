@@ -27,7 +27,8 @@ struct CertificateInUse {
   std::string subject;
   std::string serial;
   TimestampMs expires = 0;
-  bool is_own = false;  // in the key store
+  bool is_own = false;   // in the key store
+  bool is_leaf = false;  // of the own key
 
   auto operator<=>(const CertificateInUse&) const = default;
 };

@@ -18,8 +18,8 @@ HealthProblem expiry_problem(const transport::CertificateInUse& certificate, std
   const bool has_expired = certificate.expires <= now;
   return {has_expired ? "certificate_expired" : "certificate_expires",
           fmt::format("{} {}", certificate.source, certificate.serial), std::move(text),
-          has_expired && certificate.is_own ? HealthProblem::Severity::kUnhealthy
-                                            : HealthProblem::Severity::kWarning};
+          has_expired && certificate.is_leaf ? HealthProblem::Severity::kUnhealthy
+                                             : HealthProblem::Severity::kWarning};
 }
 
 }  // namespace
@@ -105,7 +105,7 @@ void CertificateWatch::report(MetricSink& sink) const {
   for (const auto& tls : ReloadableTls::all()) {
     for (auto& certificate : tls->certificates()) certificates.insert(std::move(certificate));
   }
-  for (const auto& [source, subject, serial, expires, is_own] : certificates) {
+  for (const auto& [source, subject, serial, expires, is_own, is_leaf] : certificates) {
     sink.gauge(
         "tributary_tls_certificate_expiry_timestamp_seconds", "When a certificate in use expires.",
         {{"store", is_own ? "key" : "trust"}, {"source", source}, {"subject", subject}, {"serial", serial}},

@@ -26,8 +26,13 @@ SecuritySettings tls_settings(const config::Values& values, std::string_view lis
   return settings;
 }
 
+// A single node only connects to itself, for links and the HTTP API. It may do without, unless its file says
+// that this listener is for brokers.
 NodeUse use_among_nodes(const config::Values& values, const config::Listeners& listeners,
                         const config::Listener& listener) {
+  if (config::is_single_node(values) && !values.is_set("inter.broker.listener.name") &&
+      !values.is_set("security.inter.broker.protocol"))
+    return NodeUse::kNone;
   const bool by_brokers = listener.name == listeners.inter_broker && config::has_role(values, "broker");
   const bool by_voters = !listeners.controller.empty() && listener.name == listeners.controller.front() &&
                          config::quorum_size(values) > 1;

@@ -209,6 +209,26 @@ TEST_P(TlsTransportTest, ResumesASessionWithItsPrincipalOnlyOnTheSameListenerAnd
   EXPECT_THAT(error_of(BareClient(*listener, *context, &third).state), HasSubstr("is not trusted"));
 }
 
+TEST_P(TlsTransportTest, ResumesNoSessionWhoseCertificateHasExpired) {
+  // It verifies chains as it would have five days ago.
+  struct EarlierServer : TlsServer {
+    std::shared_ptr<const Context> context;
+    std::unique_ptr<Transport> accept(Descriptor socket) const override {
+      X509_VERIFY_PARAM_set_time(SSL_CTX_get0_param(context->openssl.get()), (real_time() - 5 * kDay) / 1000);
+      return make_tls_transport(context, std::move(socket), {});
+    }
+  } listener;
+  for (const int until_day : {-2, 2}) {
+    const Party own = make_party("x", nullptr, {.from_day = -9, .until_day = until_day});
+    const Pairs trusting = {{"ssl.client.auth", "required"}, {"ssl.truststore.certificates", own.crt()}};
+    listener.context = make_context(Side::kServer, server_settings(trusting)).value();
+    const auto context = make_context(Side::kClient, server_settings(versioned(key_store(own)))).value();
+    const BareClient first(listener, *context), second(listener, *context, &first);
+    EXPECT_EQ(first.state, Wait::kNothing);
+    EXPECT_EQ(second.is_resumed(), until_day > 0);
+  }
+}
+
 TEST_P(TlsTransportTest, UpdatesKeysButDoesNotRenegotiate) {
   const auto context = make_context(Side::kClient, server_settings(versioned())).value();
   const BareClient bare(*server(), *context);
