@@ -42,7 +42,11 @@ Result<Wait> Channel::advance(int64_t now_ms) {
   }
   while (exchange_ != Exchange::kNone || waiting_) {
     if (exchange_ == Exchange::kNone) TRIBUTARY_TRY(begin_request(now_ms));
-    TRIBUTARY_ASSIGN(const Wait wait, transfer());
+    TRIBUTARY_ASSIGN(const Wait wait, transfer().map_error([this](Error error) {
+      // With TLS 1.3, a client hears only after its handshake that its certificate was refused.
+      if (!was_served_ && error.code == Errc::kInvalidArgument) error.code = Errc::kDenied;
+      return error;
+    }));
     if (wait != Wait::kNothing) return wait;
     if (std::exchange(exchange_, Exchange::kNone) == Exchange::kRequest) {
       was_served_ = true;
