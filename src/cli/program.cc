@@ -38,8 +38,9 @@ class HelpFormatter : public CLI::Formatter {
   std::string make_footer(const CLI::App* app) const override {
     if (app->get_parent() == nullptr) return Formatter::make_footer(app);
     const std::string footer = Formatter::make_footer(app);
-    return fmt::format("{}{}Options of every command, such as --brokers and --user: tributary --help\n",
-                       footer, footer.empty() ? "" : "\n");
+    return fmt::format(
+        "{}{}Options of every command, such as --brokers, --user and --output: tributary --help\n", footer,
+        footer.empty() ? "" : "\n");
   }
 };
 
