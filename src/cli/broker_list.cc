@@ -28,7 +28,7 @@ Status broker_list(Session& session, const BrokerListOptions&) {
   Cluster& cluster = session.cluster();
   TRIBUTARY_ASSIGN(const Metadata metadata, cluster.metadata(std::nullopt));
   TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(cluster, metadata));
-  const auto drained = drained_brokers(cluster, metadata);
+  TRIBUTARY_ASSIGN(const auto drained, drained_brokers(cluster, metadata));
   auto loads = loads_of(metadata);
   Table table({"ID", "HOST", "PORT", "RACK", "STATE", "REPLICAS", "LEADERS"});
   Json json = Json::array();

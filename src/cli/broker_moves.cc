@@ -16,7 +16,7 @@ namespace {
 Status warn_of_too_few_brokers(Session& session, const Metadata& metadata, int32_t broker) {
   Cluster& cluster = session.cluster();
   TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(cluster, metadata));
-  std::vector<int32_t> drained = drained_brokers(cluster, metadata);
+  TRIBUTARY_ASSIGN(std::vector<int32_t> drained, drained_brokers(cluster, metadata));
   if (std::ranges::count(drained, broker) == 0) drained.push_back(broker);  // it may not know yet
   const size_t left = brokers.size() - std::min(brokers.size(), drained.size());
   TRIBUTARY_ASSIGN(const std::string setting,

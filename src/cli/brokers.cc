@@ -26,6 +26,10 @@ Status check_level(Cluster& cluster) {
           kFirstLevel, level->finalized));
 }
 
+Result<std::string> cordoned_dirs_of(Cluster& cluster, int32_t broker) {
+  return read_config(cluster, {ConfigResource::Type::kBroker, std::to_string(broker)}, kCordonedDirs);
+}
+
 }  // namespace
 
 Result<std::vector<RegisteredBroker>> registered_brokers(Cluster& cluster, const Metadata& metadata) {
@@ -77,16 +81,14 @@ Status set_cordon(Cluster& cluster, const RegisteredBroker& broker, ConfigOperat
   return {};
 }
 
-bool is_drained(Cluster& cluster, int32_t broker) {
-  const auto cordoned =
-      read_config(cluster, {ConfigResource::Type::kBroker, std::to_string(broker)}, kCordonedDirs);
-  return cordoned && *cordoned == "*";
-}
+bool is_drained(Cluster& cluster, int32_t broker) { return cordoned_dirs_of(cluster, broker) == "*"; }
 
-std::vector<int32_t> drained_brokers(Cluster& cluster, const Metadata& metadata) {
+Result<std::vector<int32_t>> drained_brokers(Cluster& cluster, const Metadata& metadata) {
   std::vector<int32_t> drained;
   for (const BrokerInfo& broker : metadata.brokers) {
-    if (is_drained(cluster, broker.id)) drained.push_back(broker.id);
+    const auto cordoned = cordoned_dirs_of(cluster, broker.id);
+    if (!cordoned && lacks_a_right(cordoned.error())) return tl::unexpected(cordoned.error());
+    if (cordoned == "*") drained.push_back(broker.id);
   }
   return drained;
 }

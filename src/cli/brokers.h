@@ -21,6 +21,6 @@ Result<RegisteredBroker> find_broker(Cluster& cluster, const Metadata& metadata,
 Status set_cordon(Cluster& cluster, const RegisteredBroker& broker, ConfigOperation operation);
 bool is_drained(Cluster& cluster, int32_t broker);
 // Returns those that `broker drain` has drained.
-std::vector<int32_t> drained_brokers(Cluster& cluster, const Metadata& metadata);
+Result<std::vector<int32_t>> drained_brokers(Cluster& cluster, const Metadata& metadata);
 
 }  // namespace tributary::cli

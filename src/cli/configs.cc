@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "kafka_error.h"
 #include "local_records.h"
 #include "text.h"
 #include "tributary/base/parse_number.h"
@@ -148,6 +149,10 @@ Result<std::vector<ConfigEntries>> describe_configs(Session& session,
       const auto found = positions.find(result.resource_name);
       if (found == positions.end()) continue;
       const size_t index = found->second;
+      // Callers would take an empty report for "no links" or "no archive".
+      if (result.error_code == wire::ErrorCode::kClusterAuthorizationFailed)
+        return fail(Errc::kDenied,
+                    fmt::format("{}: {}", resources[index].to_string(), describe(result.error_code, {})));
       if (result.error_code != wire::ErrorCode::kNone) {
         session.out.failure(resources[index].to_string(), result.error_code,
                             result.error_message.value_or(""));
@@ -164,8 +169,12 @@ Result<std::vector<ConfigEntries>> describe_configs(Session& session,
 Result<std::string> read_config(Cluster& cluster, const ConfigResource& resource, const std::string& key) {
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeConfigsResponse>(
                                           node_for(resource), describe_request({resource}, {0}, {key})));
-  if (answer->results.empty() || answer->results.front().configs.empty()) return std::string();
-  return std::string(answer->results.front().configs.front().value.value_or(""));
+  if (answer->results.empty()) return std::string();
+  const auto& result = answer->results.front();
+  if (result.error_code == wire::ErrorCode::kTopicAuthorizationFailed ||
+      result.error_code == wire::ErrorCode::kClusterAuthorizationFailed)
+    return fail(Errc::kDenied, fmt::format("cannot read {}: {}", key, describe(result.error_code, {})));
+  return std::string(result.configs.empty() ? "" : result.configs.front().value.value_or(""));
 }
 
 Result<ConfigChange> parse_assignment(std::string_view text, ConfigOperation operation) {

@@ -152,7 +152,9 @@ Result<std::string> DeliveryFaults::explain_mirror(const std::string& topic) {
 }
 
 Result<std::string> DeliveryFaults::topic_config(const std::string& topic, const std::string& key) {
-  return read_config(cluster_, {ConfigResource::Type::kTopic, topic}, key);
+  auto value = read_config(cluster_, {ConfigResource::Type::kTopic, topic}, key);
+  if (!value && lacks_a_right(value.error())) return std::string();  // it is not why the record has failed
+  return value;
 }
 
 }  // namespace tributary::cli

@@ -170,7 +170,8 @@ Result<Metadata> choose_topics(Session& session, const Metadata& all, const Topi
 
 ReplicaPlanner make_planner(Cluster& cluster, const Metadata& metadata, int32_t returning) {
   ReplicaPlanner planner(metadata);
-  for (const int32_t broker : drained_brokers(cluster, metadata)) {
+  // If they cannot be read, the controller refuses moves to them.
+  for (const int32_t broker : drained_brokers(cluster, metadata).value_or(std::vector<int32_t>())) {
     if (broker != returning) planner.avoid(broker);
   }
   return planner;

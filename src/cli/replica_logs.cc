@@ -1,5 +1,6 @@
 #include "replica_logs.h"
 
+#include "kafka_error.h"
 #include "tributary/wire/messages/describe_log_dirs.h"
 
 namespace tributary::cli {
@@ -16,6 +17,8 @@ Result<std::vector<ReplicaLog>> ask_replica_logs(Cluster& cluster, int32_t broke
     }
   }
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeLogDirsResponse>(broker, request));
+  if (answer->error_code != wire::ErrorCode::kNone)
+    return fail(Errc::kUnsupported, "cannot list the logs: " + describe(answer->error_code, {}));
   std::vector<ReplicaLog> logs;
   for (const auto& log_dir : answer->results) {
     for (const auto& topic : log_dir.topics) {

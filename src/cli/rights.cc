@@ -66,6 +66,10 @@ constexpr NeededRights kNeededRights[] = {
 
 }  // namespace
 
+bool lacks_a_right(const Error& error) {
+  return error.message.find("_AUTHORIZATION_FAILED") != std::string::npos;
+}
+
 void MissingRights::notice(std::string_view message) {
   const auto names = [&](std::string_view error) { return message.find(error) != std::string_view::npos; };
   topic_ = topic_ || names("TOPIC_AUTHORIZATION_FAILED");

@@ -3,7 +3,12 @@
 #include <string>
 #include <string_view>
 
+#include "tributary/base/result.h"
+
 namespace tributary::cli {
+
+// Returns whether a broker has accepted the login, but refused the request. All others would do the same.
+bool lacks_a_right(const Error& error);
 
 // Collects the kinds of resources for which a run was refused.
 class MissingRights {

@@ -9,6 +9,7 @@
 #include "configs.h"
 #include "kafka_error.h"
 #include "quorum_facts.h"
+#include "rights.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/wire/messages/list_groups.h"
 
@@ -101,12 +102,6 @@ Status add_controller(const Cluster& brokers, int32_t node, const Address& addre
   TRIBUTARY_TRY(add_node_at(cluster, node, address, survey));
   TRIBUTARY_ASSIGN(survey.cuts, ask_cuts(cluster, node, address));
   return {};
-}
-
-// One broker that refuses the login is a fault of the cluster. A missing right is not.
-bool lacks_a_right(const Error& error) {
-  return error.message.find(wire::error_name(wire::ErrorCode::kClusterAuthorizationFailed)) !=
-         std::string::npos;
 }
 
 // Brokers silently leave out the topics that a login may not describe, but they refuse if asked by name. The
