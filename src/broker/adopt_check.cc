@@ -8,9 +8,11 @@
 #include "groups/group_census.h"
 #include "partitions/node_directories.h"
 #include "tributary/config/resolve.h"
+#include "tributary/control/access_rules.h"
 #include "tributary/control/adoption.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/quorum/founding.h"
+#include "tributary/security/rules.h"
 #include "tributary/storage/overlay_file_system.h"
 #include "tributary/storage/partition_survey.h"
 #include "tributary/wire/records/metadata.h"
@@ -44,8 +46,6 @@ std::string_view kept_name(uint16_t type) {
   switch (type) {
     case md::ClientQuotaRecord::kType:
       return "client quotas";
-    case md::AccessControlEntryRecord::kType:
-      return "access control entries";
     case md::UserScramCredentialRecord::kType:
       return "SCRAM credentials";
     case md::DelegationTokenRecord::kType:
@@ -222,17 +222,19 @@ class Check {
 
   void tell_kept() {
     std::map<std::string_view, size_t> counts;
-    size_t acls = 0;
     for (const auto& [key, value] : image_->kept_records()) {
       if (const auto name = kept_name(key.type); !name.empty()) ++counts[name];
-      acls += key.type == md::AccessControlEntryRecord::kType ? 1 : 0;
     }
     for (const auto& [name, count] : counts) line("not enforced", fmt::format("{} {}, kept", count, name));
-    if (acls > 0 && !values_.get_bool("allow_unenforced_acls")) {
+    const size_t rules = image_->rules().size();
+    if (rules == 0) return;
+    const bool enforces = control::has_authorizer(values_);
+    line(enforces ? "enforced" : "not enforced", fmt::format("{} access control entries, kept", rules));
+    if (!control::accepts_rules(values_)) {
       against_.push_back(
-          "the cluster has ACLs, which this version does not enforce; set allow_unenforced_acls: true to "
-          "start "
-          "anyway");
+          "the cluster has ACLs, which this node would not enforce; set authorizer.class.name and "
+          "super.users, or "
+          "set allow_unenforced_acls: true to start anyway");
     }
   }
 

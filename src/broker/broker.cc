@@ -49,6 +49,7 @@
 #include "tributary/base/endpoint.h"
 #include "tributary/base/random.h"
 #include "tributary/config/reload.h"
+#include "tributary/control/access_rules.h"
 #include "tributary/control/adoption.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/control/inodes.h"
@@ -361,7 +362,7 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_observer_source() {
   options.cluster_id = context.cluster_id;
   options.random = &random;
   return std::make_unique<ObserverSource>(context.controllers(), std::move(options),
-                                          control::ReplayOptions{values.get_bool("allow_unenforced_acls")},
+                                          control::ReplayOptions{control::accepts_rules(values)},
                                           context.clock);
 }
 
@@ -406,7 +407,8 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_quorum_node() {
   options.controller.node_id = context.node_id;
   options.controller.values = context.values;
   options.controller.replace_after_ms = values.get_long("lost.broker.replacement.delay.ms");
-  options.controller.replay = {values.get_bool("allow_unenforced_acls")};
+  options.controller.replay = {control::accepts_rules(values)};
+  options.access_control = context.access_control.get();
   options.controller.read_bootstrap = [this] {
     return control::read_formatted_records(fs, directories.metadata_path).and_then([this](auto records) {
       return with_initial_users(std::move(records), values);

@@ -43,7 +43,7 @@ constexpr Setting kRows[] = {
      .doc = "Users who may read metrics and states on the admin port, in the same form."},
     {.name = "allow_unenforced_acls", .type = kBoolean, .default_value = "false", .own = true,
      .listed = false,
-     .doc = "Start even if the cluster has ACLs, which this broker does not enforce."},
+     .doc = "Start without authorizer.class.name even if the cluster has access rules. This node then enforces none."},
     {.name = "allow_unserved_transactions", .type = kBoolean, .default_value = "false", .own = true,
      .listed = false,
      .doc = "Join a cluster with transactional ids, although this broker does not support transactions."},

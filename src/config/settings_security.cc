@@ -12,10 +12,11 @@ using enum Standing;
 // clang-format off: one row of the table takes few lines
 constexpr Setting kRows[] = {
     {.name = "allow.everyone.if.no.acl.found", .type = kBoolean, .default_value = "false",
-     .standing = kSecurity, .listed = false,
-     .doc = "Whether everybody may access resources without ACLs."},
-    {.name = "authorizer.class.name", .type = kString, .default_value = "", .standing = kSecurity,
-     .doc = "Authorizer that checks permissions. If empty, everybody may do everything."},
+     .listed = false,
+     .doc = "Whether everybody may access a resource that no access rule covers."},
+    {.name = "authorizer.class.name", .type = kString, .default_value = "",
+     .doc = "org.apache.kafka.metadata.authorizer.StandardAuthorizer enforces the access rules. If empty, everybody "
+            "may do everything."},
     {.name = "connection.failed.authentication.delay.ms", .type = kInt, .unit = kMilliseconds,
      .default_value = "100", .allowed = "[0,]",
      .doc = "Delay before a connection that failed to authenticate is closed."},
@@ -219,7 +220,7 @@ constexpr Setting kRows[] = {
      .doc = "Password of the file with trusted certificates."},
     {.name = "ssl.truststore.type", .type = kString, .default_value = "JKS", .scope = kPerBroker,
      .doc = "Accepted and not needed: the content tells PEM, PKCS12 and JKS apart."},
-    {.name = "super.users", .type = kString, .default_value = "", .standing = kSecurity, .listed = false,
+    {.name = "super.users", .type = kString, .default_value = "", .listed = false,
      .doc = "Principals that may do everything, separated by semicolons."},
 };
 // clang-format on

@@ -8,6 +8,7 @@
 #include "archive_readers.h"
 #include "config_checks.h"
 #include "config_view.h"
+#include "node_ids.h"
 #include "partition_changes.h"
 #include "placement.h"
 #include "record_strings.h"
@@ -114,6 +115,16 @@ Checked<void> check_strings(std::string_view resource, const ConfigMap& configs,
                 fmt::format("Names and values must be at most {} bytes of UTF-8.", kMaxRecordString));
 }
 
+// Only the controller writes this setting. A client that replaces all settings may repeat it or leave it out.
+Checked<void> keep_last_node_id(const ConfigMap& present, ConfigMap& next, const SettingNames& touched) {
+  const std::string* last = find_value(&present, kLastNodeId);
+  const std::string* asked = find_value(&next, kLastNodeId);
+  if (touched.contains(kLastNodeId) && (last == nullptr || asked == nullptr || *last != *asked))
+    return refuse(ErrorCode::kInvalidConfig, fmt::format("Only the controller sets {}.", kLastNodeId));
+  if (last != nullptr) next.emplace(kLastNodeId, *last);
+  return {};
+}
+
 constexpr const char* kAllTopics = "";
 
 // In a cluster, each broker checks changes of its own settings, because only it knows its directories. The
@@ -167,6 +178,7 @@ class ConfigAlterer {
   // `touched` always get a record, so that the broker reloads the files that they name (KAFKA-14136).
   Checked<void> change(ResourceType type, std::string_view name, const ConfigMap& present, ConfigMap next,
                        const SettingNames& touched, const wire::UnknownTags& tags) {
+    if (type == ResourceType::kBroker) TRIBUTARY_TRY_API(keep_last_node_id(present, next, touched));
     TRIBUTARY_TRY_API(check_configs(type, name, next, touched));
     // The controller does not know where logs start. A client that has looked says so.
     if (type == ResourceType::kTopic && !wire::find_own_tag(tags, wire::kAllRecordsLocalTag))

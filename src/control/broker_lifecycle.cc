@@ -54,7 +54,7 @@ wire::BrokerRegistrationRequest BrokerLifecycle::registration() const {
   for (const EndpointImage& endpoint : options_.endpoints)
     request.listeners.push_back(
         {endpoint.listener, endpoint.host, endpoint.port, endpoint.security_protocol, {}});
-  for (const SupportedFeature& feature : supported_features())
+  for (const SupportedFeature& feature : registered_features(options_.has_authorizer))
     request.features.push_back({feature.name, feature.min_level, feature.max_level, {}});
   request.rack = options_.rack;
   request.log_dirs = options_.log_directories;

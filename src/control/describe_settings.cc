@@ -7,6 +7,7 @@
 #include "tributary/base/json.h"
 #include "tributary/config/setting.h"
 #include "tributary/control/kept_settings.h"
+#include "tributary/security/rules.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 
@@ -17,26 +18,6 @@ using nlohmann::json;
 
 // By their numbers in Kafka's protocol.
 constexpr std::array kMechanismNames{"UNKNOWN", "SCRAM-SHA-256", "SCRAM-SHA-512"};
-constexpr std::array kResourceTypes{
-    "UNKNOWN", "ANY", "TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER"};
-constexpr std::array kPatternTypes{"UNKNOWN", "ANY", "MATCH", "LITERAL", "PREFIXED"};
-constexpr std::array kPermissions{"UNKNOWN", "ANY", "DENY", "ALLOW"};
-constexpr std::array kOperations{"UNKNOWN",
-                                 "ANY",
-                                 "ALL",
-                                 "READ",
-                                 "WRITE",
-                                 "CREATE",
-                                 "DELETE",
-                                 "ALTER",
-                                 "DESCRIBE",
-                                 "CLUSTER_ACTION",
-                                 "DESCRIBE_CONFIGS",
-                                 "ALTER_CONFIGS",
-                                 "IDEMPOTENT_WRITE",
-                                 "CREATE_TOKENS",
-                                 "DESCRIBE_TOKENS",
-                                 "TWO_PHASE_COMMIT"};
 
 std::string name_at(std::span<const char* const> names, int8_t number) {
   const auto index = static_cast<uint8_t>(number);
@@ -88,16 +69,16 @@ void add_quotas(const Image& image, json& items) {
 }
 
 void add_access_rules(const Image& image, json& items) {
-  using Rule = wire::metadata::AccessControlEntryRecord;
-  for_each_kept<Rule>(image, [&](const Rule& rule) {
+  image.rules().for_each([&](const security::Rules::Entry& entry) {
+    const security::Rule& rule = entry.rule;
     items.push_back({{"type", "acl"},
                      {"principal", rule.principal},
                      {"host", rule.host},
-                     {"operation", name_at(kOperations, rule.operation)},
-                     {"permission", name_at(kPermissions, rule.permission_type)},
-                     {"resource_type", name_at(kResourceTypes, rule.resource_type)},
+                     {"operation", name_of(rule.operation)},
+                     {"permission", name_of(rule.permission)},
+                     {"resource_type", name_of(rule.resource_type)},
                      {"resource_name", rule.resource_name},
-                     {"pattern_type", name_at(kPatternTypes, rule.pattern_type)}});
+                     {"pattern_type", name_of(rule.pattern)}});
   });
 }
 

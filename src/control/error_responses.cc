@@ -66,6 +66,15 @@ void refuse_all(wire::UpdateFeaturesResponse& response, ErrorCode code, std::str
   response.results.clear();
 }
 
+void refuse_all(wire::CreateAclsResponse& response, ErrorCode code, std::string_view message) {
+  refuse_items(response.results, code, message);
+}
+
+void refuse_all(wire::DeleteAclsResponse& response, ErrorCode code, std::string_view message) {
+  for (auto& result : response.filter_results) result.matching_acls.clear();
+  refuse_items(response.filter_results, code, message);
+}
+
 void refuse_all(wire::AlterClientQuotasResponse& response, ErrorCode code, std::string_view message) {
   refuse_items(response.entries, code, message);
 }

@@ -5,8 +5,10 @@
 #include "tributary/wire/messages/alter_configs.h"
 #include "tributary/wire/messages/alter_partition_reassignments.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
+#include "tributary/wire/messages/create_acls.h"
 #include "tributary/wire/messages/create_partitions.h"
 #include "tributary/wire/messages/create_topics.h"
+#include "tributary/wire/messages/delete_acls.h"
 #include "tributary/wire/messages/delete_topics.h"
 #include "tributary/wire/messages/elect_leaders.h"
 #include "tributary/wire/messages/incremental_alter_configs.h"
@@ -31,6 +33,8 @@ void refuse_all(wire::UnregisterBrokerResponse& response, wire::ErrorCode code, 
 void refuse_all(wire::AlterClientQuotasResponse& response, wire::ErrorCode code, std::string_view message);
 void refuse_all(wire::AlterUserScramCredentialsResponse& response, wire::ErrorCode code,
                 std::string_view message);
+void refuse_all(wire::CreateAclsResponse& response, wire::ErrorCode code, std::string_view message);
+void refuse_all(wire::DeleteAclsResponse& response, wire::ErrorCode code, std::string_view message);
 
 template <typename Response>
 void refuse_if_too_large(Planned<Response>& planned) {

@@ -1,6 +1,7 @@
 #include "tributary/control/image.h"
 
 #include "topic_name.h"
+#include "tributary/security/rules.h"
 
 namespace tributary::control {
 namespace {
@@ -35,6 +36,8 @@ bool same_pointed_entries(const Map& a, const Map& b) {
 }
 
 }  // namespace
+
+std::shared_ptr<const security::Rules> Image::no_rules() { return std::make_shared<const security::Rules>(); }
 
 TopicPtr Image::find_topic(std::string_view name) const {
   const TopicPtr* found = topics_by_name_.find(name);
@@ -117,7 +120,7 @@ bool Image::same_state(const Image& other) const {
   return same_pointed_entries(topics_by_name_, other.topics_by_name_) &&
          same_pointed_entries(topics_by_id_, other.topics_by_id_) &&
          same_pointees(*brokers_, *other.brokers_) && same_pointed_entries(configs_, other.configs_) &&
-         *features_ == *other.features_ && same_entries(kept_, other.kept_) &&
+         *features_ == *other.features_ && same_entries(kept_, other.kept_) && *rules_ == *other.rules_ &&
          same_entries(collision_keys_, other.collision_keys_) && kraft_version_ == other.kraft_version_ &&
          next_producer_id_ == other.next_producer_id_ && loads_ == other.loads_ &&
          partition_count_ == other.partition_count_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "replay_handlers.h"
+#include "tributary/security/rules.h"
 
 namespace tributary::control {
 
@@ -58,6 +59,10 @@ Status ImageBuilder::apply(ByteView value) {
       return replay(std::type_identity<md::AbortTransactionRecord>{});
     case md::ClearElrRecord::kType:
       return replay(std::type_identity<md::ClearElrRecord>{});
+    case md::AccessControlEntryRecord::kType:
+      return replay(std::type_identity<md::AccessControlEntryRecord>{});
+    case md::RemoveAccessControlEntryRecord::kType:
+      return replay(std::type_identity<md::RemoveAccessControlEntryRecord>{});
     default:
       break;
   }
@@ -76,6 +81,13 @@ Result<ImagePtr> ImageBuilder::publish(Offset offset, LeaderEpoch epoch) {
     return fail(Errc::kCorruption,
                 fmt::format("the metadata log has partition {} of topic {}, but not all partitions before it",
                             partition, id.to_string()));
+  }
+  if (!options_.accepts_rules && state_.rules().size() > 0) {
+    return fail(
+        Errc::kUnsupported,
+        "the cluster has ACLs, which this node does not enforce: everybody could access everything. Set "
+        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer and super.users, "
+        "or set allow_unenforced_acls=true to start nevertheless");
   }
   open_topics_.clear();
   has_news_ = false;

@@ -5,6 +5,7 @@
 #include <deque>
 #include <set>
 
+#include "alter_acls.h"
 #include "alter_client_quotas.h"
 #include "alter_configs.h"
 #include "alter_partition.h"
@@ -104,6 +105,12 @@ wire::AlterClientQuotasResponse standby_answer(const wire::AlterClientQuotasRequ
 wire::AlterUserScramCredentialsResponse standby_answer(
     const wire::AlterUserScramCredentialsRequest& request) {
   return not_controller(users_of(request));
+}
+wire::CreateAclsResponse standby_answer(const wire::CreateAclsRequest& request) {
+  return not_controller(results_of(request));
+}
+wire::DeleteAclsResponse standby_answer(const wire::DeleteAclsRequest& request) {
+  return not_controller(results_of(request));
 }
 wire::DeleteTopicsResponse standby_answer(const wire::DeleteTopicsRequest& request) {
   wire::DeleteTopicsResponse response;
@@ -494,6 +501,19 @@ void QuorumController::handle(const wire::CreatePartitionsRequest& request, Call
   impl_->count_own_inodes();
   impl_->run(request, call, std::move(reply),
              [&](const OperationContext& context) { return plan_create_partitions(context, request); });
+}
+
+void QuorumController::handle(const wire::CreateAclsRequest& request, Call call,
+                              Reply<wire::CreateAclsResponse> reply) {
+  impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
+    return plan_create_acls(context, request, impl_->log.voters());
+  });
+}
+
+void QuorumController::handle(const wire::DeleteAclsRequest& request, Call call,
+                              Reply<wire::DeleteAclsResponse> reply) {
+  impl_->run(request, call, std::move(reply),
+             [&](const OperationContext& context) { return plan_delete_acls(context, request); });
 }
 
 void QuorumController::handle(const wire::AlterConfigsRequest& request, Call call,

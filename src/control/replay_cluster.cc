@@ -2,12 +2,12 @@
 
 #include "kept_records.h"
 #include "replay_handlers.h"
+#include "tributary/control/access_rules.h"
+#include "tributary/security/rules.h"
 
 namespace tributary::control {
 namespace md = wire::metadata;
 namespace {
-
-std::string identity(const Uuid& id) { return {id.bytes.begin(), id.bytes.end()}; }
 
 // Adds a length prefix, so that different lists of parts never give the same text.
 void add_part(std::string& to, std::string_view part) {
@@ -47,15 +47,6 @@ Result<KeptChange> controller_change(const RecordFrame& frame) {
   return KeptChange{{frame.type, std::to_string(record.controller_id)}};
 }
 
-Result<KeptChange> acl_change(const RecordFrame& frame) {
-  if (frame.type == md::AccessControlEntryRecord::kType) {
-    TRIBUTARY_ASSIGN(const auto record, decode_record<md::AccessControlEntryRecord>(frame));
-    return KeptChange{{frame.type, identity(record.id)}};
-  }
-  TRIBUTARY_ASSIGN(const auto record, decode_record<md::RemoveAccessControlEntryRecord>(frame));
-  return KeptChange{{md::AccessControlEntryRecord::kType, identity(record.id)}, true};
-}
-
 Result<KeptChange> scram_change(const RecordFrame& frame) {
   if (frame.type == md::UserScramCredentialRecord::kType) {
     TRIBUTARY_ASSIGN(const auto record, decode_record<md::UserScramCredentialRecord>(frame));
@@ -82,9 +73,6 @@ ChangeOf change_of(uint16_t type) {
       return quota_change;
     case md::RegisterControllerRecord::kType:
       return controller_change;
-    case md::AccessControlEntryRecord::kType:
-    case md::RemoveAccessControlEntryRecord::kType:
-      return acl_change;
     case md::UserScramCredentialRecord::kType:
     case md::RemoveUserScramCredentialRecord::kType:
       return scram_change;
@@ -113,12 +101,6 @@ Status ImageBuilder::Handlers::keep(ImageBuilder& builder, const RecordFrame& fr
   if (change.removes) {
     builder.state_.kept_.erase(change.key);
     return {};
-  }
-  if (change.key.type == md::AccessControlEntryRecord::kType && !builder.options_.allow_unenforced_acls) {
-    return fail(
-        Errc::kUnsupported,
-        "the cluster has ACLs, which this version does not enforce: everybody could access everything. Set "
-        "allow_unenforced_acls=true to start nevertheless");
   }
   builder.state_.kept_.set(std::move(change.key), std::string(as_text(value)));
   return {};
@@ -156,6 +138,20 @@ Status ImageBuilder::Handlers::on(ImageBuilder& builder, const md::FeatureLevelR
     features->insert_or_assign(std::string(record.name), record.feature_level);
   }
   builder.state_.features_ = std::move(features);
+  return {};
+}
+
+Status ImageBuilder::Handlers::on(ImageBuilder& builder, const md::AccessControlEntryRecord& record) {
+  auto rules = std::make_shared<security::Rules>(builder.state_.rules());
+  rules->add(record.id, rule_in(record));
+  builder.state_.rules_ = std::move(rules);
+  return {};
+}
+
+Status ImageBuilder::Handlers::on(ImageBuilder& builder, const md::RemoveAccessControlEntryRecord& record) {
+  auto rules = std::make_shared<security::Rules>(builder.state_.rules());
+  rules->remove(record.id);
+  builder.state_.rules_ = std::move(rules);
   return {};
 }
 

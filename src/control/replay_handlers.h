@@ -23,6 +23,8 @@ struct ImageBuilder::Handlers {
   static Status on(ImageBuilder& builder, const wire::metadata::ConfigRecord& record);
   static Status on(ImageBuilder& builder, const wire::metadata::FeatureLevelRecord& record);
   static Status on(ImageBuilder& builder, const wire::metadata::ProducerIdsRecord& record);
+  static Status on(ImageBuilder& builder, const wire::metadata::AccessControlEntryRecord& record);
+  static Status on(ImageBuilder& builder, const wire::metadata::RemoveAccessControlEntryRecord& record);
   static Status on(ImageBuilder& builder, const wire::metadata::NoOpRecord& record);
   static Status on(ImageBuilder& builder, const wire::metadata::ZkMigrationStateRecord& record);
   static Status on(ImageBuilder& builder, const wire::metadata::BeginTransactionRecord& record);

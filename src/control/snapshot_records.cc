@@ -3,6 +3,8 @@
 #include "partition_records.h"
 #include "record_codec.h"
 #include "record_versions.h"
+#include "tributary/control/access_rules.h"
+#include "tributary/security/rules.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 
@@ -24,7 +26,7 @@ class ImageWriter {
     TRIBUTARY_TRY(configs());
     TRIBUTARY_TRY(kept(md::ClientQuotaRecord::kType));
     TRIBUTARY_TRY(producer_ids());
-    TRIBUTARY_TRY(kept(md::AccessControlEntryRecord::kType));
+    TRIBUTARY_TRY(rules());
     TRIBUTARY_TRY(kept(md::UserScramCredentialRecord::kType));
     return kept(md::DelegationTokenRecord::kType);
   }
@@ -126,6 +128,16 @@ class ImageWriter {
     record.broker_epoch = -1;
     record.next_producer_id = image_.next_producer_id();
     return put(record);
+  }
+
+  Status rules() {
+    Status status;
+    image_.rules().for_each([&](const security::Rules::Entry& entry) {
+      auto record = fields_of<md::AccessControlEntryRecord>(entry.rule);
+      record.id = entry.id;
+      if (status) status = put(record);
+    });
+    return status;
   }
 
   Status kept(uint16_t type) {

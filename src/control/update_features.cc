@@ -202,6 +202,12 @@ void add_feature_results(const UpdateFeaturesRequest& request, UpdateFeaturesRes
 
 std::span<const SupportedFeature> supported_features() { return kSupported; }
 
+std::vector<SupportedFeature> registered_features(bool has_authorizer) {
+  std::vector<SupportedFeature> features(std::begin(kSupported), std::end(kSupported));
+  if (has_authorizer) features.push_back(kAuthorizerFeature);
+  return features;
+}
+
 bool elr_enabled(const Image& image) {
   const auto found = image.features().find(kElrFeature);
   return found != image.features().end() && found->second > 0;

@@ -25,7 +25,8 @@ Decision Authorizer::decide_by_rules(const Rules* rules, const Caller& caller, A
                                      AclResource resource) const {
   if (rules == nullptr) return {false, Reason::kRulesNotLoaded};
   const Rules::Finding found = rules->find(caller, operation, resource);
-  if (found.rule != nullptr) return {found.rule->permission == AclPermission::kAllow, Reason::kRule, found.rule};
+  if (found.rule != nullptr)
+    return {found.rule->permission == AclPermission::kAllow, Reason::kRule, found.rule};
   if (found.resource_has_rules) return {false, Reason::kNoRuleAllows};
   return {allows_by_default_, Reason::kResourceHasNoRules};
 }

@@ -84,7 +84,8 @@ std::optional<std::string> fault_of(const Rule& rule) {
   if (rule.pattern != AclPattern::kLiteral && rule.pattern != AclPattern::kPrefixed)
     return fmt::format("Invalid patternType {}", name_of(rule.pattern));
   if (!is_specific(rule.operation)) return fmt::format("Invalid operation {}", name_of(rule.operation));
-  if (!is_specific(rule.permission)) return fmt::format("Invalid permissionType {}", name_of(rule.permission));
+  if (!is_specific(rule.permission))
+    return fmt::format("Invalid permissionType {}", name_of(rule.permission));
   if (rule.principal.find(':') == std::string::npos)
     return "Could not parse principal (no colon is present separating the principal type from the principal "
            "name)";

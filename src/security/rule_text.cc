@@ -12,13 +12,15 @@ constexpr size_t kLongestShown = 300;
 
 bool is_plain(std::string_view name) {
   return !name.empty() && name.size() <= kLongestShown && std::ranges::all_of(name, [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("._-:@/=,+").find(static_cast<char>(c)) != std::string_view::npos;
+    return std::isalnum(c) != 0 ||
+           std::string_view("._-:@/=,+").find(static_cast<char>(c)) != std::string_view::npos;
   });
 }
 
 std::string lower_name(std::string_view name, char separator) {
   std::string text(name);
-  for (char& c : text) c = c == '_' ? separator : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  for (char& c : text)
+    c = c == '_' ? separator : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   return text;
 }
 
@@ -50,14 +52,16 @@ std::string to_text(const Rule& rule) {
           ? fmt::format("{}s that begin with {}", lower_name(name_of(rule.resource_type), ' '),
                         shown(rule.resource_name))
           : to_text(AclResource{rule.resource_type, rule.resource_name});
-  return fmt::format("{} {} {} on {}{}", name_of(rule.permission), shown(rule.principal), name_of(rule.operation),
-                     resources, rule.host == kWildcard ? "" : " from " + shown(rule.host));
+  return fmt::format("{} {} {} on {}{}", name_of(rule.permission), shown(rule.principal),
+                     name_of(rule.operation), resources,
+                     rule.host == kWildcard ? "" : " from " + shown(rule.host));
 }
 
 std::string granting_command(std::string_view principal, AclOperation operation, AclResource resource) {
   const std::string who = shell_word(principal), name = shell_word(resource.name);
   if (who.empty() || name.empty()) return "";
-  const std::string_view option = resource.type == AclResourceType::kUser ? "TOKENS_OF" : name_of(resource.type);
+  const std::string_view option =
+      resource.type == AclResourceType::kUser ? "TOKENS_OF" : name_of(resource.type);
   return fmt::format("tributary acl add {} --operation {} --{}{}", who, lower_name(name_of(operation), '-'),
                      lower_name(option, '-'), resource.type == AclResourceType::kCluster ? "" : " " + name);
 }

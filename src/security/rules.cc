@@ -133,10 +133,11 @@ Rules::Finding Rules::find(const Caller& caller, AclOperation operation, AclReso
         found.rule = &rule;
     }
   };
-  for_covering(by_resource_.at(static_cast<size_t>(resource.type)), resource.name, [&](const ByCaller& rules) {
-    found.resource_has_rules = true;
-    for_caller(rules, caller, weigh);
-  });
+  for_covering(by_resource_.at(static_cast<size_t>(resource.type)), resource.name,
+               [&](const ByCaller& rules) {
+                 found.resource_has_rules = true;
+                 for_caller(rules, caller, weigh);
+               });
   return found;
 }
 

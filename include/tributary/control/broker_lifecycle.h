@@ -29,7 +29,8 @@ struct BrokerLifecycleOptions {
   int64_t registration_timeout_ms = 60'000;  // initial.broker.registration.timeout.ms
   int64_t shutdown_timeout_ms = 5 * 60'000;  // for a controlled shutdown; 0 skips it
   int64_t shutdown_patience_ms = INT64_MAX;  // a shutdown ends if no controller answers for this long
-  Random* random = nullptr;                  // outlives this object
+  bool has_authorizer = false;
+  Random* random = nullptr;  // outlives this object
 };
 
 enum class BrokerLife {

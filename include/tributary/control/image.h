@@ -15,6 +15,10 @@
 #include "tributary/base/uuid.h"
 #include "tributary/control/persistent_map.h"
 
+namespace tributary::security {
+class Rules;
+}
+
 namespace tributary::control {
 
 inline constexpr std::string_view kTransactionStateTopic = "__transaction_state";
@@ -109,7 +113,7 @@ struct ConfigResource {
 };
 using ConfigMap = std::map<std::string, std::string, std::less<>>;
 
-// Records that this version does not use yet (quotas, credentials, tokens, ACLs, controllers), unchanged, so
+// Records that this version does not use yet (quotas, credentials, tokens, controllers), unchanged, so
 // that the next snapshot does not lose them. The key is the record's type and what identifies it within the
 // type.
 struct KeptKey {
@@ -145,6 +149,7 @@ class Image {
   int64_t next_producer_id() const { return next_producer_id_; }
   const PersistentMap<ConfigResource, std::shared_ptr<const ConfigMap>>& configs() const { return configs_; }
   const KeptRecords& kept_records() const { return kept_; }
+  const security::Rules& rules() const { return *rules_; }
 
   // Returns a topic whose name differs from `name` only in '.' and '_', if there is one. Both would have the
   // same metric names.
@@ -161,6 +166,8 @@ class Image {
 
  private:
   friend class ImageBuilder;
+  static std::shared_ptr<const security::Rules> no_rules();
+
   // See persistent_map.h.
   PersistentMap<std::string, TopicPtr> topics_by_name_;
   PersistentMap<Uuid, TopicPtr> topics_by_id_;
@@ -172,6 +179,7 @@ class Image {
   // Holds "<name with _ for .>\0<name>" for every topic whose name has one of these characters.
   PersistentMap<std::string, bool> collision_keys_;
   KeptRecords kept_;
+  std::shared_ptr<const security::Rules> rules_ = no_rules();
   std::map<NodeId, BrokerLoad> loads_;  // only brokers with partitions
   int64_t next_producer_id_ = 0;
   size_t partition_count_ = 0;

@@ -11,8 +11,8 @@
 namespace tributary::control {
 
 struct ReplayOptions {
-  // Keeps ACLs without enforcing them. If this is false, an ACL record fails with kUnsupported.
-  bool allow_unenforced_acls = false;
+  // If this is false, publishing an image that has access rules fails with kUnsupported.
+  bool accepts_rules = false;
 };
 
 class ImageBuilder {

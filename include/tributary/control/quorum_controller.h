@@ -23,8 +23,10 @@
 #include "tributary/wire/messages/broker_heartbeat.h"
 #include "tributary/wire/messages/broker_registration.h"
 #include "tributary/wire/messages/controller_registration.h"
+#include "tributary/wire/messages/create_acls.h"
 #include "tributary/wire/messages/create_partitions.h"
 #include "tributary/wire/messages/create_topics.h"
+#include "tributary/wire/messages/delete_acls.h"
 #include "tributary/wire/messages/delete_topics.h"
 #include "tributary/wire/messages/describe_quorum.h"
 #include "tributary/wire/messages/elect_leaders.h"
@@ -114,6 +116,8 @@ class QuorumController {
   void handle(const wire::DeleteTopicsRequest& request, Call call, Reply<wire::DeleteTopicsResponse> reply);
   void handle(const wire::CreatePartitionsRequest& request, Call call,
               Reply<wire::CreatePartitionsResponse> reply);
+  void handle(const wire::CreateAclsRequest& request, Call call, Reply<wire::CreateAclsResponse> reply);
+  void handle(const wire::DeleteAclsRequest& request, Call call, Reply<wire::DeleteAclsResponse> reply);
   void handle(const wire::AlterConfigsRequest& request, Call call, Reply<wire::AlterConfigsResponse> reply);
   void handle(const wire::IncrementalAlterConfigsRequest& request, Call call,
               Reply<wire::IncrementalAlterConfigsResponse> reply);

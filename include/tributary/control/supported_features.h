@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <vector>
 
 namespace tributary::control {
 
@@ -14,10 +15,14 @@ struct SupportedFeature {
 // Returns the features that a broker of this version registers and reports. All but the last can be
 // finalized.
 std::span<const SupportedFeature> supported_features();
+// Returns these, and kAuthorizerFeature if the node has an authorizer.
+std::vector<SupportedFeature> registered_features(bool has_authorizer);
 inline constexpr std::string_view kKRaftVersionFeature = "kraft.version";
 // Brokers recognize each other as Tributary by this feature. Apache Kafka's controllers store it, but would
 // not know what to do with a finalized level.
 inline constexpr std::string_view kTributaryFeature = "tributary.version";
+// A node adds this to its registration if it enforces access rules. It is never finalized either.
+inline constexpr SupportedFeature kAuthorizerFeature{"tributary.authorizer", 0, 1};
 // Brokers from this level on send heartbeats often to a controller of this program, so it ends their sessions
 // soon.
 inline constexpr int16_t kFrequentHeartbeats = 2;

@@ -29,6 +29,8 @@ struct FetchTerms {
   bool only_leader = false;  // the client does not support reading from followers (KIP-392)
   ArchiveReach reach = ArchiveReach::kRetained;
   bool wants_archive_notes = false;
+  uint64_t rights =
+      0;  // changes when the client or the access rules do, so that no partition rests unchecked
 
   bool from_follower() const { return follower != kNoNode; }
   bool operator==(const FetchTerms&) const = default;

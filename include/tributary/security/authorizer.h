@@ -33,7 +33,8 @@ class Authorizer {
   bool is_super_user(const Principal& principal) const { return super_users_.contains(principal.text); }
 
   // `rules` is null until they are loaded.
-  Decision decide(const Rules* rules, const Caller& caller, AclOperation operation, AclResource resource) const;
+  Decision decide(const Rules* rules, const Caller& caller, AclOperation operation,
+                  AclResource resource) const;
   // The same for a caller that is known to be no super user.
   Decision decide_by_rules(const Rules* rules, const Caller& caller, AclOperation operation,
                            AclResource resource) const;

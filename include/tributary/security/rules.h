@@ -46,7 +46,7 @@ class Rules {
 
  private:
   using Entries = std::vector<std::shared_ptr<const Entry>>;
-  using ById = RadixTree<Entries>;                  // with one entry each
+  using ById = RadixTree<Entries>;                 // with one entry each
   using ByCaller = RadixTree<RadixTree<Entries>>;  // by principal, then by host
   struct Patterns {
     ByCaller literal;

@@ -55,6 +55,8 @@ inline constexpr uint32_t kArchiveNotesTag = 10'090;
 // For a topic in IncrementalAlterConfigs, without a value: the client has seen that the disks have all
 // records that consumers can read. So remote.storage.enable may be turned off.
 inline constexpr uint32_t kAllRecordsLocalTag = 10'091;
+// In responses that deny CLUSTER_ACTION, a text: the principal that the server has seen.
+inline constexpr uint32_t kRefusalTag = 10'100;
 
 inline std::optional<ByteView> find_own_tag(const UnknownTags& tags, uint32_t tag = kOwnTag) {
   const auto all = tags.view();

@@ -5,6 +5,8 @@
 #include "api/forwarding.h"
 #include "api/handlers.h"
 #include "api/store_changes.h"
+#include "shard/audit_log.h"
+#include "shard/audited_changes.h"
 #include "tributary/config/validate.h"
 #include "tributary/control/config_requests.h"
 #include "tributary/link/definition.h"
@@ -16,6 +18,13 @@ void change_own(const wire::AlterConfigsRequest&, Request&, wire::AlterConfigsRe
 void change_own(const wire::IncrementalAlterConfigsRequest& message, Request& request,
                 wire::IncrementalAlterConfigsResponse& response) {
   change_log_levels(message, request.context().node_id, request.arena(), response);
+  if (message.resources.empty()) return;
+  wire::Writer asked, answered;
+  message.encode(asked, request.version());
+  response.encode(answered, request.version());
+  AuditLog::note_changes(
+      &request.caller(), request.client_id(),
+      changes_made(request.api().key, request.version(), asked.to_vector(), answered.to_vector()));
 }
 
 template <typename Config>
@@ -68,8 +77,9 @@ void log_ignored(const Message& message) {
 
 template <typename Response, typename Message>
 void alter_or_forward(RequestPtr request, Message message) {
+  Response refused = take_denied(request->access(), message, request->arena());
   log_ignored(message);
-  Response refused = refuse_links<Response>(message, request->arena());
+  refused = joined(std::move(refused), refuse_links<Response>(message, request->arena()));
   Shard& shard = request->shard();
   const auto answers = control::check_own_configs(*shard.image(), shard.values(), shard.context().node_id,
                                                   message, request->arena());

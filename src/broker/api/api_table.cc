@@ -19,8 +19,9 @@ namespace tributary::broker {
 namespace {
 
 template <typename Message>
-constexpr Api row(void (*function)(std::shared_ptr<Request>)) {
-  return {Message::kKey, Message::kMinVersion, Message::kMaxVersion, Message::kMinVersion, function, 0};
+constexpr Api row(void (*function)(std::shared_ptr<Request>), Requirement needs) {
+  return {
+      Message::kKey, Message::kMinVersion, Message::kMaxVersion, Message::kMinVersion, function, needs, 0};
 }
 
 constexpr Api advertised_from(int16_t min_version, Api api) {
@@ -43,92 +44,117 @@ constexpr Api pipelined(Api api) {
   api.pipelined = true;
   return api;
 }
-// The active controller answers. A handler looks into the request before it forwards it.
+constexpr Api audited(Api api) {
+  api.audited = true;
+  return api;
+}
+// The active controller answers, and checks the rights again. A handler looks into the request before it
+// forwards it.
 constexpr Api forwarded(Api api) {
   api.forwarded = true;
   return api;
 }
 template <typename Message>
-constexpr Api forwarded() {
-  return forwarded(row<Message>(nullptr));
+constexpr Api forwarded(Requirement needs) {
+  return forwarded(row<Message>(nullptr, needs));
 }
 
 template <typename Message, auto kFunction>
-constexpr Api handled() {
-  return row<Message>(&handle<Message, kFunction>);
+constexpr Api handled(Requirement needs) {
+  return row<Message>(&handle<Message, kFunction>, needs);
 }
 template <typename Message, auto kFunction>
-constexpr Api parked() {
-  return row<Message>(&park<Message, kFunction>);
+constexpr Api parked(Requirement needs) {
+  return row<Message>(&park<Message, kFunction>, needs);
 }
 template <typename Message, auto kFunction>
-constexpr Api answered() {
-  return row<Message>(&answer<Message, kFunction>);
+constexpr Api answered(Requirement needs) {
+  return row<Message>(&answer<Message, kFunction>, needs);
 }
 template <typename Message, auto kFunction>
-constexpr Api controlled() {
-  return row<Message>(&control<Message, kFunction>);
+constexpr Api controlled(Requirement needs) {
+  return row<Message>(&control<Message, kFunction>, needs);
 }
+
+namespace table {
+
+using enum security::AclOperation;
+using namespace wire;
+
+constexpr Requirement kNothing = Requirement::nothing();
+constexpr Requirement cluster(AclOperation operation, AclOperation alternative = {}) {
+  return Requirement::on_cluster(operation, alternative);
+}
+constexpr Requirement named(std::string_view rights) { return Requirement::by_handler(rights); }
+
+constexpr auto kDeclared = std::to_array<Api>({
+    pipelined(
+        advertised_from(0, handled<ProduceRequest, &produce>(named("WRITE on topic and transactional id")))),
+    parked<FetchRequest, &fetch>(named("READ on topic; a follower CLUSTER_ACTION")),
+    handled<ListOffsetsRequest, &list_offsets>(named("DESCRIBE on topic")),
+    handled<MetadataRequest, &metadata>(named("DESCRIBE on topic; to create it, CREATE")),
+    pipelined(handled<OffsetCommitRequest, &offset_commit>(named("READ on group and topic"))),
+    handled<OffsetFetchRequest, &offset_fetch>(named("DESCRIBE on group and topic")),
+    handled<FindCoordinatorRequest, &find_coordinator>(named("DESCRIBE on group or transactional id")),
+    parked<JoinGroupRequest, &join_group>(named("READ on group")),
+    handled<HeartbeatRequest, &heartbeat>(named("READ on group")),
+    handled<LeaveGroupRequest, &leave_group>(named("READ on group")),
+    parked<SyncGroupRequest, &sync_group>(named("READ on group")),
+    handled<DescribeGroupsRequest, &describe_groups>(named("DESCRIBE on group")),
+    handled<ListGroupsRequest, &list_groups>(named("DESCRIBE on group or cluster")),
+    row<SaslHandshakeRequest>(&no_login_due, kNothing),
+    row<ApiVersionsRequest>(&api_versions, kNothing),
+    forwarded(handled<CreateTopicsRequest, &forward_create_topics>(named("CREATE on topic or cluster"))),
+    forwarded(handled<DeleteTopicsRequest, &forward_delete_topics>(named("DELETE on topic or cluster"))),
+    audited(handled<DeleteRecordsRequest, &delete_records>(named("DELETE on topic"))),
+    up_to(5, handled<InitProducerIdRequest, &init_producer_id>(
+                 named("WRITE on the transactional id, or on any topic, or IDEMPOTENT_WRITE"))),
+    handled<OffsetForLeaderEpochRequest, &offset_for_leader_epoch>(
+        named("DESCRIBE on topic, or CLUSTER_ACTION")),
+    in_clusters(answered<AddPartitionsToTxnRequest, &add_partitions_to_txn>(
+        named("WRITE on transactional id and topic; a broker CLUSTER_ACTION"))),
+    in_clusters(answered<AddOffsetsToTxnRequest, &add_offsets_to_txn>(
+        named("WRITE on transactional id, READ on group"))),
+    in_clusters(answered<EndTxnRequest, &end_txn>(named("WRITE on transactional id"))),
+    handled<WriteTxnMarkersRequest, &write_txn_markers>(cluster(kAlter, kClusterAction)),
+    answered<DescribeAclsRequest, &describe_acls>(cluster(kDescribe)),
+    handled<CreateAclsRequest, &create_acls>(cluster(kAlter)),
+    handled<DeleteAclsRequest, &delete_acls>(cluster(kAlter)),
+    handled<DescribeConfigsRequest, &describe_configs>(named("DESCRIBE_CONFIGS on topic, group or cluster")),
+    handled<AlterConfigsRequest, &alter_configs>(named("ALTER_CONFIGS on topic, group or cluster")),
+    audited(controlled<AlterReplicaLogDirsRequest, &alter_replica_log_dirs>(cluster(kAlter))),
+    handled<DescribeLogDirsRequest, &describe_log_dirs>(cluster(kDescribe)),
+    row<SaslAuthenticateRequest>(&no_login_due, kNothing),
+    forwarded(handled<CreatePartitionsRequest, &forward_create_partitions>(named("ALTER on topic"))),
+    audited(handled<DeleteGroupsRequest, &delete_groups>(named("DELETE on group"))),
+    forwarded<ElectLeadersRequest>(cluster(kAlter)),
+    handled<IncrementalAlterConfigsRequest, &incremental_alter_configs>(
+        named("ALTER_CONFIGS on topic, group or cluster")),
+    forwarded(handled<AlterPartitionReassignmentsRequest, &forward_reassignments>(cluster(kAlter))),
+    forwarded<ListPartitionReassignmentsRequest>(cluster(kDescribe)),
+    audited(handled<OffsetDeleteRequest, &offset_delete>(named("DELETE on group, READ on topic"))),
+    answered<DescribeClientQuotasRequest, &describe_client_quotas>(cluster(kDescribeConfigs)),
+    forwarded<AlterClientQuotasRequest>(cluster(kAlterConfigs)),
+    answered<DescribeUserScramCredentialsRequest, &describe_user_scram_credentials>(cluster(kDescribe)),
+    forwarded(handled<AlterUserScramCredentialsRequest, &forward_users>(cluster(kAlter))),
+    forwarded<DescribeQuorumRequest>(cluster(kDescribe)),
+    forwarded<UpdateFeaturesRequest>(cluster(kAlter)),
+    answered<DescribeClusterRequest, &describe_cluster>(kNothing),
+    handled<DescribeProducersRequest, &describe_producers>(named("READ on topic")),
+    forwarded<UnregisterBrokerRequest>(cluster(kAlter)),
+    answered<ListConfigResourcesRequest, &list_config_resources>(cluster(kDescribeConfigs)),
+    answered<ConsumerGroupHeartbeatRequest, &consumer_group_heartbeat>(kNothing),
+    answered<DescribeTopicPartitionsRequest, &describe_topic_partitions>(named("DESCRIBE on topic")),
+    in_clusters(forwarded<AddRaftVoterRequest>(cluster(kAlter))),
+    in_clusters(forwarded<RemoveRaftVoterRequest>(cluster(kAlter))),
+});
+
+}  // namespace table
 
 constexpr auto make_table() {
-  using namespace wire;
-  auto table = std::to_array<Api>({
-      pipelined(advertised_from(0, handled<ProduceRequest, &produce>())),
-      parked<FetchRequest, &fetch>(),
-      handled<ListOffsetsRequest, &list_offsets>(),
-      handled<MetadataRequest, &metadata>(),
-      pipelined(handled<OffsetCommitRequest, &offset_commit>()),
-      handled<OffsetFetchRequest, &offset_fetch>(),
-      handled<FindCoordinatorRequest, &find_coordinator>(),
-      parked<JoinGroupRequest, &join_group>(),
-      handled<HeartbeatRequest, &heartbeat>(),
-      handled<LeaveGroupRequest, &leave_group>(),
-      parked<SyncGroupRequest, &sync_group>(),
-      handled<DescribeGroupsRequest, &describe_groups>(),
-      handled<ListGroupsRequest, &list_groups>(),
-      row<SaslHandshakeRequest>(&no_login_due),
-      row<ApiVersionsRequest>(&api_versions),
-      forwarded(handled<CreateTopicsRequest, &forward_create_topics>()),
-      forwarded<DeleteTopicsRequest>(),
-      handled<DeleteRecordsRequest, &delete_records>(),
-      up_to(5, handled<InitProducerIdRequest, &init_producer_id>()),
-      handled<OffsetForLeaderEpochRequest, &offset_for_leader_epoch>(),
-      in_clusters(answered<AddPartitionsToTxnRequest, &add_partitions_to_txn>()),
-      in_clusters(answered<AddOffsetsToTxnRequest, &add_offsets_to_txn>()),
-      in_clusters(answered<EndTxnRequest, &end_txn>()),
-      handled<WriteTxnMarkersRequest, &write_txn_markers>(),
-      answered<DescribeAclsRequest, &describe_acls>(),
-      answered<CreateAclsRequest, &create_acls>(),
-      answered<DeleteAclsRequest, &delete_acls>(),
-      handled<DescribeConfigsRequest, &describe_configs>(),
-      handled<AlterConfigsRequest, &alter_configs>(),
-      controlled<AlterReplicaLogDirsRequest, &alter_replica_log_dirs>(),
-      handled<DescribeLogDirsRequest, &describe_log_dirs>(),
-      row<SaslAuthenticateRequest>(&no_login_due),
-      forwarded(handled<CreatePartitionsRequest, &forward_create_partitions>()),
-      handled<DeleteGroupsRequest, &delete_groups>(),
-      forwarded<ElectLeadersRequest>(),
-      handled<IncrementalAlterConfigsRequest, &incremental_alter_configs>(),
-      forwarded(handled<AlterPartitionReassignmentsRequest, &forward_reassignments>()),
-      forwarded<ListPartitionReassignmentsRequest>(),
-      handled<OffsetDeleteRequest, &offset_delete>(),
-      answered<DescribeClientQuotasRequest, &describe_client_quotas>(),
-      forwarded<AlterClientQuotasRequest>(),
-      answered<DescribeUserScramCredentialsRequest, &describe_user_scram_credentials>(),
-      forwarded(handled<AlterUserScramCredentialsRequest, &forward_users>()),
-      forwarded<DescribeQuorumRequest>(),
-      forwarded<UpdateFeaturesRequest>(),
-      answered<DescribeClusterRequest, &describe_cluster>(),
-      handled<DescribeProducersRequest, &describe_producers>(),
-      forwarded<UnregisterBrokerRequest>(),
-      answered<ListConfigResourcesRequest, &list_config_resources>(),
-      answered<ConsumerGroupHeartbeatRequest, &consumer_group_heartbeat>(),
-      answered<DescribeTopicPartitionsRequest, &describe_topic_partitions>(),
-      in_clusters(forwarded<AddRaftVoterRequest>()),
-      in_clusters(forwarded<RemoveRaftVoterRequest>()),
-  });
-  for (size_t i = 0; i < table.size(); ++i) table[i].index = i;
-  return table;
+  auto rows = table::kDeclared;
+  for (size_t i = 0; i < rows.size(); ++i) rows[i].index = i;
+  return rows;
 }
 
 constexpr auto kRows = make_table();

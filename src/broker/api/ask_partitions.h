@@ -59,6 +59,7 @@ void ask_partitions(RequestPtr request, const Message& message, const Fill& fill
       const auto& asked = asked_partitions(topic)[p];
       auto& answer = answers[p];
       partition_number(answer) = partition_number(asked);
+      if constexpr (requires { answer.low_watermark; }) answer.low_watermark = -1;
       answer.error_code = objection(topic, asked);
       if (answer.error_code != wire::ErrorCode::kNone) continue;
       fan_out->add(topic_name(topic), partition_number(asked),
@@ -66,18 +67,11 @@ void ask_partitions(RequestPtr request, const Message& message, const Fill& fill
                                                     wire::ErrorCode error, const FanOut::Done& done) {
                      if (partition != nullptr) return fill(here, *partition, asked, answer, done);
                      answer.error_code = error;
-                     if constexpr (requires { answer.low_watermark; }) answer.low_watermark = -1;
                      done();
                    });
     }
   }
   fan_out->run();
-}
-
-template <typename Response, typename Message, typename Fill>
-void ask_partitions(RequestPtr request, const Message& message, const Fill& fill) {
-  ask_partitions<Response>(std::move(request), message, fill,
-                           [](const auto&, const auto&) { return wire::ErrorCode::kNone; });
 }
 
 }  // namespace tributary::broker

@@ -2,9 +2,7 @@
 
 #include "cluster/peer_survey.h"
 #include "shard/endpoint.h"
-#include "tributary/wire/messages/find_coordinator.h"
 #include "tributary/wire/messages/init_producer_id.h"
-#include "tributary/wire/messages/metadata.h"
 
 namespace tributary::broker {
 namespace {
@@ -43,8 +41,16 @@ struct ClientAddresses {
   }
 };
 
+// The other broker would create topics with this node's rights. Returns the version that can forbid it.
+int16_t forbid_creation(wire::MetadataRequest& message, int16_t version) {
+  constexpr int16_t kFirstWithChoice = 4;
+  if (version == 0 && message.topics->empty()) message.topics.reset();
+  message.allow_auto_topic_creation = false;
+  return std::max(version, kFirstWithChoice);
+}
+
 template <typename Message, typename Response>
-void relay_request(RequestPtr request, Answer own) {
+void relay_request(RequestPtr request, Answer own, Restrict<Response> restrict) {
   // The request may be answered before the other broker answers, so the message has its own bytes.
   struct Copy {
     std::vector<uint8_t> body;
@@ -52,9 +58,12 @@ void relay_request(RequestPtr request, Answer own) {
   };
   const auto copy = std::make_shared<Copy>();
   copy->body.assign(request->body().begin(), request->body().end());
-  const int16_t version = request->version();
+  int16_t version = request->version();
   wire::Reader reader(copy->body);
   if (!copy->message.decode(reader, version)) return request->reject_malformed();
+  if constexpr (std::is_same_v<Message, wire::MetadataRequest>) {
+    if (!request->access().is_unlimited()) version = forbid_creation(copy->message, version);
+  }
   auto& context = request->context<ClusterContext>();
   const ClientAddresses addresses{request->shard().image(), request->connection().listener().name};
   const Answer unhelped = [own = std::move(own)](Request& now) {
@@ -62,7 +71,7 @@ void relay_request(RequestPtr request, Answer own) {
     send_away(now);
   };
   const auto take = [brokers_listener = context.inter_broker_listener, copy, version, addresses, unhelped,
-                     end = answer_in_time(std::move(request), unhelped)](const Response* answer) {
+                     restrict, end = answer_in_time(std::move(request), unhelped)](const Response* answer) {
     if (answer == nullptr) return end(unhelped);
     Response response = *answer;
     if constexpr (requires { addresses.replace_in(response); }) {
@@ -70,8 +79,12 @@ void relay_request(RequestPtr request, Answer own) {
     }
     wire::Writer writer;
     response.encode(writer, version);
-    end([bytes = std::make_shared<const std::vector<uint8_t>>(std::move(writer.buffer()))](Request& now) {
-      now.respond_encoded(*bytes, bytes);
+    end([bytes = writer.to_vector(), version, restrict](Request& now) {
+      Response relayed;
+      wire::Reader in(bytes);
+      relayed.decode(in, version);
+      if (restrict) restrict(now, relayed);
+      now.respond(relayed);
     });
   };
   net::post(context.control, [&context, copy, version, take] {
@@ -81,18 +94,20 @@ void relay_request(RequestPtr request, Answer own) {
 
 }  // namespace
 
-void relay_metadata(RequestPtr request, Answer own) {
-  relay_request<wire::MetadataRequest, wire::MetadataResponse>(std::move(request), std::move(own));
+void relay_metadata(RequestPtr request, Answer own, Restrict<wire::MetadataResponse> restrict) {
+  relay_request<wire::MetadataRequest, wire::MetadataResponse>(std::move(request), std::move(own),
+                                                               std::move(restrict));
 }
 
-void relay_find_coordinator(RequestPtr request, Answer own) {
-  relay_request<wire::FindCoordinatorRequest, wire::FindCoordinatorResponse>(std::move(request),
-                                                                             std::move(own));
+void relay_find_coordinator(RequestPtr request, Answer own,
+                            Restrict<wire::FindCoordinatorResponse> restrict) {
+  relay_request<wire::FindCoordinatorRequest, wire::FindCoordinatorResponse>(
+      std::move(request), std::move(own), std::move(restrict));
 }
 
 void relay_init_producer_id(RequestPtr request, Answer own) {
-  relay_request<wire::InitProducerIdRequest, wire::InitProducerIdResponse>(std::move(request),
-                                                                           std::move(own));
+  relay_request<wire::InitProducerIdRequest, wire::InitProducerIdResponse>(std::move(request), std::move(own),
+                                                                           nullptr);
 }
 
 // Responses are sent at the end of the turn.

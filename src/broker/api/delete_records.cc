@@ -106,6 +106,7 @@ ErrorCode check(const replica::Partition& partition) {
 
 void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& message) {
   const bool has_archive = request->context<ArchiveContext>().archiver != nullptr;
+  const Access access = request->access();
   ask_partitions<wire::DeleteRecordsResponse>(
       std::move(request), message,
       [has_archive, timeout_ms = message.timeout_ms,
@@ -121,7 +122,8 @@ void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& messag
         const bool is_tiered = has_archive && partition.log().config().remote_storage;
         if (!is_tiered) return delete_after_backup(here, partition, asked.offset, timeout_ms, respond);
         delete_everywhere(here, partition, asked.offset, timeout_ms, notes, answer.unknown_tags, respond);
-      });
+      },
+      [&](const auto& topic, const auto&) { return access.topic_error(AclOperation::kDelete, topic.name); });
 }
 
 }  // namespace tributary::broker

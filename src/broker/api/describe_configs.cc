@@ -5,9 +5,12 @@
 #include "archive/archive_report.h"
 #include "cluster/cut_report.h"
 #include "links/link_report.h"
+#include "security/denied_items.h"
+#include "shard/audit_log.h"
 #include "shard/health_report.h"
 #include "shard/shard.h"
 #include "tributary/control/config_requests.h"
+#include "tributary/security/rule_text.h"
 
 namespace tributary::broker {
 namespace {
@@ -82,6 +85,32 @@ std::optional<std::string> report_asked_for(const Resource& resource, NodeId sel
   return std::nullopt;
 }
 
+// Returns false if the report needs more than DESCRIBE_CONFIGS, and the caller lacks that.
+bool may_have_report(Request& request, const std::string& key) {
+  if (is_change_of_archive(key)) return request.authorize(AclOperation::kAlter, AclResource::cluster());
+  return !shows_users_and_rules(key) || request.authorize(AclOperation::kDescribe, AclResource::cluster());
+}
+
+// Removes the resource that asks for such a report, and adds its result to `denied`.
+void take_denied_reports(Request& request, wire::DescribeConfigsRequest& message,
+                         wire::DescribeConfigsResponse& denied) {
+  std::erase_if(message.resources, [&](const Resource& resource) {
+    const auto report = report_asked_for(resource, request.context().node_id);
+    if (!report || may_have_report(request, *report)) return false;
+    denied.results.push_back({.error_code = wire::ErrorCode::kClusterAuthorizationFailed,
+                              .error_message = "Cluster authorization failed.",
+                              .resource_type = resource.resource_type,
+                              .resource_name = resource.resource_name});
+    return true;
+  });
+}
+
+void audit_report(const Request& request, const std::string& key) {
+  if (!is_change_of_archive(key)) return;
+  const std::string question = security::shown(std::string_view(key).substr(kArchiveQuestionKey.size()));
+  AuditLog::note_changes(&request.caller(), request.client_id(), {"gave the archive the order " + question});
+}
+
 wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeConfigsRequest& message) {
   const BrokerContext& context = request.context<BrokerContext>();
   auto response = control::describe_configs(*request.shard().image(), request.shard().values(),
@@ -94,21 +123,25 @@ wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeCon
 
 }  // namespace
 
-void describe_configs(RequestPtr request, const wire::DescribeConfigsRequest& message) {
+void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message) {
+  auto denied = take_denied(request->access(), message, request->arena());
+  take_denied_reports(*request, message, denied);
   BrokerContext& context = request->context<BrokerContext>();
   const NodeId self = context.node_id;
   std::optional<std::string> report;
   for (const Resource& resource : message.resources)
     if (!report) report = report_asked_for(resource, self);
-  if (!report) return request->respond(describe(*request, message));
+  if (!report) return request->respond(joined(describe(*request, message), std::move(denied)));
+  audit_report(*request, *report);
   // The request must be released on its own shard, so the function passes it on without keeping it.
   std::function<void(std::vector<std::string>)> answer =
-      [request = std::move(request), message, self, name = *report](std::vector<std::string> texts) mutable {
+      [request = std::move(request), message, denied, self,
+       name = *report](std::vector<std::string> texts) mutable {
         Shard& home = request->shard();
-        home.post([request = std::move(request), message, self, name, texts = std::move(texts)] {
+        home.post([request = std::move(request), message, denied, self, name, texts = std::move(texts)] {
           auto response = describe(*request, message);
           add_report(name, texts, self, response);
-          request->respond(response);
+          request->respond(joined(std::move(response), denied));
         });
       };
   if (*report == kCutsKey) return ask_cuts(context, std::move(answer));

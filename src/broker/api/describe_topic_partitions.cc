@@ -4,7 +4,6 @@
 
 #include "api/handlers.h"
 #include "cluster/node_numbers.h"
-#include "shard/authorized_operations.h"
 #include "shard/shard.h"
 #include "tributary/control/topic_names.h"
 
@@ -17,8 +16,8 @@ using TopicPartitionsResponse = wire::DescribeTopicPartitionsResponse;
 // Fills one response up to the limit. Its cursor says where the next response continues.
 class Pager {
  public:
-  Pager(const control::Image& image, TopicPartitionsResponse& response, size_t limit)
-      : image_(image), response_(response), left_(limit) {}
+  Pager(const control::Image& image, const Access& access, TopicPartitionsResponse& response, size_t limit)
+      : image_(image), access_(access), response_(response), left_(limit) {}
 
   // Returns false if the response is full.
   bool add(const control::TopicPtr& topic, int32_t from) {
@@ -27,7 +26,7 @@ class Pager {
     answer.name = topic->name;
     answer.topic_id = topic->id;
     answer.is_internal = control::is_internal_topic(topic->name);
-    answer.topic_authorized_operations = kAllTopicOperations;
+    answer.topic_authorized_operations = access_.operations_on(AclResource::topic(topic->name));
     for (auto i = static_cast<size_t>(from); i < topic->partitions.size(); ++i) {
       if (left_ == 0) return stop(topic->name, static_cast<int32_t>(i));
       --left_;
@@ -41,7 +40,11 @@ class Pager {
     answer.name = name;
     answer.error_code = control::topic_name_fault(name) ? ErrorCode::kInvalidTopicException
                                                         : ErrorCode::kUnknownTopicOrPartition;
-    answer.topic_authorized_operations = kAllTopicOperations;
+    answer.topic_authorized_operations = access_.operations_on(AclResource::topic(name));
+  }
+
+  void add_denied(std::string_view name) {
+    response_.topics.push_back({.error_code = ErrorCode::kTopicAuthorizationFailed, .name = name});
   }
 
  private:
@@ -73,6 +76,7 @@ class Pager {
   }
 
   const control::Image& image_;
+  const Access& access_;
   TopicPartitionsResponse& response_;
   size_t left_;
 };
@@ -95,13 +99,16 @@ TopicPartitionsResponse describe_topic_partitions(Request& request,
   const auto& image = *request.shard().image();
   TopicPartitionsResponse response;
   const int most = request.context().limits.max_partitions_per_answer;
-  Pager pager(image, response, static_cast<size_t>(std::clamp(message.response_partition_limit, 1, most)));
+  const Access access = request.access();
+  Pager pager(image, access, response,
+              static_cast<size_t>(std::clamp(message.response_partition_limit, 1, most)));
   const std::string_view first = message.cursor ? message.cursor->topic_name : std::string_view{};
   const int32_t first_partition = message.cursor ? message.cursor->partition_index : 0;
   const auto start_of = [&](std::string_view name) { return name == first ? first_partition : 0; };
   if (message.topics.empty()) {
     for (auto topic = image.topic_at_or_after(first); topic;) {
-      if (!pager.add(topic, start_of(topic->name))) break;
+      const bool is_visible = access.allows(AclOperation::kDescribe, AclResource::topic(topic->name));
+      if (is_visible && !pager.add(topic, start_of(topic->name))) break;
       topic = image.topic_at_or_after(topic->name + '\0');
     }
     return response;
@@ -110,7 +117,9 @@ TopicPartitionsResponse describe_topic_partitions(Request& request,
   for (const auto& asked : message.topics) names.insert(asked.name);
   for (auto name = names.lower_bound(first); name != names.end(); ++name) {
     const auto topic = image.find_topic(*name);
-    if (!topic) {
+    if (!access.authorize(AclOperation::kDescribe, AclResource::topic(*name))) {
+      pager.add_denied(*name);
+    } else if (!topic) {
       pager.add_missing(*name);
     } else if (!pager.add(topic, start_of(*name))) {
       break;

@@ -54,7 +54,7 @@ class FetchOperation final : public std::enable_shared_from_this<FetchOperation>
 
  private:
   bool resolve_session(const wire::FetchRequest& message);
-  bool resolve_filter(std::string_view text);
+  bool resolve_filter(const wire::FetchRequest& message);
   void take_parts_of_session();
   void divide_into_parts(const wire::FetchRequest& message);
   FetchPart& part_on(size_t shard);
@@ -74,6 +74,7 @@ class FetchOperation final : public std::enable_shared_from_this<FetchOperation>
   bool keep_session();
   void add_leader_hints(wire::FetchResponse& response, const control::Image& image) const;
   void refuse(ErrorCode error, std::string_view message = {});
+  void deny(const wire::FetchRequest& message);
 
   RequestPtr request_;
   const replica::FetchTerms terms_;
@@ -119,9 +120,7 @@ FetchOperation::FetchOperation(RequestPtr request, const wire::FetchRequest& mes
                            terms_.from_follower() ? SIZE_MAX : request_->quota().largest_fetch()})),
       min_bytes_(std::min(static_cast<size_t>(std::max(0, message.min_bytes)), max_bytes_)),
       max_wait_(std::max(0, message.max_wait_ms)),
-      deadline_(std::chrono::steady_clock::now() + max_wait_) {
-  if (terms_.from_follower()) request_->quota().exempt();
-}
+      deadline_(std::chrono::steady_clock::now() + max_wait_) {}
 
 FetchOperation::~FetchOperation() {
   for (auto& part : parts_) part->release();
@@ -153,11 +152,20 @@ bool FetchOperation::resolve_session(const wire::FetchRequest& message) {
 }
 
 // Compiles the filter, unless the session has it already. Returns false if the request was refused.
-bool FetchOperation::resolve_filter(std::string_view text) {
+bool FetchOperation::resolve_filter(const wire::FetchRequest& message) {
+  const std::string_view text = own_text(message.unknown_tags);
   if (text.empty()) return true;
   if (session_ && session_->filter && session_->filter->text() == text) {
     filter_ = session_->filter;
     return true;
+  }
+  const Access access = request_->access();
+  const auto is_readable = [&](const auto& topic) {
+    return reading_error(access, terms_, topic.topic, topic.topic_id) == ErrorCode::kNone;
+  };
+  if (!access.is_unlimited() && std::ranges::none_of(message.topics, is_readable)) {
+    deny(message);
+    return false;
   }
   auto compiled = FetchFilter::compile(text);
   if (!compiled) {
@@ -173,6 +181,29 @@ void FetchOperation::refuse(ErrorCode error, std::string_view message) {
   wire::FetchResponse response;
   response.error_code = error;
   add_own_text(response.unknown_tags, message);
+  request_->count_error();
+  request_->respond(response);
+}
+
+// The caller may read none of the partitions. The session ends.
+void FetchOperation::deny(const wire::FetchRequest& message) {
+  const Access access = request_->access();
+  wire::FetchResponse response;
+  for (const auto& topic : message.topics) {
+    const bool is_unknown =
+        terms_.by_id && !terms_.from_follower() && !access.image()->find_topic(topic.topic_id);
+    response.responses.push_back({.topic = topic.topic, .topic_id = topic.topic_id});
+    for (const auto& asked : topic.partitions) {
+      response.responses.back().partitions.push_back(
+          {.partition_index = asked.partition,
+           .error_code = is_unknown ? ErrorCode::kUnknownTopicId : ErrorCode::kTopicAuthorizationFailed,
+           .high_watermark = -1});
+    }
+  }
+  if (terms_.from_follower() && wire::FetchResponse::is_flexible(request_->version()))
+    response.unknown_tags.add(wire::kRefusalTag,
+                              as_bytes(request_->arena().keep(access.lack_of(AclOperation::kClusterAction))));
+  if (session_) request_->context<BrokerContext>().fetch_sessions->close(session_->id());
   request_->count_error();
   request_->respond(response);
 }
@@ -198,15 +229,14 @@ FetchPart& FetchOperation::part_on(size_t shard) {
   if (known != parts_.end()) return **known;
   auto watch = make_watch(shard);
   if (session_) session_->watches.emplace(shard, watch);
-  return *parts_.emplace_back(std::make_shared<FetchPart>(
-      request_->shard(), shard, request_->connection().listener().name, terms_, std::move(watch), filter_));
+  return *parts_.emplace_back(
+      std::make_shared<FetchPart>(*request_, shard, terms_, std::move(watch), filter_));
 }
 
 // Each fetch of a session begins with another part, so that every part is the first one at times.
 void FetchOperation::take_parts_of_session() {
   for (const auto& [shard, watch] : session_->watches)
-    parts_.push_back(std::make_shared<FetchPart>(
-        request_->shard(), shard, request_->connection().listener().name, terms_, watch, filter_));
+    parts_.push_back(std::make_shared<FetchPart>(*request_, shard, terms_, watch, filter_));
   if (!parts_.empty())
     std::ranges::rotate(parts_, parts_.begin() + session_->epoch() % static_cast<int>(parts_.size()));
 }
@@ -234,7 +264,10 @@ void FetchOperation::divide_into_parts(const wire::FetchRequest& message) {
 }
 
 void FetchOperation::start(const wire::FetchRequest& message) {
-  if (!resolve_session(message) || !resolve_filter(own_text(message.unknown_tags))) return;
+  if (terms_.from_follower() && !request_->authorize(AclOperation::kClusterAction, AclResource::cluster()))
+    return deny(message);
+  if (terms_.from_follower()) request_->quota().exempt();
+  if (!resolve_session(message) || !resolve_filter(message)) return;
   divide_into_parts(message);
   if (parts_.empty()) return respond();
   read_all();

@@ -42,6 +42,18 @@ MutableBytes FetchBuffers::copy(ByteView bytes) {
   return to;
 }
 
+ErrorCode reading_error(const Access& access, const replica::FetchTerms& terms, std::string_view topic,
+                        const Uuid& topic_id) {
+  if (access.is_unlimited()) return ErrorCode::kNone;
+  const control::TopicPtr known = terms.by_id ? access.image()->find_topic(topic_id) : nullptr;
+  if (terms.by_id && !known) return ErrorCode::kUnknownTopicId;
+  if (known) topic = known->name;
+  const ErrorCode error = access.topic_error(AclOperation::kRead, topic);
+  return error == ErrorCode::kNone && terms.reach == replica::ArchiveReach::kWhole
+             ? access.whole_archive_error(topic)
+             : error;
+}
+
 void FetchPart::read(size_t max_bytes, bool min_one_batch, Done done, Done on_gain) {
   gained_told_ = 0;
   home_.submit(shard_, [self = shared_from_this(), max_bytes, min_one_batch, done = std::move(done),
@@ -63,7 +75,8 @@ void FetchPart::release() {
   });
 }
 
-void FetchPart::begin(Shard& here) {
+void FetchPart::begin(Shard& here, const Access& access) {
+  terms_.rights = access.fingerprint();
   for (auto& [key, ask] : std::exchange(changes_, {}))
     ask ? watch_->ask(std::move(key), *ask) : watch_->forget(key);
   watch_->begin_fetch(terms_, here.now_ns() / 1'000'000);
@@ -73,7 +86,9 @@ void FetchPart::begin(Shard& here) {
 }
 
 void FetchPart::read_here(Shard& here) {
-  if (!read_before_) begin(here);
+  // A fetch that has waited goes by the rules of this moment. A follower has been checked as a whole.
+  const Access access = terms_.from_follower() ? Access() : request_.access_on(here);
+  if (!read_before_) begin(here, access);
   buffers_ = std::make_shared<FetchBuffers>();
   items_.clear();
   items_.reserve(watch_->awake().size());
@@ -92,7 +107,7 @@ void FetchPart::read_here(Shard& here) {
   for (size_t left = watch_->awake().size(); left > 0; --left) {
     replica::FetchedPartition& one = *next++;
     FetchItem& item = items_.emplace_back(&one);
-    read_item(here, item);
+    read_item(here, access, item);
     any_later |= item.later.has_value();
     if (watch_->settle(one, item.answer)) items_.pop_back();
   }
@@ -127,11 +142,13 @@ bool has_fallen_behind(Shard& here, const replica::Partition& partition, const F
 
 }  // namespace
 
-void FetchPart::read_item(Shard& here, FetchItem& item) {
+void FetchPart::read_item(Shard& here, const Access& access, FetchItem& item) {
   item.answer.partition_index = item.of->key->partition;
   item.answer.high_watermark = -1;
   item.answer.records = ByteView{};
-  const PartitionLocation place = place_of(here, item);
+  const ErrorCode denial = reading_error(access, terms_, item.of->key->topic, item.of->key->topic_id);
+  const PartitionLocation place =
+      denial == ErrorCode::kNone ? place_of(here, item) : PartitionLocation{nullptr, shard_, denial, {}};
   if (place.partition != nullptr) {
     watch_->look_at(*item.of, *place.partition, read_before_, item.answer);
     if (!terms_.from_follower()) {

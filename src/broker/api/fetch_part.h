@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "api/fetch_filter.h"
-#include "shard/shard.h"
+#include "shard/request.h"
 #include "tributary/net/buffer.h"
 #include "tributary/replica/fetch_watch.h"
 #include "tributary/wire/archive_notes.h"
@@ -39,19 +39,24 @@ struct FetchBuffers {
   MutableBytes copy(ByteView bytes);
 };
 
+// Returns the error if a consumer may not fetch from this topic, which `terms` names by its name or by its
+// id.
+wire::ErrorCode reading_error(const Access& access, const replica::FetchTerms& terms, std::string_view topic,
+                              const Uuid& topic_id);
+
 class FetchPart final : public std::enable_shared_from_this<FetchPart> {
  public:
   using Done = std::function<void()>;  // called on the home shard
   using Watch = std::shared_ptr<replica::FetchWatch>;
   using Filter = std::shared_ptr<const FetchFilter>;
 
-  // `listener` is the client's. `watch` belongs to the session, or to this fetch alone. Without a filter, all
-  // records are sent.
-  FetchPart(Shard& home, size_t shard, std::string listener, replica::FetchTerms terms, Watch watch,
-            Filter filter)
-      : home_(home),
+  // `request` lives until each read is done. `watch` belongs to the session, or to this fetch alone. Without
+  // a filter, all records are sent.
+  FetchPart(const Request& request, size_t shard, replica::FetchTerms terms, Watch watch, Filter filter)
+      : request_(request),
+        home_(request.shard()),
         shard_(shard),
-        listener_(std::move(listener)),
+        listener_(request.connection().listener().name),
         terms_(std::move(terms)),
         watch_(std::move(watch)),
         filter_(std::move(filter)) {}
@@ -95,10 +100,10 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   void release();
 
  private:
-  void begin(Shard& here);
+  void begin(Shard& here, const Access& access);
   void read_here(Shard& here);
   PartitionLocation place_of(Shard& here, const FetchItem& item) const;
-  void read_item(Shard& here, FetchItem& item);
+  void read_item(Shard& here, const Access& access, FetchItem& item);
   bool send_elsewhere(Shard& here, const replica::Partition& partition, FetchItem& item) const;
   void read_records(Shard& here, replica::Partition& partition, FetchItem& item);
   std::optional<storage::ReadPlan> plan_read(Shard& here, const replica::Partition& partition,
@@ -118,10 +123,11 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
                    size_t worth);
   void tell_gain();
 
+  const Request& request_;
   Shard& home_;
   const size_t shard_;
   const std::string listener_;
-  const replica::FetchTerms terms_;
+  replica::FetchTerms terms_;
   Watch watch_;
   const Filter filter_;
   // The partitions of which the filter has dropped everything so far. Later reads of this fetch do not read

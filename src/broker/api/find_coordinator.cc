@@ -33,9 +33,11 @@ FoundCoordinator refusal(std::string_view key, ErrorCode error, std::string_view
 // transactions, the client gets their address instead, or a retriable error for partitions that this broker
 // leads. Otherwise a transactional client must stop instead of retrying forever, and this is the only fatal
 // error that all of those clients know.
-FoundCoordinator not_built(std::string_view key, int8_t type) {
-  return type == kTransaction ? refusal(key, ErrorCode::kTransactionalIdAuthorizationFailed,
-                                        "This broker does not support transactions yet")
+// With an authorizer, it would send the operator in search of a missing rule.
+FoundCoordinator not_built(const Request& request, std::string_view key, int8_t type) {
+  const ErrorCode fatal = request.context().has_authorizer ? ErrorCode::kUnsupportedVersion
+                                                           : ErrorCode::kTransactionalIdAuthorizationFailed;
+  return type == kTransaction ? refusal(key, fatal, "This broker does not support transactions yet")
                               : refusal(key, ErrorCode::kInvalidRequest,
                                         "This broker does not support that type of coordinator");
 }
@@ -59,6 +61,42 @@ FoundCoordinator leader_of(Request& request, const control::Image& image, const 
   return answer;
 }
 
+// Returns the right that a key of this type needs.
+std::pair<AclOperation, AclResource> right_for(int8_t type, std::string_view key) {
+  if (type == kGroup) return {AclOperation::kDescribe, AclResource::group(key)};
+  if (type == kTransaction) return {AclOperation::kDescribe, AclResource::transactional_id(key)};
+  return {AclOperation::kClusterAction, AclResource::cluster()};
+}
+
+bool may_find_some(const Request& request, const wire::FindCoordinatorRequest& message) {
+  const auto is_allowed = [&, access = request.access()](std::string_view key) {
+    const auto [operation, resource] = right_for(message.key_type, key);
+    return access.allows(operation, resource);
+  };
+  return request.version() < kFirstWithKeys ? is_allowed(message.key)
+                                            : std::ranges::any_of(message.coordinator_keys, is_allowed);
+}
+
+template <typename Found>
+void deny_coordinator(const Access& access, int8_t type, std::string_view key, Found& found) {
+  const auto [operation, resource] = right_for(type, key);
+  if (access.authorize(operation, resource)) return;
+  found.error_code = type == kGroup         ? ErrorCode::kGroupAuthorizationFailed
+                     : type == kTransaction ? ErrorCode::kTransactionalIdAuthorizationFailed
+                                            : ErrorCode::kClusterAuthorizationFailed;
+  found.error_message = std::nullopt;
+  found.node_id = found.port = -1;
+  found.host = {};
+}
+
+void deny_coordinators(const Request& request, const wire::FindCoordinatorRequest& message,
+                       wire::FindCoordinatorResponse& response) {
+  const Access access = request.access();
+  if (request.version() < kFirstWithKeys) deny_coordinator(access, message.key_type, message.key, response);
+  for (FoundCoordinator& found : response.coordinators)
+    deny_coordinator(access, message.key_type, found.key, found);
+}
+
 void answer(Request& request, const wire::FindCoordinatorRequest& message) {
   const control::ImagePtr image = request.shard().image();
   const auto transactions = image->find_topic(control::kTransactionStateTopic);
@@ -66,7 +104,7 @@ void answer(Request& request, const wire::FindCoordinatorRequest& message) {
     if (message.key_type == kGroup) return leader_of(request, *image, image->find_topic(kOffsetsTopic), key);
     if (message.key_type == kTransaction && transactions && !request.context().is_single_node)
       return leader_of(request, *image, transactions, key);
-    return not_built(key, message.key_type);
+    return not_built(request, key, message.key_type);
   };
   wire::FindCoordinatorResponse response;
   if (request.version() >= kFirstWithKeys) {
@@ -80,6 +118,7 @@ void answer(Request& request, const wire::FindCoordinatorRequest& message) {
     response.host = found.host;
     response.port = found.port;
   }
+  deny_coordinators(request, message, response);
   request.respond(response);
   if (request.shard().replicas().is_cut_off()) send_away(request);
 }
@@ -89,7 +128,12 @@ void answer(Request& request, const wire::FindCoordinatorRequest& message) {
 void find_coordinator(RequestPtr request, const wire::FindCoordinatorRequest& message) {
   BrokerContext& context = request->context<BrokerContext>();
   const Answer found = [asked = message](Request& now) { answer(now, asked); };
-  if (request->shard().replicas().is_replaced()) return relay_find_coordinator(std::move(request), found);
+  if (!may_find_some(*request, message)) return answer(*request, message);
+  if (request->shard().replicas().is_replaced()) {
+    return relay_find_coordinator(std::move(request), found, [message](const Request& now, auto& response) {
+      deny_coordinators(now, message, response);
+    });
+  }
   if (message.key_type != kGroup || request->shard().image()->find_topic(kOffsetsTopic))
     return answer(*request, message);
   context.offsets_topic->ensure([found, end = answer_in_time(std::move(request), found)] { end(found); });

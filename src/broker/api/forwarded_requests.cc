@@ -6,6 +6,7 @@
 #include "tributary/archive/cluster_manifest.h"
 #include "tributary/config/archive_store.h"
 #include "tributary/control/describe_settings.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
@@ -15,8 +16,9 @@ using UsersRequest = wire::AlterUserScramCredentialsRequest;
 using UsersResponse = wire::AlterUserScramCredentialsResponse;
 
 template <typename Message>
-void forward_untiered(RequestPtr request, Message& message) {
-  auto refused = refuse_tiered(*request, message);
+void forward_allowed(RequestPtr request, Message& message) {
+  auto refused = take_denied(request->access(), message, request->arena());
+  refused = joined(std::move(refused), refuse_tiered(*request, message));
   forward_rest(std::move(request), message, std::move(refused));
 }
 
@@ -29,6 +31,10 @@ void refuse_users(Request& request, const UsersRequest& message, wire::ErrorCode
 // The keys of the users go from the archive to the controller. The client never sees them.
 void restore_users(RequestPtr request, UsersRequest message, std::string cluster_id) {
   ArchiveContext& context = request->context<ArchiveContext>();
+  // The id becomes a part of an object's name, as a topic's name does.
+  if (control::topic_name_fault(cluster_id))
+    return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
+                        "This is not the id of a cluster.");
   if (!context.archiver)
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
                         fmt::format("There is no archive; set {}.", config::kAnyArchiveStoreSetting));
@@ -54,15 +60,21 @@ void restore_users(RequestPtr request, UsersRequest message, std::string cluster
 }  // namespace
 
 void forward_create_topics(RequestPtr request, wire::CreateTopicsRequest& message) {
-  forward_untiered(std::move(request), message);
+  forward_allowed(std::move(request), message);
 }
 
 void forward_create_partitions(RequestPtr request, wire::CreatePartitionsRequest& message) {
-  forward_untiered(std::move(request), message);
+  forward_allowed(std::move(request), message);
+}
+
+void forward_delete_topics(RequestPtr request, wire::DeleteTopicsRequest& message) {
+  auto denied = take_denied(request->access(), message, request->arena());
+  forward_rest(std::move(request), message, std::move(denied));
 }
 
 void forward_reassignments(RequestPtr request, wire::AlterPartitionReassignmentsRequest& message) {
-  forward_untiered(std::move(request), message);
+  auto refused = refuse_tiered(*request, message);
+  forward_rest(std::move(request), message, std::move(refused));
 }
 
 void forward_users(RequestPtr request, UsersRequest& message) {

@@ -1,40 +1,12 @@
 // Forwards a request to the active controller, without the items that this broker has answered itself.
 #pragma once
-#include <iterator>
-
 #include "cluster/remote_controller.h"
+#include "security/denied_items.h"
 #include "shard/shard.h"
 #include "tributary/control/tiered_requests.h"
 #include "tributary/wire/api_versions_table.h"
 
 namespace tributary::broker {
-
-inline bool is_under_kafkas_controllers(const Shard& shard) {
-  const auto& served = shard.controller_apis();
-  return served && !served->contains(static_cast<int16_t>(wire::ApiKey::kFindFounders));
-}
-
-// Returns the list of items of a request or a response, whatever its name is.
-template <typename Message>
-auto& items_of(Message& message) {
-  if constexpr (requires { message.topics; }) {
-    return message.topics;
-  } else if constexpr (requires { message.resources; }) {
-    return message.resources;
-  } else if constexpr (requires { message.upsertions; }) {
-    return message.upsertions;
-  } else if constexpr (requires { message.results; }) {
-    return message.results;
-  } else {
-    return message.responses;
-  }
-}
-
-template <typename Response>
-Response joined(Response all, Response more) {
-  std::ranges::move(items_of(more), std::back_inserter(items_of(all)));
-  return all;
-}
 
 // Apache Kafka's controllers do not say which of their settings is missing.
 template <typename Item>
@@ -46,27 +18,31 @@ void name_tiering_setting(Item& item, wire::Arena& arena) {
   }
 }
 
-// The client gets the controller's response to `rest`, with the items of `own` in front.
-template <typename Message, typename Response>
-void forward_rest(RequestPtr request, const Message& rest, Response own) {
-  if (items_of(rest).empty() && !items_of(own).empty()) return request->respond(own);
+template <typename Message>
+void forward_message(RequestPtr request, const Message& message, RemoteController::Then then = nullptr) {
   wire::Writer frame;
   request->header().encode(
       frame, wire::request_header_version(static_cast<int16_t>(request->api().key), request->version()));
-  rest.encode(frame, request->version());
+  message.encode(frame, request->version());
   RemoteController& controller = *request->context<ClusterContext>().remote_controller;
-  controller.forward(std::move(request), frame.buffer(),
-                     [own = std::move(own)](Request& asked, ByteView body) mutable {
-                       Response of_controller;
-                       wire::Reader reader(body);
-                       if (!of_controller.decode(reader, asked.version()))
-                         return asked.close_connection("the controller's response is malformed");
-                       if (is_under_kafkas_controllers(asked.shard())) {
-                         for (auto& item : items_of(of_controller)) name_tiering_setting(item, asked.arena());
-                       }
-                       std::swap(items_of(own), items_of(of_controller));
-                       asked.respond(joined(std::move(of_controller), std::move(own)));
-                     });
+  controller.forward(std::move(request), frame.buffer(), std::move(then));
+}
+
+// The client gets the controller's response to `rest`, with the items of `own` in front.
+template <typename Message, typename Response>
+void forward_rest(RequestPtr request, const Message& rest, Response own) {
+  if (!has_items(rest) && has_items(own)) return request->respond(own);
+  forward_message(std::move(request), rest, [own = std::move(own)](Request& asked, ByteView body) mutable {
+    Response of_controller;
+    wire::Reader reader(body);
+    if (!of_controller.decode(reader, asked.version()))
+      return asked.close_connection("the controller's response is malformed");
+    if (is_under_kafkas_controllers(asked.shard())) {
+      for (auto& item : items_of(of_controller)) name_tiering_setting(item, asked.arena());
+    }
+    std::swap(items_of(own), items_of(of_controller));
+    asked.respond(joined(std::move(of_controller), std::move(own)));
+  });
 }
 
 // Removes the topics from the message that Apache Kafka's controllers would give a replica that cannot read

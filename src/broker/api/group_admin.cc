@@ -4,7 +4,6 @@
 
 #include "api/group_response_collector.h"
 #include "api/handlers.h"
-#include "shard/authorized_operations.h"
 
 namespace tributary::broker {
 namespace {
@@ -24,13 +23,18 @@ void describe_groups(RequestPtr request, const wire::DescribeGroupsRequest& mess
       std::move(request), message.groups.size(), [operations](Request& asked, std::vector<Described> groups) {
         for (Described& group : groups) {
           if (operations && group.error_code == ErrorCode::kNone)
-            group.authorized_operations = kAllGroupOperations;
+            group.authorized_operations = asked.access().operations_on(AclResource::group(group.group_id));
         }
         wire::DescribeGroupsResponse response;
         response.groups = std::move(groups);
         asked.respond(response);
       });
   for (size_t i = 0; i < message.groups.size(); ++i) {
+    if (!gather->request()->authorize(AclOperation::kDescribe, AclResource::group(message.groups[i]))) {
+      gather->put(home, i,
+                  {.error_code = ErrorCode::kGroupAuthorizationFailed, .group_id = message.groups[i]});
+      continue;
+    }
     at_coordinator(
         home, message.groups[i],
         [gather, i, id = message.groups[i]](Shard& there, group::Coordinator* coordinator, ErrorCode error) {
@@ -62,6 +66,10 @@ void delete_groups(RequestPtr request, const wire::DeleteGroupsRequest& message)
         asked.respond(response);
       });
   for (size_t i = 0; i < ids.size(); ++i) {
+    if (!gather->request()->authorize(AclOperation::kDelete, AclResource::group(ids[i]))) {
+      gather->put(home, i, {.group_id = ids[i], .error_code = ErrorCode::kGroupAuthorizationFailed});
+      continue;
+    }
     at_coordinator(home, ids[i],
                    [gather, i, id = ids[i]](Shard& there, group::Coordinator* coordinator, ErrorCode error) {
                      if (coordinator == nullptr) {

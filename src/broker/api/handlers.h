@@ -15,6 +15,7 @@
 #include "tributary/wire/messages/delete_acls.h"
 #include "tributary/wire/messages/delete_groups.h"
 #include "tributary/wire/messages/delete_records.h"
+#include "tributary/wire/messages/delete_topics.h"
 #include "tributary/wire/messages/describe_acls.h"
 #include "tributary/wire/messages/describe_client_quotas.h"
 #include "tributary/wire/messages/describe_cluster.h"
@@ -48,8 +49,6 @@ namespace tributary::broker {
 
 void api_versions(RequestPtr request);
 wire::DescribeAclsResponse describe_acls(Request& request, const wire::DescribeAclsRequest& message);
-wire::CreateAclsResponse create_acls(Request& request, const wire::CreateAclsRequest& message);
-wire::DeleteAclsResponse delete_acls(Request& request, const wire::DeleteAclsRequest& message);
 wire::ConsumerGroupHeartbeatResponse consumer_group_heartbeat(
     Request& request, const wire::ConsumerGroupHeartbeatRequest& message);
 void produce(RequestPtr request, const wire::ProduceRequest& message);
@@ -67,7 +66,7 @@ wire::AddOffsetsToTxnResponse add_offsets_to_txn(Request& request,
                                                  const wire::AddOffsetsToTxnRequest& message);
 wire::EndTxnResponse end_txn(Request& request, const wire::EndTxnRequest& message);
 wire::DescribeClusterResponse describe_cluster(Request& request, const wire::DescribeClusterRequest& message);
-void describe_configs(RequestPtr request, const wire::DescribeConfigsRequest& message);
+void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message);
 wire::DescribeTopicPartitionsResponse describe_topic_partitions(
     Request& request, const wire::DescribeTopicPartitionsRequest& message);
 wire::DescribeClientQuotasResponse describe_client_quotas(Request& request,
@@ -91,6 +90,9 @@ wire::ListConfigResourcesResponse list_config_resources(Request& request,
 // These forward the request, or a part of it, to the active controller.
 void alter_configs(RequestPtr request, const wire::AlterConfigsRequest& message);
 void incremental_alter_configs(RequestPtr request, const wire::IncrementalAlterConfigsRequest& message);
+void create_acls(RequestPtr request, const wire::CreateAclsRequest& message);
+void delete_acls(RequestPtr request, const wire::DeleteAclsRequest& message);
+void forward_delete_topics(RequestPtr request, wire::DeleteTopicsRequest& message);
 void forward_create_topics(RequestPtr request, wire::CreateTopicsRequest& message);
 void forward_create_partitions(RequestPtr request, wire::CreatePartitionsRequest& message);
 void forward_reassignments(RequestPtr request, wire::AlterPartitionReassignmentsRequest& message);

@@ -27,6 +27,12 @@ Answer answer_with(const Result<int64_t>& producer_id) {
 }  // namespace
 
 void init_producer_id(RequestPtr request, const wire::InitProducerIdRequest& message) {
+  const Access access = request->access();
+  if (message.transactional_id &&
+      !access.authorize(AclOperation::kWrite, AclResource::transactional_id(*message.transactional_id)))
+    return request->refuse(ErrorCode::kTransactionalIdAuthorizationFailed);
+  if (!message.transactional_id && !access.authorize_producer_id())
+    return request->refuse(ErrorCode::kClusterAuthorizationFailed);
   wire::InitProducerIdResponse response;
   response.producer_epoch = -1;
   if (message.transactional_id) {

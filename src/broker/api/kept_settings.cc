@@ -1,5 +1,4 @@
-// Shows admin clients the quotas and SCRAM users in the metadata of a cluster. Access control lists are not
-// served: a user who sets or reads them here would believe that this broker enforces them.
+// Shows admin clients the quotas and SCRAM users in the metadata of a cluster.
 #include "tributary/control/kept_settings.h"
 
 #include "api/handlers.h"

@@ -112,7 +112,10 @@ class Listing : public std::enable_shared_from_this<Listing> {
     response.error_code = error_;
     if (error_ == ErrorCode::kNone) {
       response.groups.reserve(groups_.size());
+      const Access access = request_->access();
+      const bool sees_all = access.allows(AclOperation::kDescribe, AclResource::cluster());
       for (const Listed& group : groups_) {
+        if (!sees_all && !access.allows(AclOperation::kDescribe, AclResource::group(group.id))) continue;
         response.groups.push_back({.group_id = group.id,
                                    .protocol_type = group.protocol_type,
                                    .group_state = group.state,

@@ -8,11 +8,10 @@
 #include "api/broker_context.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
-#include "cluster/controller_access.h"
 #include "cluster/node_numbers.h"
+#include "cluster/remote_controller.h"
 #include "partitions/partition_manager.h"
 #include "replication/shard_replicas.h"
-#include "shard/authorized_operations.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/control/topic_names.h"
@@ -82,13 +81,12 @@ void fill_partitions(Topic& answer, const control::TopicImage& topic, const Node
   }
 }
 
-Topic describe(const control::TopicImage& topic, const Nodes& nodes, bool with_operations) {
+Topic describe(const control::TopicImage& topic, const Nodes& nodes) {
   Topic answer;
   answer.name = topic.name;
   answer.topic_id = topic.id;
   answer.is_internal = control::is_internal_topic(topic.name);
   fill_partitions(answer, topic, nodes);
-  if (with_operations) answer.topic_authorized_operations = kAllTopicOperations;
   return answer;
 }
 
@@ -127,18 +125,25 @@ void refuse_all(Request& request, const wire::MetadataRequest& message) {
   request.respond(response);
 }
 
+bool asks_for_creation(const Request& request, const wire::MetadataRequest& message) {
+  return request.context<BrokerContext>().auto_create_topics && !asks_by_id(message) &&
+         (message.allow_auto_topic_creation || request.version() < 4) &&
+         !wants_all(message, request.version());
+}
+
 // Returns the requested topics that do not exist and may be created. Internal topics are left out: only their
 // coordinator creates them, because it determines the number of partitions.
 std::vector<std::string> to_create(const Request& request, const control::Image& image,
-                                   const wire::MetadataRequest& message, bool enabled) {
+                                   const wire::MetadataRequest& message) {
   std::vector<std::string> names;
-  if (!enabled || asks_by_id(message) || (!message.allow_auto_topic_creation && request.version() >= 4) ||
-      wants_all(message, request.version())) {
-    return names;
-  }
+  if (!asks_for_creation(request, message)) return names;
+  const Access access = request.access();
   for (const auto& asked : *message.topics) {
     if (!asked.name || image.find_topic(*asked.name) || control::is_internal_topic(*asked.name)) continue;
-    if (!control::topic_name_fault(*asked.name)) names.emplace_back(*asked.name);
+    const AclResource topic = AclResource::topic(*asked.name);
+    if (!control::topic_name_fault(topic.name) && access.allows(AclOperation::kDescribe, topic) &&
+        access.authorize_either(AclOperation::kCreate, AclOperation::kCreate, topic))
+      names.emplace_back(topic.name);
   }
   std::ranges::sort(names);
   names.erase(std::ranges::unique(names).begin(), names.end());  // CreateTopics refuses duplicate names
@@ -173,12 +178,12 @@ void fill_cluster(wire::MetadataResponse& response, Request& request, const cont
 void fill_topics(wire::MetadataResponse& response, const Request& request, const control::Image& image,
                  const wire::MetadataRequest& message, std::string_view listener) {
   const int16_t version = request.version();
-  const bool operations = message.include_topic_authorized_operations;
+  const Access access = request.access();
   const Nodes nodes(image, listener, version);
   if (wants_all(message, version)) {
-    response.topics.reserve(image.topic_count());
     image.for_each_topic([&](const control::TopicPtr& topic) {
-      response.topics.push_back(describe(*topic, nodes, operations));
+      if (access.allows(AclOperation::kDescribe, AclResource::topic(topic->name)))
+        response.topics.push_back(describe(*topic, nodes));
     });
     return;
   }
@@ -187,7 +192,7 @@ void fill_topics(wire::MetadataResponse& response, const Request& request, const
     for (const auto& asked : *message.topics) {
       if (asked.topic_id.is_zero() || !seen_ids.insert(asked.topic_id).second) continue;
       const auto topic = image.find_topic(asked.topic_id);
-      response.topics.push_back(topic ? describe(*topic, nodes, operations)
+      response.topics.push_back(topic ? describe(*topic, nodes)
                                       : missing(std::nullopt, asked.topic_id, ErrorCode::kUnknownTopicId));
     }
     return;
@@ -202,14 +207,47 @@ void fill_topics(wire::MetadataResponse& response, const Request& request, const
     }
     if (!seen.insert(*asked.name).second) continue;
     if (const auto topic = image.find_topic(*asked.name)) {
-      response.topics.push_back(describe(*topic, nodes, operations));
+      response.topics.push_back(describe(*topic, nodes));
       continue;
     }
     const ErrorCode unknown = control::topic_name_fault(*asked.name) ? ErrorCode::kInvalidTopicException
                                                                      : ErrorCode::kUnknownTopicOrPartition;
     response.topics.push_back(missing(asked.name, {}, unknown));
-    if (operations) response.topics.back().topic_authorized_operations = kAllTopicOperations;
   }
+}
+
+// Returns whether the client gets a denial instead of this topic. One that it has not named is left out.
+bool is_denied(const Access& access, const Topic& topic, bool creates) {
+  const AclResource resource = AclResource::topic(*topic.name);
+  if (!access.authorize(AclOperation::kDescribe, resource)) return true;
+  return creates && topic.topic_id.is_zero() && topic.error_code != ErrorCode::kNone &&
+         !access.allows(AclOperation::kCreate, AclResource::cluster()) &&
+         !access.allows(AclOperation::kCreate, resource);
+}
+
+// Makes a response, which may be another broker's, what this client may see.
+void apply_rights(const Request& request, const wire::MetadataRequest& message,
+                  wire::MetadataResponse& response) {
+  const Access access = request.access();
+  const bool all = wants_all(message, request.version()), by_id = asks_by_id(message);
+  const bool creates = asks_for_creation(request, message);
+  if (all) {
+    std::erase_if(response.topics, [&](const Topic& topic) {
+      return !access.allows(AclOperation::kDescribe, AclResource::topic(topic.name.value_or("")));
+    });
+  }
+  for (Topic& topic : response.topics) {
+    if (!topic.name) continue;
+    if (!all && is_denied(access, topic, creates)) {
+      topic = missing(by_id ? std::nullopt : topic.name, by_id ? topic.topic_id : Uuid{},
+                      ErrorCode::kTopicAuthorizationFailed);
+      topic.is_internal = false;
+    } else if (message.include_topic_authorized_operations) {
+      topic.topic_authorized_operations = access.operations_on(AclResource::topic(*topic.name));
+    }
+  }
+  if (message.include_cluster_authorized_operations)
+    response.cluster_authorized_operations = access.operations_on(AclResource::cluster());
 }
 
 wire::MetadataResponse make_answer(Request& request, const control::Image& image,
@@ -218,15 +256,15 @@ wire::MetadataResponse make_answer(Request& request, const control::Image& image
   wire::MetadataResponse response;
   fill_cluster(response, request, image, listener);
   fill_topics(response, request, image, message, listener);
-  if (message.include_cluster_authorized_operations)
-    response.cluster_authorized_operations = kAllClusterOperations;
+  apply_rights(request, message, response);
   return response;
 }
 
 void answer_metadata(Request& request, const wire::MetadataRequest& message) {
   const control::ImagePtr image = request.shard().image();
   const int16_t version = request.version();
-  if (!wants_all(message, version)) return request.respond(make_answer(request, *image, message));
+  if (!wants_all(message, version) || !request.access().is_unlimited())
+    return request.respond(make_answer(request, *image, message));
   MetadataCache& cache = request.shard().metadata_cache();
   const MetadataCache::Key question{version, &request.connection().listener(),
                                     message.include_topic_authorized_operations,
@@ -260,15 +298,16 @@ void log_refusals(BrokerContext& context, const wire::CreateTopicsResponse* made
 
 // Runs on the control thread, and calls `done` there.
 void create_missing(BrokerContext& context, const std::vector<std::string>& names,
-                    std::function<void()> done) {
+                    const RemoteController::Client& client, std::function<void()> done) {
   wire::CreateTopicsRequest creation;
   const auto owned = std::make_shared<const std::vector<std::string>>(names);
   for (const std::string& name : *owned) creation.topics.push_back(auto_created_topic(name, *context.values));
-  context.metadata->create_topics(std::move(creation), [&context, owned, done = std::move(done)](
-                                                           const wire::CreateTopicsResponse* made) mutable {
-    log_refusals(context, made);
-    context.partitions->when_current(std::move(done));
-  });
+  context.remote_controller->create_topics_for(
+      client, std::move(creation),
+      [&context, owned, done = std::move(done)](const wire::CreateTopicsResponse* made) mutable {
+        log_refusals(context, made);
+        context.partitions->when_current(std::move(done));
+      });
 }
 
 // Waits until the leaders are known: a client that gets a dead leader may not ask again for a second.
@@ -287,13 +326,19 @@ void metadata(RequestPtr request, const wire::MetadataRequest& message) {
   const auto own_answer = [&]() -> Answer {
     return [asked = wire::MetadataRequest(message)](Request& now) { answer_metadata(now, asked); };
   };
-  if (request->shard().replicas().is_replaced()) return relay_metadata(std::move(request), own_answer());
-  auto names = to_create(*request, *request->shard().image(), message, context.auto_create_topics);
+  if (request->shard().replicas().is_replaced()) {
+    return relay_metadata(std::move(request), own_answer(), [message](const Request& now, auto& response) {
+      apply_rights(now, message, response);
+    });
+  }
+  auto names = to_create(*request, *request->shard().image(), message);
   if (names.empty()) return answer_with_leaders(std::move(request), message);
   const Answer answer = own_answer();
-  net::post(context.control, [&context, names, answer, end = answer_in_time(std::move(request), answer)] {
-    create_missing(context, names, [answer, end] { end(answer); });
-  });
+  const RemoteController::Client client{request->caller(), std::string(request->client_id())};
+  net::post(context.control,
+            [&context, names, client, answer, end = answer_in_time(std::move(request), answer)] {
+              create_missing(context, names, client, [answer, end] { end(answer); });
+            });
 }
 
 wire::DescribeClusterResponse describe_cluster(Request& request,
@@ -322,7 +367,7 @@ wire::DescribeClusterResponse describe_cluster(Request& request,
   }
   response.controller_id = controller_for_clients(image, listener, request.context().node_id);
   if (message.include_cluster_authorized_operations)
-    response.cluster_authorized_operations = kAllClusterOperations;
+    response.cluster_authorized_operations = request.access().operations_on(AclResource::cluster());
   return response;
 }
 

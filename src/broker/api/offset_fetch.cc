@@ -70,18 +70,57 @@ wire::OffsetFetchResponse response_of(const AnsweredGroup& group, int16_t versio
   return response;
 }
 
-// Calls `answer(here, group)` on the coordinator's shard.
+// Removes the named topics that the caller may not see, and returns the answers for them. The coordinator
+// refuses a topic id that has no name.
+AnsweredGroup take_invisible(const Access& access, AskedGroup& group) {
+  AnsweredGroup denied;
+  if (access.is_unlimited() || !group.topics) return denied;
+  std::erase_if(*group.topics, [&](const auto& topic) {
+    const bool is_nameless = topic.name.empty() && !topic.topic_id.is_zero();
+    if (is_nameless || access.authorize(AclOperation::kDescribe, AclResource::topic(topic.name)))
+      return false;
+    denied.topics.push_back({.name = topic.name, .topic_id = topic.topic_id});
+    for (const int32_t index : topic.partition_indexes)
+      denied.topics.back().partitions.push_back({.partition_index = index,
+                                                 .committed_offset = -1,
+                                                 .error_code = ErrorCode::kTopicAuthorizationFailed});
+    return true;
+  });
+  return denied;
+}
+
+AnsweredGroup visible_part(const Access& access, AnsweredGroup found, const AnsweredGroup& denied,
+                           bool all_topics) {
+  if (all_topics) {
+    std::erase_if(found.topics, [&](const auto& topic) {
+      return !access.allows(AclOperation::kDescribe, AclResource::topic(topic.name));
+    });
+  }
+  if (found.error_code == ErrorCode::kNone)
+    std::ranges::copy(denied.topics, std::back_inserter(found.topics));
+  return found;
+}
+
+// Calls `answer(here, group)` on the coordinator's shard, or at once.
 template <typename Answer>
 void ask(const RequestPtr& request, AskedGroup group, bool require_stable, Answer answer) {
   const std::string_view id = group.group_id;
+  const Access access = request->access();
+  if (!access.authorize(AclOperation::kDescribe, AclResource::group(id)))
+    return answer(request->shard(), refusal(group, ErrorCode::kGroupAuthorizationFailed, request->version()));
+  auto answer_visible = [request, answer = std::move(answer), all_topics = !group.topics,
+                         denied = take_invisible(access, group)](Shard& there, const AnsweredGroup& found) {
+    const Access now = request->access_on(there);
+    now.is_unlimited() ? answer(there, found) : answer(there, visible_part(now, found, denied, all_topics));
+  };
   at_coordinator(request->shard(), id,
-                 [request, group = std::move(group), require_stable, answer = std::move(answer)](
+                 [request, group = std::move(group), require_stable, finish = std::move(answer_visible)](
                      Shard& there, group::Coordinator* coordinator, ErrorCode error) {
                    if (coordinator == nullptr)
-                     return answer(there, refusal(group, error, request->version()));
+                     return finish(there, refusal(group, error, request->version()));
                    coordinator->offset_fetch(
                        info_of(*request), group, require_stable,
-                       [&there, answer](const AnsweredGroup& found) { answer(there, found); });
+                       [&there, finish](const AnsweredGroup& found) { finish(there, found); });
                  });
 }
 

@@ -276,6 +276,7 @@ void answer_epoch_end(Shard& here, const replica::Partition& partition, LeaderEp
 
 void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message, bool has_lease) {
   const int16_t version = request->version();
+  const Access access = request->access();
   const TopicPartitionSet repeated = asked_twice(message);
   ask_partitions<wire::ListOffsetsResponse>(
       std::move(request), message,
@@ -292,6 +293,10 @@ void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message,
                       answer, std::move(done));
       },
       [&](const auto& topic, const auto& asked) {
+        ErrorCode denial = access.topic_error(AclOperation::kDescribe, topic.name);
+        if (denial == ErrorCode::kNone && reach_in(message.unknown_tags) == OldRecords::Reach::kWhole)
+          denial = access.whole_archive_error(topic.name);
+        if (denial != ErrorCode::kNone) return denial;
         if (repeated.contains({topic.name, asked.partition_index})) return ErrorCode::kInvalidRequest;
         return version < first_version_of(asked.timestamp) ? ErrorCode::kUnsupportedVersion
                                                            : ErrorCode::kNone;
@@ -301,6 +306,7 @@ void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message,
 // A leader that may have been replaced does not know where its own epoch has ended. A consumer would go back
 // to that offset.
 void answer_epochs(RequestPtr request, const wire::OffsetForLeaderEpochRequest& message, bool has_lease) {
+  const Access access = request->access();
   ask_partitions<wire::OffsetForLeaderEpochResponse>(
       std::move(request), message,
       [has_lease, from_follower = message.replica_id >= 0](Shard& here, replica::Partition& partition,
@@ -311,7 +317,21 @@ void answer_epochs(RequestPtr request, const wire::OffsetForLeaderEpochRequest& 
             may_answer ? partition.check_epoch(asked.current_leader_epoch) : ErrorCode::kNotLeaderOrFollower;
         if (answer.error_code != ErrorCode::kNone) return done();
         answer_epoch_end(here, partition, LeaderEpoch{asked.leader_epoch}, answer, done);
+      },
+      [&](const auto& topic, const auto&) {
+        return access.authorize_either(AclOperation::kClusterAction, AclOperation::kDescribe,
+                                       AclResource::topic(topic.topic))
+                   ? ErrorCode::kNone
+                   : ErrorCode::kTopicAuthorizationFailed;
       });
+}
+
+// A client that gets only denials must not make this broker ask all others.
+template <typename Message>
+bool may_see_some(const Request& request, const Message& message) {
+  return std::ranges::any_of(message.topics, [access = request.access()](const auto& topic) {
+    return access.allows(AclOperation::kDescribe, AclResource::topic(topic_name(topic)));
+  });
 }
 
 }  // namespace
@@ -322,7 +342,7 @@ void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
     return std::ranges::all_of(topic.partitions,
                                [](const auto& one) { return asks_for_start(one.timestamp); });
   };
-  if (has_lease || std::ranges::all_of(message.topics, only_starts))
+  if (has_lease || std::ranges::all_of(message.topics, only_starts) || !may_see_some(*request, message))
     return answer_offsets(std::move(request), message, has_lease);
   after_survey(std::move(request),
                [message](RequestPtr now) { answer_offsets(std::move(now), message, false); });
@@ -330,7 +350,8 @@ void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
 
 void offset_for_leader_epoch(RequestPtr request, const wire::OffsetForLeaderEpochRequest& message) {
   const bool has_lease = request->context<ClusterContext>().may_lead(request->shard().now_ns());
-  if (has_lease || message.replica_id >= 0) return answer_epochs(std::move(request), message, has_lease);
+  if (has_lease || message.replica_id >= 0 || !may_see_some(*request, message))
+    return answer_epochs(std::move(request), message, has_lease);
   after_survey(std::move(request),
                [message](RequestPtr now) { answer_epochs(std::move(now), message, false); });
 }
@@ -339,6 +360,7 @@ void describe_producers(RequestPtr request, const wire::DescribeProducersRequest
   // A partition may have many producers. If it could be named repeatedly, a small request could cause a
   // response of any size. Every replica knows the producers, so any replica may answer.
   const TopicPartitionSet repeated = asked_twice(message);
+  const Access access = request->access();
   ask_partitions<wire::DescribeProducersResponse>(
       std::move(request), message,
       [](Shard&, replica::Partition& partition, int32_t, auto& answer, const FanOut::Done& done) {
@@ -354,6 +376,8 @@ void describe_producers(RequestPtr request, const wire::DescribeProducersRequest
         done();
       },
       [&](const auto& topic, int32_t partition) {
+        if (!access.authorize(AclOperation::kRead, AclResource::topic(topic.name)))
+          return ErrorCode::kTopicAuthorizationFailed;
         if (repeated.contains({topic.name, partition})) return ErrorCode::kInvalidRequest;
         return control::topic_name_fault(topic.name) ? ErrorCode::kInvalidTopicException : ErrorCode::kNone;
       },

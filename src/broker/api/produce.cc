@@ -113,6 +113,27 @@ int16_t acks_to_wait_for(Request& request, int16_t asked) {
   return is_unsure ? int16_t{-1} : asked;
 }
 
+ErrorCode writing_error(const Access& access, const wire::ProduceRequest::TopicProduceData& topic,
+                        int16_t version) {
+  if (access.is_unlimited()) return ErrorCode::kNone;
+  if (version < kProduceTopicIdsSince) return access.topic_error(AclOperation::kWrite, topic.name);
+  const control::TopicPtr known = access.image()->find_topic(topic.topic_id);
+  return known ? access.topic_error(AclOperation::kWrite, known->name) : ErrorCode::kUnknownTopicId;
+}
+
+bool may_write_transactions(const Access& access, const wire::ProduceRequest& message) {
+  const auto has_transaction = [](const auto& topic) {
+    return std::ranges::any_of(topic.partition_data, [](const auto& data) {
+      if (!data.records) return false;
+      const auto batch = wire::BatchView::parse(*data.records);
+      return batch && batch->is_transactional();
+    });
+  };
+  if (access.is_unlimited() || std::ranges::none_of(message.topic_data, has_transaction)) return true;
+  return message.transactional_id &&
+         access.authorize(AclOperation::kWrite, AclResource::transactional_id(*message.transactional_id));
+}
+
 class ProduceOperation final : public replica::AppendObserver,
                                public std::enable_shared_from_this<ProduceOperation> {
  public:
@@ -121,7 +142,7 @@ class ProduceOperation final : public replica::AppendObserver,
         acks_(acks_to_wait_for(*request_, message.acks)),
         timeout_ms_(message.timeout_ms) {}
 
-  void start(const wire::ProduceRequest& message);
+  void start(const wire::ProduceRequest& message, const Access& access);
   void on_append_done(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) override;
   void refuse(uint32_t slot, const storage::AppendError& error);
 
@@ -184,14 +205,16 @@ void ProduceOperation::lay_out(const wire::ProduceRequest& message) {
   pending_.add(slots);
 }
 
-void ProduceOperation::start(const wire::ProduceRequest& message) {
+void ProduceOperation::start(const wire::ProduceRequest& message, const Access& access) {
   lay_out(message);
   pending_.add();  // held until every append has been handed over
   uint32_t slot = 0;
   for (const auto& topic : message.topic_data) {
+    const ErrorCode denial = writing_error(access, topic, request_->version());
     for (const auto& data : topic.partition_data) {
       answers_[slot]->index = data.index;
-      append_one(topic, data, slot++);
+      denial == ErrorCode::kNone ? append_one(topic, data, slot) : refuse(slot, {denial, {}, {}});
+      ++slot;
     }
   }
   if (acks_ != 0) request_->shard().schedule([self = shared_from_this()] { self->wait_for_commit(); });
@@ -313,24 +336,12 @@ void ProduceOperation::wait_for_commit() {
 }  // namespace
 
 void produce(RequestPtr request, const wire::ProduceRequest& message) {
-  if (message.acks < -1 || message.acks > 1) {
-    wire::ProduceResponse refused;
-    for (const auto& topic : message.topic_data) {
-      auto& answer = refused.responses.emplace_back();
-      answer.name = topic.name;
-      answer.topic_id = topic.topic_id;
-      for (const auto& data : topic.partition_data) {
-        auto& partition = answer.partition_responses.emplace_back();
-        partition.index = data.index;
-        partition.error_code = ErrorCode::kInvalidRequiredAcks;
-        partition.base_offset = -1;
-      }
-    }
-    request->count_error();
-    return request->respond(refused);
-  }
+  const Access access = request->access();
+  if (!may_write_transactions(access, message))
+    return request->refuse(ErrorCode::kTransactionalIdAuthorizationFailed);
+  if (message.acks < -1 || message.acks > 1) return request->refuse(ErrorCode::kInvalidRequiredAcks);
   auto operation = std::make_shared<ProduceOperation>(std::move(request), message);
-  operation->start(message);
+  operation->start(message, access);
 }
 
 }  // namespace tributary::broker

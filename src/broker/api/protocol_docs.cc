@@ -6,6 +6,17 @@
 
 namespace tributary::broker {
 
+namespace {
+
+std::string rights_text(const Requirement& needs) {
+  if (needs.operation == security::AclOperation::kUnknown) return std::string(needs.text);
+  const bool has_two = needs.alternative != security::AclOperation::kUnknown;
+  return fmt::format("{}{}{} on cluster", name_of(needs.operation), has_two ? " or " : "",
+                     has_two ? name_of(needs.alternative) : "");
+}
+
+}  // namespace
+
 std::string protocol_docs_markdown() {
   std::string text =
       "# APIs\n\n"
@@ -13,18 +24,16 @@ std::string protocol_docs_markdown() {
       "prints "
       "this page.\nThe broker closes a connection that asks for anything else, as Apache Kafka does; its log "
       "names the API, version and client.\n\n"
-      "| key | API | versions |\n|---|---|---|\n";
+      "| key | API | versions | needs, with [access control](access-control.md) |\n|---|---|---|---|\n";
   for (const Api& api : api_table().rows()) {
-    text += fmt::format("| {} | {}{} | {}-{} |\n", static_cast<int16_t>(api.key), wire::api_name(api.key),
-                        api.in_clusters ? " *" : "", api.min_version, api.max_version);
+    text +=
+        fmt::format("| {} | {}{} | {}-{} | {} |\n", static_cast<int16_t>(api.key), wire::api_name(api.key),
+                    api.in_clusters ? " *" : "", api.min_version, api.max_version, rights_text(api.needs));
   }
   text +=
       "\n\\* Only in a [cluster](clusters.md), whether its controllers are Tributary's or Apache Kafka's."
-      "\n\nThe controllers store quotas and SCRAM users, but [only brokers of Apache Kafka enforce "
-      "them](clusters.md#quotas-users-and-access-control).\n"
-      "\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED: the broker does not enforce ACLs "
-      "(see "
-      "[clusters.md](clusters.md#quotas-users-and-access-control)).\nConsumerGroupHeartbeat answers "
+      "\n\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED without `authorizer.class.name`."
+      "\nConsumerGroupHeartbeat answers "
       "UNSUPPORTED_VERSION: consumers need "
       "`group.protocol=classic`.\nProduce is advertised from version 0, as Apache Kafka does for old "
       "librdkafka "

@@ -1,23 +1,10 @@
 // Requests for features that this broker does not support. It answers as Apache Kafka does if the feature is
 // turned off. Without a response, clients would wait or retry forever.
 #include "api/handlers.h"
-#include "tributary/control/disabled_security.h"
 
 namespace tributary::broker {
 
 using wire::ErrorCode;
-
-wire::DescribeAclsResponse describe_acls(Request&, const wire::DescribeAclsRequest& message) {
-  return control::disabled_response(message);
-}
-
-wire::CreateAclsResponse create_acls(Request&, const wire::CreateAclsRequest& message) {
-  return control::disabled_response(message);
-}
-
-wire::DeleteAclsResponse delete_acls(Request&, const wire::DeleteAclsRequest& message) {
-  return control::disabled_response(message);
-}
 
 // Consumers with group.protocol=consumer stop with this error. The message names the setting to change.
 wire::ConsumerGroupHeartbeatResponse consumer_group_heartbeat(Request&,

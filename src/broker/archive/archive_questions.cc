@@ -183,17 +183,23 @@ void answer_read(Shard& shard, const json& question, const TakeReport& done) {
 struct Question {
   std::string_view name;
   void (*answer)(Shard&, const json&, const TakeReport&);
+  bool writes = false;
 };
-constexpr Question kQuestions[] = {{"check", answer_check},
+constexpr Question kQuestions[] = {{"check", answer_check, true},
                                    {"chosen", answer_chosen},
                                    {"partitions", answer_partitions},
                                    {"list", answer_from_store<list_page>},
                                    {"read", answer_read},
                                    {"ends", answer_from_store<list_ends>},
-                                   {"accept", answer_from_store<accept_gap>},
-                                   {"repair", answer_repair}};
+                                   {"accept", answer_from_store<accept_gap>, true},
+                                   {"repair", answer_repair, true}};
 
 }  // namespace
+
+bool writes_to_store(const json& question) {
+  const auto* known = std::ranges::find(kQuestions, text_field(question, "ask"), &Question::name);
+  return known != std::end(kQuestions) && known->writes;
+}
 
 void answer_question(Shard& shard, const json& question, const TakeReport& done) {
   const auto* known = std::ranges::find(kQuestions, text_field(question, "ask"), &Question::name);

@@ -19,6 +19,7 @@
 
 namespace tributary::broker {
 
+bool writes_to_store(const nlohmann::json& question);
 // Runs on `shard`, and calls `done` once, on any thread.
 void answer_question(Shard& shard, const nlohmann::json& question, const TakeReport& done);
 

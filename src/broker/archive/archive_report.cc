@@ -76,6 +76,15 @@ bool is_archive_key(std::string_view key) {
          key.starts_with(kArchiveQuestionKey);
 }
 
+bool is_change_of_archive(std::string_view key) {
+  return key.starts_with(kArchiveQuestionKey) &&
+         writes_to_store(read_json(key.substr(kArchiveQuestionKey.size())));
+}
+
+bool shows_users_and_rules(std::string_view key) {
+  return key.starts_with(kArchiveContentsKey) && key.find("@settings") != std::string_view::npos;
+}
+
 void ask_archive(ArchiveContext& context, std::string key, TakeReport done) {
   if (!context.archiver)
     return done(as_fault(fmt::format("there is no archive; set {}", config::kAnyArchiveStoreSetting)));

@@ -19,6 +19,9 @@ inline constexpr std::string_view kArchiveContentsKey = "tributary.archive.conte
 inline constexpr std::string_view kArchiveQuestionKey = "tributary.archive.ask/";
 
 bool is_archive_key(std::string_view key);
+// Returns true for a question that writes to the store.
+bool is_change_of_archive(std::string_view key);
+bool shows_users_and_rules(std::string_view key);
 // Calls `done` once, on any thread.
 void ask_archive(ArchiveContext& context, std::string key, TakeReport done);
 

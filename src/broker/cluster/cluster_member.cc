@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 #include <spdlog/spdlog.h>
 
+#include "security/lockout.h"
 #include "tributary/control/adoption.h"
 #include "tributary/control/metadata_version.h"
 
@@ -206,6 +207,7 @@ template <typename Response>
 void ClusterMember::take_life(const Response* answer) {
   if (ended_) return;
   life_asked_ = false;
+  look_for_lockout(answer);
   if constexpr (std::is_same_v<Response, wire::BrokerHeartbeatResponse>) {
     if (answer != nullptr && answer->error_code == wire::ErrorCode::kNone && !options_.is_single_node) {
       const int64_t until_ms = answer->is_fenced ? 0 : asked_ms_ + kLeaseMs;

@@ -7,6 +7,7 @@
 #include "security/node_security.h"
 #include "shard/shard.h"
 #include "tributary/config/resolve.h"
+#include "tributary/control/access_rules.h"
 
 namespace tributary::broker {
 
@@ -34,6 +35,7 @@ Result<quorum::ObserverOptions> observer_options(const config::Values& values) {
 
 ClusterMemberOptions cluster_member_options(const config::Values& values) {
   ClusterMemberOptions options;
+  options.life.has_authorizer = control::has_authorizer(values);
   if (config::is_single_node(values)) {
     options.is_single_node = options.allow_unserved_transactions = true;
     options.life.heartbeat_interval_ms = kSingleNodeBeatMs;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "security/lockout.h"
+
 namespace tributary::broker {
 namespace {
 
@@ -64,6 +66,7 @@ void ObserverSource::follow() {
 template <typename Response>
 void ObserverSource::take(const Response* response) {
   if (ended_) return;
+  look_for_lockout(response);
   if (response != nullptr) {
     if (Status taken = observer_->on_answer(*response, now_ms()); !taken) {
       ended_ = true;

@@ -4,10 +4,14 @@
 #include <boost/asio/ip/address.hpp>
 
 #include "cluster/metadata_source.h"
+#include "security/lockout.h"
+#include "shard/audit_log.h"
+#include "shard/audited_changes.h"
 #include "shard/shard.h"
 #include "tributary/control/describe_quorum.h"
 #include "tributary/control/tiered_requests.h"
 #include "tributary/net/connection.h"
+#include "tributary/security/envelope.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/allocate_producer_ids.h"
 #include "tributary/wire/messages/create_topics.h"
@@ -24,20 +28,9 @@ constexpr auto kForwardRetryAfter = std::chrono::milliseconds(100);
 constexpr auto kOldControllerPatience = std::chrono::milliseconds(500);
 constexpr int64_t kElectionMs = 3000;  // controllers that have a majority elect one of them in less
 
-// DefaultPrincipalData (KIP-590), version 0: the client's user. Clients are not authenticated yet.
-std::vector<uint8_t> principal() {
-  wire::Writer out;
-  out.write_int16(0);
-  out.write_string("User", true);
-  out.write_string("ANONYMOUS", true);
-  out.write_bool(false);  // not by a token
-  out.write_uvarint(0);   // no tags
-  return out.to_vector();
-}
-
 std::vector<uint8_t> address_bytes(const std::string& host) {
   boost::system::error_code invalid;
-  const auto address = boost::asio::ip::make_address(host.substr(host.find_first_not_of('/')), invalid);
+  const auto address = boost::asio::ip::make_address(host, invalid);
   if (address.is_v6()) {
     const auto bytes = address.to_v6().to_bytes();
     return {bytes.begin(), bytes.end()};
@@ -71,6 +64,16 @@ std::optional<std::string_view> stored_value(const control::Image& image, int8_t
   return found == configs->end() ? std::nullopt : std::optional<std::string_view>(found->second);
 }
 
+// Tributary's controllers do this themselves.
+void audit_forwarded(const Request& request, ByteView frame, ByteView response) {
+  wire::Reader in(frame);
+  wire::RequestHeader header;
+  header.decode(in, wire::request_header_version(static_cast<int16_t>(request.api().key), request.version()));
+  AuditLog::note_changes(
+      &request.caller(), request.client_id(),
+      changes_made(request.api().key, request.version(), frame.last(in.remaining()), response));
+}
+
 // Removes the settings that have other values in `now` than in `before`.
 void drop_overtaken(wire::IncrementalAlterConfigsRequest& request, const control::Image& before,
                     const control::Image& now) {
@@ -84,6 +87,11 @@ void drop_overtaken(wire::IncrementalAlterConfigsRequest& request, const control
 
 }  // namespace
 
+bool is_under_kafkas_controllers(const Shard& shard) {
+  const auto& served = shard.controller_apis();
+  return served && !served->contains(static_cast<int16_t>(ApiKey::kFindFounders));
+}
+
 // Holds a request until its response arrives or its time is up.
 template <typename Request, typename Response>
 struct RemoteController::Call {
@@ -95,12 +103,20 @@ struct RemoteController::Call {
 };
 
 // The data behind the views of an Envelope.
+struct RemoteController::Enveloped {
+  Enveloped(const security::Caller& caller, ByteView request)
+      : frame(request.begin(), request.end()),
+        principal(security::encode_principal(caller.principal)),
+        address(address_bytes(caller.host)) {}
+  wire::EnvelopeRequest envelope() const { return {frame, ByteView(principal), address, {}}; }
+
+  std::vector<uint8_t> frame, principal, address;
+};
+
 struct RemoteController::Forwarded {
+  Enveloped content;
   RequestPtr request;
   Then then;
-  std::vector<uint8_t> frame;
-  std::vector<uint8_t> principal = broker::principal();
-  std::vector<uint8_t> address;
 };
 
 RemoteController::RemoteController(ClusterContext& context, ClusterMember& member)
@@ -139,6 +155,7 @@ void RemoteController::attempt(std::shared_ptr<Call<Request, Response>> call) {
   channel_->call<Response>(*controller, request, left, [this, call](const Response* response) {
     if (closed_) return;  // the control thread has ended, and `done` must not run on another
     asked_.reset();
+    look_for_lockout(response);
     response == nullptr || is_of_no_controller(*response) ? again(call) : call->done(response);
     begin_next();
   });
@@ -176,19 +193,12 @@ void RemoteController::again(std::shared_ptr<Call<Request, Response>> call) {
 }
 
 void RemoteController::forward(RequestPtr request, ByteView frame, Then then) {
-  auto forwarded = std::make_shared<Forwarded>();
-  forwarded->then = std::move(then);
-  forwarded->address = address_bytes(request->connection().host());
-  forwarded->frame.assign(frame.begin(), frame.end());
-  forwarded->request = std::move(request);
+  const auto forwarded =
+      std::make_shared<Forwarded>(Forwarded{{request->caller(), frame}, std::move(request), std::move(then)});
   net::post(context_.control, [this, forwarded] {
-    wire::EnvelopeRequest envelope;
-    envelope.request_data = forwarded->frame;
-    envelope.request_principal = ByteView(forwarded->principal);
-    envelope.client_host_address = forwarded->address;
     auto call = make_call<wire::EnvelopeRequest, wire::EnvelopeResponse>(
-        std::move(envelope),
-        [forwarded](const wire::EnvelopeResponse* response) { answer(*forwarded, response); });
+        forwarded->content.envelope(),
+        [forwarded](const wire::EnvelopeResponse* response) { answer(forwarded, response); });
     call->answered_here = [this, forwarded] { return describe_quorum(forwarded->request); };
     attempt(std::move(call));
   });
@@ -216,11 +226,19 @@ bool RemoteController::describe_quorum(const RequestPtr& request) const {
 }
 
 // The envelope has the complete response. Skips its header, because this broker writes the same header again.
-void RemoteController::answer(const Forwarded& forwarded, const wire::EnvelopeResponse* response) {
-  Shard& home = forwarded.request->shard();
-  const RequestPtr& request = forwarded.request;
+void RemoteController::answer(const std::shared_ptr<Forwarded>& forwarded,
+                              const wire::EnvelopeResponse* response) {
+  Shard& home = forwarded->request->shard();
+  const RequestPtr& request = forwarded->request;
   if (response != nullptr && response->error_code == ErrorCode::kInvalidRequest)
     return home.post([request] { request->reject_malformed(); });
+  if (response != nullptr && (response->error_code == ErrorCode::kClusterAuthorizationFailed ||
+                              response->error_code == ErrorCode::kPrincipalDeserializationFailure)) {
+    return home.post([request] {
+      request->refuse(ErrorCode::kUnknownServerError,
+                      "The controller does not take this broker's word for its client.");
+    });
+  }
   if (response == nullptr || response->error_code != ErrorCode::kNone || !response->response_data) {
     const std::string why = response == nullptr ? "no controller answered"
                                                 : fmt::format("the controller returned {}",
@@ -229,14 +247,16 @@ void RemoteController::answer(const Forwarded& forwarded, const wire::EnvelopeRe
   }
   auto body = std::make_shared<std::vector<uint8_t>>(response->response_data->begin(),
                                                      response->response_data->end());
-  const auto respond = [request, body, then = forwarded.then] {
+  const auto respond = [request, body, forwarded] {
     wire::Reader in{ByteView(*body)};
     wire::ResponseHeader header;
     header.decode(
         in, wire::response_header_version(static_cast<int16_t>(request->api().key), request->version()));
     if (!in.ok()) return request->close_connection("the controller's response is malformed");
     const ByteView answer = ByteView(*body).last(in.remaining());
-    then ? then(*request, answer) : request->respond_encoded(answer, body);
+    if (is_under_kafkas_controllers(request->shard()))
+      audit_forwarded(*request, forwarded->content.frame, answer);
+    forwarded->then ? forwarded->then(*request, answer) : request->respond_encoded(answer, body);
   };
   // A single node waits until it has applied a change, so that a client can produce to a new partition at
   // once.
@@ -247,21 +267,54 @@ void RemoteController::answer(const Forwarded& forwarded, const wire::EnvelopeRe
 
 // Skips topics that are being created already: clients repeat Metadata requests until a topic exists. On
 // a single node, each of them waits for the topic.
-void RemoteController::create_topics(wire::CreateTopicsRequest request, TopicsMade done) {
+ControllerAccess::TopicsMade RemoteController::claim_topics(wire::CreateTopicsRequest& request,
+                                                            TopicsMade done) {
   std::erase_if(request.topics, [&](const auto& topic) {
     return !creating_.emplace(topic.name).second && !context_.is_single_node;
   });
   if (request.topics.empty()) {
     const wire::CreateTopicsResponse nothing;
-    return done(&nothing);
+    done(&nothing);
+    return nullptr;
   }
   std::vector<std::string> names;
   names.reserve(request.topics.size());
   for (const auto& topic : request.topics) names.emplace_back(topic.name);
-  attempt(make_call<wire::CreateTopicsRequest, wire::CreateTopicsResponse>(
-      std::move(request), [this, names = std::move(names), done = std::move(done)](const auto* response) {
-        for (const std::string& name : names) creating_.erase(name);
-        done(response);
+  return [this, names = std::move(names), done = std::move(done)](const auto* response) {
+    for (const std::string& name : names) creating_.erase(name);
+    done(response);
+  };
+}
+
+void RemoteController::create_topics(wire::CreateTopicsRequest request, TopicsMade done) {
+  if (TopicsMade end = claim_topics(request, std::move(done)))
+    attempt(
+        make_call<wire::CreateTopicsRequest, wire::CreateTopicsResponse>(std::move(request), std::move(end)));
+}
+
+void RemoteController::create_topics_for(const Client& client, wire::CreateTopicsRequest request,
+                                         TopicsMade done) {
+  constexpr auto kKey = static_cast<int16_t>(ApiKey::kCreateTopics);
+  constexpr int16_t kVersion = 7;  // all controllers have it
+  TopicsMade end = claim_topics(request, std::move(done));
+  if (!end) return;
+  wire::RequestHeader header;
+  header.api_key = kKey;
+  header.api_version = kVersion;
+  header.client_id = client.id;
+  wire::Writer frame;
+  header.encode(frame, wire::request_header_version(kKey, kVersion));
+  request.encode(frame, kVersion);
+  const auto content = std::make_shared<const Enveloped>(client.caller, frame.to_vector());
+  attempt(make_call<wire::EnvelopeRequest, wire::EnvelopeResponse>(
+      content->envelope(), [content, end = std::move(end)](const wire::EnvelopeResponse* response) {
+        if (response == nullptr || !response->response_data) return end(nullptr);
+        wire::Reader in(*response->response_data);
+        wire::ResponseHeader head;
+        wire::CreateTopicsResponse made;
+        end(head.decode(in, wire::response_header_version(kKey, kVersion)) && made.decode(in, kVersion)
+                ? &made
+                : nullptr);
       }));
 }
 

@@ -17,6 +17,8 @@
 
 namespace tributary::broker {
 
+bool is_under_kafkas_controllers(const Shard& shard);
+
 class RemoteController final : public ControllerAccess {
  public:
   // Both must outlive this object.
@@ -27,6 +29,12 @@ class RemoteController final : public ControllerAccess {
   using Then = std::function<void(Request& request, ByteView body)>;
   void forward(RequestPtr request, ByteView frame, Then then = nullptr);
   void create_topics(wire::CreateTopicsRequest request, TopicsMade done) override;
+  // The same with a client's rights and quota.
+  struct Client {
+    security::Caller caller;
+    std::string id;
+  };
+  void create_topics_for(const Client& client, wire::CreateTopicsRequest request, TopicsMade done);
   void create_partitions(wire::CreatePartitionsRequest request, PartitionsMade done) override;
   void alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) override;
   void allocate_producer_ids(IdsGiven done) override;
@@ -37,6 +45,7 @@ class RemoteController final : public ControllerAccess {
  private:
   template <typename Request, typename Response>
   struct Call;
+  struct Enveloped;
   struct Forwarded;
 
   template <typename Request, typename Response>
@@ -47,7 +56,9 @@ class RemoteController final : public ControllerAccess {
   template <typename Request, typename Response>
   std::shared_ptr<Call<Request, Response>> make_call(Request request,
                                                      std::function<void(const Response*)> done);
-  static void answer(const Forwarded& forwarded, const wire::EnvelopeResponse* response);
+  static void answer(const std::shared_ptr<Forwarded>& forwarded, const wire::EnvelopeResponse* response);
+  // Returns null if no topic is left.
+  TopicsMade claim_topics(wire::CreateTopicsRequest& request, TopicsMade done);
   bool describe_quorum(const RequestPtr& request) const;
 
   ClusterContext& context_;

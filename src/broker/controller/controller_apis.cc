@@ -6,11 +6,16 @@
 #include "cluster/supported_features.h"
 #include "controller/introductions.h"
 #include "controller/quorum_node.h"
+#include "security/denied_items.h"
 #include "security/no_login_due.h"
+#include "shard/access_control.h"
+#include "shard/audited_changes.h"
 #include "shard/health_report.h"
 #include "shard/request.h"
+#include "tributary/control/access_rules.h"
 #include "tributary/control/config_requests.h"
 #include "tributary/control/disabled_security.h"
+#include "tributary/security/envelope.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/describe_cluster.h"
@@ -32,7 +37,12 @@ struct Asked {
   wire::Arena arena;
   std::function<void(std::vector<uint8_t>)> respond;  // with the encoded response
   std::function<void()> reject;                       // the request is malformed
-  ClusterContext* context = nullptr;                  // of this node; null inside an envelope
+  std::function<void()> hang_up;           // for a refusal that has no response; null without a connection
+  std::optional<security::Caller> caller;  // inside an envelope the client; null for this node's own broker
+  std::string client_id;
+  control::ImagePtr image;  // with the rules of `access`; null until they are loaded
+  Access access;
+  ClusterContext* context = nullptr;  // of this node; null inside an envelope
 };
 using AskedPtr = std::shared_ptr<Asked>;
 
@@ -45,12 +55,18 @@ void respond(const Asked& asked, const Response& response) {
 
 // Returns null if the body cannot be decoded.
 template <typename Message>
-std::shared_ptr<const Message> decode(const AskedPtr& asked) {
+std::shared_ptr<Message> decode(const AskedPtr& asked) {
   auto message = std::make_shared<Message>();
   wire::Reader in(asked->body);
   if (message->decode(in, asked->version)) return message;
   asked->reject();
   return nullptr;
+}
+
+void refuse(const Asked& asked, wire::ApiKey key, const WholeRefusal& refusal) {
+  auto body = error_response(key, asked.version, asked.body, refusal);
+  if (body) return asked.respond(std::move(*body));
+  asked.hang_up ? asked.hang_up() : asked.reject();
 }
 
 // ---- the functions of the table
@@ -61,6 +77,21 @@ void ask_controller(QuorumNode& node, const AskedPtr& asked) {
   if (!message) return;
   node.active_controller().handle(*message, {asked->version, asked->arena, node.now()},
                                   [asked, message](const auto& response) { respond(*asked, response); });
+}
+
+// The controller gets only the items that the caller may ask for.
+template <typename Message>
+void ask_by_item(QuorumNode& node, const AskedPtr& asked) {
+  const auto message = decode<Message>(asked);
+  if (!message) return;
+  auto denied = take_denied(asked->access, *message, asked->arena);
+  if (!has_items(*message) && has_items(denied)) return respond(*asked, denied);
+  node.active_controller().handle(*message, {asked->version, asked->arena, node.now()},
+                                  [asked, message, denied](auto response) {
+                                    if constexpr (std::is_same_v<Message, wire::CreateTopicsRequest>)
+                                      hide_settings(asked->access, response);
+                                    respond(*asked, joined(std::move(response), denied));
+                                  });
 }
 
 template <typename Message>
@@ -75,6 +106,21 @@ void ask_quorum(QuorumNode& node, const AskedPtr& asked) {
 template <typename Message>
 void refuse_disabled(QuorumNode&, const AskedPtr& asked) {
   if (const auto message = decode<Message>(asked)) respond(*asked, control::disabled_response(*message));
+}
+
+template <typename Message>
+void alter_acls(QuorumNode& node, const AskedPtr& asked) {
+  node.access_control().authorizer ? ask_controller<Message>(node, asked)
+                                   : refuse_disabled<Message>(node, asked);
+}
+
+void describe_acls(QuorumNode& node, const AskedPtr& asked) {
+  if (!node.access_control().authorizer) return refuse_disabled<wire::DescribeAclsRequest>(node, asked);
+  if (!asked->image)
+    return refuse(*asked, wire::ApiKey::kDescribeAcls,
+                  {ErrorCode::kNotController, "This node has not loaded the rules yet."});
+  if (const auto message = decode<wire::DescribeAclsRequest>(asked))
+    respond(*asked, control::describe_acls(*asked->image, *message, asked->arena));
 }
 
 void find_founders(QuorumNode& node, const AskedPtr& asked) {
@@ -106,6 +152,8 @@ void describe_controllers(QuorumNode& node, const AskedPtr& asked) {
   response.cluster_id = node.identity().cluster_id;
   response.endpoint_type = message->endpoint_type;
   response.controller_id = raw(facts.leader.leader);
+  if (message->include_cluster_authorized_operations)
+    response.cluster_authorized_operations = asked->access.operations_on(AclResource::cluster());
   if (message->endpoint_type != kControllers) {
     response.error_code = ErrorCode::kMismatchedEndpointType;
     response.error_message = "This is a controller. Ask a broker for the brokers.";
@@ -126,14 +174,15 @@ void describe_configs(QuorumNode& node, const AskedPtr& asked) {
   const auto message = decode<wire::DescribeConfigsRequest>(asked);
   if (!message) return;
   const NodeId self = node.identity().self.id;
-  const auto answer = [&node, asked, self, request = *message](const std::vector<std::string>& cuts) {
+  const auto denied = take_denied(asked->access, *message, asked->arena);
+  const auto answer = [&node, asked, self, denied, request = *message](const std::vector<std::string>& cuts) {
     const control::ImagePtr image = node.follower().image();
     const config::Values& values = node.active_controller().values();
     auto response = control::describe_configs(image ? *image : control::Image{}, values, self, request,
                                               asked->version, asked->arena);
     describe_health(asked->context->problems, values, self, request, asked->arena, response);
     add_report(kCutsKey, cuts, self, response);
-    respond(*asked, response);
+    respond(*asked, joined(std::move(response), denied));
   };
   if (!asks_for_report(*message, kCutsKey, self)) return answer({});
   ask_cuts(*asked->context, answer);
@@ -153,87 +202,119 @@ struct Row {
 void answer_on_control_thread(RequestPtr request);
 
 template <typename Message>
-constexpr Row row(void (*serve)(QuorumNode&, const AskedPtr&), int16_t min_version = Message::kMinVersion) {
-  return {{Message::kKey, min_version, Message::kMaxVersion, min_version, &answer_on_control_thread, 0},
-          serve,
-          false};
+constexpr Row row(void (*serve)(QuorumNode&, const AskedPtr&), Requirement needs,
+                  int16_t min_version = Message::kMinVersion) {
+  return {
+      {Message::kKey, min_version, Message::kMaxVersion, min_version, &answer_on_control_thread, needs, 0},
+      serve,
+      false};
 }
 constexpr Row forwarded(Row row) {
   row.forwarded = true;
   return row;
 }
 template <typename Message>
-constexpr Row forwarded() {
-  return forwarded(row<Message>(&ask_controller<Message>));
+constexpr Row forwarded(AclOperation on_cluster) {
+  return forwarded(row<Message>(&ask_controller<Message>, Requirement::on_cluster(on_cluster)));
+}
+template <typename Message>
+constexpr Row forwarded_by_item() {
+  return forwarded(row<Message>(&ask_by_item<Message>, Requirement::by_handler("see take_denied()")));
+}
+template <typename Message>
+constexpr Row of_nodes(void (*serve)(QuorumNode&, const AskedPtr&),
+                       int16_t min_version = Message::kMinVersion) {
+  return row<Message>(serve, Requirement::on_cluster(AclOperation::kClusterAction), min_version);
 }
 template <typename Message>
 constexpr Row disabled() {
-  return row<Message>(&refuse_disabled<Message>);
+  return row<Message>(&refuse_disabled<Message>, Requirement::nothing());
 }
 
 // The connection's shard answers it.
 template <typename Message>
 constexpr Row of_logins() {
-  Row made = row<Message>(nullptr);
+  Row made = row<Message>(nullptr, Requirement::nothing());
   made.api.handle = &no_login_due;
   return made;
 }
 
 constexpr int16_t kFirstFetchWithDirectories = 17;
+constexpr Requirement kAlterCluster = Requirement::on_cluster(AclOperation::kAlter);
 
 constexpr auto kServed = std::to_array<Row>({
-    row<wire::FetchRequest>(&ask_quorum<wire::FetchRequest>, kFirstFetchWithDirectories),
+    of_nodes<wire::FetchRequest>(&ask_quorum<wire::FetchRequest>, kFirstFetchWithDirectories),
     of_logins<wire::SaslHandshakeRequest>(),
-    row<wire::ApiVersionsRequest>(&api_versions),
-    forwarded<wire::CreateTopicsRequest>(),
-    forwarded<wire::DeleteTopicsRequest>(),
-    disabled<wire::DescribeAclsRequest>(),
-    forwarded(disabled<wire::CreateAclsRequest>()),
-    forwarded(disabled<wire::DeleteAclsRequest>()),
-    row<wire::DescribeConfigsRequest>(&describe_configs),
-    forwarded<wire::AlterConfigsRequest>(),
+    row<wire::ApiVersionsRequest>(&api_versions, Requirement::nothing()),
+    forwarded_by_item<wire::CreateTopicsRequest>(),
+    forwarded_by_item<wire::DeleteTopicsRequest>(),
+    row<wire::DescribeAclsRequest>(&describe_acls, Requirement::on_cluster(AclOperation::kDescribe)),
+    forwarded(row<wire::CreateAclsRequest>(&alter_acls<wire::CreateAclsRequest>, kAlterCluster)),
+    forwarded(row<wire::DeleteAclsRequest>(&alter_acls<wire::DeleteAclsRequest>, kAlterCluster)),
+    row<wire::DescribeConfigsRequest>(&describe_configs, Requirement::by_handler("see take_denied()")),
+    forwarded_by_item<wire::AlterConfigsRequest>(),
     of_logins<wire::SaslAuthenticateRequest>(),
-    forwarded<wire::CreatePartitionsRequest>(),
+    forwarded_by_item<wire::CreatePartitionsRequest>(),
     forwarded(disabled<wire::CreateDelegationTokenRequest>()),
     forwarded(disabled<wire::RenewDelegationTokenRequest>()),
     forwarded(disabled<wire::ExpireDelegationTokenRequest>()),
-    forwarded<wire::ElectLeadersRequest>(),
-    forwarded<wire::IncrementalAlterConfigsRequest>(),
-    forwarded<wire::AlterPartitionReassignmentsRequest>(),
-    forwarded<wire::ListPartitionReassignmentsRequest>(),
-    forwarded<wire::AlterClientQuotasRequest>(),
-    forwarded<wire::AlterUserScramCredentialsRequest>(),
-    row<wire::VoteRequest>(&ask_quorum<wire::VoteRequest>),
-    row<wire::BeginQuorumEpochRequest>(&ask_quorum<wire::BeginQuorumEpochRequest>),
-    row<wire::EndQuorumEpochRequest>(&ask_quorum<wire::EndQuorumEpochRequest>),
-    forwarded<wire::DescribeQuorumRequest>(),
-    row<wire::AlterPartitionRequest>(&ask_controller<wire::AlterPartitionRequest>),
-    forwarded<wire::UpdateFeaturesRequest>(),
-    row<wire::EnvelopeRequest>(&open_envelope),
-    row<wire::FetchSnapshotRequest>(&ask_quorum<wire::FetchSnapshotRequest>),
-    row<wire::DescribeClusterRequest>(&describe_controllers),
-    row<wire::BrokerRegistrationRequest>(&ask_controller<wire::BrokerRegistrationRequest>),
-    row<wire::BrokerHeartbeatRequest>(&ask_controller<wire::BrokerHeartbeatRequest>),
-    forwarded<wire::UnregisterBrokerRequest>(),
-    forwarded<wire::AllocateProducerIdsRequest>(),
-    row<wire::ControllerRegistrationRequest>(&ask_controller<wire::ControllerRegistrationRequest>),
-    row<wire::AssignReplicasToDirsRequest>(&ask_controller<wire::AssignReplicasToDirsRequest>),
-    forwarded(row<wire::AddRaftVoterRequest>(&ask_quorum<wire::AddRaftVoterRequest>)),
-    forwarded(row<wire::RemoveRaftVoterRequest>(&ask_quorum<wire::RemoveRaftVoterRequest>)),
-    row<wire::UpdateRaftVoterRequest>(&ask_quorum<wire::UpdateRaftVoterRequest>),
-    row<wire::FindFoundersRequest>(&find_founders),
+    forwarded<wire::ElectLeadersRequest>(AclOperation::kAlter),
+    forwarded_by_item<wire::IncrementalAlterConfigsRequest>(),
+    forwarded<wire::AlterPartitionReassignmentsRequest>(AclOperation::kAlter),
+    forwarded<wire::ListPartitionReassignmentsRequest>(AclOperation::kDescribe),
+    forwarded<wire::AlterClientQuotasRequest>(AclOperation::kAlterConfigs),
+    forwarded<wire::AlterUserScramCredentialsRequest>(AclOperation::kAlter),
+    of_nodes<wire::VoteRequest>(&ask_quorum<wire::VoteRequest>),
+    of_nodes<wire::BeginQuorumEpochRequest>(&ask_quorum<wire::BeginQuorumEpochRequest>),
+    of_nodes<wire::EndQuorumEpochRequest>(&ask_quorum<wire::EndQuorumEpochRequest>),
+    forwarded<wire::DescribeQuorumRequest>(AclOperation::kDescribe),
+    of_nodes<wire::AlterPartitionRequest>(&ask_controller<wire::AlterPartitionRequest>),
+    forwarded<wire::UpdateFeaturesRequest>(AclOperation::kAlter),
+    of_nodes<wire::EnvelopeRequest>(&open_envelope),
+    of_nodes<wire::FetchSnapshotRequest>(&ask_quorum<wire::FetchSnapshotRequest>),
+    row<wire::DescribeClusterRequest>(&describe_controllers, kAlterCluster),
+    of_nodes<wire::BrokerRegistrationRequest>(&ask_controller<wire::BrokerRegistrationRequest>),
+    of_nodes<wire::BrokerHeartbeatRequest>(&ask_controller<wire::BrokerHeartbeatRequest>),
+    forwarded<wire::UnregisterBrokerRequest>(AclOperation::kAlter),
+    forwarded<wire::AllocateProducerIdsRequest>(AclOperation::kClusterAction),
+    of_nodes<wire::ControllerRegistrationRequest>(&ask_controller<wire::ControllerRegistrationRequest>),
+    of_nodes<wire::AssignReplicasToDirsRequest>(&ask_controller<wire::AssignReplicasToDirsRequest>),
+    forwarded(row<wire::AddRaftVoterRequest>(&ask_quorum<wire::AddRaftVoterRequest>, kAlterCluster)),
+    forwarded(row<wire::RemoveRaftVoterRequest>(&ask_quorum<wire::RemoveRaftVoterRequest>, kAlterCluster)),
+    of_nodes<wire::UpdateRaftVoterRequest>(&ask_quorum<wire::UpdateRaftVoterRequest>),
+    of_nodes<wire::FindFoundersRequest>(&find_founders),
 });
 
-constexpr auto make_rows() {
-  std::array<Api, kServed.size()> rows{};
-  for (size_t i = 0; i < rows.size(); ++i) {
-    rows[i] = kServed[i].api;
-    rows[i].index = i;
-  }
+template <size_t... kIndex>
+constexpr auto make_rows(std::index_sequence<kIndex...>) {
+  std::array rows{kServed[kIndex].api...};
+  for (size_t i = 0; i < rows.size(); ++i) rows[i].index = i;
   return rows;
 }
-constexpr auto kRows = make_rows();
+constexpr auto kRows = make_rows(std::make_index_sequence<kServed.size()>());
 constexpr ApiTable kTable{kRows};
+
+// Only the active controller changes anything.
+void audit_when_answered(QuorumNode& node, wire::ApiKey key, Asked& asked) {
+  if (!node.is_sure_to_lead()) return;
+  asked.respond = [&asked, key, respond = std::move(asked.respond)](std::vector<uint8_t> body) {
+    AuditLog::note_changes(asked.caller ? &*asked.caller : nullptr, asked.client_id,
+                           changes_made(key, asked.version, asked.body, body));
+    respond(std::move(body));
+  };
+}
+
+// Every request comes this way, from a connection, from an envelope or from this node's own broker.
+void serve(QuorumNode& node, const Api& api, const AskedPtr& asked) {
+  const Row& served = kServed[api.index];
+  asked->image = node.follower().image();
+  if (asked->caller)
+    asked->access = Access(node.access_control(), asked->image.get(), *asked->caller, api.key);
+  if (const auto refusal = asked->access.refusal_for(api.needs, asked->arena))
+    return refuse(*asked, api.key, *refusal);
+  if (served.forwarded) audit_when_answered(node, api.key, *asked);
+  served.serve(node, asked);
+}
 
 // ---- requests that say something about others
 
@@ -260,17 +341,16 @@ void answer_envelope(const Asked& envelope, ErrorCode error, ByteView frame) {
   respond(envelope, response);
 }
 
-enum class Sender { kClient, kNode };
-
-// Neither frame has a length. There is no response frame if there is an error.
-void serve_frame(QuorumNode& node, ByteView frame, Sender sender,
+// Neither frame has a length. There is no response frame if there is an error. Without a client, the request
+// is that of this node's own broker.
+void serve_frame(QuorumNode& node, ByteView frame, std::optional<security::Caller> client,
                  const std::function<void(ErrorCode, ByteView response)>& answer) {
   if (frame.size() < 8) return answer(ErrorCode::kInvalidRequest, {});
   const auto key = load_be<int16_t>(frame.data());
   const auto version = load_be<int16_t>(frame.data() + 2);
   const Api* api = kTable.find(key);
-  if (api == nullptr || (sender == Sender::kClient && !kServed[api->index].forwarded) ||
-      version < api->min_version || version > api->max_version)
+  if (api == nullptr || (client && !kServed[api->index].forwarded) || version < api->min_version ||
+      version > api->max_version)
     return answer(ErrorCode::kUnsupportedVersion, {});
   wire::Reader in(frame);
   wire::RequestHeader header;
@@ -278,6 +358,8 @@ void serve_frame(QuorumNode& node, ByteView frame, Sender sender,
     return answer(ErrorCode::kInvalidRequest, {});
   const auto asked = std::make_shared<Asked>();
   asked->version = version;
+  asked->caller = std::move(client);
+  asked->client_id = header.client_id.value_or("");
   asked->body = frame.last(in.remaining());
   asked->reject = [answer] { answer(ErrorCode::kInvalidRequest, {}); };
   asked->respond = [answer, key, version, correlation = header.correlation_id](std::vector<uint8_t> body) {
@@ -288,14 +370,18 @@ void serve_frame(QuorumNode& node, ByteView frame, Sender sender,
     out.write_raw(body);
     answer(ErrorCode::kNone, out.to_vector());
   };
-  kServed[api->index].serve(node, asked);
+  serve(node, *api, asked);
 }
 
 void open_envelope(QuorumNode& node, const AskedPtr& asked) {
   const auto envelope = decode<wire::EnvelopeRequest>(asked);
   if (!envelope) return;
+  const auto principal = security::decode_principal(envelope->request_principal.value_or(ByteView()));
+  if (!principal) return answer_envelope(*asked, ErrorCode::kPrincipalDeserializationFailure, {});
+  security::Caller client{*principal, security::envelope_host(envelope->client_host_address)};
+  if (client.host.empty()) return answer_envelope(*asked, ErrorCode::kInvalidRequest, {});
   if (!node.is_sure_to_lead()) return answer_envelope(*asked, ErrorCode::kNotController, {});
-  serve_frame(node, envelope->request_data, Sender::kClient,
+  serve_frame(node, envelope->request_data, std::move(client),
               [asked](ErrorCode error, ByteView response) { answer_envelope(*asked, error, response); });
 }
 
@@ -309,9 +395,13 @@ void watch_sender(const RequestPtr& request, ControllerContext& context) {
     if (!lost) return;
     wire::Reader in(lost->body());
     if (!fetch.decode(in, lost->version())) return;
-    net::post(context.control, [&context, sender = NodeId{fetch.replica_state.replica_id}] {
-      context.quorum_node->suspect(sender);
-    });
+    net::post(context.control,
+              [&context, caller = lost->caller(), sender = NodeId{fetch.replica_state.replica_id}] {
+                const control::ImagePtr image = context.quorum_node->follower().image();
+                const Access access(*context.access_control, image.get(), caller, wire::ApiKey::kFetch);
+                if (access.allows(AclOperation::kClusterAction, AclResource::cluster()))
+                  context.quorum_node->suspect(sender);
+              });
   });
 }
 
@@ -323,13 +413,18 @@ void answer_on_control_thread(RequestPtr request) {
     const auto asked = std::make_shared<Asked>();
     asked->version = request->version();
     asked->body = request->body();
+    asked->caller = request->caller();
+    asked->client_id = request->client_id();
     asked->context = &context;
     asked->respond = [request](std::vector<uint8_t> body) {
       const auto bytes = std::make_shared<const std::vector<uint8_t>>(std::move(body));
       request->shard().post([request, bytes] { request->respond_encoded(*bytes, bytes); });
     };
     asked->reject = [request] { request->shard().post([request] { request->reject_malformed(); }); };
-    kServed[request->api().index].serve(*context.quorum_node, asked);
+    asked->hang_up = [request] {
+      request->shard().post([request] { request->close_connection("it was denied"); });
+    };
+    serve(*context.quorum_node, request->api(), asked);
     context.quorum_node->run();
   });
 }
@@ -339,7 +434,7 @@ void answer_on_control_thread(RequestPtr request) {
 const ApiTable& controller_api_table() { return kTable; }
 
 void serve_own_broker(QuorumNode& node, ByteView frame, const net::PeerChannel::LocalPeer::Respond& respond) {
-  serve_frame(node, frame, Sender::kNode, [respond](ErrorCode, ByteView response) { respond(response); });
+  serve_frame(node, frame, std::nullopt, [respond](ErrorCode, ByteView response) { respond(response); });
   node.run();
 }
 

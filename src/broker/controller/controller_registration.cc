@@ -12,14 +12,15 @@ constexpr int64_t kRegistrationPauseMs = 2000;
 }  // namespace
 
 ControllerRegistration::ControllerRegistration(const net::Peers& controllers, const quorum::Voter& self,
-                                               config::SecurityProtocol protocol, const Uuid& process)
+                                               config::SecurityProtocol protocol, const Uuid& process,
+                                               bool has_authorizer)
     : channel_(controllers.channel("registration")) {
   request_.controller_id = raw(self.id);
   request_.incarnation_id = process;
   for (const Endpoint& endpoint : self.endpoints)
     request_.listeners.push_back(
         {endpoint.name, endpoint.host, endpoint.port, static_cast<int16_t>(protocol), {}});
-  for (const control::SupportedFeature& feature : control::supported_features())
+  for (const control::SupportedFeature& feature : control::registered_features(has_authorizer))
     request_.features.push_back({feature.name, feature.min_level, feature.max_level, {}});
 }
 

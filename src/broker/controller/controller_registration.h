@@ -16,7 +16,7 @@ class ControllerRegistration {
  public:
   // `self` must outlive the object.
   ControllerRegistration(const net::Peers& controllers, const quorum::Voter& self,
-                         config::SecurityProtocol protocol, const Uuid& process);
+                         config::SecurityProtocol protocol, const Uuid& process, bool has_authorizer);
 
   // To be called regularly. Does nothing if `image` has this process.
   void renew(const control::Image& image, const Endpoint& leader, int64_t now_ms);

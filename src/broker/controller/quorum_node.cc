@@ -3,6 +3,8 @@
 #include <spdlog/spdlog.h>
 
 #include "controller/controller_apis.h"
+#include "security/lockout.h"
+#include "shard/access_control.h"
 #include "shard/endpoint.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/adoption.h"
@@ -53,8 +55,8 @@ QuorumNode::QuorumNode(const net::Peers& controllers, QuorumNodeOptions options,
       seat_(controllers,
             {options_.raft.self, options_.rack, options_.voters, options_.controller.replace_after_ms},
             options_.raft.cluster_id, now().monotonic_ms),
-      registration_(controllers, options_.raft.self, options_.protocol,
-                    Uuid::generate(*options_.raft.random)),
+      registration_(controllers, options_.raft.self, options_.protocol, Uuid::generate(*options_.raft.random),
+                    options_.access_control->authorizer.has_value()),
       timer_(context_),
       handover_timer_(context_) {}
 
@@ -331,6 +333,7 @@ template <typename Response>
 void QuorumNode::take(const RaftNode::OutgoingRequest& sent, const Response* response,
                       const net::PeerChannel& channel) {
   if (ended_) return;
+  look_for_lockout(response);
   Status taken;
   if (response != nullptr) {
     taken = raft_->on_response(sent.id, *response, now());

@@ -19,12 +19,15 @@
 
 namespace tributary::broker {
 
+class AccessControl;
+
 struct QuorumNodeOptions {
   quorum::RaftOptions raft;
   control::QuorumControllerOptions controller;
   size_t voters = 3;  // how many the cluster should have
   std::string rack;
   std::string inter_broker_listener;
+  AccessControl* access_control = nullptr;  // outlives the node
   client::Security to_brokers;
   config::SecurityProtocol protocol = config::SecurityProtocol::kPlaintext;  // of the controllers' listener
   bool all_directories_readable = true;  // if not, replicas may be in a directory that this node cannot read
@@ -58,6 +61,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   void run();
 
   const quorum::RaftOptions& identity() const { return options_.raft; }
+  AccessControl& access_control() const { return *options_.access_control; }
   quorum::Introduction introduce() const;
   bool leads() const { return leads_; }  // any thread
   bool is_sure_to_lead() const { return leads_ && raft_->is_surely_leader(now()); }

@@ -4,11 +4,13 @@
 #include <algorithm>
 
 #include "replication/filter_tag.h"
+#include "security/lockout.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/net/peer_frame.h"
 #include "tributary/wire/archive_notes.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 
@@ -197,6 +199,7 @@ void PeerFetch::name_topics(wire::FetchRequest& request) {
 void PeerFetch::take_fetch(wire::FetchResponse& answer) {
   answered_ms_ = now_ms();
   failing_since_ms_.reset();
+  if (wire::find_own_tag(answer.unknown_tags, wire::kRefusalTag)) warn_of_lockout(answer.unknown_tags);
   const std::string_view why = own_text(answer.unknown_tags);
   if (answer.error_code != ErrorCode::kNone)
     say(fmt::format("Fetch failed with {}{}{}", wire::error_name(answer.error_code), why.empty() ? "" : ": ",

@@ -1,5 +1,6 @@
 #include "security/node_security.h"
 
+#include "shard/access_control.h"
 #include "shard/anonymous_clients.h"
 #include "shard/quota_meters.h"
 #include "shard/shard.h"
@@ -92,6 +93,7 @@ void NodeSecurity::report(MetricSink& sink) const {
   sink.counter("tributary_network_refused_logins_total",
                "Connections closed because of their TLS handshake or their login.", {},
                static_cast<double>(refusals));
+  context_.access_control->audit.report(sink);
   context_.anonymous_clients->report(sink);
   context_.quota_meters->report(sink);
   tls_.report(sink);

@@ -5,12 +5,35 @@
 #include <cstdint>
 #include <memory>
 #include <span>
+#include <string_view>
 
+#include "tributary/security/rule.h"
 #include "tributary/wire/api_key.h"
 
 namespace tributary::broker {
 
 class Request;
+
+// What a caller needs for an API. It has no default, so a row without one does not compile.
+class Requirement {
+ public:
+  static constexpr Requirement nothing() { return {{}, {}, "nothing"}; }
+  // Checked before the handler runs. `alternative` does as well.
+  static constexpr Requirement on_cluster(security::AclOperation operation,
+                                          security::AclOperation alternative = {}) {
+    return {operation, alternative, {}};
+  }
+  // It depends on what the request names. `rights` is for the manual.
+  static constexpr Requirement by_handler(std::string_view rights) { return {{}, {}, rights}; }
+
+  security::AclOperation operation;  // kUnknown: none for the request as a whole
+  security::AclOperation alternative;
+  std::string_view text;
+
+ private:
+  constexpr Requirement(security::AclOperation first, security::AclOperation second, std::string_view rights)
+      : operation(first), alternative(second), text(rights) {}
+};
 
 struct Api {
   wire::ApiKey key;
@@ -18,9 +41,11 @@ struct Api {
   int16_t max_version;
   int16_t advertised_min;                            // lower than min_version only for Produce (KAFKA-18659)
   void (*handle)(std::shared_ptr<Request> request);  // null: the request is forwarded unread
-  size_t index;                                      // place in the table, for metrics
-  bool in_clusters = false;                          // a single node does not serve it
-  bool forwarded = false;  // the cluster's controller answers it, whichever broker gets it
+  Requirement needs;
+  size_t index;              // place in the table, for metrics
+  bool in_clusters = false;  // a single node does not serve it
+  bool forwarded = false;    // the cluster's controller answers it, whichever broker gets it
+  bool audited = false;      // the broker makes changes itself, and they go to the audit log
   bool pipelined = false;  // a connection's requests of this API run concurrently; others wait for each other
 };
 

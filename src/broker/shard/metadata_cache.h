@@ -1,6 +1,6 @@
 // Caches encoded responses to Metadata requests for all topics. These are the most expensive requests, and
-// the response is the same for all clients of a listener. The cache belongs to the shard's image, and is
-// cleared when a new one arrives.
+// the response is the same for all clients of a listener that may see everything. The cache belongs to the
+// shard's image, and is cleared when a new one arrives.
 #pragma once
 #include <memory>
 #include <vector>

@@ -1,5 +1,7 @@
 #include "shard/request.h"
 
+#include "shard/audit_log.h"
+#include "shard/audited_changes.h"
 #include "tributary/base/assert.h"
 #include "tributary/wire/api_versions_table.h"
 
@@ -71,6 +73,21 @@ void Request::respond_encoded(ByteView body, std::shared_ptr<const void> owner) 
   finish(std::move(out), body.size());
 }
 
+void Request::refuse(const WholeRefusal& refusal) {
+  count_error();
+  auto body = error_response(api_.key, version(), body_, refusal);
+  if (!body) return close_connection(wire::error_name(refusal.code));
+  const auto owner = std::make_shared<const std::vector<uint8_t>>(std::move(*body));
+  respond_encoded(*owner, owner);
+}
+
+void Request::audit(const wire::Writer& answer) const {
+  const std::vector<uint8_t> frame = answer.to_vector();
+  AuditLog::note_changes(
+      &caller(), client_id(),
+      changes_made(api_.key, version(), body_, ByteView(frame).subspan(begin_answer().size())));
+}
+
 void Request::mark_answered() {
   shard().assert_owner();
   TRIBUTARY_ASSERT(!answered_, "a {} request was answered twice", wire::api_name(api_.key));
@@ -79,6 +96,7 @@ void Request::mark_answered() {
 
 void Request::finish(net::Outgoing out, size_t kept_alive) {
   mark_answered();
+  if (api_.audited) audit(out.writer);
   const size_t size = out.writer.size() - kSizePrefix;
   if (size > INT32_MAX) return connection_->reject("the response would be larger than 2 GiB");
   out.writer.patch_int32(0, static_cast<int32_t>(size));

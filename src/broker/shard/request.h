@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "shard/access.h"
 #include "shard/api.h"
 #include "shard/request_quota.h"
 #include "shard/shard.h"
@@ -45,6 +46,17 @@ class Request {
   void release_frame();
   net::Connection& connection() const { return *connection_; }
   const security::Caller& caller() const { return connection_->caller(); }
+  // What the caller may do by the rules that a shard has now. For the brokers' listeners: on the others,
+  // shards may have no image yet. Call access_on() on that shard.
+  Access access_on(const Shard& here) const {
+    const ShardContext& shared = here.context();
+    return shared.has_authorizer ? Access(*shared.access_control, here.image().get(), caller(), api_.key)
+                                 : Access();
+  }
+  Access access() const { return access_on(shard()); }
+  bool authorize(AclOperation operation, AclResource resource) const {
+    return access().authorize(operation, resource);
+  }
   RequestQuota& quota() { return quota_; }
   Shard& shard() const { return static_cast<Shard&>(connection_->thread()); }
   template <typename Context = ShardContext>
@@ -71,6 +83,9 @@ class Request {
   }
   // For responses that were encoded elsewhere. `body` is sent unchanged after the header.
   void respond_encoded(ByteView body, std::shared_ptr<const void> owner);
+  // Refuses the whole request, in the form of its API. The body must still be there.
+  void refuse(const WholeRefusal& refusal);
+  void refuse(wire::ErrorCode error, std::string_view message = {}) { refuse(WholeRefusal{error, message}); }
   void finish_silently();
   void close_connection(std::string_view why);
   // `cancel` runs on the shard if the client stops sending or the connection closes before the request is
@@ -94,6 +109,7 @@ class Request {
   }
   wire::Writer begin_answer() const;
   ApiProbe& probe() const;
+  void audit(const wire::Writer& answer) const;
   void mark_answered();
   void finish(net::Outgoing out, size_t kept_alive = 0);
 

@@ -115,12 +115,31 @@ void Shard::dispatch(std::shared_ptr<net::Connection> connection, uint64_t seque
 }
 
 void Shard::serve(std::shared_ptr<Request> request, ByteView frame) {
+  // A controller checks on its own thread, where its rules are.
+  if (!request->connection().listener().for_controllers) {
+    if (const auto refusal = request->access().refusal_for(request->api().needs, request->arena()))
+      return request->refuse(*refusal);
+  }
   const auto handle = request->api().handle;
   handle != nullptr ? handle(std::move(request)) : context_.forward_to_controller(std::move(request), frame);
 }
 
-void Shard::refuse(std::shared_ptr<net::Connection> connection, uint64_t, ByteView, wire::ErrorCode error) {
-  connection->close(wire::error_name(error));
+// Its sender has not logged in, and the response to a large request may be much larger.
+void Shard::refuse(std::shared_ptr<net::Connection> connection, uint64_t sequence, ByteView frame,
+                   wire::ErrorCode error) {
+  constexpr size_t kLargestAnswered = 16 * 1024;
+  wire::Reader reader(frame);
+  const int16_t key = reader.read_int16(), version = reader.read_int16();
+  const Api* api =
+      (connection->listener().for_controllers ? context_.controller_apis : context_.apis).find(key);
+  wire::RequestHeader header;
+  reader = wire::Reader(frame);
+  if (frame.size() > kLargestAnswered || api == nullptr || version < api->min_version ||
+      version > api->max_version || !header.decode(reader, wire::request_header_version(key, version)))
+    return connection->complete_silently(sequence);
+  Request(std::move(connection), sequence, *api, std::move(header), frame.last(reader.remaining()), nullptr,
+          {})
+      .refuse(error);
 }
 
 // As in Kafka, the connection is held for a moment, so that the client does not come back at once.

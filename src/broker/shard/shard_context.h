@@ -17,6 +17,7 @@
 
 namespace tributary::broker {
 
+class AccessControl;
 class AnonymousClients;
 class NodeSecurity;
 class QuotaMeters;
@@ -38,6 +39,7 @@ struct ShardContext : net::NetContext {
   // threads run. Shards have their own pointer to it.
   std::shared_ptr<const config::Values> values;
   const std::string region;
+  const bool has_authorizer;
   const bool is_single_node;  // this node is a cluster of its own
   NodeId node_id{1};
   std::string cluster_id;
@@ -54,6 +56,7 @@ struct ShardContext : net::NetContext {
   std::vector<std::unique_ptr<Shard>> shards;
   // The control thread, which runs the controller and may block on its disk.
   net::EventLoop control;
+  const std::unique_ptr<AccessControl> access_control;
   net::RateLimit storage_log;
   HealthProblems problems;
 

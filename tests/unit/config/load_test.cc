@@ -174,17 +174,16 @@ TEST_P(Security, AskedFor_EndsTheStart) {
       << GetParam();
 }
 
-INSTANTIATE_TEST_SUITE_P(
-    Load, Security,
-    testing::Values("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                    "super.users=User:admin", "sasl.oauthbearer.assertion.file=/a", "ssl.provider=x",
-                    "listener.name.a.ssl.provider=x", "delegation.token.secret.key=k",
-                    "security.inter.broker.protocol=SSL", "listeners=SSL://:9093",
-                    "listeners=SASL_PLAINTEXT://:9093",
-                    "listeners=A://:9092\nlistener.security.protocol.map=A:SASL_SSL",
-                    "principal.builder.class=x", "ssl.some.new.thing=1", "sasl.some.new.thing=1",
-                    "listener.name.a.ssl.some.new.thing=1", "listener.name.a.oauthbearer.sasl.new.thing=1",
-                    "create.topic.policy.class.name=x", "allow.everyone.if.no.acl.found=true"));
+INSTANTIATE_TEST_SUITE_P(Load, Security,
+                         testing::Values("sasl.oauthbearer.assertion.file=/a", "ssl.provider=x",
+                                         "listener.name.a.ssl.provider=x", "delegation.token.secret.key=k",
+                                         "security.inter.broker.protocol=SSL", "listeners=SSL://:9093",
+                                         "listeners=SASL_PLAINTEXT://:9093",
+                                         "listeners=A://:9092\nlistener.security.protocol.map=A:SASL_SSL",
+                                         "principal.builder.class=x", "ssl.some.new.thing=1",
+                                         "sasl.some.new.thing=1", "listener.name.a.ssl.some.new.thing=1",
+                                         "listener.name.a.oauthbearer.sasl.new.thing=1",
+                                         "create.topic.policy.class.name=x"));
 
 TEST(Load, SecurityAtItsDefault_IsFine) {
   FakeMachine machine;

@@ -7,7 +7,7 @@ namespace tributary::control {
 namespace {
 
 TEST(DescribeSettings, Description_HasNeitherSecretSettingsNorLinks) {
-  Replay replay({.allow_unenforced_acls = true});
+  Replay replay({.accepts_rules = true});
   for (const char* name : {"log.retention.ms", "ssl.key.password", "some.plugin.token",
                            "tributary.archive.topics", "tributary.link.eu", "tributary.mirror.orders"})
     ASSERT_TRUE(replay.apply(md::ConfigRecord{4, "", name, "7", {}}));

@@ -1,4 +1,5 @@
 #include "test_cluster.h"
+#include "tributary/security/rules.h"
 
 namespace tributary::control {
 namespace {
@@ -165,16 +166,19 @@ TEST(Replay, AccessControlLists_AreRefusedUnlessAllowed) {
   md::AccessControlEntryRecord acl;
   acl.id = test_id(3);
   Replay strict;
-  const Status refused = strict.apply(acl);
+  ASSERT_TRUE(strict.apply(acl));
+  const auto refused = strict.builder().publish(0, LeaderEpoch{1});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Errc::kUnsupported);
   Replay lenient(ReplayOptions{true});
   ASSERT_TRUE(lenient.apply(acl));
-  EXPECT_EQ(lenient.image()->kept_records().size(), 1u);
+  EXPECT_EQ(lenient.image()->rules().size(), 1u);
   md::RemoveAccessControlEntryRecord remove;
   remove.id = test_id(3);
   ASSERT_TRUE(lenient.apply(remove));
-  EXPECT_TRUE(lenient.image()->kept_records().empty());
+  EXPECT_EQ(lenient.image()->rules().size(), 0u);
+  ASSERT_TRUE(strict.apply(remove));
+  EXPECT_TRUE(strict.builder().publish(1, LeaderEpoch{1})) << "rules that are gone do not count";
 }
 
 TEST(Replay, QuotaOfOneEntity_IsReplacedAndRemoved) {

@@ -17,7 +17,8 @@ TEST(Envelope, Principal_HasKafkasForm) {
     EXPECT_FALSE(decode_principal(as_bytes(kOfKafka.substr(0, size)))) << size;
   EXPECT_FALSE(decode_principal(as_bytes("\0\1\5User\6admin\0\0"sv)));
   EXPECT_FALSE(decode_principal(as_bytes("\0\0\5Us:r\6admin\0\0"sv)));
-  EXPECT_FALSE(decode_principal(encode_principal(Principal::of_user(std::string(kLongestUserName + 1, 'x')))));
+  EXPECT_FALSE(
+      decode_principal(encode_principal(Principal::of_user(std::string(kLongestUserName + 1, 'x')))));
 }
 
 TEST(Envelope, AnyName_ComesBackUnchanged) {

@@ -29,8 +29,11 @@ bool is_about(const Rule& rule, const Caller& caller) {
 
 bool plainly_allowed(const Plain& all, bool by_default, const Caller& caller, AclOperation asked,
                      AclResource resource) {
-  const std::set<std::pair<AclOperation, AclOperation>> implied{
-      {kRead, kDescribe}, {kWrite, kDescribe}, {kDelete, kDescribe}, {kAlter, kDescribe}, {kAlterConfigs, kDescribeConfigs}};
+  const std::set<std::pair<AclOperation, AclOperation>> implied{{kRead, kDescribe},
+                                                                {kWrite, kDescribe},
+                                                                {kDelete, kDescribe},
+                                                                {kAlter, kDescribe},
+                                                                {kAlterConfigs, kDescribeConfigs}};
   bool any = false, allowed = false;
   for (const auto& [id, rule] : all) {
     if (!covers(rule, resource)) continue;
@@ -38,7 +41,8 @@ bool plainly_allowed(const Plain& all, bool by_default, const Caller& caller, Ac
     if (!is_about(rule, caller)) continue;
     const bool same = rule.operation == asked || rule.operation == kAll;
     if (rule.permission == AclPermission::kDeny && same) return false;
-    allowed |= rule.permission == AclPermission::kAllow && (same || implied.contains({rule.operation, asked}));
+    allowed |=
+        rule.permission == AclPermission::kAllow && (same || implied.contains({rule.operation, asked}));
   }
   return any ? allowed : by_default;
 }
@@ -57,7 +61,8 @@ bool plainly_writes_some_topic(const Plain& all, bool by_default, const Caller& 
   if (std::ranges::any_of(denying, is_every)) return false;
   return std::ranges::any_of(allowing, [&](const Rule& allow) {
     return is_every(allow) || std::ranges::none_of(denying, [&](const Rule& deny) {
-             if (deny.pattern == AclPattern::kPrefixed) return allow.resource_name.starts_with(deny.resource_name);
+             if (deny.pattern == AclPattern::kPrefixed)
+               return allow.resource_name.starts_with(deny.resource_name);
              return allow.pattern == AclPattern::kLiteral && allow.resource_name == deny.resource_name;
            });
   });
@@ -74,12 +79,20 @@ class RuleMaker {
   }
   std::string name() {
     std::string text;
-    for (uint64_t left = 1 + random.below(4); left > 0; --left) text += pick({'a', 'a', 'b', 'b', '*', '\xC3'});
+    for (uint64_t left = 1 + random.below(4); left > 0; --left)
+      text += pick({'a', 'a', 'b', 'b', '*', '\xC3'});
     return text;
   }
-  AclResourceType type() { return pick({AclResourceType::kTopic, AclResourceType::kTopic, AclResourceType::kGroup}); }
-  AclOperation operation() { return pick({kRead, kWrite, kWrite, kDelete, kAlter, kDescribe, kAlterConfigs, kDescribeConfigs, kCreate}); }
-  Caller caller() { return {{pick({"User:a", "User:ab", "User:b", "Group:a"})}, pick({"10.0.0.1", "10.0.0.11"})}; }
+  AclResourceType type() {
+    return pick({AclResourceType::kTopic, AclResourceType::kTopic, AclResourceType::kGroup});
+  }
+  AclOperation operation() {
+    return pick(
+        {kRead, kWrite, kWrite, kDelete, kAlter, kDescribe, kAlterConfigs, kDescribeConfigs, kCreate});
+  }
+  Caller caller() {
+    return {{pick({"User:a", "User:ab", "User:b", "Group:a"})}, pick({"10.0.0.1", "10.0.0.11"})};
+  }
   Rule rule() {
     const Caller who = caller();
     return {type(),
@@ -103,7 +116,8 @@ void compare_decisions(const Rules& rules, const Plain& plain, RuleMaker& make) 
   const AclOperation operation = make.operation();
   const Decision decision = authorizer.decide(&rules, caller, operation, resource);
   ASSERT_EQ(decision.allowed, plainly_allowed(plain, by_default, caller, operation, resource));
-  if (decision.rule != nullptr) ASSERT_TRUE(covers(*decision.rule, resource) && is_about(*decision.rule, caller));
+  if (decision.rule != nullptr)
+    ASSERT_TRUE(covers(*decision.rule, resource) && is_about(*decision.rule, caller));
   ASSERT_EQ(authorizer.decide_writing_some_topic(&rules, caller).allowed,
             plainly_writes_some_topic(plain, by_default, caller));
 }
@@ -164,8 +178,10 @@ TEST(Rules, Filters_FollowKafka) {
   EXPECT_THAT(selected({}), ElementsAre(true, true, true));
   EXPECT_THAT(selected({.resource_name = "*"}), ElementsAre(true, false, false));
   EXPECT_THAT(selected({.resource_name = "orders"}), ElementsAre(false, false, true));
-  EXPECT_THAT(selected({.resource_name = "orders", .pattern = AclPattern::kMatch}), ElementsAre(true, true, true));
-  EXPECT_THAT(selected({.resource_name = "org", .pattern = AclPattern::kMatch}), ElementsAre(true, true, false));
+  EXPECT_THAT(selected({.resource_name = "orders", .pattern = AclPattern::kMatch}),
+              ElementsAre(true, true, true));
+  EXPECT_THAT(selected({.resource_name = "org", .pattern = AclPattern::kMatch}),
+              ElementsAre(true, true, false));
   EXPECT_THAT(selected({.pattern = AclPattern::kPrefixed}), ElementsAre(false, true, false));
   EXPECT_THAT(selected({.principal = "User:*"}), ElementsAre(false, false, false));
   EXPECT_THAT(selected({.operation = kDescribe}), ElementsAre(false, false, false));

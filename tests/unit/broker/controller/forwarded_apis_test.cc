@@ -1,4 +1,5 @@
 // The requests that brokers forward, as the listener of our controller answers them.
+#include "tributary/security/envelope.h"
 #include "two_voters.h"
 
 namespace tributary::broker::test {
@@ -21,6 +22,9 @@ class ForwardedApis : public testing::Test {
     const std::vector<uint8_t> frame = client.frame(request, Request::kMaxVersion);
     wire::EnvelopeRequest envelope;
     envelope.request_data = ByteView(frame).subspan(4);
+    const std::vector<uint8_t> principal = security::encode_principal({}), address{127, 0, 0, 1};
+    envelope.request_principal = ByteView(principal);
+    envelope.client_host_address = address;
     const auto outer = client.call<wire::EnvelopeResponse>(envelope, 0);
     Reply<Response> reply;
     if (!outer || !outer->response_data) return reply;

@@ -1,0 +1,25 @@
+// The response to a request that is refused as a whole, in the form that Kafka gives it for each API: the
+// error stands at the top, on every item, or at both places. Pure functions.
+#pragma once
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "tributary/base/bytes.h"
+#include "tributary/wire/api_key.h"
+#include "tributary/wire/error_code.h"
+
+namespace tributary::broker {
+
+struct WholeRefusal {
+  wire::ErrorCode code;
+  std::string_view message{};
+  bool is_for_node = false;  // the message also goes into wire::kRefusalTag
+};
+
+// Returns the encoded body. Returns null if the request is malformed, or gets no response.
+std::optional<std::vector<uint8_t>> error_response(wire::ApiKey key, int16_t version, ByteView request,
+                                                   const WholeRefusal& refusal);
+bool has_error_response(wire::ApiKey key);
+
+}  // namespace tributary::broker
