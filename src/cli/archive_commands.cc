@@ -40,12 +40,14 @@ void add_restore_command(CLI::App& program, Session& session) {
       *program.add_subcommand("restore", "Create topics again from the archive, with the same offsets");
   RestoreOptions& options = bind(command, session, restore);
   command.add_option("topic", options.topics, "Topics to restore")->type_name("TOPIC");
-  command.add_flag("--all", options.all,
-                   "Restore all topics of the cluster, the settings of its brokers, its users and quotas");
+  command.add_flag(
+      "--all", options.all,
+      "Restore all topics of the cluster, the settings of its brokers, its users, quotas and access rules");
   options.acl_file = "acls.json";
   command
-      .add_option("--acl-file", options.acl_file,
-                  "With --all: new file for the access rules, if the cluster had any; default: acls.json")
+      .add_option(
+          "--acl-file", options.acl_file,
+          "With --all: new file for the access rules, if this cluster enforces none; default: acls.json")
       ->type_name("FILE");
   command.add_option("--cluster", options.cluster, "Id of the cluster that archived them; default: this one")
       ->type_name("ID");

@@ -14,6 +14,7 @@ namespace tributary::cli {
 
 void add_topic_commands(CLI::App& program, Session& session);
 void add_group_commands(CLI::App& program, Session& session);
+void add_acl_commands(CLI::App& program, Session& session);
 void add_config_commands(CLI::App& program, Session& session);
 void add_cluster_commands(CLI::App& program, Session& session);
 void add_broker_commands(CLI::App& program, Session& session);

@@ -96,6 +96,7 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   add_topic_commands(*program, session);
   add_group_commands(*program, session);
   add_config_commands(*program, session);
+  add_acl_commands(*program, session);
   add_produce_command(*program, session);
   add_consume_command(*program, session);
   add_cluster_commands(*program, session);

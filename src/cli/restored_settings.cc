@@ -65,6 +65,11 @@ Status restore_settings(Session& session, const RestoreOptions& options, const s
   const auto items = read_archived_settings(session, cluster);
   if (!items && items.error().code == Errc::kCancelled) return tl::unexpected<Error>(items.error());
   if (!items) {
+    TRIBUTARY_ASSIGN(const bool enforces, enforces_rules(session));
+    if (enforces)
+      return fail(Errc::kBusy, fmt::format("no topic is restored, because the access rules cannot be read: "
+                                           "{}; to do without them, name the topics",
+                                           items.error().message));
     session.out.failure("the settings of the brokers are not restored, so check the topics' retention",
                         items.error().message);
     return {};

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <set>
 
+#include "acls.h"
 #include "archives.h"
 #include "text_file.h"
 #include "tributary/wire/messages/alter_client_quotas.h"
@@ -174,8 +175,10 @@ Status write_new_file(const std::string& path, const std::string& text) {
 
 void save_access_rules(Session& session, const RestoreOptions& options, const std::string& cluster,
                        const Items& rules) {
-  const std::string what =
-      fmt::format("these brokers do not enforce access rules; the {} of the lost cluster", rules.size());
+  const std::string what = fmt::format(
+      "these brokers do not enforce access rules, so the topics are open to everybody; the {} rules of the "
+      "lost cluster",
+      rules.size());
   if (options.acl_file.empty())
     return session.out.note(
         fmt::format("{} are in 'tributary archive settings --cluster {}'", what, cluster));
@@ -189,12 +192,37 @@ void save_access_rules(Session& session, const RestoreOptions& options, const st
                   saved.error().message, cluster));
 }
 
+// An error ends the restore before any topic exists.
+Status restore_access_rules(Session& session, const RestoreOptions& options, const std::string& cluster,
+                            const Items& items) {
+  TRIBUTARY_ASSIGN(const bool enforces, enforces_rules(session));
+  if (!enforces) return save_access_rules(session, options, cluster, items), Status{};
+  AccessRules rules;
+  std::ranges::transform(items, std::back_inserter(rules), rule_from_json);
+  const auto created = options.dry_run ? Result<AccessRules>(rules) : create_rules(session, rules);
+  if (!created && created.error().code == Errc::kCancelled) return tl::unexpected(created.error());
+  if (!created || created->size() < rules.size())
+    return fail(Errc::kBusy, fmt::format("no topic is restored, because the access rules cannot be: {}",
+                                         created ? "see above; to do without them, name the topics"
+                                                 : created.error().message));
+  session.out.note(
+      fmt::format("{} {} access rules", options.dry_run ? "would restore" : "restored", rules.size()));
+  return {};
+}
+
 }  // namespace
+
+Result<bool> enforces_rules(Session& session) {
+  const security::RuleFilter few{.resource_type = security::AclResourceType::kCluster};
+  const auto listed = list_rules(session.cluster(), {&few, 1});
+  if (!listed && listed.error().code != Errc::kUnsupported) return tl::unexpected(listed.error());
+  return listed.has_value();
+}
 
 Status restore_users(Session& session, const RestoreOptions& options, const std::string& cluster,
                      const Json& items) {
   const Items users = of_type(items, "user"), quotas = of_type(items, "quota"), rules = of_type(items, "acl");
-  if (!rules.empty()) save_access_rules(session, options, cluster, rules);
+  if (!rules.empty()) TRIBUTARY_TRY(restore_access_rules(session, options, cluster, rules));
   if (users.empty() && quotas.empty()) return {};
   Status restored = restore_users_and_quotas(session, cluster, users, quotas, options.dry_run);
   if (restored || ends_the_run(restored.error())) return restored;

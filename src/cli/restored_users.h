@@ -5,8 +5,10 @@
 namespace tributary::cli {
 
 // `items` are those of read_archived_settings(). Users and quotas that this cluster has stay as they are.
-// Access rules go into a file, because no broker here enforces them.
+// Access rules are added to its own, or go into a file if it enforces none.
 Status restore_users(Session& session, const RestoreOptions& options, const std::string& cluster,
                      const Json& items);
+
+Result<bool> enforces_rules(Session& session);
 
 }  // namespace tributary::cli
