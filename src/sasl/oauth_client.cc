@@ -97,8 +97,9 @@ BearerTokens::Fetch unsigned_tokens(const JaasModule& module, const Clock& clock
 
 class OAuthClient final : public Client {
  public:
-  OAuthClient(const Clock& clock, BearerTokens::Fetch fetch, const JaasModule& module)
-      : tokens_(std::make_shared<BearerTokens>(clock, std::move(fetch))) {
+  // If the tokens are not remote, waiting for one takes no time to speak of.
+  OAuthClient(const Clock& clock, BearerTokens::Fetch fetch, const JaasModule& module, bool is_remote = false)
+      : tokens_(std::make_shared<BearerTokens>(clock, std::move(fetch))), is_remote_(is_remote) {
     for (const std::string_view prefix : {"extension_", "unsecuredLoginExtension_"})
       for (const auto& [name, value] : options_behind(module, prefix))
         extensions_ += fmt::format("{}={}\1", name, value);
@@ -106,7 +107,7 @@ class OAuthClient final : public Client {
 
   std::string_view mechanism() const override { return "OAUTHBEARER"; }
   Result<std::unique_ptr<ClientExchange>> begin(const std::string&, bool may_block) const override {
-    TRIBUTARY_ASSIGN(const auto token, tokens_->get(may_block));
+    TRIBUTARY_ASSIGN(const auto token, tokens_->get(may_block || !is_remote_));
     return std::make_unique<Exchange>(fmt::format("n,,\1auth=Bearer {}\1{}\1", *token, extensions_), tokens_);
   }
 
@@ -130,6 +131,7 @@ class OAuthClient final : public Client {
   };
 
   const std::shared_ptr<BearerTokens> tokens_;
+  const bool is_remote_;
   std::string extensions_;
 };
 
@@ -159,7 +161,7 @@ Result<ClientPtr> make_oauth_client(const LoginContext& context, const config::S
   if (address.is_file())
     return std::make_shared<OAuthClient>(clock, tokens_of_file(std::move(address), clock), module);
   TRIBUTARY_ASSIGN(auto fetch, tokens_of_endpoint(std::move(address), module, settings, clock));
-  return std::make_shared<OAuthClient>(clock, std::move(fetch), module);
+  return std::make_shared<OAuthClient>(clock, std::move(fetch), module, true);
 }
 
 }  // namespace tributary::sasl

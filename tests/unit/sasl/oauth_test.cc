@@ -215,6 +215,7 @@ TEST_F(OAuthTest, Start_NeedsIssuerAndAudience) {
 TEST_F(OAuthTest, Client_GetsItsTokenFromAFileOrAnEndpoint) {
   const std::string token = signer_.token("ES256", claims());
   const TestFile file(token + "\n");
+  EXPECT_TRUE(client({{"sasl.oauthbearer.token.endpoint.url", "file:" + file.path}})->begin("", false));
   EXPECT_EQ(log_in(client({{"sasl.oauthbearer.token.endpoint.url", "file:" + file.path}})).user(),
             "User:ann");
   http::FakeServer provider({http::answer_text("401 No", R"({"error":"invalid_client"})"),
