@@ -225,7 +225,7 @@ class Check {
     for (const auto& [key, value] : image_->kept_records()) {
       if (const auto name = kept_name(key.type); !name.empty()) ++counts[name];
     }
-    for (const auto& [name, count] : counts) line("not enforced", fmt::format("{} {}, kept", count, name));
+    for (const auto& [name, count] : counts) line("enforced", fmt::format("{} {}, kept", count, name));
     const size_t rules = image_->rules().size();
     if (rules == 0) return;
     const bool enforces = control::has_authorizer(values_);

@@ -14,12 +14,12 @@ bool is_party_to(const TokenRecord& token, std::string_view principal) {
          std::ranges::count(token.renewers, principal) > 0;
 }
 
+}  // namespace
+
 std::pair<std::string_view, std::string_view> type_and_name(std::string_view principal) {
   const size_t colon = principal.find(':');
   return {principal.substr(0, colon), principal.substr(colon + 1)};
 }
-
-}  // namespace
 
 std::string token_key(const config::Values& values) {
   return values.get_string("delegation.token.secret.key");

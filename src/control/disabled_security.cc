@@ -14,13 +14,6 @@ Result without_authorizer() {
   return result;
 }
 
-template <typename Response>
-Response without_tokens() {
-  Response response;
-  response.error_code = ErrorCode::kDelegationTokenAuthDisabled;
-  return response;
-}
-
 }  // namespace
 
 wire::DescribeAclsResponse disabled_response(const wire::DescribeAclsRequest&) {
@@ -39,18 +32,6 @@ wire::DeleteAclsResponse disabled_response(const wire::DeleteAclsRequest& reques
   response.filter_results.assign(request.filters.size(),
                                  without_authorizer<wire::DeleteAclsResponse::DeleteAclsFilterResult>());
   return response;
-}
-
-wire::CreateDelegationTokenResponse disabled_response(const wire::CreateDelegationTokenRequest&) {
-  return without_tokens<wire::CreateDelegationTokenResponse>();
-}
-
-wire::RenewDelegationTokenResponse disabled_response(const wire::RenewDelegationTokenRequest&) {
-  return without_tokens<wire::RenewDelegationTokenResponse>();
-}
-
-wire::ExpireDelegationTokenResponse disabled_response(const wire::ExpireDelegationTokenRequest&) {
-  return without_tokens<wire::ExpireDelegationTokenResponse>();
 }
 
 }  // namespace tributary::control

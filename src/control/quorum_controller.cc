@@ -10,6 +10,7 @@
 #include "alter_configs.h"
 #include "alter_partition.h"
 #include "alter_scram_credentials.h"
+#include "alter_tokens.h"
 #include "broker_changes.h"
 #include "broker_sessions.h"
 #include "config_view.h"
@@ -265,6 +266,7 @@ struct QuorumController::Impl {
   std::map<NodeId, std::function<void(quorum::Moment)>> registrations;
   LostBrokers lost_brokers;
   int64_t next_spread_ms = INT64_MAX;
+  int64_t next_sweep_ms = INT64_MAX;  // for expired delegation tokens
   // The cached result of has_other_kinds_of_brokers().
   ImagePtr looked_at;
   bool has_others = false;
@@ -292,6 +294,7 @@ void QuorumController::activate(const ImagePtr& image, bool in_transaction, quor
   impl.lost_brokers = LostBrokers(impl.options.replace_after_ms);
   impl.next_spread_ms = now.monotonic_ms + kSpreadPauseMs;
   impl.next_election_ms = now.monotonic_ms;
+  impl.next_sweep_ms = next_token_sweep(*impl.options.values, now.monotonic_ms);
   impl.leaderless.clear();
   impl.ended.clear();
   if (in_transaction) {
@@ -597,6 +600,20 @@ void QuorumController::handle(const wire::FindFoundersRequest& request, Call cal
   });
 }
 
+template <typename Request, typename Response>
+void QuorumController::handle_token(const Request& request, std::string_view caller, Call call,
+                                    Reply<Response> reply) {
+  impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
+    return plan_token(context, request, caller, call.now.wall_ms);
+  });
+}
+template void QuorumController::handle_token(const wire::CreateDelegationTokenRequest&, std::string_view,
+                                             Call, Reply<wire::CreateDelegationTokenResponse>);
+template void QuorumController::handle_token(const wire::RenewDelegationTokenRequest&, std::string_view, Call,
+                                             Reply<wire::RenewDelegationTokenResponse>);
+template void QuorumController::handle_token(const wire::ExpireDelegationTokenRequest&, std::string_view,
+                                             Call, Reply<wire::ExpireDelegationTokenResponse>);
+
 // ---- what the controller does on its own
 
 void QuorumController::Impl::fence_lost_brokers(quorum::Moment now) {
@@ -655,7 +672,11 @@ void QuorumController::tick(quorum::Moment now) {
   impl.sessions.note_slow_disk(impl.log.status().slow_sync_ms);
   if (!is_active() || now.monotonic_ms < impl.retry_ms) return;
   if (impl.head->features().empty()) return impl.bootstrap(now);
-  if (impl.options.single_node) return;
+  if (now.monotonic_ms >= impl.next_sweep_ms) {
+    impl.next_sweep_ms = next_token_sweep(*impl.options.values, now.monotonic_ms);
+    impl.write_own(remove_expired_tokens(*impl.head, now.wall_ms), "remove expired tokens", now);
+  }
+  if (impl.options.single_node || !is_active()) return;
   impl.fence_lost_brokers(now);
   if (is_active()) impl.find_missing_leaders(now);
   if (is_active()) impl.balance_leaders(now);
@@ -750,10 +771,10 @@ int64_t QuorumController::wake_time() const {
   Impl& impl = *impl_;
   if (!is_active()) return INT64_MAX;
   if (impl.head->features().empty()) return impl.retry_ms;
-  if (impl.options.single_node) return INT64_MAX;
+  if (impl.options.single_node) return std::max(impl.next_sweep_ms, impl.retry_ms);
   int64_t first = std::min({impl.next_balance_ms, impl.next_election_ms, impl.next_spread_ms});
   first = std::min({first, impl.lost_brokers.wake_time(), impl.sessions.wake_time()});
-  first = std::min(first, impl.next_empty_record_ms());
+  first = std::min({first, impl.next_empty_record_ms(), impl.next_sweep_ms});
   return std::max(first, impl.retry_ms);
 }
 

@@ -41,7 +41,7 @@ class Client:
     """After a login, `error` is 0 or the code of its refusal."""
 
     def __init__(self, node: Node) -> None:
-        self.socket = socket.create_connection((node.host, node.port), 30)
+        self.socket = socket.create_connection((node.host, node.port + (node.roles == "controller")), 30)
         self.input = self.socket.makefile("rb")
         self.error = self.lifetime_ms = 0
 

@@ -17,6 +17,9 @@ using TokenRecord = wire::metadata::DelegationTokenRecord;
 std::string token_key(const config::Values& values);
 std::string token_hmac(std::string_view key, std::string_view id);
 
+// Records have User:alice where messages have the two parts.
+std::pair<std::string_view, std::string_view> type_and_name(std::string_view principal);
+
 std::optional<TokenRecord> find_token(const Image& image, std::string_view id);
 
 // `caller` is a principal such as User:alice. It sees the tokens that it owns, has requested or may renew,

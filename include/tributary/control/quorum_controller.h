@@ -136,6 +136,9 @@ class QuorumController {
               Reply<wire::UnregisterBrokerResponse> reply);
   void handle(const wire::DescribeQuorumRequest& request, Call call,
               const Reply<wire::DescribeQuorumResponse>& reply);
+  // For CreateDelegationToken, RenewDelegationToken and ExpireDelegationToken. `caller` is a principal.
+  template <typename Request, typename Response>
+  void handle_token(const Request& request, std::string_view caller, Call call, Reply<Response> reply);
   // Offers a node id that no other node has or had.
   void handle(const wire::FindFoundersRequest& request, Call call, Reply<wire::FindFoundersResponse> reply);
 

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "api/delegation_tokens.h"
 #include "api/handler.h"
 #include "api/handlers.h"
 #include "security/no_login_due.h"
@@ -75,6 +76,10 @@ template <typename Message, auto kFunction>
 constexpr Api controlled(Requirement needs) {
   return row<Message>(&control<Message, kFunction>, needs);
 }
+template <typename Message>
+constexpr Api for_tokens(Requirement needs) {
+  return forwarded(handled<Message, &forward_token_request<Message>>(needs));
+}
 
 namespace table {
 
@@ -126,6 +131,11 @@ constexpr auto kDeclared = std::to_array<Api>({
     handled<DescribeLogDirsRequest, &describe_log_dirs>(cluster(kDescribe)),
     row<SaslAuthenticateRequest>(&no_login_due, kNothing),
     forwarded(handled<CreatePartitionsRequest, &forward_create_partitions>(named("ALTER on topic"))),
+    for_tokens<CreateDelegationTokenRequest>(named("a login; for another owner CREATE_TOKENS on that user")),
+    for_tokens<RenewDelegationTokenRequest>(named("a login as owner or renewer")),
+    for_tokens<ExpireDelegationTokenRequest>(named("a login as owner or renewer")),
+    answered<DescribeDelegationTokenRequest, &describe_delegation_tokens>(
+        named("a login; for tokens of others DESCRIBE on token or DESCRIBE_TOKENS on user")),
     audited(handled<DeleteGroupsRequest, &delete_groups>(named("DELETE on group"))),
     forwarded<ElectLeadersRequest>(cluster(kAlter)),
     handled<IncrementalAlterConfigsRequest, &incremental_alter_configs>(

@@ -8,6 +8,7 @@
 #include "controller/quorum_node.h"
 #include "security/denied_items.h"
 #include "security/no_login_due.h"
+#include "security/token_rights.h"
 #include "shard/access_control.h"
 #include "shard/audited_changes.h"
 #include "shard/health_report.h"
@@ -20,7 +21,9 @@
 #include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/describe_cluster.h"
 #include "tributary/wire/messages/envelope.h"
+#include "tributary/wire/messages/expire_delegation_token.h"
 #include "tributary/wire/messages/find_founders.h"
+#include "tributary/wire/messages/renew_delegation_token.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
@@ -112,6 +115,18 @@ template <typename Message>
 void alter_acls(QuorumNode& node, const AskedPtr& asked) {
   node.access_control().authorizer ? ask_controller<Message>(node, asked)
                                    : refuse_disabled<Message>(node, asked);
+}
+
+template <typename Message, typename Response>
+void alter_tokens(QuorumNode& node, const AskedPtr& asked) {
+  const auto message = decode<Message>(asked);
+  if (!message) return;
+  const security::Principal caller = asked->caller ? asked->caller->principal : security::Principal{};
+  const ErrorCode error = check_token_request(*message, caller, asked->access, asked->context == nullptr);
+  if (error != ErrorCode::kNone) return refuse(*asked, Message::kKey, {error, {}});
+  node.active_controller().handle_token<Message, Response>(
+      *message, caller.text, {asked->version, asked->arena, node.now()},
+      [asked, message](const Response& response) { respond(*asked, response); });
 }
 
 void describe_acls(QuorumNode& node, const AskedPtr& asked) {
@@ -226,9 +241,10 @@ constexpr Row of_nodes(void (*serve)(QuorumNode&, const AskedPtr&),
                        int16_t min_version = Message::kMinVersion) {
   return row<Message>(serve, Requirement::on_cluster(AclOperation::kClusterAction), min_version);
 }
-template <typename Message>
-constexpr Row disabled() {
-  return row<Message>(&refuse_disabled<Message>, Requirement::nothing());
+template <typename Message, typename Response>
+constexpr Row of_tokens() {
+  return forwarded(
+      row<Message>(&alter_tokens<Message, Response>, Requirement::by_handler("see check_token_request()")));
 }
 
 // The connection's shard answers it.
@@ -255,9 +271,9 @@ constexpr auto kServed = std::to_array<Row>({
     forwarded_by_item<wire::AlterConfigsRequest>(),
     of_logins<wire::SaslAuthenticateRequest>(),
     forwarded_by_item<wire::CreatePartitionsRequest>(),
-    forwarded(disabled<wire::CreateDelegationTokenRequest>()),
-    forwarded(disabled<wire::RenewDelegationTokenRequest>()),
-    forwarded(disabled<wire::ExpireDelegationTokenRequest>()),
+    of_tokens<wire::CreateDelegationTokenRequest, wire::CreateDelegationTokenResponse>(),
+    of_tokens<wire::RenewDelegationTokenRequest, wire::RenewDelegationTokenResponse>(),
+    of_tokens<wire::ExpireDelegationTokenRequest, wire::ExpireDelegationTokenResponse>(),
     forwarded<wire::ElectLeadersRequest>(AclOperation::kAlter),
     forwarded_by_item<wire::IncrementalAlterConfigsRequest>(),
     forwarded<wire::AlterPartitionReassignmentsRequest>(AclOperation::kAlter),

@@ -2,7 +2,6 @@
 
 #include "security/node_users.h"
 #include "tributary/config/resolve.h"
-#include "tributary/http/text.h"
 #include "tributary/sasl/java_classes.h"
 
 namespace tributary::broker {
@@ -88,21 +87,10 @@ class SaslCheck {
                        login->user));
     if (!is_plain && !of_controllers && !initial.empty() && !initial.contains(login->user))
       warn(fmt::format("{}, which is not in {}", who, kInitialUsers));
-    if (!values_.get_string("authorizer.class.name").empty() && !is_super_user("User:" + login->user))
-      warn(fmt::format("{}, which is not in super.users; they will lock each other out", who));
   }
 
   bool has_listener(const std::string& name) const {
     return std::ranges::count(listeners_.bind, name, &config::Listener::name) > 0;
-  }
-
-  bool is_super_user(std::string_view principal) const {
-    const std::string all = values_.get_string("super.users");
-    for (size_t begin = 0, end = 0; begin < all.size(); begin = end + 1) {
-      end = std::min(all.find(';', begin), all.size());
-      if (http::trimmed(std::string_view(all).substr(begin, end - begin)) == principal) return true;
-    }
-    return false;
   }
 
   config::LoadResult& loaded_;

@@ -176,7 +176,7 @@ TEST_P(Security, AskedFor_EndsTheStart) {
 
 INSTANTIATE_TEST_SUITE_P(Load, Security,
                          testing::Values("sasl.oauthbearer.assertion.file=/a", "ssl.provider=x",
-                                         "listener.name.a.ssl.provider=x", "delegation.token.secret.key=k",
+                                         "listener.name.a.ssl.provider=x", "delegation.token.new.thing=k",
                                          "security.inter.broker.protocol=SSL", "listeners=SSL://:9093",
                                          "listeners=SASL_PLAINTEXT://:9093",
                                          "listeners=A://:9092\nlistener.security.protocol.map=A:SASL_SSL",
