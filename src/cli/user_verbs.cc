@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <openssl/evp.h>
 
 #include <algorithm>
 #include <map>
@@ -10,6 +9,7 @@
 #include "kafka_error.h"
 #include "password.h"
 #include "text.h"
+#include "tributary/sasl/scram.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/describe_user_scram_credentials.h"
 
@@ -21,7 +21,6 @@ using UserCredentials = std::map<int8_t, int32_t>;  // the iterations, by mechan
 using UserTable = std::map<std::string, UserCredentials>;
 
 constexpr int8_t kScramSha256 = 1, kScramSha512 = 2;
-constexpr size_t kSaltBytes = 24;
 constexpr std::chrono::seconds kUsersPatience{5};
 
 std::string_view scram_name(int8_t mechanism) {
@@ -70,14 +69,11 @@ Status alter_user(Cluster& cluster, const AlterUsers& request) {
 // The password itself never leaves this program.
 Status set_credential(Cluster& cluster, const std::string& name, int8_t mechanism, int32_t iterations,
                       const std::string& password) {
-  const EVP_MD* digest = mechanism == kScramSha256 ? EVP_sha256() : EVP_sha512();
-  TRIBUTARY_ASSIGN(const std::string salt, random_bytes(kSaltBytes));
-  std::vector<uint8_t> salted(static_cast<size_t>(EVP_MD_get_size(digest)));
-  if (PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), as_bytes(salt).data(), kSaltBytes,
-                        iterations, digest, static_cast<int>(salted.size()), salted.data()) != 1)
-    return fail(Errc::kUnsupported, "OpenSSL cannot derive the key");
+  const std::string salt = sasl::random_text();
+  const std::string salted =
+      sasl::salted_password(static_cast<sasl::ScramHash>(mechanism), password, salt, iterations);
   AlterUsers request;
-  request.upsertions.push_back({name, mechanism, iterations, as_bytes(salt), salted, {}});
+  request.upsertions.push_back({name, mechanism, iterations, as_bytes(salt), as_bytes(salted), {}});
   return alter_user(cluster, request);
 }
 
