@@ -5,6 +5,7 @@ ASAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=address,undefined
 TSAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=thread
 KAFKA = tests/interop/apache-kafka
 SECONDS_EACH ?= 60
+SECURE_OPTION = $(if $(filter 1,$(SECURE)),--secure)
 CONFIG ?= config/laptop.yaml
 PREFIX ?= /usr/local
 export ASAN_OPTIONS = detect_stack_use_after_return=1:strict_string_checks=1
@@ -91,16 +92,16 @@ planted: build    ## whether the simulations find faults that are planted in the
 fuzz: tools    ## every fuzz target for SECONDS_EACH seconds, in build/fuzz
 	@.ci/fuzz --seconds $(SECONDS_EACH)
 
-bad-days: programs    ## random sequences of faults and operator commands, for SECONDS_EACH seconds; or SEEDS
+bad-days: programs    ## random sequences of faults and operator commands, for SECONDS_EACH seconds; or SEEDS; SECURE=1: with SASL_SSL
 	@.ci/install network
 	@tests/bad_days/run --self-test
-	@tests/bad_days/run $(if $(SEEDS),--seeds $(SEEDS),--seconds $(SECONDS_EACH))
+	@tests/bad_days/run $(SECURE_OPTION) $(if $(SEEDS),--seeds $(SEEDS),--seconds $(SECONDS_EACH))
 
-fault: build java    ## faults of real processes and networks under load; SECONDS_EACH: go on that long
+fault: build java    ## faults of real processes and networks under load; SECONDS_EACH: go on that long; SECURE=1: with SASL_SSL
 	@.ci/install network
 	@tests/fault/run --self-test
-	@tests/fault/run --seconds $(SECONDS_EACH)
-	@tests/fault/run --seconds $(SECONDS_EACH) --controllers kafka
+	@tests/fault/run $(SECURE_OPTION) --seconds $(SECONDS_EACH)
+	@tests/fault/run $(SECURE_OPTION) --seconds $(SECONDS_EACH) --controllers kafka
 
 ## Test with real processes
 
@@ -144,10 +145,14 @@ hourly: build java    ## hourly files read by Java's Avro, Apache Arrow and Duck
 
 ## Test with Apache Kafka and its clients
 
-mixed: build java    ## clusters of Apache Kafka's brokers and controllers and ours; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d
-	@tests/interop/mixed $(KAFKA) --seconds $(SECONDS_EACH) $(if $(PARTS),--only "$(PARTS)")
-	@$(if $(PARTS),true,tests/interop/mixed $(KAFKA) --seconds $(SECONDS_EACH) --controllers ours)
-	@$(if $(PARTS),true,.ci/run kafka-brokers mixed-controllers)
+mixed: build java    ## clusters of Apache Kafka's brokers and controllers and ours; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d; SECURE=1: with SASL_SSL
+	@tests/interop/mixed $(KAFKA) $(SECURE_OPTION) --seconds $(SECONDS_EACH) $(if $(PARTS),--only "$(PARTS)")
+	@$(if $(PARTS),true,tests/interop/mixed $(KAFKA) $(SECURE_OPTION) --seconds $(SECONDS_EACH) --controllers ours)
+	@$(if $(PARTS)$(SECURE_OPTION),true,.ci/run kafka-brokers mixed-controllers)
+
+secure-interop: build java    ## a client of each family over SASL_SSL; links from Apache Kafka over SASL_SSL and mutual TLS
+	@tests/interop/secure-clients $(KAFKA)
+	@tests/interop/secure-links $(KAFKA)
 
 transactions: build java    ## transactions of Apache Kafka's coordinator that end here
 	@tests/interop/transactions $(KAFKA)
@@ -175,4 +180,4 @@ java:
 	@.ci/install java
 
 .PHONY: help run cluster demo secure-demo archive-demo programs build install package clean test lint format races asan tsan sim planted fuzz bad-days
-.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed transactions compaction checks tiered bench tools java
+.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions compaction checks tiered bench tools java

@@ -15,10 +15,12 @@ CONTROL = 0x20  # in its attributes
 
 class Cluster:
     """`properties` of a broker that listens elsewhere than on 127.0.0.1 need its `host`; `wrapper` is a command before the daemon's.
-    `properties_of` tells what only one of them has."""
+    `properties_of` tells what only one of them has. `options` are those of the tool, for every command."""
 
-    def __init__(self, program, directory, port, brokers=1, properties="", host="127.0.0.1", wrapper="", properties_of=None):
+    def __init__(self, program, directory, port, brokers=1, properties="", host="127.0.0.1", wrapper="", properties_of=None,
+                 options=()):
         self.program, self.directory, self.brokers, self.wrapper = str(program), directory, brokers, wrapper
+        self.options = options
         self.address = ",".join(f"{host}:{port + 3 * i}" for i in range(brokers))
         directory.mkdir(parents=True)
         (directory / "more.properties").write_text(properties)
@@ -31,8 +33,8 @@ class Cluster:
         subprocess.run([self.program, name, self.directory, *more], check=True, stdout=subprocess.DEVNULL, timeout=180, env=environment)
 
     def tool(self, *arguments, records=None, address=None):
-        done = subprocess.run([BIN / "tributary", "-X", address or self.address, *arguments], input=records, capture_output=True,
-                              text=True, timeout=PATIENCE, check=False)
+        done = subprocess.run([BIN / "tributary", "-X", address or self.address, *self.options, *arguments], input=records,
+                              capture_output=True, text=True, timeout=PATIENCE, check=False)
         if done.returncode != 0:
             raise AssertionError(f"tributary {' '.join(arguments)}: {done.stdout}{done.stderr}")
         return done.stdout

@@ -6,17 +6,26 @@
         cluster.options = login(cluster, "alice")       # and from here on as alice
 
 Nodes log in as `node`. The users are those of PLAIN, and password(user) is their password.
+
+The suites in tests/interop, tests/fault and tests/bad_days get their settings here, too. For those that are shell scripts,
+
+    python3 secured.py FOLDER LISTENER...
+
+writes FOLDER/node.properties, and admin-PLAIN.properties and admin.kcat for clients.
 """
 import pathlib
 import ssl
 import subprocess
-from collections.abc import Sequence
+import sys
+from collections.abc import Callable, Iterable, Sequence
 
-from nodes import Cluster
+from nodes import Cluster, Settings
 
 AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required"
+SESSION_MS = 5000  # in the suites: so short that sessions are renewed during every fault
+Rule = tuple[str, str, str]  # operation, type of resource, name
 
 
 class Certificates:
@@ -54,25 +63,88 @@ def plain_users(users: Sequence[str]) -> str:
     return f'{PLAIN} username="node" password="{password("node")}" {entries};'
 
 
+def node_settings(certificate: pathlib.Path, listeners: Sequence[str], users: Sequence[str] = (), rules: bool = True) -> Settings:
+    """For these listeners and CONTROLLER. Apache Kafka takes them, too."""
+    logins = dict.fromkeys(listeners, users) | {"CONTROLLER": ()}
+    return {
+        "listener.security.protocol.map": ",".join(f"{name}:SASL_SSL" for name in logins),
+        "ssl.keystore.location": certificate, "ssl.truststore.location": certificate.with_name("ca.crt"),
+        "ssl.keystore.type": "PEM", "ssl.truststore.type": "PEM",
+        "sasl.enabled.mechanisms": "PLAIN", "sasl.mechanism.inter.broker.protocol": "PLAIN", "sasl.mechanism.controller.protocol": "PLAIN",
+        **{f"listener.name.{name.lower()}.plain.sasl.jaas.config": plain_users(known) for name, known in logins.items()},
+        **({"authorizer.class.name": AUTHORIZER, "super.users": "User:node;User:admin"} if rules else {})}
+
+
+def suite_settings(folder: pathlib.Path, listeners: Sequence[str], addresses: Iterable[str] = ("127.0.0.1",)) -> Settings:
+    """Adds SCRAM for clients, and short sessions for all. Brokers use the first listener. The certificates go into FOLDER/tls."""
+    certificate = Certificates(folder / "tls").make("node", ",".join(f"IP:{address}" for address in addresses))
+    settings = node_settings(certificate, listeners)
+    for prefix in (f"listener.name.{name.lower()}" for name in listeners):
+        settings[f"{prefix}.sasl.enabled.mechanisms"] = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"
+        settings |= {f"{prefix}.scram-sha-{bits}.sasl.jaas.config": f"{SCRAM};" for bits in (256, 512)}
+    return settings | {"inter.broker.listener.name": listeners[0], "connections.max.reauth.ms": SESSION_MS}
+
+
+def properties(settings: Settings) -> str:
+    return "".join(f"{name}={value}\n" for name, value in settings.items())
+
+
 def close(cluster: Cluster, users: Sequence[str] = (), rules: bool = True) -> Certificates:
     """To be called before the nodes start."""
     files = Certificates(cluster.directory / "tls")
-    cluster.settings |= {
-        "listener.security.protocol.map": "CLIENTS:SASL_SSL,CONTROLLER:SASL_SSL",
-        "ssl.keystore.location": files.make("node"), "ssl.truststore.location": files.ca,
-        "sasl.enabled.mechanisms": "PLAIN", "sasl.mechanism.inter.broker.protocol": "PLAIN", "sasl.mechanism.controller.protocol": "PLAIN",
-        "listener.name.clients.plain.sasl.jaas.config": plain_users(users),
-        "listener.name.controller.plain.sasl.jaas.config": plain_users([])}
-    if rules:
-        cluster.settings |= {"authorizer.class.name": AUTHORIZER, "super.users": "User:node;User:admin"}
+    cluster.settings |= node_settings(files.make("node"), ["CLIENTS"], users, rules)
     cluster.options = login(cluster, "admin")
     return files
 
 
+def client_file(folder: pathlib.Path, user: str, mechanism: str = "PLAIN") -> pathlib.Path:
+    """Properties for Java's clients and the tool."""
+    file = folder / f"{user}-{mechanism}.properties"
+    file.write_text(f"security.protocol=SASL_SSL\nsasl.mechanism={mechanism}\n"
+                    f"ssl.truststore.type=PEM\nssl.truststore.location={folder / 'tls/ca.crt'}\n"
+                    f'sasl.jaas.config={PLAIN if mechanism == "PLAIN" else SCRAM} username="{user}" password="{password(user)}";\n')
+    return file
+
+
+def librdkafka_settings(folder: pathlib.Path, user: str, mechanism: str = "PLAIN") -> Settings:
+    return {"security.protocol": "SASL_SSL", "ssl.ca.location": folder / "tls/ca.crt", "sasl.mechanism": mechanism,
+            "sasl.username": user, "sasl.password": password(user)}
+
+
 def login(cluster: Cluster, user: str, mechanism: str = "PLAIN") -> list[str]:
     """The options of the tool for this user."""
-    file = cluster.directory / f"{user}-{mechanism}.properties"
-    file.write_text(f"security.protocol=SASL_SSL\nsasl.mechanism={mechanism}\n"
-                    f"ssl.truststore.type=PEM\nssl.truststore.location={cluster.directory / 'tls/ca.crt'}\n"
-                    f'sasl.jaas.config={PLAIN if mechanism == "PLAIN" else SCRAM} username="{user}" password="{password(user)}";\n')
-    return ["--command-config", str(file)]
+    return ["--command-config", str(client_file(cluster.directory, user, mechanism))]
+
+
+def allow(tool: Callable[..., object], user: str, rules: Iterable[Rule]) -> None:
+    """tool(WORD...) runs `tributary` as a super user."""
+    for operation, kind, name in rules:
+        tool("acl", "add", f"User:{user}", "--operation", operation, *(["--cluster"] if kind == "cluster" else [f"--{kind}", name]))
+
+
+def admit(tool: Callable[..., object], folder: pathlib.Path, user: str, rules: Iterable[Rule]) -> None:
+    """Creates an ordinary user, who logs in by SCRAM. The tool returns when all brokers know the user, and so the rules before it."""
+    allow(tool, user, rules)
+    file = folder / f"{user}.password"
+    file.write_text(password(user))
+    tool("user", "create", user, "--new-password-file", str(file))
+
+
+def count(metrics: str, name: str, *labels: str) -> float:
+    """The sum of the series on a page of metrics that have each of these texts in their labels."""
+    return sum(float(line.rsplit(" ", 1)[1]) for line in metrics.splitlines()
+               if line.startswith(name + "{") and all(label in line for label in labels))
+
+
+def renewals(metrics: str, mechanism: str) -> float:
+    return count(metrics, "tributary_sasl_reauthentications_total", f'mechanism="{mechanism}', 'outcome="success"')
+
+
+def write_files(folder: pathlib.Path, listeners: Sequence[str]) -> None:
+    (folder / "node.properties").write_text(properties(suite_settings(folder, listeners)))
+    (folder / "admin.kcat").write_text(properties(librdkafka_settings(folder, "admin")))
+    client_file(folder, "admin")
+
+
+if __name__ == "__main__":
+    write_files(pathlib.Path(sys.argv[1]).resolve(), sys.argv[2:])

@@ -74,11 +74,13 @@ class Brokers:
         pages = int(pathlib.Path(f"/proc/{self.pid(one)}/statm").read_text().split()[1])
         return pages * os.sysconf("SC_PAGE_SIZE") >> 20
 
+    def metrics(self, one):
+        admin = (self.place(one) / f"{one}.admin").read_text().strip()
+        return subprocess.run([*self.network.command(one), "curl", "-sf", "-m", "20", f"http://{admin}/metrics"], capture_output=True, text=True).stdout
+
     def metric(self, one, name):
         """A counter or gauge without labels, as the broker's admin port tells it."""
-        admin = (self.place(one) / f"{one}.admin").read_text().strip()
-        page = subprocess.run([*self.network.command(one), "curl", "-sf", "-m", "20", f"http://{admin}/metrics"], capture_output=True, text=True)
-        values = [float(line.split()[1]) for line in page.stdout.splitlines() if line.split()[0] == name]
+        values = [float(line.split()[1]) for line in self.metrics(one).splitlines() if line.split()[0] == name]
         return values[0] if values else 0
 
     def resume(self, *ids):

@@ -1,5 +1,7 @@
 """A quorum of Apache Kafka's controllers on one node of the network."""
 import base64
+import os
+import pathlib
 import subprocess
 import uuid
 
@@ -63,11 +65,13 @@ class Quorum:
         return ["process.roles=controller", f"listeners=CONTROLLER://{self.endpoints[one]}"]
 
     def _format(self, one, voters):
+        base = os.environ.get("BASE_PROPERTIES")  # as for tests/interop/cluster
         self._file(one, "properties").write_text("\n".join([
             *self._roles(one), f"node.id={one}",
             f"controller.quorum.bootstrap.servers={','.join(self.endpoints.values())}", "controller.listener.names=CONTROLLER",
             "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT", f"log.dirs={self.directory}/{one}",
-            "default.replication.factor=3", "min.insync.replicas=2", "offsets.topic.replication.factor=3", ""]))
+            "default.replication.factor=3", "min.insync.replicas=2", "offsets.topic.replication.factor=3",
+            pathlib.Path(base).read_text() if base else ""]))
         cluster = (self.directory / "cluster.id").read_text().strip()
         return subprocess.Popen([*self.java, "-XX:TieredStopAtLevel=1", "kafka.tools.StorageTool", "format", "--initial-controllers", voters,
                                  *FEATURES, "-t", cluster, "-c", str(self._file(one, "properties"))],

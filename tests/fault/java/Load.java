@@ -1,8 +1,10 @@
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
+import java.io.FileReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,6 +45,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
  *
  *   Load BOOTSTRAP TOPIC PARTITIONS RATE DIRECTORY      RATE: records a second of each producer
  *
+ * The environment's COMMAND_CONFIG may name a file with more properties for the clients.
+ *
  * Reads from stdin: "elect" has the preferred leaders elected; "stop" ends the producers, lets the group read to the end, and
  * reads the topic once more from its beginning. Ends with 0 if the group came to the end.
  */
@@ -73,6 +77,14 @@ public class Load {
 
     static Properties properties(String... settings) {
         Properties properties = new Properties();
+        String login = System.getenv().getOrDefault("COMMAND_CONFIG", "");
+        if (!login.isEmpty()) {
+            try (FileReader file = new FileReader(login)) {
+                properties.load(file);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
         properties.put("bootstrap.servers", bootstrap);
         properties.put("request.timeout.ms", "5000");
         properties.put("reconnect.backoff.max.ms", "500");

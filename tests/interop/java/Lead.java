@@ -17,7 +17,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 public class Lead {
     public static void main(String[] args) throws Exception {
         int broker = Integer.parseInt(args[2]);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", args[0]))) {
+        Ledger.bootstrap = args[0];
+        try (Admin admin = Admin.create(Ledger.properties())) {
             Map<TopicPartition, Optional<NewPartitionReassignment>> order = new HashMap<>();
             for (TopicPartitionInfo info : admin.describeTopics(List.of(args[1])).allTopicNames().get().get(args[1]).partitions()) {
                 List<Integer> replicas = new ArrayList<>(List.of(broker));

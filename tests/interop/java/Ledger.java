@@ -1,3 +1,6 @@
+import java.io.FileReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +32,8 @@ import org.apache.kafka.common.serialization.LongSerializer;
  *
  *   Ledger BOOTSTRAP TOPIC PARTITIONS SECONDS MOVE_MS      MOVE_MS: from one move of the leaders to the next; 0: none
  *
- * Prints "ledger: N acknowledged, M moves, R refused" and ends with 0 if all is well.
+ * Prints "ledger: N acknowledged, M moves, R refused" and ends with 0 if all is well. The environment's COMMAND_CONFIG may name a
+ * file with more properties for the clients.
  */
 public class Ledger {
     static final int IN_FLIGHT = 2000;
@@ -43,6 +47,14 @@ public class Ledger {
 
     static Properties properties(String... settings) {
         Properties properties = new Properties();
+        String login = System.getenv().getOrDefault("COMMAND_CONFIG", "");
+        if (!login.isEmpty()) {
+            try (FileReader file = new FileReader(login)) {
+                properties.load(file);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
         properties.put("bootstrap.servers", bootstrap);
         for (int i = 0; i < settings.length; i += 2) properties.put(settings[i], settings[i + 1]);
         return properties;

@@ -31,7 +31,6 @@ import org.apache.kafka.common.serialization.LongDeserializer;
  */
 public class Readers {
     static final long LONGEST_GAP_MS = 30_000, TO_THE_END_MS = 120_000;
-    static String bootstrap;
     static String topic;
     static String group;
     static volatile boolean stop = false;
@@ -62,8 +61,8 @@ public class Readers {
 
         Member(String name) {
             this.name = name;
-            Properties settings = new Properties();
-            Map.of("bootstrap.servers", bootstrap, "group.id", group, "client.id", name, "group.protocol", "classic", "auto.offset.reset", "earliest",
+            Properties settings = Ledger.properties();
+            Map.of("group.id", group, "client.id", name, "group.protocol", "classic", "auto.offset.reset", "earliest",
                 "enable.auto.commit", "false", "session.timeout.ms", "6000", "heartbeat.interval.ms", "500", "default.api.timeout.ms", "30000",
                 "request.timeout.ms", "10000").forEach(settings::put);
             consumer = new KafkaConsumer<>(settings, new LongDeserializer(), new LongDeserializer());
@@ -144,7 +143,7 @@ public class Readers {
     /** Reads the lag until it is nothing, from `from` on. */
     static boolean watch(long from, long until) throws Exception {
         long last = System.nanoTime();
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", "5000", "default.api.timeout.ms", "20000"))) {
+        try (Admin admin = Admin.create(Ledger.properties("request.timeout.ms", "5000", "default.api.timeout.ms", "20000"))) {
             while (System.nanoTime() < until) {
                 Thread.sleep(100);
                 try {
@@ -163,7 +162,7 @@ public class Readers {
     }
 
     static void awaitTopic() throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (Admin admin = Admin.create(Ledger.properties())) {
             long until = System.nanoTime() + 60_000_000_000L;
             while (!admin.listTopics().names().get().contains(topic) && System.nanoTime() < until) Thread.sleep(100);
         }
@@ -178,7 +177,6 @@ public class Readers {
     }
 
     static void moveCoordinators(long until, long every) {
-        Ledger.bootstrap = bootstrap;
         Ledger.topic = "__consumer_offsets";
         try {
             if (every > 0) Ledger.moveUntil(until, every);
@@ -188,7 +186,7 @@ public class Readers {
     }
 
     public static void main(String[] args) throws Exception {
-        bootstrap = args[0];
+        Ledger.bootstrap = args[0];
         topic = args[1];
         group = "readers-of-" + topic;
         awaitTopic();

@@ -1,4 +1,4 @@
-# What the parts of tests/interop/mixed share: the cluster, waiting, comparing. Sourced; needs HERE, KAFKA and PORT.
+# What the parts of tests/interop/mixed share: the cluster, waiting, comparing. Sourced; needs HERE, KAFKA, PORT and SECURE.
 #
 # Broker 1 is Apache Kafka's; 2 and 3 are ours. TAKEN is for a broker of ours on Kafka's directory.
 JARS=$("$KAFKA" jars >/dev/null; "$KAFKA" jars)
@@ -10,6 +10,13 @@ mkdir -p "$WORK/classes"
 export KAFKA_PATIENCE=${KAFKA_PATIENCE:-240} PATIENCE=${PATIENCE:-90} # a machine that others use is slow
 BOOTSTRAP=127.0.0.1:$PORT,127.0.0.1:$((PORT + 100)),127.0.0.1:$((PORT + 103))
 LEVELS=; for feature in group transaction share streams; do LEVELS+=" --feature $feature.version=0"; done
+# Nodes, Java clients and kcat find their security settings through these. Clients log in as a super user.
+export BASE_PROPERTIES='' COMMAND_CONFIG=''
+if [ -n "$SECURE" ]; then
+  python3 -B "$HERE/../recovery/secured.py" "$WORK" PLAINTEXT ADMIN || exit 1
+  export BASE_PROPERTIES=$WORK/node.properties COMMAND_CONFIG=$WORK/admin-PLAIN.properties KCAT_CONFIG=$WORK/admin.kcat
+  export KAFKA_JVM=${KAFKA_JVM:--XX:+UseSerialGC -XX:TieredStopAtLevel=1} # or four JVMs with TLS start too slowly on two cores
+fi
 
 finish() {
   local rc=$? i
@@ -80,7 +87,15 @@ java_client() { # CLASS ARGUMENTS...
   if [ ! -e "$WORK/classes/$1.class" ]; then javac -implicit:class -cp "$JARS/*" -sourcepath "$HERE/java" -d "$WORK/classes" "$HERE/java/$1.java" || exit 1; fi
   java -XX:TieredStopAtLevel=1 -cp "$WORK/classes:$JARS/*" "$@"
 }
-tool() { timeout 120 java -XX:TieredStopAtLevel=1 -cp "$JARS/*" "org.apache.kafka.tools.$1" "${@:2}" 2>&1; } # CLASS ARGUMENTS...
+java_tool() { # CLASS ARGUMENTS...: some tools want the login where they want the address
+  local word words=()
+  for word; do
+    if [ "$word" = --bootstrap-server ] && [ -n "$COMMAND_CONFIG" ]; then words+=(--command-config "$COMMAND_CONFIG"); fi
+    words+=("$word")
+  done
+  timeout 120 java -XX:TieredStopAtLevel=1 -cp "$JARS/*" "${words[@]}" 2>&1
+}
+tool() { java_tool "org.apache.kafka.tools.$1" "${@:2}"; } # CLASS ARGUMENTS...
 create() { # TOPIC REPLICAS MIN_ISR: one partition; REPLICAS as ID:ID, the first one leads
   tool TopicCommand --bootstrap-server "$BOOTSTRAP" --create --topic "$1" --replica-assignment "$2" --config "min.insync.replicas=$3" >"$WORK/create.txt" ||
     say FAILED "topic $1 cannot be created: $(tail -n 3 "$WORK/create.txt")"

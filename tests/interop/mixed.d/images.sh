@@ -5,6 +5,7 @@
 KAFKAS=$WORK/images-kafka
 images() {
   if [ -d "$OURS" ]; then same_images "images of the parts before" "$QUORUM" "$QUORUM/3001" "$QUORUM/1" "$OURS/2" "$OURS/3"; fi
+  local -x BASE_PROPERTIES='' COMMAND_CONFIG='' # the second cluster has security settings of its own
   start_history_cluster
   make_history 1 1 2
   start_ours "$WORK/images-late" --brokers 1 --first-id 3 --port $((PORT + 170)) --quorum "$KAFKAS" --properties "$WORK/images.properties"

@@ -1,13 +1,13 @@
 # A broker of ours that holds nothing joins beside brokers that are in use. Looked at: how long until it serves, that Kafka's tools see it
-# serve and observe the metadata log without lag; that quotas and SCRAM users can be set through it, but no access control; that it is given no
+# serve and observe the metadata log without lag; that quotas and SCRAM users can be set through it, but no rules without an authorizer; that it is given no
 # replica while its directories are cordoned; and that it is refused, and says why, where its id is alive, its directory is another
 # broker's, the cluster is another, or the cluster has levels that are not built; the controllers refuse to raise such a level beside it.
 JOINER=$WORK/joiner JOINER_PORT=$((PORT + 120)) JOINER_ADMIN=$((PORT + 121))
 join() {
   local began; began=$(now_ms)
   # What Kafka's tools learn by the listener ADMIN is broker 4 alone, so that they cannot ask another.
-  printf '%s\n' 'cordoned.log.dirs=*' "listeners=PLAINTEXT://127.0.0.1:$JOINER_PORT,ADMIN://127.0.0.1:$JOINER_ADMIN" \
-    listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,ADMIN:PLAINTEXT >"$WORK/cordoned"
+  printf '%s\n' 'cordoned.log.dirs=*' "listeners=PLAINTEXT://127.0.0.1:$JOINER_PORT,ADMIN://127.0.0.1:$JOINER_ADMIN" >"$WORK/cordoned"
+  [ -n "$SECURE" ] || echo listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,ADMIN:PLAINTEXT >>"$WORK/cordoned"
   start_ours "$JOINER" --brokers 1 --first-id 4 --port "$JOINER_PORT" --quorum "$QUORUM" --properties "$WORK/cordoned"
   verdict $? "join: broker 4 serves $(($(now_ms) - began)) ms after its start" "$(tail -n 3 "$JOINER.start")"
   within 30 seen_by_tools
@@ -31,7 +31,7 @@ seen_by_tools() {
 }
 
 user() { # ADDRESS OPTIONS...
-  timeout 120 java -cp "$JARS/*" kafka.admin.ConfigCommand --bootstrap-server "$@" --entity-type users --entity-name join-user 2>&1
+  java_tool kafka.admin.ConfigCommand --bootstrap-server "$@" --entity-type users --entity-name join-user
 }
 administered() {
   local here=127.0.0.1:$JOINER_ADMIN
@@ -40,9 +40,10 @@ administered() {
   verdict $? "join: a quota and a SCRAM user are set through broker 4" "$(cat "$WORK/settings.txt")"
   within 20 same_settings "$here"
   verdict $? "join: they are described alike wherever one asks" "$(cat "$WORK/settings-here.txt" "$WORK/settings-kafka.txt")"
-  ! timeout 120 java -cp "$JARS/*" org.apache.kafka.tools.AclCommand --bootstrap-server "$here" --add --allow-principal User:x --operation Read \
+  [ -z "$SECURE" ] || return 0
+  ! tool AclCommand --bootstrap-server "$here" --add --allow-principal User:x --operation Read \
     --topic t >"$WORK/settings.txt" 2>&1 && grep -q "SecurityDisabledException" "$WORK/settings.txt"
-  verdict $? "join: access control, which it does not enforce, cannot be set through it" "$(cat "$WORK/settings.txt")"
+  verdict $? "join: without an authorizer, rules cannot be set through it" "$(cat "$WORK/settings.txt")"
 }
 same_settings() { # ADDRESS
   user "$1" --describe >"$WORK/settings-here.txt"
@@ -56,7 +57,7 @@ cordoned() {
   verdict $? "join: cordoned, broker 4 is given no replica" "$(cat "$WORK/placed.txt")"
   ! placed join-four 4 && grep -q "directories cordoned" "$WORK/placed.txt"
   verdict $? "join: four copies are refused while it is" "$(cat "$WORK/placed.txt")"
-  timeout 120 java -cp "$JARS/*" kafka.admin.ConfigCommand --bootstrap-server "127.0.0.1:$JOINER_PORT" --alter --entity-type brokers --entity-name 4 \
+  java_tool kafka.admin.ConfigCommand --bootstrap-server "127.0.0.1:$JOINER_PORT" --alter --entity-type brokers --entity-name 4 \
     --add-config cordoned.log.dirs= >"$WORK/placed.txt" 2>&1
   verdict $? "join: the cordon is taken away while it runs" "$(cat "$WORK/placed.txt")"
   within 20 placed join-four 4 && [ "$(grep -c 'Replicas: [0-9,]*4' "$WORK/placed.txt")" = 8 ]
