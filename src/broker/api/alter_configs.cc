@@ -5,6 +5,7 @@
 #include "api/forwarding.h"
 #include "api/handlers.h"
 #include "api/store_changes.h"
+#include "security/link_credentials.h"
 #include "shard/audit_log.h"
 #include "shard/audited_changes.h"
 #include "tributary/config/validate.h"
@@ -36,25 +37,27 @@ bool defines_link(const Config& config) {
 }
 
 template <typename Resource>
-Status check_links(const Resource& resource) {
+Status check_links(const Resource& resource, Shard& shard) {
   if (control::ResourceType{resource.resource_type} != control::ResourceType::kBroker) return {};
   for (const auto& config : resource.configs) {
     if (!defines_link(config)) continue;
-    TRIBUTARY_TRY(link::parse_link(config.name.substr(link::kLinkConfigPrefix.size()), *config.value));
+    TRIBUTARY_ASSIGN(const auto link,
+                     link::parse_link(config.name.substr(link::kLinkConfigPrefix.size()), *config.value));
+    if (!link.paused) TRIBUTARY_TRY(check_source(shard.values(), link, shard.context().cluster_id));
   }
   return {};
 }
 
 // Removes the resources with an invalid link from the message, and returns the responses for them.
 template <typename Response, typename Message>
-Response refuse_links(Message& message, wire::Arena& arena) {
+Response refuse_links(Message& message, Request& request) {
   Response refused;
   std::erase_if(message.resources, [&](const auto& resource) {
-    Status good = check_links(resource);
+    Status good = check_links(resource, request.shard());
     if (good) return false;
     auto& answer = refused.responses.emplace_back();
     answer.error_code = wire::ErrorCode::kInvalidConfig;
-    answer.error_message = arena.keep(std::move(good.error().message));
+    answer.error_message = request.arena().keep(std::move(good.error().message));
     answer.resource_type = resource.resource_type;
     answer.resource_name = resource.resource_name;
     return true;
@@ -79,7 +82,7 @@ template <typename Response, typename Message>
 void alter_or_forward(RequestPtr request, Message message) {
   Response refused = take_denied(request->access(), message, request->arena());
   log_ignored(message);
-  refused = joined(std::move(refused), refuse_links<Response>(message, request->arena()));
+  refused = joined(std::move(refused), refuse_links<Response>(message, *request));
   Shard& shard = request->shard();
   const auto answers = control::check_own_configs(*shard.image(), shard.values(), shard.context().node_id,
                                                   message, request->arena());

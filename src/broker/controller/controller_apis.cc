@@ -15,6 +15,7 @@
 #include "shard/request.h"
 #include "tributary/control/access_rules.h"
 #include "tributary/control/config_requests.h"
+#include "tributary/control/current_settings.h"
 #include "tributary/control/disabled_security.h"
 #include "tributary/security/envelope.h"
 #include "tributary/wire/api_versions_table.h"
@@ -89,12 +90,37 @@ void ask_by_item(QuorumNode& node, const AskedPtr& asked) {
   if (!message) return;
   auto denied = take_denied(asked->access, *message, asked->arena);
   if (!has_items(*message) && has_items(denied)) return respond(*asked, denied);
-  node.active_controller().handle(*message, {asked->version, asked->arena, node.now()},
-                                  [asked, message, denied](auto response) {
-                                    if constexpr (std::is_same_v<Message, wire::CreateTopicsRequest>)
-                                      hide_settings(asked->access, response);
-                                    respond(*asked, joined(std::move(response), denied));
-                                  });
+  node.active_controller().handle(
+      *message, {asked->version, asked->arena, node.now()},
+      [asked, message, denied](auto response) { respond(*asked, joined(std::move(response), denied)); });
+}
+
+// Like ask_by_item(), for the requests that create or delete partitions.
+template <typename Message>
+void ask_for_mutations(QuorumNode& node, const AskedPtr& asked) {
+  const auto message = decode<Message>(asked);
+  if (!message) return;
+  auto refused = take_denied(asked->access, *message, asked->arena);
+  MutationCharge charge;
+  if (asked->caller && asked->image) {
+    charge = node.mutation_quotas().charge_of(asked->image, asked->caller->principal, asked->client_id,
+                                              node.now().monotonic_ms);
+    const int64_t partitions = control::broker_number(*asked->image, node.active_controller().values(),
+                                                      node.identity().self.id, "num.partitions");
+    refused = joined(std::move(refused),
+                     charge.take_throttled(*message, asked->version, *asked->image, partitions));
+  }
+  auto finish = [asked, message, refused, charge](auto response) mutable {
+    if constexpr (std::is_same_v<Message, wire::CreateTopicsRequest>) hide_settings(asked->access, response);
+    for (const auto& item : items_of(response)) {
+      if (item.error_code != ErrorCode::kNone)
+        charge.refund(std::optional<std::string_view>(item.name).value_or(""));
+    }
+    response.throttle_time_ms = charge.pause_ms();
+    respond(*asked, joined(std::move(response), refused));
+  };
+  if (!has_items(*message) && has_items(refused)) return finish(decltype(refused){});
+  node.active_controller().handle(*message, {asked->version, asked->arena, node.now()}, std::move(finish));
 }
 
 template <typename Message>
@@ -233,8 +259,8 @@ constexpr Row forwarded(AclOperation on_cluster) {
   return forwarded(row<Message>(&ask_controller<Message>, Requirement::on_cluster(on_cluster)));
 }
 template <typename Message>
-constexpr Row forwarded_by_item() {
-  return forwarded(row<Message>(&ask_by_item<Message>, Requirement::by_handler("see take_denied()")));
+constexpr Row forwarded_by_item(void (*serve)(QuorumNode&, const AskedPtr&) = &ask_by_item<Message>) {
+  return forwarded(row<Message>(serve, Requirement::by_handler("see take_denied()")));
 }
 template <typename Message>
 constexpr Row of_nodes(void (*serve)(QuorumNode&, const AskedPtr&),
@@ -262,15 +288,15 @@ constexpr auto kServed = std::to_array<Row>({
     of_nodes<wire::FetchRequest>(&ask_quorum<wire::FetchRequest>, kFirstFetchWithDirectories),
     of_logins<wire::SaslHandshakeRequest>(),
     row<wire::ApiVersionsRequest>(&api_versions, Requirement::nothing()),
-    forwarded_by_item<wire::CreateTopicsRequest>(),
-    forwarded_by_item<wire::DeleteTopicsRequest>(),
+    forwarded_by_item<wire::CreateTopicsRequest>(&ask_for_mutations<wire::CreateTopicsRequest>),
+    forwarded_by_item<wire::DeleteTopicsRequest>(&ask_for_mutations<wire::DeleteTopicsRequest>),
     row<wire::DescribeAclsRequest>(&describe_acls, Requirement::on_cluster(AclOperation::kDescribe)),
     forwarded(row<wire::CreateAclsRequest>(&alter_acls<wire::CreateAclsRequest>, kAlterCluster)),
     forwarded(row<wire::DeleteAclsRequest>(&alter_acls<wire::DeleteAclsRequest>, kAlterCluster)),
     row<wire::DescribeConfigsRequest>(&describe_configs, Requirement::by_handler("see take_denied()")),
     forwarded_by_item<wire::AlterConfigsRequest>(),
     of_logins<wire::SaslAuthenticateRequest>(),
-    forwarded_by_item<wire::CreatePartitionsRequest>(),
+    forwarded_by_item<wire::CreatePartitionsRequest>(&ask_for_mutations<wire::CreatePartitionsRequest>),
     of_tokens<wire::CreateDelegationTokenRequest, wire::CreateDelegationTokenResponse>(),
     of_tokens<wire::RenewDelegationTokenRequest, wire::RenewDelegationTokenResponse>(),
     of_tokens<wire::ExpireDelegationTokenRequest, wire::ExpireDelegationTokenResponse>(),

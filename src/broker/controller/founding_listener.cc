@@ -1,8 +1,8 @@
 #include "controller/founding_listener.h"
 
 #include <boost/asio/post.hpp>
-#include <sstream>
 
+#include "tributary/security/authorizer.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/header.h"
@@ -85,11 +85,7 @@ Status FoundingListener::start() {
 
 bool FoundingListener::may_found(const security::Principal& principal) const {
   if (values_.get_string("authorizer.class.name").empty()) return true;
-  std::istringstream users(values_.get_string("super.users"));
-  for (std::string user; std::getline(users >> std::ws, user, ';');) {
-    if (user.substr(0, user.find_last_not_of(" \t") + 1) == principal.text) return true;
-  }
-  return false;
+  return security::Authorizer(values_.get_string("super.users"), false).is_super_user(principal);
 }
 
 // Other nodes send all kinds of requests until they learn that this one has no cluster. That is no fault.

@@ -10,6 +10,7 @@
 
 #include "cluster/metadata_source.h"
 #include "controller/controller_registration.h"
+#include "controller/mutation_quotas.h"
 #include "controller/voter_seat.h"
 #include "controller/voter_watch.h"
 #include "tributary/base/clock.h"
@@ -55,6 +56,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
 
   // Requests of other nodes, and of this one's broker. After one or more, call run().
   control::QuorumController& active_controller() { return *controller_; }
+  MutationQuotas& mutation_quotas() { return mutation_quotas_; }
   void ask(const quorum::RaftNode::Request& request, quorum::RaftNode::Answer answer);
   quorum::Moment now() const;
   // Does what has become due, and sends what there is to send.
@@ -104,6 +106,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   std::unique_ptr<quorum::RaftNode> raft_;
   std::unique_ptr<control::QuorumController> controller_;
   std::vector<quorum::Voter> founders_;  // empty if this node has joined later
+  MutationQuotas mutation_quotas_{*options_.controller.values};
   VoterWatch watch_;
   VoterSeat seat_;
   ControllerRegistration registration_;

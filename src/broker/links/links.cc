@@ -119,9 +119,9 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
   if (!link) return refuse(link.error().message);
   held.credentials = link->credentials;
   if (link->paused) return spdlog::info("link {} is paused", name);
-  const bool is_replay = link->credentials.empty() && link->cluster_id == context_.cluster_id;
-  auto security = is_replay ? turn_to_own_brokers(*link, context_)
-                            : link_security(*values_, *link, context_.security->tls());
+  auto security = is_replay(*link, context_.cluster_id)
+                      ? turn_to_own_brokers(*link, context_)
+                      : link_security(*values_, *link, context_.security->tls());
   if (!security) return refuse(fmt::format("link {}: {}", name, security.error().message));
   spdlog::info("link {} copies from {}", name, fmt::join(link->bootstrap, ","));
   held.agent = std::make_unique<LinkAgent>(context_, std::move(*link), std::move(*security));

@@ -54,46 +54,41 @@ Status check_protocol(const config::SecuritySettings& settings) {
   return {};
 }
 
-Status restrict_to(client::Security& security, const std::vector<std::string>& hosts, std::string setting) {
+using CheckAddress = std::function<Status(const Endpoint&)>;
+
+// Returns the check of the addresses for links with these credentials, or for those without.
+Result<CheckAddress> allowed_hosts(const config::Values& values, const std::string& name) {
+  const config::SecuritySettings settings = credentials_named(values, name);
+  if (!name.empty() && settings.entries().empty())
+    return bad_credentials(
+        fmt::format("this broker's file does not define {}{}", config::kCredentialsPrefix, name));
+  const auto hosts = name.empty() ? values.get_list(kSourceHosts) : settings.get_list("hosts");
+  std::string setting = name.empty() ? std::string(kSourceHosts) : settings.name_of("hosts");
+  if (hosts.empty() && name.empty()) return CheckAddress();
+  if (hosts.empty())
+    return bad_credentials(fmt::format("set {} to the brokers that may be shown these credentials", setting));
   auto patterns = security::HostPatterns::parse(hosts);
   if (!patterns) return bad_credentials(fmt::format("{}: {}", setting, patterns.error().message));
-  security.check_address = [patterns = std::move(*patterns),
-                            setting = std::move(setting)](const Endpoint& address) -> Status {
+  return [patterns = std::move(*patterns), setting = std::move(setting)](const Endpoint& address) -> Status {
     if (patterns.matches(address)) return {};
     return fail(Errc::kDenied,
                 fmt::format("the address {:?} is not allowed; add it to {} in the brokers' files",
                             join_address(address.host, address.port), setting));
   };
-  return {};
 }
 
 Result<client::Security> security_of(const config::Values& values, const std::string& name,
                                      const client::MakeTls& make_tls) {
-  if (name.empty()) {
-    client::Security open;
-    if (const auto hosts = values.get_list(kSourceHosts); !hosts.empty())
-      TRIBUTARY_TRY(restrict_to(open, hosts, std::string(kSourceHosts)));
-    return open;
+  TRIBUTARY_ASSIGN(CheckAddress check_address, allowed_hosts(values, name));
+  client::Security security;
+  if (!name.empty()) {
+    config::SecuritySettings settings = credentials_named(values, name);
+    TRIBUTARY_TRY(check_protocol(settings));
+    TRIBUTARY_TRY(write_jaas(settings));
+    TRIBUTARY_ASSIGN(security, client::make_security(settings, make_tls));
   }
-  config::SecuritySettings settings = credentials_named(values, name);
-  if (settings.entries().empty())
-    return bad_credentials(
-        fmt::format("this broker's file does not define {}{}", config::kCredentialsPrefix, name));
-  if (settings.get_list("hosts").empty())
-    return bad_credentials(
-        fmt::format("set {} to the brokers that may be shown these credentials", settings.name_of("hosts")));
-  TRIBUTARY_TRY(check_protocol(settings));
-  TRIBUTARY_TRY(write_jaas(settings));
-  TRIBUTARY_ASSIGN(client::Security security, client::make_security(settings, make_tls));
-  TRIBUTARY_TRY(restrict_to(security, settings.get_list("hosts"), settings.name_of("hosts")));
+  security.check_address = std::move(check_address);
   return security;
-}
-
-Status check_bootstrap(const link::LinkDefinition& link, const client::Security& security) {
-  for (const std::string& address : link.bootstrap) {
-    if (security.check_address) TRIBUTARY_TRY(security.check_address(parse_endpoint(address).value()));
-  }
-  return {};
 }
 
 // Calls `visit` with what follows the prefix in each name, and with the entry.
@@ -106,12 +101,21 @@ void for_each_below(const config::Values& values, std::string_view prefix, Visit
 
 }  // namespace
 
+Status check_source(const config::Values& values, const link::LinkDefinition& link,
+                    std::string_view own_cluster_id) {
+  if (is_replay(link, own_cluster_id)) return {};
+  TRIBUTARY_ASSIGN(const CheckAddress check_address, allowed_hosts(values, link.credentials));
+  for (const std::string& address : link.bootstrap) {
+    if (check_address) TRIBUTARY_TRY(check_address(parse_endpoint(address).value()));
+  }
+  return {};
+}
+
 Result<client::Security> link_security(const config::Values& values, const link::LinkDefinition& link,
                                        NodeTls& tls) {
-  const auto make_tls = [&](const config::SecuritySettings& settings) { return tls.client(settings); };
-  TRIBUTARY_ASSIGN(client::Security security, security_of(values, link.credentials, make_tls));
-  TRIBUTARY_TRY(check_bootstrap(link, security));
-  return security;
+  TRIBUTARY_TRY(check_source(values, link, ""));
+  return security_of(values, link.credentials,
+                     [&](const config::SecuritySettings& settings) { return tls.client(settings); });
 }
 
 bool have_same_credentials(const config::Values& one, const config::Values& other, const std::string& name) {
@@ -120,23 +124,22 @@ bool have_same_credentials(const config::Values& one, const config::Values& othe
 }
 
 void check_link_credentials(config::LoadResult& loaded) {
-  std::map<std::string, Result<client::Security>> by_name;
-  const auto check = [&](const std::string& name,
-                         const std::string& where) -> const Result<client::Security>& {
-    if (const auto known = by_name.find(name); known != by_name.end()) return known->second;
-    const auto& made = by_name[name] = security_of(loaded.values, name, transport::make_tls_client);
-    if (!made) loaded.errors.push_back({where, made.error().message});
-    return made;
-  };
-  check("", loaded.values.origin(kSourceHosts).where);
-  for_each_below(loaded.values, config::kCredentialsPrefix, [&](const std::string& rest, const auto& entry) {
-    check(rest.substr(0, rest.find('.')), entry.origin.where);
+  const config::Values& values = loaded.values;
+  std::map<std::string, std::string> places{
+      {"", values.origin(kSourceHosts).where}};  // by the credentials' name
+  for_each_below(values, config::kCredentialsPrefix, [&](const std::string& rest, const auto& entry) {
+    places.try_emplace(rest.substr(0, rest.find('.')), entry.origin.where);
   });
-  for_each_below(loaded.values, config::kLinkPrefix, [&](const std::string& name, const auto& entry) {
+  const size_t before = loaded.errors.size();
+  for (const auto& [name, where] : places) {
+    if (const auto made = security_of(values, name, transport::make_tls_client); !made)
+      loaded.errors.push_back({where, made.error().message});
+  }
+  if (loaded.errors.size() > before) return;
+  for_each_below(values, config::kLinkPrefix, [&](const std::string& name, const auto& entry) {
     const auto link = link::parse_link(name, entry.value);
-    if (!link) return;
-    const auto& security = check(link->credentials, entry.origin.where);
-    if (const Status allowed = security ? check_bootstrap(*link, *security) : Status{}; !allowed)
+    if (const Status allowed = link ? check_source(values, *link, values.get_string("cluster.id")) : Status{};
+        !allowed)
       loaded.errors.push_back(
           {entry.origin.where, fmt::format("link {}: {}", name, allowed.error().message)});
   });
