@@ -304,18 +304,26 @@ void RemoteController::create_topics_for(const Client& client, wire::CreateTopic
   header.client_id = client.id;
   wire::Writer frame;
   header.encode(frame, wire::request_header_version(kKey, kVersion));
+  const size_t header_size = frame.size();
   request.encode(frame, kVersion);
+  const size_t body_size = frame.size() - header_size;
   const auto content = std::make_shared<const Enveloped>(client.caller, frame.to_vector());
-  attempt(make_call<wire::EnvelopeRequest, wire::EnvelopeResponse>(
-      content->envelope(), [content, end = std::move(end)](const wire::EnvelopeResponse* response) {
-        if (response == nullptr || !response->response_data) return end(nullptr);
-        wire::Reader in(*response->response_data);
-        wire::ResponseHeader head;
-        wire::CreateTopicsResponse made;
-        end(head.decode(in, wire::response_header_version(kKey, kVersion)) && made.decode(in, kVersion)
-                ? &made
-                : nullptr);
-      }));
+  const auto take = [this, client, content, body_size,
+                     end = std::move(end)](const wire::EnvelopeResponse* response) {
+    if (response == nullptr || !response->response_data) return end(nullptr);
+    wire::Reader in(*response->response_data);
+    wire::ResponseHeader head;
+    wire::CreateTopicsResponse made;
+    if (!head.decode(in, wire::response_header_version(kKey, kVersion))) return end(nullptr);
+    if (member_.image_under_kafka()) {
+      AuditLog::note_changes(
+          &client.caller, client.id,
+          changes_made(ApiKey::kCreateTopics, kVersion, ByteView(content->frame).last(body_size),
+                       response->response_data->last(in.remaining())));
+    }
+    end(made.decode(in, kVersion) ? &made : nullptr);
+  };
+  attempt(make_call<wire::EnvelopeRequest, wire::EnvelopeResponse>(content->envelope(), take));
 }
 
 void RemoteController::create_partitions(wire::CreatePartitionsRequest request, PartitionsMade done) {
