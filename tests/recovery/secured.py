@@ -130,14 +130,14 @@ def admit(tool: Callable[..., object], folder: pathlib.Path, user: str, rules: I
     tool("user", "create", user, "--new-password-file", str(file))
 
 
-def count(metrics: str, name: str, *labels: str) -> float:
-    """The sum of the series on a page of metrics that have each of these texts in their labels."""
+def count(metrics: str, what: str, mechanism: str) -> float:
+    """From a page of metrics, over all listeners. `what` is successful_ or failed_, and authentication or reauthentication."""
     return sum(float(line.rsplit(" ", 1)[1]) for line in metrics.splitlines()
-               if line.startswith(name + "{") and all(label in line for label in labels))
+               if line.startswith(f"kafka_server_socket_server_metrics_{what}_total{{") and f'mechanism="{mechanism}' in line)
 
 
 def renewals(metrics: str, mechanism: str) -> float:
-    return count(metrics, "tributary_sasl_reauthentications_total", f'mechanism="{mechanism}', 'outcome="success"')
+    return count(metrics, "successful_reauthentication", mechanism)
 
 
 def write_files(folder: pathlib.Path, listeners: Sequence[str]) -> None:

@@ -13,6 +13,6 @@ access() {
 }
 
 renewed() {
-  curl -sf "http://$(cat "$OURS/2.admin")/metrics" | grep '^tributary_sasl_reauthentications_total{.*mechanism="PLAIN"' >"$WORK/renewals.txt"
-  grep -q 'outcome="success".* [1-9]' "$WORK/renewals.txt" && ! grep -q 'outcome="failure".* [1-9]' "$WORK/renewals.txt"
+  curl -sf "http://$(cat "$OURS/2.admin")/metrics" | grep '^kafka_.*_reauthentication_total{.*mechanism="PLAIN"' >"$WORK/renewals.txt"
+  grep -q 'successful_.* [1-9]' "$WORK/renewals.txt" && ! grep -q 'failed_.* [1-9]' "$WORK/renewals.txt"
 }
