@@ -210,7 +210,7 @@ std::string config_docs_markdown() {
       "if they change a default.\n\n" +
       with_standing(Standing::kUnbuilt);
   text +=
-      "\n## Security: not supported yet\n\nThe start fails if one of these settings has another value than "
+      "\n## Security settings that are not supported\n\nThe start fails if one of these settings has another value than "
       "its default, because the "
       "protection would not exist.\n\n" +
       with_standing(Standing::kSecurity);
