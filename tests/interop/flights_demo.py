@@ -221,7 +221,10 @@ def gather(setup: Setup, clusters: Clusters, total: int) -> None:
         leader = ask(setup, "quorum", "describe")["leader"]
         clusters.kill("centre", leader)
         begin = time.monotonic()
-        successor = ask(setup, "quorum", "describe")["leader"]
+        while (successor := ask(setup, "quorum", "describe")["leader"]) in (None, leader):
+            if time.monotonic() > begin + PATIENCE:
+                sys.exit(f"demo: the centre has no active controller after {PATIENCE} s")
+            time.sleep(0.1)
         taken_after = time.monotonic() - begin
         news = f"broker {leader}, the centre's active controller, was killed; broker {successor} took over after {taken_after:.1f} s"
         progress.show_until(lambda links: gathered(links) > total / 2, news)
