@@ -105,7 +105,7 @@ TEST_F(RestoreDryRun, WholeCluster_TellsWhatBecomesOfItsSettings) {
        {"all brokers would get log.retention.ms=-1",
         "min.insync.replicas=2 is not restored, because this cluster has its own value",
         "users and quotas are not restored, because a single broker keeps none",
-        "do not enforce access rules; the 1 of the lost cluster would be saved in rules.json"})
+        "open to everybody; the 1 rules of the lost cluster would be saved in rules.json"})
     EXPECT_NE(remarks_.find(remark), std::string::npos) << remarks_;
 }
 
