@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # Only with --secure. A SCRAM user, rules and a quota are made through Kafka's broker, then through ours, and taken away again. Compared:
 # what a producer of that user is told by each kind of broker after each step, and what the controller tells it through them
-# (java/Access.java). Meanwhile the nodes have renewed their sessions at ours.
+# (java/Access.java). Meanwhile Kafka's follower renews its session at ours.
 access() {
   local maker
+  create followed 2:1 1
   for maker in 1 2; do
     java_client Access "$BOOTSTRAP" $maker 1 2 >"$WORK/access.txt" 2>&1
     verdict $? "access: a user, rules and a quota made through $(kind_of $maker) count at both kinds" "$(grep -A 3 '^Exception' "$WORK/access.txt")"
