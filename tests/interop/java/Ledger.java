@@ -75,6 +75,8 @@ public class Ledger {
                         else if (refused.incrementAndGet() < 5) System.err.println("refused: " + failure);
                     });
                 }
+                // A leader takes any sequence from a producer that it does not know: a second batch could pass the first one for good.
+                if (number == 0) producer.flush();
                 while (pending.get() > IN_FLIGHT) Thread.sleep(1);
                 Thread.sleep(1);
             }
