@@ -246,7 +246,8 @@ std::optional<std::string> check_dynamic_update(std::string_view name, bool clus
         "at "
         "run time; set this in the broker's file and restart it.",
         name);
-  if (is_for_logins(setting->name) || setting->name.starts_with("sasl."))
+  if (setting->standing != Standing::kIgnored &&
+      (is_for_logins(setting->name) || setting->name.starts_with("sasl.")))
     return fmt::format(
         "Cannot update these configs dynamically: [{}]. Set this in the broker's file. SIGHUP applies new "
         "login "

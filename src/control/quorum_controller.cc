@@ -46,8 +46,6 @@ constexpr int64_t kSpreadPauseMs = 1000;
 constexpr size_t kMostSpreading = 10;  // partitions at a time, so that the others stay fast
 constexpr int64_t kRetryMs = 100;
 constexpr int64_t kElectAgainMs = 1000;  // while partitions have no leader
-constexpr std::string_view kQuotasWarning =
-    "a client changes quotas. Only brokers of Apache Kafka enforce them; Tributary's brokers do not";
 
 // For responses that have one error code and no items.
 template <typename Response>
@@ -534,11 +532,8 @@ void QuorumController::handle(const wire::IncrementalAlterConfigsRequest& reques
 
 void QuorumController::handle(const wire::AlterClientQuotasRequest& request, Call call,
                               Reply<wire::AlterClientQuotasResponse> reply) {
-  impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
-    auto planned = plan_alter_client_quotas(context, request);
-    if (!planned.records.empty()) impl_->options.on_warning(kQuotasWarning);
-    return planned;
-  });
+  impl_->run(request, call, std::move(reply),
+             [&](const OperationContext& context) { return plan_alter_client_quotas(context, request); });
 }
 
 void QuorumController::handle(const wire::AlterUserScramCredentialsRequest& request, Call call,

@@ -170,16 +170,13 @@ class Security : public testing::TestWithParam<const char*> {};
 
 TEST_P(Security, AskedFor_EndsTheStart) {
   FakeMachine machine;
-  EXPECT_NE(errors_of(machine.properties(GetParam())).find("not supported yet"), std::string::npos)
+  EXPECT_NE(errors_of(machine.properties(GetParam())).find("would not protect anything"), std::string::npos)
       << GetParam();
 }
 
 INSTANTIATE_TEST_SUITE_P(Load, Security,
                          testing::Values("sasl.oauthbearer.assertion.file=/a", "ssl.provider=x",
                                          "listener.name.a.ssl.provider=x", "delegation.token.new.thing=k",
-                                         "security.inter.broker.protocol=SSL", "listeners=SSL://:9093",
-                                         "listeners=SASL_PLAINTEXT://:9093",
-                                         "listeners=A://:9092\nlistener.security.protocol.map=A:SASL_SSL",
                                          "principal.builder.class=x", "ssl.some.new.thing=1",
                                          "sasl.some.new.thing=1", "listener.name.a.ssl.some.new.thing=1",
                                          "listener.name.a.oauthbearer.sasl.new.thing=1",

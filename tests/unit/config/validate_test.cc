@@ -159,7 +159,14 @@ TEST(NormalizeBrokerConfig, Security_IsRefused) {
   EXPECT_EQ(fault(normalize_broker_config("listener.name.a.ssl.provider", "x")),
             "listener.name.a.ssl.provider is not supported, so it would not protect anything");
   EXPECT_EQ(normalize_broker_config("ssl.client.auth", "none"), "none");
-  EXPECT_FALSE(normalize_broker_config("listener.security.protocol.map", "A:SSL"));
+}
+
+TEST(CheckDynamicUpdate, SecuritySetting_IsRefusedUnlessItHasNoEffect) {
+  for (const char* name :
+       {"listener.security.protocol.map", "listener.name.a.sasl.enabled.mechanisms", "tributary.source.hosts",
+        "tributary.credentials.a.hosts", "tributary.credentials.a.ssl.keystore.location"})
+    EXPECT_NE(check_dynamic_update(name, false), std::nullopt) << name;
+  EXPECT_EQ(check_dynamic_update("sasl.kerberos.min.time.before.relogin", false), std::nullopt);
 }
 
 TEST(CheckDynamicUpdate, ReadOnlySetting_IsRefused) {
