@@ -27,6 +27,21 @@ std::vector<std::string> principals_of(const AclOptions& options) {
   return all;
 }
 
+// A denial that matches nobody would be a silent hole.
+Status check_can_match(const security::Rule& rule) {
+  const std::string_view principal = rule.principal, name = principal.substr(principal.find(':') + 1);
+  if (name.empty()) return wrong("the user's name is empty");
+  if (principal.starts_with("user:") || principal.starts_with("USER:"))
+    return wrong(fmt::format("write User:{}", name));
+  const bool is_subject = name.find('=') != std::string_view::npos;  // of a certificate
+  const bool is_topic = rule.resource_type == security::AclResourceType::kTopic;
+  if ((!is_subject && name.find(',') != std::string_view::npos) ||
+      (is_topic && rule.resource_name.find_first_of(", ") != std::string::npos))
+    return wrong(
+        "a rule has one user and one topic; name several users with blanks between them, and repeat --topic");
+  return {};
+}
+
 // Brokers compare hosts as text, so an address must be written as they write it.
 std::optional<std::string> address_text(const std::string& host) {
   std::array<uint8_t, 16> bytes{};
@@ -264,6 +279,7 @@ Result<AccessRules> rules_named(const AclOptions& options) {
   }
   for (const Rule& rule : rules) {
     if (auto fault = fault_of(rule)) return acl::wrong(std::move(*fault));
+    TRIBUTARY_TRY(acl::check_can_match(rule));
     const bool has_star = rule.resource_name.ends_with('*');
     if (has_star && (rule.resource_name != kWildcard || options.prefix) &&
         rule.resource_type == AclResourceType::kTopic)

@@ -215,7 +215,7 @@ class ArchiveSurveyor {
   }
 
   Status find_existing() {
-    TRIBUTARY_ASSIGN(const Metadata all, session_.cluster().metadata(std::nullopt));
+    TRIBUTARY_ASSIGN(const Metadata all, session_.cluster().whole_metadata());
     for (const TopicInfo& topic : all.topics) {
       const auto archived = survey_.topics.find({topic.name, topic.id});
       if (archived != survey_.topics.end()) archived->second.exists = true;

@@ -55,6 +55,8 @@ Result<BrokerConnection> BrokerConnection::open(const Address& address, Deadline
 
 Result<BrokerConnection> BrokerConnection::open_any(const Address& address, Deadline deadline,
                                                     const ConnectionOptions& options) {
+  if (options.security.check_address)
+    TRIBUTARY_TRY(options.security.check_address({"", address.host, address.port}));
   TRIBUTARY_ASSIGN(Descriptor socket, connect_to(address, deadline));
   BrokerConnection connection(std::move(socket), address, options);
   if (options.trace) fmt::print(stderr, "{}: ApiVersions\n", address.to_string());
@@ -114,7 +116,8 @@ Result<std::vector<uint8_t>> BrokerConnection::exchange(wire::ApiKey key, int16_
   if (error.code == Errc::kCorruption) error.code = Errc::kIo;  // the connection is of no further use
   if (channel_->was_closed() || error.message.ends_with("reset by peer"))
     error.message = fmt::format(
-        "{}: the broker closed the connection on {}; it may be shutting down, or its listener needs SASL",
+        "{}: the broker closed the connection on {}; it may be shutting down, or its listener needs SASL "
+        "(give --user)",
         address_.to_string(), wire::api_name(key));
   if (changes_something(key))
     error.message += fmt::format("; {} was sent, so it may still take effect: check before trying again",

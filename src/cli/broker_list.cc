@@ -26,7 +26,7 @@ std::map<int32_t, Load> loads_of(const Metadata& metadata) {
 
 Status broker_list(Session& session, const BrokerListOptions&) {
   Cluster& cluster = session.cluster();
-  TRIBUTARY_ASSIGN(const Metadata metadata, cluster.metadata(std::nullopt));
+  TRIBUTARY_ASSIGN(const Metadata metadata, cluster.whole_metadata());
   TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(cluster, metadata));
   TRIBUTARY_ASSIGN(const auto drained, drained_brokers(cluster, metadata));
   auto loads = loads_of(metadata);

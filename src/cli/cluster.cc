@@ -4,6 +4,8 @@
 #include <poll.h>
 
 #include "kafka_error.h"
+#include "tributary/security/rule.h"
+#include "tributary/wire/messages/describe_acls.h"
 #include "tributary/wire/messages/find_coordinator.h"
 #include "tributary/wire/messages/metadata.h"
 
@@ -34,6 +36,7 @@ Cluster Cluster::until(Deadline end) const {
   auto& servers = other.options_.bootstrap;
   std::rotate(servers.begin(), servers.begin() + static_cast<std::ptrdiff_t>(next_bootstrap_), servers.end());
   other.brokers_ = brokers_;
+  other.sees_all_topics_ = sees_all_topics_;
   return other;
 }
 
@@ -90,6 +93,45 @@ Result<Metadata> Cluster::metadata(const std::optional<std::vector<std::string>>
   brokers_.clear();
   for (const BrokerInfo& broker : metadata.brokers) brokers_[broker.id] = broker.address;
   return metadata;
+}
+
+Result<Metadata> Cluster::whole_metadata() {
+  if (!sees_all_topics_) TRIBUTARY_TRY(check_all_visible());
+  sees_all_topics_ = true;
+  return metadata(std::nullopt);
+}
+
+// Brokers silently leave out the topics that a login may not describe, but they refuse if asked by name. The
+// names in the rules stand for the topics that these cover, and * for all others.
+Status Cluster::check_all_visible() {
+  TRIBUTARY_ASSIGN(const bool has_rules, serves(wire::ApiKey::kDescribeAcls));
+  if (!has_rules) return {};
+  wire::DescribeAclsRequest request;
+  request.resource_type_filter = static_cast<int8_t>(security::AclResourceType::kTopic);
+  request.pattern_type_filter = static_cast<int8_t>(security::AclPattern::kAny);
+  request.operation = static_cast<int8_t>(security::AclOperation::kAny);
+  request.permission_type = static_cast<int8_t>(security::AclPermission::kAny);
+  request.resource_name_filter = request.principal_filter = request.host_filter = std::nullopt;
+  TRIBUTARY_ASSIGN(const auto rules, ask<wire::DescribeAclsResponse>(kAnyBroker, request));
+  if (rules->error_code == wire::ErrorCode::kSecurityDisabled) return {};
+  std::set<std::string> names{"*"};
+  for (const auto& resource : rules->resources) {
+    if (!resource.resource_name.starts_with('@'))
+      names.emplace(resource.resource_name);  // see kArchivePrefix
+  }
+  TRIBUTARY_ASSIGN(const Metadata named, metadata(std::vector(names.begin(), names.end())));
+  for (const TopicInfo& topic : named.topics) {
+    if (topic.error != wire::ErrorCode::kTopicAuthorizationFailed) continue;
+    return fail(
+        Errc::kDenied,
+        describe(topic.error,
+                 fmt::format("cannot check all topics, because this login lacks DESCRIBE on the topic '{}'",
+                             topic.name)));
+  }
+  if (rules->error_code == wire::ErrorCode::kNone) return {};
+  return fail(Errc::kDenied,
+              describe(rules->error_code,
+                       "cannot check all topics, because this login lacks DESCRIBE on the cluster"));
 }
 
 Result<int32_t> Cluster::controller() {

@@ -42,6 +42,9 @@ class Cluster {
 
   // Describes these topics, or all of them. It never creates a topic.
   Result<Metadata> metadata(const std::optional<std::vector<std::string>>& topics);
+  // For commands that act on the whole cluster, or judge it. Fails with kDenied if rules may hide a topic
+  // from this login.
+  Result<Metadata> whole_metadata();
 
   // Asks broker `node`, or any broker. If a request to any broker fails on the way, the next one gets it.
   template <typename Response, typename Request>
@@ -118,6 +121,7 @@ class Cluster {
     }
   }
 
+  Status check_all_visible();
   Result<BrokerConnection*> connect(int32_t node);
   Result<BrokerConnection*> connect_any();
   // Closes a connection that failed. Returns true if another broker can be asked instead.
@@ -126,6 +130,7 @@ class Cluster {
 
   ClusterOptions options_;
   size_t next_bootstrap_ = 0;
+  bool sees_all_topics_ = false;
   std::map<int32_t, BrokerConnection> connections_;  // by node; kAnyBroker is the one that was found first
   std::map<int32_t, Address> brokers_;
 };

@@ -30,7 +30,7 @@ struct Mirror {
 Result<std::vector<Mirror>> read_mirrors(Session& session, const LinkTopicsOptions& options) {
   std::vector<std::string> topics = options.topics;
   if (topics.empty()) {
-    TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::nullopt));
+    TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().whole_metadata());
     for (const TopicInfo& topic : metadata.topics) topics.push_back(topic.name);
   }
   std::vector<std::string> keys(topics.size());

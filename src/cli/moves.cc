@@ -68,7 +68,7 @@ MoveState without_leader(const std::string& topic, const PartitionInfo& partitio
 Result<Metadata> read_targets(Cluster& cluster) {
   OngoingMoves moves;
   TRIBUTARY_TRY(add_ongoing_moves(cluster, moves));
-  TRIBUTARY_ASSIGN(Metadata metadata, cluster.metadata(std::nullopt));
+  TRIBUTARY_ASSIGN(Metadata metadata, cluster.whole_metadata());
   TRIBUTARY_TRY(add_ongoing_moves(cluster, moves));
   for (TopicInfo& topic : metadata.topics) {
     for (PartitionInfo& partition : topic.partitions) {

@@ -10,7 +10,6 @@ namespace {
 constexpr std::string_view kHealthReport = "tributary.health";
 constexpr std::string_view kCutReport = "tributary.cuts";
 constexpr std::string_view kProcessRoles = "process.roles";
-constexpr std::string_view kAuthorizer = "authorizer.class.name";
 // A firewall may drop what is sent to a controller, and a broker that is fenced may be switched off.
 constexpr std::chrono::seconds kNodePatience{2};
 
@@ -33,8 +32,7 @@ void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
 // The request has a view of `node`.
 wire::DescribeConfigsRequest report_request(std::string_view node,
                                             std::vector<std::string_view> keys = {
-                                                kHealthReport, kProcessRoles, kAuthorizer,
-                                                kDefaultReplicationFactor}) {
+                                                kHealthReport, kProcessRoles, kDefaultReplicationFactor}) {
   wire::DescribeConfigsRequest request;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(ConfigResource::Type::kBroker);
@@ -103,7 +101,6 @@ NodeReport to_node_report(int32_t node, const wire::DescribeConfigsResponse& res
     for (const auto& entry : result.configs) {
       const std::string_view value = entry.value.value_or("");
       if (entry.name == kHealthReport) add_health_entry(node, value, report);
-      if (entry.name == kAuthorizer) report.has_authorizer = !value.empty();
       if (entry.name == kDefaultReplicationFactor)
         report.default_replication_factor = parse_number<size_t>(value);
       if (entry.name != kProcessRoles || value.empty()) continue;

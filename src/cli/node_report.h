@@ -13,7 +13,6 @@ namespace tributary::cli {
 
 struct NodeReport {
   bool is_other_node = false;  // the node that answered has another id, and has told nothing
-  bool has_authorizer = false;
   std::optional<bool> is_broker, is_controller;
   std::optional<size_t> default_replication_factor;
   std::optional<size_t> quorum_size;  // how many voters the cluster should have

@@ -83,6 +83,8 @@ Result<double> parse_quota_value(QuotaKind kind, std::string_view text) {
 
 // A rule's principal has a type, but a quota's user has none. With the type, the quota would limit nobody.
 Status check_quota_user(std::string_view user) {
+  if (user == "*" || user == "<default>")
+    return fail(Errc::kInvalidArgument, "for all users, give --each-user");
   if (!user.starts_with("User:")) return {};
   return fail(Errc::kInvalidArgument,
               fmt::format("write the user without its type: --for-user {}", user.substr(5)));

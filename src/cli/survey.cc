@@ -57,15 +57,11 @@ Result<MinInsyncReplicas> min_insync_replicas(Cluster& cluster, const Metadata& 
 
 Status add_log_dirs(Cluster& cluster, int32_t broker, Survey& survey) {
   wire::DescribeLogDirsRequest request;
-  request.topics.emplace();                                                    // asks for no partitions
-  if (survey.report_of(broker).has_authorizer) request.topics = std::nullopt;  // see check_all_visible()
+  request.topics.emplace();  // asks for no partitions
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeLogDirsResponse>(broker, request));
   if (answer->error_code == wire::ErrorCode::kClusterAuthorizationFailed)
     return fail(Errc::kDenied, describe(answer->error_code, "this login lacks DESCRIBE on the cluster"));
-  for (const auto& found : answer->results) {
-    survey.log_dirs.push_back(to_log_dir(broker, found));
-    for (const auto& topic : found.topics) survey.stored_topics.emplace(topic.name);
-  }
+  for (const auto& found : answer->results) survey.log_dirs.push_back(to_log_dir(broker, found));
   return {};
 }
 
@@ -101,27 +97,6 @@ Status add_controller(const Cluster& brokers, int32_t node, const Address& addre
   Cluster cluster = brokers.for_controllers();
   TRIBUTARY_TRY(add_node_at(cluster, node, address, survey));
   TRIBUTARY_ASSIGN(survey.cuts, ask_cuts(cluster, node, address));
-  return {};
-}
-
-// Brokers silently leave out the topics that a login may not describe, but they refuse if asked by name. The
-// name * stands for topics that no running broker stores.
-Status check_all_visible(Cluster cluster, const Survey& survey) {
-  if (std::ranges::none_of(survey.reports, [](const auto& entry) { return entry.second.has_authorizer; }))
-    return {};
-  std::set<std::string> unseen = survey.stored_topics;
-  for (const TopicInfo& topic : survey.metadata.topics) unseen.erase(topic.name);
-  unseen.erase("__cluster_metadata");
-  unseen.insert("*");
-  TRIBUTARY_ASSIGN(const Metadata named, cluster.metadata(std::vector(unseen.begin(), unseen.end())));
-  for (const TopicInfo& topic : named.topics) {
-    if (topic.error != wire::ErrorCode::kTopicAuthorizationFailed) continue;
-    return fail(
-        Errc::kDenied,
-        describe(topic.error, fmt::format("cannot check all topics, because this login lacks DESCRIBE "
-                                          "on the topic '{}'",
-                                          topic.name)));
-  }
   return {};
 }
 
@@ -178,7 +153,6 @@ class NodeQuestions {
       survey.silent_brokers.merge(part.silent_brokers);
       survey.silent_controllers.merge(part.silent_controllers);
       survey.reports.merge(part.reports);
-      survey.stored_topics.merge(part.stored_topics);
       if (part.denial) survey.denial = part.denial;
     }
   }
@@ -276,7 +250,7 @@ Result<Survey> take_survey(const Cluster& asked) {
       std::max<Deadline>(asked.deadline(), std::chrono::steady_clock::now() + kShortestSurvey);
   Cluster cluster = asked.until(end);
   Survey survey;
-  TRIBUTARY_ASSIGN(survey.metadata, cluster.metadata(std::nullopt));
+  TRIBUTARY_ASSIGN(survey.metadata, cluster.whole_metadata());
   TRIBUTARY_ASSIGN(survey.needed, min_insync_replicas(cluster, survey.metadata));
   TRIBUTARY_ASSIGN(survey.brokers, registered_brokers(cluster, survey.metadata));
   TRIBUTARY_ASSIGN(const bool has_quorum, cluster.serves(wire::ApiKey::kDescribeQuorum));
@@ -285,7 +259,6 @@ Result<Survey> take_survey(const Cluster& asked) {
   const Status told = has_quorum ? add_controllers(cluster, nodes, end, survey) : Status{};
   nodes.collect(survey);
   if (survey.denial) return tl::unexpected(*survey.denial);
-  TRIBUTARY_TRY(check_all_visible(asked.with_timeout(kShortestSurvey), survey));  // `end` may have passed
   if (!told) {
     if (told.error().code == Errc::kCancelled || lacks_a_right(told.error()))
       return tl::unexpected(told.error());

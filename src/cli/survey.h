@@ -40,7 +40,6 @@ struct Survey {
   std::vector<Voter> voters;                          // empty without an active controller
   std::map<std::string, std::vector<int32_t>> voters_at;  // by the address that they advertise
   std::vector<NetworkCut> cuts;                           // only to nodes that seem to work otherwise
-  std::set<std::string> stored_topics;                    // only of brokers with an authorizer
   std::optional<Error> denial;  // the login lacks a right; take_survey() fails with it
 
   const RegisteredBroker* find_broker(int32_t id) const;  // returns null if there is none

@@ -180,7 +180,7 @@ Status topic_elect(Session& session, const TopicElectOptions& options) {
     return fail(Errc::kInvalidArgument, "give either topics or --all");
   TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
   TRIBUTARY_ASSIGN(Metadata topics, options.all
-                                        ? session.cluster().metadata(std::nullopt)
+                                        ? session.cluster().whole_metadata()
                                         : find_topics(session, options.topics.names, options.topics.regex));
   keep_partitions(session, topics, chosen);
   const auto partitions = options.unclean ? leaderless_partitions(topics) : misplaced_leaders(topics);

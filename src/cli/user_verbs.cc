@@ -91,6 +91,17 @@ void await_credentials(Session& session, const std::string& name, const UserCred
   }
 }
 
+Status check_new_name(const std::string& name) {
+  const auto refuse = [](std::string why) { return fail(Errc::kInvalidArgument, std::move(why)); };
+  if (std::ranges::any_of(name, [](char c) { return c < ' ' || c > '~'; }))
+    return refuse("SCRAM allows only ASCII in a user's name");
+  if (name.starts_with("User:"))
+    return refuse(fmt::format("write the name without its type: {}", name.substr(5)));
+  if (name == "*" || name == "ANONYMOUS")
+    return refuse(fmt::format("in rules, {} stands for other clients too; choose another name", name));
+  return {};
+}
+
 Result<std::string> new_password(const UserPasswordOptions& options) {
   if (options.generate) return generate_password();
   if (!options.password_file.empty()) return read_password(options.password_file);
@@ -150,6 +161,7 @@ Status delete_user(Session& session, const std::string& name) {
 }  // namespace
 
 Status user_create(Session& session, const UserPasswordOptions& options) {
+  TRIBUTARY_TRY(check_new_name(options.name));
   TRIBUTARY_ASSIGN(UserCredentials credentials, credentials_of(session.cluster(), kAnyBroker, options.name));
   if (!credentials.empty())
     return fail(

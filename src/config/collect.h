@@ -21,6 +21,8 @@ class Collector {
   void error(std::string where, std::string text);
   void warn(std::string_view where, std::string_view text);
 
+  const Values& values() const { return result_.values; }
+
   // Returns `unknown setting "x"; did you mean "y"?`
   std::string unknown_setting(std::string_view name) const;
 

@@ -181,14 +181,31 @@ class YamlLoader {
                                [&](const Protocol& p) { return p.given && upper(p.name) == upper(name); });
   }
 
-  // Adds the listeners' protocols to Kafka's default map, unless the file sets the map itself.
+  // The file's map may name listeners that this node does not have, such as that of the controllers.
+  void add_to_map(const Setting& map) {
+    std::vector<std::string> pairs = split_list(collector_.values().get_string(kProtocolMap));
+    const auto in_file = static_cast<ptrdiff_t>(pairs.size());
+    for (const Protocol& p : protocols_) {
+      if (!p.given) continue;
+      const auto is_its = [&](const std::string& pair) {
+        return upper(trim(pair.substr(0, pair.find(':')))) == upper(p.name);
+      };
+      if (std::any_of(pairs.begin(), pairs.begin() + in_file, is_its))
+        return error(p.position,
+                     fmt::format("set protocols either here or in {}, not in both", kProtocolMap));
+      std::string pair = fmt::format("{}:{}", upper(p.name), upper(p.protocol));
+      if (std::ranges::count(pairs, pair) == 0) pairs.push_back(std::move(pair));
+    }
+    if (std::ssize(pairs) > in_file)
+      collector_.assign(kProtocolMap, map, join_list(pairs), Syntax::kUnits,
+                        collector_.values().origin(kProtocolMap));
+  }
+
+  // Adds the listeners' protocols to the file's map, or else to Kafka's default map.
   void keep_protocols() {
     const Setting& map = *find_setting(kProtocolMap);
-    const auto given = std::ranges::find(protocols_, true, &Protocol::given);
-    const bool map_in_file = set_.contains(std::string(kProtocolMap));
-    if (map_in_file && given != protocols_.end())
-      error(given->position, fmt::format("set protocols either here or in {}, not in both", kProtocolMap));
-    if (map_in_file || protocols_.empty()) return;
+    if (set_.contains(std::string(kProtocolMap))) return add_to_map(map);
+    if (protocols_.empty()) return;
     std::vector<std::string> pairs;
     for (const Protocol& p : protocols_) {
       if (!p.given && is_given_elsewhere(p.name)) continue;

@@ -122,8 +122,9 @@ class Planner {
     for (size_t i = 0; i < link_.flows.size(); ++i) {
       const FlowDefinition& flow = link_.flows[i];
       if (std::ranges::find(topics, i, &ChosenTopic::flow) == topics.end())
-        idle.push_back(fmt::format("flow {} matches no topic of the source (topics: {}); check the pattern",
-                                   flow.name, fmt::join(flow.topics, ", ")));
+        idle.push_back(fmt::format("flow {} matches no topic of the source (topics: {}); check the pattern{}",
+                                   flow.name, fmt::join(flow.topics, ", "),
+                                   link_.credentials.empty() ? "" : ", and the user's rights at the source"));
     }
     return idle;
   }

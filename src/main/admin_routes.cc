@@ -41,6 +41,8 @@ admin::HttpResponse describe_partition(const broker::Broker& broker, const admin
 
 // The commands run with the node's own login, so the port's roles alone decide what a caller may do.
 admin::HttpResponse run_command(const broker::Broker& broker, const admin::HttpRequest& request) {
+  if (broker.state() == broker::BrokerState::kServing && broker.bootstrap().empty())
+    return {503, "application/json", "{\"error\":\"this node is only a controller; ask a broker\"}\n"};
   cli::ApiCluster cluster;
   if (broker.state() == broker::BrokerState::kServing)
     cluster = {broker.bootstrap(), broker.own_security(), broker.own_controller_security()};

@@ -103,6 +103,18 @@ class Authority {
   }
 
   // Only a certificate of this authority and of the same kind is replaced.
+  // Running nodes load a renewed file at once, so it must not lose a host.
+  Holder with_earlier_hosts(Holder holder) const {
+    const Result<Certificate> old = read_certificate(file_of(holder));
+    if (!old) return holder;
+    std::vector<std::string> hosts = alternative_names(old->get());
+    for (std::string& host : holder.hosts) {
+      if (std::ranges::count(hosts, host) == 0) hosts.push_back(std::move(host));
+    }
+    holder.hosts = std::move(hosts);
+    return holder;
+  }
+
   Status check_replaceable(const Holder& holder) const {
     const fs::path path = file_of(holder);
     if (!is_present(path)) return {};
@@ -181,7 +193,7 @@ Result<std::vector<IssuedFile>> issue_certificates(const fs::path& directory,
   TRIBUTARY_ASSIGN(files.emplace_back(), authority.open(days));
   for (const Holder& holder : holders) TRIBUTARY_TRY(authority.check_replaceable(holder));
   for (const Holder& holder : holders) {
-    TRIBUTARY_ASSIGN(files.emplace_back(), authority.issue(holder, days));
+    TRIBUTARY_ASSIGN(files.emplace_back(), authority.issue(authority.with_earlier_hosts(holder), days));
   }
   return files;
 }

@@ -24,8 +24,10 @@ Registry& registry() {
 
 }  // namespace
 
-ReloadableTls::ReloadableTls(std::shared_ptr<const Context> context, NodeUse use, std::string stamp)
+ReloadableTls::ReloadableTls(std::shared_ptr<const Context> context, NodeUse use, std::string advertised_host,
+                             std::string stamp)
     : use_(use),
+      advertised_host_(std::move(advertised_host)),
       context_(std::move(context)),
       wanted_(context_->settings),
       seen_stamp_(stamp),
@@ -33,10 +35,11 @@ ReloadableTls::ReloadableTls(std::shared_ptr<const Context> context, NodeUse use
 
 Result<std::shared_ptr<ReloadableTls>> ReloadableTls::open(Side side,
                                                            const config::SecuritySettings& settings,
-                                                           NodeUse use) {
+                                                           NodeUse use, std::string advertised_host) {
   std::string stamp = stamp_of_files(settings);
   TRIBUTARY_ASSIGN(auto context, make_context(side, settings));
-  std::shared_ptr<ReloadableTls> opened(new ReloadableTls(std::move(context), use, std::move(stamp)));
+  std::shared_ptr<ReloadableTls> opened(
+      new ReloadableTls(std::move(context), use, std::move(advertised_host), std::move(stamp)));
   const std::scoped_lock lock(registry().mutex);
   std::erase_if(registry().members, [](const auto& member) { return member.expired(); });
   registry().members.push_back(opened);
@@ -88,6 +91,7 @@ Result<std::shared_ptr<const Context>> ReloadableTls::load_next(const config::Se
   // If the old stores are no better, they must not stand in the way of the new ones.
   if (Status usable = check_usable(*next, use_, now); !usable && check_usable(*old, use_, now))
     return tl::unexpected(std::move(usable).error());
+  if (!advertised_host_.empty()) TRIBUTARY_TRY(check_keeps_host(*old, *next, advertised_host_));
   return next;
 }
 

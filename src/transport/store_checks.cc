@@ -127,6 +127,16 @@ Status check_same_names(const Context& old, const Context& next) {
   return {};
 }
 
+Status check_keeps_host(const Context& old, const Context& next, const std::string& host) {
+  X509 *before = old.stores.chain.front().get(), *after = next.stores.chain.front().get();
+  if (names_host(after, host) || !names_host(before, host) ||
+      next.settings.get("ssl.allow.san.changes") == "true")
+    return {};
+  return fail(Errc::kInvalidArgument,
+              fmt::format("clients would refuse {}, because it names {}, but not the advertised host {}",
+                          own_name(next.stores, after), shown_hosts(after), host));
+}
+
 std::vector<CertificateInUse> certificates_in_use(const Stores& stores) {
   std::vector<CertificateInUse> all;
   const auto add = [&](const X509* one, const std::string& source, bool is_own) {

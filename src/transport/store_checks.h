@@ -10,6 +10,8 @@ namespace tributary::transport {
 Status check_usable(const Context& context, NodeUse use, TimestampMs now);
 // Fails if the new certificate has another subject or fewer alternative names, unless the settings allow it.
 Status check_same_names(const Context& old, const Context& next);
+// Fails if only the old certificate names the host, unless the settings allow it.
+Status check_keeps_host(const Context& old, const Context& next, const std::string& host);
 // The own chain and the trusted certificates. Of a bundle of public authorities, only the own chain's.
 std::vector<CertificateInUse> certificates_in_use(const Stores& stores);
 

@@ -35,9 +35,10 @@ struct CertificateInUse {
 
 class ReloadableTls final : public TlsServer, public TlsClient {
  public:
-  // Reads files.
+  // Reads files. A certificate that names `advertised_host` is not replaced by one that does not.
   static Result<std::shared_ptr<ReloadableTls>> open(Side side, const config::SecuritySettings& settings,
-                                                     NodeUse use = NodeUse::kNone);
+                                                     NodeUse use = NodeUse::kNone,
+                                                     std::string advertised_host = {});
   // Those of this process that are still in use.
   static std::vector<std::shared_ptr<ReloadableTls>> all();
 
@@ -60,12 +61,14 @@ class ReloadableTls final : public TlsServer, public TlsClient {
   std::string name() const;
 
  private:
-  ReloadableTls(std::shared_ptr<const Context> context, NodeUse use, std::string stamp);
+  ReloadableTls(std::shared_ptr<const Context> context, NodeUse use, std::string advertised_host,
+                std::string stamp);
   std::shared_ptr<const Context> current() const;
   Result<std::shared_ptr<const Context>> load_next(const config::SecuritySettings& settings,
                                                    TimestampMs now) const;
 
   const NodeUse use_;
+  const std::string advertised_host_;
   mutable std::mutex mutex_;  // for the next four
   std::shared_ptr<const Context> context_;
   config::SecuritySettings wanted_;

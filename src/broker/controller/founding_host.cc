@@ -60,15 +60,17 @@ void FoundingHost::cancel() { context_.stop(); }
 void FoundingHost::set_waiting(bool waiting) {
   const std::lock_guard lock(mutex_);
   waiting_ = waiting;
+  if (!waiting) denial_.clear();
 }
 
 bool FoundingHost::waiting() const {
   const std::lock_guard lock(mutex_);
-  return waiting_ && joining_.empty();
+  return waiting_ && joining_.empty() && denial_.empty();
 }
 
 std::optional<std::string> FoundingHost::describe() const {
   const std::lock_guard lock(mutex_);
+  if (!denial_.empty()) return denial_;
   if (!waiting_) return std::nullopt;
   return joining_.empty() ? "waiting for other nodes to form a cluster; the log names them" : joining_;
 }
@@ -171,16 +173,23 @@ void FoundingHost::take(const SeedPtr& seed, const wire::FindFoundersResponse* r
   if (seed->gone) return;
   ask_later(seed);
   search_->search();
-  if (response == nullptr && seed->channel->was_denied() && seed->denial != seed->channel->fault()) {
-    seed->denial = seed->channel->fault();
-    spdlog::warn("cannot connect to the controller {}", seed->denial);
-  }
+  note_denial(*seed, response == nullptr && seed->channel->was_denied() ? seed->channel->fault() : "");
   if (response != nullptr && response->is_member) {
     const auto lost = wire::find_own_tag(response->unknown_tags, wire::kNoMajorityTag);
     lost_majority_ = lost ? as_text(*lost) : "";
   }
   settle(response != nullptr ? founding_->take(seed->endpoint, introduction_from(*response, listener_name_))
                              : founding_->miss(seed->endpoint));
+}
+
+// A node that is refused does not merely wait, so it is not ready.
+void FoundingHost::note_denial(Seed& seed, std::string denial) {
+  if (denial == seed.denial) return;
+  seed.denial = std::move(denial);
+  if (!seed.denial.empty()) spdlog::warn("cannot connect to the controller {}", seed.denial);
+  const auto denied = std::ranges::find_if(seeds_, [](const SeedPtr& one) { return !one->denial.empty(); });
+  const std::lock_guard lock(mutex_);
+  denial_ = denied == seeds_.end() ? "" : "cannot connect to the controller " + (*denied)->denial;
 }
 
 void FoundingHost::settle(Status taken) {

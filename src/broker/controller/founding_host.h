@@ -42,7 +42,7 @@ class FoundingHost {
     wire::FindFoundersRequest request;
     quorum::Introduction told;  // what the request's views point into
     int failures = 0;
-    std::string denial;  // the last one that was logged
+    std::string denial;  // of the last question
     bool asking = false;
     bool gone = false;  // DNS does not list it any more
   };
@@ -58,12 +58,14 @@ class FoundingHost {
   void take(const SeedPtr& seed, const wire::FindFoundersResponse* response);
   // Ends the founding, or tells the others if this node has just promised something.
   void settle(Status taken);
+  void note_denial(Seed& seed, std::string denial);
   void log_progress();
   void set_waiting(bool waiting);
 
   const std::function<void()> on_waiting_;
-  mutable std::mutex mutex_;  // guards the next two
+  mutable std::mutex mutex_;  // guards the next three
   bool waiting_ = false;
+  std::string denial_;         // by a controller that refuses this node's certificate or login
   std::string joining_;        // why the node cannot join the cluster that it has found
   std::string lost_majority_;  // as a member of that cluster has explained it
   bool is_controller_ = false;

@@ -1,5 +1,7 @@
 #include "security/check_access.h"
 
+#include <re2/re2.h>
+
 #include "shard/access_control.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/security_settings.h"
@@ -90,6 +92,9 @@ void check_access_control(config::LoadResult& loaded) {
     if (user.find(':') == std::string::npos)
       loaded.errors.push_back(
           error_in(values, kSuperUsersKey, fmt::format("{0} is no principal; write User:{0}", user)));
+    if (static const RE2 kSpacedSubject("=[^,]*[^\\\\], +[A-Z]+="); RE2::PartialMatch(user, kSpacedSubject))
+      loaded.warnings.push_back(fmt::format(
+          "super.users has {:?}, but a certificate's subject has no blanks behind its commas", user));
     if (user.find(",User:") != std::string::npos || user.find(", User:") != std::string::npos)
       loaded.warnings.push_back(
           fmt::format("super.users has the single principal {:?}; separate several by ;", user));

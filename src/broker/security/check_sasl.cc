@@ -71,9 +71,11 @@ class SaslCheck {
   void check_own_login(const std::string& listener, bool of_controllers) {
     const auto own = own_login(values_, listener, of_controllers);
     if (!own) {
-      // A single node starts without, and says so.
-      if (!config::is_single_node(values_)) error(own_mechanism_key(of_controllers), own.error().message);
-      return;
+      // A single node can do without, unless the operator has asked for this login.
+      if (!config::is_single_node(values_) || values_.is_set(own_mechanism_key(of_controllers)))
+        return error(own_mechanism_key(of_controllers), own.error().message);
+      return warn(fmt::format("the HTTP API, replay and links need a login of the node itself: {}",
+                              own.error().message));
     }
     const bool is_plain = own->mechanism == "PLAIN";
     const auto login = sasl::password_login(own->mechanism, own->context);
@@ -87,6 +89,9 @@ class SaslCheck {
                        login->user));
     if (!is_plain && !of_controllers && !initial.empty() && !initial.contains(login->user))
       warn(fmt::format("{}, which is not in {}", who, kInitialUsers));
+    if (const auto first = initial.find(login->user);
+        !is_plain && !of_controllers && first != initial.end() && first->second != login->password)
+      warn(fmt::format("{}, with another password than {} gives that user", who, kInitialUsers));
   }
 
   bool has_listener(const std::string& name) const {

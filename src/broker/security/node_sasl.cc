@@ -4,6 +4,7 @@
 
 #include "security/check_sasl.h"
 #include "security/node_users.h"
+#include "shard/access_control.h"
 #include "tributary/control/scram_users.h"
 
 namespace tributary::broker {
@@ -29,12 +30,35 @@ class ReloadedClient final : public sasl::Client {
 
   Status reload(const config::Values& values) {
     TRIBUTARY_ASSIGN(OwnLogin next, own_login(values, listener_, of_controllers_));
+    TRIBUTARY_TRY(check_stays_super_user(values, sasl::password_login(mechanism_, next.context)));
     const std::lock_guard lock(mutex_);
     if (next.context != login_.context) std::swap(login_, next);
     return {};
   }
 
+  const std::string& listener() const { return listener_; }
+  std::optional<sasl::PasswordLogin> password_login() const {
+    const std::lock_guard lock(mutex_);
+    return sasl::password_login(mechanism_, login_.context);
+  }
+
  private:
+  // The file may name the new user in super.users, but that setting counts only from the next start.
+  Status check_stays_super_user(const config::Values& running,
+                                const std::optional<sasl::PasswordLogin>& next) const {
+    const auto authorizer = authorizer_of(running);
+    const auto is_super = [&](const auto& login) {
+      return authorizer->is_super_user(security::Principal::of_user(login->user));
+    };
+    const auto present = password_login();
+    if (!authorizer || !present || !next || !is_super(present) || is_super(next)) return {};
+    return fail(
+        Errc::kInvalidArgument,
+        fmt::format("User:{} was not in super.users when this node started; add it on all nodes, and restart "
+                    "them one after the other before they log in with it",
+                    next->user));
+  }
+
   const std::string listener_;
   const bool of_controllers_;
   const std::string mechanism_;
@@ -67,6 +91,29 @@ struct NodeSasl::Impl {
         kInitialUsers, fmt::join(missing, ", "));
   }
 
+  // Connections that are open go on, so nothing else would show this before the next restart.
+  void check_own_user() {
+    const auto own = std::ranges::find(clients, context.inter_broker_listener, &ReloadedClient::listener);
+    const auto at = std::ranges::find(served, context.inter_broker_listener, &Served::listener);
+    const auto hash = own == clients.end() ? std::nullopt : sasl::scram_hash_of((*own)->mechanism());
+    const auto login = hash && at != served.end() ? (*own)->password_login() : std::nullopt;
+    if (!login || login->by_token) return;
+    auto stored = at->users->find(*hash, login->user);
+    if (std::exchange(checked_credentials, stored) == stored) return;
+    const auto fits = [&](const sasl::ScramCredential& one) {
+      const std::string salted = sasl::salted_password(*hash, login->password, one.salt, one.iterations);
+      return sasl::scram_credential(*hash, salted, one.salt, one.iterations) == one;
+    };
+    if (std::ranges::any_of(stored, fits)) return context.problems.clear(kOwnLogin);
+    context.problems.raise(
+        {std::string(kOwnLogin), "",
+         fmt::format("this node logs in at other brokers as {0}, but {1}, so its next connections fail; run: "
+                     "tributary user {2} {0}",
+                     login->user, stored.empty() ? "there is no such user" : "that user has another password",
+                     stored.empty() ? "create" : "passwd"),
+         context.is_single_node ? HealthProblem::Severity::kWarning : HealthProblem::Severity::kUnhealthy});
+  }
+
   // Apache Kafka's controllers may have stored them.
   void warn_of_dynamic_settings(const control::Image& image) {
     const auto* settings =
@@ -81,12 +128,14 @@ struct NodeSasl::Impl {
         fmt::join(names, ", "));
   }
 
+  static constexpr std::string_view kOwnLogin = "own_login";
   static inline const control::ConfigMap kNoSettings;
 
   ShardContext& context;
   std::vector<Served> served = {};
   std::vector<std::shared_ptr<ReloadedClient>> clients = {};
   bool has_metadata = false;
+  std::optional<std::vector<sasl::ScramCredential>> checked_credentials = {};  // of the node's own user
   std::vector<std::string> dynamic_names = {};
 };
 
@@ -120,6 +169,7 @@ void NodeSasl::reconfigure(const control::ImagePtr& image) {
   for (const Impl::Served& one : impl.served) one.users->set_image(image, impl.context.cluster_id);
   if (!std::exchange(impl.has_metadata, true)) impl.warn_of_missing_users(*image);
   impl.warn_of_dynamic_settings(*image);
+  impl.check_own_user();
 }
 
 void NodeSasl::reload() {
@@ -133,6 +183,8 @@ void NodeSasl::reload() {
     note(done);
   }
   for (const auto& client : impl_->clients) note(client->reload(values));
+  impl_->checked_credentials.reset();
+  if (impl_->has_metadata) impl_->check_own_user();
 }
 
 void NodeSasl::report(MetricSink& sink) const {

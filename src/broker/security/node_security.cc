@@ -26,10 +26,9 @@ Status NodeSecurity::open(const config::Listeners& listeners) {
   if (to_brokers) return context_.to_brokers = std::move(*to_brokers), Status{};
   if (!context_.is_single_node && config::has_role(*context_.values, "broker"))
     return tl::unexpected(to_brokers.error());
-  // Such a node replicates nothing, so it can work without.
+  // Such a node replicates nothing, so it can work without. check_security() has warned of it.
   Error why{Errc::kDenied, fmt::format("this node cannot connect to listener {}: {}", listeners.inter_broker,
                                        to_brokers.error().message)};
-  if (context_.is_single_node) spdlog::warn("{}. The HTTP API and links need that", why.message);
   context_.to_brokers.check_address = [why = std::move(why)](const Endpoint&) -> Status {
     return tl::unexpected(why);
   };

@@ -92,8 +92,10 @@ struct NodeTls::Impl {
   explicit Impl(ShardContext& shared) : context(shared), values(shared.values), watch(shared.problems) {}
 
   Result<std::shared_ptr<transport::ReloadableTls>> open(transport::Side side, const std::string& listener,
-                                                         bool has_login, NodeUse use) {
-    auto tls = transport::ReloadableTls::open(side, tls_settings(*values, listener, has_login), use);
+                                                         bool has_login, NodeUse use,
+                                                         std::string advertised_host = {}) {
+    auto tls = transport::ReloadableTls::open(side, tls_settings(*values, listener, has_login), use,
+                                              std::move(advertised_host));
     if (!tls) return fail(tls.error().code, fmt::format("listener {}: {}", listener, tls.error().message));
     sides.push_back({listener, has_login, *tls});
     return tls;
@@ -112,7 +114,8 @@ NodeTls::~NodeTls() = default;
 Result<std::shared_ptr<const transport::TlsServer>> NodeTls::server(const config::Listener& listener) {
   TRIBUTARY_ASSIGN(const config::Listeners listeners, config::resolve_listeners(*impl_->values));
   return impl_->open(transport::Side::kServer, listener.name, config::has_sasl(listener.protocol),
-                     use_among_nodes(*impl_->values, listeners, listener));
+                     use_among_nodes(*impl_->values, listeners, listener),
+                     advertised_host_of(listeners, listener.name));
 }
 
 // It accepts the same stores as the listener, if this node has that listener.

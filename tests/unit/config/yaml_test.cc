@@ -186,6 +186,14 @@ TEST(Yaml, ListenerWithoutProtocol_IsPlaintextUnlessItsNameSaysMore) {
             "t.yaml:1:13: set protocols either here or in listener.security.protocol.map, not in both\n");
 }
 
+TEST(Yaml, ProtocolMap_MayNameOtherListeners) {
+  FakeMachine machine;
+  const auto result = machine.yaml(
+      "listeners: [{name: A, port: 1, protocol: SSL}]\nlistener.security.protocol.map: 'B:SASL_SSL'\n");
+  EXPECT_EQ(errors_of(result), "");
+  EXPECT_EQ(result.values.get_string("listener.security.protocol.map"), "B:SASL_SSL,A:SSL");
+}
+
 TEST(Yaml, ProtocolGivenOnce_CountsForTheAdvertisedListenerToo) {
   FakeMachine machine;
   const auto result = machine.yaml(
