@@ -114,6 +114,10 @@ Status Cluster::check_all_visible() {
   request.resource_name_filter = request.principal_filter = request.host_filter = std::nullopt;
   TRIBUTARY_ASSIGN(const auto rules, ask<wire::DescribeAclsResponse>(kAnyBroker, request));
   if (rules->error_code == wire::ErrorCode::kSecurityDisabled) return {};
+  if (rules->error_code != wire::ErrorCode::kNone)
+    return fail(Errc::kDenied,
+                describe(rules->error_code,
+                         "cannot check all topics, because this login lacks DESCRIBE on the cluster"));
   std::set<std::string> names{"*"};
   for (const auto& resource : rules->resources) {
     if (!resource.resource_name.starts_with('@'))
@@ -128,10 +132,7 @@ Status Cluster::check_all_visible() {
                  fmt::format("cannot check all topics, because this login lacks DESCRIBE on the topic '{}'",
                              topic.name)));
   }
-  if (rules->error_code == wire::ErrorCode::kNone) return {};
-  return fail(Errc::kDenied,
-              describe(rules->error_code,
-                       "cannot check all topics, because this login lacks DESCRIBE on the cluster"));
+  return {};
 }
 
 Result<int32_t> Cluster::controller() {

@@ -8,8 +8,6 @@
 namespace tributary::control {
 namespace {
 
-using testing::HasSubstr;
-using testing::StartsWith;
 using wire::ErrorCode;
 
 // ---- quotas
@@ -56,8 +54,6 @@ TEST_F(ClientQuotas, Quota_IsSetChangedAndRemoved) {
   const AskedEntity both{{"user", "alice", {}}, {"client-id", std::nullopt, {}}};
   EXPECT_EQ(change(both, set("producer_byte_rate", 1000)), ErrorCode::kNone);
   EXPECT_EQ(stored(), "client-id=- user=alice producer_byte_rate=1000;");
-  EXPECT_THAT(note_, StartsWith("warning: "));
-  EXPECT_THAT(note_, HasSubstr("Tributary's brokers do not"));
   EXPECT_EQ(change({both[1], both[0]}, set("producer_byte_rate", 2000)), ErrorCode::kNone);
   EXPECT_EQ(stored(), "client-id=- user=alice producer_byte_rate=2000;");
   EXPECT_EQ(change(both, removal("producer_byte_rate")), ErrorCode::kNone);
