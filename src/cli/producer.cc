@@ -43,7 +43,8 @@ Result<std::unique_ptr<Producer>> Producer::create(
 }
 
 void Producer::on_delivery(rd_kafka_t*, const rd_kafka_message_t* message, void* context) {
-  static_cast<Producer*>(static_cast<KafkaContext*>(context)->owner)->report(delivered_record(*message), message->err);
+  static_cast<Producer*>(static_cast<KafkaContext*>(context)->owner)
+      ->report(delivered_record(*message), message->err);
 }
 
 void Producer::report(const RecordView& record, rd_kafka_resp_err_t error) {

@@ -210,9 +210,8 @@ std::string config_docs_markdown() {
       "if they change a default.\n\n" +
       with_standing(Standing::kUnbuilt);
   text +=
-      "\n## Security settings that are not supported\n\nThe start fails if one of these settings has another value than "
-      "its default, because the "
-      "protection would not exist.\n\n" +
+      "\n## Security settings that are not supported\n\nThe start fails if one of these settings has another "
+      "value than its default, because the protection would not exist.\n\n" +
       with_standing(Standing::kSecurity);
   text +=
       "\n## Ignored\n\nThese settings have no meaning in this broker. The start warns if they change a "
