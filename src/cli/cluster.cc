@@ -182,6 +182,11 @@ bool Cluster::has_moved(wire::ErrorCode code) {
          code == wire::ErrorCode::kCoordinatorLoadInProgress;
 }
 
+bool Cluster::waits_for_successor(const Error& error, int round, Deadline end) {
+  constexpr int kRounds = 10;
+  return (error.code == Errc::kIo || error.code == Errc::kNotFound) && round < kRounds && pause(end);
+}
+
 bool Cluster::pause(Deadline end) {
   if (std::chrono::steady_clock::now() + kPause >= end) return false;
   ::poll(nullptr, 0, static_cast<int>(kPause.count()));

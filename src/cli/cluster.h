@@ -86,6 +86,9 @@ class Cluster {
 
   // Waits a little before another attempt. Returns false if the deadline would pass.
   static bool pause(Deadline end);
+  // The metadata names a broker for a moment after it has died. If `error` may mean that, waits a little and
+  // returns true, for the first few rounds.
+  static bool waits_for_successor(const Error& error, int round, Deadline end);
   // Returns another one for the same cluster that waits no longer than this for each response.
   Cluster with_timeout(std::chrono::milliseconds at_most) const;
   // Returns another one whose requests all end by then.
@@ -114,8 +117,13 @@ class Cluster {
   Result<Answer<Response>> ask_moving(Find find, const Request& request, CodeOf code_of,
                                       int16_t max_version) {
     const Deadline end = deadline();
-    for (;;) {
+    for (int round = 1;; ++round) {
       TRIBUTARY_ASSIGN(const int32_t node, find());
+      // Only a request that was not sent is sent again: it may change something.
+      if (const auto reached = connect(node); !reached) {
+        if (waits_for_successor(reached.error(), round, end)) continue;
+        return tl::unexpected(reached.error());
+      }
       auto answer = ask<Response>(node, request, max_version);
       if (!answer || !has_moved(code_of(**answer)) || !pause(end)) return answer;
     }

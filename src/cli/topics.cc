@@ -50,8 +50,8 @@ bool is_worth_a_retry(wire::ErrorCode code) {
 
 using Pending = std::set<PartitionId>;
 
-// Asks each leader once for its pending partitions. Partitions that need no other attempt are removed from
-// `pending`.
+// Asks each leader once for its pending partitions. If all have answered, the partitions that need no other
+// attempt are removed from `pending`.
 Status ask_leaders(Cluster& cluster, const Metadata& topics, wire::ListOffsetsRequest request,
                    TimestampMs timestamp, Pending& pending, OffsetList& offsets) {
   std::map<int32_t, std::map<std::string, std::vector<int32_t>>> by_leader;
@@ -62,7 +62,7 @@ Status ask_leaders(Cluster& cluster, const Metadata& topics, wire::ListOffsetsRe
                                     : wire::ErrorCode::kLeaderNotAvailable};
     if (found != nullptr && found->leader >= 0) by_leader[found->leader][id.first].push_back(id.second);
   }
-  pending.clear();
+  Pending again;
   for (const auto& [leader, its_topics] : by_leader) {
     request.topics.clear();
     for (const auto& [name, partitions] : its_topics) {
@@ -82,10 +82,11 @@ Status ask_leaders(Cluster& cluster, const Metadata& topics, wire::ListOffsetsRe
         offsets[id] = {partition.error_code, partition.offset, notes.has_value(),
                        notes.value_or(wire::ArchiveNotes{})};
         // The broker has repeated its requests to the store already.
-        if (is_worth_a_retry(partition.error_code) && !notes) pending.insert(id);
+        if (is_worth_a_retry(partition.error_code) && !notes) again.insert(id);
       }
     }
   }
+  pending = std::move(again);
   return {};
 }
 
@@ -120,12 +121,18 @@ Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, Timest
     for (const PartitionInfo& partition : topic.partitions) pending.emplace(topic.name, partition.index);
     names.insert(topic.name);
   }
-  TRIBUTARY_TRY(ask_leaders(cluster, topics, request, timestamp, pending, offsets));
-  for (int round = 1; round < kRounds && !pending.empty() && Cluster::pause(cluster.deadline()); ++round) {
+  const Deadline end = cluster.deadline();
+  Status asked = ask_leaders(cluster, topics, request, timestamp, pending, offsets);
+  const auto tries_again = [&](int round) {
+    if (!asked) return Cluster::waits_for_successor(asked.error(), round, end);
+    return round < kRounds && !pending.empty() && Cluster::pause(cluster.deadline());
+  };
+  for (int round = 1; tries_again(round); ++round) {
     TRIBUTARY_ASSIGN(const Metadata now,
                      cluster.metadata(std::vector<std::string>(names.begin(), names.end())));
-    TRIBUTARY_TRY(ask_leaders(cluster, now, request, timestamp, pending, offsets));
+    asked = ask_leaders(cluster, now, request, timestamp, pending, offsets);
   }
+  TRIBUTARY_TRY(asked);
   return offsets;
 }
 

@@ -1,9 +1,11 @@
 #include "cli/cluster.h"
 
+#include "cli/topics.h"
 #include "fake_broker.h"
 #include "tributary/wire/messages/create_topics.h"
 #include "tributary/wire/messages/delete_groups.h"
 #include "tributary/wire/messages/find_coordinator.h"
+#include "tributary/wire/messages/list_offsets.h"
 
 namespace tributary::cli {
 namespace {
@@ -95,6 +97,48 @@ TEST(Cluster, ControllerThatMoved_IsLookedUpAgain) {
   EXPECT_EQ((*answer)->topics.front().error_code, ErrorCode::kNone);
   EXPECT_EQ(broker.requests(ApiKey::kCreateTopics), 3);
   EXPECT_GE(broker.requests(ApiKey::kMetadata), 3);
+}
+
+// The first Metadata response names broker 2, which has ended, as the controller and as the leader of t-0.
+void name_a_dead_broker_first(FakeBroker& broker) {
+  const uint16_t closed_port = FakeBroker().address().port;
+  broker.serve<wire::MetadataRequest>([&broker, closed_port](const auto&) {
+    wire::MetadataResponse response;
+    response.brokers.push_back({1, "127.0.0.1", broker.address().port, std::nullopt, {}});
+    response.brokers.push_back({2, "127.0.0.1", closed_port, std::nullopt, {}});
+    response.controller_id = broker.requests(ApiKey::kMetadata) == 1 ? 2 : 1;
+    auto& topic = response.topics.emplace_back();
+    topic.name = "t";
+    topic.partitions.emplace_back().leader_id = response.controller_id;
+    return response;
+  });
+}
+
+TEST(Cluster, ControllerThatHasJustDied_IsLookedUpAgain) {
+  FakeBroker broker;
+  name_a_dead_broker_first(broker);
+  serve_create_topics(broker, {ErrorCode::kNone});
+  broker.start();
+  Cluster cluster = cluster_of({broker.address()});
+  EXPECT_TRUE(create(cluster));
+  EXPECT_EQ(broker.requests(ApiKey::kCreateTopics), 1);
+}
+
+TEST(Cluster, LeaderThatHasJustDied_IsLookedUpAgain) {
+  FakeBroker broker;
+  name_a_dead_broker_first(broker);
+  broker.serve<wire::ListOffsetsRequest>([](const auto&) {
+    wire::ListOffsetsResponse response;
+    auto& topic = response.topics.emplace_back();
+    topic.name = "t";
+    topic.partitions.emplace_back().offset = 7;
+    return response;
+  });
+  broker.start();
+  Cluster cluster = cluster_of({broker.address()});
+  const auto ends = list_offsets(cluster, cluster.metadata(std::nullopt).value(), kLatest);
+  ASSERT_TRUE(ends) << ends.error().message;
+  EXPECT_EQ(ends->at({"t", 0}).offset, 7);
 }
 
 TEST(Cluster, OtherErrors_AreNotTriedAgain) {
