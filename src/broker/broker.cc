@@ -596,6 +596,8 @@ Status Broker::start() {
   impl.context.full_disks->start();
   net::post(impl.context.control, [&impl] { impl.schedule_upkeep(); });
   TRIBUTARY_TRY(impl.begin_serving());
+  if (!impl.context.is_single_node && config::has_role(impl.values, "broker"))
+    net::post(impl.context.control, [&impl] { impl.context.producer_ids->stock_up(); });
   impl.log_listeners();
   impl.catch_up.begin(config::has_role(impl.values, "controller"));
   state_ = BrokerState::kServing;

@@ -16,24 +16,35 @@ int64_t ProducerIds::id_of(int64_t number) const {
 }
 
 void ProducerIds::next(Done done) {
-  if (block_.size > 0) {
-    --block_.size;
-    return done(id_of(block_.first++));
-  }
   waiting_.push_back(std::move(done));
-  if (waiting_.size() > 1) return;
-  controller_.allocate_producer_ids([this](Result<ProducerIdBlock> block) { take(std::move(block)); });
+  serve_waiting();
 }
 
-void ProducerIds::take(Result<ProducerIdBlock> block) {
-  if (block) block_ = *block;
-  for (auto waiting = std::exchange(waiting_, {}); Done & one : waiting) {
-    if (block) {
-      next(std::move(one));
-    } else {
-      one(tl::unexpected(block.error()));
-    }
+void ProducerIds::serve_waiting() {
+  while (!waiting_.empty() && !blocks_.empty()) {
+    const int64_t id = id_of(blocks_.front().first++);
+    if (--blocks_.front().size <= 0) blocks_.pop_front();
+    const Done done = std::move(waiting_.front());
+    waiting_.pop_front();
+    done(id);
   }
+  stock_up();
+}
+
+void ProducerIds::stock_up() {
+  constexpr int32_t kLeastInStock = 500;
+  const bool has_enough = blocks_.size() > 1 || (!blocks_.empty() && blocks_.front().size >= kLeastInStock);
+  if (has_enough || std::exchange(is_asking_, true)) return;
+  controller_.allocate_producer_ids([this](const Result<ProducerIdBlock>& block) { take(block); });
+}
+
+void ProducerIds::take(const Result<ProducerIdBlock>& block) {
+  is_asking_ = false;
+  if (block) {
+    blocks_.push_back(*block);
+    return serve_waiting();
+  }
+  for (const Done& done : std::exchange(waiting_, {})) done(tl::unexpected(block.error()));
 }
 
 }  // namespace tributary::broker

@@ -26,14 +26,18 @@ class ProducerIds {
   // `done` is called at once, or when the controller has allocated another block.
   using Done = std::function<void(Result<int64_t>)>;
   void next(Done done);
+  // Asks for a block before it is needed, so that producers can start while no controller is active.
+  void stock_up();
 
  private:
   int64_t id_of(int64_t number) const;
-  void take(Result<ProducerIdBlock> block);
+  void serve_waiting();
+  void take(const Result<ProducerIdBlock>& block);
 
   ControllerAccess& controller_;
   const int64_t base_;
-  ProducerIdBlock block_;
+  std::deque<ProducerIdBlock> blocks_;  // what is left of them
+  bool is_asking_ = false;
   std::deque<Done> waiting_;  // for the block that was requested
 };
 

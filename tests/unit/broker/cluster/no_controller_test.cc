@@ -24,9 +24,13 @@ TEST_F(Abandoned, RequestThatNeedsTheController_IsAnsweredBeforeTheControllerIsG
   EXPECT_EQ(find_coordinator(client, "g"), ErrorCode::kCoordinatorNotAvailable);
   wire::InitProducerIdRequest idempotent;
   idempotent.transactional_id = std::nullopt;
-  const auto producer = client.call<wire::InitProducerIdResponse>(idempotent, 4);
-  ASSERT_TRUE(producer);
-  EXPECT_EQ(producer->error_code, ErrorCode::kCoordinatorLoadInProgress);
+  ErrorCode error = ErrorCode::kNone;
+  for (int given = 0; given <= 1000 && error == ErrorCode::kNone; ++given) {  // it may have a block in stock
+    const auto producer = client.call<wire::InitProducerIdResponse>(idempotent, 4);
+    ASSERT_TRUE(producer);
+    error = producer->error_code;
+  }
+  EXPECT_EQ(error, ErrorCode::kCoordinatorLoadInProgress);
 }
 
 // Another broker may lead by now, and have this offset. After OFFSET_OUT_OF_RANGE the consumer would start
