@@ -16,7 +16,7 @@ std::shared_ptr<Connection> IoThread::adopt(Descriptor socket, const boost::asio
 
 // It is small enough to stay in the CPU's cache.
 MutableBytes IoThread::file_window() {
-  if (!file_window_) file_window_ = make_buffer(128 << 10);
+  if (!file_window_) file_window_ = make_buffer(256 << 10);
   return file_window_->bytes();
 }
 

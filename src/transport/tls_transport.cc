@@ -281,10 +281,13 @@ class TlsTransport final : public Transport {
   Status encrypt_batch(PieceCursor rest) {
     std::array<uint8_t, kRecordSize> spare;
     pipe_.begin_batch();
+    SSL_clear_mode(ssl_.get(), SSL_MODE_RELEASE_BUFFERS);  // all records of the batch share one buffer
     while (rest.left() != 0 && encrypted_ < RecordPipe::kBatchSize) {
       if (++records_ % kRecordsPerKey == 0 && SSL_version(ssl_.get()) == TLS1_3_VERSION)
         SSL_key_update(ssl_.get(), SSL_KEY_UPDATE_NOT_REQUESTED);
       const ByteView record = rest.take_record(spare);
+      if (rest.left() == 0 || encrypted_ + record.size() >= RecordPipe::kBatchSize)
+        SSL_set_mode(ssl_.get(), SSL_MODE_RELEASE_BUFFERS);
       size_t size = 0;
       if (SSL_write_ex(ssl_.get(), record.data(), record.size(), &size) != 1) {
         (void)pipe_.flush(false);
