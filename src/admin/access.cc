@@ -111,8 +111,13 @@ Result<Access> Access::from(const config::Values& values, std::vector<std::strin
 // Errors quote nothing, because a misplaced password may look like a name.
 Status Access::add_users(const config::Values& values, std::string_view setting, Role role) {
   std::istringstream entries(values.get_string(setting));
-  size_t number = 1;
-  for (std::string entry; entries >> entry; ++number) {
+  size_t number = 0;
+  for (std::string entry; entries >> entry;) {
+    if (entry.starts_with('#')) {
+      std::getline(entries, entry);
+      continue;
+    }
+    ++number;
     const auto refuse = [&](std::string_view why) {
       return fail(Errc::kInvalidArgument, fmt::format("{}: entry {} {}", setting, number, why));
     };

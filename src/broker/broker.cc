@@ -63,6 +63,7 @@ namespace {
 constexpr int64_t kSessionEvictionMs = 120'000;
 constexpr int64_t kStrayCheckMs = 10'000;
 constexpr size_t kBytesOfSessionPartition = 1024;  // about a quarter of that with a short name
+constexpr std::string_view kNotReloaded = "not_reloaded";
 constexpr std::string_view kScrubRate = "log.scrub.max.bytes.per.second";
 
 // Beside the log directory: Kafka refuses to start on one with a directory in it that it does not know.
@@ -665,7 +666,16 @@ Status Broker::Impl::mark_clean() {
   return {};
 }
 
+void Broker::note_refused_reload() {
+  impl_->context.problems.raise(
+      {std::string(kNotReloaded), "",
+       "the configuration is invalid, so the previous settings and users stay, and the next start would "
+       "fail; correct what this node's log names, and send SIGHUP again",
+       HealthProblem::Severity::kWarning});
+}
+
 void Broker::reload(const config::Values& loaded) {
+  impl_->context.problems.clear(kNotReloaded);
   net::post(impl_->context.control, [&impl = *impl_, loaded] { impl.take_over(loaded); });
 }
 

@@ -44,11 +44,12 @@ Status check_can_match(const security::Rule& rule) {
 
 // Brokers compare hosts as text, so an address must be written as they write it.
 std::optional<std::string> address_text(const std::string& host) {
-  std::array<uint8_t, 16> bytes{};
+  std::array<uint8_t, 4> bytes{};
   if (host == kWildcard) return host;
-  if (::inet_pton(AF_INET, host.c_str(), bytes.data()) == 1) return host_text(ByteView(bytes).first(4));
-  if (::inet_pton(AF_INET6, host.c_str(), bytes.data()) == 1) return host_text(bytes);
-  return std::nullopt;
+  if (::inet_pton(AF_INET, host.c_str(), bytes.data()) == 1) return host_text(bytes);
+  in6_addr address{};
+  if (::inet_pton(AF_INET6, host.c_str(), &address) != 1) return std::nullopt;
+  return host_text(ByteView(address.s6_addr).last(IN6_IS_ADDR_V4MAPPED(&address) ? 4 : 16));
 }
 
 std::vector<AclResource> resources_of(const AclOptions& options) {

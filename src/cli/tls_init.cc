@@ -46,10 +46,11 @@ void print_tls_settings(Output& out, const TlsInitOptions& options, const std::v
   if (nodes != 0) {
     std::vector<std::string> principals;
     for (size_t i = 1; i <= nodes; ++i) principals.push_back("User:" + files[i].subject);
-    out.print(
-        fmt::format("\n# On each node, with its own file. super.users needs all nodes of the cluster.\n{}"
-                    "ssl.client.auth=required\nsuper.users={}\n",
-                    store_settings(files[1], files[0]), fmt::join(principals, ";")));
+    out.print(fmt::format(
+        "\n# On each node, with its own file.\n{}"
+        "# Only if nodes log in by certificate, not by SASL. super.users needs all nodes of the cluster.\n"
+        "ssl.client.auth=required\nsuper.users={}\n",
+        store_settings(files[1], files[0]), fmt::join(principals, ";")));
   }
   if (!options.clients.empty()) {
     out.print(fmt::format("\n# On each client, with its own file.\nsecurity.protocol=SSL\n{}",

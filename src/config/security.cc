@@ -8,8 +8,8 @@
 namespace tributary::config {
 namespace {
 
-constexpr std::string_view kPrefixes[] = {"sasl.",      "ssl.",       "delegation.token.",
-                                          "admin.ssl.", "admin.user", "admin.anonymous."};
+constexpr std::string_view kPrefixes[] = {
+    "sasl.", "ssl.", "delegation.token.", "admin.ssl.", "admin.user", "admin.anonymous.", "authorizer.cl"};
 
 bool asks_for_security(std::string_view key) {
   if (const Setting* setting = find_setting(key)) return setting->standing == Standing::kSecurity;

@@ -54,11 +54,20 @@ class YamlLoader {
   void error(Position position, std::string text) { collector_.error(where(position), std::move(text)); }
   Origin origin(Position position) const { return {Source::kYaml, where(position)}; }
 
+  // In {password: a,b}, b is a key without a value. An error must not quote it.
+  bool is_rest_of_secret(const YamlNode& map, size_t i, const std::string& prefix) {
+    const Setting* before = setting_of(prefix + map.keys[i - 1].first);
+    return before != nullptr && before->secret() && map.items[i].kind == YamlNode::Kind::kNull &&
+           map.keys[i].second.line == map.keys[i - 1].second.line;
+  }
+
   void walk(const YamlNode& map, const std::string& prefix) {
     std::map<std::string_view, Position> seen;
     for (size_t i = 0; i < map.items.size(); ++i) {
       const auto& [key, position] = map.keys[i];
       if (key.empty()) continue;  // already reported as an error
+      if (i > 0 && is_rest_of_secret(map, i, prefix))
+        return error(position, "a comma ends the secret before this place; put the secret in quotes");
       const auto [first, fresh] = seen.emplace(key, position);
       if (!fresh) {
         error(position, fmt::format("duplicate key \"{}\", first at line {}", key, first->second.line));

@@ -7,6 +7,7 @@ constexpr size_t kMostMarks = 64;
 }
 
 void SourceLag::note(Offset source_end, Offset next, int64_t now_ms) {
+  refused_ms_ = INT64_MAX;
   while (!marks_.empty() && marks_.front().end <= next) marks_.pop_front();
   if (source_end <= next || (!marks_.empty() && source_end <= marks_.back().end)) return;
   // If the copy is far behind, the newest marks may be less exact.

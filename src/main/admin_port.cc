@@ -90,9 +90,10 @@ admin::HttpResponse run_and_log(const admin::HttpServer::Handler& handler,
   if (request.method == "GET") return handler(request);
   const auto log = spdlog::default_logger()->clone("admin");
   log->set_level(spdlog::level::info);
-  log->info("admin port: {} asks for {}", caller_of(request), summary_of(request));
+  log->info("audit: admin port: {} asks for {}", caller_of(request), summary_of(request));
   admin::HttpResponse response = handler(request);
-  log->info("admin port: {} of {} ended with {}", summary_of(request), caller_of(request), response.status);
+  log->info("audit: admin port: {} of {} ended with {}", summary_of(request), caller_of(request),
+            response.status);
   return response;
 }
 

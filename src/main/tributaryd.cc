@@ -95,7 +95,7 @@ void reload(const config::Sources& sources, const config::Values& started, broke
   const auto loaded = load(sources);
   if (!loaded.errors.empty()) {
     spdlog::error("the configuration is invalid and was not reloaded:\n{}", config::describe(loaded.errors));
-    return;
+    return broker.note_refused_reload();
   }
   const auto changes = config::changes_between(started, loaded.values);
   spdlog::set_level(spdlog::level::from_str(loaded.values.get_string("logging.level")));

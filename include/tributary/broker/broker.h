@@ -56,6 +56,8 @@ class Broker {
   // Applies a reloaded configuration: values that may change at run time take effect soon after, the others
   // stay. Only while serving.
   void reload(const config::Values& loaded);
+  // Reports a configuration that was not reloaded, until the next reload().
+  void note_refused_reload();
 
   BrokerState state() const { return state_.load(); }
   // Returns false if a shard's event loop did not answer within a second.

@@ -1,6 +1,7 @@
 // Measures how long a copy has been behind its source. It uses only this node's clock, and counts from the
 // moment when this node first heard of an end that the copy has not reached yet. Sans-IO; one thread.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 
@@ -12,7 +13,11 @@ class SourceLag {
  public:
   // The source has reported its end. `next` is where the copy continues. `now_ms` is from a monotonic clock.
   void note(Offset source_end, Offset next, int64_t now_ms);
-  int64_t milliseconds(int64_t now_ms) const { return marks_.empty() ? 0 : now_ms - marks_.front().seen_ms; }
+  // The source has refused a fetch. Until the next note(), any record since then may be missing.
+  void note_refusal(int64_t now_ms) { refused_ms_ = std::min(refused_ms_, now_ms); }
+  int64_t milliseconds(int64_t now_ms) const {
+    return now_ms - std::min(refused_ms_, marks_.empty() ? now_ms : marks_.front().seen_ms);
+  }
 
  private:
   struct Mark {
@@ -20,6 +25,7 @@ class SourceLag {
     int64_t seen_ms;
   };
   std::deque<Mark> marks_;  // reported ends that are not reached yet, ascending
+  int64_t refused_ms_ = INT64_MAX;
 };
 
 }  // namespace tributary::link

@@ -135,13 +135,15 @@ Result<Endpoint> SourceFetch::where() const {
 void SourceFetch::fetched(const Key& key, Partition& partition,
                           const wire::FetchResponse::PartitionData& part) {
   Copy& copy = copies_.at(key);
-  copy.lag.note(copy.target->source_end(), copy.target->next(), now_ms());
   const size_t bytes = part.records ? part.records->size() : 0;
   hold_back(bytes);
   if (part.error_code == ErrorCode::kNone) {
+    copy.lag.note(copy.target->source_end(), copy.target->next(), now_ms());
     copy.stall.note_answer(now_ms());
     stall_.note_answer(now_ms());
     find_lane(key, copy, bytes);
+  } else {
+    copy.lag.note_refusal(now_ms());
   }
   find_route(key, copy, part);
   if (copy.gathering != nullptr) return copy.gathering->flush_soon();

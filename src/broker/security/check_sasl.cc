@@ -88,9 +88,9 @@ class SaslCheck {
       warn(fmt::format("{}, but {} has no option user_{} with that password", who, own->context.origin,
                        login->user));
     if (!is_plain && !of_controllers && !initial.empty() && !initial.contains(login->user))
-      warn(fmt::format("{}, which is not in {}", who, kInitialUsers));
+      warn(fmt::format("{}, which is not in {}; a new cluster needs it there", who, kInitialUsers));
     if (const auto first = initial.find(login->user);
-        !is_plain && !of_controllers && first != initial.end() && first->second != login->password)
+        !is_plain && first != initial.end() && first->second != login->password)
       warn(fmt::format("{}, with another password than {} gives that user", who, kInitialUsers));
   }
 

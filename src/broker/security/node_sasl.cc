@@ -5,7 +5,7 @@
 #include "security/check_sasl.h"
 #include "security/node_users.h"
 #include "shard/access_control.h"
-#include "tributary/control/scram_users.h"
+#include "tributary/sasl/java_classes.h"
 
 namespace tributary::broker {
 namespace {
@@ -40,6 +40,15 @@ class ReloadedClient final : public sasl::Client {
   std::optional<sasl::PasswordLogin> password_login() const {
     const std::lock_guard lock(mutex_);
     return sasl::password_login(mechanism_, login_.context);
+  }
+  bool is_of_controllers() const { return of_controllers_; }
+  bool contradicts_plain_users() const {
+    const auto login = password_login();
+    const std::lock_guard lock(mutex_);
+    const sasl::JaasModule* plain = login_.context.find(sasl::kPlainModule);
+    if (!login || mechanism_ != "PLAIN" || plain == nullptr) return false;
+    const auto admitted = plain->options.find("user_" + login->user);
+    return admitted != plain->options.end() && admitted->second != login->password;
   }
 
  private:
@@ -76,42 +85,68 @@ struct NodeSasl::Impl {
     std::shared_ptr<sasl::ListenerServer> server;
   };
 
-  void warn_of_missing_users(const control::Image& image) const {
-    std::vector<std::string> missing;
-    for (const auto& [name, password] : initial_users(*context.values).value_or(sasl::JaasOptions{})) {
-      if (!control::find_scram_user(image, static_cast<int8_t>(sasl::ScramHash::kSha256), name) &&
-          !control::find_scram_user(image, static_cast<int8_t>(sasl::ScramHash::kSha512), name))
-        missing.push_back(name);
+  enum class Match { kNoUser, kOtherPassword, kSame };
+
+  // Hashing a password takes milliseconds, so it is repeated only if the user has changed.
+  Match compare(sasl::ScramHash hash, const std::string& user, const std::string& password) {
+    const auto stored = stored_credential(newest, hash, user);
+    if (!stored) return Match::kNoUser;
+    sasl::ScramCredential& hashed = hashed_passwords[{hash, user, password}];
+    if (hashed.salt != stored->salt || hashed.iterations != stored->iterations) {
+      const std::string salted = sasl::salted_password(hash, password, stored->salt, stored->iterations);
+      hashed = sasl::scram_credential(hash, salted, stored->salt, stored->iterations);
     }
-    if (missing.empty()) return;
-    spdlog::warn(
-        "{} counts only when a cluster is founded, and this one has no user {}: create it with tributary "
-        "user, "
-        "or remove it from the setting",
-        kInitialUsers, fmt::join(missing, ", "));
+    return hashed == *stored ? Match::kSame : Match::kOtherPassword;
+  }
+
+  void check_initial_users() {
+    std::vector<std::string> outdated;
+    for (const auto& [name, password] : initial_users(*context.values).value_or(sasl::JaasOptions{})) {
+      if (compare(sasl::ScramHash::kSha256, name, password) != Match::kSame &&
+          compare(sasl::ScramHash::kSha512, name, password) != Match::kSame)
+        outdated.push_back(name);
+    }
+    if (outdated.empty()) return context.problems.clear(kOutdatedUsers);
+    context.problems.raise(
+        {std::string(kOutdatedUsers), "",
+         fmt::format(
+             "{} counts only when a cluster is founded, and this one has no user {} with that password, but "
+             "a controller would accept it while it starts; remove it from the setting and restart this node",
+             kInitialUsers, fmt::join(outdated, ", ")),
+         HealthProblem::Severity::kWarning});
+  }
+
+  // Returns why other nodes would refuse this login, or an empty text.
+  std::string fault_of(const ReloadedClient& own) {
+    const auto login = own.password_login();
+    if (!login || login->by_token) return "";
+    if (own.contradicts_plain_users())
+      return fmt::format("its option user_{} has another password; correct this node's file", login->user);
+    const auto hash = sasl::scram_hash_of(own.mechanism());
+    const Match match = hash ? compare(*hash, login->user, login->password) : Match::kSame;
+    if (match == Match::kOtherPassword)
+      return "that user has another password; correct this node's file, or if all nodes report this, run: "
+             "tributary user passwd " +
+             login->user;
+    // Controllers also admit the login in their own file.
+    if (match == Match::kSame || own.is_of_controllers()) return "";
+    return "there is no such user; run: tributary user create " + login->user;
   }
 
   // Connections that are open go on, so nothing else would show this before the next restart.
-  void check_own_user() {
-    const auto own = std::ranges::find(clients, context.inter_broker_listener, &ReloadedClient::listener);
-    const auto at = std::ranges::find(served, context.inter_broker_listener, &Served::listener);
-    const auto hash = own == clients.end() ? std::nullopt : sasl::scram_hash_of((*own)->mechanism());
-    const auto login = hash && at != served.end() ? (*own)->password_login() : std::nullopt;
-    if (!login || login->by_token) return;
-    auto stored = at->users->find(*hash, login->user);
-    if (std::exchange(checked_credentials, stored) == stored) return;
-    const auto fits = [&](const sasl::ScramCredential& one) {
-      const std::string salted = sasl::salted_password(*hash, login->password, one.salt, one.iterations);
-      return sasl::scram_credential(*hash, salted, one.salt, one.iterations) == one;
-    };
-    if (std::ranges::any_of(stored, fits)) return context.problems.clear(kOwnLogin);
-    context.problems.raise(
-        {std::string(kOwnLogin), "",
-         fmt::format("this node logs in at other brokers as {0}, but {1}, so its next connections fail; run: "
-                     "tributary user {2} {0}",
-                     login->user, stored.empty() ? "there is no such user" : "that user has another password",
-                     stored.empty() ? "create" : "passwd"),
-         context.is_single_node ? HealthProblem::Severity::kWarning : HealthProblem::Severity::kUnhealthy});
+  void check_own_logins() {
+    for (const auto& own : clients) {
+      const std::string fault = fault_of(*own);
+      if (fault.empty()) {
+        context.problems.clear(kOwnLogin, own->listener());
+        continue;
+      }
+      context.problems.raise(
+          {std::string(kOwnLogin), own->listener(),
+           fmt::format("this node's next connections to listener {} will fail: it logs in as {}, but {}",
+                       own->listener(), own->password_login()->user, fault),
+           context.is_single_node ? HealthProblem::Severity::kWarning : HealthProblem::Severity::kUnhealthy});
+    }
   }
 
   // Apache Kafka's controllers may have stored them.
@@ -129,13 +164,16 @@ struct NodeSasl::Impl {
   }
 
   static constexpr std::string_view kOwnLogin = "own_login";
+  static constexpr std::string_view kOutdatedUsers = "outdated_initial_users";
+  static constexpr std::string_view kRefusedLogins = "logins_not_reloaded";
   static inline const control::ConfigMap kNoSettings;
 
   ShardContext& context;
   std::vector<Served> served = {};
   std::vector<std::shared_ptr<ReloadedClient>> clients = {};
-  bool has_metadata = false;
-  std::optional<std::vector<sasl::ScramCredential>> checked_credentials = {};  // of the node's own user
+  control::ImagePtr newest = {};
+  std::map<std::tuple<sasl::ScramHash, std::string, std::string>, sasl::ScramCredential> hashed_passwords =
+      {};
   std::vector<std::string> dynamic_names = {};
 };
 
@@ -167,15 +205,21 @@ void NodeSasl::reconfigure(const control::ImagePtr& image) {
   Impl& impl = *impl_;
   if (impl.served.empty() || image->features().empty()) return;
   for (const Impl::Served& one : impl.served) one.users->set_image(image, impl.context.cluster_id);
-  if (!std::exchange(impl.has_metadata, true)) impl.warn_of_missing_users(*image);
+  impl.newest = image;
+  impl.check_initial_users();
   impl.warn_of_dynamic_settings(*image);
-  impl.check_own_user();
+  impl.check_own_logins();
 }
 
 void NodeSasl::reload() {
   const config::Values& values = *impl_->context.values;
-  const auto note = [](const Status& done) {
-    if (!done) spdlog::error("cannot reload logins, so the previous ones stay: {}", done.error().message);
+  HealthProblems& problems = impl_->context.problems;
+  problems.clear(Impl::kRefusedLogins);
+  const auto note = [&](const Status& done) {
+    if (done) return;
+    problems.raise({std::string(Impl::kRefusedLogins), "",
+                    "cannot reload logins, so the previous ones stay: " + done.error().message,
+                    HealthProblem::Severity::kWarning});
   };
   for (const Impl::Served& one : impl_->served) {
     Status done = one.server->reload(values);
@@ -183,8 +227,8 @@ void NodeSasl::reload() {
     note(done);
   }
   for (const auto& client : impl_->clients) note(client->reload(values));
-  impl_->checked_credentials.reset();
-  if (impl_->has_metadata) impl_->check_own_user();
+  impl_->hashed_passwords.clear();
+  if (impl_->newest) impl_->check_own_logins();
 }
 
 void NodeSasl::report(MetricSink& sink) const {

@@ -22,13 +22,13 @@ std::optional<ScramCredential> credential_in(const std::optional<control::ScramR
                          std::string(as_text(record->server_key)), record->iterations};
 }
 
+}  // namespace
+
 std::optional<ScramCredential> stored_credential(const control::ImagePtr& image, ScramHash hash,
                                                  std::string_view user) {
   return image ? credential_in(control::find_scram_user(*image, static_cast<int8_t>(hash), user))
                : std::nullopt;
 }
-
-}  // namespace
 
 Result<sasl::JaasOptions> initial_users(const config::Values& values) {
   const auto refuse = [](std::string_view why) {

@@ -14,6 +14,9 @@ namespace tributary::broker {
 
 inline constexpr std::string_view kInitialUsers = "sasl.scram.initial.users";
 
+std::optional<sasl::ScramCredential> stored_credential(const control::ImagePtr& image, sasl::ScramHash hash,
+                                                       std::string_view user);
+
 // Returns the passwords by user.
 Result<sasl::JaasOptions> initial_users(const config::Values& values);
 // Adds them, with both hashes, to the records with which a cluster is founded.

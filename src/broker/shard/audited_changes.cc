@@ -48,6 +48,18 @@ bool may_show(ResourceType type, std::string_view name) {
   return setting != nullptr && !setting->secret();
 }
 
+std::string link_text(std::string_view name, std::string_view json) {
+  if (link::is_deleted(json)) return "deleted";
+  const auto link = link::parse_link(name, json);
+  if (!link) return "defined";
+  std::vector<std::string> topics;
+  for (const auto& flow : link->flows) topics.insert(topics.end(), flow.topics.begin(), flow.topics.end());
+  const auto list_of = [](const auto& items) { return shown(fmt::format("{}", fmt::join(items, ","))); };
+  return fmt::format("{} (source {}, credentials {}, topics {})", link->paused ? "paused" : "running",
+                     list_of(link->bootstrap), link->credentials.empty() ? "none" : shown(link->credentials),
+                     list_of(topics));
+}
+
 template <typename Config>
 std::string setting_text(ResourceType type, const Config& config) {
   constexpr std::string_view kSigns[] = {"=", "", "+=", "-="};  // SET, DELETE, APPEND, SUBTRACT
@@ -56,8 +68,8 @@ std::string setting_text(ResourceType type, const Config& config) {
     sign = kSigns[static_cast<uint8_t>(config.config_operation) % std::size(kSigns)];
   const bool is_removed = sign.empty() || !config.value;
   if (type == ResourceType::kBroker && config.name.starts_with(link::kLinkConfigPrefix)) {
-    return fmt::format("link {} {}", shown(config.name.substr(link::kLinkConfigPrefix.size())),
-                       is_removed || link::is_deleted(*config.value) ? "deleted" : "defined");
+    const std::string_view name = config.name.substr(link::kLinkConfigPrefix.size());
+    return fmt::format("link {} {}", shown(name), is_removed ? "deleted" : link_text(name, *config.value));
   }
   if (is_removed) return shown(config.name) + " removed";
   return fmt::format("{}{}{}", shown(config.name), sign,

@@ -33,6 +33,12 @@ unsigned status_of(const Access& access, const std::string& method, const std::s
 
 const Texts kUsers = {{"admin.users.view", "prom:look\nprom:next"}, {"admin.users.operate", " ops:a:b "}};
 
+TEST(AdminAccess, UserInAComment_IsNone) {
+  const Access access = access_with({{"admin.users.view", "# old:a gone:b\nnew:#c"}}).value();
+  EXPECT_EQ(status_of(access, "GET", "/metrics", {{"authorization", basic("gone:b")}}), 401u);
+  EXPECT_EQ(status_of(access, "GET", "/metrics", {{"authorization", basic("new:#c")}}), 200u);
+}
+
 TEST(AdminAccess, Roles_DecideByMethodAndPath) {
   const Access access = access_with(kUsers).value();
   struct Row {

@@ -11,6 +11,16 @@ TEST(SourceLag, NothingMissing_IsNone) {
   EXPECT_EQ(lag.milliseconds(9'000), 0);
 }
 
+TEST(SourceLag, Refused_CountsUntilTheSourceAnswers) {
+  SourceLag lag;
+  lag.note(100, 100, 1'000);
+  lag.note_refusal(2'000);
+  lag.note_refusal(3'000);
+  EXPECT_EQ(lag.milliseconds(9'000), 7'000);
+  lag.note(100, 100, 9'000);
+  EXPECT_EQ(lag.milliseconds(9'500), 0);
+}
+
 TEST(SourceLag, Behind_CountsFromTheFirstEndNotReached) {
   SourceLag lag;
   lag.note(100, 50, 1'000);
