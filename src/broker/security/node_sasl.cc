@@ -17,6 +17,7 @@ class ReloadedClient final : public sasl::Client {
       : listener_(std::move(listener)),
         of_controllers_(of_controllers),
         mechanism_(login.mechanism),
+        first_(login.context),
         login_(std::move(login)) {}
 
   std::string_view mechanism() const override { return mechanism_; }
@@ -42,6 +43,10 @@ class ReloadedClient final : public sasl::Client {
     return sasl::password_login(mechanism_, login_.context);
   }
   bool is_of_controllers() const { return of_controllers_; }
+  bool has_changed() const {
+    const std::lock_guard lock(mutex_);
+    return login_.context != first_;
+  }
   bool contradicts_plain_users() const {
     const auto login = password_login();
     const std::lock_guard lock(mutex_);
@@ -71,6 +76,7 @@ class ReloadedClient final : public sasl::Client {
   const std::string listener_;
   const bool of_controllers_;
   const std::string mechanism_;
+  const sasl::LoginContext first_;
   mutable std::mutex mutex_;
   OwnLogin login_;
 };
@@ -141,11 +147,14 @@ struct NodeSasl::Impl {
         context.problems.clear(kOwnLogin, own->listener());
         continue;
       }
+      // Controllers that have admitted this login have it in their files, too.
+      const bool has_worked = own->is_of_controllers() && !own->has_changed();
       context.problems.raise(
           {std::string(kOwnLogin), own->listener(),
-           fmt::format("this node's next connections to listener {} will fail: it logs in as {}, but {}",
-                       own->listener(), own->password_login()->user, fault),
-           context.is_single_node ? HealthProblem::Severity::kWarning : HealthProblem::Severity::kUnhealthy});
+           fmt::format("this node's next connections to listener {} {} fail: it logs in as {}, but {}",
+                       own->listener(), has_worked ? "may" : "will", own->password_login()->user, fault),
+           context.is_single_node || has_worked ? HealthProblem::Severity::kWarning
+                                                : HealthProblem::Severity::kUnhealthy});
     }
   }
 
