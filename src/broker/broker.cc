@@ -25,8 +25,6 @@
 #include "controller/founding_host.h"
 #include "controller/quorum_node.h"
 #include "controller/quorum_settings.h"
-#include "groups/group_view.h"
-#include "groups/offsets_topic.h"
 #include "groups/shard_groups.h"
 #include "links/links.h"
 #include "links/shard_links.h"
@@ -61,18 +59,11 @@ namespace tributary::broker {
 namespace {
 
 constexpr int64_t kSessionEvictionMs = 120'000;
+constexpr int64_t kOpenViewAgainMs = 2000;
 constexpr int64_t kStrayCheckMs = 10'000;
 constexpr size_t kBytesOfSessionPartition = 1024;  // about a quarter of that with a short name
 constexpr std::string_view kNotReloaded = "not_reloaded";
 constexpr std::string_view kScrubRate = "log.scrub.max.bytes.per.second";
-
-// Beside the log directory: Kafka refuses to start on one with a directory in it that it does not know.
-std::string state_directory(const config::Values& values) {
-  if (std::string configured = values.get_string("state.dir"); !configured.empty()) return configured;
-  std::string first = config::log_dirs(values).front();
-  while (first.size() > 1 && first.ends_with('/')) first.pop_back();
-  return first + ".state";
-}
 
 std::string local_host_name() {
   char name[256] = "localhost";
@@ -115,6 +106,7 @@ std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
   auto replicas = std::make_unique<ShardReplicas>(*shard, find_archived_producers);
   ShardParts parts;
   parts.groups = groups.get();
+  parts.coordinators = {groups.get()};
   parts.archive = archive.get();
   parts.links = links.get();
   parts.roles = parts.replicas = replicas.get();
@@ -143,8 +135,6 @@ struct Broker::Impl {
                  disk_threads_of(*options.values, options.machine)}) {
     fs.set_background([this](std::function<void()> work) { net::post(context.disk_pool, std::move(work)); });
     const size_t shards = shard_count_of(values, options.machine);
-    context.group_view = std::make_unique<GroupView>(context, state_directory(values) + "/groups");
-    context.offsets_topic = std::make_unique<OffsetsTopic>(context);
     // Metrics tell of it from the first moment.
     context.fetch_sessions = std::make_unique<FetchSessionCache>(
         static_cast<size_t>(values.get_long("max.incremental.fetch.session.cache.slots")),
@@ -186,7 +176,6 @@ struct Broker::Impl {
   Status close_logs();
   Status mark_clean();
   void take_over(const config::Values& loaded);
-  Status finish_groups();
 
   const config::Values& values;  // as at the start
   const std::function<void(const Error&)> on_fault;
@@ -527,13 +516,8 @@ void Broker::Impl::schedule_upkeep() {
   every(kStrayCheckMs, [strays] { strays->find(); });
   every(values.get_long("producer.id.expiration.check.interval.ms"), [&] { partitions.expire_producers(); });
   every(values.get_long("log.flush.offset.checkpoint.interval.ms"),
-        [this] { context.group_view->flush_soon(); });
-  // A broker that has lost its coordinators to others would never try again, and stay unready.
-  constexpr int64_t kOpenViewAgainMs = 2000;
-  every(kOpenViewAgainMs, [this] {
-    if (!context.group_view->fault().empty())
-      net::post(context.disk_pool, [this] { (void)context.group_view->open(); });
-  });
+        [this] { context.coordinators.flush_soon(); });
+  every(kOpenViewAgainMs, [this] { context.coordinators.reopen_failed_views(); });
   every(values.get_long("offsets.retention.check.interval.ms"), [this] {
     for (auto& shard : context.shards) {
       shard->post(
@@ -551,7 +535,7 @@ Status Broker::start() {
   TRIBUTARY_ASSIGN(impl.context.limits.max_connections_of, net::connection_overrides_of(impl.values));
   TRIBUTARY_TRY(impl.resolve_listeners());
   TRIBUTARY_TRY(impl.open_directories());
-  TRIBUTARY_TRY(impl.context.group_view->check_directory());
+  TRIBUTARY_TRY(impl.context.coordinators.check_directories());
   TRIBUTARY_TRY(impl.bind_listeners());
   TRIBUTARY_TRY(impl.open_membership());
   impl.context.rack = impl.values.get_string("broker.rack");
@@ -561,14 +545,13 @@ Status Broker::start() {
   impl.context.partitions =
       std::make_unique<PartitionManager>(impl.context, impl.fs, std::move(impl.directories.logs));
   impl.context.when_applied = [&impl](auto then) { impl.context.partitions->when_current(std::move(then)); };
-  // After a crash, a view that is behind what was cleaned would have to be built anew.
   const auto on_cleaned = [&impl](const storage::TopicPartition& log) {
-    if (log.topic == kOffsetsTopic) impl.context.group_view->flush_soon();
+    impl.context.coordinators.on_cleaned(log.topic);
   };
   impl.context.cleaner =
       std::make_unique<LogCleaner>(impl.context, impl.context.partitions->directories(), on_cleaned);
   TRIBUTARY_TRY(impl.context.cleaner->checkpoints().read());
-  if (!impl.context.cleaner->checkpoints().knows_all()) TRIBUTARY_TRY(impl.context.group_view->give_up());
+  if (!impl.context.cleaner->checkpoints().knows_all()) TRIBUTARY_TRY(impl.context.coordinators.give_up());
   impl.context.scrubber = std::make_unique<LogScrubber>(
       impl.context, [](Shard& shard, replica::Partition& partition, Offset offset, const Error& error) {
         shard.replicas().damage().note_corrupt(partition, offset, error);
@@ -635,9 +618,7 @@ Status Broker::stop() {
   impl.context.disk_pool.join();
   // A start that failed half-way leaves no marker: the next one checks the logs.
   if (closed && served) closed = impl.mark_clean();
-  if (const Status cached = closed && served ? impl.finish_groups() : Status{}; !cached)
-    spdlog::warn("cannot write the consumer group cache, the next start reads the groups from the log: {}",
-                 cached.error().message);
+  if (closed && served) impl.context.coordinators.finish();  // the views follow the logs to the disk
   if (!closed)
     spdlog::critical("unclean shutdown, the next start recovers the logs: {}", closed.error().message);
   state_ = BrokerState::kStopped;
@@ -699,27 +680,17 @@ void Broker::Impl::take_over(const config::Values& loaded) {
   context.links->reconfigure(context.partitions->image());
 }
 
-// Once all logs are on the disk the view of groups may go there too.
-Status Broker::Impl::finish_groups() {
-  for (auto& shard : context.shards) {
-    shard->groups().for_each([](GroupHost& host) { host.feed().apply_rest(); });
-  }
-  return context.group_view->finish();
-}
-
 // ---- asked by the admin port
 
 bool Broker::ready() const {
   if (impl_->founding.waiting()) return true;
-  const GroupView& groups = *impl_->context.group_view;
-  return state_ == BrokerState::kServing && (groups.opened() != nullptr || groups.fault().empty()) &&
+  return state_ == BrokerState::kServing && !impl_->context.coordinators.has_closed_view() &&
          impl_->catch_up.missing().empty();
 }
 
 std::string Broker::why_not_serving() const {
   if (!config::has_role(impl_->values, "broker")) return "this node is only a controller";
-  const GroupView& groups = *impl_->context.group_view;
-  if (state_ != BrokerState::kServing || (groups.opened() == nullptr && !groups.fault().empty()))
+  if (state_ != BrokerState::kServing || impl_->context.coordinators.has_closed_view())
     return describe_state();
   return alive() ? why_fenced(impl_->context) : "a thread does not answer";
 }
@@ -752,18 +723,12 @@ std::string Broker::describe_state() const {
           fmt::format("recovering: {} of {} logs open", progress.opened.load(), progress.total.load()));
     }
     case BrokerState::kServing: {
-      const GroupView& groups = *impl_->context.group_view;
-      const std::string fault = groups.fault();
+      const Coordinators& coordinators = impl_->context.coordinators;
       const std::string missing = impl_->catch_up.missing();
-      if (!missing.empty() && (fault.empty() || groups.opened())) return "serving, but " + missing;
-      if (fault.empty()) {
-        const bool has_lease = impl_->context.may_lead(impl_->context.clock.monotonic_ns());
-        return has_lease ? "serving" : "serving, but no controller answers: stop no other node";
-      }
-      // Groups live on without writing the cache; the next start reads more of the log.
-      return (groups.opened() ? "serving, but cannot write the consumer group cache: "
-                              : "serving, but without consumer groups: ") +
-             fault;
+      if (!missing.empty() && !coordinators.has_closed_view()) return "serving, but " + missing;
+      if (const std::string fault = coordinators.fault(); !fault.empty()) return "serving, but " + fault;
+      const bool has_lease = impl_->context.may_lead(impl_->context.clock.monotonic_ns());
+      return has_lease ? "serving" : "serving, but no controller answers: stop no other node";
     }
     case BrokerState::kStopping:
       return "stopping";

@@ -6,6 +6,7 @@ namespace tributary::group {
 namespace {
 
 namespace kafka = wire::group;
+using coordinator::prefixed;
 
 // Key types. The types from kFirstForeign to kLastForeign belong to the newer consumer, share and streams
 // groups. All of their keys begin with the group's id.
@@ -18,14 +19,6 @@ constexpr int16_t kLastForeign = 23;
 constexpr int16_t kOffsetVersion = 4;
 constexpr int16_t kExpiringOffsetVersion = 1;  // the only version that has an expiry time
 constexpr int16_t kMetadataVersion = 3;
-
-template <typename Message>
-std::vector<uint8_t> prefixed(int16_t prefix, const Message& message, int16_t version) {
-  wire::Writer out;
-  out.write_int16(prefix);
-  message.encode(out, version);
-  return std::move(out.buffer());
-}
 
 std::vector<uint8_t> offset_key(std::string_view group, const TopicPartition& partition) {
   const kafka::OffsetCommitKey key{

@@ -36,17 +36,9 @@ RocksChanges::RocksChanges(rocksdb::DB& db, int32_t partition)
   transactions_ = has_transactions();
 }
 
-size_t RocksChanges::bytes() const {
-  return const_cast<rocksdb::WriteBatchWithIndex&>(batch_).GetWriteBatch()->GetDataSize();
-}
-
-void RocksChanges::set_position(const ViewPosition& position) {
-  std::string value(sizeof(Offset) + sizeof(int32_t), '\0');
-  auto* bytes = reinterpret_cast<uint8_t*>(value.data());
-  store_be(bytes, position.applied);
-  store_be(bytes + sizeof(Offset), raw(position.leader_epoch));
-  value.append(as_text(position.topic_id.bytes));
-  batch_.Put(view_keys::kind(partition_, view_keys::Kind::kPosition), value);
+Result<rocksdb::WriteBatch*> RocksChanges::finish() {
+  TRIBUTARY_TRY(failure_);
+  return batch_.GetWriteBatch();
 }
 
 Status RocksChanges::add(const LogRecord& record) {

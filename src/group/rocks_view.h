@@ -7,12 +7,13 @@
 #include <string>
 #include <string_view>
 
+#include "tributary/coordinator/rocks.h"
 #include "tributary/group/view.h"
 
 namespace tributary::group {
 
-inline std::string_view as_view(const rocksdb::Slice& slice) { return {slice.data(), slice.size()}; }
-Status to_status(const rocksdb::Status& status, std::string_view what);
+using coordinator::as_view;
+using coordinator::to_status;
 
 // The stored value of an offset, pending or not: the record's offset in the log, then the record's value.
 struct OffsetValue {
@@ -30,35 +31,23 @@ Status add_to(StoredGroup& stored, std::string_view group, std::string_view key,
 
 class RocksView final : public View {
  public:
-  RocksView(std::unique_ptr<rocksdb::DB> db, std::string reset_reason, size_t write_buffer_bytes);
-  ~RocksView() override;
+  explicit RocksView(Database database) : View(std::move(database)) {}
 
-  const std::string& reset_reason() const override { return reset_reason_; }
-  std::optional<ViewPosition> position(int32_t partition) override;
-  Status drop(int32_t partition) override;
   std::unique_ptr<Changes> begin(int32_t partition) override;
-  Status apply(Changes& changes, const ViewPosition& position) override;
   Result<StoredGroup> load(int32_t partition, std::string_view group) override;
-  Result<std::vector<std::string>> groups_with_members(int32_t partition) override;
+  Result<std::vector<std::string>> active_ids(int32_t partition) override;
   Status for_each_group(int32_t partition, const std::optional<std::string>& after,
                         const VisitGroup& visit) override;
   Status for_each_expired(int32_t partition, const std::optional<std::string>& after, const Expiry& expiry,
                           const VisitGroup& visit) override;
   Status for_each_with_topic(int32_t partition, const std::optional<std::string>& after,
                              const std::vector<std::string>& topics, const VisitGroup& visit) override;
-  size_t unflushed_bytes() const override;
-  Status flush() override;
-  uint64_t disk_bytes() const override;
 
  private:
   // Returns whether to visit the group. The iterator is at the group's first key, and may be moved.
   using Choose = std::function<Result<bool>(rocksdb::Iterator& at, const GroupSummary& group)>;
   Status scan(int32_t partition, const std::optional<std::string>& after, const Choose& choose,
               const VisitGroup& visit);
-
-  std::unique_ptr<rocksdb::DB> db_;
-  const std::string reset_reason_;
-  const size_t most_unflushed_;
 };
 
 // Collects the changes in an indexed batch over the database, so that a marker also finds offsets that were
@@ -68,12 +57,8 @@ class RocksChanges final : public View::Changes {
   RocksChanges(rocksdb::DB& db, int32_t partition);
   Status add(const LogRecord& record) override;
   Status add(const LogMarker& marker) override;
-  size_t bytes() const override;
-
-  int32_t partition() const { return partition_; }
-  void set_position(const ViewPosition& position);
-  const Status& failure() const { return failure_; }
-  rocksdb::WriteBatch& batch() { return *batch_.GetWriteBatch(); }
+  int32_t partition() const override { return partition_; }
+  Result<rocksdb::WriteBatch*> finish() override;
 
  private:
   void apply(const LogRecord& record, const OffsetEvent& event);

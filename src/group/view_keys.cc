@@ -1,6 +1,7 @@
 #include "view_keys.h"
 
 #include "tributary/base/bytes.h"
+#include "tributary/coordinator/rocks.h"
 
 namespace tributary::group::view_keys {
 namespace {
@@ -30,16 +31,8 @@ void append(std::string& key, const TopicPartition& of) {
 
 }  // namespace
 
-std::string partition(int32_t partition) {
-  std::string key;
-  append_number(key, partition);
-  return key;
-}
-
 std::string kind(int32_t partition, Kind kind) {
-  std::string key = view_keys::partition(partition);
-  key.push_back(static_cast<char>(kind));
-  return key;
+  return coordinator::key_prefix(partition, static_cast<uint8_t>(kind));
 }
 
 std::string group(int32_t partition, std::string_view group, Kind kind) {

@@ -21,11 +21,10 @@
 
 namespace tributary::group::view_keys {
 
-enum class Kind : uint8_t { kPosition = 0, kGroups = 1, kTransactions = 2, kUnknown = 3, kWithMembers = 4 };
+enum class Kind : uint8_t { kGroups = 1, kTransactions = 2, kUnknown = 3, kWithMembers = 4 };
 enum class Part : uint8_t { kMetadata = 1, kForeign = 2, kOffset = 3, kPending = 4 };
 
 // Prefixes of keys.
-std::string partition(int32_t partition);
 std::string kind(int32_t partition, Kind kind);
 std::string group(int32_t partition, std::string_view group, Kind kind = Kind::kGroups);
 std::string part(int32_t partition, std::string_view group, Part part);

@@ -97,7 +97,7 @@ Status RocksView::scan(int32_t partition, const std::optional<std::string>& afte
   const rocksdb::Slice bound(end);
   rocksdb::ReadOptions options;
   options.iterate_upper_bound = &bound;
-  const std::unique_ptr<rocksdb::Iterator> at(db_->NewIterator(options));
+  const std::unique_ptr<rocksdb::Iterator> at(db().NewIterator(options));
   at->Seek(after ? view_keys::behind(view_keys::group(partition, *after)) : all);
   while (at->Valid()) {
     auto id = view_keys::Reader(as_view(at->key()).substr(all.size())).name();
@@ -111,10 +111,10 @@ Status RocksView::scan(int32_t partition, const std::optional<std::string>& afte
   return to_status(at->status(), "cannot list groups");
 }
 
-Result<std::vector<std::string>> RocksView::groups_with_members(int32_t partition) {
+Result<std::vector<std::string>> RocksView::active_ids(int32_t partition) {
   const std::string all = view_keys::kind(partition, view_keys::Kind::kWithMembers);
   std::vector<std::string> groups;
-  const std::unique_ptr<rocksdb::Iterator> at(db_->NewIterator({}));
+  const std::unique_ptr<rocksdb::Iterator> at(db().NewIterator({}));
   for (at->Seek(all); at->Valid() && at->key().starts_with(all); at->Next()) {
     auto id = view_keys::Reader(as_view(at->key()).substr(all.size())).name();
     if (!id) return cut_short();

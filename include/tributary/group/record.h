@@ -10,15 +10,12 @@
 
 #include "tributary/base/bytes.h"
 #include "tributary/base/result.h"
+#include "tributary/coordinator/record.h"
 #include "tributary/group/stored_group.h"
 
 namespace tributary::group {
 
-struct Record {
-  std::vector<uint8_t> key;
-  std::optional<std::vector<uint8_t>> value;  // null: a tombstone
-  bool operator==(const Record&) const = default;
-};
+using coordinator::Record;
 
 // Values have the versions of Kafka 4.3: offsets 4 (1 if the commit has its own expiry time), groups 3.
 Record offset_commit_record(std::string_view group, const TopicPartition& partition,

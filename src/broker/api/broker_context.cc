@@ -7,7 +7,7 @@
 #include "cluster/directory_reports.h"
 #include "cluster/isr_proposals.h"
 #include "cluster/remote_controller.h"
-#include "groups/offsets_topic.h"
+#include "groups/groups_context.h"
 #include "partitions/log_cleaner.h"
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
@@ -32,7 +32,7 @@ BrokerContext::~BrokerContext() {
   disk_pool.drop_handlers();
   name_pool.drop_handlers();
   control.drop_handlers();
-  offsets_topic.reset();
+  coordinators.drop_handlers();
   producer_ids.reset();
   replica_moves.reset();
   cleaner.reset();

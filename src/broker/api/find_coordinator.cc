@@ -4,7 +4,7 @@
 #include "api/broker_context.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
-#include "groups/offsets_topic.h"
+#include "groups/groups_context.h"
 #include "replication/shard_replicas.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
@@ -46,7 +46,7 @@ FoundCoordinator leader_of(Request& request, const control::Image& image, const 
                            std::string_view key) {
   constexpr std::string_view kUnavailable = "The coordinator is not available.";
   if (!topic) return refusal(key, ErrorCode::kCoordinatorNotAvailable, kUnavailable);
-  const int32_t partition = partition_of_group(key, static_cast<int32_t>(topic->partitions.size()));
+  const int32_t partition = partition_of_key(key, static_cast<int32_t>(topic->partitions.size()));
   const NodeId leader = topic->partitions[static_cast<size_t>(partition)].leader;
   const auto broker = image.find_broker(leader);
   const auto* endpoint =
@@ -136,7 +136,7 @@ void find_coordinator(RequestPtr request, const wire::FindCoordinatorRequest& me
   }
   if (message.key_type != kGroup || request->shard().image()->find_topic(kOffsetsTopic))
     return answer(*request, message);
-  context.offsets_topic->ensure([found, end = answer_in_time(std::move(request), found)] { end(found); });
+  context.groups.topic.ensure([found, end = answer_in_time(std::move(request), found)] { end(found); });
 }
 
 }  // namespace tributary::broker

@@ -4,20 +4,13 @@
 #include <memory>
 #include <utility>
 
-#include "groups/offsets_topic.h"
+#include "groups/groups_context.h"
 #include "groups/shard_groups.h"
 #include "shard/request.h"
 #include "shard/shard.h"
 #include "tributary/net/connection.h"
 
 namespace tributary::broker {
-
-struct CoordinatorPlace {
-  size_t shard = 0;
-  int32_t partition = 0;
-  wire::ErrorCode error = wire::ErrorCode::kNone;
-};
-CoordinatorPlace coordinator_place(Shard& home, std::string_view group);
 
 // The views in the result are valid as long as the request.
 group::RequestInfo info_of(const Request& request);
@@ -29,21 +22,7 @@ std::string_view topic_name_of(Request& request, const Uuid& topic_id);
 // error.
 template <typename Ask>
 void at_coordinator(Shard& home, std::string_view group, Ask ask) {
-  const CoordinatorPlace place = coordinator_place(home, group);
-  if (place.error != wire::ErrorCode::kNone) return ask(home, nullptr, place.error);
-  if (place.shard == home.index()) {
-    GroupHost* host = home.groups().find(place.partition);
-    if (host != nullptr && host->coordinator() != nullptr)
-      return ask(home, host->coordinator(), wire::ErrorCode::kNone);
-  }
-  home.submit(place.shard, [partition = place.partition, ask = std::move(ask)](Shard& there) mutable {
-    GroupHost* host = there.groups().find(partition);
-    if (host == nullptr) return ask(there, nullptr, wire::ErrorCode::kNotCoordinator);
-    host->when_ready(
-        [&there, ask = std::move(ask)](group::Coordinator* coordinator, wire::ErrorCode error) mutable {
-          ask(there, coordinator, error);
-        });
-  });
+  home.groups().at(group, std::move(ask));
 }
 
 // Sends the response from the coordinator's shard. Its views are only valid now, so it is encoded here.

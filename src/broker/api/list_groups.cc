@@ -47,7 +47,7 @@ class Listing : public std::enable_shared_from_this<Listing> {
     auto part = std::make_shared<Part>();
     here.groups().for_each([&](GroupHost& host) {
       // While changes cannot be written, a list may have to wait for them.
-      if (!here.context<GroupsContext>().group_view->fault().empty()) {
+      if (!here.groups().view().fault().empty()) {
         part->error = ErrorCode::kCoordinatorNotAvailable;
         return;
       }

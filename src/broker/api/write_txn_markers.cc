@@ -4,7 +4,7 @@
 
 #include "api/fan_out.h"
 #include "api/handlers.h"
-#include "groups/offsets_topic.h"
+#include "groups/groups_context.h"
 #include "groups/shard_groups.h"
 
 namespace tributary::broker {

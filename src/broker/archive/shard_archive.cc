@@ -7,7 +7,7 @@
 #include "archive/departed_topics.h"
 #include "archive/hourly_writer.h"
 #include "archive/store_watch.h"
-#include "groups/offsets_topic.h"
+#include "groups/groups_context.h"
 #include "links/shard_links.h"
 #include "tributary/archive/offsets_copy.h"
 #include "tributary/control/current_settings.h"

@@ -1,6 +1,6 @@
 #include "groups/group_metrics.h"
 
-#include "groups/group_view.h"
+#include "coordinators/runtime_metrics.h"
 #include "groups/shard_groups.h"
 #include "shard/shard.h"
 
@@ -58,51 +58,12 @@ void show_coordinators(MetricSink& sink, const GroupsContext& context) {
              sum(context, [](ShardGroups& groups) { return groups.coordinators().cached_offsets.value(); }));
 }
 
-void show_loads(MetricSink& sink, const GroupsContext& context) {
-  const auto count = [&](std::string_view name, std::string_view help, Counter LoadProbe::* counter) {
-    sink.counter(name, help, {},
-                 sum(context, [&](ShardGroups& groups) { return (groups.loads().*counter).value(); }));
-  };
-  count("tributary_group_loads_total", "Completed loads of __consumer_offsets partitions.",
-        &LoadProbe::loads);
-  count("tributary_group_view_rebuilds_total", "Loads that rebuilt the group view.", &LoadProbe::rebuilds);
-  count("tributary_group_load_failures_total",
-        "Failed loads of __consumer_offsets partitions; the broker retries them.", &LoadProbe::failed);
-  count("tributary_group_load_records_total", "Records that loads read from the log.", &LoadProbe::records);
-  count("tributary_group_unusable_records_total",
-        "Records that loads skipped because they are corrupt or have an unknown version.",
-        &LoadProbe::unusable);
-  sink.gauge("kafka_server_group_coordinator_metrics_num_partitions",
-             "Partitions of __consumer_offsets with an active coordinator.", {{"state", "active"}},
-             sum(context, [](ShardGroups& groups) { return groups.loads().active.value(); }));
-  Histogram took;
-  for (const auto& shard : context.shards) shard->groups().loads().load_ms.merge_into(took);
-  sink.histogram("kafka_server_group_coordinator_metrics_partition_load_time_ms",
-                 "Time to load a partition of __consumer_offsets, milliseconds.", {}, took, 1);
-}
-
-void show_view(MetricSink& sink, const GroupView& keeper) {
-  const ViewPtr view = keeper.opened();
-  if (view == nullptr) return;
-  sink.gauge("tributary_group_view_disk_bytes", "Size of the group view on disk.", {},
-             static_cast<double>(view->disk_bytes()));
-  sink.gauge("tributary_group_view_unflushed_bytes", "Data of the group view that is not on disk yet.", {},
-             static_cast<double>(view->unflushed_bytes()));
-  sink.counter("tributary_group_view_flushes_total", "Flushes of the group view to disk.", {},
-               static_cast<double>(keeper.flushes.value()));
-  sink.counter("tributary_group_view_flush_failures_total", "Failed flushes of the group view.", {},
-               static_cast<double>(keeper.failed_flushes.value()));
-  sink.counter("tributary_group_view_replacements_total", "Group views rebuilt because they were damaged.",
-               {}, static_cast<double>(keeper.replacements.value()));
-}
-
 }  // namespace
 
 void show_groups(MetricSink& sink, const GroupsContext& context) {
   show_by_state(sink, context);
   show_coordinators(sink, context);
-  show_loads(sink, context);
-  show_view(sink, *context.group_view);
+  show_runtime(sink, context, context.groups.view);
 }
 
 }  // namespace tributary::broker

@@ -1,11 +1,21 @@
 #include "groups/groups_context.h"
 
-#include "groups/group_view.h"
-#include "groups/offsets_topic.h"
+#include "tributary/group/view.h"
 
 namespace tributary::broker {
 
-GroupsContext::GroupsContext(const ContextOptions& options) : PartitionsContext(options) {}
-GroupsContext::~GroupsContext() = default;
+constexpr CoordinatorKind kGroups{
+    .topic = kOffsetsTopic,
+    .name = "group",
+    .subject = "consumer group",
+    .topic_settings = "offsets.topic",
+    .min_isr_setting = {},
+    .load_buffer_setting = "offsets.load.buffer.size",
+    .open_view = [](const auto& directory, const auto& options) -> Result<ViewPtr> {
+      return group::View::open(directory, options);
+    }};
+
+GroupsContext::GroupsContext(const ContextOptions& options)
+    : CoordinatorsContext(options), groups(coordinators.add(kGroups)) {}
 
 }  // namespace tributary::broker

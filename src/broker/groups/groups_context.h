@@ -1,19 +1,16 @@
 // The part of the shared context that this folder adds: the topic of committed offsets, and the view of
 // groups.
 #pragma once
-#include "partitions/partitions_context.h"
+#include "coordinators/coordinators_context.h"
 
 namespace tributary::broker {
 
-class GroupView;
-class OffsetsTopic;
+inline constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
 
-struct GroupsContext : PartitionsContext {
-  std::unique_ptr<GroupView> group_view;
-  std::unique_ptr<OffsetsTopic> offsets_topic;
+struct GroupsContext : CoordinatorsContext {
+  Coordinators::Kind& groups;
 
   explicit GroupsContext(const ContextOptions& options);
-  ~GroupsContext();
 };
 
 }  // namespace tributary::broker

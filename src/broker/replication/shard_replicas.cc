@@ -3,8 +3,8 @@
 #include <fmt/ranges.h>
 
 #include "cluster/isr_proposals.h"
-#include "groups/offsets_topic.h"
-#include "groups/shard_groups.h"
+#include "coordinators/shard_coordinators.h"
+#include "partitions/partitions_context.h"
 #include "shard/shard.h"
 
 namespace tributary::broker {
@@ -73,11 +73,12 @@ void ShardReplicas::set_role(replica::Partition& partition, const ReplicaRole& r
   const bool led = partition.is_leader();
   const NodeId followed = partition.follower() != nullptr ? partition.leader() : kNoNode;
   const LeaderEpoch epoch = partition.leader_epoch();
+  ShardCoordinators* coordinators = coordinators_of(shard_, partition.name().topic);
   const bool leads = role.leader == self();
   // The partition loses its FollowerState with the role, so this comes first.
   if (followed != kNoNode && role.state.leader_epoch > epoch) leave(partition);
-  if (led && !leads && role.state.leader_epoch > epoch && partition.name().topic == kOffsetsTopic)
-    shard_.groups().remove(partition.name().partition);
+  if (led && !leads && role.state.leader_epoch > epoch && coordinators != nullptr)
+    coordinators->remove(partition.name().partition);
   const Status taken = leads ? partition.lead(role.state) : partition.follow(role.leader, role.state);
   if (partition.leader_epoch() != epoch)
     shard_.for_each_part([&](ShardPart& part) { part.on_role(partition); });
@@ -98,7 +99,7 @@ void ShardReplicas::set_role(replica::Partition& partition, const ReplicaRole& r
     for (const NodeId replica : role.state.replicas) {
       if (replica != self()) followers_.expect(replica);
     }
-    if (!led && partition.name().topic == kOffsetsTopic) shard_.groups().add(partition);
+    if (!led && coordinators != nullptr) coordinators->add(partition);
     if (!led && partition.name().topic == control::kTransactionStateTopic) {
       spdlog::warn(
           "this broker became leader of {}-{} but does not support transactions: the transactional ids of "
@@ -131,8 +132,8 @@ void ShardReplicas::leave(replica::Partition& partition) {
 void ShardReplicas::on_removing(replica::Partition& partition) {
   repairs_.on_removing(partition);
   if (partition.follower() != nullptr) leave(partition);
-  if (partition.is_leader() && partition.name().topic == kOffsetsTopic)
-    shard_.groups().remove(partition.name().partition);
+  ShardCoordinators* coordinators = coordinators_of(shard_, partition.name().topic);
+  if (partition.is_leader() && coordinators != nullptr) coordinators->remove(partition.name().partition);
 }
 
 void ShardReplicas::propose_isr(replica::Partition& partition, const replica::IsrProposal& proposal) {
@@ -150,12 +151,13 @@ void ShardReplicas::propose_isr(replica::Partition& partition, const replica::Is
                                                           partition.name().partition, proposal);
 }
 
-// The coordinators of groups end their own waits.
+// Coordinators end their own waits.
 void ShardReplicas::set_standing(replica::Standing standing) {
   standing_ = std::move(standing);
   if (!is_replaced() && !is_cut_off()) return;
   shard_.for_each_partition([this](replica::Partition& partition) {
-    if (partition.name().topic != kOffsetsTopic && (is_replaced() || may_be_replaced(partition)))
+    if (coordinators_of(shard_, partition.name().topic) == nullptr &&
+        (is_replaced() || may_be_replaced(partition)))
       partition.turn_clients_away();
   });
 }

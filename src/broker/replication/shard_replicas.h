@@ -58,7 +58,7 @@ class ShardReplicas final : public ReplicaRoles {
 
   void set_standing(replica::Standing standing) override;
   // True if other brokers know that this one is fenced, and its own metadata does not say so yet.
-  bool is_replaced() const;
+  bool is_replaced() const override;
   // True if this broker has no controller, and others have not answered for seconds.
   bool is_cut_off() const;
   // True if those brokers may have taken over the partition. Its clients should ask them.

@@ -29,12 +29,14 @@ namespace tributary::broker {
 
 // Defined in the folders that build on this one.
 class ShardArchive;
+class ShardCoordinators;
 class ShardGroups;
 class ShardLinks;
 class ShardReplicas;
 
 struct ShardParts {
   std::vector<std::unique_ptr<ShardPart>> all;
+  std::vector<ShardCoordinators*> coordinators;  // of each kind
   ShardGroups* groups = nullptr;
   ShardArchive* archive = nullptr;
   ShardReplicas* replicas = nullptr;
@@ -148,6 +150,7 @@ class Shard final : public net::IoThread {
   void for_each_partition(const std::function<void(replica::Partition&)>& visit);
   size_t partition_count() const { return partition_count_; }
 
+  const std::vector<ShardCoordinators*>& coordinators() { return parts_.coordinators; }
   ShardGroups& groups() { return *parts_.groups; }
   ShardArchive& archive() { return *parts_.archive; }
   ShardReplicas& replicas() { return *parts_.replicas; }

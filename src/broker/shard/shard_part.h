@@ -41,6 +41,7 @@ class ReplicaRoles : public ShardPart, public replica::ReplicaEnvironment {
   virtual void set_role(replica::Partition& partition, const ReplicaRole& role) = 0;
   virtual void set_throttles(const Uuid& topic, TopicThrottles throttles) = 0;
   virtual void set_standing(replica::Standing standing) = 0;
+  virtual bool is_replaced() const = 0;  // other brokers have taken over its partitions
 };
 
 }  // namespace tributary::broker

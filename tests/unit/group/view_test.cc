@@ -294,9 +294,9 @@ TEST_F(ViewTest, GroupsWithMembers_AreThoseThatHaveSomeNow) {
   commit("e", {"t", 0}, 1);
   apply(0, group_metadata_record("b", metadata_of({})));
   apply(0, group_tombstone("c"));
-  EXPECT_THAT(view_->groups_with_members(0).value(), ElementsAre("a"));
+  EXPECT_THAT(view_->active_ids(0).value(), ElementsAre("a"));
   ASSERT_TRUE(view_->drop(0));
-  EXPECT_THAT(view_->groups_with_members(0).value(), ElementsAre());
+  EXPECT_THAT(view_->active_ids(0).value(), ElementsAre());
 }
 
 TEST_F(ViewTest, Expired_ArePastTheirRetentionOrOwnExpiryOrEmpty) {

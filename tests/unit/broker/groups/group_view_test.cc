@@ -1,5 +1,5 @@
 // Who may work on the view of a partition of __consumer_offsets.
-#include "broker/groups/group_view.h"
+#include "broker/coordinators/shared_view.h"
 
 #include "broker/api/api_table.h"
 #include "broker/api/broker_context.h"
@@ -18,9 +18,9 @@ class GroupViewTest : public ::testing::Test {
   const config::Values values_;
   SystemClock clock_;
   BrokerContext context_;
-  GroupView view_{context_, "unused"};
-  const GroupView::Claimant old_ = view_.next_claimant();
-  const GroupView::Claimant fresh_ = view_.next_claimant();
+  SharedView& view_ = context_.groups.view;
+  const SharedView::Claimant old_ = view_.next_claimant();
+  const SharedView::Claimant fresh_ = view_.next_claimant();
 };
 
 TEST_F(GroupViewTest, Enter_AfterALaterOneClaimed_IsRefused) {

@@ -2,7 +2,7 @@
 // and logs of __consumer_offsets that others wrote.
 #include <filesystem>
 
-#include "broker/groups/offsets_topic.h"
+#include "broker/groups/groups_context.h"
 #include "group_client.h"
 #include "tributary/group/record.h"
 #include "tributary/storage/log.h"
@@ -250,7 +250,7 @@ TEST_P(GroupsRestart, TransactionalCommits_HoldByTheirMarkers) {
   const std::string group = "g";
   broker_.stop();
   {
-    ForeignLog log(broker_, partition_of_group(group, 3));
+    ForeignLog log(broker_, partition_of_key(group, 3));
     log.append({record_of(group, 0, 1), record_of(group, 1, 1), record_of(group, 2, 1)});
     log.append_transactional({record_of(group, 0, 10)}, 7);
     log.append_transactional({record_of(group, 1, 11)}, 8);
@@ -277,7 +277,7 @@ TEST_P(GroupsRestart, UnusableRecords_ArePassedOverAndCounted) {
   const std::string group = "g";
   broker_.stop();
   {
-    ForeignLog log(broker_, partition_of_group(group, 3));
+    ForeignLog log(broker_, partition_of_key(group, 3));
     group::Record cut = record_of(group, 0, 1);
     cut.value->resize(4);
     group::Record future = record_of(group, 1, 1);
@@ -301,7 +301,7 @@ TEST_P(GroupsRestart, GroupOfANewerProtocol_IsLeftAlone) {
   const std::string group = "modern";
   broker_.stop();
   {
-    ForeignLog log(broker_, partition_of_group(group, 3));
+    ForeignLog log(broker_, partition_of_key(group, 3));
     std::vector<uint8_t> key = {0, 3, 0, static_cast<uint8_t>(group.size())};
     key.insert(key.end(), group.begin(), group.end());
     log.append({{key, std::vector<uint8_t>{0, 0, 0, 0, 0, 5, 0}}});

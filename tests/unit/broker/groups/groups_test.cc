@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "broker/groups/offsets_topic.h"
+#include "broker/groups/groups_context.h"
 #include "failing_file_system.h"
 #include "group_client.h"
 
@@ -19,8 +19,8 @@ TEST(OffsetsTopic, GroupsHash_IsJavas) {
   EXPECT_EQ(java_hash("gr\xC3\xBC\xC3\x9F"), 3186062);
   EXPECT_EQ(java_hash("\xF0\x9F\x98\x80"), 1772899);
   EXPECT_EQ(java_hash("polygenelubricants"), INT32_MIN);
-  EXPECT_EQ(partition_of_group("polygenelubricants", 50), 0);
-  EXPECT_EQ(partition_of_group("my-group", 50), 12);
+  EXPECT_EQ(partition_of_key("polygenelubricants", 50), 0);
+  EXPECT_EQ(partition_of_key("my-group", 50), 12);
 }
 
 class Groups : public BrokerTest {

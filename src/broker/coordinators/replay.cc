@@ -1,4 +1,4 @@
-#include "groups/group_records.h"
+#include "coordinators/replay.h"
 
 #include "tributary/wire/control_record.h"
 #include "tributary/wire/record_batch.h"
@@ -14,22 +14,22 @@ void note_unusable(ReplayCount& count, Offset offset, const Error& error) {
 }
 
 Status add_marker(const wire::BatchView& batch, const wire::RecordView& record,
-                  group::View::Changes& changes) {
+                  coordinator::View::Changes& changes) {
   const auto type = wire::parse_control_key(record.key.value_or(ByteView{}));
   if (type != wire::ControlType::kCommit && type != wire::ControlType::kAbort) return {};
-  return changes.add(group::LogMarker{batch.producer_id(), type == wire::ControlType::kCommit});
+  return changes.add(coordinator::LogMarker{batch.producer_id(), type == wire::ControlType::kCommit});
 }
 
 Status add_record(const wire::BatchView& batch, const wire::RecordView& record,
-                  group::View::Changes& changes) {
+                  coordinator::View::Changes& changes) {
   return changes.add(
-      group::LogRecord{.offset = batch.base_offset() + record.offset_delta,
-                       .key = record.key.value_or(ByteView{}),
-                       .value = record.value,
-                       .transaction = batch.is_transactional() ? batch.producer_id() : kNoProducer});
+      coordinator::LogRecord{.offset = batch.base_offset() + record.offset_delta,
+                             .key = record.key.value_or(ByteView{}),
+                             .value = record.value,
+                             .transaction = batch.is_transactional() ? batch.producer_id() : kNoProducer});
 }
 
-Status add_batch(const wire::BatchView& batch, group::View::Changes& changes, ReplayCount& count) {
+Status add_batch(const wire::BatchView& batch, coordinator::View::Changes& changes, ReplayCount& count) {
   std::vector<uint8_t> scratch;
   TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, scratch, kInflatedLimit));
   wire::RecordIterator records(plain, batch.record_count());
@@ -51,9 +51,10 @@ void ReplayCount::add(const ReplayCount& more) {
   unusable += more.unusable;
 }
 
-Result<std::optional<group::ViewPosition>> replay(ByteView batches, const ReplayRange& range,
-                                                  group::View::Changes& changes, ReplayCount& count) {
-  std::optional<group::ViewPosition> reached;
+Result<std::optional<coordinator::ViewPosition>> replay(ByteView batches, const ReplayRange& range,
+                                                        coordinator::View::Changes& changes,
+                                                        ReplayCount& count) {
+  std::optional<coordinator::ViewPosition> reached;
   while (!batches.empty()) {
     const auto batch = wire::BatchView::parse(batches);
     if (!batch && batch.error().code == Errc::kTooLarge) break;  // the next read begins with it
@@ -64,7 +65,7 @@ Result<std::optional<group::ViewPosition>> replay(ByteView batches, const Replay
     if (const Status added = add_batch(*batch, changes, count); !added)
       note_unusable(count, batch->base_offset(), added.error());
     count.bytes += batch->size();
-    reached = group::ViewPosition{batch->last_offset(), batch->leader_epoch(), {}};
+    reached = coordinator::ViewPosition{batch->last_offset(), batch->leader_epoch(), {}};
   }
   return reached;
 }

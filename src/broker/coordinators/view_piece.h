@@ -6,8 +6,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "groups/group_records.h"
-#include "groups/group_view.h"
+#include "coordinators/replay.h"
+#include "coordinators/shared_view.h"
+#include "tributary/coordinator/record.h"
 #include "tributary/storage/log.h"
 
 namespace tributary::broker {
@@ -15,15 +16,16 @@ namespace tributary::broker {
 // A question runs on the pool. It gets a view with everything that was added before, or the reason why there
 // is none. The function that it returns runs on the shard.
 using ViewAnswer = std::function<void()>;
-using ViewQuestion = std::function<ViewAnswer(const Result<group::View*>& view)>;
+using ViewQuestion = std::function<ViewAnswer(const Result<coordinator::View*>& view)>;
 
 // Visible records that are not applied yet, only the newest for each key.
 class FreshRecords {
  public:
-  void add(group::Record record, Offset offset);
+  void add(coordinator::Record record, Offset offset);
   bool empty() const { return newest_.empty(); }
   size_t bytes() const { return bytes_; }
-  Status apply_to(group::View& view, int32_t partition, const group::ViewPosition& position) const;
+  Status apply_to(coordinator::View& view, int32_t partition,
+                  const coordinator::ViewPosition& position) const;
 
  private:
   struct Newest {
@@ -43,12 +45,12 @@ struct ViewPiece {
   struct Place {
     int32_t partition;
     Uuid topic_id;
-    GroupView::Claimant by;
+    SharedView::Claimant by;
   };
 
   // At most one of these is set: records from memory, or a read of the log.
   FreshRecords fresh;
-  group::ViewPosition fresh_position;
+  coordinator::ViewPosition fresh_position;
   std::optional<storage::ReadPlan> read;
   ReplayRange range;
 
@@ -62,11 +64,13 @@ struct ViewPiece {
   bool flush_due = false;
   std::vector<ViewAnswer> answers;
 
-  void run(GroupView& view, const Place& place);
+  // True if the piece reads the log, and has not come to the end of its range. It then asks no questions.
+  bool falls_short() const { return read && (!reached || *reached + 1 < range.end); }
+  void run(SharedView& view, const Place& place);
 
  private:
-  Status apply(GroupView& keeper, group::View& view, const Place& place);
-  Status apply_read(GroupView& keeper, group::View& view, const Place& place);
+  Status apply(SharedView& keeper, coordinator::View& view, const Place& place);
+  Status apply_read(SharedView& keeper, coordinator::View& view, const Place& place);
 };
 
 }  // namespace tributary::broker

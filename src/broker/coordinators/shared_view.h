@@ -1,8 +1,8 @@
-// The broker's view of consumer groups. All partitions of __consumer_offsets on this broker share it. It is
-// opened on the disk pool when it is first needed, so a broker without groups has none.
+// The broker's view of groups, or of transactions. All partitions of that topic on this broker share it. It
+// is opened on the disk pool when it is first needed, so a broker that coordinates nothing has none.
 //
-// It is flushed in rounds. The shards stop applying changes (ShardGroups::hold) and sync their logs up to the
-// applied positions. Then the view is flushed, and the shards continue. So the view on disk never has
+// It is flushed in rounds. The shards stop applying changes (ShardCoordinators::hold) and sync their logs up
+// to the applied positions. Then the view is flushed, and the shards continue. So the view on disk never has
 // anything that the logs might lose. A damaged view is replaced in such a round, and all partitions load
 // again.
 //
@@ -14,18 +14,17 @@
 #include <mutex>
 #include <string>
 
+#include "coordinators/coordinator_kind.h"
 #include "tributary/base/metrics.h"
-#include "tributary/group/view.h"
 
 namespace tributary::broker {
 
-struct GroupsContext;
+struct PartitionsContext;
 
-using ViewPtr = std::shared_ptr<group::View>;
-
-class GroupView {
+class SharedView {
  public:
-  GroupView(GroupsContext& context, std::string directory);
+  SharedView(PartitionsContext& context, const CoordinatorKind& kind, std::string directory);
+  const CoordinatorKind& kind() const { return kind_; }
 
   // Checks that the directory can be created and written to. To be called first.
   Status check_directory() const;
@@ -48,12 +47,13 @@ class GroupView {
   Lock enter(int32_t partition, Claimant by);
 
   // To be called on the pool after each change. If it returns true, call flush_soon().
-  bool note_applied(const group::View& view);
+  bool note_applied(const coordinator::View& view);
   // Begins a round, or another one after the current round. Does nothing if nothing was applied since the
   // last.
   void flush_soon();
   // Replaces the view if the error says that it is damaged.
   void note_failure(const Error& error);
+  // Applies what the shards have collected, and flushes.
   // To be called when the shards and the pool have stopped and the logs are synced.
   Status finish();
 
@@ -78,9 +78,10 @@ class GroupView {
   void note_outcome(const Status& outcome);
   std::string directory_of(int number) const;
 
-  GroupsContext& context_;
+  PartitionsContext& context_;
+  const CoordinatorKind& kind_;
   const std::string directory_;  // has a numbered directory for each view; the last one is used
-  const group::View::Options options_;
+  const coordinator::View::Options options_;
   mutable std::mutex mutex_;
   ViewPtr view_;
   int number_ = 0;

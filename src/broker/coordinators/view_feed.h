@@ -1,17 +1,17 @@
-// Keeps the view of one partition of __consumer_offsets up to date with its log, and reads from it. Lives on
-// the partition's shard. Its work on the view runs on the disk pool, one piece at a time.
+// Keeps the view of one partition of a coordinator's topic up to date with its log, and reads from it. Lives
+// on the partition's shard. Its work on the view runs on the disk pool, one piece at a time.
 //
 // Records of the coordinator are collected here when they become visible, only the newest for each key. They
 // are applied when a question arrives, when there are many, or after a second. If they are not everything (at
-// start, after records from somebody else, or after too many records), the view is behind, and the log is
-// read from the view's position.
+// start, after records of a transaction or from somebody else, or after too many records), the view is
+// behind, and the log is read from the view's position, at the same occasions.
 #pragma once
 #include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
 
-#include "groups/view_piece.h"
+#include "coordinators/view_piece.h"
 #include "tributary/net/timer_queue.h"
 #include "tributary/replica/partition.h"
 
@@ -21,13 +21,13 @@ class Shard;
 
 class ViewFeed : public std::enable_shared_from_this<ViewFeed> {
  public:
-  ViewFeed(Shard& shard, replica::Partition& partition, GroupView& view);
+  ViewFeed(Shard& shard, replica::Partition& partition, SharedView& view);
 
   // The view has the log up to `applied`. Continues from there, and calls `done` once, when the view is up to
   // date or cannot be brought there.
   void start(Offset applied, std::function<void(const Status&)> done);
   // A batch of the coordinator has become visible. Call this in the order of the log.
-  void add(std::vector<group::Record> records, Offset first, Offset last);
+  void add(std::vector<coordinator::Record> records, Offset first, Offset last);
   // Something else has become visible. It will be read from the log.
   void add_unread();
   void ask(ViewQuestion question);
@@ -45,16 +45,17 @@ class ViewFeed : public std::enable_shared_from_this<ViewFeed> {
   // `at_once` is false after a failed flush.
   void go_on(bool at_once);
   Offset applied() const { return applied_; }
-  GroupView::Claimant claimant() const { return place_.by; }
+  SharedView::Claimant claimant() const { return place_.by; }
   const ReplayCount& replayed() const { return replayed_; }
 
  private:
   void pump();
   void begin(std::shared_ptr<ViewPiece> piece);
   void finished(ViewPiece& piece);
+  void ask_again(ViewPiece& piece);
   void failed(ViewPiece& piece);
   Status plan_read(ViewPiece& piece) const;
-  group::ViewPosition fresh_position() const;
+  coordinator::ViewPosition fresh_position() const;
   bool caught_up() const;
   void come_up();
   void fall_behind();
@@ -63,14 +64,14 @@ class ViewFeed : public std::enable_shared_from_this<ViewFeed> {
 
   Shard& shard_;
   replica::Partition* partition_;
-  GroupView& view_;
+  SharedView& view_;
   const ViewPiece::Place place_;
   const size_t read_bytes_;
   Offset applied_ = -1;  // by the view
   Offset next_ = 0;      // if not behind: the log below it is applied, being applied, or in fresh_
   bool behind_ = true;   // fresh_ is empty, and new records will be read from the log
   FreshRecords fresh_;
-  bool due_ = false;  // apply fresh_ without waiting for a question
+  bool due_ = false;  // apply what is new without waiting for a question
   std::vector<ViewQuestion> questions_;
   std::shared_ptr<ViewPiece> working_;  // on the pool
   bool begun_ = false;                  // if false, the view's state is not known yet, and it may be dropped

@@ -1,18 +1,18 @@
-#include "groups/group_view.h"
-#include "groups/groups_context.h"
+#include "coordinators/shared_view.h"
+#include "partitions/partitions_context.h"
 
 #include <unistd.h>
 
 #include <filesystem>
 
-#include "groups/shard_groups.h"
+#include "coordinators/shard_coordinators.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
 
 namespace tributary::broker {
 
 // Collects the results of the shards in one round.
-struct GroupView::Round {
+struct SharedView::Round {
   explicit Round(size_t shards) : left(shards) {}
   std::mutex mutex;
   Countdown left;
@@ -34,68 +34,66 @@ int keep_last(const std::string& directory) {
 
 }  // namespace
 
-GroupView::GroupView(GroupsContext& context, std::string directory)
-    : context_(context), directory_(std::move(directory)) {}
+SharedView::SharedView(PartitionsContext& context, const CoordinatorKind& kind, std::string directory)
+    : context_(context), kind_(kind), directory_(std::move(directory)) {}
 
-Status GroupView::check_directory() const {
+Status SharedView::check_directory() const {
   std::error_code error;
   std::filesystem::create_directories(directory_, error);
   if (!error && ::access(directory_.c_str(), W_OK | X_OK) != 0) error = {errno, std::generic_category()};
   if (!error) return {};
   return tributary::fail(
       Errc::kInvalidArgument,
-      fmt::format(
-          "cannot write to {}, where consumer groups are cached: {}; set state.dir to a directory that this "
-          "user may write to",
-          directory_, error.message()));
+      fmt::format("cannot write to {}, where {}s are cached: {}; set state.dir to a directory that this "
+                  "user may write to",
+                  directory_, kind_.subject, error.message()));
 }
 
-Status GroupView::give_up() const {
+Status SharedView::give_up() const {
   std::error_code error;
   std::filesystem::create_directory(directory_of(keep_last(directory_) + 1), error);
   if (!error) return {};
-  return tributary::fail(Errc::kIo,
-                         fmt::format("cannot begin a new cache of consumer groups in {}: {}; free some "
-                                     "space there, or set state.dir to another directory",
-                                     directory_, error.message()));
+  return tributary::fail(Errc::kIo, fmt::format("cannot begin a new cache of {}s in {}: {}; free some "
+                                                "space there, or set state.dir to another directory",
+                                                kind_.subject, directory_, error.message()));
 }
 
-std::string GroupView::fault() const {
+std::string SharedView::fault() const {
   const std::lock_guard lock(fault_mutex_);
   return fault_;
 }
 
-void GroupView::note_outcome(const Status& outcome) {
+void SharedView::note_outcome(const Status& outcome) {
   const std::lock_guard lock(fault_mutex_);
   fault_ = outcome ? "" : outcome.error().message;
 }
 
-std::string GroupView::directory_of(int number) const { return fmt::format("{}/{}", directory_, number); }
+std::string SharedView::directory_of(int number) const { return fmt::format("{}/{}", directory_, number); }
 
-Result<ViewPtr> GroupView::open() {
+Result<ViewPtr> SharedView::open() {
   const std::lock_guard lock(mutex_);
   if (view_) return view_;
   number_ = keep_last(directory_);
-  auto opened = group::View::open(directory_of(number_), options_);
+  auto opened = kind_.open_view(directory_of(number_), options_);
   note_outcome(opened ? Status{} : tl::unexpected(opened.error()));
   if (!opened) return opened;
   view_ = std::move(*opened);
   if (!view_->reset_reason().empty())
-    spdlog::warn("rebuilding the group view in {}: {}", directory_, view_->reset_reason());
+    spdlog::warn("rebuilding the {} view in {}: {}", kind_.name, directory_, view_->reset_reason());
   return view_;
 }
 
-ViewPtr GroupView::opened() const {
+ViewPtr SharedView::opened() const {
   const std::lock_guard lock(mutex_);
   return view_;
 }
 
-GroupView::Claim& GroupView::claim_of(int32_t partition) {
+SharedView::Claim& SharedView::claim_of(int32_t partition) {
   const std::lock_guard lock(mutex_);
   return claims_[partition];
 }
 
-GroupView::Lock GroupView::claim(int32_t partition, Claimant by) {
+SharedView::Lock SharedView::claim(int32_t partition, Claimant by) {
   Claim& claimed = claim_of(partition);
   Lock lock(claimed.mutex);
   if (claimed.by > by) return {};
@@ -103,43 +101,43 @@ GroupView::Lock GroupView::claim(int32_t partition, Claimant by) {
   return lock;
 }
 
-GroupView::Lock GroupView::enter(int32_t partition, Claimant by) {
+SharedView::Lock SharedView::enter(int32_t partition, Claimant by) {
   Claim& claimed = claim_of(partition);
   Lock lock(claimed.mutex);
   return claimed.by == by ? std::move(lock) : Lock();
 }
 
-bool GroupView::note_applied(const group::View& view) {
+bool SharedView::note_applied(const coordinator::View& view) {
   changed_.store(true, std::memory_order_relaxed);
   return view.unflushed_bytes() >= options_.write_buffer_bytes;
 }
 
-void GroupView::note_failure(const Error& error) {
+void SharedView::note_failure(const Error& error) {
   if (error.code != Errc::kCorruption || damaged_.exchange(true)) return;
-  spdlog::error("the group view in {} is damaged, rebuilding it: {}", directory_, error.message);
+  spdlog::error("the {} view in {} is damaged, rebuilding it: {}", kind_.name, directory_, error.message);
   changed_.store(true);
   flush_soon();
 }
 
 // ---- rounds
 
-void GroupView::flush_soon() {
+void SharedView::flush_soon() {
   if (!changed_.load(std::memory_order_relaxed)) return;
   round_wanted_.store(true);
   begin_wanted_round();
 }
 
-void GroupView::begin_wanted_round() {
+void SharedView::begin_wanted_round() {
   if (!round_wanted_.load() || in_round_.exchange(true)) return;
   round_wanted_.store(false);
   hold_all();
 }
 
-void GroupView::hold_all() {
+void SharedView::hold_all() {
   auto round = std::make_shared<Round>(context_.shards.size());
   for (auto& shard : context_.shards) {
     shard->post([this, round, &shard = *shard] {
-      shard.groups().hold([this, round](const Status& synced) {
+      coordinators_of(shard, kind_.topic)->hold([this, round](const Status& synced) {
         const std::lock_guard lock(round->mutex);
         if (!synced && round->outcome) round->outcome = synced;
         if (round->left.finish_one()) all_held(*round);
@@ -148,7 +146,7 @@ void GroupView::hold_all() {
   }
 }
 
-void GroupView::all_held(const Round& round) {
+void SharedView::all_held(const Round& round) {
   net::post(context_.disk_pool, [this, synced = round.outcome] {
     if (damaged_.load()) return end_round(replace(), RoundEnd::kReplaced);
     if (!synced) return end_round(synced, RoundEnd::kFlushed);
@@ -158,16 +156,16 @@ void GroupView::all_held(const Round& round) {
 }
 
 // The old view is destroyed when its last user releases it. The next start deletes its files.
-Status GroupView::replace() {
+Status SharedView::replace() {
   const std::lock_guard lock(mutex_);
-  TRIBUTARY_ASSIGN(view_, group::View::open(directory_of(number_ + 1), options_));
+  TRIBUTARY_ASSIGN(view_, kind_.open_view(directory_of(number_ + 1), options_));
   ++number_;
   damaged_.store(false);
   replacements.add();
   return {};
 }
 
-void GroupView::end_round(const Status& outcome, RoundEnd end) {
+void SharedView::end_round(const Status& outcome, RoundEnd end) {
   const bool replaced = end == RoundEnd::kReplaced && outcome;
   note_outcome(outcome);
   if (!replaced) flushes.add();
@@ -175,18 +173,19 @@ void GroupView::end_round(const Status& outcome, RoundEnd end) {
     failed_flushes.add();
     changed_.store(true);
     if (context_.storage_log.allow(context_.clock.monotonic_ns()))
-      spdlog::error("cannot flush the group view to disk: {}", outcome.error().message);
+      spdlog::error("cannot flush the {} view to disk: {}", kind_.name, outcome.error().message);
   }
   for (auto& shard : context_.shards) {
-    shard->post([&shard = *shard, replaced, flushed = outcome.has_value()] {
-      replaced ? shard.groups().reload() : shard.groups().go_on(flushed);
+    shard->post([&hosts = *coordinators_of(*shard, kind_.topic), replaced, flushed = outcome.has_value()] {
+      replaced ? hosts.reload() : hosts.go_on(flushed);
     });
   }
   in_round_.store(false);  // last: each shard must get the end of this round before the next hold
   begin_wanted_round();
 }
 
-Status GroupView::finish() {
+Status SharedView::finish() {
+  for (auto& shard : context_.shards) coordinators_of(*shard, kind_.topic)->apply_rest();
   const ViewPtr view = opened();
   return view == nullptr ? Status{} : view->flush();
 }

@@ -1,4 +1,4 @@
-#include "groups/view_feed.h"
+#include "coordinators/view_feed.h"
 
 #include "shard/shard.h"
 
@@ -11,12 +11,12 @@ constexpr auto kAWhile = std::chrono::seconds(1);
 
 }  // namespace
 
-ViewFeed::ViewFeed(Shard& shard, replica::Partition& partition, GroupView& view)
+ViewFeed::ViewFeed(Shard& shard, replica::Partition& partition, SharedView& view)
     : shard_(shard),
       partition_(&partition),
       view_(view),
       place_{partition.name().partition, partition.topic_id(), view.next_claimant()},
-      read_bytes_(static_cast<size_t>(shard.context().values->get_int("offsets.load.buffer.size"))) {}
+      read_bytes_(static_cast<size_t>(shard.context().values->get_int(view.kind().load_buffer_setting))) {}
 
 void ViewFeed::start(Offset applied, std::function<void(const Status&)> done) {
   applied_ = applied;
@@ -27,13 +27,10 @@ void ViewFeed::start(Offset applied, std::function<void(const Status&)> done) {
   pump();
 }
 
-void ViewFeed::add(std::vector<group::Record> records, Offset first, Offset last) {
-  if (behind_ || partition_ == nullptr || last < next_) return;
-  if (first != next_) {  // there are other records in between
-    fall_behind();
-    return pump();
-  }
-  for (group::Record& record : records) fresh_.add(std::move(record), first++);
+void ViewFeed::add(std::vector<coordinator::Record> records, Offset first, Offset last) {
+  if (partition_ == nullptr || (!behind_ && last < next_)) return;
+  if (behind_ || first != next_) return add_unread();  // there are other records in between
+  for (coordinator::Record& record : records) fresh_.add(std::move(record), first++);
   next_ = last + 1;
   if (fresh_.bytes() > kTooMuchFresh) fall_behind();
   if (behind_ || fresh_.bytes() > kMuchFresh) {
@@ -47,7 +44,7 @@ void ViewFeed::add(std::vector<group::Record> records, Offset first, Offset last
 void ViewFeed::add_unread() {
   if (partition_ == nullptr) return;
   fall_behind();
-  pump();
+  if (!timer_.armed()) wake_in_a_while();
 }
 
 void ViewFeed::ask(ViewQuestion question) {
@@ -70,17 +67,15 @@ void ViewFeed::pump() {
   if (!begun_ || working_ || held_ || waiting_ || partition_ == nullptr) return;
   if (behind_ && caught_up()) come_up();
   if (working_) return;  // come_up() may have started a piece
+  if (questions_.empty() && !on_started_ && !(due_ && (behind_ || !fresh_.empty()))) return;
   auto piece = std::make_shared<ViewPiece>();
   if (behind_) {
-    if (const Status planned = plan_read(*piece); !planned) {
-      piece->status = planned;
-      return failed(*piece);
-    }
-    return begin(std::move(piece));
+    piece->status = plan_read(*piece);
+    if (!piece->status) return failed(*piece);
+  } else {
+    piece->fresh_position = fresh_position();
+    piece->fresh = std::exchange(fresh_, {});
   }
-  if (questions_.empty() && (!due_ || fresh_.empty())) return;
-  piece->fresh_position = fresh_position();
-  piece->fresh = std::exchange(fresh_, {});
   piece->questions = std::exchange(questions_, {});
   due_ = false;
   begin(std::move(piece));
@@ -106,7 +101,7 @@ Status ViewFeed::plan_read(ViewPiece& piece) const {
   return {};
 }
 
-group::ViewPosition ViewFeed::fresh_position() const {
+coordinator::ViewPosition ViewFeed::fresh_position() const {
   return {next_ - 1, partition_->log().epoch_for_offset(next_ - 1), place_.topic_id};
 }
 
@@ -116,10 +111,18 @@ void ViewFeed::finished(ViewPiece& piece) {
   replayed_.add(piece.count);
   if (const auto idle = std::exchange(on_idle_, nullptr)) idle();
   if (partition_ == nullptr) return;
+  if (piece.falls_short()) ask_again(piece);
   if (!piece.status) failed(piece);
   if (piece.flush_due) view_.flush_soon();
   for (const ViewAnswer& answer : piece.answers) answer();
   if (piece.status) pump();
+}
+
+void ViewFeed::ask_again(ViewPiece& piece) {
+  questions_.insert(questions_.begin(), std::make_move_iterator(piece.questions.begin()),
+                    std::make_move_iterator(piece.questions.end()));
+  piece.questions.clear();
+  due_ = true;
 }
 
 // Drops the collected records. They are read from the log when the view accepts changes again.
@@ -127,14 +130,13 @@ void ViewFeed::failed(ViewPiece& piece) {
   fall_behind();
   waiting_ = true;
   if (piece.status.error().code == Errc::kBusy) {
-    questions_.insert(questions_.begin(), std::make_move_iterator(piece.questions.begin()),
-                      std::make_move_iterator(piece.questions.end()));
+    ask_again(piece);
     return view_.flush_soon();
   }
   begun_ = on_started_ == nullptr;
   if (!begun_) return tell_started(piece.status);
   if (shard_.context().storage_log.allow(shard_.now_ns())) {
-    spdlog::error("cannot update the group view of __consumer_offsets-{} past offset {}, will retry: {}",
+    spdlog::error("cannot update the view of {}-{} past offset {}, will retry: {}", view_.kind().topic,
                   place_.partition, applied_, piece.status.error().message);
   }
   view_.flush_soon();  // after a flush, a database that refused changes may accept them again
@@ -186,9 +188,9 @@ void ViewFeed::apply_rest() {
   if (behind_ || fresh_.empty() || !whole || view == nullptr || partition_ == nullptr) return;
   if (const Status applied = fresh_.apply_to(*view, place_.partition, fresh_position()); !applied)
     spdlog::warn(
-        "cannot complete the group view of __consumer_offsets-{}; the next start reads the rest from the "
+        "cannot complete the view of {}-{}; the next start reads the rest from the "
         "log: {}",
-        place_.partition, applied.error().message);
+        view_.kind().topic, place_.partition, applied.error().message);
 }
 
 }  // namespace tributary::broker

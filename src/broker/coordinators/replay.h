@@ -1,9 +1,9 @@
-// Converts batches of __consumer_offsets to changes of the view. Pure functions, except that they log
+// Converts batches of a coordinator's topic to changes of the view. Pure functions, except that they log
 // unusable records. Any thread.
 #pragma once
 #include <optional>
 
-#include "tributary/group/view.h"
+#include "tributary/coordinator/view.h"
 
 namespace tributary::broker {
 
@@ -24,7 +24,8 @@ struct ReplayRange {
 
 // Returns the last offset and epoch of the applied batches, or null if there were none. Fails with
 // kCorruption if the bytes are not batches.
-Result<std::optional<group::ViewPosition>> replay(ByteView batches, const ReplayRange& range,
-                                                  group::View::Changes& changes, ReplayCount& count);
+Result<std::optional<coordinator::ViewPosition>> replay(ByteView batches, const ReplayRange& range,
+                                                        coordinator::View::Changes& changes,
+                                                        ReplayCount& count);
 
 }  // namespace tributary::broker

@@ -8,13 +8,12 @@
 
 #include <filesystem>
 
-#include "rocks_view.h"
+#include "tributary/coordinator/rocks.h"
+#include "tributary/coordinator/view.h"
 
-namespace tributary::group {
+namespace tributary::coordinator {
 namespace {
 
-// Increase this when the layout of view_keys.h or of a value changes, so that older views are rebuilt.
-constexpr std::string_view kFormat = "1";
 // Shorter than any key of a partition.
 constexpr std::string_view kFormatKey = "v";
 
@@ -76,7 +75,7 @@ struct Opened {
   std::unique_ptr<rocksdb::DB> db;
 };
 
-Opened open_database(const rocksdb::Options& options, const std::string& directory) {
+Opened try_open(const rocksdb::Options& options, const std::string& directory) {
   rocksdb::DB* db = nullptr;
   Opened opened;
   opened.status = rocksdb::DB::Open(options, directory, &db);
@@ -89,24 +88,24 @@ bool is_no_fault_of_the_files(const rocksdb::Status& status) {
   return status.IsIOError() && !status.IsPathNotFound() && !status.IsCorruption();
 }
 
-Status write_format(rocksdb::DB& db) {
+Status write_format(rocksdb::DB& db, std::string_view format) {
   rocksdb::WriteOptions options;
   options.disableWAL = true;
-  TRIBUTARY_TRY(to_status(db.Put(options, kFormatKey, kFormat), "cannot write to the group view"));
-  return to_status(db.Flush(rocksdb::FlushOptions()), "cannot flush the group view");
+  TRIBUTARY_TRY(to_status(db.Put(options, kFormatKey, format), "cannot write to the view"));
+  return to_status(db.Flush(rocksdb::FlushOptions()), "cannot flush the view");
 }
 
 // Returns why the database cannot be used. Null if it has this format, or was empty and got it now.
-Result<std::optional<std::string>> claim(rocksdb::DB& db) {
-  std::string format;
-  const rocksdb::Status got = db.Get({}, kFormatKey, &format);
-  if (got.ok() && format == kFormat) return std::nullopt;
-  if (got.ok()) return fmt::format("it has format {}, but this version uses format {}", format, kFormat);
+Result<std::optional<std::string>> claim(rocksdb::DB& db, std::string_view format) {
+  std::string found;
+  const rocksdb::Status got = db.Get({}, kFormatKey, &found);
+  if (got.ok() && found == format) return std::nullopt;
+  if (got.ok()) return fmt::format("it has format {}, but this version uses format {}", found, format);
   if (!got.IsNotFound()) return got.ToString();
   const std::unique_ptr<rocksdb::Iterator> at(db.NewIterator({}));
   at->SeekToFirst();
   if (at->Valid() || !at->status().ok()) return "it belongs to another program";
-  TRIBUTARY_TRY(write_format(db));
+  TRIBUTARY_TRY(write_format(db, format));
   return std::nullopt;
 }
 
@@ -119,12 +118,13 @@ Status remove_all(const std::string& directory) {
 
 }  // namespace
 
-Result<std::unique_ptr<View>> View::open(const std::string& directory, const Options& wanted) {
+Result<View::Database> View::open_database(const std::string& directory, const Options& wanted,
+                                           std::string_view format) {
   const rocksdb::Options options = options_of(wanted);
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   if (error) return fail(Errc::kIo, fmt::format("cannot create {}: {}", directory, error.message()));
-  Opened opened = open_database(options, directory);
+  Opened opened = try_open(options, directory);
   if (opened.status.IsIOError() && opened.status.ToString().find("lock") != std::string::npos)
     return fail(Errc::kBusy, fmt::format("{} is locked by another process", directory));
   if (is_no_fault_of_the_files(opened.status))
@@ -133,16 +133,16 @@ Result<std::unique_ptr<View>> View::open(const std::string& directory, const Opt
   if (!opened.status.ok()) {
     fault = opened.status.ToString();
   } else {
-    TRIBUTARY_ASSIGN(fault, claim(*opened.db));
+    TRIBUTARY_ASSIGN(fault, claim(*opened.db, format));
   }
   if (fault) {
     opened.db.reset();
     TRIBUTARY_TRY(remove_all(directory));
-    opened = open_database(options, directory);
+    opened = try_open(options, directory);
     TRIBUTARY_TRY(to_status(opened.status, fmt::format("cannot open {}", directory)));
-    TRIBUTARY_TRY(write_format(*opened.db));
+    TRIBUTARY_TRY(write_format(*opened.db, format));
   }
-  return std::make_unique<RocksView>(std::move(opened.db), fault.value_or(""), wanted.write_buffer_bytes);
+  return Database{std::move(opened.db), fault.value_or(""), 3 * wanted.write_buffer_bytes};
 }
 
-}  // namespace tributary::group
+}  // namespace tributary::coordinator

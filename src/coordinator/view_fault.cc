@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
-#include "tributary/group/view.h"
+#include "tributary/coordinator/view.h"
 
-namespace tributary::group {
+namespace tributary::coordinator {
 
 std::optional<std::string> view_fault(const ViewPosition& position, const LogState& log) {
   if (position.topic_id != log.topic_id) return "it belongs to another topic of that name";
@@ -26,4 +26,4 @@ std::optional<std::string> view_fault(const ViewPosition& position, const LogSta
   return std::nullopt;
 }
 
-}  // namespace tributary::group
+}  // namespace tributary::coordinator

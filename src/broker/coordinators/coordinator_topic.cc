@@ -1,4 +1,4 @@
-#include "groups/offsets_topic.h"
+#include "coordinators/coordinator_topic.h"
 
 #include <cstdlib>
 
@@ -47,61 +47,67 @@ int32_t java_hash(std::string_view utf8) {
   return static_cast<int32_t>(hash);
 }
 
-int32_t partition_of_group(std::string_view group, int32_t partitions) {
-  const int32_t hash = java_hash(group);
+int32_t partition_of_key(std::string_view key, int32_t partitions) {
+  const int32_t hash = java_hash(key);
   return (hash == INT32_MIN ? 0 : std::abs(hash)) % partitions;
 }
 
-void OffsetsTopic::ensure(std::function<void()> done) {
+void CoordinatorTopic::ensure(std::function<void()> done) {
   net::post(context_.control, [this, done = std::move(done)]() mutable {
-    if (context_.partitions->image()->find_topic(kOffsetsTopic))
-      return context_.partitions->when_current(done);
+    if (context_.partitions->image()->find_topic(kind_.topic)) return context_.partitions->when_current(done);
     waiting_.push_back(std::move(done));
     if (waiting_.size() == 1) make();
   });
 }
 
+std::string CoordinatorTopic::setting(std::string_view name) const {
+  return fmt::format("{}.{}", kind_.topic_settings, name);
+}
+
 // Kafka's default needs three brokers. A single node has one.
-int16_t OffsetsTopic::replicas() const {
-  constexpr std::string_view kFactor = "offsets.topic.replication.factor";
+int16_t CoordinatorTopic::replicas() const {
+  const std::string factor = setting("replication.factor");
   const config::Values& values = *context_.values;
-  if (!context_.is_single_node || values.is_set(kFactor))
-    return static_cast<int16_t>(values.get_int(kFactor));
+  if (!context_.is_single_node || values.is_set(factor)) return static_cast<int16_t>(values.get_int(factor));
   spdlog::info("{} gets one replica, because this node is a cluster of its own and {} is not set",
-               kOffsetsTopic, kFactor);
+               kind_.topic, factor);
   return 1;
 }
 
-void OffsetsTopic::make() {
+std::map<std::string, std::string> CoordinatorTopic::configs(int16_t replicas) const {
   const config::Values& values = *context_.values;
-  const auto segment_bytes =
-      std::make_shared<const std::string>(std::to_string(values.get_int("offsets.topic.segment.bytes")));
+  std::map<std::string, std::string> configs{
+      {"cleanup.policy", "compact"},
+      {"compression.type", "producer"},
+      {"segment.bytes", std::to_string(values.get_int(setting("segment.bytes")))}};
+  if (kind_.min_isr_setting.empty()) return configs;
+  configs["min.insync.replicas"] =
+      std::to_string(std::min<int32_t>(values.get_int(kind_.min_isr_setting), replicas));
+  configs["unclean.leader.election.enable"] = "false";
+  return configs;
+}
+
+void CoordinatorTopic::make() {
   wire::CreateTopicsRequest request;
   auto& topic = request.topics.emplace_back();
-  topic.name = kOffsetsTopic;
-  topic.num_partitions = values.get_int("offsets.topic.num.partitions");
+  topic.name = kind_.topic;
+  topic.num_partitions = context_.values->get_int(setting("num.partitions"));
   topic.replication_factor = replicas();
-  for (const auto& [name, value] :
-       {std::pair<std::string_view, std::string_view>{"cleanup.policy", "compact"},
-        {"compression.type", "producer"},
-        {"segment.bytes", *segment_bytes}}) {
-    auto& config = topic.configs.emplace_back();
-    config.name = name;
-    config.value = value;
-  }
-  context_.metadata->create_topics(std::move(request), [this, segment_bytes](const auto* made) {
+  const auto texts = std::make_shared<std::map<std::string, std::string>>(configs(topic.replication_factor));
+  for (const auto& [name, value] : *texts) topic.configs.push_back({name, value, {}});
+  context_.metadata->create_topics(std::move(request), [this, texts](const auto* made) {
     if (made != nullptr) say(*made);
     for (auto waiting = std::exchange(waiting_, {}); auto& one : waiting)
       context_.partitions->when_current(std::move(one));
   });
 }
 
-void OffsetsTopic::say(const wire::CreateTopicsResponse& made) {
+void CoordinatorTopic::say(const wire::CreateTopicsResponse& made) {
   for (const auto& one : made.topics) {
     if (one.error_code == wire::ErrorCode::kNone || one.error_code == wire::ErrorCode::kTopicAlreadyExists ||
         !context_.storage_log.allow(context_.clock.monotonic_ns()))
       continue;
-    spdlog::error("cannot create {}, so consumer groups have no coordinator: {}", kOffsetsTopic,
+    spdlog::error("cannot create {}, so {}s have no coordinator: {}", kind_.topic, kind_.subject,
                   one.error_message.value_or(wire::error_name(one.error_code)));
   }
 }

@@ -1,0 +1,75 @@
+#include "coordinators/coordinators_context.h"
+
+#include "tributary/config/resolve.h"
+
+namespace tributary::broker {
+
+// Beside the log directory: Kafka refuses to start on one with a directory in it that it does not know.
+std::string state_directory(const config::Values& values) {
+  if (std::string configured = values.get_string("state.dir"); !configured.empty()) return configured;
+  std::string first = config::log_dirs(values).front();
+  while (first.size() > 1 && first.ends_with('/')) first.pop_back();
+  return first + ".state";
+}
+
+Coordinators::Kind::Kind(PartitionsContext& context, const CoordinatorKind& kind)
+    : topic(context, kind),
+      view(context, kind, fmt::format("{}/{}s", state_directory(*context.values), kind.name)) {}
+
+Status Coordinators::check_directories() {
+  for (Kind& kind : kinds_) TRIBUTARY_TRY(kind.view.check_directory());
+  return {};
+}
+
+Status Coordinators::give_up() {
+  for (Kind& kind : kinds_) TRIBUTARY_TRY(kind.view.give_up());
+  return {};
+}
+
+void Coordinators::flush_soon() {
+  for (Kind& kind : kinds_) kind.view.flush_soon();
+}
+
+void Coordinators::finish() {
+  for (auto& [topic, view] : kinds_) {
+    if (const Status written = view.finish(); !written)
+      spdlog::warn("cannot write the {} cache, the next start reads the {}s from the log: {}",
+                   view.kind().subject, view.kind().name, written.error().message);
+  }
+}
+
+// After a crash, a view that is behind what was cleaned would have to be built anew.
+void Coordinators::on_cleaned(std::string_view topic) {
+  for (Kind& kind : kinds_) {
+    if (kind.view.kind().topic == topic) kind.view.flush_soon();
+  }
+}
+
+void Coordinators::reopen_failed_views() {
+  for (Kind& kind : kinds_) {
+    if (!kind.view.fault().empty()) net::post(context_.disk_pool, [&kind] { (void)kind.view.open(); });
+  }
+}
+
+bool Coordinators::has_closed_view() const {
+  return std::ranges::any_of(
+      kinds_, [](const Kind& kind) { return !kind.view.opened() && !kind.view.fault().empty(); });
+}
+
+std::string Coordinators::fault() const {
+  std::string text;
+  for (const auto& [topic, view] : kinds_) {
+    const std::string fault = view.fault();
+    if (fault.empty()) continue;
+    if (!view.opened()) return fmt::format("without {}s: {}", view.kind().subject, fault);
+    // Coordinators live on without writing the cache; the next start reads more of the log.
+    text = fmt::format("cannot write the {} cache: {}", view.kind().subject, fault);
+  }
+  return text;
+}
+
+void Coordinators::drop_handlers() {
+  for (Kind& kind : kinds_) kind.topic.drop_handlers();
+}
+
+}  // namespace tributary::broker
