@@ -28,6 +28,7 @@ tributary_room(replica LINKS tributary_storage)
 tributary_room(control COLD LINKS tributary_quorum tributary_config tributary_security crypto nlohmann_json::nlohmann_json)
 tributary_room(coordinator COLD LINKS tributary_wire rocksdb)
 tributary_room(group LINKS tributary_coordinator)
+tributary_room(txn LINKS tributary_coordinator)
 tributary_room(link LINKS tributary_replica tributary_control simdjson nlohmann_json::nlohmann_json)
 tributary_room(formats COLD TOGETHER json_encoder parquet_schema row_format row_writer value_schema
                LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
@@ -47,8 +48,8 @@ tributary_room(cli COLD TOGETHER .*_commands completion daemon_arguments man_pag
                LINKS tributary_link tributary_archive tributary_client rdkafka nlohmann_json::nlohmann_json)
 tributary_room(net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 # Its folders too, lowest first; what stands in the room itself may include them all.
-tributary_room(broker FOLDERS shard security cluster controller partitions coordinators groups replication links archive api
-               LINKS tributary_control tributary_group tributary_replica tributary_link tributary_archive tributary_admin tributary_net
+tributary_room(broker FOLDERS shard security cluster controller partitions coordinators groups transactions replication links archive api
+               LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_archive tributary_admin tributary_net
                COLD_FOLDERS archive cluster controller partitions links security)
 
 tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_cli tributary_config nlohmann_json::nlohmann_json)

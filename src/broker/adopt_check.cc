@@ -101,8 +101,7 @@ class Check {
     TRIBUTARY_TRY(tell_partitions());
     tell_configs();
     tell_kept();
-    auto reasons = is_member() ? control::reasons_against_joining(
-                                     *image_, values_.get_bool("allow_unserved_transactions"))
+    auto reasons = is_member() ? control::reasons_against_joining(*image_)
                                : control::reasons_against(*image_, directories_.node_id, directories_.ids,
                                                           directories_.unreadable.empty());
     std::ranges::move(reasons, std::back_inserter(against_));

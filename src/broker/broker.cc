@@ -9,7 +9,6 @@
 #include "api/api_table.h"
 #include "api/broker_context.h"
 #include "api/fetch_session.h"
-#include "api/producer_ids.h"
 #include "archive/archive_services.h"
 #include "archive/archived_producers.h"
 #include "archive/shard_archive.h"
@@ -44,6 +43,8 @@
 #include "security/node_security.h"
 #include "security/node_users.h"
 #include "shard/shard.h"
+#include "transactions/producer_ids.h"
+#include "transactions/shard_transactions.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/random.h"
 #include "tributary/config/reload.h"
@@ -101,16 +102,19 @@ std::function<void(const Error&)> only_first(std::function<void(const Error&)> o
 std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
   auto shard = std::make_unique<Shard>(context, index);
   auto groups = std::make_unique<ShardGroups>(*shard);
+  auto transactions = std::make_unique<ShardTransactions>(*shard);
   auto archive = std::make_unique<ShardArchive>(*shard);
   auto links = std::make_unique<ShardLinks>(*shard);
   auto replicas = std::make_unique<ShardReplicas>(*shard, find_archived_producers);
   ShardParts parts;
   parts.groups = groups.get();
-  parts.coordinators = {groups.get()};
+  parts.transactions = transactions.get();
+  parts.coordinators = {groups.get(), transactions.get()};
   parts.archive = archive.get();
   parts.links = links.get();
   parts.roles = parts.replicas = replicas.get();
   parts.all.push_back(std::move(groups));
+  parts.all.push_back(std::move(transactions));
   parts.all.push_back(std::move(links));
   parts.all.push_back(std::move(archive));
   parts.all.push_back(std::move(replicas));

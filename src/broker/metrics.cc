@@ -22,6 +22,7 @@
 #include "security/node_security.h"
 #include "shard/health_report.h"
 #include "shard/shard.h"
+#include "transactions/shard_transactions.h"
 #include "tributary/admin/prometheus.h"
 
 namespace tributary::broker {
@@ -286,13 +287,6 @@ void show_partitions(MetricSink& sink, const std::vector<PartitionNumbers>& part
   }
 }
 
-// Counts the partitions of __transaction_state that this broker leads, although it supports no transactions.
-size_t count_unserved(const control::Image& image, NodeId self) {
-  const auto topic = image.find_topic(control::kTransactionStateTopic);
-  if (!topic) return 0;
-  return static_cast<size_t>(std::ranges::count(topic->partitions, self, &control::PartitionImage::leader));
-}
-
 // Counts partitions without a leader, and those whose replicas share racks although there are enough racks.
 std::pair<size_t, size_t> count_troubled(const control::Image& image) {
   std::set<std::string> racks;
@@ -440,10 +434,7 @@ void show_cluster(MetricSink& sink, const BrokerContext& context, const control:
   gauge("tributary_rack_violating_partitions",
         "Partitions with several replicas in one rack although other racks have none.",
         static_cast<double>(crowded));
-  gauge("tributary_unserved_transaction_partitions",
-        "Partitions of __transaction_state that this broker leads; their transactional ids have no "
-        "coordinator.",
-        static_cast<double>(count_unserved(image, context.node_id)));
+  gauge("tributary_unserved_transaction_partitions", "Always 0: this version coordinates transactions.", 0);
   gauge("kafka_server_replicamanager_partitioncount", "Partitions with a replica on this broker.",
         static_cast<double>(open_partitions));
   gauge("tributary_incomplete_logs_at_start", "Logs that lacked records when this broker started.",
@@ -476,6 +467,7 @@ std::string render_broker_metrics(BrokerContext& context, const BoundedFileSyste
     show_storage(sink, context);
     show_files(sink, files);
     show_groups(sink, context);
+    show_transactions(sink, context);
     if (context.knows_cluster) show_node(sink, context);
     if (!numbers.image) return;
     context.cleaner->collect(sink);

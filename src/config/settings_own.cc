@@ -46,7 +46,7 @@ constexpr Setting kRows[] = {
      .doc = "Start without authorizer.class.name even if the cluster has access rules. This node then enforces none."},
     {.name = "allow_unserved_transactions", .type = kBoolean, .default_value = "false", .own = true,
      .listed = false,
-     .doc = "Join a cluster with transactional ids, although this broker does not support transactions."},
+     .doc = "Has no effect: this version supports transactions. Files of older versions may have it."},
     {.name = "broker.silence.timeout.ms", .type = kInt, .unit = kMilliseconds, .default_value = "900",
      .allowed = "[900,]", .own = true, .listed = false,
      .doc = "Tributary's controllers fence a Tributary broker that sends no heartbeat for this long. A broker that still "

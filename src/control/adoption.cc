@@ -221,15 +221,8 @@ Status check_serving_alone(ImagePtr image, const quorum::RaftOptions& voter,
               fmt::format("cannot start on {}: {}", voter.store.log_dir, fmt::join(reasons, "; ")));
 }
 
-std::vector<std::string> reasons_against_joining(const Image& image, bool allow_unserved_transactions) {
-  auto reasons = Inquiry(image, kNoNode, {}, true).run_levels();
-  if (!allow_unserved_transactions && image.find_topic(kTransactionStateTopic)) {
-    reasons.push_back(
-        "the cluster has transactional ids (__transaction_state), and this broker does not support "
-        "transactions: it refuses transactional records, and transactional ids whose partition it leads have "
-        "no coordinator. Set allow_unserved_transactions=true to join nevertheless");
-  }
-  return reasons;
+std::vector<std::string> reasons_against_joining(const Image& image) {
+  return Inquiry(image, kNoNode, {}, true).run_levels();
 }
 
 std::string overruled_min_insync(const Image& image, const config::Values& values) {

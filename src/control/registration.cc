@@ -1,5 +1,6 @@
 #include "registration.h"
 
+#include "tributary/control/supported_features.h"
 #include "update_features.h"
 
 namespace tributary::control {
@@ -39,6 +40,7 @@ RecordList bootstrap_records(std::span<const std::string> formatted, int16_t elr
   if (std::ranges::none_of(formatted, is_feature_level)) {
     add_level(records, kMetadataVersionFeature, kMaxMetadataVersion);
     if (elr_level > 0) add_level(records, kElrFeature, elr_level);
+    add_level(records, kTransactionVersionFeature, 2);
   } else {
     elr_level = formatted_elr_level(formatted);
   }

@@ -24,6 +24,7 @@ constexpr SupportedFeature kSupported[] = {
     {kElrFeature, 0, 1},
     {kKRaftVersionFeature, 0, kKRaftVersion},
     {kMetadataVersionFeature, kMinMetadataVersion, kMaxMetadataVersion},
+    {kTransactionVersionFeature, 0, 2},
     {kTributaryFeature, 0, kReportsLogEnds},  // the range must contain 0, the finalized level
 };
 
@@ -201,6 +202,11 @@ void add_feature_results(const UpdateFeaturesRequest& request, UpdateFeaturesRes
 }  // namespace
 
 std::span<const SupportedFeature> supported_features() { return kSupported; }
+
+int16_t level_of(const Image& image, std::string_view feature) {
+  const auto found = image.features().find(feature);
+  return found == image.features().end() ? int16_t{0} : found->second;
+}
 
 std::vector<SupportedFeature> registered_features(bool has_authorizer) {
   std::vector<SupportedFeature> features(std::begin(kSupported), std::end(kSupported));

@@ -117,8 +117,15 @@ void Coordinator::offset_commit(const RequestInfo& info, const wire::OffsetCommi
                                 Reply<wire::OffsetCommitResponse> reply) {
   if (impl_->groups.is_overdue())
     return reply(refuse_commit(info, request, ErrorCode::kCoordinatorNotAvailable));
-  impl_->run(request.group_id, info, request, std::move(reply), by<&Impl::offsets, &Offsets::commit>,
-             refuse_commit);
+  const auto serve = [markers = impl_->groups.markers_appended()](
+                         Impl& impl, Group& group, const RequestInfo& asked,
+                         const wire::OffsetCommitRequest& commit, Reply<wire::OffsetCommitResponse> answer) {
+    // The transaction may have ended while the group was loaded.
+    if (asked.transaction && markers != impl.groups.markers_appended())
+      return answer(refuse_commit(asked, commit, ErrorCode::kCoordinatorLoadInProgress));
+    impl.offsets.commit(group, asked, commit, std::move(answer));
+  };
+  impl_->run(request.group_id, info, request, std::move(reply), serve, refuse_commit);
 }
 
 void Coordinator::offset_fetch(const RequestInfo& info, const FetchedGroup& group, bool require_stable,

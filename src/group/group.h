@@ -75,6 +75,8 @@ struct Group {
   }
   bool is_classic() const { return exists && !foreign; }
   bool has_open_transaction(const TopicPartitionView& partition) const;
+  // Applies or drops the producer's pending offsets up to a marker. Returns false if it has later ones.
+  bool end_transaction(ProducerId producer, bool commit, int64_t marker_order);
 };
 
 }  // namespace tributary::group

@@ -15,6 +15,16 @@ bool Group::has_open_transaction(const TopicPartitionView& partition) const {
                              [&](const auto& open) { return open.second.contains(partition); });
 }
 
+bool Group::end_transaction(ProducerId producer, bool commit, int64_t marker_order) {
+  OffsetMap& pending = transactional_offsets[producer];
+  std::erase_if(pending, [&](const auto& one) {
+    if (one.second.order > marker_order) return false;
+    if (commit && offsets[one.first].order <= one.second.order) offsets[one.first] = one.second;
+    return true;
+  });
+  return pending.empty() && transactional_offsets.erase(producer) > 0;
+}
+
 namespace {
 
 constexpr int64_t kLeastPauseMs = 100;  // between two checks of all waiting requests
@@ -127,9 +137,16 @@ void Groups::load(Group& group) {
       });
 }
 
+// Returns true if a transaction with offsets in the group may have ended while it was loaded.
+bool Groups::has_ended_since(uint64_t marked, const StoredGroup& stored) const {
+  const auto count = static_cast<ptrdiff_t>(marked_ - marked);
+  if (count > std::ssize(last_marked_)) return !stored.pending_offsets.empty();
+  return std::any_of(last_marked_.end() - count, last_marked_.end(),
+                     [&](ProducerId producer) { return stored.pending_offsets.contains(producer); });
+}
+
 void Groups::loaded(Group& group, uint64_t marked, Result<StoredGroup> stored) {
-  const bool settled_since = marked != marked_ && stored && !stored->pending_offsets.empty();
-  if (group.load_again || settled_since) {
+  if (group.load_again || (stored && has_ended_since(marked, *stored))) {
     group.knowledge = Group::Knowledge::kUnknown;
     load(group);
     return update_cache_accounting(group);
@@ -151,6 +168,8 @@ void Groups::take(Group& group, StoredGroup&& stored) {
   const bool exists = stored.exists();
   group.offsets = std::move(stored.offsets);
   group.transactional_offsets = std::move(stored.pending_offsets);
+  for (const auto& [producer, offsets] : group.transactional_offsets)
+    in_transactions_[producer].insert(group.id);
   // Changes of the members since the load began are newer than the view's data, even if not yet written.
   if (group.has_members() || group.appends_under_way > 0 || group.classic.state() != GroupState::kEmpty)
     return;
@@ -165,20 +184,25 @@ void Groups::append(Group& group, std::vector<Record> records, PendingAppend::Fi
   append(std::move(records), {&group, false, 0, std::move(finish), {}});
 }
 
-void Groups::append_offsets(Group& group, std::vector<Record> records, PendingAppend::Finish finish) {
-  append(std::move(records), {&group, true, 0, std::move(finish), {}});
+void Groups::append_offsets(Group& group, std::vector<Record> records, PendingAppend::Finish finish,
+                            const std::optional<Transaction>& transaction) {
+  if (transaction) in_transactions_[transaction->producer_id].insert(group.id);
+  append(std::move(records), {&group, true, 0, std::move(finish), {}}, transaction);
 }
 
-void Groups::append(std::vector<Record> records, PendingAppend append) {
+void Groups::append(std::vector<Record> records, PendingAppend append,
+                    const std::optional<Transaction>& transaction) {
   if (alive_ == nullptr) return append.finish(ErrorCode::kNotCoordinator);
   append.deadline_ms = environment_.monotonic_ms() + config_.offsets_commit_timeout_ms;
   Group& group = *append.group;
   ++group.appends_under_way;
   group.newest_append = &appends_.emplace_back(std::move(append));
   await_deadline();
-  environment_.append(std::move(records), [this, alive = std::weak_ptr(alive_)](ErrorCode error) {
+  auto done = [this, alive = std::weak_ptr(alive_)](ErrorCode error) {
     if (!alive.expired()) appended(error);
-  });
+  };
+  if (transaction) return environment_.append_in(*transaction, std::move(records), std::move(done));
+  environment_.append(std::move(records), std::move(done));
 }
 
 // Usually the timer is already armed for an older batch, which becomes visible long before its deadline.
@@ -224,7 +248,8 @@ void Groups::append_in_pieces(Group& group, std::vector<Record> records,
 
 void Groups::end_transaction(const wire::EndTxnMarker& marker, PendingAppend::Finish done) {
   if (alive_ == nullptr) return done(ErrorCode::kNotCoordinator);
-  markers_.push_back({marker.producer_id, std::move(done)});
+  ++markers_appended_;
+  markers_.push_back({marker.producer_id, marker.commit, next_order(), std::move(done)});
   environment_.append_marker(marker, [this, alive = std::weak_ptr(alive_)](ErrorCode error) {
     if (!alive.expired()) marked(error);
   });
@@ -233,11 +258,20 @@ void Groups::end_transaction(const wire::EndTxnMarker& marker, PendingAppend::Fi
 void Groups::marked(ErrorCode error) {
   const PendingMarker marker = std::move(markers_.front());
   markers_.pop_front();
-  marked_ += error == ErrorCode::kNone;
-  for (Group* group : in_transactions_) {
-    if (error == ErrorCode::kNone && group->transactional_offsets.contains(marker.producer))
-      invalidate_offsets(*group);
-  }
+  if (error != ErrorCode::kNone) return marker.done(error);
+  constexpr size_t kRemembered = 1024;
+  ++marked_;
+  last_marked_.push_back(marker.producer);
+  if (last_marked_.size() > kRemembered) last_marked_.pop_front();
+  std::set<std::string>& ids = in_transactions_[marker.producer];
+  std::erase_if(ids, [&](const std::string& id) {
+    Group* group = find(id);
+    if (group == nullptr || !group->ready()) return true;
+    const bool is_settled = group->end_transaction(marker.producer, marker.commit, marker.order);
+    update_cache_accounting(*group);
+    return is_settled;
+  });
+  if (ids.empty()) in_transactions_.erase(marker.producer);
   marker.done(error);
 }
 
@@ -318,11 +352,6 @@ void Groups::account(Group& group) {
     count_state(state, 1);
     group.entry.state = state;
   }
-  if (group.transactional_offsets.empty()) {
-    in_transactions_.erase(&group);
-  } else {
-    in_transactions_.insert(&group);
-  }
   if (group.offsets.size() != group.entry.offsets) {
     probe_.cached_offsets.add(static_cast<int64_t>(group.offsets.size()) -
                               static_cast<int64_t>(group.entry.offsets));
@@ -355,7 +384,6 @@ void Groups::evict() {
     probe_.cached_groups.add(-1);
     probe_.cached_offsets.add(-static_cast<int64_t>(group.entry.offsets));
     count_state(group.entry.state, -1);
-    in_transactions_.erase(&group);
     groups_.erase(groups_.find(std::string_view(group.id)));
   }
 }

@@ -10,6 +10,7 @@
 #include <functional>
 #include <list>
 #include <memory>
+#include <set>
 #include <string_view>
 #include <unordered_map>
 #include <unordered_set>
@@ -47,7 +48,9 @@ class Groups {
 
   // Writes the records of a membership change as one batch.
   void append(Group& group, std::vector<Record> records, PendingAppend::Finish finish);
-  void append_offsets(Group& group, std::vector<Record> records, PendingAppend::Finish finish);
+  void append_offsets(Group& group, std::vector<Record> records, PendingAppend::Finish finish,
+                      const std::optional<Transaction>& transaction = {});
+  int64_t next_order() { return ++order_; }  // see CommittedOffset
   // Writes several batches if the records do not fit one. `finish` gets the first error.
   void append_in_pieces(Group& group, std::vector<Record> records, const PendingAppend::Finish& finish);
   // Calls `reader` with kNone when everything written for the group is visible, which may be at once.
@@ -58,8 +61,9 @@ class Groups {
   bool is_writing(std::string_view id) const;
   // True if writes have stalled for so long that more writes from clients would only fill the memory.
   bool is_overdue() const { return given_up_ >= config_.max_overdue_batches; }
-  // Writes the marker. Groups with offsets of this transaction are loaded again when they are next used.
+  // Writes the marker. The offsets of its transaction stay pending until it is visible.
   void end_transaction(const wire::EndTxnMarker& marker, PendingAppend::Finish done);
+  uint64_t markers_appended() const { return markers_appended_; }
   // The offsets in memory may be wrong, so they are loaded again before the next use.
   void invalidate_offsets(Group& group);
 
@@ -75,11 +79,13 @@ class Groups {
     size_t operator()(std::string_view id) const { return std::hash<std::string_view>()(id); }
   };
 
-  void append(std::vector<Record> records, PendingAppend append);
+  void append(std::vector<Record> records, PendingAppend append,
+              const std::optional<Transaction>& transaction = {});
   void appended(wire::ErrorCode error);
   void await_deadline();
   void give_up_waits();
   void marked(wire::ErrorCode error);
+  bool has_ended_since(uint64_t marked, const StoredGroup& stored) const;
   void loaded(Group& group, uint64_t marked, Result<StoredGroup> stored);
   void end_waits(Group& group, wire::ErrorCode error, int64_t due_ms);
   void await_loads(int64_t delay_ms);
@@ -97,16 +103,22 @@ class Groups {
   std::list<Group*> busy_;
   std::list<Group*> idle_;  // the last used one is in front
   size_t idle_weight_ = 0;
-  std::unordered_set<Group*> in_transactions_;  // groups with transactional offsets
+  // The groups that have, or had, pending offsets of each producer.
+  std::map<ProducerId, std::set<std::string>> in_transactions_;
+  int64_t order_ = int64_t{1} << 62;  // above the offsets of all records that are loaded
   std::deque<PendingAppend> appends_;
   size_t given_up_ = 0;  // the number of batches at the front for which no request waits any more
   std::unique_ptr<Timer> deadline_;
   struct PendingMarker {
     ProducerId producer;
+    bool commit;
+    int64_t order;
     PendingAppend::Finish done;
   };
   std::deque<PendingMarker> markers_;
-  uint64_t marked_ = 0;  // markers that became visible
+  uint64_t marked_ = 0;                 // markers that became visible
+  std::deque<ProducerId> last_marked_;  // the producers of the newest of them
+  uint64_t markers_appended_ = 0;
   struct PendingRead {
     Reader reader;  // null: timed out and answered
     int64_t deadline_ms;

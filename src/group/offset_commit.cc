@@ -1,4 +1,4 @@
-// OffsetCommit.
+// OffsetCommit and TxnOffsetCommit.
 #include "offsets.h"
 
 namespace tributary::group {
@@ -68,7 +68,8 @@ void Offsets::commit(Group& group, const RequestInfo& info, const wire::OffsetCo
       [response = std::move(work.response), reply = std::move(reply)](ErrorCode error) mutable {
         if (error != ErrorCode::kNone) fail_the_rest(response, append_error_for_client(error));
         reply(response);
-      });
+      },
+      info.transaction);
 }
 
 void Offsets::commit_topic(Group& group, const RequestInfo& info, const wire::OffsetCommitRequest& request,
@@ -98,7 +99,9 @@ void Offsets::commit_topic(Group& group, const RequestInfo& info, const wire::Of
     answer.partition_index = partition.partition_index;
     answer.error_code = verdict();
     if (answer.error_code != ErrorCode::kNone) continue;
-    auto& [key, commit] = slot(group.offsets, {topic.name, partition.partition_index});
+    OffsetMap& offsets =
+        info.transaction ? group.transactional_offsets[info.transaction->producer_id] : group.offsets;
+    auto& [key, commit] = slot(offsets, {topic.name, partition.partition_index});
     commit.offset = partition.committed_offset;
     commit.leader_epoch =
         partition.committed_leader_epoch < 0 ? kNoLeaderEpoch : LeaderEpoch{partition.committed_leader_epoch};
@@ -106,6 +109,7 @@ void Offsets::commit_topic(Group& group, const RequestInfo& info, const wire::Of
     commit.commit_timestamp = work.now;
     commit.expire_timestamp = work.expire_timestamp;
     commit.topic_id = topic_id;
+    commit.order = groups_.next_order();
     work.records.push_back(offset_commit_record(group.id, key, commit));
   }
 }
@@ -122,9 +126,13 @@ ErrorCode Offsets::may_commit(Group& group, const RequestInfo& info,
   }
   const ClassicGroup& classic = group.classic;
   if (generation < 0 && classic.state() == GroupState::kEmpty) return ErrorCode::kNone;
+  // Producers before KIP-447 do not name their consumer.
+  if (info.transaction && generation < 0 && request.member_id.empty() && !request.group_instance_id)
+    return ErrorCode::kNone;
   const ErrorCode error = classic.validate(request.member_id, request.group_instance_id);
   if (error != ErrorCode::kNone) return error;
   if (generation != classic.generation()) return ErrorCode::kIllegalGeneration;
+  if (info.transaction) return ErrorCode::kNone;
   if (classic.state() == GroupState::kCompletingRebalance) return ErrorCode::kRebalanceInProgress;
   membership_.renew_session(group, *classic.find(request.member_id));
   return ErrorCode::kNone;

@@ -27,6 +27,7 @@ Status add_offset(StoredGroup& stored, std::string_view group, Part part, view_k
   }
   TRIBUTARY_ASSIGN(const OffsetValue found, decode_offset_value(value));
   TRIBUTARY_ASSIGN(auto commit, decode_commit(group, *of, found.record));
+  commit.order = found.log_offset;
   into->emplace_hint(into->end(), std::move(*of), std::move(commit));
   return {};
 }

@@ -189,6 +189,10 @@ std::optional<SegmentCheck> Log::closed_segment_from(Offset offset) const {
                           {(*found)->path(SegmentPart::kLog), (*found)->size, (*found)->base, next});
 }
 std::vector<ActiveProducer> Log::active_producers() const { return impl_->producers.active(); }
+std::optional<ActiveProducer> Log::find_producer(ProducerId id) const {
+  return impl_->producers.describe(raw(id));
+}
+std::optional<ActiveProducer> Log::oldest_open_transaction() const { return impl_->producers.oldest_open(); }
 size_t Log::producer_count() const { return impl_->producers.size(); }
 std::vector<uint8_t> Log::producer_snapshot() const { return encode_snapshot(impl_->producers, {}); }
 Status Log::take_producers(ByteView snapshot) { return impl_->take_producers(snapshot); }

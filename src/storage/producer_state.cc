@@ -187,11 +187,16 @@ size_t ProducerState::expire(TimestampMs now, int64_t idle_ms) {
 std::vector<ActiveProducer> ProducerState::active() const {
   std::vector<ActiveProducer> all;
   all.reserve(producers_.size());
-  for_each([&](int64_t id, const ProducerEntry& entry) {
-    all.push_back({ProducerId{id}, entry.epoch, entry.last_sequence(), entry.last_timestamp,
-                   entry.coordinator_epoch, entry.txn_first_offset});
-  });
+  for (const int64_t id : by_use_) all.push_back(*describe(id));
   return all;
+}
+
+std::optional<ActiveProducer> ProducerState::describe(int64_t producer_id) const {
+  const ProducerEntry* entry = find(producer_id);
+  if (entry == nullptr) return std::nullopt;
+  return ActiveProducer{ProducerId{producer_id},  entry->epoch,
+                        entry->last_sequence(),   entry->last_timestamp,
+                        entry->coordinator_epoch, entry->txn_first_offset};
 }
 
 void ProducerState::clear() {

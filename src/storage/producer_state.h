@@ -97,6 +97,10 @@ class ProducerState {
 
   size_t expire(TimestampMs now, int64_t idle_ms);
   std::vector<ActiveProducer> active() const;
+  std::optional<ActiveProducer> describe(int64_t producer_id) const;
+  std::optional<ActiveProducer> oldest_open() const {
+    return open_.empty() ? std::nullopt : describe(open_.begin()->second);
+  }
   void clear();
 
   // Adds an entry of a snapshot. Call it in the order of last use, oldest first.

@@ -38,9 +38,8 @@ std::vector<std::string> reasons_against(const Image& image, NodeId self,
 Status check_serving_alone(ImagePtr image, const quorum::RaftOptions& voter,
                            std::span<const Uuid> log_directories, bool all_directories_readable);
 
-// Returns the reasons against joining a cluster that other nodes control: its feature levels, and
-// transactional ids, since this node could become their coordinator.
-std::vector<std::string> reasons_against_joining(const Image& image, bool allow_unserved_transactions);
+// Returns the reasons against joining a cluster that other nodes control: its feature levels.
+std::vector<std::string> reasons_against_joining(const Image& image);
 
 // Returns a warning if the cluster has another min.insync.replicas than this broker's configuration, else an
 // empty text. A new cluster stores the value of its first active controller, as in Kafka.

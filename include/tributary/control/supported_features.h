@@ -7,6 +7,8 @@
 
 namespace tributary::control {
 
+class Image;
+
 struct SupportedFeature {
   std::string_view name;
   int16_t min_level;
@@ -17,6 +19,10 @@ struct SupportedFeature {
 std::span<const SupportedFeature> supported_features();
 // Returns these, and kAuthorizerFeature if the node has an authorizer.
 std::vector<SupportedFeature> registered_features(bool has_authorizer);
+int16_t level_of(const Image& image, std::string_view feature);  // 0 if it is not finalized
+inline constexpr std::string_view kGroupVersionFeature = "group.version";
+inline constexpr std::string_view kStreamsVersionFeature = "streams.version";
+inline constexpr std::string_view kTransactionVersionFeature = "transaction.version";
 inline constexpr std::string_view kKRaftVersionFeature = "kraft.version";
 // Brokers recognize each other as Tributary by this feature. Apache Kafka's controllers store it, but would
 // not know what to do with a finalized level.

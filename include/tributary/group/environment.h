@@ -17,9 +17,15 @@ namespace tributary::group {
 
 using coordinator::Timer;
 
+struct Transaction {
+  ProducerId producer_id;
+  int16_t producer_epoch;
+};
+
 class Environment : public coordinator::Environment {
  public:
-  // Appends the marker that ends a transaction, under the rules of append().
+  // These two follow the rules of append().
+  virtual void append_in(const Transaction& transaction, std::vector<Record> records, AppendDone done) = 0;
   virtual void append_marker(const wire::EndTxnMarker& marker, AppendDone done) = 0;
 
   // Loads a group from the view, including every record whose `done` has been called. The result is an empty

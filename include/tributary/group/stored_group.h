@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "tributary/base/ids.h"
@@ -38,7 +39,11 @@ struct CommittedOffset {
   TimestampMs commit_timestamp = kNoTimestamp;
   TimestampMs expire_timestamp = kNoTimestamp;  // only commits of clients before 2.1 set it
   Uuid topic_id{};                              // zero if the client did not send it
-  bool operator==(const CommittedOffset&) const = default;
+  int64_t order = 0;                            // higher for later records; not part of the record
+  auto fields() const {
+    return std::tie(offset, leader_epoch, metadata, commit_timestamp, expire_timestamp, topic_id);
+  }
+  bool operator==(const CommittedOffset& other) const { return fields() == other.fields(); }
 };
 using OffsetMap = std::map<TopicPartition, CommittedOffset, TopicPartitionLess>;
 

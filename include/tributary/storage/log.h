@@ -379,6 +379,8 @@ class Log {
   std::optional<SegmentCheck> closed_segment_from(Offset offset) const;
 
   std::vector<ActiveProducer> active_producers() const;
+  std::optional<ActiveProducer> find_producer(ProducerId id) const;
+  std::optional<ActiveProducer> oldest_open_transaction() const;
   size_t producer_count() const;
   std::vector<uint8_t> producer_snapshot() const;  // their present state, as in Kafka's .snapshot files
   // For an empty log that starts above 0: takes the producers of a snapshot that wrote last before that.

@@ -5,6 +5,7 @@
 #include "api/delegation_tokens.h"
 #include "api/handler.h"
 #include "api/handlers.h"
+#include "api/transaction_handlers.h"
 #include "security/no_login_due.h"
 #include "tributary/wire/messages/add_raft_voter.h"
 #include "tributary/wire/messages/alter_client_quotas.h"
@@ -116,12 +117,13 @@ constexpr auto kDeclared = std::to_array<Api>({
                  named("WRITE on the transactional id, or on any topic, or IDEMPOTENT_WRITE"))),
     handled<OffsetForLeaderEpochRequest, &offset_for_leader_epoch>(
         named("DESCRIBE on topic, or CLUSTER_ACTION")),
-    in_clusters(answered<AddPartitionsToTxnRequest, &add_partitions_to_txn>(
-        named("WRITE on transactional id and topic; a broker CLUSTER_ACTION"))),
-    in_clusters(answered<AddOffsetsToTxnRequest, &add_offsets_to_txn>(
-        named("WRITE on transactional id, READ on group"))),
-    in_clusters(answered<EndTxnRequest, &end_txn>(named("WRITE on transactional id"))),
+    handled<AddPartitionsToTxnRequest, &add_partitions_to_txn>(
+        named("WRITE on transactional id and topic; a broker CLUSTER_ACTION")),
+    handled<AddOffsetsToTxnRequest, &add_offsets_to_txn>(named("WRITE on transactional id, READ on group")),
+    handled<EndTxnRequest, &end_txn>(named("WRITE on transactional id")),
     handled<WriteTxnMarkersRequest, &write_txn_markers>(cluster(kAlter, kClusterAction)),
+    handled<TxnOffsetCommitRequest, &txn_offset_commit>(
+        named("WRITE on transactional id, READ on group and topic")),
     answered<DescribeAclsRequest, &describe_acls>(cluster(kDescribe)),
     handled<CreateAclsRequest, &create_acls>(cluster(kAlter)),
     handled<DeleteAclsRequest, &delete_acls>(cluster(kAlter)),
@@ -152,6 +154,8 @@ constexpr auto kDeclared = std::to_array<Api>({
     answered<DescribeClusterRequest, &describe_cluster>(kNothing),
     handled<DescribeProducersRequest, &describe_producers>(named("READ on topic")),
     forwarded<UnregisterBrokerRequest>(cluster(kAlter)),
+    handled<DescribeTransactionsRequest, &describe_transactions>(named("DESCRIBE on transactional id")),
+    handled<ListTransactionsRequest, &list_transactions>(named("DESCRIBE on transactional id")),
     answered<ListConfigResourcesRequest, &list_config_resources>(cluster(kDescribeConfigs)),
     answered<ConsumerGroupHeartbeatRequest, &consumer_group_heartbeat>(kNothing),
     answered<DescribeTopicPartitionsRequest, &describe_topic_partitions>(named("DESCRIBE on topic")),

@@ -1,7 +1,6 @@
 #include "api/broker_context.h"
 
 #include "api/fetch_session.h"
-#include "api/producer_ids.h"
 #include "archive/archive_cache.h"
 #include "cluster/cluster_member.h"
 #include "cluster/directory_reports.h"
@@ -12,6 +11,7 @@
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
 #include "shard/shard.h"
+#include "transactions/producer_ids.h"
 
 namespace tributary::broker {
 

@@ -8,7 +8,6 @@
 namespace tributary::broker {
 
 class FetchSessionCache;
-class ProducerIds;
 
 struct BrokerContext : ArchiveContext {
   const bool auto_create_topics;
@@ -16,8 +15,7 @@ struct BrokerContext : ArchiveContext {
   std::atomic<bool> knows_cluster{false};
   std::string rack;
   std::unique_ptr<FetchSessionCache> fetch_sessions;
-  std::unique_ptr<ProducerIds> producer_ids;  // control thread
-  CreationFaults creation_faults;             // control thread
+  CreationFaults creation_faults;  // control thread
   net::RateLimit creation_log;
   std::vector<RefusedBatches> refused_batches;  // each shard uses its own
 

@@ -1,5 +1,6 @@
-// FindCoordinator. Returns the leader of the group's partition of __consumer_offsets. The first request
-// creates that topic, and gets its response when the topic exists, if that does not take long.
+// FindCoordinator. Returns the leader of the key's partition of __consumer_offsets or __transaction_state.
+// The first request creates that topic, and gets its response when the topic exists, if that does not take
+// long.
 #include "api/answer_in_time.h"
 #include "api/broker_context.h"
 #include "api/cut_off.h"
@@ -8,6 +9,7 @@
 #include "replication/shard_replicas.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::broker {
 namespace {
@@ -29,17 +31,18 @@ FoundCoordinator refusal(std::string_view key, ErrorCode error, std::string_view
   return answer;
 }
 
-// This broker supports neither share groups nor transactions. If other brokers of the cluster coordinate
-// transactions, the client gets their address instead, or a retriable error for partitions that this broker
-// leads. Otherwise a transactional client must stop instead of retrying forever, and this is the only fatal
-// error that all of those clients know.
-// With an authorizer, it would send the operator in search of a missing rule.
-FoundCoordinator not_built(const Request& request, std::string_view key, int8_t type) {
-  const ErrorCode fatal = request.context().has_authorizer ? ErrorCode::kUnsupportedVersion
-                                                           : ErrorCode::kTransactionalIdAuthorizationFailed;
-  return type == kTransaction ? refusal(key, fatal, "This broker does not support transactions yet")
-                              : refusal(key, ErrorCode::kInvalidRequest,
-                                        "This broker does not support that type of coordinator");
+// Returns why __transaction_state must not be created yet, or an empty text. Older versions would not
+// coordinate its partitions, and would not start again.
+std::string reason_against_transactions(const control::Image& image) {
+  for (const auto& [id, broker] : image.brokers()) {
+    const auto has = [&](std::string_view name) {
+      return std::ranges::count(broker->features, name, &control::FeatureRange::name) > 0;
+    };
+    if (has(control::kTributaryFeature) && !has(control::kTransactionVersionFeature))
+      return fmt::format("Broker {} runs a version without transactions; upgrade or decommission it",
+                         raw(id));
+  }
+  return "";
 }
 
 FoundCoordinator leader_of(Request& request, const control::Image& image, const control::TopicPtr& topic,
@@ -51,8 +54,7 @@ FoundCoordinator leader_of(Request& request, const control::Image& image, const 
   const auto broker = image.find_broker(leader);
   const auto* endpoint =
       broker && !broker->fenced ? endpoint_on(*broker, request.connection().listener().name) : nullptr;
-  const bool unserved = topic->name == control::kTransactionStateTopic && leader == request.context().node_id;
-  if (endpoint == nullptr || unserved) return refusal(key, ErrorCode::kCoordinatorNotAvailable, kUnavailable);
+  if (endpoint == nullptr) return refusal(key, ErrorCode::kCoordinatorNotAvailable, kUnavailable);
   FoundCoordinator answer;
   answer.key = key;
   answer.node_id = raw(leader);
@@ -100,11 +102,15 @@ void deny_coordinators(const Request& request, const wire::FindCoordinatorReques
 void answer(Request& request, const wire::FindCoordinatorRequest& message) {
   const control::ImagePtr image = request.shard().image();
   const auto transactions = image->find_topic(control::kTransactionStateTopic);
+  const std::string obstacle =
+      transactions || message.key_type != kTransaction ? "" : reason_against_transactions(*image);
   const auto find = [&](std::string_view key) {
     if (message.key_type == kGroup) return leader_of(request, *image, image->find_topic(kOffsetsTopic), key);
-    if (message.key_type == kTransaction && transactions && !request.context().is_single_node)
-      return leader_of(request, *image, transactions, key);
-    return not_built(request, key, message.key_type);
+    if (message.key_type != kTransaction)
+      return refusal(key, ErrorCode::kInvalidRequest,
+                     "This broker does not support that type of coordinator");
+    return obstacle.empty() ? leader_of(request, *image, transactions, key)
+                            : refusal(key, ErrorCode::kUnsupportedVersion, obstacle);
   };
   wire::FindCoordinatorResponse response;
   if (request.version() >= kFirstWithKeys) {
@@ -134,9 +140,13 @@ void find_coordinator(RequestPtr request, const wire::FindCoordinatorRequest& me
       deny_coordinators(now, message, response);
     });
   }
-  if (message.key_type != kGroup || request->shard().image()->find_topic(kOffsetsTopic))
-    return answer(*request, message);
-  context.groups.topic.ensure([found, end = answer_in_time(std::move(request), found)] { end(found); });
+  const control::Image& image = *request->shard().image();
+  Coordinators::Kind& kind = message.key_type == kGroup ? context.groups : context.transactions;
+  if (image.find_topic(kind.view.kind().topic)) return answer(*request, message);
+  const bool may_create = message.key_type == kGroup ||
+                          (message.key_type == kTransaction && reason_against_transactions(image).empty());
+  if (!may_create) return answer(*request, message);
+  kind.topic.ensure([found, end = answer_in_time(std::move(request), found)] { end(found); });
 }
 
 }  // namespace tributary::broker

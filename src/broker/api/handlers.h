@@ -1,8 +1,6 @@
 // The functions of the API table. They run on the connection's shard, unless the table says `controlled`.
 #pragma once
 #include "shard/request.h"
-#include "tributary/wire/messages/add_offsets_to_txn.h"
-#include "tributary/wire/messages/add_partitions_to_txn.h"
 #include "tributary/wire/messages/alter_configs.h"
 #include "tributary/wire/messages/alter_partition_reassignments.h"
 #include "tributary/wire/messages/alter_replica_log_dirs.h"
@@ -25,12 +23,10 @@
 #include "tributary/wire/messages/describe_producers.h"
 #include "tributary/wire/messages/describe_topic_partitions.h"
 #include "tributary/wire/messages/describe_user_scram_credentials.h"
-#include "tributary/wire/messages/end_txn.h"
 #include "tributary/wire/messages/fetch.h"
 #include "tributary/wire/messages/find_coordinator.h"
 #include "tributary/wire/messages/heartbeat.h"
 #include "tributary/wire/messages/incremental_alter_configs.h"
-#include "tributary/wire/messages/init_producer_id.h"
 #include "tributary/wire/messages/join_group.h"
 #include "tributary/wire/messages/leave_group.h"
 #include "tributary/wire/messages/list_config_resources.h"
@@ -43,7 +39,6 @@
 #include "tributary/wire/messages/offset_for_leader_epoch.h"
 #include "tributary/wire/messages/produce.h"
 #include "tributary/wire/messages/sync_group.h"
-#include "tributary/wire/messages/write_txn_markers.h"
 
 namespace tributary::broker {
 
@@ -58,13 +53,7 @@ void offset_for_leader_epoch(RequestPtr request, const wire::OffsetForLeaderEpoc
 void metadata(RequestPtr request, const wire::MetadataRequest& message);
 void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& message);
 void describe_log_dirs(RequestPtr request, const wire::DescribeLogDirsRequest& message);
-void write_txn_markers(RequestPtr request, const wire::WriteTxnMarkersRequest& message);
 void describe_producers(RequestPtr request, const wire::DescribeProducersRequest& message);
-wire::AddPartitionsToTxnResponse add_partitions_to_txn(Request& request,
-                                                       const wire::AddPartitionsToTxnRequest& message);
-wire::AddOffsetsToTxnResponse add_offsets_to_txn(Request& request,
-                                                 const wire::AddOffsetsToTxnRequest& message);
-wire::EndTxnResponse end_txn(Request& request, const wire::EndTxnRequest& message);
 wire::DescribeClusterResponse describe_cluster(Request& request, const wire::DescribeClusterRequest& message);
 void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message);
 wire::DescribeTopicPartitionsResponse describe_topic_partitions(
@@ -100,6 +89,5 @@ void forward_users(RequestPtr request, wire::AlterUserScramCredentialsRequest& m
 // Run on the control thread, or use it.
 wire::AlterReplicaLogDirsResponse alter_replica_log_dirs(Request& request,
                                                          const wire::AlterReplicaLogDirsRequest& message);
-void init_producer_id(RequestPtr request, const wire::InitProducerIdRequest& message);
 
 }  // namespace tributary::broker

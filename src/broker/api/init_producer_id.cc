@@ -2,10 +2,10 @@
 #include "api/answer_in_time.h"
 #include "api/broker_context.h"
 #include "api/cut_off.h"
-#include "api/handlers.h"
-#include "api/producer_ids.h"
+#include "api/transaction_handlers.h"
 #include "replication/shard_replicas.h"
 #include "shard/shard.h"
+#include "transactions/producer_ids.h"
 
 namespace tributary::broker {
 namespace {
@@ -33,21 +33,11 @@ void init_producer_id(RequestPtr request, const wire::InitProducerIdRequest& mes
     return request->refuse(ErrorCode::kTransactionalIdAuthorizationFailed);
   if (!message.transactional_id && !access.authorize_producer_id())
     return request->refuse(ErrorCode::kClusterAuthorizationFailed);
-  wire::InitProducerIdResponse response;
-  response.producer_epoch = -1;
-  if (message.transactional_id) {
-    // Transactions are not supported. Clients may retry only in a cluster: another broker may support them.
-    const auto refused = request->context().is_single_node ? ErrorCode::kUnsupportedVersion
-                                                           : ErrorCode::kCoordinatorNotAvailable;
-    response.error_code = message.transactional_id->empty() ? ErrorCode::kInvalidRequest : refused;
-    return request->respond(response);
-  }
   // A client that wants to keep its producer id must send both the id and its epoch. Without transactions, it
   // gets a new id anyway.
-  if ((message.producer_id == -1) != (message.producer_epoch == -1)) {
-    response.error_code = ErrorCode::kInvalidRequest;
-    return request->respond(response);
-  }
+  if ((message.producer_id == -1) != (message.producer_epoch == -1))
+    return request->refuse(ErrorCode::kInvalidRequest);
+  if (message.transactional_id) return init_transactional_id(std::move(request), message);
   BrokerContext& context = request->context<BrokerContext>();
   const Answer late = answer_with(fail(Errc::kBusy, "no controller answered"));
   if (request->shard().replicas().is_replaced()) return relay_init_producer_id(std::move(request), late);

@@ -9,6 +9,8 @@
 #include "partitions/full_disks.h"
 #include "partitions/partitions_context.h"
 #include "shard/shard.h"
+#include "transactions/add_partitions.h"
+#include "transactions/shard_transactions.h"
 #include "tributary/base/countdown.h"
 #include "tributary/control/topic_names.h"
 #include "tributary/net/connection.h"
@@ -22,6 +24,8 @@ using Answer = wire::ProduceResponse::PartitionProduceResponse;
 constexpr int16_t kProduceTopicIdsSince = 13;
 constexpr int16_t kFirstVersionWithZstd = 7;
 constexpr int16_t kProduceHintsSince = 10;
+constexpr int16_t kProduceAbortableSince = 11;
+constexpr int16_t kProduceAddsSince = 12;
 // For a write on another shard, and its sync: then the disk hangs.
 constexpr int32_t kLongestWriteMs = 30'000;
 
@@ -54,9 +58,8 @@ std::optional<storage::AppendError> fault_of(const std::optional<ByteView>& reco
   if (batch->codec_id() == static_cast<int>(wire::Codec::kZstd) && version < kFirstVersionWithZstd) {
     return refuse(ErrorCode::kUnsupportedCompressionType, "zstd needs Produce version 7");
   }
-  if (batch->is_transactional()) {
-    return refuse(ErrorCode::kInvalidTxnState, "This broker does not support transactions");
-  }
+  if (batch->is_transactional() && !batch->has_producer())
+    return refuse(ErrorCode::kInvalidRecord, "A transactional batch must have a producer id");
   return std::nullopt;
 }
 
@@ -140,7 +143,8 @@ class ProduceOperation final : public replica::AppendObserver,
   ProduceOperation(RequestPtr request, const wire::ProduceRequest& message)
       : request_(std::move(request)),
         acks_(acks_to_wait_for(*request_, message.acks)),
-        timeout_ms_(message.timeout_ms) {}
+        timeout_ms_(message.timeout_ms),
+        transactional_id_(message.transactional_id) {}
 
   void start(const wire::ProduceRequest& message, const Access& access);
   void on_append_done(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) override;
@@ -150,8 +154,8 @@ class ProduceOperation final : public replica::AppendObserver,
   void lay_out(const wire::ProduceRequest& message);
   void append_one(const wire::ProduceRequest::TopicProduceData& topic,
                   const wire::ProduceRequest::PartitionProduceData& data, uint32_t slot);
-  void append_remotely(size_t shard, Uuid topic, int32_t index, MutableBytes batch,
-                       std::optional<SequenceRange> range, uint32_t slot);
+  void append_later(const PartitionLocation& place, int32_t index, MutableBytes batch,
+                    std::optional<SequenceRange> range, uint32_t slot);
   bool may_write_internal() const { return request_->client_id() == "__admin_client"; }
   void done_one();
   void finish();
@@ -161,6 +165,7 @@ class ProduceOperation final : public replica::AppendObserver,
   RequestPtr request_;
   const int16_t acks_;
   const int32_t timeout_ms_;
+  const std::optional<std::string_view> transactional_id_;  // valid during start()
   wire::ProduceResponse response_;
   std::vector<Answer*> answers_;  // by slot, into response_; null when it is final
   Countdown pending_;
@@ -169,22 +174,72 @@ class ProduceOperation final : public replica::AppendObserver,
   net::TimerQueue::Handle timeout_;
 };
 
-// Carries the outcome of an append on another shard home, and holds the batch until it is written there.
-class RemoteAppend final : public replica::AppendObserver {
+// A batch for another shard, or one that may have to wait for its transaction's coordinator. Holds the batch
+// until it is written, and carries the outcome home. Runs on the partition's shard.
+class LaterAppend final : public replica::AppendObserver, public std::enable_shared_from_this<LaterAppend> {
  public:
-  RemoteAppend(Shard& home, std::shared_ptr<ProduceOperation> operation, Request::HeldFrame frame)
-      : home_(home), operation_(std::move(operation)), frame_(std::move(frame)) {}
-  void release_frame() { frame_ = {}; }
-  void on_append_done(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) override {
-    home_.post([operation = operation_, slot, error, info] { operation->on_append_done(slot, error, info); });
+  struct Order {
+    Uuid topic;
+    int32_t index;
+    MutableBytes batch;
+    std::optional<SequenceRange> range;
+    uint32_t slot;
+    int16_t acks;
+    bool may_write_internal;
+  };
+  LaterAppend(Request& request, Shard& owner, std::shared_ptr<ProduceOperation> operation, const Order& order)
+      : home_(request.shard()),
+        owner_(owner),
+        operation_(std::move(operation)),
+        order_(order),
+        frame_(request.hold(order.batch)) {}
+
+  void stage(const RefusedBatches::Refusal& verdict = {}) {
+    auto refusal = refused_on(owner_).keep_order(order_.range, [&]() -> RefusedBatches::Refusal {
+      if (verdict) return verdict;
+      replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
+      if (partition == nullptr)
+        return storage::AppendError{owner_.why_absent(order_.topic, order_.index), {}, {}};
+      return stage_batch(owner_, *partition, order_.batch, order_.acks, order_.may_write_internal,
+                         shared_from_this(), order_.slot);
+    });
+    if (!refusal) return owner_.schedule([self = shared_from_this()] { self->frame_ = {}; });
+    owner_.submit(home_.index(), [operation = operation_, slot = order_.slot,
+                                  error = std::move(*refusal)](Shard&) { operation->refuse(slot, error); });
   }
-  void refuse(uint32_t slot, storage::AppendError error) {
-    home_.post([operation = operation_, slot, error = std::move(error)] { operation->refuse(slot, error); });
+
+  void verify_and_stage(std::string transactional_id, int16_t version) {
+    const replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
+    if (partition == nullptr || refuse_topic(*partition, order_.may_write_internal))
+      return stage();  // it refuses
+    const SequenceRange& range = *order_.range;
+    txn::Append append{std::move(transactional_id),
+                       {ProducerId{range.stream.producer}, range.stream.epoch},
+                       {partition->name().topic, order_.index},
+                       version >= kProduceAddsSince,
+                       range.first};
+    owner_.transactions().admit(std::move(append), [self = shared_from_this(), version](ErrorCode error) {
+      if (error == ErrorCode::kNone) return self->stage();
+      self->stage(storage::AppendError{
+          verification_error_for_client(error, ErrorCode::kNotEnoughReplicas,
+                                        version >= kProduceAbortableSince),
+          fmt::format("Cannot verify that the partition is in the producer's transaction: {}",
+                      wire::error_name(error)),
+          {}});
+    });
   }
 
  private:
+  void on_append_done(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) override {
+    owner_.submit(home_.index(), [operation = operation_, slot, error, info](Shard&) {
+      operation->on_append_done(slot, error, info);
+    });
+  }
+
   Shard& home_;
-  std::shared_ptr<ProduceOperation> operation_;
+  Shard& owner_;
+  const std::shared_ptr<ProduceOperation> operation_;
+  const Order order_;
   Request::HeldFrame frame_;
 };
 
@@ -233,27 +288,30 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
     if (place.error != ErrorCode::kNone) return storage::AppendError{place.error, {}, {}};
     if (auto fault = fault_of(data.records, request_->version())) return fault;
     const MutableBytes batch = mutable_bytes(*data.records);
-    if (place.partition != nullptr)
+    const bool is_transactional = range && range->is_transactional;
+    if (is_transactional && !transactional_id_)
+      return storage::AppendError{
+          ErrorCode::kTransactionalIdAuthorizationFailed, "The request has no transactional id", {}};
+    if (place.partition != nullptr && !is_transactional)
       return stage_batch(shard, *place.partition, batch, acks_, may_write_internal(), shared_from_this(),
                          slot);
-    append_remotely(place.shard, place.topic_id, data.index, batch, range, slot);
+    append_later(place, data.index, batch, range, slot);
     return std::nullopt;
   });
   if (refusal) refuse(slot, *refusal);
 }
 
-void ProduceOperation::append_remotely(size_t shard, Uuid topic, int32_t index, MutableBytes batch,
-                                       std::optional<SequenceRange> range, uint32_t slot) {
-  auto remote = std::make_shared<RemoteAppend>(request_->shard(), shared_from_this(), request_->hold(batch));
-  request_->shard().submit(shard, [remote, topic, index, batch, range, slot, acks = acks_,
-                                   internal = may_write_internal()](Shard& owner) {
-    const auto refusal = refused_on(owner).keep_order(range, [&]() -> RefusedBatches::Refusal {
-      replica::Partition* partition = owner.find_partition(topic, index);
-      if (partition == nullptr) return storage::AppendError{owner.why_absent(topic, index), {}, {}};
-      return stage_batch(owner, *partition, batch, acks, internal, remote, slot);
-    });
-    if (refusal) return remote->refuse(slot, *refusal);
-    owner.schedule([remote] { remote->release_frame(); });
+void ProduceOperation::append_later(const PartitionLocation& place, int32_t index, MutableBytes batch,
+                                    std::optional<SequenceRange> range, uint32_t slot) {
+  Shard& home = request_->shard();
+  auto append = std::make_shared<LaterAppend>(
+      *request_, *home.context().shards[place.shard], shared_from_this(),
+      LaterAppend::Order{place.topic_id, index, batch, range, slot, acks_, may_write_internal()});
+  if (!range || !range->is_transactional)
+    return home.submit(place.shard, [append = std::move(append)](Shard&) { append->stage(); });
+  home.submit(place.shard, [append = std::move(append), id = std::string(*transactional_id_),
+                            version = request_->version()](Shard&) mutable {
+    append->verify_and_stage(std::move(id), version);
   });
 }
 

@@ -25,6 +25,7 @@ struct SequenceRange {
   Stream stream;
   int32_t first;
   int32_t next;  // the first of the next batch
+  bool is_transactional = false;
 
   // Null unless the records are a batch of an idempotent producer.
   static std::optional<SequenceRange> of(size_t topic, int32_t partition, ByteView records) {
@@ -33,7 +34,8 @@ struct SequenceRange {
     const int32_t last = batch->last_sequence();
     return SequenceRange{{raw(batch->producer_id()), batch->producer_epoch(), topic, partition},
                          batch->base_sequence(),
-                         last == INT32_MAX ? 0 : last + 1};
+                         last == INT32_MAX ? 0 : last + 1,
+                         batch->is_transactional()};
   }
 };
 

@@ -142,7 +142,7 @@ void ClusterMember::show() {
 // Returns an error if this process must not use the image.
 Status ClusterMember::take_image() {
   if (!std::exchange(acted_on_, follower_.image())) {
-    const auto reasons = control::reasons_against_joining(*acted_on_, options_.allow_unserved_transactions);
+    const auto reasons = control::reasons_against_joining(*acted_on_);
     if (!reasons.empty()) return fail(Errc::kUnsupported, fmt::format("{}", fmt::join(reasons, "; ")));
   }
   return check_registration();

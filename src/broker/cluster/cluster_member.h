@@ -20,7 +20,6 @@ struct ClusterMemberOptions {
   control::BrokerLifecycleOptions life;
   bool is_broker = true;        // else this node is only a controller, and does not register
   bool is_single_node = false;  // its controller needs no heartbeats to know that it lives
-  bool allow_unserved_transactions = false;
   std::shared_ptr<const config::Values> values;
   const Clock* clock = nullptr;  // outlives the member
 };

@@ -37,14 +37,13 @@ ClusterMemberOptions cluster_member_options(const config::Values& values) {
   ClusterMemberOptions options;
   options.life.has_authorizer = control::has_authorizer(values);
   if (config::is_single_node(values)) {
-    options.is_single_node = options.allow_unserved_transactions = true;
+    options.is_single_node = true;
     options.life.heartbeat_interval_ms = kSingleNodeBeatMs;
     return options;
   }
   options.life.heartbeat_interval_ms = values.get_long("broker.heartbeat.interval.ms");
   options.life.registration_timeout_ms = values.get_long("initial.broker.registration.timeout.ms");
   if (!values.get_bool("controlled.shutdown.enable")) options.life.shutdown_timeout_ms = 0;
-  options.allow_unserved_transactions = values.get_bool("allow_unserved_transactions");
   return options;
 }
 

@@ -9,6 +9,17 @@ GroupEnvironment::GroupEnvironment(CoordinatorLog& log)
     : LogEnvironment(
           log, static_cast<wire::Codec>(log.shard().values().get_int("offsets.topic.compression.codec"))) {}
 
+void GroupEnvironment::append_in(const group::Transaction& transaction, std::vector<group::Record> records,
+                                 AppendDone done) {
+  log_.append(std::move(records),
+              {.codec = codec_,
+               .producer_id = transaction.producer_id,
+               .producer_epoch = transaction.producer_epoch,
+               .base_sequence = 0,
+               .transactional = true},
+              std::move(done));
+}
+
 void GroupEnvironment::append_marker(const wire::EndTxnMarker& marker, AppendDone done) {
   log_.append_marker(marker, std::move(done));
 }

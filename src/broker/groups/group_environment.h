@@ -9,6 +9,8 @@ class GroupEnvironment final : public LogEnvironment<group::Environment> {
  public:
   explicit GroupEnvironment(CoordinatorLog& log);
 
+  void append_in(const group::Transaction& transaction, std::vector<group::Record> records,
+                 AppendDone done) override;
   void append_marker(const wire::EndTxnMarker& marker, AppendDone done) override;
   void load(const std::string& group, LoadDone done) override;
   int32_t partition_count(std::string_view topic) const override;

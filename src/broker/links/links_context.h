@@ -1,12 +1,12 @@
 // The part of the shared context that this folder adds: the links to other clusters.
 #pragma once
-#include "groups/groups_context.h"
+#include "transactions/transactions_context.h"
 
 namespace tributary::broker {
 
 class Links;
 
-struct LinksContext : GroupsContext {
+struct LinksContext : TransactionsContext {
   std::unique_ptr<Links> links;  // control thread
 
   explicit LinksContext(const ContextOptions& options);

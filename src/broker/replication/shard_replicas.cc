@@ -100,12 +100,6 @@ void ShardReplicas::set_role(replica::Partition& partition, const ReplicaRole& r
       if (replica != self()) followers_.expect(replica);
     }
     if (!led && coordinators != nullptr) coordinators->add(partition);
-    if (!led && partition.name().topic == control::kTransactionStateTopic) {
-      spdlog::warn(
-          "this broker became leader of {}-{} but does not support transactions: the transactional ids of "
-          "this partition have no coordinator until another broker leads it",
-          partition.name().topic, partition.name().partition);
-    }
   }
 }
 

@@ -208,6 +208,16 @@ void fill(const WriteTxnMarkersRequest& request, WriteTxnMarkersResponse& respon
   }
 }
 
+void fill(const TxnOffsetCommitRequest& request, TxnOffsetCommitResponse& response, Marker& marker) {
+  fill_partitions(request.topics, response.topics, marker);
+}
+
+void fill(const DescribeTransactionsRequest& request, DescribeTransactionsResponse& response,
+          Marker& marker) {
+  for (const std::string_view id : request.transactional_ids)
+    marker.add(response.transaction_states).transactional_id = id;
+}
+
 // ---- the cluster
 
 template <typename Asked, typename Answered>
@@ -360,6 +370,7 @@ constexpr Row kRefusable[] = {
     TRIBUTARY_ROW(DescribeProducers),
     TRIBUTARY_ROW(DescribeQuorum),
     TRIBUTARY_ROW(DescribeTopicPartitions),
+    TRIBUTARY_ROW(DescribeTransactions),
     TRIBUTARY_ROW(DescribeUserScramCredentials),
     TRIBUTARY_ROW(ElectLeaders),
     TRIBUTARY_ROW(EndQuorumEpoch),
@@ -378,6 +389,7 @@ constexpr Row kRefusable[] = {
     TRIBUTARY_ROW(ListGroups),
     TRIBUTARY_ROW(ListOffsets),
     TRIBUTARY_ROW(ListPartitionReassignments),
+    TRIBUTARY_ROW(ListTransactions),
     TRIBUTARY_ROW(Metadata),
     TRIBUTARY_ROW(OffsetCommit),
     TRIBUTARY_ROW(OffsetDelete),
@@ -389,6 +401,7 @@ constexpr Row kRefusable[] = {
     TRIBUTARY_ROW(SaslAuthenticate),
     TRIBUTARY_ROW(SaslHandshake),
     TRIBUTARY_ROW(SyncGroup),
+    TRIBUTARY_ROW(TxnOffsetCommit),
     TRIBUTARY_ROW(UnregisterBroker),
     TRIBUTARY_ROW(UpdateFeatures),
     TRIBUTARY_ROW(UpdateRaftVoter),

@@ -33,11 +33,13 @@ class ShardCoordinators;
 class ShardGroups;
 class ShardLinks;
 class ShardReplicas;
+class ShardTransactions;
 
 struct ShardParts {
   std::vector<std::unique_ptr<ShardPart>> all;
   std::vector<ShardCoordinators*> coordinators;  // of each kind
   ShardGroups* groups = nullptr;
+  ShardTransactions* transactions = nullptr;
   ShardArchive* archive = nullptr;
   ShardReplicas* replicas = nullptr;
   ShardLinks* links = nullptr;
@@ -152,6 +154,7 @@ class Shard final : public net::IoThread {
 
   const std::vector<ShardCoordinators*>& coordinators() { return parts_.coordinators; }
   ShardGroups& groups() { return *parts_.groups; }
+  ShardTransactions& transactions() { return *parts_.transactions; }
   ShardArchive& archive() { return *parts_.archive; }
   ShardReplicas& replicas() { return *parts_.replicas; }
   ShardLinks& links() { return *parts_.links; }

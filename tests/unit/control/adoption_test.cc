@@ -72,12 +72,9 @@ TEST_F(Adoption, OtherBroker_CountsUnlessItIsFenced) {
   EXPECT_THAT(reasons(), ElementsAre(HasSubstr("broker 2 still belongs to the cluster")));
 }
 
-TEST_F(Adoption, TransactionalIds_KeepFromJoiningUnlessToldOtherwise) {
-  EXPECT_TRUE(reasons_against_joining(*replay_.image(), false).empty());
+TEST_F(Adoption, TransactionalIds_AreNoReasonAgainstJoining) {
   ASSERT_TRUE(replay_.apply(topic_record("__transaction_state", test_id(2))));
-  EXPECT_THAT(reasons_against_joining(*replay_.image(), false),
-              ElementsAre(HasSubstr("allow_unserved_transactions")));
-  EXPECT_TRUE(reasons_against_joining(*replay_.image(), true).empty());
+  EXPECT_TRUE(reasons_against_joining(*replay_.image()).empty());
 }
 
 TEST_F(Adoption, OtherMinInsyncThanTheCluster_IsToldWithTheCommand) {

@@ -4,7 +4,8 @@
 
 namespace tributary::group {
 
-void apply_records(StoredGroups& groups, const std::vector<Record>& records) {
+void apply_records(StoredGroups& groups, const std::vector<Record>& records, ProducerId transaction,
+                   int64_t order) {
   for (const Record& record : records) {
     const auto value = record.value ? std::optional<ByteView>(*record.value) : std::nullopt;
     const auto event = parse_record(record.key, value);
@@ -13,10 +14,11 @@ void apply_records(StoredGroups& groups, const std::vector<Record>& records) {
       groups[metadata->group].metadata = metadata->metadata;
     } else if (const auto* offset = std::get_if<OffsetEvent>(&*event)) {
       StoredGroup& group = groups[offset->group];
-      group.offsets.erase(offset->partition);
       if (offset->commit) {
-        group.offsets.emplace(offset->partition, *offset->commit);
+        OffsetMap& offsets = transaction == kNoProducer ? group.offsets : group.pending_offsets[transaction];
+        (offsets[offset->partition] = *offset->commit).order = order;
       } else {
+        group.offsets.erase(offset->partition);
         for (auto& [producer, offsets] : group.pending_offsets) offsets.erase(offset->partition);
       }
     }
@@ -28,7 +30,9 @@ void apply_marker(StoredGroups& groups, const wire::EndTxnMarker& marker) {
   for (auto& [id, group] : groups) {
     auto ended = group.pending_offsets.extract(marker.producer_id);
     if (!ended || !marker.commit) continue;
-    for (auto& [partition, commit] : ended.mapped()) group.offsets.insert_or_assign(partition, commit);
+    for (auto& [partition, commit] : ended.mapped()) {
+      if (group.offsets[partition].order <= commit.order) group.offsets[partition] = commit;
+    }
   }
 }
 
@@ -83,7 +87,7 @@ bool MemoryEnvironment::run_append() {
     append_results.pop_front();
   }
   if (result == wire::ErrorCode::kNone) {
-    apply_records(view, batch.records);
+    apply_records(view, batch.records, batch.transaction, std::ssize(log));
     if (batch.marker) apply_marker(view, *batch.marker);
     log.push_back(std::move(batch.records));
   }

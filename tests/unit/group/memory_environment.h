@@ -16,7 +16,8 @@ namespace tributary::group {
 
 using StoredGroups = std::map<std::string, StoredGroup, std::less<>>;
 // What a batch does to the view.
-void apply_records(StoredGroups& groups, const std::vector<Record>& records);
+void apply_records(StoredGroups& groups, const std::vector<Record>& records,
+                   ProducerId transaction = kNoProducer, int64_t order = 0);
 void apply_marker(StoredGroups& groups, const wire::EndTxnMarker& marker);
 
 class MemoryEnvironment final : public Environment {
@@ -29,6 +30,7 @@ class MemoryEnvironment final : public Environment {
     std::vector<Record> records;
     AppendDone done;
     std::optional<wire::EndTxnMarker> marker;
+    ProducerId transaction = kNoProducer;
   };
 
   TimestampMs wall_ms() const override { return wall_ms_; }
@@ -36,6 +38,9 @@ class MemoryEnvironment final : public Environment {
   void append(std::vector<Record> records, AppendDone done) override {
     if (on_append) on_append(records);
     pending.push_back({std::move(records), std::move(done), std::nullopt});
+  }
+  void append_in(const Transaction& transaction, std::vector<Record> records, AppendDone done) override {
+    pending.push_back({std::move(records), std::move(done), std::nullopt, transaction.producer_id});
   }
   void append_marker(const wire::EndTxnMarker& marker, AppendDone done) override {
     pending.push_back({{}, std::move(done), marker});

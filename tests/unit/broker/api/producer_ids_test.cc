@@ -1,4 +1,4 @@
-#include "api/producer_ids.h"
+#include "transactions/producer_ids.h"
 
 #include <gtest/gtest.h>
 
