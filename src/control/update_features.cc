@@ -22,8 +22,10 @@ constexpr int16_t kElrMetadataVersion = 23;
 constexpr int16_t kKRaftVersion = 1;
 constexpr SupportedFeature kSupported[] = {
     {kElrFeature, 0, 1},
+    {kGroupVersionFeature, 0, 1},
     {kKRaftVersionFeature, 0, kKRaftVersion},
     {kMetadataVersionFeature, kMinMetadataVersion, kMaxMetadataVersion},
+    {kStreamsVersionFeature, 0, 1},
     {kTransactionVersionFeature, 0, 2},
     {kTributaryFeature, 0, kReportsLogEnds},  // the range must contain 0, the finalized level
 };

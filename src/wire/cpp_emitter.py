@@ -206,7 +206,7 @@ class StructEmitter:
     def _differs_from_default(self, f):
         if f.default == "null" or (f.type == "records" and f.default is None):
             return f"{f.name}.has_value()"
-        if is_optional(f):
+        if is_optional(f) and (f.is_array or not f.is_struct):
             return f"(!{f.name}.has_value() || !{f.name}->empty())"
         if f.is_array or f.type in ("string", "bytes"):
             return f"!{f.name}.empty()"
@@ -242,7 +242,8 @@ class StructEmitter:
         if f.is_struct:
             if not f.nullable:
                 return [f"{f.name}.decode({reader}, version);"]
-            return [f"if ({reader}.read_int8() >= 0) {f.name}.emplace().decode({reader}, version);",
+            present = "> 0" if f.tagged else ">= 0"  # null is 0 behind a tag, and -1 elsewhere
+            return [f"if ({reader}.read_int8() {present}) {f.name}.emplace().decode({reader}, version);",
                     f"else {f.name}.reset();"]
         return [f"{f.name} = {self._read_value(f, reader, scope, flexible)};"]
 
@@ -264,7 +265,8 @@ class StructEmitter:
         if f.is_struct:
             if not f.nullable:
                 return [f"{f.name}.encode(out, version);"]
-            return [f"out.write_int8({f.name} ? 1 : -1);", f"if ({f.name}) {f.name}->encode(out, version);"]
+            return [f"out.write_int8({f.name} ? 1 : {0 if f.tagged else -1});",
+                    f"if ({f.name}) {f.name}->encode(out, version);"]
         return self._write_value(f, scope, flexible)
 
     def _write_value(self, f, scope, flexible):

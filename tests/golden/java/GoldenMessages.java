@@ -11,8 +11,7 @@ public final class GoldenMessages {
       ApiMessageType.READ_SHARE_GROUP_STATE, ApiMessageType.WRITE_SHARE_GROUP_STATE,
       ApiMessageType.DELETE_SHARE_GROUP_STATE, ApiMessageType.READ_SHARE_GROUP_STATE_SUMMARY,
       ApiMessageType.DESCRIBE_SHARE_GROUP_OFFSETS, ApiMessageType.ALTER_SHARE_GROUP_OFFSETS,
-      ApiMessageType.DELETE_SHARE_GROUP_OFFSETS, ApiMessageType.STREAMS_GROUP_HEARTBEAT,
-      ApiMessageType.STREAMS_GROUP_DESCRIBE);
+      ApiMessageType.DELETE_SHARE_GROUP_OFFSETS);
 
   public static void main(String[] args) throws Exception {
     for (ApiMessageType api : ApiMessageType.values()) {
