@@ -51,6 +51,9 @@ class Broker:
         self._adapter("kill", ID, signal)
         machine.await_end(pid)
 
+    def resume(self):
+        self._adapter("resume", ID)
+
     def remove(self):
         try:
             self.stop()

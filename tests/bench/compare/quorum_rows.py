@@ -11,14 +11,20 @@ from compare.rows import Figure, Row, idle_cpu
 class Quorum(Cluster):
     def start(self) -> None:
         self._start_words = ("--brokers", "3")
+        self.crashed: set[str] = set()
         self.started_ns = time.monotonic_ns()
         Broker.start(self)
 
     def stop(self) -> None:
         """With SIGKILL: when all three stop at once, Apache Kafka waits half a minute for a controller."""
-        for broker, pid in zip(IDS, self.pids, strict=True):
-            self._adapter("kill", broker)
-            machine.await_end(pid)
+        for broker in set(IDS) - self.crashed:
+            self.crash(broker)
+
+    def crash(self, broker: str) -> None:
+        pid = int((self.directory / f"{broker}.pid").read_text())
+        self._adapter("kill", broker)
+        machine.await_end(pid)
+        self.crashed.add(broker)
 
 
 class LargeQuorum(Quorum):
