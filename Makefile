@@ -30,6 +30,9 @@ demo: programs    ## two regions and a centre on this machine, three brokers eac
 secure-demo: programs    ## the same with TLS, logins and rules everywhere; then a stranger is refused at each port
 	@tests/interop/secure-demo
 
+streams-demo: programs java    ## a Kafka Streams service counts real records exactly once, while it grows and a broker and an instance are killed
+	@tests/interop/streams-demo
+
 archive-demo: programs    ## what the archive is good for, shown with real records and a real object store: backup, old records, replay, restore, hourly files
 	@.ci/install store
 	@tests/interop/archive-demo
@@ -157,6 +160,10 @@ secure-interop: build java    ## a client of each family over SASL_SSL; links fr
 transactions: build java    ## transactions of Apache Kafka's coordinator that end here
 	@tests/interop/transactions $(KAFKA)
 
+exactly-once: programs java    ## an exactly-once source of Kafka Connect and the exactly-once sink of Flink, while brokers are killed
+	@tests/interop/exactly-once connect
+	@tests/interop/exactly-once flink
+
 compaction: build java    ## compacted topics by Apache Kafka's own tester and dump
 	@tests/interop/compaction --jars "$$($(KAFKA) jars)" --kafka $(KAFKA)
 
@@ -179,5 +186,5 @@ tools:
 java:
 	@.ci/install java
 
-.PHONY: help run cluster demo secure-demo archive-demo programs build install package clean test lint format races asan tsan sim planted fuzz bad-days
-.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions compaction checks tiered bench tools java
+.PHONY: help run cluster demo secure-demo streams-demo archive-demo programs build install package clean test lint format races asan tsan sim planted fuzz bad-days
+.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction checks tiered bench tools java

@@ -9,7 +9,7 @@ class ArchivedTransactions : public ArchiveTest {
   using Aborted = std::vector<std::pair<int64_t, Offset>>;  // producers, and where their transactions begin
   static constexpr int64_t kAborting = 7, kCommitting = 8;
 
-  // Clients cannot write transactions here, so the log is one that Apache Kafka could have left: a plain
+  // The log is one that Apache Kafka could have left: a plain
   // record, and one of each open transaction. They are old enough to leave the disk; their markers will stay.
   void SetUp() override {
     auto all = settings("");

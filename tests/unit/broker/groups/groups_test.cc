@@ -59,8 +59,6 @@ TEST_P(Groups, FindCoordinator_FirstOne_MakesTheTopicAndNamesThisBroker) {
 }
 
 TEST_P(Groups, FindCoordinator_OfWhatIsNotBuilt_EndsTheClient) {
-  EXPECT_EQ(find_coordinator(client_, "t", 1), ErrorCode::kTransactionalIdAuthorizationFailed);
-  EXPECT_EQ(find_coordinator(client_, "t", 1, 2), ErrorCode::kTransactionalIdAuthorizationFailed);
   EXPECT_EQ(find_coordinator(client_, "g:AAAAAAAAAAAAAAAAAAAAAQ:0", 2, 6), ErrorCode::kInvalidRequest);
 }
 
