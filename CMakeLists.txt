@@ -27,7 +27,7 @@ tributary_room(quorum COLD LINKS tributary_storage)
 tributary_room(replica LINKS tributary_storage)
 tributary_room(control COLD LINKS tributary_quorum tributary_config tributary_security crypto nlohmann_json::nlohmann_json)
 tributary_room(coordinator COLD LINKS tributary_wire rocksdb)
-tributary_room(group LINKS tributary_coordinator)
+tributary_room(group FOLDERS modern consumer streams LINKS tributary_coordinator)
 tributary_room(txn LINKS tributary_coordinator)
 tributary_room(link LINKS tributary_replica tributary_control simdjson nlohmann_json::nlohmann_json)
 tributary_room(formats COLD TOGETHER json_encoder parquet_schema row_format row_writer value_schema

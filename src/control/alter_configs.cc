@@ -148,10 +148,9 @@ class ConfigAlterer {
         if (name.empty()) return refuse(ErrorCode::kInvalidRequest, "Subscription name can't be empty");
         return {};
       case ResourceType::kGroup:
-        if (brokers_ == Brokers::kOnlyThisOne) break;
-        return refuse(
-            ErrorCode::kInvalidRequest,
-            "Groups have no settings in this cluster: it supports only the classic group protocol.");
+        if (name.empty())
+          return refuse(ErrorCode::kInvalidRequest, "Default group resources are not allowed.");
+        return {};
       default:
         break;
     }
@@ -224,6 +223,7 @@ class ConfigAlterer {
                               const SettingNames& touched) const {
     if (type == ResourceType::kTopic) return check_topic_configs(configs, touched, view_);
     if (type == ResourceType::kClientMetrics) return check_client_metrics(configs);
+    if (type == ResourceType::kGroup) return check_group_configs(configs, touched, view_);
     return check_broker_configs(configs, touched, name.empty());
   }
 

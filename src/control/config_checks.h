@@ -20,6 +20,9 @@ Checked<void> check_topic_configs(ConfigMap& configs, const SettingNames& touche
 Checked<void> check_end_of_tiering(const ConfigMap& present, const ConfigMap& next);
 // `configs` is the complete dynamic configuration of the broker, or of the cluster-wide default.
 Checked<void> check_broker_configs(ConfigMap& configs, const SettingNames& touched, bool cluster_default);
+// `configs` is the group's complete configuration.
+Checked<void> check_group_configs(const ConfigMap& configs, const SettingNames& touched,
+                                  const ConfigView& view);
 // Checks a subscription to client metrics. Only Apache Kafka's brokers use it (KIP-714).
 Checked<void> check_client_metrics(const ConfigMap& configs);
 // Refuses touched values with which the broker would not start if they were in its files. `values` are the

@@ -5,6 +5,7 @@
 
 #include "config_view.h"
 #include "tributary/control/config_requests.h"
+#include "tributary/control/group_settings.h"
 #include "tributary/control/topic_names.h"
 
 namespace tributary::control {
@@ -65,7 +66,7 @@ class Describer {
         return stored_rows(ResourceType::kClientMetrics, resource.resource_name,
                            ConfigSource::kClientMetrics);
       case ResourceType::kGroup:
-        return stored_rows(ResourceType::kGroup, resource.resource_name, ConfigSource::kGroup);
+        return group_rows(resource.resource_name);
       default:
         return invalid(
             fmt::format("Unsupported resource type: {}", static_cast<int>(resource.resource_type)));
@@ -121,6 +122,24 @@ class Describer {
     Rows rows;
     for (const std::string_view setting : broker_names()) {
       if (wanted(setting)) rows->push_back(broker_row(setting, view_.broker_setting(setting).value, true));
+    }
+    return rows;
+  }
+
+  // Apache Kafka's controllers may have stored settings that this program does not have.
+  Rows group_rows(std::string_view group) {
+    Rows rows = stored_rows(ResourceType::kGroup, group, ConfigSource::kGroup);
+    if (!rows) return rows;
+    for (const GroupSetting& setting : group_settings()) {
+      if (!wanted(setting.name)) continue;
+      const std::string broker_name = setting.broker_name();
+      auto synonyms = view_.synonyms({broker_name}, broker_name);
+      if (const std::string* own = find_value(image_.find_config(ResourceType::kGroup, group), setting.name))
+        synonyms.insert(synonyms.begin(), {std::string(setting.name), *own, ConfigSource::kGroup});
+      std::erase_if(*rows, [&](const auto& row) { return row.name == setting.name; });
+      rows->push_back(make_row(setting.name, synonyms.front().value, synonyms, false));
+      rows->back().config_type = static_cast<int8_t>(config::ValueType::kInt);
+      if (request_.include_documentation) rows->back().documentation = config::find_setting(broker_name)->doc;
     }
     return rows;
   }

@@ -12,8 +12,15 @@ using wire::ErrorCode;
 
 struct Coordinator::Impl {
   Impl(const CoordinatorConfig& config, Environment& environment, CoordinatorProbe& probe)
-      : groups(config, environment, probe), membership(groups), offsets(groups, membership) {
-    groups.on_loaded([this](Group& group) { membership.loaded(group); });
+      : groups(config, environment, probe),
+        membership(groups),
+        modern(groups, membership),
+        offsets(groups, membership, modern) {
+    groups.on_loaded([this](Group& group, const StoredRecords& records) {
+      modern.restore(group, records);
+      membership.loaded(group);
+    });
+    groups.on_lost([this](Group& group) { modern.clear(group, ErrorCode::kCoordinatorNotAvailable); });
   }
 
   // While offsets are loaded again, the members stay in memory and their sessions go on.
@@ -51,8 +58,15 @@ struct Coordinator::Impl {
         true);
   }
 
+  template <typename Kind>
+  void heartbeat(const RequestInfo& info, const typename Kind::Request& request,
+                 Reply<typename Kind::Response> reply);
+  template <typename Kind>
+  void describe(const RequestInfo& info, std::string_view id, Reply<typename Kind::Described> reply);
+
   Groups groups;
   Membership membership;
+  ModernMembership modern;
   Offsets offsets;
 };
 
@@ -66,11 +80,32 @@ constexpr auto by = [](auto& impl, Group& group, const RequestInfo& info, const 
 
 }  // namespace
 
+template <typename Kind>
+void Coordinator::Impl::heartbeat(const RequestInfo& info, const typename Kind::Request& request,
+                                  Reply<typename Kind::Response> reply) {
+  using Response = typename Kind::Response;
+  if (const auto valid = Kind::check(groups.config(), info.version, request); !valid)
+    return reply(refused_with<Response>(valid.error()));
+  run(request.group_id, info, request, std::move(reply),
+      by<&Impl::modern, &ModernMembership::heartbeat<Kind>>,
+      [](const RequestInfo&, const auto&, ErrorCode error) { return refused_with<Response>({error, {}}); });
+}
+
+template <typename Kind>
+void Coordinator::Impl::describe(const RequestInfo& info, std::string_view id,
+                                 Reply<typename Kind::Described> reply) {
+  run(id, info, id, std::move(reply), by<&Impl::modern, &ModernMembership::describe<Kind>>,
+      [](const RequestInfo&, std::string_view group, ErrorCode error) {
+        return typename Kind::Described{.error_code = error, .group_id = group};
+      });
+}
+
 Coordinator::Coordinator(const CoordinatorConfig& config, Environment& environment, CoordinatorProbe& probe)
     : impl_(std::make_unique<Impl>(config, environment, probe)) {}
 
 Coordinator::~Coordinator() {
-  impl_->groups.for_each([this](Group& group) { impl_->membership.abandon(group); });
+  impl_->groups.for_each(
+      [this](Group& group) { impl_->membership.abandon(group, ErrorCode::kNotCoordinator); });
   impl_->groups.abandon();
 }
 
@@ -86,7 +121,7 @@ void Coordinator::join_group(const RequestInfo& info, const wire::JoinGroupReque
       request.session_timeout_ms > config.max_session_timeout_ms) {
     return reply(refuse_join(info, request, ErrorCode::kInvalidSessionTimeout));
   }
-  impl_->run(request.group_id, info, request, std::move(reply), by<&Impl::membership, &Membership::join>,
+  impl_->run(request.group_id, info, request, std::move(reply), by<&Impl::modern, &ModernMembership::join>,
              refuse_join, Impl::Needs::kMembers);
 }
 
@@ -95,21 +130,22 @@ void Coordinator::sync_group(const RequestInfo& info, const wire::SyncGroupReque
   if (request.group_id.empty()) return reply(refuse_sync(info, request, ErrorCode::kInvalidGroupId));
   if (impl_->groups.is_overdue())
     return reply(refuse_sync(info, request, ErrorCode::kCoordinatorNotAvailable));
-  impl_->run(request.group_id, info, request, std::move(reply), by<&Impl::membership, &Membership::sync>,
+  impl_->run(request.group_id, info, request, std::move(reply), by<&Impl::modern, &ModernMembership::sync>,
              refuse_sync, Impl::Needs::kMembers);
 }
 
 void Coordinator::heartbeat(const RequestInfo& info, const wire::HeartbeatRequest& request,
                             Reply<wire::HeartbeatResponse> reply) {
   if (request.group_id.empty()) return reply(refuse_heartbeat(info, request, ErrorCode::kInvalidGroupId));
-  impl_->run(request.group_id, info, request, std::move(reply), by<&Impl::membership, &Membership::heartbeat>,
-             refuse_heartbeat, Impl::Needs::kMembers);
+  impl_->run(request.group_id, info, request, std::move(reply),
+             by<&Impl::modern, &ModernMembership::classic_heartbeat>, refuse_heartbeat,
+             Impl::Needs::kMembers);
 }
 
 void Coordinator::leave_group(const RequestInfo& info, const wire::LeaveGroupRequest& request,
                               Reply<wire::LeaveGroupResponse> reply) {
   if (request.group_id.empty()) return reply(refuse_leave(info, request, ErrorCode::kInvalidGroupId));
-  impl_->run(request.group_id, info, request, std::move(reply), by<&Impl::membership, &Membership::leave>,
+  impl_->run(request.group_id, info, request, std::move(reply), by<&Impl::modern, &ModernMembership::leave>,
              refuse_leave, Impl::Needs::kMembers);
 }
 
@@ -157,6 +193,28 @@ void Coordinator::delete_group(std::string_view group, Reply<DeletedGroup> reply
   impl_->run(group, {}, group, std::move(reply), by<&Impl::offsets, &Offsets::delete_group>, refuse_delete);
 }
 
+void Coordinator::consumer_heartbeat(const RequestInfo& info,
+                                     const wire::ConsumerGroupHeartbeatRequest& request,
+                                     Reply<wire::ConsumerGroupHeartbeatResponse> reply) {
+  impl_->heartbeat<ConsumerGroup>(info, request, std::move(reply));
+}
+
+void Coordinator::streams_heartbeat(const RequestInfo& info,
+                                    const wire::StreamsGroupHeartbeatRequest& request,
+                                    Reply<StreamsHeartbeat> reply) {
+  impl_->heartbeat<StreamsGroup>(info, request, std::move(reply));
+}
+
+void Coordinator::describe_consumer_group(const RequestInfo& info, std::string_view group,
+                                          Reply<DescribedConsumerGroup> reply) {
+  impl_->describe<ConsumerGroup>(info, group, std::move(reply));
+}
+
+void Coordinator::describe_streams_group(const RequestInfo& info, std::string_view group,
+                                         Reply<DescribedStreamsGroup> reply) {
+  impl_->describe<StreamsGroup>(info, group, std::move(reply));
+}
+
 void Coordinator::end_transaction(const wire::EndTxnMarker& marker, Environment::AppendDone done) {
   impl_->groups.end_transaction(marker, std::move(done));
 }
@@ -164,13 +222,20 @@ void Coordinator::end_transaction(const wire::EndTxnMarker& marker, Environment:
 std::string_view Coordinator::state_of(std::string_view group) const {
   const Group* found = impl_->groups.find(group);
   if (found == nullptr || !found->ready() || found->foreign) return "";
+  if (found->modern) return state_name(found->modern->state());
   return found->exists ? state_name(found->classic.state()) : "Dead";
 }
 
 std::string_view Coordinator::protocol_type_of(std::string_view group) const {
   const Group* found = impl_->groups.find(group);
+  if (found != nullptr && found->modern) return type_name(found->type());
   if (found == nullptr || !found->classic.protocol_type()) return "";
   return *found->classic.protocol_type();
+}
+
+GroupType Coordinator::type_of(std::string_view group) const {
+  const Group* found = impl_->groups.find(group);
+  return found == nullptr ? GroupType::kClassic : found->type();
 }
 
 void Coordinator::for_each_loaded(const std::function<void(std::string_view group)>& visit) const {

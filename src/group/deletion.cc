@@ -17,7 +17,7 @@ ErrorCode may_delete_offsets(const Group& group) {
 }
 
 ErrorCode may_delete(const Group& group) {
-  if (group.foreign) return ErrorCode::kNonEmptyGroup;
+  if (group.foreign || (group.modern && group.has_members())) return ErrorCode::kNonEmptyGroup;
   if (!group.exists) return ErrorCode::kGroupIdNotFound;
   return group.classic.state() == GroupState::kEmpty ? ErrorCode::kNone : ErrorCode::kNonEmptyGroup;
 }
@@ -71,6 +71,14 @@ std::optional<RetentionStart> retention_start(const ClassicGroup& group) {
   return tells_topics ? std::optional(RetentionStart{}) : std::nullopt;
 }
 
+// Returns a function that tells whether members may be reading a topic.
+auto topics_in_use(const Group& group) {
+  return [&group, subscribed = group.classic.subscribed_topics()](std::string_view topic) {
+    if (group.modern) return group.modern->reads(topic);
+    return subscribed ? subscribed->contains(topic) : group.classic.is_consumer();
+  };
+}
+
 }  // namespace
 
 void Offsets::write_deletions(Group& group, std::vector<Record> tombstones, PendingAppend::Finish finish) {
@@ -81,6 +89,20 @@ void Offsets::write_deletions(Group& group, std::vector<Record> tombstones, Pend
                      : groups_.append_in_pieces(group, std::move(tombstones), answer);
 }
 
+void Offsets::delete_with_group(Group& group, std::vector<Record> tombstones, PendingAppend::Finish finish) {
+  if (!group.modern && group.journal.empty()) {
+    tombstones.push_back(group_tombstone(group.id));
+    membership_.reset(group);
+    return write_deletions(group, std::move(tombstones), std::move(finish));
+  }
+  const auto of_offsets = std::make_shared<ErrorCode>(ErrorCode::kNone);
+  write_deletions(group, std::move(tombstones), [of_offsets](ErrorCode error) { *of_offsets = error; });
+  modern_.remove(group);
+  groups_.when_journaled(group, [of_offsets, finish = std::move(finish)](ErrorCode error) {
+    finish(error == ErrorCode::kNone ? *of_offsets : append_error_for_client(error));
+  });
+}
+
 void Offsets::delete_offsets(Group& group, const RequestInfo& info, const wire::OffsetDeleteRequest& request,
                              Reply<wire::OffsetDeleteResponse> reply) {
   if (const ErrorCode error = may_delete_offsets(group); error != ErrorCode::kNone) {
@@ -88,10 +110,10 @@ void Offsets::delete_offsets(Group& group, const RequestInfo& info, const wire::
   }
   wire::OffsetDeleteResponse response;
   std::vector<Record> tombstones;
-  const auto subscribed = group.classic.subscribed_topics();
+  const auto is_in_use = topics_in_use(group);
   for (const auto& topic : request.topics) {
     const int32_t count = groups_.environment().partition_count(topic.name);
-    const bool in_use = subscribed ? subscribed->contains(topic.name) : group.classic.is_consumer();
+    const bool in_use = is_in_use(topic.name);
     auto& out = response.topics.emplace_back();
     out.name = topic.name;
     for (const auto& partition : topic.partitions) {
@@ -121,23 +143,19 @@ void Offsets::delete_group(Group& group, const RequestInfo& info, std::string_vi
   }
   std::vector<Record> tombstones =
       take_all(group, select(group, [](const auto&, const auto&) { return true; }));
-  tombstones.push_back(group_tombstone(group.id));
-  membership_.reset(group);
-  write_deletions(group, std::move(tombstones), [&group, reply = std::move(reply)](ErrorCode error) {
+  delete_with_group(group, std::move(tombstones), [&group, reply = std::move(reply)](ErrorCode error) {
     reply(refuse_delete({}, group.id, error));
   });
 }
 
 void Offsets::expire(Group& group) {
-  if (!group.is_classic()) return;
-  const ClassicGroup& classic = group.classic;
-  const auto start = retention_start(classic);
+  if (!group.exists || group.foreign) return;
+  const auto start = group.modern ? RetentionStart{} : retention_start(group.classic);
   if (!start) return;
   const TimestampMs now = groups_.environment().wall_ms();
-  const auto subscribed = classic.subscribed_topics();
+  const auto is_in_use = topics_in_use(group);
   const auto expired = [&](const TopicPartition& key, const CommittedOffset& commit) {
-    const bool in_use = subscribed ? subscribed->contains(key.topic) : classic.is_consumer();
-    if (in_use || group.has_open_transaction({key.topic, key.partition})) return false;
+    if (is_in_use(key.topic) || group.has_open_transaction({key.topic, key.partition})) return false;
     if (commit.expire_timestamp != kNoTimestamp) return now >= commit.expire_timestamp;
     const TimestampMs from = start->group != kNoTimestamp ? start->group : commit.commit_timestamp;
     return now - from >= groups_.config().offsets_retention_ms;
@@ -145,10 +163,7 @@ void Offsets::expire(Group& group) {
   std::vector<Record> tombstones = take_all(group, select(group, expired));
   groups_.probe().offset_expirations.add_unshared(tombstones.size());
   const bool bare = group.offsets.empty() && group.transactional_offsets.empty() && !group.has_members();
-  if (bare) {
-    tombstones.push_back(group_tombstone(group.id));
-    membership_.reset(group);
-  }
+  if (bare) return delete_with_group(group, std::move(tombstones), [](ErrorCode) {});
   write_deletions(group, std::move(tombstones), [](ErrorCode) {});
 }
 

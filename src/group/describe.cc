@@ -11,7 +11,7 @@ void describe_missing(const Group& group, const RequestInfo& info, DescribedGrou
                       std::string& message) {
   answer.group_state = "Dead";
   if (info.version < kNotFoundSince) return;
-  message = "Group " + group.id + (group.foreign ? " is not a classic group." : " not found.");
+  message = "Group " + group.id + (group.exists ? " is not a classic group." : " not found.");
   if (message.size() > INT16_MAX) message.resize(INT16_MAX);
   answer.error_code = wire::ErrorCode::kGroupIdNotFound;
   answer.error_message = message;

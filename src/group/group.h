@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "classic_group.h"
+#include "modern/modern_group.h"
 #include "tributary/group/environment.h"
 #include "tributary/group/stored_group.h"
 
@@ -26,6 +27,13 @@ struct PendingAppend {
   int64_t deadline_ms;  // for the waiting requests; the batch may still become visible
   Finish finish;
   std::vector<Finish> readers;
+};
+
+// See journal.cc.
+struct JournalBatch {
+  std::vector<Record> records;
+  size_t bytes = 0;
+  std::vector<PendingAppend::Finish> waiting;
 };
 
 struct Group {
@@ -46,6 +54,11 @@ struct Group {
   std::unique_ptr<Timer> rebalance_timer;        // ends the join phase, or the wait for SyncGroup
   std::unique_ptr<StoredMetadata> last_written;  // the last written generation, once a member has left it
 
+  std::unique_ptr<ModernGroup> modern;  // while it is set, `classic` is empty
+  Session modern_deadline;
+  std::list<JournalBatch> journal;  // the first is under way
+  bool lost_members = false;        // the journal has failed, so they have to be loaded again
+
   OffsetMap offsets;
   std::map<ProducerId, OffsetMap> transactional_offsets;
 
@@ -63,17 +76,24 @@ struct Group {
     std::list<Group*>::iterator place;
     size_t idle_weight = 0;  // 0: not idle
     size_t offsets = 0;
-    std::optional<GroupState> state;  // null unless it is a classic group
+    Gauge* gauge = nullptr;  // that counts the group, by its type and state
   } entry;
 
   bool ready() const { return knowledge == Knowledge::kReady; }
-  bool has_members() const { return !classic.members().empty() || !classic.pending().empty(); }
+  bool has_members() const {
+    return modern ? !modern->members().empty() : !classic.members().empty() || !classic.pending().empty();
+  }
   // True if the group can be evicted without losing anything.
   bool idle() const {
     return !has_members() && classic.state() == GroupState::kEmpty && appends_under_way == 0 &&
            waiting.empty() && knowledge != Knowledge::kLoading;
   }
-  bool is_classic() const { return exists && !foreign; }
+  bool is_classic() const { return exists && !foreign && !modern; }
+  GroupType type() const { return modern ? modern->type() : GroupType::kClassic; }
+  void drop_modern() {
+    modern_deadline.timer.reset();
+    modern.reset();
+  }
   bool has_open_transaction(const TopicPartitionView& partition) const;
   // Applies or drops the producer's pending offsets up to a marker. Returns false if it has later ones.
   bool end_transaction(ProducerId producer, bool commit, int64_t marker_order);

@@ -46,7 +46,7 @@ Groups::~Groups() {
   for (const auto& [id, group] : groups_) {
     probe_.cached_groups.add(-1);
     probe_.cached_offsets.add(-static_cast<int64_t>(group->entry.offsets));
-    count_state(group->entry.state, -1);
+    if (group->entry.gauge != nullptr) group->entry.gauge->add(-1);
   }
 }
 
@@ -153,9 +153,9 @@ void Groups::loaded(Group& group, uint64_t marked, Result<StoredGroup> stored) {
   }
   ErrorCode error = ErrorCode::kNone;
   if (stored) {
-    take(group, std::move(*stored));
+    const StoredRecords modern = take(group, std::move(*stored));
     group.knowledge = Group::Knowledge::kReady;
-    on_loaded_(group);
+    on_loaded_(group, modern);
   } else {
     group.knowledge = Group::Knowledge::kUnknown;  // the next request loads it again
     error = ErrorCode::kCoordinatorNotAvailable;
@@ -164,7 +164,7 @@ void Groups::loaded(Group& group, uint64_t marked, Result<StoredGroup> stored) {
   update_cache_accounting(group);
 }
 
-void Groups::take(Group& group, StoredGroup&& stored) {
+StoredRecords Groups::take(Group& group, StoredGroup&& stored) {
   const bool exists = stored.exists();
   group.offsets = std::move(stored.offsets);
   group.transactional_offsets = std::move(stored.pending_offsets);
@@ -172,16 +172,22 @@ void Groups::take(Group& group, StoredGroup&& stored) {
     in_transactions_[producer].insert(group.id);
   // Changes of the members since the load began are newer than the view's data, even if not yet written.
   if (group.has_members() || group.appends_under_way > 0 || group.classic.state() != GroupState::kEmpty)
-    return;
+    return {};
+  group.drop_modern();
+  group.lost_members = false;
   group.exists = exists;
   group.foreign = stored.foreign && !stored.metadata;
   group.classic =
       stored.metadata ? ClassicGroup(std::move(*stored.metadata)) : ClassicGroup(environment_.wall_ms());
+  return stored.metadata ? StoredRecords() : std::move(stored.modern);
 }
 
 void Groups::append(Group& group, std::vector<Record> records, PendingAppend::Finish finish) {
   group.last_written.reset();
-  append(std::move(records), {&group, false, 0, std::move(finish), {}});
+  if (group.journal.empty()) return append(std::move(records), {&group, false, 0, std::move(finish), {}});
+  // It has just been a modern group.
+  journal(group, {std::move(records)});
+  when_journaled(group, std::move(finish));
 }
 
 void Groups::append_offsets(Group& group, std::vector<Record> records, PendingAppend::Finish finish,
@@ -312,7 +318,7 @@ void Groups::appended(ErrorCode error) {
   const bool loads = group.knowledge == Group::Knowledge::kLoading;
   if (loads || (error != ErrorCode::kNone && append.of_offsets)) invalidate_offsets(group);
   tell(append, error);
-  if (!group.waiting.empty()) load(group);
+  if (!group.waiting.empty() || group.lost_members) load(group);
   update_cache_accounting(group);
 }
 
@@ -345,12 +351,10 @@ void Groups::update_cache_accounting(Group& group) {
 }
 
 void Groups::account(Group& group) {
-  std::optional<GroupState> state;
-  if (group.is_classic()) state = group.classic.state();
-  if (state != group.entry.state) {
-    count_state(group.entry.state, -1);
-    count_state(state, 1);
-    group.entry.state = state;
+  if (Gauge* gauge = gauge_of(group); gauge != group.entry.gauge) {
+    if (group.entry.gauge != nullptr) group.entry.gauge->add(-1);
+    if (gauge != nullptr) gauge->add(1);
+    group.entry.gauge = gauge;
   }
   if (group.offsets.size() != group.entry.offsets) {
     probe_.cached_offsets.add(static_cast<int64_t>(group.offsets.size()) -
@@ -359,18 +363,20 @@ void Groups::account(Group& group) {
   }
 }
 
-void Groups::count_state(const std::optional<GroupState>& state, int64_t change) {
-  if (!state) return;
-  switch (*state) {
+Gauge* Groups::gauge_of(const Group& group) {
+  if (group.modern) return &probe_.of(group.type()).groups[static_cast<size_t>(group.modern->state())];
+  if (!group.is_classic()) return nullptr;
+  switch (group.classic.state()) {
     case GroupState::kEmpty:
-      return probe_.empty.add(change);
+      return &probe_.empty;
     case GroupState::kPreparingRebalance:
-      return probe_.preparing_rebalance.add(change);
+      return &probe_.preparing_rebalance;
     case GroupState::kCompletingRebalance:
-      return probe_.completing_rebalance.add(change);
+      return &probe_.completing_rebalance;
     case GroupState::kStable:
-      return probe_.stable.add(change);
+      return &probe_.stable;
   }
+  return nullptr;
 }
 
 // The group that was used last stays, however large it is. Otherwise each request would load it again.
@@ -383,7 +389,7 @@ void Groups::evict() {
     probe_.evicted_groups.add_unshared();
     probe_.cached_groups.add(-1);
     probe_.cached_offsets.add(-static_cast<int64_t>(group.entry.offsets));
-    count_state(group.entry.state, -1);
+    if (group.entry.gauge != nullptr) group.entry.gauge->add(-1);
     groups_.erase(groups_.find(std::string_view(group.id)));
   }
 }

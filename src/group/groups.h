@@ -33,7 +33,11 @@ class Groups {
   CoordinatorProbe& probe() { return probe_; }
 
   // The action is called when a group has been loaded, before the requests that wait for it are handled.
-  void on_loaded(std::function<void(Group&)> action) { on_loaded_ = std::move(action); }
+  // It gets the records from which a modern group is to be restored, if any.
+  using OnLoaded = std::function<void(Group&, const StoredRecords&)>;
+  void on_loaded(OnLoaded action) { on_loaded_ = std::move(action); }
+  // The action has to drop the members of a group whose journal has failed.
+  void on_lost(std::function<void(Group&)> action) { on_lost_ = std::move(action); }
 
   Group* find(std::string_view id) const;
   // Returns the group, and creates it if necessary. If it is not ready, call wait(). Otherwise call
@@ -50,6 +54,10 @@ class Groups {
   void append(Group& group, std::vector<Record> records, PendingAppend::Finish finish);
   void append_offsets(Group& group, std::vector<Record> records, PendingAppend::Finish finish,
                       const std::optional<Transaction>& transaction = {});
+  // Writes changes in order. If one fails or times out, no later one is written, and the group is loaded
+  // again.
+  void journal(Group& group, std::vector<ModernGroup::Change> changes);
+  void when_journaled(Group& group, PendingAppend::Finish finish);
   int64_t next_order() { return ++order_; }  // see CommittedOffset
   // Writes several batches if the records do not fit one. `finish` gets the first error.
   void append_in_pieces(Group& group, std::vector<Record> records, const PendingAppend::Finish& finish);
@@ -82,6 +90,8 @@ class Groups {
   void append(std::vector<Record> records, PendingAppend append,
               const std::optional<Transaction>& transaction = {});
   void appended(wire::ErrorCode error);
+  void write_journal(Group& group);
+  void journaled(Group& group, wire::ErrorCode error);
   void await_deadline();
   void give_up_waits();
   void marked(wire::ErrorCode error);
@@ -90,15 +100,16 @@ class Groups {
   void end_waits(Group& group, wire::ErrorCode error, int64_t due_ms);
   void await_loads(int64_t delay_ms);
   int64_t refuse_late(int64_t now_ms);
-  void take(Group& group, StoredGroup&& stored);
+  StoredRecords take(Group& group, StoredGroup&& stored);
   void account(Group& group);
-  void count_state(const std::optional<GroupState>& state, int64_t change);
+  Gauge* gauge_of(const Group& group);
   void evict();
 
   const CoordinatorConfig& config_;
   Environment& environment_;
   CoordinatorProbe& probe_;
-  std::function<void(Group&)> on_loaded_;
+  OnLoaded on_loaded_;
+  std::function<void(Group&)> on_lost_;
   std::unordered_map<std::string_view, std::unique_ptr<Group>, Hash, std::equal_to<>> groups_;
   std::list<Group*> busy_;
   std::list<Group*> idle_;  // the last used one is in front

@@ -51,7 +51,7 @@ void Membership::join(Group& group, const RequestInfo& info, const wire::JoinGro
   const OfferedProtocols protocols = distinct(request.protocols);
   Joining joining{info, request, protocols, std::move(reply)};
   const bool is_known = !request.member_id.empty();
-  if (group.foreign) {
+  if (group.foreign || group.modern) {
     auto response = refuse_join(info, request, ErrorCode::kInconsistentGroupProtocol);
     response.member_id = "";
     return joining.reply(response);

@@ -30,8 +30,9 @@ class Membership {
   void renew_session(Group& group, Member& member);
   // The group has been deleted.
   void reset(Group& group);
-  // The coordinator is closing: answers all waiting requests of the members.
-  void abandon(Group& group);
+  // Answers all waiting requests of the members with the error, and stops their timers.
+  void abandon(Group& group, wire::ErrorCode error);
+  void prepare_rebalance(Group& group);
 
  private:
   struct Joining;  // joining.h
@@ -56,7 +57,6 @@ class Membership {
                           wire::ErrorCode error);
 
   // rebalance.cc
-  void prepare_rebalance(Group& group);
   void rebalance_or_complete(Group& group);
   void schedule_initial_join(Group& group, int32_t delay_ms, int32_t remaining_ms);
   void schedule_join(Group& group);

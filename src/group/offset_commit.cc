@@ -117,6 +117,7 @@ void Offsets::commit_topic(Group& group, const RequestInfo& info, const wire::Of
 ErrorCode Offsets::may_commit(Group& group, const RequestInfo& info,
                               const wire::OffsetCommitRequest& request) {
   const int32_t generation = request.generation_id_or_member_epoch;
+  if (group.modern) return group.modern->check_commit(info, request);
   if (group.foreign) return ErrorCode::kUnknownMemberId;
   if (!group.exists) {
     // A consumer that does not use group management, or an operator, creates the group by committing offsets.

@@ -50,15 +50,26 @@ struct HeldAnswer {
 
 }  // namespace
 
+bool Offsets::fence_fetch(const RequestInfo& info, const FetchedGroup& request,
+                          const Reply<FetchedOffsets>& reply) const {
+  const Group* group = groups_.find(request.group_id);
+  if (group == nullptr || !group->modern) return false;
+  const ErrorCode error = group->modern->check_fetch(request.member_id, request.member_epoch);
+  if (error != ErrorCode::kNone) reply(refuse_fetch(info, request, error));
+  return error != ErrorCode::kNone;
+}
+
 void Offsets::fetch(Group& group, const RequestInfo& info, const FetchedGroup& request,
                     Reply<FetchedOffsets> reply) {
   if (group.appends_under_way > 0) return fetch_visible(info, request, std::move(reply));
+  if (fence_fetch(info, request, reply)) return;
   reply(find(group.offsets, nullptr, info, request));
 }
 
 // Returns only visible offsets. The view has exactly these, and not the ones that are being written.
 void Offsets::fetch_visible(const RequestInfo& info, const FetchedGroup& request,
                             Reply<FetchedOffsets> reply) {
+  if (fence_fetch(info, request, reply)) return;
   groups_.read_visible(request.group_id, [this, version = info.version, request, reply = std::move(reply)](
                                              ErrorCode error, const StoredGroup& stored) {
     const RequestInfo asked{.version = version, .client_id = {}, .client_host = {}};
@@ -70,6 +81,7 @@ void Offsets::fetch_visible(const RequestInfo& info, const FetchedGroup& request
 // Waits until all writes are visible, so that no client acts on an offset whose write may still fail.
 void Offsets::fetch_stable(Group& group, const RequestInfo& info, const FetchedGroup& request,
                            Reply<FetchedOffsets> reply) {
+  if (fence_fetch(info, request, reply)) return;
   FetchedOffsets found = find(group.offsets, &group, info, request);
   if (group.appends_under_way == 0) return reply(found);
   const auto held = std::make_shared<HeldAnswer>(std::move(found));

@@ -7,14 +7,15 @@
 #include <string_view>
 #include <vector>
 
-#include "membership.h"
+#include "modern_membership.h"
 #include "tributary/group/answers.h"
 
 namespace tributary::group {
 
 class Offsets {
  public:
-  Offsets(Groups& groups, Membership& membership) : groups_(groups), membership_(membership) {}
+  Offsets(Groups& groups, Membership& membership, ModernMembership& modern)
+      : groups_(groups), membership_(membership), modern_(modern) {}
 
   void commit(Group& group, const RequestInfo& info, const wire::OffsetCommitRequest& request,
               Reply<wire::OffsetCommitResponse> reply);
@@ -44,10 +45,15 @@ class Offsets {
                          const FetchedGroup& request) const;
   FetchedOffsets look_up_all(const OffsetMap& offsets, const Group* stable, const RequestInfo& info,
                              const FetchedGroup& request) const;
+  // Returns true, and replies, if the request names a member or an epoch that its modern group does not have.
+  bool fence_fetch(const RequestInfo& info, const FetchedGroup& request,
+                   const Reply<FetchedOffsets>& reply) const;
+  void delete_with_group(Group& group, std::vector<Record> tombstones, PendingAppend::Finish finish);
   void write_deletions(Group& group, std::vector<Record> tombstones, PendingAppend::Finish finish);
 
   Groups& groups_;
   Membership& membership_;
+  ModernMembership& modern_;
 };
 
 }  // namespace tributary::group

@@ -1,5 +1,7 @@
 #include "tributary/group/record.h"
 
+#include <algorithm>
+
 #include "tributary/wire/records/group.h"
 
 namespace tributary::group {
@@ -15,10 +17,15 @@ constexpr int16_t kOffsetCommit = 1;
 constexpr int16_t kGroupMetadata = 2;
 constexpr int16_t kFirstForeign = 3;
 constexpr int16_t kLastForeign = 23;
+constexpr int16_t kConsumerKeys[] = {3, 4, 5, 6, 7, 8, 16};
+constexpr int16_t kStreamsKeys[] = {17, 19, 20, 21, 22, 23};
+constexpr int16_t kMemberKeys[] = {5, 19};
 
 constexpr int16_t kOffsetVersion = 4;
 constexpr int16_t kExpiringOffsetVersion = 1;  // the only version that has an expiry time
 constexpr int16_t kMetadataVersion = 3;
+
+int16_t key_type_of(ByteView key) { return wire::Reader(key).read_int16(); }
 
 std::vector<uint8_t> offset_key(std::string_view group, const TopicPartition& partition) {
   const kafka::OffsetCommitKey key{
@@ -172,5 +179,13 @@ Result<Event> parse_record(ByteView key, const std::optional<ByteView>& value) {
       return parse_foreign(in, type, !value);
   }
 }
+
+std::optional<GroupType> modern_type_of(ByteView key) {
+  if (std::ranges::count(kConsumerKeys, key_type_of(key)) > 0) return GroupType::kConsumer;
+  if (std::ranges::count(kStreamsKeys, key_type_of(key)) > 0) return GroupType::kStreams;
+  return std::nullopt;
+}
+
+bool is_member_key(ByteView key) { return std::ranges::count(kMemberKeys, key_type_of(key)) > 0; }
 
 }  // namespace tributary::group

@@ -32,9 +32,7 @@ Result<CommittedOffset> decode_commit(std::string_view group, const TopicPartiti
 }
 
 RocksChanges::RocksChanges(rocksdb::DB& db, int32_t partition)
-    : db_(db), partition_(partition), batch_(rocksdb::BytewiseComparator(), 0, /*overwrite_key=*/true) {
-  transactions_ = has_transactions();
-}
+    : db_(db), partition_(partition), batch_(rocksdb::BytewiseComparator(), 0, /*overwrite_key=*/true) {}
 
 Result<rocksdb::WriteBatch*> RocksChanges::finish() {
   TRIBUTARY_TRY(failure_);
@@ -57,7 +55,6 @@ void RocksChanges::apply(const LogRecord& record, const OffsetEvent& event) {
     batch_.Put(view_keys::offset(partition_, event.group, event.partition), value);
     return;
   }
-  transactions_ = true;
   batch_.Put(view_keys::pending(partition_, event.group, event.partition, record.transaction), value);
   batch_.Put(view_keys::in_transaction(partition_, record.transaction, event.group, event.partition), "");
 }
@@ -87,18 +84,17 @@ void RocksChanges::apply(const LogRecord& record, const ForeignEvent& event) {
   } else {
     batch_.Put(key, as_slice(*record.value));
   }
+  if (!is_member_key(record.key)) return;
+  const std::string member =
+      with_record_key(view_keys::group(partition_, event.group, view_keys::Kind::kWithMembers), record.key);
+  event.deletion ? batch_.Delete(member) : batch_.Put(member, "");
 }
 
 // As in Kafka, a deletion also removes the offsets that open transactions have for the partition.
 Status RocksChanges::drop_pending(const OffsetEvent& event) {
-  if (!transactions_) return {};
   std::string prefix = view_keys::pending(partition_, event.group, event.partition, ProducerId{0});
   prefix.resize(prefix.size() - sizeof(int64_t));
-  std::vector<std::string> found;
-  const auto at = iterator();
-  for (at->Seek(prefix); at->Valid() && at->key().starts_with(prefix); at->Next())
-    found.push_back(at->key().ToString());
-  TRIBUTARY_TRY(to_status(at->status(), "cannot read open transactions"));
+  TRIBUTARY_ASSIGN(const auto found, keys_with(prefix));
   for (const std::string& key : found) {
     const auto producer = view_keys::Reader(std::string_view(key).substr(prefix.size())).int64();
     batch_.Delete(key);
@@ -108,7 +104,7 @@ Status RocksChanges::drop_pending(const OffsetEvent& event) {
 }
 
 Status RocksChanges::add(const LogMarker& marker) {
-  if (transactions_) note(end_transaction(marker));
+  note(end_transaction(marker));
   return {};
 }
 
@@ -118,11 +114,7 @@ void RocksChanges::note(const Status& status) {
 
 Status RocksChanges::end_transaction(const LogMarker& marker) {
   const std::string prefix = view_keys::transaction(partition_, marker.producer);
-  std::vector<std::string> found;
-  const auto at = iterator();
-  for (at->Seek(prefix); at->Valid() && at->key().starts_with(prefix); at->Next())
-    found.push_back(at->key().ToString());
-  TRIBUTARY_TRY(to_status(at->status(), "cannot read open transactions"));
+  TRIBUTARY_ASSIGN(const auto found, keys_with(prefix));
   for (const std::string& key : found) {
     view_keys::Reader reader(std::string_view(key).substr(prefix.size()));
     const auto group = reader.name();
@@ -153,15 +145,19 @@ Status RocksChanges::commit(std::string_view group, const TopicPartition& of, co
   return {};
 }
 
-bool RocksChanges::has_transactions() {
-  const std::string prefix = view_keys::kind(partition_, view_keys::Kind::kTransactions);
-  const std::unique_ptr<rocksdb::Iterator> at(db_.NewIterator({}));
-  at->Seek(prefix);
-  return at->Valid() && at->key().starts_with(prefix);
-}
-
-std::unique_ptr<rocksdb::Iterator> RocksChanges::iterator() {
-  return std::unique_ptr<rocksdb::Iterator>(batch_.NewIteratorWithBase(db_.NewIterator({})));
+// Without the bound, the iterator would walk over the tombstones of all other transactions to the next key.
+Result<std::vector<std::string>> RocksChanges::keys_with(const std::string& prefix) {
+  const std::string end = view_keys::behind(prefix);
+  const Slice bound(end);
+  rocksdb::ReadOptions options;
+  options.iterate_upper_bound = &bound;
+  const std::unique_ptr<rocksdb::Iterator> at(
+      batch_.NewIteratorWithBase(db_.DefaultColumnFamily(), db_.NewIterator(options), &options));
+  std::vector<std::string> found;
+  for (at->Seek(prefix); at->Valid() && at->key().starts_with(prefix); at->Next())
+    found.push_back(at->key().ToString());
+  TRIBUTARY_TRY(to_status(at->status(), "cannot read open transactions"));
+  return found;
 }
 
 }  // namespace tributary::group

@@ -6,7 +6,7 @@ namespace tributary::group {
 
 Result<std::unique_ptr<View>> View::open(const std::string& directory, const Options& options) {
   // Increase this when the layout of view_keys.h or of a value changes, so that older views are rebuilt.
-  constexpr std::string_view kFormat = "1";
+  constexpr std::string_view kFormat = "2";
   TRIBUTARY_ASSIGN(Database database, open_database(directory, options, kFormat));
   return std::make_unique<RocksView>(std::move(database));
 }

@@ -67,15 +67,13 @@ class RocksChanges final : public View::Changes {
   Status end_transaction(const LogMarker& marker);
   Status drop_pending(const OffsetEvent& event);
   Status commit(std::string_view group, const TopicPartition& of, const std::string& pending);
-  bool has_transactions();
   void note(const Status& status);
-  std::unique_ptr<rocksdb::Iterator> iterator();
+  Result<std::vector<std::string>> keys_with(const std::string& prefix);
 
   rocksdb::DB& db_;
   const int32_t partition_;
   rocksdb::WriteBatchWithIndex batch_;
-  bool transactions_ = false;  // there are open ones, in the database or in this batch
-  Status failure_;             // of the database, not of a record
+  Status failure_;  // of the database, not of a record
 };
 
 }  // namespace tributary::group

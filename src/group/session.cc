@@ -80,20 +80,20 @@ void Membership::reset(Group& group) {
   group.exists = false;
 }
 
-void Membership::abandon(Group& group) {
+void Membership::abandon(Group& group, ErrorCode error) {
   group.rebalance_timer.reset();
   for (const auto& [id, member] : group.classic.members()) {
     member->session.timer.reset();
     if (const auto reply = group.classic.take_join(*member)) {
       wire::JoinGroupResponse response;
-      response.error_code = ErrorCode::kNotCoordinator;
+      response.error_code = error;
       response.protocol_name = protocol_name_for(member->join_version, std::nullopt);
       response.member_id = member->id;
       reply(response);
     }
   }
   group.classic.pending().clear();
-  answer_syncs(group, ErrorCode::kNotCoordinator);
+  answer_syncs(group, error);
 }
 
 }  // namespace tributary::group

@@ -3,12 +3,13 @@
 //
 //   partition i32 | 0                                               position
 //   partition i32 | 1 | group | 1                                   metadata
-//   partition i32 | 1 | group | 2 | key of the record               record of an unsupported protocol
+//   partition i32 | 1 | group | 2 | key of the record               record of a newer protocol
 //   partition i32 | 1 | group | 3 | topic | partition i32           offset
 //   partition i32 | 1 | group | 4 | topic | partition i32 | pid i64 offset of an open transaction
 //   partition i32 | 2 | pid i64 | group | topic | partition i32     finds the offsets of a transaction
 //   partition i32 | 3 | key of the record                           record of an unknown type
-//   partition i32 | 4 | group                                       exists if the group has members
+//   partition i32 | 4 | group                                       exists if a classic group has members
+//   partition i32 | 4 | group | key of the record                   exists for each member of another group
 //
 // Numbers are big-endian; names end with 00 00, and a 00 in them is written 00 ff. Pure functions.
 #pragma once

@@ -44,7 +44,11 @@ Status add_to(StoredGroup& stored, std::string_view group, std::string_view key,
       return {};
     }
     case Part::kForeign:
-      stored.foreign = true;
+      if (modern_type_of(as_bytes(reader.rest()))) {
+        stored.modern.emplace_hint(stored.modern.end(), reader.rest(), value);
+      } else {
+        stored.foreign = true;
+      }
       return {};
     case Part::kOffset:
     case Part::kPending:
@@ -59,7 +63,7 @@ namespace {
 Result<GroupSummary> summarize(rocksdb::Iterator& at, std::string id, std::string_view prefix) {
   GroupSummary group;
   group.id = std::move(id);
-  for (; at.Valid() && at.key().starts_with(prefix); at.Next()) {
+  while (at.Valid() && at.key().starts_with(prefix)) {
     const auto part = view_keys::Reader(as_view(at.key()).substr(prefix.size())).part();
     if (!part) return cut_short();
     if (*part == Part::kMetadata) {
@@ -67,8 +71,16 @@ Result<GroupSummary> summarize(rocksdb::Iterator& at, std::string id, std::strin
       group.protocol_type = metadata.protocol_type;
       group.has_members = !metadata.members.empty();
       group.state_timestamp = metadata.state_timestamp;
+      at.Next();
     } else if (*part == Part::kForeign) {
-      group.foreign = true;
+      // One record of each type is enough.
+      const std::string of_type(as_view(at.key()).substr(0, prefix.size() + sizeof(Part) + sizeof(int16_t)));
+      const ByteView key = as_bytes(of_type).last(sizeof(int16_t));
+      const auto type = modern_type_of(key);
+      group.foreign |= !type;
+      group.has_members |= is_member_key(key);
+      if (type) group.protocol_type = type_name(group.type = *type);
+      at.Seek(view_keys::behind(of_type));
     } else {
       break;
     }
@@ -116,9 +128,10 @@ Result<std::vector<std::string>> RocksView::active_ids(int32_t partition) {
   const std::string all = view_keys::kind(partition, view_keys::Kind::kWithMembers);
   std::vector<std::string> groups;
   const std::unique_ptr<rocksdb::Iterator> at(db().NewIterator({}));
-  for (at->Seek(all); at->Valid() && at->key().starts_with(all); at->Next()) {
+  for (at->Seek(all); at->Valid() && at->key().starts_with(all);) {
     auto id = view_keys::Reader(as_view(at->key()).substr(all.size())).name();
     if (!id) return cut_short();
+    at->Seek(view_keys::behind(view_keys::group(partition, *id, view_keys::Kind::kWithMembers)));
     groups.push_back(std::move(*id));
   }
   TRIBUTARY_TRY(to_status(at->status(), "cannot list groups with members"));

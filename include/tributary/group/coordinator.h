@@ -1,7 +1,8 @@
 // The group coordinator of one partition of __consumer_offsets: classic consumer groups (JoinGroup to
-// LeaveGroup, KIP-345 static members, KIP-429 cooperative rebalancing) and committed offsets. It is a state
-// machine on that partition's shard. It writes records through the Environment, and responses wait until
-// their records are visible (docs/architecture.md). It does no IO and has no clock of its own.
+// LeaveGroup, KIP-345 static members, KIP-429 cooperative rebalancing), consumer groups (KIP-848), streams
+// groups (KIP-1071) and committed offsets. It is a state machine on that partition's shard. It writes records
+// through the Environment, and responses wait until their records are visible (docs/architecture.md). It does
+// no IO and has no clock of its own.
 //
 // Groups are loaded from the view when they are first needed. Those without members and unfinished work are
 // evicted, the longest idle ones first. So memory is limited by `max_cached_offsets` and the last used group,
@@ -26,6 +27,9 @@
 #include "tributary/base/metrics.h"
 #include "tributary/group/environment.h"
 #include "tributary/group/view.h"
+#include "tributary/wire/messages/consumer_group_describe.h"
+#include "tributary/wire/messages/consumer_group_heartbeat.h"
+#include "tributary/wire/messages/create_topics.h"
 #include "tributary/wire/messages/delete_groups.h"
 #include "tributary/wire/messages/describe_groups.h"
 #include "tributary/wire/messages/heartbeat.h"
@@ -35,6 +39,8 @@
 #include "tributary/wire/messages/offset_commit.h"
 #include "tributary/wire/messages/offset_delete.h"
 #include "tributary/wire/messages/offset_fetch.h"
+#include "tributary/wire/messages/streams_group_describe.h"
+#include "tributary/wire/messages/streams_group_heartbeat.h"
 #include "tributary/wire/messages/sync_group.h"
 
 namespace tributary::group {
@@ -45,6 +51,12 @@ struct CoordinatorConfig {
   int32_t max_session_timeout_ms = 1'800'000;
   int32_t initial_rebalance_delay_ms = 3'000;
   int32_t max_group_size = INT32_MAX;
+  int32_t max_consumer_group_size = INT32_MAX;
+  int32_t max_streams_group_size = INT32_MAX;
+  std::vector<std::string> assignors{"uniform", "range"};  // one or both; the first is the default
+  // group.consumer.migration.policy
+  bool may_upgrade = true;
+  bool may_downgrade = true;
   int32_t offset_metadata_max_bytes = 4'096;
   int32_t offsets_commit_timeout_ms = 5'000;  // limits waits for a record to become visible
   int64_t offsets_retention_ms = 7LL * 86'400'000;
@@ -72,6 +84,12 @@ struct CoordinatorProbe {
   Gauge stable;
   Gauge empty;
   Gauge dead;
+
+  struct Modern {
+    Counter rebalances;                                  // new group epochs
+    std::array<Gauge, kModernStateNames.size()> groups;  // loaded ones, by state
+  } consumer, streams;
+  Modern& of(GroupType type) { return type == GroupType::kConsumer ? consumer : streams; }
 };
 
 struct RequestInfo {
@@ -81,6 +99,26 @@ struct RequestInfo {
   // Makes an OffsetCommit a TxnOffsetCommit of that version. The caller has just verified that this partition
   // is in the transaction.
   std::optional<Transaction> transaction = {};
+  // Limits the topics that a regular expression finds. Null allows all.
+  std::function<bool(std::string_view topic)> may_describe = {};
+};
+
+using DescribedConsumerGroup = wire::ConsumerGroupDescribeResponse::DescribedGroup;
+using DescribedStreamsGroup = wire::StreamsGroupDescribeResponse::DescribedGroup;
+
+// A response, and the internal topics that the caller should create. Its own encoding has both.
+struct StreamsHeartbeat : wire::StreamsGroupHeartbeatResponse {
+  static constexpr int8_t kMissingInternalTopics = 3;  // the status that names them
+  wire::CreateTopicsRequest missing{};
+
+  void encode(wire::Writer& out, int16_t version) const {
+    StreamsGroupHeartbeatResponse::encode(out, version);
+    missing.encode(out, wire::CreateTopicsRequest::kMaxVersion);
+  }
+  bool decode(wire::Reader& in, int16_t version) {
+    return StreamsGroupHeartbeatResponse::decode(in, version) &&
+           missing.decode(in, wire::CreateTopicsRequest::kMaxVersion);
+  }
 };
 
 template <typename Response>
@@ -116,6 +154,15 @@ class Coordinator {
                       Reply<wire::DescribeGroupsResponse::DescribedGroup> reply);
   void delete_group(std::string_view group, Reply<wire::DeleteGroupsResponse::DeletableGroupResult> reply);
 
+  void consumer_heartbeat(const RequestInfo& info, const wire::ConsumerGroupHeartbeatRequest& request,
+                          Reply<wire::ConsumerGroupHeartbeatResponse> reply);
+  void streams_heartbeat(const RequestInfo& info, const wire::StreamsGroupHeartbeatRequest& request,
+                         Reply<StreamsHeartbeat> reply);
+  void describe_consumer_group(const RequestInfo& info, std::string_view group,
+                               Reply<DescribedConsumerGroup> reply);
+  void describe_streams_group(const RequestInfo& info, std::string_view group,
+                              Reply<DescribedStreamsGroup> reply);
+
   // The transaction coordinator reports the end of a transaction that committed offsets here. `done` is
   // called when the marker is visible, or with the reason why it never will be.
   void end_transaction(const wire::EndTxnMarker& marker, Environment::AppendDone done);
@@ -124,6 +171,7 @@ class Coordinator {
   // loaded. Then the view has the state: Stable if the group has members, otherwise Empty.
   std::string_view state_of(std::string_view group) const;
   std::string_view protocol_type_of(std::string_view group) const;
+  GroupType type_of(std::string_view group) const;
   // Visits the loaded groups, which the view may not have yet.
   void for_each_loaded(const std::function<void(std::string_view group)>& visit) const;
 

@@ -22,6 +22,22 @@ struct Transaction {
   int16_t producer_epoch;
 };
 
+// Of one consumer group or streams group: its own settings, or else the broker's.
+struct GroupSettings {
+  int32_t session_timeout_ms = 45'000;
+  int32_t heartbeat_interval_ms = 5'000;
+  int32_t assignment_interval_ms = 1'000;
+  // Only for streams groups.
+  int32_t initial_delay_ms = 3'000;
+  int32_t standby_replicas = 0;
+};
+
+// Numbers that save a heartbeat from looking at what has not changed. They are not negative.
+struct Revisions {
+  int64_t cluster = 0;  // changes with the hash of any topic, and with the settings of any group
+  int64_t names = 0;    // the metadata offset at which topics last came or went, or access rules changed
+};
+
 class Environment : public coordinator::Environment {
  public:
   // These two follow the rules of append().
@@ -37,6 +53,14 @@ class Environment : public coordinator::Environment {
   // are refused.
   virtual int32_t partition_count(std::string_view topic) const = 0;
   virtual Uuid topic_id(std::string_view topic) const = 0;
+  // Returns "" if there is no such topic. The name is valid until the coordinator returns.
+  virtual std::string_view topic_name(const Uuid& id) const = 0;
+  virtual std::optional<int64_t> topic_hash(std::string_view topic) const = 0;  // see metadata_hash.h
+  virtual void for_each_topic(const std::function<void(std::string_view)>& visit) const = 0;  // by name
+  virtual GroupSettings settings(GroupType type, std::string_view group) const = 0;
+  virtual Revisions revisions() const = 0;
+
+  virtual void report(std::string_view event) = 0;  // to the operator
   // Returns the random part of a member id.
   virtual Uuid random_id() = 0;
 };

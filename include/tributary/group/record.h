@@ -11,6 +11,7 @@
 #include "tributary/base/bytes.h"
 #include "tributary/base/result.h"
 #include "tributary/coordinator/record.h"
+#include "tributary/group/group_type.h"
 #include "tributary/group/stored_group.h"
 
 namespace tributary::group {
@@ -34,8 +35,8 @@ struct MetadataEvent {
   std::string group;
   std::optional<StoredMetadata> metadata;
 };
-// A record with a key type that this version does not support. `group` is known if the key begins with a
-// group id, as those of the newer group protocols do (types 3 to 23).
+// Any other record; it is stored as it is. `group` is known if the key begins with a group id, as those of
+// the newer group protocols do (types 3 to 23).
 struct ForeignEvent {
   int16_t key_type;
   std::string group;
@@ -45,5 +46,10 @@ using Event = std::variant<OffsetEvent, MetadataEvent, ForeignEvent>;
 // Fails with kCorruption if the record is truncated or malformed, and with kUnsupported if its value has a
 // newer version.
 Result<Event> parse_record(ByteView key, const std::optional<ByteView>& value);
+
+// Returns null unless the key is that of a record of a consumer group or a streams group.
+std::optional<GroupType> modern_type_of(ByteView key);
+// Returns true for the record that each member of such a group has.
+bool is_member_key(ByteView key);
 
 }  // namespace tributary::group

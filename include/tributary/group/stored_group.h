@@ -70,15 +70,19 @@ struct StoredMetadata {
   bool operator==(const StoredMetadata&) const = default;
 };
 
+using StoredRecords = std::map<std::string, std::string>;  // values by key, as they are in the log
+
 struct StoredGroup {
   std::optional<StoredMetadata> metadata;  // null: only offsets, or no group
+  StoredRecords modern;                    // of a consumer group or a streams group
   OffsetMap offsets;
   // Offsets committed in transactions that are still open, by producer.
   std::map<ProducerId, OffsetMap> pending_offsets;
-  // The group was written by a protocol that this version does not support (the newer consumer, share and
-  // streams groups). The id is taken, so requests of the classic protocol are refused.
+  // The group was written by a protocol that this version does not support (share groups). The id is taken.
   bool foreign = false;
-  bool exists() const { return metadata || foreign || !offsets.empty() || !pending_offsets.empty(); }
+  bool exists() const {
+    return metadata || !modern.empty() || foreign || !offsets.empty() || !pending_offsets.empty();
+  }
   bool operator==(const StoredGroup&) const = default;
 };
 

@@ -26,6 +26,7 @@ struct GroupSummary {
   bool has_members = false;
   bool foreign = false;
   TimestampMs state_timestamp = kNoTimestamp;  // if the group has no members: since when
+  GroupType type = GroupType::kClassic;
 };
 
 // Decides which offsets have expired (KIP-211).

@@ -5,6 +5,7 @@
 #include "api/delegation_tokens.h"
 #include "api/handler.h"
 #include "api/handlers.h"
+#include "api/modern_groups.h"
 #include "api/transaction_handlers.h"
 #include "security/no_login_due.h"
 #include "tributary/wire/messages/add_raft_voter.h"
@@ -157,10 +158,15 @@ constexpr auto kDeclared = std::to_array<Api>({
     handled<DescribeTransactionsRequest, &describe_transactions>(named("DESCRIBE on transactional id")),
     handled<ListTransactionsRequest, &list_transactions>(named("DESCRIBE on transactional id")),
     answered<ListConfigResourcesRequest, &list_config_resources>(cluster(kDescribeConfigs)),
-    answered<ConsumerGroupHeartbeatRequest, &consumer_group_heartbeat>(kNothing),
+    handled<ConsumerGroupHeartbeatRequest, &consumer_group_heartbeat>(
+        named("READ on group, DESCRIBE on topic")),
+    handled<ConsumerGroupDescribeRequest, &consumer_group_describe>(named("DESCRIBE on group and topic")),
     answered<DescribeTopicPartitionsRequest, &describe_topic_partitions>(named("DESCRIBE on topic")),
     in_clusters(forwarded<AddRaftVoterRequest>(cluster(kAlter))),
     in_clusters(forwarded<RemoveRaftVoterRequest>(cluster(kAlter))),
+    handled<StreamsGroupHeartbeatRequest, &streams_group_heartbeat>(
+        named("READ on group, DESCRIBE on topic; to create it, CREATE")),
+    handled<StreamsGroupDescribeRequest, &streams_group_describe>(named("DESCRIBE on group and topic")),
 });
 
 }  // namespace table

@@ -6,7 +6,6 @@
 #include "tributary/wire/messages/alter_replica_log_dirs.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/api_versions.h"
-#include "tributary/wire/messages/consumer_group_heartbeat.h"
 #include "tributary/wire/messages/create_acls.h"
 #include "tributary/wire/messages/create_partitions.h"
 #include "tributary/wire/messages/create_topics.h"
@@ -44,8 +43,6 @@ namespace tributary::broker {
 
 void api_versions(RequestPtr request);
 wire::DescribeAclsResponse describe_acls(Request& request, const wire::DescribeAclsRequest& message);
-wire::ConsumerGroupHeartbeatResponse consumer_group_heartbeat(
-    Request& request, const wire::ConsumerGroupHeartbeatRequest& message);
 void produce(RequestPtr request, const wire::ProduceRequest& message);
 void fetch(RequestPtr request, const wire::FetchRequest& message);
 void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message);

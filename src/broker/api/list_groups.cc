@@ -12,8 +12,6 @@ namespace {
 
 using wire::ErrorCode;
 
-constexpr std::string_view kClassic = "classic";
-
 std::string lower(std::string_view text) {
   std::string result(text);
   std::ranges::transform(result, result.begin(), [](unsigned char c) { return std::tolower(c); });
@@ -30,6 +28,7 @@ struct Listed {
   std::string id;
   std::string protocol_type;
   std::string state;
+  std::string_view type;
 };
 
 class Listing : public std::enable_shared_from_this<Listing> {
@@ -37,9 +36,7 @@ class Listing : public std::enable_shared_from_this<Listing> {
   Listing(RequestPtr request, const wire::ListGroupsRequest& message, size_t shards)
       : request_(std::move(request)), left_(shards) {
     for (const std::string_view state : message.states_filter) states_.insert(lower(trimmed(state)));
-    any_type_ = message.types_filter.empty() ||
-                std::ranges::any_of(message.types_filter,
-                                    [](std::string_view type) { return lower(type) == kClassic; });
+    for (const std::string_view type : message.types_filter) types_.insert(lower(type));
   }
 
   // Runs on each shard, and lists the groups of its coordinators.
@@ -72,11 +69,11 @@ class Listing : public std::enable_shared_from_this<Listing> {
 
   // Lists the loaded groups first, because the coordinator knows their state better than the view does.
   void list(Shard& here, const std::shared_ptr<Part>& part, GroupHost& host) {
-    if (!any_type_) return one_done(here, part);
     auto loaded = std::make_shared<std::set<std::string, std::less<>>>();
     host.coordinator()->for_each_loaded([&](std::string_view id) {
       loaded->emplace(id);
-      add(*part, id, host.coordinator()->protocol_type_of(id), host.coordinator()->state_of(id));
+      add(*part, id, host.coordinator()->type_of(id), host.coordinator()->protocol_type_of(id),
+          host.coordinator()->state_of(id));
     });
     host.scan({.find = [index = host.partition()](
                            group::View& view, const auto& after,
@@ -84,7 +81,8 @@ class Listing : public std::enable_shared_from_this<Listing> {
                .each =
                    [self = shared_from_this(), part, loaded](const group::GroupSummary& group) {
                      if (loaded->contains(group.id) || group.foreign) return;
-                     self->add(*part, group.id, group.protocol_type, group.has_members ? "Stable" : "Empty");
+                     self->add(*part, group.id, group.type, group.protocol_type,
+                               group.has_members ? "Stable" : "Empty");
                    },
                .done =
                    [self = shared_from_this(), part, &here](const Status& status) {
@@ -94,9 +92,11 @@ class Listing : public std::enable_shared_from_this<Listing> {
                    }});
   }
 
-  void add(Part& part, std::string_view id, std::string_view protocol_type, std::string_view state) const {
+  void add(Part& part, std::string_view id, group::GroupType type, std::string_view protocol_type,
+           std::string_view state) const {
+    if (!types_.empty() && !types_.contains(type_name(type))) return;
     if (state.empty() || (!states_.empty() && !states_.contains(lower(state)))) return;
-    part.groups.push_back({std::string(id), std::string(protocol_type), std::string(state)});
+    part.groups.push_back({std::string(id), std::string(protocol_type), std::string(state), type_name(type)});
   }
 
   void one_done(Shard& here, const std::shared_ptr<Part>& part) {
@@ -119,7 +119,7 @@ class Listing : public std::enable_shared_from_this<Listing> {
         response.groups.push_back({.group_id = group.id,
                                    .protocol_type = group.protocol_type,
                                    .group_state = group.state,
-                                   .group_type = kClassic});
+                                   .group_type = group.type});
       }
     }
     request_->respond(response);
@@ -128,7 +128,7 @@ class Listing : public std::enable_shared_from_this<Listing> {
   RequestPtr request_;
   Countdown left_;  // shards
   std::set<std::string> states_;
-  bool any_type_ = true;
+  std::set<std::string, std::less<>> types_;
   ErrorCode error_ = ErrorCode::kNone;
   std::vector<Listed> groups_;
 };

@@ -47,8 +47,9 @@ void CoordinatorLog::tell_in_order() {
     Append entry = std::move(appends_.front());
     appends_.pop_front();
     ++first_slot_;
-    if (*entry.outcome == ErrorCode::kNone && partition_ != nullptr) {
-      if (entry.records.empty()) {
+    if (partition_ != nullptr) {
+      // The log may have a batch that has failed.
+      if (entry.records.empty() || *entry.outcome != ErrorCode::kNone) {
         feed_.add_unread();
       } else {
         feed_.add(std::move(entry.records), entry.info.first_offset, entry.info.last_offset);

@@ -1,6 +1,8 @@
 #include "groups/group_environment.h"
 
+#include "groups/shard_groups.h"
 #include "tributary/base/random.h"
+#include "tributary/control/group_settings.h"
 #include "tributary/group/view.h"
 
 namespace tributary::broker {
@@ -38,6 +40,39 @@ Uuid GroupEnvironment::topic_id(std::string_view topic) const {
   const auto found = shard_.image()->find_topic(topic);
   return found ? found->id : Uuid{};
 }
+
+std::string_view GroupEnvironment::topic_name(const Uuid& id) const {
+  const auto found = shard_.image()->find_topic(id);
+  return found ? std::string_view(found->name) : std::string_view();
+}
+
+std::optional<int64_t> GroupEnvironment::topic_hash(std::string_view topic) const {
+  const auto found = shard_.image()->find_topic(topic);
+  if (!found) return std::nullopt;
+  return shard_.groups().cluster().hash_of(*shard_.image(), *found);
+}
+
+void GroupEnvironment::for_each_topic(const std::function<void(std::string_view)>& visit) const {
+  shard_.image()->for_each_topic([&](const control::TopicPtr& topic) { visit(topic->name); });
+}
+
+group::GroupSettings GroupEnvironment::settings(group::GroupType type, std::string_view group) const {
+  const auto get = [&](std::string_view name) {
+    return control::group_setting(*shard_.image(), shard_.values(), shard_.context().node_id, group,
+                                  fmt::format("{}.{}", type_name(type), name));
+  };
+  group::GroupSettings found{get("session.timeout.ms"), get("heartbeat.interval.ms"),
+                             get("assignment.interval.ms")};
+  if (type == group::GroupType::kStreams) {
+    found.initial_delay_ms = get("initial.rebalance.delay.ms");
+    found.standby_replicas = get("num.standby.replicas");
+  }
+  return found;
+}
+
+group::Revisions GroupEnvironment::revisions() const { return shard_.groups().cluster().revisions(); }
+
+void GroupEnvironment::report(std::string_view event) { shard_.groups().report(event); }
 
 Uuid GroupEnvironment::random_id() {
   static thread_local Random random = Random::from_system();

@@ -15,6 +15,12 @@ class GroupEnvironment final : public LogEnvironment<group::Environment> {
   void load(const std::string& group, LoadDone done) override;
   int32_t partition_count(std::string_view topic) const override;
   Uuid topic_id(std::string_view topic) const override;
+  std::string_view topic_name(const Uuid& id) const override;
+  std::optional<int64_t> topic_hash(std::string_view topic) const override;
+  void for_each_topic(const std::function<void(std::string_view)>& visit) const override;
+  group::GroupSettings settings(group::GroupType type, std::string_view group) const override;
+  group::Revisions revisions() const override;
+  void report(std::string_view event) override;
   Uuid random_id() override;
 };
 

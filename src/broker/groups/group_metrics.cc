@@ -27,13 +27,30 @@ void show_by_state(MetricSink& sink, const GroupsContext& context) {
                                {"stable", &CoordinatorProbe::stable},
                                {"empty", &CoordinatorProbe::empty},
                                {"dead", &CoordinatorProbe::dead}};
-  sink.gauge(kPrefix, "Classic groups in memory. Groups without members may be only in the group view.", {},
+  sink.gauge(kPrefix, "Groups in memory. Groups without members may be only in the group view.", {},
              sum(context, [](ShardGroups& groups) { return groups.coordinators().cached_groups.value(); }));
   for (const State& state : kStates) {
     sink.gauge(
         std::string(kPrefix).append(state.suffix), "Classic groups in memory that are in this state.", {},
         sum(context, [&](ShardGroups& groups) { return (groups.coordinators().*state.groups).value(); }));
   }
+}
+
+void show_modern(MetricSink& sink, const GroupsContext& context, group::GroupType type) {
+  constexpr std::array<std::string_view, group::kModernStateNames.size()> kLabels{
+      "empty", "assigning", "reconciling", "stable", "not_ready"};
+  const std::string prefix = fmt::format("kafka_server_group_coordinator_metrics_{}_group", type_name(type));
+  for (size_t i = 0; i < kLabels.size(); ++i) {
+    if (type == group::GroupType::kConsumer &&
+        static_cast<group::ModernState>(i) == group::ModernState::kNotReady)
+      continue;
+    sink.gauge(
+        prefix + "_count", "Groups of this protocol in memory, by state.", {{"state", kLabels[i]}},
+        sum(context, [&](ShardGroups& groups) { return groups.coordinators().of(type).groups[i].value(); }));
+  }
+  sink.counter(
+      prefix + "_rebalance_count", "New epochs of groups of this protocol.", {},
+      sum(context, [&](ShardGroups& groups) { return groups.coordinators().of(type).rebalances.value(); }));
 }
 
 void show_coordinators(MetricSink& sink, const GroupsContext& context) {
@@ -62,6 +79,8 @@ void show_coordinators(MetricSink& sink, const GroupsContext& context) {
 
 void show_groups(MetricSink& sink, const GroupsContext& context) {
   show_by_state(sink, context);
+  show_modern(sink, context, group::GroupType::kConsumer);
+  show_modern(sink, context, group::GroupType::kStreams);
   show_coordinators(sink, context);
   show_runtime(sink, context, context.groups.view);
 }

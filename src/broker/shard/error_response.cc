@@ -183,6 +183,16 @@ void fill(const DescribeGroupsRequest& request, DescribeGroupsResponse& response
   for (const std::string_view id : request.groups) marker.add(response.groups).group_id = id;
 }
 
+void fill(const ConsumerGroupDescribeRequest& request, ConsumerGroupDescribeResponse& response,
+          Marker& marker) {
+  for (const std::string_view id : request.group_ids) marker.add(response.groups).group_id = id;
+}
+
+void fill(const StreamsGroupDescribeRequest& request, StreamsGroupDescribeResponse& response,
+          Marker& marker) {
+  for (const std::string_view id : request.group_ids) marker.add(response.groups).group_id = id;
+}
+
 void fill(const DeleteGroupsRequest& request, DeleteGroupsResponse& response, Marker& marker) {
   for (const std::string_view id : request.groups_names) marker.add(response.results).group_id = id;
 }
@@ -350,6 +360,7 @@ constexpr Row kRefusable[] = {
     TRIBUTARY_ROW(BeginQuorumEpoch),
     TRIBUTARY_ROW(BrokerHeartbeat),
     TRIBUTARY_ROW(BrokerRegistration),
+    TRIBUTARY_ROW(ConsumerGroupDescribe),
     TRIBUTARY_ROW(ConsumerGroupHeartbeat),
     TRIBUTARY_ROW(ControllerRegistration),
     TRIBUTARY_ROW(CreateAcls),
@@ -400,6 +411,8 @@ constexpr Row kRefusable[] = {
     TRIBUTARY_ROW(RenewDelegationToken),
     TRIBUTARY_ROW(SaslAuthenticate),
     TRIBUTARY_ROW(SaslHandshake),
+    TRIBUTARY_ROW(StreamsGroupDescribe),
+    TRIBUTARY_ROW(StreamsGroupHeartbeat),
     TRIBUTARY_ROW(SyncGroup),
     TRIBUTARY_ROW(TxnOffsetCommit),
     TRIBUTARY_ROW(UnregisterBroker),

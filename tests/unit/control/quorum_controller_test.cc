@@ -221,15 +221,18 @@ TEST_F(QuorumControllerTest, ConfigThatKafkaCannotStore_IsRefused) {
   EXPECT_EQ(set(ResourceType::kBroker, "", longest, longest), ErrorCode::kNone);
 }
 
-TEST_F(QuorumControllerTest, SettingsOfAGroup_AreRefusedWithTheReason) {
-  wire::IncrementalAlterConfigsRequest request;
-  request.resources.push_back({static_cast<int8_t>(ResourceType::kGroup),
-                               "g",
-                               {{"consumer.session.timeout.ms", 0, "46000", {}}},
-                               {}});
-  const auto result = ask<wire::IncrementalAlterConfigsResponse>(request)->responses.at(0);
-  EXPECT_EQ(result.error_code, ErrorCode::kInvalidRequest);
-  EXPECT_THAT(std::string(result.error_message.value_or("")), testing::HasSubstr("classic group protocol"));
+TEST_F(QuorumControllerTest, SettingsOfAGroup_MustBeKnownAndWithinTheBrokersLimits) {
+  const auto set = [&](std::string_view group, std::string_view name, std::string_view value) {
+    wire::IncrementalAlterConfigsRequest request;
+    request.resources.push_back(
+        {static_cast<int8_t>(ResourceType::kGroup), group, {{name, 0, value, {}}}, {}});
+    return ask<wire::IncrementalAlterConfigsResponse>(request)->responses.at(0).error_code;
+  };
+  EXPECT_EQ(set("g", "consumer.session.timeout.ms", "46000"), ErrorCode::kNone);
+  for (const auto value : {"44999", "60001", "long"})
+    EXPECT_EQ(set("g", "consumer.session.timeout.ms", value), ErrorCode::kInvalidConfig) << value;
+  EXPECT_EQ(set("g", "session.timeout.ms", "46000"), ErrorCode::kInvalidConfig);
+  EXPECT_EQ(set("", "consumer.session.timeout.ms", "46000"), ErrorCode::kInvalidRequest);
 }
 
 TEST_F(QuorumControllerTest, OldEpoch_HasToRegisterAgain) {

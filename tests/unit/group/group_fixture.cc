@@ -19,7 +19,8 @@ void GroupFixture::restart() {
   coordinator = std::make_unique<Coordinator>(config, environment, probe);
   std::vector<std::string> with_members;
   for (const auto& [id, group] : environment.view) {
-    if (group.metadata && !group.metadata->members.empty()) with_members.push_back(id);
+    if (!group.modern.empty() || (group.metadata && !group.metadata->members.empty()))
+      with_members.push_back(id);
   }
   coordinator->start(with_members);
   environment.run();

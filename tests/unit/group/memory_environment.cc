@@ -2,6 +2,8 @@
 
 #include <stdexcept>
 
+#include "tributary/group/metadata_hash.h"
+
 namespace tributary::group {
 
 void apply_records(StoredGroups& groups, const std::vector<Record>& records, ProducerId transaction,
@@ -12,6 +14,10 @@ void apply_records(StoredGroups& groups, const std::vector<Record>& records, Pro
     if (!event) throw std::runtime_error(event.error().message);
     if (const auto* metadata = std::get_if<MetadataEvent>(&*event)) {
       groups[metadata->group].metadata = metadata->metadata;
+    } else if (modern_type_of(record.key)) {
+      StoredRecords& stored = groups[std::get<ForeignEvent>(*event).group].modern;
+      stored.erase(std::string(as_text(record.key)));
+      if (value) stored.emplace(as_text(record.key), as_text(*value));
     } else if (const auto* offset = std::get_if<OffsetEvent>(&*event)) {
       StoredGroup& group = groups[offset->group];
       if (offset->commit) {
@@ -67,6 +73,23 @@ Uuid MemoryEnvironment::topic_id(std::string_view topic) const {
   return found == topics.end() ? Uuid{} : found->second.id;
 }
 
+std::string_view MemoryEnvironment::topic_name(const Uuid& id) const {
+  for (const auto& [name, topic] : topics) {
+    if (topic.id == id) return name;
+  }
+  return {};
+}
+
+std::optional<int64_t> MemoryEnvironment::topic_hash(std::string_view topic) const {
+  if (!topics.contains(topic)) return std::nullopt;
+  return hash_topic(topic_id(topic), topic,
+                    std::vector<std::vector<std::string_view>>(partition_count(topic)));
+}
+
+void MemoryEnvironment::for_each_topic(const std::function<void(std::string_view)>& visit) const {
+  for (const auto& [name, topic] : topics) visit(name);
+}
+
 Uuid MemoryEnvironment::random_id() {
   Uuid id;
   store_be(id.bytes.data() + 8, ++next_id_);
@@ -75,6 +98,7 @@ Uuid MemoryEnvironment::random_id() {
 
 void MemoryEnvironment::add_topic(const std::string& name, int32_t partitions) {
   topics[name] = {random_id(), partitions};
+  ++revision;
 }
 
 bool MemoryEnvironment::run_append() {
@@ -86,7 +110,8 @@ bool MemoryEnvironment::run_append() {
     result = append_results.front();
     append_results.pop_front();
   }
-  if (result == wire::ErrorCode::kNone) {
+  if (result == wire::ErrorCode::kNone ||
+      (keeps_failed && result == wire::ErrorCode::kNotEnoughReplicasAfterAppend)) {
     apply_records(view, batch.records, batch.transaction, std::ssize(log));
     if (batch.marker) apply_marker(view, *batch.marker);
     log.push_back(std::move(batch.records));

@@ -52,6 +52,12 @@ class MemoryEnvironment final : public Environment {
   std::unique_ptr<Timer> after(std::chrono::milliseconds delay, std::function<void()> action) override;
   int32_t partition_count(std::string_view topic) const override;
   Uuid topic_id(std::string_view topic) const override;
+  std::string_view topic_name(const Uuid& id) const override;
+  std::optional<int64_t> topic_hash(std::string_view topic) const override;
+  void for_each_topic(const std::function<void(std::string_view)>& visit) const override;
+  GroupSettings settings(GroupType, std::string_view) const override { return group_settings; }
+  Revisions revisions() const override { return {revision, revision}; }
+  void report(std::string_view event) override { last_report = event; }
   Uuid random_id() override;
 
   void add_topic(const std::string& name, int32_t partitions);
@@ -66,6 +72,9 @@ class MemoryEnvironment final : public Environment {
   size_t armed_timers() const { return timers_->size(); }
 
   std::map<std::string, Topic, std::less<>> topics;
+  GroupSettings group_settings;
+  int64_t revision = 0;  // to be raised after a change of the two above
+  std::string last_report;
   StoredGroups view;
   std::vector<std::vector<Record>> log;  // the batches that became visible
   std::deque<Batch> pending;
@@ -74,6 +83,7 @@ class MemoryEnvironment final : public Environment {
   bool hold_appends = false;
   bool hold_loads = false;
   std::deque<wire::ErrorCode> append_results;  // of the next ones; then all succeed
+  bool keeps_failed = false;                   // after NOT_ENOUGH_REPLICAS_AFTER_APPEND
   size_t failing_loads = 0;
   size_t loads_done = 0;
 

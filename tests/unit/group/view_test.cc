@@ -173,16 +173,38 @@ TEST_F(ViewTest, CorruptRecord_IsRefusedAndTheRestApplied) {
 }
 
 TEST_F(ViewTest, ForeignTypes_TakeTheGroupsIdUntilTheyAreDeleted) {
-  apply(0, foreign_record(3, "modern"));
-  apply(0, foreign_record(5, "modern"));
+  apply(0, foreign_record(11, "share"));
+  apply(0, foreign_record(10, "share"));
   apply(0, foreign_record(99, "whatever"));
-  EXPECT_TRUE(load("modern").foreign);
+  EXPECT_TRUE(load("share").foreign);
   EXPECT_FALSE(load("whatever").exists());
-  EXPECT_THAT(groups(), ElementsAre("modern"));
-  apply(0, foreign_record(3, "modern", true));
-  EXPECT_TRUE(load("modern").foreign);
-  apply(0, foreign_record(5, "modern", true));
-  EXPECT_FALSE(load("modern").exists());
+  EXPECT_THAT(groups(), ElementsAre("share"));
+  apply(0, foreign_record(11, "share", true));
+  EXPECT_TRUE(load("share").foreign);
+  apply(0, foreign_record(10, "share", true));
+  EXPECT_FALSE(load("share").exists());
+}
+
+TEST_F(ViewTest, ModernGroups_AreActiveWhileTheyHaveAMember) {
+  const auto member = [](int16_t type, std::string_view group, uint8_t id, bool deletion = false) {
+    Record record = foreign_record(type, group, deletion);
+    record.key.insert(record.key.end(), {0, 1, id});
+    return record;
+  };
+  for (const Record& record : {foreign_record(3, "c"), member(5, "c", 'a'), member(5, "c", 'b'),
+                               foreign_record(17, "s"), member(19, "s", 'a')})
+    apply(0, record);
+  EXPECT_EQ(load("c").modern.size(), 3u);
+  EXPECT_THAT(*view_->active_ids(0), ElementsAre("c", "s"));
+  apply(0, member(5, "c", 'a', true));
+  apply(0, member(19, "s", 'a', true));
+  EXPECT_THAT(*view_->active_ids(0), ElementsAre("c"));
+  std::vector<std::string> seen;
+  ASSERT_TRUE(view_->for_each_group(0, std::nullopt, [&](const GroupSummary& group) {
+    seen.push_back(fmt::format("{} {} {}", type_name(group.type), group.has_members, group.foreign));
+    return true;
+  }));
+  EXPECT_THAT(seen, ElementsAre("consumer true false", "streams false false"));
 }
 
 // ---- transactions
@@ -275,7 +297,7 @@ TEST_F(ViewTest, Summary_TellsTypeMembersAndForeign) {
   apply(0, group_metadata_record("a", metadata_of({"m"})));
   apply(0, group_metadata_record("b", metadata_of({})));
   commit("c", {"t", 0}, 1);
-  apply(0, foreign_record(3, "d"));
+  apply(0, foreign_record(11, "d"));
   std::vector<std::string> seen;
   ASSERT_TRUE(view_->for_each_group(0, std::nullopt, [&](const GroupSummary& group) {
     seen.push_back(

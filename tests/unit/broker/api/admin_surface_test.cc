@@ -69,7 +69,7 @@ TEST_F(AdminSurface, ListConfigResources_GivesThoseOfTheTypesAskedFor) {
   EXPECT_EQ(list({2, 3}, 1, ErrorCode::kUnsupportedVersion), std::set<std::string>{});
 }
 
-TEST_F(AdminSurface, ConfigsOfGroups_NoneSet_AreShownAsNone) {
+TEST_F(AdminSurface, ConfigsOfGroups_NoneSet_AreTheBrokers) {
   wire::DescribeConfigsRequest request;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = 32;
@@ -77,7 +77,9 @@ TEST_F(AdminSurface, ConfigsOfGroups_NoneSet_AreShownAsNone) {
   const auto reply = client_.call<wire::DescribeConfigsResponse>(request, 4);
   ASSERT_TRUE(reply);
   EXPECT_EQ(reply->results.at(0).error_code, ErrorCode::kNone);
-  EXPECT_TRUE(reply->results[0].configs.empty());
+  ASSERT_EQ(reply->results[0].configs.size(), 8u);
+  EXPECT_EQ(reply->results[0].configs[2].name, "consumer.session.timeout.ms");
+  EXPECT_EQ(reply->results[0].configs[2].value, "45000");
 }
 
 TEST_F(AdminSurface, LoggerLevel_IsShownAndChanged) {

@@ -30,14 +30,6 @@ TEST_P(Unsupported, Acls_AreAnsweredSecurityDisabled) {
   EXPECT_EQ(removed->filter_results[0].error_code, ErrorCode::kSecurityDisabled);
 }
 
-TEST_P(Unsupported, NewConsumerGroupProtocol_IsAnsweredUnsupportedVersion) {
-  wire::ConsumerGroupHeartbeatRequest heartbeat;
-  heartbeat.group_id = "g";
-  const auto reply = client_.call<wire::ConsumerGroupHeartbeatResponse>(heartbeat, 0);
-  ASSERT_TRUE(reply);
-  EXPECT_EQ(reply->error_code, ErrorCode::kUnsupportedVersion);
-}
-
 TEST_P(Unsupported, UnknownApi_ClosesTheConnectionAndIsCounted) {
   ASSERT_TRUE(client_.send_raw(client_.frame_of(76, 1, [](wire::Writer&) {})));
   EXPECT_TRUE(client_.is_closed_by_broker());

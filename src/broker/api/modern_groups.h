@@ -1,0 +1,17 @@
+// The handlers for consumer groups (KIP-848) and streams groups (KIP-1071).
+#pragma once
+#include "shard/request.h"
+#include "tributary/group/coordinator.h"
+
+namespace tributary::broker {
+
+void consumer_group_heartbeat(RequestPtr request, wire::ConsumerGroupHeartbeatRequest& message);
+void streams_group_heartbeat(RequestPtr request, wire::StreamsGroupHeartbeatRequest& message);
+void consumer_group_describe(RequestPtr request, const wire::ConsumerGroupDescribeRequest& message);
+void streams_group_describe(RequestPtr request, const wire::StreamsGroupDescribeRequest& message);
+
+// Creates the missing internal topics with the client's rights, and then sends the response, whose status
+// says what went wrong. Call it on the coordinator's shard.
+void create_streams_topics(const RequestPtr& request, const group::StreamsHeartbeat& heartbeat);
+
+}  // namespace tributary::broker
