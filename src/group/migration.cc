@@ -32,7 +32,8 @@ Checked<void> ModernMembership::upgrade(const Group& group, ConsumerGroup& into)
 
 void ModernMembership::downgrade(Group& group, StoredMetadata classic) {
   ModernGroup& modern = *group.modern;
-  const bool rebalances = !classic.members.empty() && modern.state() != ModernState::kStable;
+  // Only a rebalance tells a member that it is the leader, and has to watch the topics.
+  const bool rebalances = !classic.members.empty();
   group.classic = ClassicGroup(StoredMetadata(classic));
   for (const auto& [id, member] : modern.members()) {
     Protocols protocols;
@@ -78,7 +79,6 @@ void ModernMembership::join(Group& group, const RequestInfo& info, const wire::J
     response.protocol_type = request.protocol_type;
     response.protocol_name = request.protocols.front().name;
     settle(group);
-    if (!group.modern) response.protocol_name = group.classic.protocol();
   }
   answer(group, info.version, response, std::move(reply), bare);
 }

@@ -21,6 +21,12 @@ target_include_directories(group_sim PRIVATE ${CMAKE_SOURCE_DIR}/tests/unit)
 tributary_precompiled(group_sim)
 add_test(NAME group_sim COMMAND group_sim --first 1 --seeds 2000)
 
+add_executable(modern_group_sim modern_group_sim.cc ${CMAKE_SOURCE_DIR}/tests/unit/group/memory_environment.cc)
+target_link_libraries(modern_group_sim PRIVATE tributary_group)
+target_include_directories(modern_group_sim PRIVATE ${CMAKE_SOURCE_DIR}/tests/unit)
+tributary_precompiled(modern_group_sim)
+add_test(NAME modern_group_sim COMMAND modern_group_sim --first 1 --seeds 1000)
+
 add_library(sim_world STATIC sim_disk.cc sim_world.cc)
 target_link_libraries(sim_world PUBLIC tributary_storage)
 target_include_directories(sim_world PUBLIC ${CMAKE_SOURCE_DIR}/tests ${CMAKE_SOURCE_DIR}/src ${CMAKE_SOURCE_DIR}/src/broker)

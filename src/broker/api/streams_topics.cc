@@ -13,7 +13,7 @@ struct HeldHeartbeat {
 };
 using HeldHeartbeatPtr = std::shared_ptr<const HeldHeartbeat>;
 
-Answer heartbeat_with(HeldHeartbeatPtr held, std::string fault) {
+auto heartbeat_with(HeldHeartbeatPtr held, std::string fault) {
   return [held = std::move(held), fault = std::move(fault)](Request& request) {
     const wire::StreamsGroupHeartbeatResponse& plain = held->heartbeat;
     auto response = plain;

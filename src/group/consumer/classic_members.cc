@@ -92,6 +92,9 @@ std::optional<StoredMetadata> ConsumerGroup::as_classic() const {
   if (classic_members_ == 0 || classic_members_ != std::ssize(members()) || !config_.may_downgrade ||
       classic_members_ > config_.max_group_size)
     return std::nullopt;
+  // A classic group has one generation. A member that is still on its way to it would lose its partitions.
+  const auto owes_sync = [](const auto& one) { return one.second->rebalance_deadline_ms != kNoDeadline; };
+  if (!all_reconciled() || std::ranges::any_of(members(), owes_sync)) return std::nullopt;
   const ModernMember& leader = *members().begin()->second;
   const std::string* protocol = common_protocol(*leader.profile.classic);
   if (protocol == nullptr) return std::nullopt;

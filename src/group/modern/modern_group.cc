@@ -46,7 +46,7 @@ bool ModernGroup::restore(const StoredRecords& records) {
     renew_session(*member);
     if (!member->progress.revoking.empty()) begin_rebalance_timeout(*member);
   }
-  return epoch_ < INT32_MAX;
+  return true;
 }
 
 void ModernGroup::write(Record record) {
@@ -84,7 +84,7 @@ ModernState ModernGroup::state() const {
   if (members_.empty()) return ModernState::kEmpty;
   if (!is_ready()) return ModernState::kNotReady;
   if (epoch_ > target_epoch_) return ModernState::kAssigning;
-  return reconciled_ == std::ssize(members_) ? ModernState::kStable : ModernState::kReconciling;
+  return all_reconciled() ? ModernState::kStable : ModernState::kReconciling;
 }
 
 ModernMember* ModernGroup::find(std::string_view id) const {

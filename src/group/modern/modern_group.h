@@ -97,6 +97,7 @@ class ModernGroup {
   void raise_epoch();
   void assign_if_due();
   bool is_reconciled(const ModernMember& member) const;
+  bool all_reconciled() const { return reconciled_ == std::ssize(members_); }
   bool is_held(const Slot& slot, const ModernMember& wanting) const;
   // Takes the next step to `target`. Returns true if the member's assigned slots have changed.
   bool reconcile(ModernMember& member, const Slots& target, const Owned& owned);

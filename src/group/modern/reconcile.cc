@@ -11,7 +11,7 @@ bool ModernGroup::follow_cluster() {
 }
 
 void ModernGroup::raise_epoch() {
-  ++epoch_;
+  if (epoch_ < INT32_MAX) ++epoch_;
   probe_.of(type_).rebalances.add_unshared();
   write_epoch();
 }

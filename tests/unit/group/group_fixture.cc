@@ -119,7 +119,9 @@ Committed GroupFixture::commit(const std::string& group, const std::string& topi
   entry.committed_offset = offset;
   entry.committed_metadata = kept.metadata;
   Committed answer;
-  coordinator->offset_commit(info(kept.version), request, answer.reply(kept.version));
+  RequestInfo context = info(kept.version);
+  context.transaction = kept.transaction;
+  coordinator->offset_commit(context, request, answer.reply(kept.version));
   environment.run();
   return answer;
 }

@@ -76,6 +76,7 @@ struct CommitSpec {
   std::string metadata{};
   int64_t retention_ms = -1;
   int16_t version = 9;
+  std::optional<Transaction> transaction{};
 };
 
 // A consumer's subscription as version 0 has it.
