@@ -261,6 +261,10 @@ void Groups::end_transaction(const wire::EndTxnMarker& marker, PendingAppend::Fi
   });
 }
 
+bool Groups::is_ending(ProducerId producer) const {
+  return std::ranges::find(markers_, producer, &PendingMarker::producer) != markers_.end();
+}
+
 void Groups::marked(ErrorCode error) {
   const PendingMarker marker = std::move(markers_.front());
   markers_.pop_front();

@@ -72,6 +72,7 @@ class Groups {
   // Writes the marker. The offsets of its transaction stay pending until it is visible.
   void end_transaction(const wire::EndTxnMarker& marker, PendingAppend::Finish done);
   uint64_t markers_appended() const { return markers_appended_; }
+  bool is_ending(ProducerId producer) const;  // a marker of it is not visible yet
   // The offsets in memory may be wrong, so they are loaded again before the next use.
   void invalidate_offsets(Group& group);
 

@@ -56,6 +56,10 @@ struct Offsets::Committing {
 
 void Offsets::commit(Group& group, const RequestInfo& info, const wire::OffsetCommitRequest& request,
                      Reply<wire::OffsetCommitResponse> reply) {
+  // It would overwrite pending offsets that the marker is about to commit.
+  if (info.transaction && group.transactional_offsets.contains(info.transaction->producer_id) &&
+      groups_.is_ending(info.transaction->producer_id))
+    return reply(refuse_commit(info, request, ErrorCode::kCoordinatorLoadInProgress));
   const TimestampMs now = groups_.environment().wall_ms();
   Committing work{now, expiry(request.retention_time_ms, now), {}, {}, {}};
   work.response.topics.reserve(request.topics.size());

@@ -1,6 +1,7 @@
 #include "api/api_table.h"
 
 #include <array>
+#include <tuple>
 
 #include "api/delegation_tokens.h"
 #include "api/handler.h"
@@ -94,7 +95,8 @@ constexpr Requirement cluster(AclOperation operation, AclOperation alternative =
 }
 constexpr Requirement named(std::string_view rights) { return Requirement::by_handler(rights); }
 
-constexpr auto kDeclared = std::to_array<Api>({
+// In two parts, by key.
+constexpr auto kEarlier = std::to_array<Api>({
     pipelined(
         advertised_from(0, handled<ProduceRequest, &produce>(named("WRITE on topic and transactional id")))),
     parked<FetchRequest, &fetch>(named("READ on topic; a follower CLUSTER_ACTION")),
@@ -146,6 +148,8 @@ constexpr auto kDeclared = std::to_array<Api>({
     forwarded(handled<AlterPartitionReassignmentsRequest, &forward_reassignments>(cluster(kAlter))),
     forwarded<ListPartitionReassignmentsRequest>(cluster(kDescribe)),
     audited(handled<OffsetDeleteRequest, &offset_delete>(named("DELETE on group, READ on topic"))),
+});
+constexpr auto kLater = std::to_array<Api>({
     answered<DescribeClientQuotasRequest, &describe_client_quotas>(cluster(kDescribeConfigs)),
     forwarded<AlterClientQuotasRequest>(cluster(kAlterConfigs)),
     answered<DescribeUserScramCredentialsRequest, &describe_user_scram_credentials>(cluster(kDescribe)),
@@ -172,7 +176,8 @@ constexpr auto kDeclared = std::to_array<Api>({
 }  // namespace table
 
 constexpr auto make_table() {
-  auto rows = table::kDeclared;
+  auto rows = std::apply([](auto... all) { return std::array{all...}; },
+                         std::tuple_cat(table::kEarlier, table::kLater));
   for (size_t i = 0; i < rows.size(); ++i) rows[i].index = i;
   return rows;
 }

@@ -63,7 +63,7 @@ TEST_F(PendingOffsetsTest, MarkerDuringALoad_IsNotMissed_AndEndsACommitThatWaite
   EXPECT_EQ(committed("g"), 10);
 }
 
-TEST_F(PendingOffsetsTest, CommitBehindAMarkerThatIsNotVisibleYet_IsOfTheNextTransaction) {
+TEST_F(PendingOffsetsTest, CommitBehindAMarkerThatIsNotVisibleYet_DoesNotReplaceWhatItCommits) {
   commit_in(1, 10);
   environment.hold_appends = true;
   end(1, true);
