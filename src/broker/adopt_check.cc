@@ -167,9 +167,7 @@ class Check {
     line("groups", fmt::format("{}", groups_.groups()));
     if (!unfinished_.empty()) {
       line("transactions",
-           fmt::format("open in {}: read_committed consumers get no later records until Apache Kafka "
-                       "ends them",
-                       names_text(unfinished_)));
+           fmt::format("open in {}: they go on, or are aborted at their timeout", names_text(unfinished_)));
     }
     if (deleted_ > 0)
       line("deleted", fmt::format("{} partitions of deleted topics will be removed", deleted_));

@@ -9,7 +9,7 @@ PARTITIONS=6
 mkdir -p "$WORK/classes"
 export KAFKA_PATIENCE=${KAFKA_PATIENCE:-240} PATIENCE=${PATIENCE:-90} # a machine that others use is slow
 BOOTSTRAP=127.0.0.1:$PORT,127.0.0.1:$((PORT + 100)),127.0.0.1:$((PORT + 103))
-LEVELS=; for feature in group transaction share streams; do LEVELS+=" --feature $feature.version=0"; done
+LEVELS="--feature share.version=0"
 # Nodes, Java clients and kcat find their security settings through these. Clients log in as a super user.
 export BASE_PROPERTIES='' COMMAND_CONFIG=''
 if [ -n "$SECURE" ]; then

@@ -42,7 +42,9 @@ TEST_F(Adoption, OneNodeAtOurLevels_HasNothingAgainstIt) {
 
 TEST_F(Adoption, LevelsNotBuilt_NameOneCommandForAllOfThem) {
   finalize("metadata.version", 30);
-  for (const auto name : {"group.version", "share.version", "transaction.version"}) finalize(name, 1);
+  for (const auto name :
+       {"future.version", "group.version", "share.version", "streams.version", "transaction.version"})
+    finalize(name, 1);
   md::RegisterBrokerRecord broker = broker_record(1);
   md::RegisterBrokerRecord::BrokerEndpoint endpoint;
   endpoint.name = "PLAINTEXT";
@@ -50,10 +52,9 @@ TEST_F(Adoption, LevelsNotBuilt_NameOneCommandForAllOfThem) {
   endpoint.port = 9092;
   broker.end_points.push_back(endpoint);
   ASSERT_TRUE(replay_.apply(broker));
-  EXPECT_THAT(reasons(),
-              ElementsAre(HasSubstr("kafka-features.sh --bootstrap-server kafka.example:9092 downgrade "
-                                    "--feature group.version=0 --feature share.version=0 --feature "
-                                    "transaction.version=0")));
+  EXPECT_THAT(reasons(), ElementsAre(testing::EndsWith(
+                             "kafka-features.sh --bootstrap-server kafka.example:9092 downgrade "
+                             "--feature future.version=0 --feature share.version=0")));
 }
 
 TEST_F(Adoption, NewerMetadata_HasNoCommandAsKafkaWouldRefuseIt) {

@@ -37,7 +37,10 @@ TEST(Controller, FirstStart_FinalizesItsLevelAndRegisters) {
   auto controller = test.open();
   ASSERT_TRUE(controller) << controller.error().message;
   const ImagePtr image = (*controller)->image();
-  EXPECT_EQ(image->features(), (std::map<std::string, int16_t, std::less<>>{{"metadata.version", 30}}));
+  EXPECT_EQ(image->features(), (std::map<std::string, int16_t, std::less<>>{{"group.version", 1},
+                                                                            {"metadata.version", 30},
+                                                                            {"streams.version", 1},
+                                                                            {"transaction.version", 2}}));
   EXPECT_EQ(image->find_config(ResourceType::kBroker, ""), nullptr);
   const auto broker = image->find_broker(NodeId{1});
   ASSERT_TRUE(broker);
@@ -45,8 +48,8 @@ TEST(Controller, FirstStart_FinalizesItsLevelAndRegisters) {
   EXPECT_EQ(broker->incarnation, test.incarnation);
   EXPECT_EQ(broker->endpoints, test.endpoints);
   EXPECT_EQ(image->epoch(), LeaderEpoch{1});
-  // LeaderChange, KRaftVersion, Voters; Begin, level, End; then the registration.
-  EXPECT_EQ(broker->epoch, 6);
+  // LeaderChange, KRaftVersion, Voters; Begin, four levels, End; then the registration.
+  EXPECT_EQ(broker->epoch, 9);
   EXPECT_TRUE(test.fs.exists("/data/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint"));
   EXPECT_EQ(
       *storage::read_file(test.fs, "/data/__cluster_metadata-0/quorum-state"),

@@ -67,8 +67,12 @@ TEST_F(KafkaDirectory, OnlyFormatted_BeginsWithTheLevelsThatAreSupported) {
   auto controller = open();
   ASSERT_TRUE(controller) << controller.error().message;
   const ImagePtr image = (*controller)->image();
-  EXPECT_EQ(image->features(), (std::map<std::string, int16_t, std::less<>>{
-                                   {"eligible.leader.replicas.version", 1}, {"metadata.version", 30}}));
+  EXPECT_EQ(image->features(),
+            (std::map<std::string, int16_t, std::less<>>{{"eligible.leader.replicas.version", 1},
+                                                         {"group.version", 1},
+                                                         {"metadata.version", 30},
+                                                         {"streams.version", 1},
+                                                         {"transaction.version", 2}}));
   EXPECT_EQ(image->kept_records().size(), 1u) << "the user";
   EXPECT_EQ(*image->find_config(ResourceType::kBroker, ""), (ConfigMap{{"min.insync.replicas", "1"}}));
 }

@@ -346,8 +346,8 @@ TEST_F(Features, BadUpdates_AreRefused) {
   EXPECT_EQ(fault(feature("metadata.version", 31)),
             "Invalid update version 31 for feature metadata.version. Local controller 1 only supports "
             "versions 7-30");
-  EXPECT_EQ(fault(feature("group.version", 1)),
-            "Invalid update version 1 for feature group.version. Local controller 1 does not support this "
+  EXPECT_EQ(fault(feature("share.version", 1)),
+            "Invalid update version 1 for feature share.version. Local controller 1 does not support this "
             "feature.");
   EXPECT_EQ(
       fault(feature("metadata.version", -1)),
