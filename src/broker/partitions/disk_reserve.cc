@@ -39,7 +39,8 @@ SpaceUse space_use_of(std::string_view path) {
   if (folder == quorum::kMetadataDirectory || file == "leader-epoch-checkpoint") return SpaceUse::kControl;
   if (file.ends_with(".cleaned")) return SpaceUse::kCompaction;
   if (file.ends_with("index") || file.ends_with(".snapshot")) return SpaceUse::kIndexes;
-  if (folder.substr(0, folder.rfind('-')) == "__consumer_offsets") return SpaceUse::kGroups;
+  const std::string_view topic = folder.substr(0, folder.rfind('-'));
+  if (topic == "__consumer_offsets" || topic == "__transaction_state") return SpaceUse::kGroups;
   return file.ends_with(".log") ? SpaceUse::kRecords : SpaceUse::kGrowth;
 }
 

@@ -15,7 +15,7 @@ enum class SpaceUse {
   kRecords,     // nothing of it, and they leave room beside it
   kCompaction,  // nothing of it
   kGrowth,      // a quarter: new partitions
-  kGroups,      // half: the records of consumer groups, so that reading goes on
+  kGroups,      // half: the records of groups and transaction coordinators, so that reading goes on
   kIndexes,     // three quarters: a segment needs them before retention can delete it
   kControl,     // all: the metadata log, votes and checkpoints
 };
