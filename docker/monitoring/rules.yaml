@@ -224,3 +224,31 @@ groups:
           description: >-
             Others lead their partitions. tributary broker list shows them as OFFLINE: start them, replace them, or remove
             them with tributary broker decommission
+  - name: tributary-consumers
+    rules:
+      - alert: LastStableOffsetStalled
+        expr: (tributary_last_stable_offset_stalled_seconds or 0 * tributary_node_info) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Producer {{ $labels.producer_id }} has had a transaction open in {{ $labels.topic }}-{{ $labels.partition }}
+            for {{ $value | humanizeDuration }}
+          description: >-
+            Consumers with read_committed get no later records. tributary txn list -t {{ $labels.topic }} names the
+            transactional id, and tributary txn abort ends the transaction
+      - alert: ConsumerGroupBehind
+        expr: tributary_consumergroup_lag_seconds{consumergroup!~"console-consumer-.*"} > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
+          description: "tributary group describe shows its members and partitions. Delete the group if nobody uses it any more"
+      - alert: ConsumerLagUnknown
+        expr: (tributary_consumergroup_lag_unknown_partitions or tributary_consumergroup_lag_incomplete) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} cannot measure the whole lag of its groups {{ $labels.consumergroup }}"
+          description: >-
+            If a group is named, tributary group describe shows the partitions without a leader, or with an offset beyond the
+            end. Otherwise raise group.lag.max.offsets.per.partition, or delete unused groups

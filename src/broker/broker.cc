@@ -24,6 +24,7 @@
 #include "controller/founding_host.h"
 #include "controller/quorum_node.h"
 #include "controller/quorum_settings.h"
+#include "groups/group_lag.h"
 #include "groups/shard_groups.h"
 #include "links/links.h"
 #include "links/shard_links.h"
@@ -39,6 +40,7 @@
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
 #include "partitions/reserving_file_system.h"
+#include "partitions/stable_offsets.h"
 #include "replication/shard_replicas.h"
 #include "security/node_security.h"
 #include "security/node_users.h"
@@ -191,6 +193,8 @@ struct Broker::Impl {
   BrokerContext context;
   NodeSecurity security{context};
   CatchUp catch_up{context};
+  GroupLag group_lag{context};
+  StableOffsets stable_offsets{context};
   ArchiveServices archive_services{context, values};
   config::Listeners listeners;
   NodeDirectories directories;
@@ -521,6 +525,8 @@ void Broker::Impl::schedule_upkeep() {
   every(values.get_long("producer.id.expiration.check.interval.ms"), [&] { partitions.expire_producers(); });
   every(values.get_long("log.flush.offset.checkpoint.interval.ms"),
         [this] { context.coordinators.flush_soon(); });
+  every(StableOffsets::kIntervalMs, [this] { stable_offsets.check(); });
+  if (group_lag.interval_ms() > 0) every(group_lag.interval_ms(), [this] { group_lag.measure(); });
   every(kOpenViewAgainMs, [this] { context.coordinators.reopen_failed_views(); });
   every(values.get_long("offsets.retention.check.interval.ms"), [this] {
     for (auto& shard : context.shards) {
@@ -612,6 +618,7 @@ Status Broker::stop() {
   impl.context.control.stop();
   if (impl.control_thread.joinable()) impl.control_thread.join();
   impl.context.links.reset();
+  impl.group_lag.stop();
   for (auto& shard : impl.context.shards) shard->stop();
   for (auto& thread : impl.threads) thread.join();
   for (auto& listener : impl.context.listeners) {
@@ -713,7 +720,10 @@ bool Broker::alive() const {
 }
 
 std::string Broker::metrics() const {
-  return render_broker_metrics(impl_->context, impl_->fs, state_.load());
+  return render_broker_metrics(impl_->context, impl_->fs, state_.load(), [this](MetricSink& sink) {
+    impl_->group_lag.show(sink);
+    impl_->stable_offsets.show(sink);
+  });
 }
 
 std::string Broker::describe_state() const {

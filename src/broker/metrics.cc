@@ -452,7 +452,8 @@ void show_cluster(MetricSink& sink, const BrokerContext& context, const control:
 
 }  // namespace
 
-std::string render_broker_metrics(BrokerContext& context, const BoundedFileSystem& files, BrokerState state) {
+std::string render_broker_metrics(BrokerContext& context, const BoundedFileSystem& files, BrokerState state,
+                                  const std::function<void(MetricSink&)>& show_watches) {
   const bool serving = state == BrokerState::kServing;
   const ShardNumbers numbers = serving ? ask_shards(context) : ShardNumbers{};
   const LinksReport links = serving ? links_of(context) : LinksReport{};
@@ -479,6 +480,7 @@ std::string render_broker_metrics(BrokerContext& context, const BoundedFileSyste
     show_moves(sink, *context.replica_moves);
     show_topics(sink, numbers.partitions);
     show_partitions(sink, numbers.partitions);
+    show_watches(sink);
     collect_links(sink, links);
     if (context.archiver) collect_archive(sink, context, numbers.archive);
   });

@@ -1,8 +1,10 @@
 // Writes the broker's page of /metrics. The names are those of Kafka's dashboards (JMX exporter), of
 // kafka_exporter, and a few of our own.
 #pragma once
+#include <functional>
 #include <string>
 
+#include "tributary/base/metrics.h"
 #include "tributary/broker/broker.h"
 
 namespace tributary::broker {
@@ -11,6 +13,7 @@ class BoundedFileSystem;
 struct BrokerContext;
 
 // Collects the numbers of all shards. Called on the admin thread.
-std::string render_broker_metrics(BrokerContext& context, const BoundedFileSystem& files, BrokerState state);
+std::string render_broker_metrics(BrokerContext& context, const BoundedFileSystem& files, BrokerState state,
+                                  const std::function<void(MetricSink&)>& show_watches);
 
 }  // namespace tributary::broker

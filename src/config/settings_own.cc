@@ -56,6 +56,13 @@ constexpr Setting kRows[] = {
     {.name = "controller.quorum.size", .type = kInt, .allowed = "[1,]", .own = true, .listed = false,
      .doc = "Number of controllers that the cluster begins with and should have. By default the number of addresses in "
             "`controller.quorum.bootstrap.servers`, or 3 if it has the name of a DNS service."},
+    {.name = "group.lag.interval.ms", .type = kInt, .unit = kMilliseconds, .default_value = "30000",
+     .allowed = "[0,]", .own = true, .listed = false,
+     .doc = "How often a coordinator measures the lag of its groups for the metrics; 0: never."},
+    {.name = "group.lag.max.offsets.per.partition", .type = kInt, .default_value = "2000", .allowed = "[1,]",
+     .reloadable = true, .own = true, .listed = false,
+     .doc = "Committed offsets per partition of __consumer_offsets after which further groups get no lag metrics. "
+            "Groups with members come first, and each group counts as at least 10."},
     {.name = "io.threads", .type = kInt, .default_value = "0", .allowed = "[0,1024]", .own = true,
      .listed = false,
      .doc = "Threads for blocking disk operations; 0 derives the number from the CPUs."},

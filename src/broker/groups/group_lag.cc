@@ -1,0 +1,128 @@
+#include "groups/group_lag.h"
+
+#include "partitions/partition_manager.h"
+#include "shard/endpoint.h"
+
+namespace tributary::broker {
+namespace {
+
+bool has_remote_storage(const control::Image& image, const std::string& topic) {
+  const control::ConfigMap* configs = image.find_config(control::ResourceType::kTopic, topic);
+  if (configs == nullptr) return false;
+  const auto found = configs->find("remote.storage.enable");
+  return found != configs->end() && found->second == "true";
+}
+
+}  // namespace
+
+GroupLag::GroupLag(GroupsContext& context)
+    : context_(context), interval_ms_(context.values->get_long("group.lag.interval.ms")) {}
+
+void GroupLag::measure() {
+  if (awaited_ > 0 || !context_.partitions->image()->find_topic(kOffsetsTopic)) return;
+  awaited_ = 1;
+  read_lag_offsets(context_,
+                   static_cast<size_t>(context_.values->get_long("group.lag.max.offsets.per.partition")),
+                   [this](LagOffsets offsets) { take(std::move(offsets)); });
+}
+
+void GroupLag::take(LagOffsets offsets) {
+  offsets_ = std::move(offsets);
+  image_ = context_.partitions->image();
+  now_ = context_.clock.wall_ms();
+  for (auto& [id, partition] : partitions_) partition.begin_round();
+  for (auto& [names, all] : offsets_.by_group_and_topic) {
+    const control::TopicPtr topic = image_->find_topic(names.second);
+    std::erase_if(all, [&](const auto& one) {
+      return !topic || static_cast<size_t>(one.partition) >= topic->partitions.size();
+    });
+    for (const auto& one : all) partitions_[{topic->id, one.partition}].add_committed(one.offset);
+  }
+  for (auto at = partitions_.begin(); at != partitions_.end();)
+    at = at->second.drop_unused() ? partitions_.erase(at) : std::next(at);
+  ask_leaders();
+  one_answered();
+}
+
+void GroupLag::ask_leaders() {
+  std::map<NodeId, LagProbe::Partitions> by_leader;
+  for (auto& [id, partition] : partitions_) {
+    const control::TopicPtr topic = image_->find_topic(id.first);
+    by_leader[topic->partitions[static_cast<size_t>(id.second)].leader].insert(
+        {{topic->name, id.second}, {&partition, has_remote_storage(*image_, topic->name)}});
+  }
+  std::erase_if(probes_, [&](const auto& probe) { return !by_leader.contains(probe.first); });
+  for (auto& [leader, partitions] : by_leader) {
+    const auto broker = image_->find_broker(leader);
+    const auto* address = broker ? endpoint_on(*broker, context_.inter_broker_listener) : nullptr;
+    if (address == nullptr) continue;
+    ++awaited_;
+    LagProbe& probe = probes_.try_emplace(leader, context_.brokers()).first->second;
+    probe.run(address_of(leader, *address), std::move(partitions), now_, [this] { one_answered(); });
+  }
+}
+
+// The advertised address of a single node may work only for its clients, as outside a container. With TLS,
+// the certificate names that address.
+Endpoint GroupLag::address_of(NodeId broker, const control::EndpointImage& advertised) const {
+  const auto own = std::ranges::find(context_.listeners, advertised.listener, &net::BoundListener::name);
+  if (broker != context_.node_id || !context_.is_single_node || own == context_.listeners.end() || own->tls)
+    return {"", advertised.host, advertised.port};
+  return {"", is_every_interface(own->host) ? "127.0.0.1" : own->host, own->port};
+}
+
+void GroupLag::one_answered() {
+  if (--awaited_ > 0) return;
+  publish();
+  offsets_ = {};
+  image_.reset();
+}
+
+void GroupLag::publish() {
+  Report report{{}, offsets_.incomplete, context_.clock.monotonic_ns()};
+  for (const auto& [names, all] : offsets_.by_group_and_topic) {
+    if (all.empty()) continue;
+    const Uuid topic = image_->find_topic(names.second)->id;
+    Row row{names.first, names.second};
+    for (const auto& one : all) {
+      const auto lag = partitions_.at({topic, one.partition}).lag_of(one.offset, now_);
+      row.unknown += !lag;
+      if (!lag) continue;
+      row.records += lag->records;
+      row.ms = std::max(row.ms, lag->ms.value_or(0));
+    }
+    report.rows.push_back(std::move(row));
+  }
+  const std::lock_guard lock(mutex_);
+  report_ = std::make_shared<const Report>(std::move(report));
+}
+
+void GroupLag::show(MetricSink& sink) const {
+  constexpr int64_t kLongestRoundMs = 60'000;
+  std::unique_lock lock(mutex_);
+  const auto report = report_;
+  lock.unlock();
+  if (!report ||
+      (context_.clock.monotonic_ns() - report->made_ns) / 1'000'000 > interval_ms_ + kLongestRoundMs)
+    return;
+  sink.gauge("tributary_consumergroup_lag_incomplete",
+             "Partitions of __consumer_offsets with groups whose lag is not measured.", {},
+             static_cast<double>(report->incomplete));
+  for (const Row& row : report->rows) {
+    const Labels labels = {{"consumergroup", row.group}, {"topic", row.topic}};
+    sink.gauge(
+        "tributary_consumergroup_lag_unknown_partitions",
+        "Partitions that the lag leaves out: their leader has not answered, or the offset is beyond the end.",
+        labels, static_cast<double>(row.unknown));
+    if (row.records == 0 && row.unknown > 0) continue;
+    sink.gauge("kafka_consumergroup_lag_sum",
+               "Offsets from the first record that the group has not read to the end, over all partitions.",
+               labels, static_cast<double>(row.records));
+    if (row.ms == 0 && row.records > 0) continue;
+    sink.gauge("tributary_consumergroup_lag_seconds",
+               "Time since the oldest record arrived that the group has not read.", labels,
+               static_cast<double>(row.ms) / 1e3);
+  }
+}
+
+}  // namespace tributary::broker

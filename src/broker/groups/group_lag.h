@@ -1,0 +1,53 @@
+// Measures the lag of the groups that this broker coordinates. Each round reads their offsets, asks all
+// leaders at the same time, and publishes the result for /metrics. Control thread, except show().
+#pragma once
+#include <mutex>
+
+#include "groups/lag_offsets.h"
+#include "groups/lag_probe.h"
+
+namespace tributary::broker {
+
+class GroupLag {
+ public:
+  explicit GroupLag(GroupsContext& context);
+
+  int64_t interval_ms() const { return interval_ms_; }  // 0: never
+  void measure();                                       // does nothing while a round runs
+  void stop() { probes_.clear(); }                      // after the control thread has ended
+  void show(MetricSink& sink) const;
+
+ private:
+  struct Row {
+    std::string group, topic;
+    int64_t records = 0, ms = 0;
+    size_t unknown = 0;  // partitions
+  };
+  struct Report {
+    std::vector<Row> rows;
+    size_t incomplete = 0;
+    int64_t made_ns = 0;
+  };
+
+  void take(LagOffsets offsets);
+  void ask_leaders();
+  Endpoint address_of(NodeId broker, const control::EndpointImage& advertised) const;
+  void one_answered();
+  void publish();
+
+  GroupsContext& context_;
+  const int64_t interval_ms_;
+  std::map<std::pair<Uuid, int32_t>, PartitionLag> partitions_;
+  std::map<NodeId, LagProbe> probes_;
+
+  // Of the present round:
+  size_t awaited_ = 0;  // the offsets, and then the leaders
+  control::ImagePtr image_;
+  LagOffsets offsets_;
+  TimestampMs now_ = 0;
+
+  mutable std::mutex mutex_;
+  std::shared_ptr<const Report> report_;
+};
+
+}  // namespace tributary::broker

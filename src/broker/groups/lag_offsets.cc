@@ -1,0 +1,90 @@
+#include "groups/lag_offsets.h"
+
+#include <set>
+
+#include "groups/shard_groups.h"
+#include "tributary/base/json.h"
+
+namespace tributary::broker {
+namespace {
+
+// Prometheus refuses the whole page if a label is not UTF-8.
+bool is_fit_for_label(const std::string& id) {
+  constexpr size_t kLongest = 255;
+  return id.size() <= kLongest && json_text(nlohmann::json(id)).find("\xEF\xBF\xBD") == std::string::npos;
+}
+
+// Groups with members come first.
+Status read_offsets_of(group::View& view, int32_t partition, size_t limit, LagOffsets& found) {
+  constexpr size_t kLeastOfGroup = 10;  // to find a group costs as much as reading so many offsets
+  TRIBUTARY_ASSIGN(std::vector<std::string> ids, view.active_ids(partition));
+  const size_t most_groups = limit / kLeastOfGroup + 2;
+  ids.resize(std::min(ids.size(), most_groups));
+  const std::set<std::string> active(ids.begin(), ids.end());
+  TRIBUTARY_TRY(view.for_each_group(partition, std::nullopt, [&](const group::GroupSummary& group) {
+    if (!active.contains(group.id)) ids.push_back(group.id);
+    return ids.size() < most_groups;
+  }));
+  size_t taken = 0;
+  for (const std::string& id : ids) {
+    if (taken >= limit || !is_fit_for_label(id)) {
+      found.incomplete = 1;
+      continue;
+    }
+    TRIBUTARY_ASSIGN(const group::StoredGroup group, view.load(partition, id));
+    taken += std::max(group.offsets.size(), kLeastOfGroup);
+    for (const auto& [name, committed] : group.offsets) {
+      if (committed.offset >= 0)
+        found.by_group_and_topic[{id, name.topic}].push_back({name.partition, committed.offset});
+    }
+  }
+  return {};
+}
+
+// Reports when nobody holds it any more: a coordinator that ends drops its questions.
+class LagOffsetsCollector {
+ public:
+  LagOffsetsCollector(GroupsContext& context, std::function<void(LagOffsets)> done)
+      : context_(context), done_(std::move(done)) {}
+  ~LagOffsetsCollector() {
+    net::post(context_.control,
+              [done = std::move(done_), all = std::move(all_)]() mutable { done(std::move(all)); });
+  }
+
+  void add(LagOffsets part) {
+    const std::lock_guard lock(mutex_);
+    all_.by_group_and_topic.merge(part.by_group_and_topic);
+    all_.incomplete += part.incomplete;
+  }
+
+ private:
+  GroupsContext& context_;
+  std::function<void(LagOffsets)> done_;
+  std::mutex mutex_;
+  LagOffsets all_;
+};
+
+void ask_for_offsets(GroupHost& host, size_t limit, const std::shared_ptr<LagOffsetsCollector>& collector) {
+  if (host.coordinator() == nullptr) return collector->add({{}, 1});
+  host.feed().ask(
+      [collector, limit, index = host.partition()](const Result<coordinator::View*>& view) -> ViewAnswer {
+        LagOffsets part;
+        if (!view || !read_offsets_of(static_cast<group::View&>(**view), index, limit, part))
+          part.incomplete = 1;
+        collector->add(std::move(part));
+        return [] {};
+      });
+}
+
+}  // namespace
+
+void read_lag_offsets(GroupsContext& context, size_t limit, std::function<void(LagOffsets)> done) {
+  const auto collector = std::make_shared<LagOffsetsCollector>(context, std::move(done));
+  for (auto& shard : context.shards) {
+    shard->post([&shard = *shard, limit, collector] {
+      shard.groups().for_each([&](GroupHost& host) { ask_for_offsets(host, limit, collector); });
+    });
+  }
+}
+
+}  // namespace tributary::broker

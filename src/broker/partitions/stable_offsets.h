@@ -1,0 +1,41 @@
+// Finds partitions whose last stable offset stands still because a transaction stays open.
+#pragma once
+#include <map>
+#include <mutex>
+
+#include "partitions/partitions_context.h"
+#include "tributary/storage/log.h"
+
+namespace tributary::broker {
+
+class StableOffsets {
+ public:
+  static constexpr int64_t kIntervalMs = 5'000;
+
+  explicit StableOffsets(PartitionsContext& context);
+
+  void check();                       // control thread; the shards do the work
+  void show(MetricSink& sink) const;  // any thread
+
+ private:
+  // Followers count the time too, so that a new leader does not begin at 0.
+  struct Stall {
+    storage::TopicPartition name;
+    ProducerId producer;
+    Offset offset;
+    bool is_led, is_mirror;
+    int64_t since_ms, ms = 0;
+  };
+  using Stalls = std::map<storage::TopicPartition, Stall>;
+
+  void check(Shard& shard);
+  std::vector<Stall> longest() const;  // of those led here; needs the lock
+  static std::string describe(const Stall& stall);
+
+  PartitionsContext& context_;
+  const int64_t late_ms_;
+  mutable std::mutex mutex_;
+  std::map<size_t, Stalls> by_shard_;
+};
+
+}  // namespace tributary::broker

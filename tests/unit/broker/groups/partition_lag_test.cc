@@ -1,0 +1,62 @@
+#include "groups/partition_lag.h"
+
+#include <gtest/gtest.h>
+
+namespace tributary::broker {
+namespace {
+
+std::optional<PartitionLag::Lag> lag_after_round(PartitionLag& lag, Offset committed,
+                                                 PartitionLag::Bounds bounds, TimestampMs now) {
+  lag.begin_round();
+  lag.add_committed(committed);
+  lag.drop_unused();
+  lag.set_bounds(bounds, now);
+  return lag.lag_of(committed, now);
+}
+
+TEST(EndHistory, OfAWeek_StaysSmallAndTellsAgesRoughly) {
+  constexpr int64_t kRounds = 20'000, kRoundMs = 30'000;
+  EndHistory history;
+  for (int64_t round = 0; round <= kRounds; ++round) history.add(round * round, round * kRoundMs);
+  EXPECT_EQ(history.size(), EndHistory::kMostSamples);
+  for (int64_t age = 1; age < kRounds; age *= 3) {
+    const int64_t round = kRounds - age;
+    EXPECT_LE(std::abs(*history.arrival_of(round * round) - round * kRoundMs), age * kRoundMs / 4) << age;
+  }
+}
+
+TEST(PartitionLag, RecordAfterAnIdleDay_IsYoung) {
+  PartitionLag lag;
+  lag_after_round(lag, 5, {0, 5, false}, 0);
+  lag_after_round(lag, 5, {0, 5, false}, 86'400'000);
+  EXPECT_EQ(lag_after_round(lag, 5, {0, 6, false}, 86'430'000)->ms, 15'000);
+}
+
+TEST(PartitionLag, GroupThatMoves_CostsNoReadUntilItStandsStill) {
+  PartitionLag lag;
+  EXPECT_FALSE(lag_after_round(lag, 0, {0, 100, false}, 1000)->ms);
+  EXPECT_TRUE(lag.next_read());
+  lag_after_round(lag, 150, {0, 200, false}, 2000);
+  EXPECT_FALSE(lag.next_read());
+  lag_after_round(lag, 150, {0, 200, false}, 3000);
+  ASSERT_TRUE(lag.next_read());
+  lag.take(*lag.next_read(), {.error_code = wire::ErrorCode::kNotLeaderOrFollower});
+  EXPECT_FALSE(lag.next_read());
+  EXPECT_EQ(lag.lag_of(150, 3000)->records, 50);
+}
+
+TEST(PartitionLag, DeletedRecords_DoNotCount) {
+  PartitionLag lag;
+  EXPECT_EQ(lag_after_round(lag, 0, {60, 100, false}, 1000)->records, 40);
+  EXPECT_EQ(lag_after_round(lag, 0, {100, 100, false}, 2000)->ms, 0);
+}
+
+TEST(PartitionLag, OffsetBeyondATruncatedLog_IsUnknown) {
+  PartitionLag lag;
+  lag_after_round(lag, 90, {0, 100, false}, 1000);
+  EXPECT_FALSE(lag_after_round(lag, 90, {0, 50, false}, 2000));
+  EXPECT_EQ(lag_after_round(lag, 90, {0, 95, false}, 3000)->records, 5);
+}
+
+}  // namespace
+}  // namespace tributary::broker
