@@ -101,13 +101,12 @@ Result<Metadata> Cluster::whole_metadata() {
   return metadata(std::nullopt);
 }
 
-// Brokers silently leave out the topics that a login may not describe, but they refuse if asked by name. The
-// names in the rules stand for the topics that these cover, and * for all others.
-Status Cluster::check_all_visible() {
+Result<std::vector<std::string>> Cluster::names_in_rules(security::AclResourceType type) {
   TRIBUTARY_ASSIGN(const bool has_rules, serves(wire::ApiKey::kDescribeAcls));
   if (!has_rules) return {};
+  const bool of_topics = type == security::AclResourceType::kTopic;
   wire::DescribeAclsRequest request;
-  request.resource_type_filter = static_cast<int8_t>(security::AclResourceType::kTopic);
+  request.resource_type_filter = static_cast<int8_t>(type);
   request.pattern_type_filter = static_cast<int8_t>(security::AclPattern::kAny);
   request.operation = static_cast<int8_t>(security::AclOperation::kAny);
   request.permission_type = static_cast<int8_t>(security::AclPermission::kAny);
@@ -117,13 +116,21 @@ Status Cluster::check_all_visible() {
   if (rules->error_code != wire::ErrorCode::kNone)
     return fail(Errc::kDenied,
                 describe(rules->error_code,
-                         "cannot check all topics, because this login lacks DESCRIBE on the cluster"));
+                         fmt::format("cannot check all {}, because this login lacks DESCRIBE on the cluster",
+                                     of_topics ? "topics" : "transactional ids")));
   std::set<std::string> names{"*"};
   for (const auto& resource : rules->resources) {
-    if (!resource.resource_name.starts_with('@'))
+    if (!of_topics || !resource.resource_name.starts_with('@'))
       names.emplace(resource.resource_name);  // see kArchivePrefix
   }
-  TRIBUTARY_ASSIGN(const Metadata named, metadata(std::vector(names.begin(), names.end())));
+  return std::vector(names.begin(), names.end());
+}
+
+// Brokers silently leave out the topics that a login may not describe, but they refuse if asked by name.
+Status Cluster::check_all_visible() {
+  TRIBUTARY_ASSIGN(const auto names, names_in_rules(security::AclResourceType::kTopic));
+  if (names.empty()) return {};
+  TRIBUTARY_ASSIGN(const Metadata named, metadata(names));
   for (const TopicInfo& topic : named.topics) {
     if (topic.error != wire::ErrorCode::kTopicAuthorizationFailed) continue;
     return fail(
@@ -140,10 +147,11 @@ Result<int32_t> Cluster::controller() {
   return now.controller;  // if this is kAnyBroker, any broker forwards the request
 }
 
-Result<int32_t> Cluster::coordinator(const std::string& group) {
+Result<int32_t> Cluster::coordinator(const std::string& key, CoordinatorOf type) {
   wire::FindCoordinatorRequest request;
-  request.key = group;
-  request.coordinator_keys = {group};
+  request.key = key;
+  request.key_type = static_cast<int8_t>(type);
+  request.coordinator_keys = {key};
   const Deadline end = deadline();
   for (;;) {
     TRIBUTARY_ASSIGN(const auto answer, ask<wire::FindCoordinatorResponse>(kAnyBroker, request));
@@ -160,8 +168,9 @@ Result<int32_t> Cluster::coordinator(const std::string& group) {
     }
     if (code == wire::ErrorCode::kNone) return brokers_[node] = address, node;
     if (!has_moved(code) || !pause(end)) {
-      return fail(Errc::kNotFound,
-                  fmt::format("no coordinator for group '{}': {}", group, describe(code, message)));
+      return fail(Errc::kNotFound, fmt::format("no coordinator for {} '{}': {}",
+                                               type == CoordinatorOf::kGroup ? "group" : "transactional id",
+                                               key, describe(code, message)));
     }
   }
 }
@@ -171,8 +180,8 @@ Result<bool> Cluster::serves(wire::ApiKey key) {
   return connection->serves(key);
 }
 
-Result<std::vector<Feature>> Cluster::features() {
-  TRIBUTARY_ASSIGN(const BrokerConnection* connection, connect(kAnyBroker));
+Result<std::vector<Feature>> Cluster::features(int32_t node) {
+  TRIBUTARY_ASSIGN(const BrokerConnection* connection, connect(node));
   return connection->features();
 }
 

@@ -12,6 +12,7 @@
 
 #include "broker_connection.h"
 #include "metadata.h"
+#include "tributary/security/rule.h"
 #include "tributary/wire/error_code.h"
 
 namespace tributary::cli {
@@ -24,6 +25,8 @@ inline bool is_final(const Error& error) {
 }
 // Also if no broker can be reached: further requests would fail in the same way.
 inline bool ends_the_run(const Error& error) { return error.code == Errc::kIo || is_final(error); }
+
+enum class CoordinatorOf : int8_t { kGroup = 0, kTransaction = 1 };
 
 struct ClusterOptions {
   std::vector<Address> bootstrap;
@@ -45,6 +48,9 @@ class Cluster {
   // For commands that act on the whole cluster, or judge it. Fails with kDenied if rules may hide a topic
   // from this login.
   Result<Metadata> whole_metadata();
+  // Returns names that stand for all resources of this type: those in the rules, and * for the others.
+  // Returns none without an authorizer.
+  Result<std::vector<std::string>> names_in_rules(security::AclResourceType type);
 
   // Asks broker `node`, or any broker. If a request to any broker fails on the way, the next one gets it.
   template <typename Response, typename Request>
@@ -77,12 +83,18 @@ class Cluster {
     const auto find = [&] { return coordinator(group); };
     return ask_moving<Response>(find, request, code_of, max_version);
   }
+  template <typename Response, typename Request, typename CodeOf>
+  Result<Answer<Response>> ask_txn_coordinator(const std::string& id, const Request& request,
+                                               CodeOf code_of) {
+    const auto find = [&] { return coordinator(id, CoordinatorOf::kTransaction); };
+    return ask_moving<Response>(find, request, code_of, Request::kMaxVersion);
+  }
 
   Result<int32_t> controller();
-  Result<int32_t> coordinator(const std::string& group);
+  Result<int32_t> coordinator(const std::string& key, CoordinatorOf type = CoordinatorOf::kGroup);
   // Tells whether the first broker that answered serves the API.
   Result<bool> serves(wire::ApiKey key);
-  Result<std::vector<Feature>> features();
+  Result<std::vector<Feature>> features(int32_t node = kAnyBroker);  // as of when the connection was opened
 
   // Waits a little before another attempt. Returns false if the deadline would pass.
   static bool pause(Deadline end);

@@ -141,7 +141,7 @@ std::string faults_of(const Health& health) {
   add(health.count(PartitionState::kUnderMinIsr), "partitions that refuse writes with acks=all");
   add(health.full(), "full log directories");
   add(health.offline(), "offline log directories");
-  add(health.failed_coordinators.size(), "brokers that cannot serve their consumer groups");
+  add(health.failed_coordinators.size(), "brokers that cannot serve their consumer groups or transactions");
   add(health.count(PartitionState::kUnderReplicated), "under-replicated partitions");
   const auto problems = static_cast<size_t>(std::ranges::count_if(health.problems, &Problem::is_unhealthy));
   if (problems == 1) faults.push_back(text_of(health.problems.front()));

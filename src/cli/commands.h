@@ -14,6 +14,8 @@ namespace tributary::cli {
 
 void add_topic_commands(CLI::App& program, Session& session);
 void add_group_commands(CLI::App& program, Session& session);
+void add_txn_commands(CLI::App& program, Session& session);
+void add_feature_commands(CLI::App& program, Session& session);
 void add_acl_commands(CLI::App& program, Session& session);
 void add_config_commands(CLI::App& program, Session& session);
 void add_cluster_commands(CLI::App& program, Session& session);

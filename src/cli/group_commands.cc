@@ -16,7 +16,8 @@ void add_group_queries(CLI::App& group, Session& session) {
   list.add_option("-s,--states,--state", listing.states,
                   "List only groups in these states, such as stable,empty")
       ->type_name("LIST");
-  list.add_option("--types,--type", listing.types, "List only groups of these types: classic, consumer")
+  list.add_option("--types,--type", listing.types,
+                  "List only groups of these types: classic, consumer, streams")
       ->type_name("LIST");
 
   CLI::App& describe = *group.add_subcommand("describe", "Show members, offsets and lag of groups");

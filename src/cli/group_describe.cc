@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <set>
 
@@ -100,6 +101,10 @@ void print_members(Output& out, const DescribedGroup& d) {
       assignment +=
           fmt::format("{}{}:{}", assignment.empty() ? "" : " ", topic.topic, join(topic.partitions, ","));
     }
+    if (!member.active_tasks.empty())
+      assignment += fmt::format(" (tasks {})", fmt::join(member.active_tasks, ","));
+    if (!member.standby_tasks.empty())
+      assignment += fmt::format(" (standby {})", fmt::join(member.standby_tasks, ","));
     table.add({member.id, member.instance_id.value_or("-"), member.client_id, member.host,
                assignment.empty() ? "-" : assignment});
   }
@@ -124,6 +129,9 @@ Json to_json(const GroupMember& member) {
                {"client_id", member.client_id},
                {"host", member.host},
                {"topics", member.topics},
+               {"epoch", number_json(member.epoch)},
+               {"active_tasks", member.active_tasks},
+               {"standby_tasks", member.standby_tasks},
                {"assignment", Json::array()}};
   for (const TopicPartitions& topic : member.assignment) {
     json["assignment"].push_back({{"topic", topic.topic}, {"partitions", topic.partitions}});
@@ -132,10 +140,15 @@ Json to_json(const GroupMember& member) {
 }
 
 Json to_json(const DescribedGroup& d) {
-  Json json = {{"group", d.group.name},        {"coordinator", d.group.coordinator},
-               {"state", d.group.state},       {"type", d.group.type},
-               {"assignor", d.group.assignor}, {"total_lag", d.total_lag()},
-               {"members", Json::array()},     {"offsets", Json::array()}};
+  Json json = {{"group", d.group.name},
+               {"coordinator", d.group.coordinator},
+               {"state", d.group.state},
+               {"type", d.group.type},
+               {"assignor", d.group.assignor},
+               {"total_lag", d.total_lag()},
+               {"members", Json::array()},
+               {"offsets", Json::array()},
+               {"epoch", number_json(d.group.epoch)}};
   for (const GroupMember& member : d.group.members) json["members"].push_back(to_json(member));
   for (const Row& row : d.rows) {
     json["offsets"].push_back({{"topic", row.id.first},

@@ -13,22 +13,69 @@
 #include "tributary/wire/messages/list_groups.h"
 #include "tributary/wire/messages/offset_commit.h"
 #include "tributary/wire/messages/offset_fetch.h"
+#include "tributary/wire/messages/streams_group_describe.h"
 
 namespace tributary::cli {
 namespace {
 
 using ConsumerGroups = wire::ConsumerGroupDescribeResponse;
+using StreamsGroups = wire::StreamsGroupDescribeResponse;
 using ClassicGroups = wire::DescribeGroupsResponse;
 
-GroupMember to_member(const ConsumerGroups::Member& from) {
-  GroupMember member{std::string(from.member_id),   std::nullopt, std::string(from.client_id),
-                     std::string(from.client_host), {},           {}};
-  if (from.instance_id) member.instance_id = std::string(*from.instance_id);
-  member.topics.assign(from.subscribed_topic_names.begin(), from.subscribed_topic_names.end());
-  for (const auto& topic : from.assignment.topic_partitions) {
-    member.assignment.push_back({std::string(topic.topic_name), topic.partitions});
+template <typename Member>
+GroupMember member_with_epoch(const Member& from) {
+  return {std::string(from.member_id),
+          std::optional<std::string>(from.instance_id),
+          std::string(from.client_id),
+          std::string(from.client_host),
+          {},
+          {},
+          from.member_epoch};
+}
+
+void add_members(const ConsumerGroups::DescribedGroup& group, GroupInfo& info) {
+  info.type = "consumer";
+  info.assignor = group.assignor_name;
+  for (const auto& from : group.members) {
+    GroupMember& member = info.members.emplace_back(member_with_epoch(from));
+    member.topics.assign(from.subscribed_topic_names.begin(), from.subscribed_topic_names.end());
+    for (const auto& topic : from.assignment.topic_partitions)
+      member.assignment.push_back({std::string(topic.topic_name), topic.partitions});
   }
-  return member;
+}
+
+std::vector<std::string> task_names(const std::vector<StreamsGroups::TaskIds>& tasks) {
+  std::vector<std::string> names;
+  for (const auto& ids : tasks) {
+    for (const int32_t partition : ids.partitions)
+      names.push_back(fmt::format("{}_{}", ids.subtopology_id, partition));
+  }
+  return names;
+}
+
+// A task reads its partition of each topic that its subtopology reads.
+void add_sources(const StreamsGroups::Subtopology& subtopology, const StreamsGroups::Member& from,
+                 GroupMember& member) {
+  std::vector<std::string> topics(subtopology.source_topics.begin(), subtopology.source_topics.end());
+  for (const auto& topic : subtopology.repartition_source_topics) topics.emplace_back(topic.name);
+  const auto& active = from.assignment.active_tasks;
+  const auto tasks =
+      std::ranges::find(active, subtopology.subtopology_id, &StreamsGroups::TaskIds::subtopology_id);
+  for (const std::string& topic : topics) {
+    member.topics.push_back(topic);
+    if (tasks != active.end()) member.assignment.push_back({topic, tasks->partitions});
+  }
+}
+
+void add_members(const StreamsGroups::DescribedGroup& group, GroupInfo& info) {
+  info.type = "streams";
+  for (const auto& from : group.members) {
+    GroupMember& member = info.members.emplace_back(member_with_epoch(from));
+    member.active_tasks = task_names(from.assignment.active_tasks);
+    member.standby_tasks = task_names(from.assignment.standby_tasks);
+    if (!group.topology || !group.topology->subtopologies) continue;
+    for (const auto& subtopology : *group.topology->subtopologies) add_sources(subtopology, from, member);
+  }
 }
 
 GroupMember to_member(const ClassicGroups::DescribedGroupMember& from) {
@@ -46,14 +93,14 @@ wire::ErrorCode first_group_error(const Response& response) {
   return response.groups.empty() ? wire::ErrorCode::kNone : response.groups.front().error_code;
 }
 
-// Returns nothing if the group does not use the new protocol, or the broker does not know that protocol.
-Result<std::optional<GroupInfo>> describe_consumer_group(Cluster& cluster, const std::string& group) {
-  TRIBUTARY_ASSIGN(const bool served, cluster.serves(wire::ApiKey::kConsumerGroupDescribe));
-  if (!served) return std::nullopt;
-  wire::ConsumerGroupDescribeRequest request;
+// Returns nothing if the group does not use this protocol, or its coordinator does not know the protocol.
+template <typename Request, typename Response>
+Result<std::optional<GroupInfo>> describe_with(Cluster& cluster, const std::string& group) {
+  Request request;
   request.group_ids = {group};
-  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_coordinator<wire::ConsumerGroupDescribeResponse>(
-                                          group, request, first_group_error<ConsumerGroups>));
+  auto asked = cluster.ask_coordinator<Response>(group, request, first_group_error<Response>);
+  if (!asked && asked.error().code == Errc::kUnsupported) return std::nullopt;
+  TRIBUTARY_ASSIGN(const auto answer, std::move(asked));
   if (answer->groups.empty()) return std::nullopt;
   const auto& found = answer->groups.front();
   if (found.error_code == wire::ErrorCode::kGroupIdNotFound ||
@@ -65,10 +112,11 @@ Result<std::optional<GroupInfo>> describe_consumer_group(Cluster& cluster, const
                  std::string(found.error_message.value_or("")),
                  -1,
                  std::string(found.group_state),
-                 "consumer",
-                 std::string(found.assignor_name),
-                 {}};
-  for (const auto& member : found.members) info.members.push_back(to_member(member));
+                 {},
+                 {},
+                 {},
+                 found.group_epoch};
+  add_members(found, info);
   return info;
 }
 
@@ -118,15 +166,16 @@ bool passes(const ListedGroup& group, const GroupFilter& filter) {
 
 Result<GroupInfo> describe_group(Cluster& cluster, const std::string& group) {
   TRIBUTARY_ASSIGN(const int32_t coordinator, cluster.coordinator(group));
-  TRIBUTARY_ASSIGN(auto consumer, describe_consumer_group(cluster, group));
-  GroupInfo info;
-  if (consumer) {
-    info = std::move(*consumer);
-  } else {
+  TRIBUTARY_ASSIGN(auto info,
+                   (describe_with<wire::ConsumerGroupDescribeRequest, ConsumerGroups>(cluster, group)));
+  if (!info) {
+    TRIBUTARY_ASSIGN(info, (describe_with<wire::StreamsGroupDescribeRequest, StreamsGroups>(cluster, group)));
+  }
+  if (!info) {
     TRIBUTARY_ASSIGN(info, describe_classic_group(cluster, group));
   }
-  info.coordinator = coordinator;
-  return info;
+  info->coordinator = coordinator;
+  return std::move(*info);
 }
 
 Result<CommittedOffsets> committed_offsets(Cluster& cluster, const std::string& group) {

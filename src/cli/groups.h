@@ -1,4 +1,4 @@
-// Reads consumer groups of both protocols.
+// Reads groups of all protocols.
 #pragma once
 #include <map>
 #include <optional>
@@ -17,6 +17,9 @@ struct GroupMember {
   std::string host;
   std::vector<std::string> topics;  // the topics it subscribed to
   std::vector<TopicPartitions> assignment;
+  std::optional<int32_t> epoch = {};  // not in classic groups
+  // Of a streams group, such as 0_3: the subtopology and the partition.
+  std::vector<std::string> active_tasks = {}, standby_tasks = {};
 };
 
 struct GroupInfo {
@@ -25,9 +28,10 @@ struct GroupInfo {
   std::string message;  // explains the error
   int32_t coordinator = -1;
   std::string state;
-  std::string type;      // classic or consumer
+  std::string type;      // classic, consumer or streams
   std::string assignor;  // the protocol of a classic group
   std::vector<GroupMember> members;
+  std::optional<int32_t> epoch = {};
 };
 
 // A group that does not exist has the error GROUP_ID_NOT_FOUND.

@@ -95,11 +95,13 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   add_login_options(*program, options.login);
   add_topic_commands(*program, session);
   add_group_commands(*program, session);
+  add_txn_commands(*program, session);
   add_config_commands(*program, session);
   add_acl_commands(*program, session);
   add_produce_command(*program, session);
   add_consume_command(*program, session);
   add_cluster_commands(*program, session);
+  add_feature_commands(*program, session);
   add_broker_commands(*program, session);
   add_quorum_commands(*program, session);
   add_link_commands(*program, session);

@@ -11,7 +11,7 @@ namespace {
 
 struct NeededRights {
   std::string_view command;  // or its first word
-  std::string_view topic, group, cluster;
+  std::string_view topic, group, cluster, transactional_id = {};
 };
 
 constexpr std::string_view kToReport = "DESCRIBE and DESCRIBE_CONFIGS";
@@ -35,6 +35,9 @@ constexpr NeededRights kNeededRights[] = {
     {"group delete", "", "DELETE", ""},
     {"group offset-delete", "READ", "DELETE", ""},
     {"group restore", "READ, CREATE and DELETE", "READ", kToOperate},
+    {"txn abort", "READ", "", "ALTER and DESCRIBE_CONFIGS", "WRITE (with --topic DESCRIBE)"},
+    {"txn", "READ", "", kToReport, "DESCRIBE"},
+    {"feature", "", "", "ALTER"},
     {"config list", "DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS"},
     {"config get", "DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS"},
     {"config", "ALTER_CONFIGS", "ALTER_CONFIGS", "ALTER_CONFIGS (for tributary.* also ALTER)"},
@@ -74,6 +77,7 @@ void MissingRights::notice(std::string_view message) {
   const auto names = [&](std::string_view error) { return message.find(error) != std::string_view::npos; };
   topic_ = topic_ || names("TOPIC_AUTHORIZATION_FAILED");
   group_ = group_ || names("GROUP_AUTHORIZATION_FAILED");
+  transactional_id_ = transactional_id_ || names("TRANSACTIONAL_ID_AUTHORIZATION_FAILED");
   cluster_ = cluster_ || names("CLUSTER_AUTHORIZATION_FAILED");
 }
 
@@ -87,6 +91,8 @@ std::string MissingRights::explain(std::string_view command) const {
   if (group_ && !needed->group.empty()) rights.push_back(fmt::format("{} on the group", needed->group));
   if (cluster_ && !needed->cluster.empty())
     rights.push_back(fmt::format("{} on the cluster", needed->cluster));
+  if (transactional_id_ && !needed->transactional_id.empty())
+    rights.push_back(fmt::format("{} on the transactional id", needed->transactional_id));
   if (rights.empty()) return {};
   return fmt::format("'{}' needs {}. An administrator grants rights with: tributary acl add", command,
                      fmt::join(rights, ", and "));

@@ -19,7 +19,7 @@ class MissingRights {
   std::string explain(std::string_view command) const;
 
  private:
-  bool topic_ = false, group_ = false, cluster_ = false;
+  bool topic_ = false, group_ = false, cluster_ = false, transactional_id_ = false;
 };
 
 }  // namespace tributary::cli

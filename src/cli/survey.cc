@@ -12,6 +12,7 @@
 #include "rights.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/wire/messages/list_groups.h"
+#include "tributary/wire/messages/list_transactions.h"
 
 namespace tributary::cli {
 namespace {
@@ -65,14 +66,22 @@ Status add_log_dirs(Cluster& cluster, int32_t broker, Survey& survey) {
   return {};
 }
 
-// Asks for groups that hardly exist, because only the error counts.
+template <typename Response, typename Request>
+Result<wire::ErrorCode> error_of_listing(Cluster& cluster, int32_t broker, const Request& request) {
+  const auto answer = cluster.ask<Response>(broker, request);
+  if (!answer && answer.error().code != Errc::kUnsupported) return tl::unexpected(answer.error());
+  return answer ? (*answer)->error_code : wire::ErrorCode::kNone;
+}
+
+// Asks for groups and transactions that hardly exist, because only the error counts.
 Status add_coordinator(Cluster& cluster, int32_t broker, Survey& survey) {
-  wire::ListGroupsRequest request;
-  request.states_filter = {"Dead"};
-  request.types_filter = {"share"};
-  const auto answer = cluster.ask<wire::ListGroupsResponse>(broker, request);
-  if (!answer) return answer.error().code == Errc::kUnsupported ? Status{} : tl::unexpected(answer.error());
-  if ((*answer)->error_code != wire::ErrorCode::kNone) survey.failed_coordinators.push_back(broker);
+  const wire::ListGroupsRequest groups{.states_filter = {"Dead"}, .types_filter = {"share"}};
+  const wire::ListTransactionsRequest transactions{.state_filters = {"Dead"}};
+  TRIBUTARY_ASSIGN(auto error, error_of_listing<wire::ListGroupsResponse>(cluster, broker, groups));
+  if (error == wire::ErrorCode::kNone) {
+    TRIBUTARY_ASSIGN(error, error_of_listing<wire::ListTransactionsResponse>(cluster, broker, transactions));
+  }
+  if (error != wire::ErrorCode::kNone) survey.failed_coordinators.push_back(broker);
   return {};
 }
 

@@ -91,6 +91,9 @@ class TransactionListing : public std::enable_shared_from_this<TransactionListin
   }
 
   void list(Shard& here, TransactionHost& host) {
+    // Health checks ask for this state, which is never stored.
+    if (filter_->states.size() == 1 && filter_->states.contains("Dead"))
+      return one_done(here, ErrorCode::kNone);
     host.list([filter = filter_](const txn::Summary& one) { return filter->matches(one); },
               [&part = parts_[here.index()]](const txn::Summary& one) {
                 part.found.push_back({one.id, one.metadata.producer.id, one.metadata.state});

@@ -130,7 +130,7 @@ TEST_F(ClusterHealth, BrokerThatCannotLoadItsGroups_IsNotHealthy) {
   });
   const Json json = run();
   EXPECT_EQ(json["failed_coordinators"], Json::array({1}));
-  EXPECT_EQ(remarks_, "cluster: brokers that cannot serve their consumer groups: 1\n");
+  EXPECT_EQ(remarks_, "cluster: brokers that cannot serve their consumer groups or transactions: 1\n");
 }
 
 TEST_F(ClusterHealth, FullDisk_IsNotHealthy) {

@@ -1,0 +1,30 @@
+#include "commands.h"
+#include "feature_verbs.h"
+
+namespace tributary::cli {
+namespace {
+
+void add_feature_change(CLI::App& command, Session& session, bool downgrade) {
+  auto& options = bind(command, session, feature_change);
+  options.downgrade = downgrade;
+  command.add_option("levels,--feature", options.levels, "Features and their new levels")
+      ->type_name("NAME=LEVEL")
+      ->required(downgrade);
+  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only check the change");
+}
+
+}  // namespace
+
+void add_feature_commands(CLI::App& program, Session& session) {
+  CLI::App& feature = *program.add_subcommand("feature", "Show and change the feature levels of the cluster");
+  feature.require_subcommand(1);
+  bind(*feature.add_subcommand("list", "List features and their levels")->alias("ls"), session, feature_list);
+  add_feature_change(
+      *feature.add_subcommand(
+          "upgrade", "Raise levels; by default, turn on the new protocols of groups and transactions"),
+      session, false);
+  add_feature_change(*feature.add_subcommand("downgrade", "Lower levels, if no metadata is lost by that"),
+                     session, true);
+}
+
+}  // namespace tributary::cli
