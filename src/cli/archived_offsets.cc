@@ -18,7 +18,7 @@ Status ArchivedOffsets::take(const wire::BatchView& batch) {
   while (const auto record = records.next()) {
     if (batch.is_control()) {
       end_transaction(batch, *record);
-    } else if (auto change = read(*record); change && batch.is_transactional()) {
+    } else if (auto change = read(batch, *record); change && batch.is_transactional()) {
       open_[raw(batch.producer_id())].push_back(std::move(*change));
     } else if (change) {
       apply(*change);
@@ -27,13 +27,15 @@ Status ArchivedOffsets::take(const wire::BatchView& batch) {
   return {};
 }
 
-std::optional<ArchivedOffsets::Change> ArchivedOffsets::read(const wire::RecordView& record) {
+std::optional<ArchivedOffsets::Change> ArchivedOffsets::read(const wire::BatchView& batch,
+                                                             const wire::RecordView& record) {
   if (!record.key) return std::nullopt;
   wire::Reader key(*record.key);
   if (key.read_int16() > kOffsetCommitKeys) return std::nullopt;
   wire::group::OffsetCommitKey of;
   if (!of.decode(key, 0)) return std::nullopt;
-  Change change{std::string(of.group), {std::string(of.topic), of.partition}, std::nullopt};
+  Change change{
+      std::string(of.group), {std::string(of.topic), of.partition}, std::nullopt, batch.base_offset()};
   if (!record.value) return change;
   wire::Reader value(*record.value);
   const int16_t version = value.read_int16();
@@ -51,6 +53,9 @@ void ArchivedOffsets::end_transaction(const wire::BatchView& batch, const wire::
 }
 
 void ArchivedOffsets::apply(const Change& change) {
+  Offset& newest = written_at_[{change.group, change.partition}];
+  if (change.written_at < newest) return;
+  newest = change.written_at;
   Positions& positions = groups_[change.group];
   if (change.offset) {
     positions[change.partition] = *change.offset;

@@ -24,12 +24,15 @@ class ArchivedOffsets {
     std::string group;
     PartitionId partition;
     std::optional<Offset> offset;  // null: it was deleted
+    Offset written_at = -1;
   };
-  static std::optional<Change> read(const wire::RecordView& record);
+  static std::optional<Change> read(const wire::BatchView& batch, const wire::RecordView& record);
   void end_transaction(const wire::BatchView& batch, const wire::RecordView& marker);
   void apply(const Change& change);
 
   std::map<std::string, Positions> groups_;
+  // Of two commits the one that was written later counts, whenever their transactions ended.
+  std::map<std::pair<std::string, PartitionId>, Offset> written_at_;
   std::map<int64_t, std::vector<Change>> open_;  // by producer
 };
 

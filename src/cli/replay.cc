@@ -246,6 +246,22 @@ std::string progress_of(const Result<std::vector<LinkStatus>>& links, const std:
   return fmt::format("offsets left to read: {}", link->lag().value_or(0));
 }
 
+// Only committed records are copied, so the brokers wait for these transactions.
+void note_open_transactions(Session& session, const Metadata& topic, const LinkStatus& link) {
+  const auto stable =
+      list_offsets(session.cluster(), topic, kLatest, Isolation::kReadCommitted).value_or(OffsetList{});
+  auto ends = list_offsets(session.cluster(), topic, kLatest).value_or(OffsetList{});
+  for (const LinkPartition& one : link.partitions) {
+    const auto at = stable.find({one.source_topic, one.source_partition});
+    if (one.state == "done" || at == stable.end() || one.position != at->second.offset ||
+        ends[at->first].offset <= at->second.offset)
+      continue;
+    session.out.note(
+        fmt::format("partition {} waits for an open transaction at offset {}; see tributary txn list -t {}",
+                    one.source_partition, at->second.offset, one.source_topic));
+  }
+}
+
 // Returns what the leaders say now about the archived records of each partition.
 OffsetList ask_about_archive(Session& session, const Metadata& topic, Reach reach) {
   return list_offsets(session.cluster(), topic, kEarliest, Isolation::kReadUncommitted, reach)
@@ -281,6 +297,7 @@ Result<LinkStatus> wait_until_replayed(Session& session, const std::string& name
     if (is_replayed(own, topic.topics.front().partitions.size())) return own;
     if (std::chrono::steady_clock::now() < next_note) continue;
     session.out.note(progress_of(links, name));
+    note_open_transactions(session, topic, own);
     const OffsetList archive = ask_about_archive(session, topic, reach);
     TRIBUTARY_TRY(check_damage(own, archive));
     const auto failing =
