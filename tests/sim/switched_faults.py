@@ -194,8 +194,8 @@ FOUND_BY = {
     "a replica joins by what its last process had": 787,
     "a late heartbeat brings a stopped broker back": 303,
     "an outdated proposal is refused as if it had never been applied": 1500,
-    "a late copy of a refused proposal is applied": 393,
-    "a log that has lost records is reported as whole": 746,
+    "a late copy of a refused proposal is applied": 102,
+    "a log that has lost records is reported as whole": 824,
     "a controller that was restored from a backup votes": 998,
     "followers count before they have the leader's log": 168,
 }
