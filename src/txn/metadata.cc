@@ -58,7 +58,7 @@ Metadata from_wire(const TransactionLogValue& value) {
 
 bool is_possible(const TransactionLogValue& value) {
   return value.producer_id >= 0 && value.producer_epoch >= 0 && value.transaction_timeout_ms >= 0 &&
-         value.transaction_status >= 0 &&
+         value.next_producer_id >= raw(kNoProducer) && value.transaction_status >= 0 &&
          value.transaction_status <= static_cast<int8_t>(State::kCompleteAbort) &&
          value.transaction_start_timestamp_ms >= kNoTimestamp &&
          value.transaction_last_update_timestamp_ms >= kNoTimestamp;

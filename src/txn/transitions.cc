@@ -132,10 +132,12 @@ Decision decide(const Metadata& now, const Command& command, const Circumstances
 
 Decision fence(const Metadata& now, const Circumstances& in) {
   TRIBUTARY_ASSERT(now.state == State::kOngoing);
-  Decision decision = prepare(now, false, in.level, in);
+  // Also after the level was lowered: this producer relies on partitions to refuse late copies of a marker.
+  const int16_t version = std::max(in.level, now.client_version);
+  Decision decision = prepare(now, false, version, in);
   auto* write = std::get_if<Write>(&decision);
   if (write == nullptr) return decision;
-  if (in.level < kEpochBumpVersion) bump_epoch(write->next);
+  if (version < kEpochBumpVersion) bump_epoch(write->next);
   write->answers = false;
   return decision;
 }
