@@ -20,7 +20,7 @@ void apply_records(StoredGroups& groups, const std::vector<Record>& records,
                    ProducerId transaction = kNoProducer, int64_t order = 0);
 void apply_marker(StoredGroups& groups, const wire::EndTxnMarker& marker);
 
-class MemoryEnvironment final : public Environment {
+class MemoryEnvironment : public Environment {
  public:
   struct Topic {
     Uuid id;
