@@ -10,6 +10,7 @@ from judge import Finding, Partition
 from load import BUSY, PARTITIONS, QUIET, Load
 from machines import Machines
 from nodes import eventually
+from transactions import Transactions
 
 GROUP = "readers"
 BALLAST = "ballast"  # large enough for a move to take time, and worth deleting from a full disk
@@ -32,6 +33,7 @@ class Day:
         self._committed: dict[Partition, int] = {}
         self._began = time.monotonic()
         self.load = Load(machines)
+        self.transactions = Transactions(machines)
 
     def say(self, text: str) -> None:
         print(f"{time.strftime('%H:%M:%S', time.gmtime())} {time.monotonic() - self._began:6.1f} s  {text}", flush=True)
@@ -176,12 +178,20 @@ class Day:
         if len(self.findings) == before:
             self.report(self.load.read_back())
             self._audit_commits()
+            self._audit_transactions()
         if len(self.findings) > before or not self.expect_writes():
             raise Stuck
         self.load.burst(QUIET)
         seek = ("group", "seek", GROUP, "--topics", BUSY, "--to", "end", "--output", "json")
         moves = json.loads(eventually("the group commits", lambda: self.machines.tool(*seek)))
         self._committed = {(one["topic"], one["partition"]): one["new_offset"] for one in moves}
+
+    def _audit_transactions(self) -> None:
+        transactions, mark = self.transactions, self.transactions.mark()
+        if self.expect("stalled", "transactions are committed and read", lambda: transactions.is_read_past(mark), RECOVERY):
+            self.expect("lost", "a new consumer reads the transactions", lambda: transactions.read_again(mark), STALL)
+        self.report(transactions.judge())
+        self.say(f"{transactions.commits()} transactions are committed")
 
     def _audit_commits(self) -> None:
         if self._committed:

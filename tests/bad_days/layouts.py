@@ -2,6 +2,7 @@
 import pathlib
 
 import secured
+from harness import ledger
 from load import BUSY, PARTITIONS, QUIET
 from machines import Machines
 from nodes import Settings, eventually
@@ -21,7 +22,7 @@ def count_brokers(layout: str) -> int:
 
 
 def build(layout: str, variant: str, directory: pathlib.Path, secure: bool) -> Machines:
-    """A healthy cluster with the two topics of the load."""
+    """A healthy cluster with the topics of the load."""
     machines = Machines(directory, ROLES[layout], variant)
     security = secured.suite_settings(directory, ["CLIENTS"], (node.host for node in machines.nodes.values())) if secure else {}
     if secure:
@@ -36,8 +37,10 @@ def build(layout: str, variant: str, directory: pathlib.Path, secure: bool) -> M
         machines.tool("topic", "reassign", "--all", "--replicas", 3, "--wait")
     else:
         machines.tool("topic", "create", BUSY, QUIET, "-p", PARTITIONS)
+    machines.tool("topic", "create", ledger.NAME, "-p", len(ledger.PARTITIONS))
     if secure:
-        secured.admit(machines.tool, directory, "operator", OPERATOR)
+        secured.admit(machines.tool, directory, "operator", OPERATOR + ledger.RULES)
+        machines.login = secured.librdkafka_settings(directory, "operator", "SCRAM-SHA-512")
         machines.options = secured.login(machines, "operator", "SCRAM-SHA-512")
     machines.wait_until_healthy()
     return machines

@@ -9,7 +9,7 @@ import subprocess
 from typing import Any
 
 from harness.network import Network, address
-from nodes import Cluster
+from nodes import Cluster, Settings
 
 SPARE = 9  # a machine for clones
 DISK_MIB = 192
@@ -23,6 +23,7 @@ class Machines(Cluster):
     def __init__(self, directory: pathlib.Path, roles: dict[int, str], variant: str) -> None:
         super().__init__(directory)
         self.variant = variant
+        self.login: Settings = {}  # for librdkafka, as `options` is for the tool
         if variant == "no-ids":
             self.settings["node.id"] = None
         self.members = sorted(roles)

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from typing import Any
 
 import judge
+from harness import ledger
 
 P = ("t", 0)
 PROMISED = [(0, 10), (1, 11), (3, 13)]
@@ -45,6 +46,7 @@ def cases() -> dict[str, tuple[Iterable[judge.Finding], set[str]]]:
         "a new disk has no vote": (healthy_with(controllers={1: "a", 2: "b", 3: "new"}), {"health lies"}),
         "two voters are left": (healthy_with(voters={1: "a", 2: "b"}), {"health lies"}),
         "a replica is short": (healthy_with(replicas={P: {1: 5, 2: 4}}), {"health lies"}),
+        **{what: ([judge.Finding(*one) for one in found], kinds) for what, found, kinds in ledger.examples()},
     }
 
 

@@ -16,6 +16,7 @@ LAG_MS = 10_000
 PROPERTIES = {
     "default.replication.factor": 3, "min.insync.replicas": 2, "offsets.topic.replication.factor": 3, "offsets.topic.num.partitions": 3,
     "replica.lag.time.max.ms": LAG_MS, "auto.create.topics.enable": "false",
+    "transaction.state.log.num.partitions": 3, "transaction.state.log.replication.factor": 3, "transaction.state.log.min.isr": 2,
     "log.flush.offset.checkpoint.interval.ms": 5000,  # so that checkpoints are written during every fault
 }
 

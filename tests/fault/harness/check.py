@@ -10,6 +10,7 @@ import subprocess
 from harness import report
 from harness.brokers import IDS
 from harness.history import History, ids
+from harness.ledger import Ledger
 from harness.load import PARTITIONS, TOPIC
 from harness.segments import Damaged, read_log
 
@@ -67,7 +68,7 @@ class Check:
 
     def all(self):
         for check in (self.replicas, self.log, self.producers, self.group, self.reader, self.commits, self.forgotten, self.observations,
-                      self.errors, self.standstill, self.stops):
+                      self.errors, self.standstill, self.stops, self.transactions):
             for finding in check():
                 self.found(finding)
         return self
@@ -233,6 +234,11 @@ class Check:
                     yield f"error: {name}: {' '.join(event.words)}"
         if not self.history.named("main", "drained"):
             yield "stuck: the group did not read to the end"
+
+    def transactions(self):
+        ledger = Ledger()
+        ledger.add(event for event in self.history.files.get("ledger", []) if event.name != "position" or not self._may_be_old(event))
+        yield from (f"{kind}: {text}" for kind, text in ledger.findings())
 
     def standstill(self):
         """Writes go on where a broker hands over."""

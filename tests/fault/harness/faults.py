@@ -51,6 +51,7 @@ class Run:
         until("all replicas are in sync after the fault", IN_SYNC, lambda: self.load.in_sync(healed))
         ends = dict(self.load.ends)
         until("the group has read what was there after the fault", PROGRESS, lambda: self.load.group_reached(ends))
+        self.load.await_transactions()
 
     def truncations(self):
         """How many logs were cut since this was asked last: faults that never make them differ would show little."""

@@ -8,6 +8,7 @@ One file each, one event a line: milliseconds, the event, its words.
     observer-topic.txt   state PARTITION LEADER REPLICAS ISR | controller ID | end PARTITION OFFSET
     observer-group.txt   group STATE COORDINATOR MEMBERS | committed, end PARTITION OFFSET
     main.txt         committed, end, as in observer-group.txt | drained | stuck
+    ledger.txt       transactions: see ledger.py
     faults.txt       begin, heal, recovered NAME
     any of them      error WHAT retriable|final ERROR
 

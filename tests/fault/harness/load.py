@@ -4,6 +4,7 @@ import contextlib
 import subprocess
 
 from harness.history import Tail, ids
+from harness.ledger import Ledger
 from harness.waiting import Failure, until
 
 TOPIC = "fault"
@@ -27,6 +28,7 @@ class Load:
         self.sent = {}          # producer: {number: time} of what is not answered yet
         self.newest = {}        # partition: time at which the newest acknowledged record was sent
         self.refused = 0
+        self.ledger = Ledger(directory / "ledger.txt")
 
     def start(self):
         self.directory.mkdir()
@@ -34,6 +36,11 @@ class Load:
             self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=out, stderr=out, text=True)
         until("records are acknowledged in every partition and the group has read some", 120,
               lambda: self.look() and len(self.acknowledged) == PARTITIONS and len(self.committed) == PARTITIONS)
+        self.await_transactions()
+
+    def await_transactions(self):
+        mark = self.ledger.mark()
+        until("transactions are committed and read", 120, lambda: self.look() and self.ledger.is_read_past(mark))
 
     def look(self):
         """Takes in what the history has gained."""
@@ -130,6 +137,10 @@ class Load:
 
     def stop(self):
         """Ends the producers; returns once the group has read all and the topic was read once more."""
+        mark = self.ledger.mark()
+        self.await_transactions()
         self._say("stop")
         if self.process.wait(timeout=600):
             raise Failure(f"the load did not end well: {(self.directory / 'load.out').read_text()[-2000:]}")
+        if not self.ledger.is_read_past(mark, "again"):
+            raise Failure("a new consumer does not get the transactions that were read before")

@@ -62,6 +62,11 @@ def handed_over(work):
     path.write_text(path.read_text().replace("kill", "rolling"))
 
 
+def read_aborted(run):
+    with open(run / "history/ledger.txt", "a", encoding="utf-8") as ledger:
+        ledger.write("0 read live 0 1 3\n")
+
+
 def stopped_uncleanly(work):
     place = work / "brokers/1"
     place.mkdir(parents=True)
@@ -171,6 +176,7 @@ PLANTS = {
     "a member had a final error": Plant("error", edited("member-1", "commit", with_event("error", "poll", "final", "UnknownServerException"))),
     "writes stood still although a broker handed over": Plant("standstill", handed_over),
     "a broker did not stop cleanly": Plant("unclean", stopped_uncleanly),
+    "an aborted transaction is read": Plant("uncommitted", read_aborted),
     "the group was stuck": Plant("stuck", edited("main", "drained", with_word(1, "stuck"))),
 }
 

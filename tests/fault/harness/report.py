@@ -60,4 +60,5 @@ def counts(directory):
     history = History(directory)
     count = collections.Counter(event.name for _, events in history.of("producer") for event in events)
     count.update(event.name for _, events in history.of("member") for event in events)
-    return f"{count['sent']} sent, {count['ok']} acknowledged, {count['fail']} refused, {count['read']} read by the group, {count['commit']} commits"
+    return (f"{count['sent']} sent, {count['ok']} acknowledged, {count['fail']} refused, {count['read']} read by the group, {count['commit']} commits, "
+            f"{len(history.named('ledger', 'committed'))} transactions")

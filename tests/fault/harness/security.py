@@ -6,6 +6,7 @@ import subprocess
 import secured
 from nodes import BIN
 
+from harness import ledger
 from harness.brokers import IDS, Brokers
 from harness.load import TOPIC
 from harness.network import Network, address
@@ -30,7 +31,7 @@ class Security:
             done = subprocess.run(command, capture_output=True, text=True)
             if done.returncode:
                 raise Failure(f"tributary {' '.join(words)}: {done.stdout}{done.stderr}")
-        secured.admit(tool, self.folder, USER, RULES)
+        secured.admit(tool, self.folder, USER, RULES + ledger.RULES)
         os.environ["COMMAND_CONFIG"] = str(secured.client_file(self.folder, USER, "SCRAM-SHA-512"))
 
     @staticmethod

@@ -41,7 +41,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * The load of the fault runs and its history: idempotent acks=all producers, the members of one consumer group that commit, and
  * two observers that ask for leaders, ends and committed offsets. Each writes what it does to a file of its own in DIRECTORY, one
- * line an event, the milliseconds of CLOCK_MONOTONIC first; harness/history.py says which events there are.
+ * line an event, the milliseconds of CLOCK_MONOTONIC first; harness/history.py says which events there are. Beside them run the
+ * transactional producers and read_committed consumers of harness/ledger.py.
  *
  *   Load BOOTSTRAP TOPIC PARTITIONS RATE DIRECTORY      RATE: records a second of each producer
  *
@@ -53,7 +54,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public class Load {
     static final int PRODUCERS = 2, MEMBERS = 2, KEYS = 240, PADDING = 400, IN_FLIGHT = 5000;
     static final long DRAIN_MS = 180_000, MEMBER_LIFE_MS = 20_000;
-    static final String GROUP = "fault";
+    static final String GROUP = "fault", LEDGER = "ledger";
+    static final List<TopicPartition> ACCOUNTS = List.of(0, 1, 2).stream().map(one -> new TopicPartition(LEDGER, one)).toList();
     static String bootstrap, topic, directory;
     static int partitions;
     static volatile boolean producing = true, consuming = true;
@@ -186,6 +188,58 @@ public class Load {
         }
     }
 
+    // ---- transactions
+    static void transaction(History history, KafkaProducer<String, String> producer, KafkaConsumer<String, String> group, int id, long number)
+            throws InterruptedException {
+        TopicPartition own = ACCOUNTS.get(id);
+        OffsetAndMetadata position = group.committed(Set.of(own)).get(own);
+        history.line("position", id, number - 1, position == null ? -1 : position.offset());
+        producer.beginTransaction();
+        for (TopicPartition one : ACCOUNTS) producer.send(new ProducerRecord<>(LEDGER, one.partition(), null, id + " " + number));
+        producer.sendOffsetsToTransaction(Map.of(own, new OffsetAndMetadata(number)), group.groupMetadata());
+        Thread.sleep(50);
+        if (number % 4 == 3) {
+            producer.abortTransaction();
+            return;
+        }
+        history.line("commit", id, number);
+        producer.commitTransaction();
+        history.line("committed", id, number);
+    }
+
+    /** After an error a new producer takes over, in whatever state the transaction is. */
+    static void transact(History history, int id) throws Exception {
+        Properties settings = properties("transactional.id", LEDGER + "-" + id, "max.block.ms", "20000");
+        try (KafkaConsumer<String, String> group = consumer("group.id", LEDGER)) {
+            for (long number = 0; producing; ) {
+                KafkaProducer<String, String> producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                try {
+                    producer.initTransactions();
+                    while (producing) transaction(history, producer, group, id, number++);
+                } catch (KafkaException failure) {
+                    history.error("transact", failure);
+                } finally {
+                    producer.close(Duration.ZERO);
+                }
+            }
+        }
+    }
+
+    /** Reads while the others do, and at least what was stable when it began. */
+    static void audit(History history, String reader) {
+        try (KafkaConsumer<String, String> consumer = consumer("isolation.level", "read_committed")) {
+            consumer.assign(ACCOUNTS);
+            Map<TopicPartition, Long> ends = consumer.endOffsets(ACCOUNTS);
+            while (consuming || ACCOUNTS.stream().anyMatch(one -> consumer.position(one) < ends.get(one))) {
+                try {
+                    consumer.poll(Duration.ofMillis(200)).forEach(record -> history.line("read", reader, record.partition(), record.value()));
+                } catch (KafkaException failure) {
+                    history.error("audit", failure);
+                }
+            }
+        }
+    }
+
     // ---- the observers: two, as a group that gives no answer says nothing about its topic
     static String ids(Collection<Node> nodes) {
         return nodes.isEmpty() ? "-" : nodes.stream().map(Node::idString).collect(Collectors.joining(","));
@@ -296,13 +350,16 @@ public class Load {
         partitions = Integer.parseInt(args[2]);
         long rate = Long.parseLong(args[3]);
         directory = args[4];
-        History history = new History("main");
+        History history = new History("main"), ledger = new History(LEDGER);
         try (Admin admin = Admin.create(properties())) {
             Map<String, String> config = Map.of("min.insync.replicas", "2", "segment.bytes", "1048576");
-            admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 3).configs(config))).all().get();
+            admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 3).configs(config),
+                new NewTopic(LEDGER, ACCOUNTS.size(), (short) 3).configs(config))).all().get();
             List<Thread> producers = new ArrayList<>(), others = new ArrayList<>();
             for (int id = 1; id <= PRODUCERS; ++id) { final int me = id; producers.add(start("producer " + id, () -> produce(me, rate))); }
             for (int id = 1; id <= MEMBERS; ++id) { final int me = id; others.add(start("member " + id, () -> member(me))); }
+            for (int id = 1; id <= PRODUCERS; ++id) { final int me = id; producers.add(start("transactions " + id, () -> transact(ledger, me))); }
+            others.add(start("reader of transactions", () -> audit(ledger, "live")));
             List<Question> ofGroup = List.of(Load::group, Load::committed, Load::ends), ofTopic = List.of(Load::leaders, Load::controller, Load::ends);
             others.add(start("observer of the group", () -> observe("group", ofGroup)));
             others.add(start("observer of the topic", () -> observe("topic", ofTopic)));
@@ -313,6 +370,7 @@ public class Load {
             consuming = false;
             for (Thread other : others) other.join();
             readAgain();
+            audit(ledger, "again");
             history.line(drained ? "drained" : "stuck");
             System.exit(drained ? 0 : 1);
         }
