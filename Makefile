@@ -89,7 +89,7 @@ tsan: tools    ## all tests with ThreadSanitizer, in build/tsan
 sim: build    ## the simulations, with fresh seeds
 	@.ci/simulate --seconds $(SECONDS_EACH)
 
-planted: build    ## whether the simulations find faults that are planted in the quorum and the controller
+planted: build    ## whether the simulations find faults that are planted in the quorum, the controller and transactions
 	@tests/sim/planted-switches search build/release/bin
 
 fuzz: tools    ## every fuzz target for SECONDS_EACH seconds, in build/fuzz
@@ -157,7 +157,7 @@ secure-interop: build java    ## a client of each family over SASL_SSL; links fr
 	@tests/interop/secure-clients $(KAFKA)
 	@tests/interop/secure-links $(KAFKA)
 
-transactions: build java    ## transactions of Apache Kafka's coordinator that end here
+transactions: build java    ## coordinators move to and from Apache Kafka with transactions open
 	@tests/interop/transactions $(KAFKA)
 
 exactly-once: programs java    ## an exactly-once source of Kafka Connect and the exactly-once sink of Flink, while brokers are killed

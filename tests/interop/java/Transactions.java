@@ -1,19 +1,18 @@
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -22,22 +21,29 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 
 /**
- * Transactions that one broker of a cluster, which is also their coordinator, begins and another ends: records and offsets are
- * written while COORDINATOR leads, then OTHER is made the leader and gets the markers. What is committed is read, what is aborted is
- * not, by readers of either.
+ * The coordinator of transactions moves between broker 1 (Apache Kafka) and 2 while a transaction is open or prepared; so do the leaders of its
+ * partitions and the group's coordinator. Each transaction writes its number to all partitions, and commits it as an offset. Broker 3 has
+ * one of the two replicas that a partition needs: while it is stopped, a transaction stays prepared. A partition without a leader would not
+ * do, because Apache Kafka's coordinator takes it for deleted and leaves its marker out.
  *
- *   Transactions BOOTSTRAP COORDINATOR OTHER THIRD ROUNDS
+ *   Transactions BOOTSTRAP LEVEL CLUSTER DIRECTORY      LEVEL is transaction.version; `CLUSTER kill DIRECTORY 3` stops broker 3
  */
 public class Transactions {
-    static final String TOPIC = "transactions", GROUP = "transactions";
-    static final int PARTITIONS = 3, RECORDS = 5;
-    static final Map<String, Integer> DATA = Map.of(TOPIC, PARTITIONS, "__consumer_offsets", 1), COORDINATOR = Map.of("__transaction_state", 1);
-    static String bootstrap;
-    static List<Integer> replicas;
+    static final String NAME = "transactions", FRAGILE = "fragile";
+    static final List<TopicPartition> ALL = List.of(new TopicPartition(NAME, 0), new TopicPartition(NAME, 1), new TopicPartition(FRAGILE, 0));
+    static final Map<String, Integer> DATA = Map.of(NAME, 2, "__consumer_offsets", 1), COORDINATOR = Map.of("__transaction_state", 1);
+    static final List<Integer> BOTH = List.of(1, 2);
+    static final List<Long> committed = new ArrayList<>();
+    static String bootstrap, cluster, directory;
+    static int level;
+    static long number;
+    static Admin admin;
+    static KafkaProducer<Long, Long> producer;
 
     static Properties properties(String... settings) {
         Properties properties = new Properties();
@@ -52,16 +58,15 @@ public class Transactions {
         return new NewTopic(name, assignment).configs(configs);
     }
 
-    static boolean allLedBy(Admin admin, int leader, Set<String> topics) throws Exception {
+    static boolean allLedBy(int leader, Set<String> topics) throws Exception {
         for (TopicDescription topic : admin.describeTopics(topics).allTopicNames().get().values())
             for (TopicPartitionInfo partition : topic.partitions())
-                if (partition.leader() == null || partition.leader().id() != leader || partition.isr().size() < 3) return false;
+                if (partition.leader() == null || partition.leader().id() != leader || partition.isr().size() < BOTH.size()) return false;
         return true;
     }
 
-    static void lead(Admin admin, int leader, Map<String, Integer> topics) throws Exception {
-        List<Integer> order = new ArrayList<>(List.of(leader));
-        for (int replica : replicas) if (replica != leader) order.add(replica);
+    static void lead(int leader, Map<String, Integer> topics) throws Exception {
+        List<Integer> order = List.of(leader, other(leader));
         Map<TopicPartition, Optional<NewPartitionReassignment>> wanted = new HashMap<>();
         topics.forEach((topic, partitions) -> {
             for (int i = 0; i < partitions; ++i) wanted.put(new TopicPartition(topic, i), Optional.of(new NewPartitionReassignment(order)));
@@ -72,109 +77,152 @@ public class Transactions {
             admin.electLeaders(ElectionType.PREFERRED, wanted.keySet()).partitions().get();
             if (System.nanoTime() > deadline) throw new Exception("broker " + leader + " does not lead within 60 s");
             Thread.sleep(100);
-        } while (!allLedBy(admin, leader, topics.keySet()));
+        } while (!allLedBy(leader, topics.keySet()));
     }
 
-    static int readCommitted() {
-        int records = 0;
-        Set<TopicPartition> all = new HashSet<>();
-        for (int i = 0; i < PARTITIONS; ++i) all.add(new TopicPartition(TOPIC, i));
-        try (KafkaConsumer<Long, Long> consumer = new KafkaConsumer<>(properties("isolation.level", "read_committed"), new LongDeserializer(), new LongDeserializer())) {
-            consumer.assign(all);
-            consumer.seekToBeginning(all);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(all);
-            while (all.stream().anyMatch(one -> consumer.position(one) < ends.get(one))) records += consumer.poll(Duration.ofMillis(200)).count();
-        }
-        return records;
+    static int other(int broker) { return 3 - broker; }
+
+    static void await(String what, Object expected, Callable<Object> look) throws Exception {
+        long deadline = System.nanoTime() + 60_000_000_000L;
+        for (Object found; !expected.equals(found = look.call()); Thread.sleep(100))
+            if (System.nanoTime() > deadline) throw new Exception(what + " is " + found + ", not " + expected);
     }
 
-    static long committedOffset(Admin admin) throws Exception {
-        OffsetAndMetadata offset = admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get().get(new TopicPartition(TOPIC, 0));
-        return offset == null ? -1 : offset.offset();
+    static TransactionDescription describe() throws Exception { return admin.describeTransactions(List.of(NAME)).description(NAME).get(); }
+
+    static List<Object> essence(TransactionDescription one) {
+        return List.of(one.state(), one.producerId(), one.producerEpoch(), one.transactionTimeoutMs(), one.transactionStartTimeMs());
     }
 
-    /** The producer hears of the end of its transaction before the markers are written. */
-    static void expect(Admin admin, String when, int records, long offset) throws Exception {
-        long deadline = System.nanoTime() + 30_000_000_000L;
-        int read;
-        long at;
-        while ((read = readCommitted()) != records | (at = committedOffset(admin)) != offset) {
-            if (read > records || System.nanoTime() > deadline)
-                throw new Exception(when + ": " + read + " records read, not " + records + "; offset " + at + " committed, not " + offset);
-        }
+    static void moveCoordinator(int to, TransactionState state) throws Exception {
+        await("the state", state, () -> describe().state());
+        List<Object> before = essence(describe());
+        lead(to, COORDINATOR);
+        await("the coordinator", to, () -> describe().coordinatorId());
+        await("what broker " + to + " has loaded", before, () -> essence(describe()));
     }
 
-    static CompletableFuture<Void> commitOne(KafkaProducer<Long, Long> producer) {
-        return CompletableFuture.runAsync(() -> {
-            producer.beginTransaction();
-            producer.send(new ProducerRecord<>(TOPIC, 0, 0L, 0L));
-            producer.commitTransaction();
-        });
+    static void thirdBroker(String verb) throws Exception {
+        List<String> command = new ArrayList<>(List.of(cluster, verb, directory, "3"));
+        if (verb.equals("kill")) command.add("TERM");
+        if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) throw new Exception("cannot " + verb + " broker 3");
+        await("the size of the ISR", verb.equals("kill") ? 1 : 2,
+            () -> admin.describeTopics(List.of(FRAGILE)).allTopicNames().get().get(FRAGILE).partitions().get(0).isr().size());
     }
 
-    /**
-     * OTHER has no transactions: while it is taken for their coordinator producers wait, and go on afterwards. How many records were
-     * committed: COORDINATOR may still serve some transactions before it hears that it leads no more.
-     */
-    static int outlive(Admin admin, KafkaProducer<Long, Long> producer, int coordinator, int other) throws Exception {
-        lead(admin, other, COORDINATOR);
-        long deadline = System.nanoTime() + 30_000_000_000L;
-        for (int records = 1; System.nanoTime() < deadline; ++records) {
-            CompletableFuture<Void> transaction = commitOne(producer);
-            try {
-                transaction.get(2, TimeUnit.SECONDS);
-            } catch (TimeoutException waits) {
-                lead(admin, coordinator, COORDINATOR);
-                transaction.get(50, TimeUnit.SECONDS);
-                return records;
+    static void newProducer() {
+        producer = new KafkaProducer<>(properties("transactional.id", NAME, "transaction.timeout.ms", "300000"), new LongSerializer(), new LongSerializer());
+        producer.initTransactions();
+    }
+
+    static void send(TopicPartition to) throws Exception { producer.send(new ProducerRecord<>(to.topic(), to.partition(), number, number)).get(); }
+
+    /** Both coordinators add partitions to the transaction, and both leaders have its offset pending. Returns its coordinator. */
+    static int writeWhileAllMoves(int leader) throws Exception {
+        ++number;
+        lead(leader, DATA);
+        producer.beginTransaction();
+        send(ALL.get(0));
+        int coordinator = other(describe().coordinatorId());
+        moveCoordinator(coordinator, TransactionState.ONGOING);
+        for (TopicPartition one : ALL.subList(1, ALL.size())) send(one);
+        producer.sendOffsetsToTransaction(Map.of(ALL.get(0), new OffsetAndMetadata(number)), new ConsumerGroupMetadata(NAME, -1, "", Optional.empty()));
+        lead(other(leader), DATA);
+        return coordinator;
+    }
+
+    static void end(boolean commit) throws Exception {
+        int epoch = describe().producerEpoch();
+        if (commit) producer.commitTransaction(); else producer.abortTransaction();
+        if (commit) committed.add(number);
+        await("the epoch", level >= 2 ? epoch + 1 : epoch, () -> describe().producerEpoch());
+    }
+
+    /** Both kinds of leaders show exactly what is committed. */
+    static void expectEnded(TransactionState state) throws Exception {
+        await("the state", state, () -> describe().state());
+        for (int leader : BOTH) {
+            lead(leader, DATA);
+            // Apache Kafka's group coordinator can miss a high watermark that rises while it loads. It notices with its next write.
+            if (leader == 1) admin.alterConsumerGroupOffsets("other", Map.of(ALL.get(0), new OffsetAndMetadata(0))).all().get();
+            Properties settings = properties("isolation.level", "read_committed", "group.id", NAME, "enable.auto.commit", "false", "fetch.max.wait.ms", "20");
+            try (KafkaConsumer<Long, Long> consumer = new KafkaConsumer<>(settings, new LongDeserializer(), new LongDeserializer())) {
+                for (TopicPartition one : ALL) await("what is read of " + one, committed, () -> read(consumer, one));
+                await("the offset", committed.get(committed.size() - 1), () -> consumer.committed(Set.of(ALL.get(0))).get(ALL.get(0)).offset());
             }
         }
-        throw new Exception("transactions end without a coordinator");
+    }
+
+    static List<Long> read(KafkaConsumer<Long, Long> consumer, TopicPartition one) throws Exception {
+        List<Long> numbers = new ArrayList<>();
+        consumer.assign(List.of(one));
+        consumer.seek(one, 0);
+        for (long end = consumer.endOffsets(List.of(one)).get(one); consumer.position(one) < end; )
+            consumer.poll(Duration.ofMillis(50)).forEach(record -> numbers.add(record.value()));
+        if (!committed.containsAll(numbers)) throw new Exception(one + " shows " + numbers + ", but only " + committed + " are committed");
+        return numbers;
+    }
+
+    static void open(int leader, boolean commit) throws Exception {
+        writeWhileAllMoves(leader);
+        end(commit);
+        expectEnded(commit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT);
+    }
+
+    static void prepared(int leader, boolean commit) throws Exception {
+        int coordinator = writeWhileAllMoves(leader);
+        thirdBroker("kill");
+        end(commit);
+        moveCoordinator(other(coordinator), commit ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT);
+        thirdBroker("resume");
+        TransactionState complete = commit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT;
+        expectEnded(complete);
+        moveCoordinator(coordinator, complete);
+    }
+
+    static void zombie(int leader) throws Exception {
+        int coordinator = writeWhileAllMoves(leader);
+        try (KafkaProducer<Long, Long> zombie = producer) {
+            newProducer();
+            moveCoordinator(other(coordinator), TransactionState.EMPTY);
+            try {
+                zombie.commitTransaction();
+                throw new Exception("a zombie has committed");
+            } catch (ProducerFencedException fenced) {
+                expectEnded(TransactionState.EMPTY);
+            }
+        }
+        moveCoordinator(coordinator, TransactionState.EMPTY);
+    }
+
+    /** Each case leaves the coordinator on the other broker, so two in a row cover both directions. */
+    static void run() throws Exception {
+        Map<String, String> compacted = Map.of("cleanup.policy", "compact");
+        admin.createTopics(List.of(topic("__transaction_state", 1, BOTH, compacted), topic("__consumer_offsets", 1, BOTH, compacted),
+            topic(NAME, 2, BOTH, Map.of()), topic(FRAGILE, 1, List.of(2, 3), Map.of("min.insync.replicas", "2")))).all().get();
+        newProducer();
+        for (boolean commit : List.of(true, false)) {
+            for (int leader : List.of(1, 1, 2, 2)) open(leader, commit);
+            for (int leader : BOTH) prepared(leader, commit);
+        }
+        for (int leader : BOTH) zombie(leader);
+        open(1, true);  // it is not read if an earlier one hangs
     }
 
     public static void main(String[] args) {
+        bootstrap = args[0];
+        level = Integer.parseInt(args[1]);
+        cluster = args[2];
+        directory = args[3];
+        admin = Admin.create(properties());
         try {
-            run(args);
+            run();
         } catch (Exception failure) {
-            System.out.println("FAILED: " + failure);
+            failure.printStackTrace();
+            System.out.println("FAILED: transaction " + number + " at level " + level + ": " + failure);
             System.exit(1);
         }
-    }
-
-    static void run(String[] args) throws Exception {
-        bootstrap = args[0];
-        int coordinator = Integer.parseInt(args[1]), other = Integer.parseInt(args[2]), rounds = Integer.parseInt(args[4]);
-        replicas = List.of(coordinator, other, Integer.parseInt(args[3]));
-        int committed = 0, aborted = 0;
-        long offset = -1;
-        try (Admin admin = Admin.create(properties())) {
-            Map<String, String> compacted = Map.of("cleanup.policy", "compact");
-            admin.createTopics(List.of(topic("__transaction_state", 1, replicas, compacted),
-                topic("__consumer_offsets", 1, replicas, compacted), topic(TOPIC, PARTITIONS, replicas, Map.of("min.insync.replicas", "2")))).all().get();
-            try (KafkaProducer<Long, Long> producer = new KafkaProducer<>(properties("transactional.id", "one", "transaction.timeout.ms", "120000"),
-                     new LongSerializer(), new LongSerializer())) {
-                lead(admin, coordinator, DATA);
-                producer.initTransactions();
-                for (int round = 0; round < rounds; ++round) {
-                    boolean commit = round % 3 != 1;
-                    producer.beginTransaction();
-                    for (long i = 0; i < RECORDS; ++i)
-                        for (int partition = 0; partition < PARTITIONS; ++partition) producer.send(new ProducerRecord<>(TOPIC, partition, i, i)).get();
-                    producer.sendOffsetsToTransaction(Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(100 + round)), new ConsumerGroupMetadata(GROUP, -1, "", Optional.empty()));
-                    lead(admin, other, DATA);
-                    if (commit) producer.commitTransaction(); else producer.abortTransaction();
-                    committed += commit ? 1 : 0;
-                    aborted += commit ? 0 : 1;
-                    if (commit) offset = 100 + round;
-                    expect(admin, "round " + round + ", led by " + other, committed * RECORDS * PARTITIONS, offset);
-                    lead(admin, coordinator, DATA);
-                    expect(admin, "round " + round + ", led by " + coordinator, committed * RECORDS * PARTITIONS, offset);
-                }
-                int more = outlive(admin, producer, coordinator, other);
-                expect(admin, "after a while without coordinator", committed * RECORDS * PARTITIONS + more, offset);
-            }
-        }
-        System.out.println("transactions: " + committed + " committed, " + aborted + " aborted, each ended by another leader than it began with; "
-            + "one waited for its coordinator");
+        System.out.println("transactions: level " + level + ": " + number + " changed their coordinator, " + committed.size() + " are committed");
+        System.exit(0);
     }
 }
