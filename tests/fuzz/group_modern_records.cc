@@ -10,7 +10,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const ByteView value = in.read_raw(std::min<size_t>(head[2], in.remaining()));
     std::string key{0, static_cast<char>(head[0] % 24), 0, 1, 'g'};
     if (head[1] % 4 < 3) key += {0, 1, static_cast<char>('a' + head[1] % 4)};
-    if (group::modern_type_of(as_bytes(key))) records[key] = std::string(2, 0).append(as_text(value));
+    if (group::modern_type_of(as_bytes(key))) records[key] = std::string(2, '\0').append(as_text(value));
   }
   group::restores_and_serves(records);
   return 0;

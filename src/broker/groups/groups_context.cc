@@ -16,6 +16,14 @@ constexpr CoordinatorKind kGroups{
     }};
 
 GroupsContext::GroupsContext(const ContextOptions& options)
-    : CoordinatorsContext(options), groups(coordinators.add(kGroups)) {}
+    : CoordinatorsContext(options), groups(coordinators.add(kGroups)) {
+  for (const std::string_view type : {"consumer", "streams"}) {
+    const std::string session = fmt::format("group.{}.session.timeout.ms", type);
+    const std::string heartbeat = fmt::format("group.{}.heartbeat.interval.ms", type);
+    if (values->get_int(session) <= values->get_int(heartbeat))
+      spdlog::warn("{} is not above {}, so members will be removed between their heartbeats", session,
+                   heartbeat);
+  }
+}
 
 }  // namespace tributary::broker

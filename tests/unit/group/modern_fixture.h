@@ -10,7 +10,7 @@ namespace tributary::group {
 class ModernFixture : public GroupFixture {
  protected:
   ModernFixture() { environment.group_settings = {.assignment_interval_ms = 0, .initial_delay_ms = 0}; }
-  ~ModernFixture() override { coordinator.reset(); }
+  void TearDown() override { coordinator.reset(); }
 
   ModernClient& client(std::string id) {
     clients.emplace_back().id = std::move(id);

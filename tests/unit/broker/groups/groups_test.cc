@@ -298,5 +298,113 @@ TEST_P(Groups, Metrics_TellOfGroups) {
   EXPECT_EQ(broker_.metric("tributary_group_view_rebuilds_total"), 0);
 }
 
+// ---- consumer groups and streams groups
+
+class ModernGroups : public testing::Test {
+ protected:
+  static constexpr int8_t kTopicRule = 2, kGroupRule = 3, kClusterRule = 4, kAll = 2, kCreate = 5, kDeny = 2,
+                          kAllow = 3;
+
+  ModernGroups() {
+    create_topic(client_, "t", 2);
+    EXPECT_TRUE(eventually([&] { return find_coordinator(client_, "g") == ErrorCode::kNone; }));
+    EXPECT_TRUE(eventually([&] { return described() == ErrorCode::kGroupIdNotFound; }));
+    consumer_.topic_partitions.emplace();
+    streams_.active_tasks = streams_.standby_tasks = streams_.warmup_tasks.emplace();
+    streams_.topology.emplace().subtopologies = {
+        {.subtopology_id = "0", .source_topics = {"t"}, .state_changelog_topics = {{.name = "log"}}}};
+  }
+
+  void deny(int8_t type, std::string_view name, int8_t operation) {
+    const wire::CreateAclsRequest request{
+        {{type, name, 3, "User:*", "*", kAll, kAllow}, {type, name, 3, "User:*", "*", operation, kDeny}}};
+    EXPECT_EQ(client_.call<wire::CreateAclsResponse>(request, 3)->results.at(1).error_code, ErrorCode::kNone);
+  }
+  auto join_consumer() { return client_.call<wire::ConsumerGroupHeartbeatResponse>(consumer_, 1); }
+  auto join_streams() { return client_.call<wire::StreamsGroupHeartbeatResponse>(streams_, 0); }
+  bool comes_to_have(size_t partitions) {
+    return eventually([&] {
+      const auto reply = join_consumer();
+      size_t count = 0;
+      for (const auto& topic : reply->assignment.value().topic_partitions) count += topic.partitions.size();
+      return count == partitions;
+    });
+  }
+  bool comes_to_say(std::string_view detail) {
+    return eventually(
+        [&] { return join_streams()->status->at(0).status_detail.find(detail) != std::string_view::npos; });
+  }
+  ErrorCode described() {
+    return client_.call<wire::ConsumerGroupDescribeResponse>(wire::ConsumerGroupDescribeRequest{{"g"}}, 1)
+        ->groups.at(0)
+        .error_code;
+  }
+
+  RunningBroker broker_{{"network.threads=3", "offsets.topic.num.partitions=1",
+                         "allow.everyone.if.no.acl.found=true",
+                         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                         "group.consumer.assignment.interval.ms=0", "group.streams.assignment.interval.ms=0",
+                         "group.streams.initial.rebalance.delay.ms=0"}};
+  Client client_ = broker_.client();
+  wire::ConsumerGroupHeartbeatRequest consumer_{
+      .group_id = "g", .member_id = "m", .rebalance_timeout_ms = 60'000, .subscribed_topic_regex = "t.*"};
+  wire::StreamsGroupHeartbeatRequest streams_{
+      .group_id = "s", .member_id = "m", .rebalance_timeout_ms = 60'000};
+};
+
+TEST_F(ModernGroups, Group_FollowsTopicsAndSettings_AndSurvivesARestart) {
+  EXPECT_TRUE(comes_to_have(2));
+  client_.call<wire::CreatePartitionsResponse>(
+      wire::CreatePartitionsRequest{{{"t", 3, std::nullopt}}, 30'000}, 3);
+  EXPECT_TRUE(comes_to_have(3));
+  create_topic(client_, "two");
+  EXPECT_TRUE(comes_to_have(4));
+  client_.call<wire::DeleteTopicsResponse>(delete_request("t"), 6);
+  EXPECT_TRUE(comes_to_have(1));
+  set_configs(client_, 32, "g", {{"consumer.heartbeat.interval.ms", "7000"}});
+  EXPECT_TRUE(eventually([&] { return join_consumer()->heartbeat_interval_ms == 7000; }));
+  broker_.restart();
+  EXPECT_TRUE(eventually(
+      [&] { return broker_.metric("kafka_server_group_coordinator_metrics_consumer_group_count") == 1; }));
+  const auto listed = broker_.client().call<wire::ListGroupsResponse>(
+      wire::ListGroupsRequest{.types_filter = {"Consumer"}}, 5);
+  EXPECT_EQ(listed->groups.at(0).group_state, "Stable");
+}
+
+TEST_F(ModernGroups, Consumers_NeedRightsOnGroupAndTopics) {
+  EXPECT_TRUE(comes_to_have(2));
+  deny(kTopicRule, "t", kAll);
+  EXPECT_TRUE(eventually([&] { return described() == ErrorCode::kTopicAuthorizationFailed; }));
+  EXPECT_TRUE(comes_to_have(0));
+  consumer_.subscribed_topic_names.emplace(1, "t");
+  EXPECT_EQ(join_consumer()->error_code, ErrorCode::kTopicAuthorizationFailed);
+  EXPECT_EQ(join_streams()->error_code, ErrorCode::kTopicAuthorizationFailed);
+  deny(kGroupRule, "g", kAll);
+  EXPECT_TRUE(eventually([&] { return described() == ErrorCode::kGroupAuthorizationFailed; }));
+  EXPECT_EQ(join_consumer()->error_code, ErrorCode::kGroupAuthorizationFailed);
+}
+
+TEST_F(ModernGroups, InternalTopics_AreCreated_OrTheStatusSaysWhyNot) {
+  EXPECT_TRUE(eventually([&] { return !join_streams()->active_tasks.value().empty(); }));
+  streams_.group_id = "other";
+  auto& changelog = streams_.topology->subtopologies[0].state_changelog_topics[0];
+  changelog = {.name = "wide", .replication_factor = 3};
+  EXPECT_TRUE(comes_to_say("cannot create wide"));
+  deny(kTopicRule, "wide", kCreate);
+  deny(kClusterRule, "kafka-cluster", kCreate);
+  EXPECT_TRUE(comes_to_say("lacks CREATE on topic wide"));
+  changelog.name = "__consumer_offsets";
+  EXPECT_EQ(join_streams()->error_code, ErrorCode::kStreamsInvalidTopology);
+}
+
+TEST_F(ModernGroups, AtLevelZero_ClientsAreToldTheCommand) {
+  const wire::UpdateFeaturesRequest off{.feature_updates = {{.feature = "group.version", .upgrade_type = 2}}};
+  ASSERT_EQ(client_.call<wire::UpdateFeaturesResponse>(off, 2)->error_code, ErrorCode::kNone);
+  EXPECT_TRUE(eventually([&] { return described() == ErrorCode::kUnsupportedVersion; }));
+  EXPECT_THAT(std::string(join_consumer()->error_message.value()),
+              testing::HasSubstr("tributary feature upgrade"));
+  EXPECT_EQ(join_streams()->error_code, ErrorCode::kNone);
+}
+
 }  // namespace
 }  // namespace tributary::broker::test
