@@ -5,13 +5,14 @@ namespace tributary::cli {
 namespace {
 
 void add_target(CLI::App& command, ConfigTarget& target) {
-  CLI::App& group = *command.add_option_group("resource", "Topics and brokers");
+  CLI::App& group = *command.add_option_group("resource", "Topics, groups and brokers");
   add_list(group, "--topic", target.topics, "TOPIC", "A topic");
+  add_list(group, "--group", target.groups, "GROUP", "A consumer group or streams group");
   group.add_option("--broker", target.brokers, "A single broker")->type_name("ID")->allow_extra_args(false);
   group.add_flag("--broker-defaults,--cluster", target.defaults, "Cluster-wide dynamic defaults of brokers");
   const char* hidden = "";
   group.add_option("--entity-type", target.entity_type, "As in kafka-configs.sh")
-      ->type_name("topics|brokers")
+      ->type_name("topics|groups|brokers")
       ->group(hidden);
   group.add_option("--entity-name", target.entity_name, "As in kafka-configs.sh")
       ->type_name("NAME")
@@ -22,7 +23,8 @@ void add_target(CLI::App& command, ConfigTarget& target) {
 }  // namespace
 
 void add_config_commands(CLI::App& program, Session& session) {
-  CLI::App& config = *program.add_subcommand("config", "Show and change settings of topics and brokers");
+  CLI::App& config =
+      *program.add_subcommand("config", "Show and change settings of topics, groups and brokers");
   config.require_subcommand(1);
 
   CLI::App& list = *config.add_subcommand("list", "List settings that differ from their defaults")

@@ -14,15 +14,19 @@ Result<ConfigResource> from_entity(const ConfigTarget& target) {
   if (target.entity_type == "topics" && !target.entity_name.empty()) {
     return ConfigResource{ConfigResource::Type::kTopic, target.entity_name};
   }
+  if (target.entity_type == "groups" && !target.entity_name.empty())
+    return ConfigResource{ConfigResource::Type::kGroup, target.entity_name};
   if (target.entity_type == "brokers")
     return ConfigResource{ConfigResource::Type::kBroker, target.entity_name};
-  return fail(Errc::kInvalidArgument, "--entity-type must be topics (with --entity-name) or brokers");
+  return fail(Errc::kInvalidArgument,
+              "--entity-type must be topics or groups (with --entity-name), or brokers");
 }
 
 Result<std::vector<ConfigResource>> resources_of(const ConfigTarget& target) {
   std::vector<ConfigResource> resources;
-  resources.reserve(target.topics.size() + target.brokers.size() + 1);
+  resources.reserve(target.topics.size() + target.groups.size() + target.brokers.size() + 1);
   for (const std::string& topic : target.topics) resources.push_back({ConfigResource::Type::kTopic, topic});
+  for (const std::string& group : target.groups) resources.push_back({ConfigResource::Type::kGroup, group});
   for (const int32_t id : target.brokers) {
     resources.push_back({ConfigResource::Type::kBroker, std::to_string(id)});
   }
@@ -53,8 +57,7 @@ void print(Session& session, const std::vector<ConfigResource>& resources,
                   ? std::vector<std::string>{"RESOURCE", "KEY", "VALUE", "SOURCE", "SYNONYMS"}
                   : std::vector<std::string>{"RESOURCE", "KEY", "VALUE", "SOURCE"});
   for (size_t i = 0; i < resources.size(); ++i) {
-    const bool topic = resources[i].type == ConfigResource::Type::kTopic;
-    Json& item = json.emplace_back(Json{{"resource_type", topic ? "topic" : "broker"},
+    Json& item = json.emplace_back(Json{{"resource_type", resources[i].type_name()},
                                         {"resource_name", resources[i].name},
                                         {"configs", Json::array()}});
     for (const ConfigEntry& entry : lists[i]) {

@@ -1,4 +1,5 @@
-// Declares the verbs of `tributary config`, for topics, single brokers and the defaults of all brokers.
+// Declares the verbs of `tributary config`, for topics, groups, single brokers and the defaults of all
+// brokers.
 #pragma once
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@ namespace tributary::cli {
 
 struct ConfigTarget {
   std::vector<std::string> topics;
+  std::vector<std::string> groups;
   std::vector<int32_t> brokers;
   bool defaults = false;
   std::string entity_type, entity_name;  // the same in the form of kafka-configs.sh

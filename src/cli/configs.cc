@@ -96,9 +96,13 @@ Result<AlterAnswer> send_changes(Cluster& cluster, int32_t node,
 
 }  // namespace
 
+std::string_view ConfigResource::type_name() const {
+  if (type == Type::kGroup) return "group";
+  return type == Type::kTopic ? "topic" : "broker";
+}
+
 std::string ConfigResource::to_string() const {
-  if (type == Type::kTopic) return fmt::format("topic {}", name);
-  return name.empty() ? "broker defaults" : fmt::format("broker {}", name);
+  return type == Type::kBroker && name.empty() ? "broker defaults" : fmt::format("{} {}", type_name(), name);
 }
 
 bool ConfigEntry::is_default() const { return source == kDefaultConfig; }
@@ -222,9 +226,8 @@ Status alter_configs(Session& session, const std::vector<ConfigResource>& resour
     const bool ok = error == wire::ErrorCode::kNone;
     if (ok) table.add({resource.to_string(), commitment == Commitment::kDryRun ? "VALID" : "OK"});
     if (!ok) session.out.failure(resource.to_string(), error, message);
-    Json& item = json.emplace_back(
-        Json{{"resource_type", resource.type == ConfigResource::Type::kTopic ? "topic" : "broker"},
-             {"resource_name", resource.name}});
+    Json& item =
+        json.emplace_back(Json{{"resource_type", resource.type_name()}, {"resource_name", resource.name}});
     put_error(item, error, message);
   }
   session.out.show(table, json);

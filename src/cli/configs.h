@@ -1,4 +1,4 @@
-// Describes and alters the configuration of topics and brokers.
+// Describes and alters the configuration of topics, groups and brokers.
 #pragma once
 #include <optional>
 #include <string>
@@ -11,10 +11,11 @@ namespace tributary::cli {
 inline constexpr std::string_view kDefaultReplicationFactor = "default.replication.factor";
 
 struct ConfigResource {
-  enum class Type : int8_t { kTopic = 2, kBroker = 4 };
+  enum class Type : int8_t { kTopic = 2, kBroker = 4, kGroup = 32 };
   Type type = Type::kTopic;
   std::string name;  // a broker's id, or empty for the defaults of all brokers
 
+  std::string_view type_name() const;
   std::string to_string() const;  // returns topic 'x', broker 1 or broker defaults
 };
 
