@@ -1,5 +1,7 @@
 // Writes changes that build on each other. If a batch failed and the next one did not, the log would have a
 // state that the group never had. So a group has one such batch under way, and collects the next meanwhile.
+#include <fmt/format.h>
+
 #include <iterator>
 
 #include "groups.h"

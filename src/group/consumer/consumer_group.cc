@@ -36,6 +36,11 @@ bool is_full(const ConsumerGroup::Request& request) {
 
 Checked<void> ConsumerGroup::check(const CoordinatorConfig& config, int16_t version, const Request& request) {
   const bool joins = request.member_epoch == kJoinEpoch;
+  // librdkafka 2.15 sends this if it subscribes again just as its leave is answered. INVALID_REQUEST would
+  // end the consumer, while this error makes it join properly.
+  if (joins && request.subscribed_topic_names && request.rebalance_timeout_ms == -1 &&
+      !request.topic_partitions)
+    return refusal(ErrorCode::kUnknownMemberId, "A member that joins must send all fields.");
   TRIBUTARY_CHECKED(check_heartbeat(request, version > 0 || !joins));
   if (joins && (!is_full(request) || !request.topic_partitions->empty()))
     return invalid_request("A member that joins must send its subscription and an empty list of partitions.");

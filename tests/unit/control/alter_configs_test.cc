@@ -182,7 +182,7 @@ TEST_F(AlterConfigs, BadRequests_AreRefused) {
   EXPECT_EQ(alter(request(kBroker, "2", {{"message.max.bytes", kSet, "5"}})), ErrorCode::kInvalidRequest);
   EXPECT_EQ(alter(request(kBroker, "x", {{"message.max.bytes", kSet, "5"}})), ErrorCode::kInvalidRequest);
   EXPECT_EQ(alter(request(kBroker, "1", {{"node.id", kSet, "5"}})), ErrorCode::kInvalidRequest);
-  EXPECT_EQ(alter(request(32, "group", {{"x", kSet, "5"}})), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(alter(request(32, "group", {{"x", kSet, "5"}})), ErrorCode::kInvalidConfig);
   EXPECT_EQ(alter(request(kTopic, "t",
                           {{"leader.replication.throttled.replicas", kSet, std::string(40'000, '*')}})),
             ErrorCode::kInvalidConfig);

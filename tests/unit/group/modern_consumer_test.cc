@@ -68,6 +68,15 @@ TEST_F(ConsumerGroupTest, BadJoins_AreRefusedAndLeaveNoGroup) {
   EXPECT_TRUE(environment.log.empty());
 }
 
+TEST_F(ConsumerGroupTest, JoinWithOnlyASubscription_IsToldToJoinAgain) {
+  Answer<wire::ConsumerGroupHeartbeatResponse> answer;
+  coordinator->consumer_heartbeat(
+      a.info,
+      {.group_id = "g", .member_id = "a", .subscribed_topic_names = a.consumer.subscribed_topic_names},
+      answer.reply(1));
+  EXPECT_EQ(answer->error_code, ErrorCode::kUnknownMemberId);
+}
+
 TEST_F(ConsumerGroupTest, WrongEpochsAndStrangers_AreFenced) {
   config.max_consumer_group_size = 2;
   client("b");
