@@ -116,7 +116,8 @@ Result<std::vector<uint8_t>> BrokerConnection::exchange(wire::ApiKey key, int16_
   if (error.code == Errc::kCorruption) error.code = Errc::kIo;  // the connection is of no further use
   if (channel_->was_closed() || error.message.ends_with("reset by peer"))
     error.message = fmt::format(
-        "{}: the broker closed the connection on {}; it may be shutting down, or its listener needs SASL "
+        "{}: the broker closed the connection on {}; it may be shutting down or cut off from the "
+        "controllers, or its listener needs SASL "
         "(give --user)",
         address_.to_string(), wire::api_name(key));
   if (changes_something(key))

@@ -11,6 +11,7 @@ void add_feature_change(CLI::App& command, Session& session, bool downgrade) {
       ->type_name("NAME=LEVEL")
       ->required(downgrade);
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only check the change");
+  if (downgrade) command.add_flag("--force", options.force, "Also if groups with members use the protocol");
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 
 #include "cluster_verbs.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/wire/messages/list_groups.h"
 #include "tributary/wire/messages/update_features.h"
 
 namespace tributary::cli {
@@ -109,6 +110,28 @@ void name_old_brokers(Session& session, const Metadata& metadata, const FeatureL
       "nothing has changed. All brokers and voters must support a level, also those that are down");
 }
 
+Status check_no_group_fails(Cluster& cluster, const Metadata& metadata, const FeatureLevels& levels) {
+  wire::ListGroupsRequest request{.states_filter = {"NotReady", "Assigning", "Reconciling", "Stable"}};
+  for (const auto& [name, level] : levels) {
+    if (level == 0 && name == "group.version") request.types_filter.emplace_back("consumer");
+    if (level == 0 && name == "streams.version") request.types_filter.emplace_back("streams");
+  }
+  if (request.types_filter.empty()) return {};
+  for (const BrokerInfo& broker : metadata.brokers) {
+    TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::ListGroupsResponse>(broker.id, request));
+    if (answer->error_code != wire::ErrorCode::kNone)
+      return fail(Errc::kBusy, fmt::format("broker {} cannot list its groups: {}; try again, or add --force",
+                                           broker.id, wire::error_name(answer->error_code)));
+    if (!answer->groups.empty())
+      return fail(
+          Errc::kBusy,
+          fmt::format(
+              "the members of group '{}' would fail; move them to group.protocol=classic, or add --force",
+              answer->groups.front().group_id));
+  }
+  return {};
+}
+
 Status wait_for_levels(Cluster& cluster, int32_t broker, const FeatureLevels& levels) {
   const Deadline end = cluster.deadline();
   do {
@@ -181,7 +204,12 @@ Status feature_change(Session& session, const FeatureChangeOptions& options) {
     return {};
   }
   TRIBUTARY_ASSIGN(const Metadata metadata, cluster.metadata(std::vector<std::string>{}));
-  TRIBUTARY_ASSIGN(const auto outcome, update_features(cluster, levels, options.downgrade, options.dry_run));
+  if (options.downgrade && !options.force) TRIBUTARY_TRY(check_no_group_fails(cluster, metadata, levels));
+  const auto asked = update_features(cluster, levels, options.downgrade, options.dry_run);
+  if (!options.dry_run && (!asked || asked->error == wire::ErrorCode::kRequestTimedOut))
+    session.out.note("the change may still take effect; check with tributary feature list");
+  if (!asked) return tl::unexpected(asked.error());
+  const FeatureOutcome& outcome = *asked;
   if (outcome.error != wire::ErrorCode::kNone) {
     session.out.failure("features", outcome.error, outcome.message);
     if (outcome.error == wire::ErrorCode::kInvalidUpdateVersion &&

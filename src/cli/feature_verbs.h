@@ -13,6 +13,7 @@ Status feature_list(Session& session, const FeatureListOptions& options);
 struct FeatureChangeOptions {
   std::vector<std::string> levels;  // NAME=LEVEL; none: what a new cluster offers to clients
   bool downgrade = false;
+  bool force = false;
   bool dry_run = false;
 };
 // Changes all levels or none, and returns when all running brokers have them.

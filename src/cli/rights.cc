@@ -36,7 +36,7 @@ constexpr NeededRights kNeededRights[] = {
     {"group offset-delete", "READ", "DELETE", ""},
     {"group restore", "READ, CREATE and DELETE", "READ", kToOperate},
     {"txn abort", "READ", "", "ALTER and DESCRIBE_CONFIGS", "WRITE (with --topic DESCRIBE)"},
-    {"txn", "READ", "", kToReport, "DESCRIBE"},
+    {"txn", "READ (for __transaction_state only DESCRIBE)", "", kToReport, "DESCRIBE"},
     {"feature", "", "", "ALTER"},
     {"config list", "DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS"},
     {"config get", "DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS"},

@@ -4,6 +4,7 @@
 #include "configs.h"
 #include "topic_verbs.h"
 #include "topics.h"
+#include "transactions.h"
 #include "tributary/wire/messages/create_partitions.h"
 #include "tributary/wire/messages/delete_topics.h"
 
@@ -62,6 +63,7 @@ Status topic_delete(Session& session, const TopicDeleteOptions& options) {
   } else {
     TRIBUTARY_ASSIGN(found, find_topics(session, options.topics.names, options.topics.regex));
   }
+  TRIBUTARY_TRY(check_no_transaction_is_lost(session.cluster(), found));
   Results results(session.out, "OK");
   if (!found.topics.empty()) {
     const auto request = delete_request(found, session.cluster().timeout_ms());

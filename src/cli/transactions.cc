@@ -174,6 +174,37 @@ Result<std::vector<TransactionInfo>> list_transactions(Cluster& cluster,
   return all;
 }
 
+Result<std::vector<TransactionInfo>> list_reachable_transactions(
+    Session& session, const wire::ListTransactionsRequest& filter) {
+  Cluster impatient = session.cluster().with_timeout(std::chrono::seconds(10));
+  auto whole = list_transactions(impatient, filter);
+  if (whole || whole.error().code == Errc::kCancelled) return whole;
+  TRIBUTARY_ASSIGN(const Metadata metadata, impatient.metadata(std::vector<std::string>{}));
+  session.out.failure("the list may lack transactions", whole.error().message);
+  std::vector<TransactionInfo> some;
+  for (const BrokerInfo& broker : metadata.brokers) {
+    if (const Status added = add_transactions_of(impatient, broker.id, filter, some); !added)
+      session.out.failure(fmt::format("broker {}", broker.id), added.error().message);
+  }
+  std::ranges::sort(some, {}, &TransactionInfo::id);
+  return some;
+}
+
+wire::ListTransactionsRequest unfinished_transactions() {
+  return {.state_filters = {"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"}};
+}
+
+Status check_no_transaction_is_lost(Cluster& cluster, const Metadata& deleted) {
+  if (deleted.find(kTransactionState) == nullptr) return {};
+  TRIBUTARY_ASSIGN(const bool has_coordinators, cluster.serves(wire::ApiKey::kListTransactions));
+  if (!has_coordinators) return {};
+  TRIBUTARY_ASSIGN(const auto unfinished, list_transactions(cluster, unfinished_transactions()));
+  if (unfinished.empty()) return {};
+  return fail(Errc::kBusy, fmt::format("without {}, the transaction of '{}' would hang; stop the producers, "
+                                       "and wait until tributary txn list shows nothing",
+                                       kTransactionState, unfinished.front().id));
+}
+
 Result<std::set<OpenTransaction>> find_open_transactions(Session& session, const Metadata& topics) {
   PartitionLeaders leaders;
   for (const TopicInfo& topic : topics.topics) {

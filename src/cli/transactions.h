@@ -26,6 +26,12 @@ Result<TransactionInfo> describe_transaction(Cluster& cluster, const std::string
 // Sorted by id. Fails unless all coordinators have answered.
 Result<std::vector<TransactionInfo>> list_transactions(Cluster& cluster,
                                                        const wire::ListTransactionsRequest& filter);
+// The same, but it reports the brokers that do not answer and goes on with the others.
+Result<std::vector<TransactionInfo>> list_reachable_transactions(Session& session,
+                                                                 const wire::ListTransactionsRequest& filter);
+wire::ListTransactionsRequest unfinished_transactions();  // a filter
+// Fails if __transaction_state is among the topics, and has a transaction that would hang without it.
+Status check_no_transaction_is_lost(Cluster& cluster, const Metadata& deleted);
 
 // What the leader of a partition has.
 struct OpenTransaction {

@@ -26,9 +26,8 @@ std::string open_for(const TransactionInfo& info, TimestampMs now) {
 }
 
 Result<Json> show_coordinated(Session& session, const TxnListOptions& options) {
-  wire::ListTransactionsRequest filter;
-  if (!options.all) filter.state_filters = {"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"};
-  TRIBUTARY_ASSIGN(const auto transactions, list_transactions(session.cluster(), filter));
+  const auto filter = options.all ? wire::ListTransactionsRequest{} : unfinished_transactions();
+  TRIBUTARY_ASSIGN(const auto transactions, list_reachable_transactions(session, filter));
   const auto is_chosen = [&](const PartitionId& id) {
     return std::ranges::count(options.topics, id.first) > 0;
   };

@@ -90,6 +90,11 @@ class PartitionCreator {
                     fmt::format("The topic {} currently has {} partition(s); {} would not be an increase.",
                                 topic.name, present, topic.count));
     }
+    if (topic.name == kTransactionStateTopic) {
+      return refuse(ErrorCode::kInvalidPartitions,
+                    "With more partitions, transactional ids would get other coordinators, and their "
+                    "transactions would hang.");
+    }
     const int64_t additional = topic.count - present;
     if (topic.assignments && static_cast<int64_t>(topic.assignments->size()) != additional) {
       return refuse(ErrorCode::kInvalidReplicaAssignment,

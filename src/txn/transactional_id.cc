@@ -143,6 +143,11 @@ void TransactionalId::serve_next() {
     writer_ = std::move(first.reply);
     waiting_.pop_front();
     if (change->next.state == State::kOngoing) add_following_partitions(change->next);
+  } else if (change != nullptr) {
+    first.reply = [reply = std::move(first.reply)](Outcome outcome) {
+      outcome.has_fenced = true;
+      reply(outcome);
+    };
   }
   carry_out(std::move(decision));
 }

@@ -61,6 +61,7 @@ struct Outcome {
   // Null after an error, and valid during the reply. A prepared transaction has only the partitions that
   // still lack their marker.
   const Metadata* metadata = nullptr;
+  bool has_fenced = false;  // InitProducer has found an open transaction, and has begun to abort it
 
   Producer producer() const;  // for the client's next transaction
   // Returns kNone if the partition belongs to the ongoing transaction.

@@ -1,9 +1,11 @@
 // The requests of producers, and of their partitions' leaders, to a transaction coordinator.
 #include "api/group_call.h"
 #include "api/transaction_handlers.h"
+#include "shard/audit_log.h"
 #include "transactions/add_partitions.h"
 #include "transactions/shard_transactions.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/security/rule_text.h"
 
 namespace tributary::broker {
 namespace {
@@ -27,12 +29,22 @@ bool may_use(Request& request, std::string_view id) {
   return false;
 }
 
+void audit_abort(Shard& here, const RequestPtr& request, std::string_view id, ErrorCode error) {
+  const bool is_sure = error == ErrorCode::kNone || error == ErrorCode::kConcurrentTransactions;
+  here.submit(request->shard().index(), [request, id, is_sure](Shard&) {
+    AuditLog::note_changes(&request->caller(), request->client_id(),
+                           {fmt::format("{}aborted the open transaction of {} by taking over its id",
+                                        is_sure ? "" : "perhaps ", security::shown(id))});
+  });
+}
+
 template <typename Response>
 void run_command(RequestPtr request, std::string_view id, txn::Command command) {
   Shard& home = request->shard();
   home.transactions().at(id, [request = std::move(request), id, command = std::move(command)](
                                  Shard& there, txn::Coordinator* coordinator, ErrorCode error) mutable {
-    const auto reply = [request, &there](const txn::Outcome& outcome) {
+    const auto reply = [request, id, &there](const txn::Outcome& outcome) {
+      if (outcome.has_fenced) audit_abort(there, request, id, outcome.error);
       Response response;
       response.error_code = in_version_of(*request, outcome.error);
       if constexpr (requires { response.producer_id; }) {

@@ -11,8 +11,8 @@ class Transactions : public BrokerTest {
   static constexpr int16_t kVerifyingProduce = 11, kAddingProduce = 12;
 
   void SetUp() override {
-    ASSERT_EQ(find_coordinator(client_, "id", 1), ErrorCode::kNone);
-    ASSERT_EQ(find_coordinator(client_, "g"), ErrorCode::kNone);
+    ASSERT_EQ(find_coordinator(*client_, "id", 1), ErrorCode::kNone);
+    ASSERT_EQ(find_coordinator(*client_, "g"), ErrorCode::kNone);
     init();
   }
 
@@ -31,7 +31,7 @@ class Transactions : public BrokerTest {
   template <typename Response, typename Message>
   ErrorCode change_epoch(const Message& request) {
     return retried([&] {
-      const auto reply = client_.call<Response>(request, 5);
+      const auto reply = client_->call<Response>(request, 5);
       if (reply->error_code == ErrorCode::kNone)
         std::tie(producer_, epoch_) = std::pair(reply->producer_id, reply->producer_epoch);
       return reply->error_code;
@@ -54,14 +54,14 @@ class Transactions : public BrokerTest {
     const auto batch = builder.build();
     auto request = produce_request(topic_, partition, batch);
     request.transactional_id = "id";
-    return retried([&] { return outcome_of(client_.call<wire::ProduceResponse>(request, version)).error; });
+    return retried([&] { return outcome_of(client_->call<wire::ProduceResponse>(request, version)).error; });
   }
   void write_all(int64_t offset) {
     for (int32_t i = 0; i < kPartitions; ++i) EXPECT_EQ(write(i), ErrorCode::kNone);
     wire::TxnOffsetCommitRequest request{"id", "g", producer_, epoch_};
     request.topics.push_back({.name = "t", .partitions = {{.committed_offset = offset}}});
     EXPECT_EQ(retried([&] {
-                return client_.call<wire::TxnOffsetCommitResponse>(request, 5)
+                return client_->call<wire::TxnOffsetCommitResponse>(request, 5)
                     ->topics.at(0)
                     .partitions.at(0)
                     .error_code;
@@ -73,7 +73,7 @@ class Transactions : public BrokerTest {
     wire::DescribeTransactionsRequest request;
     request.transactional_ids = {"id"};
     EXPECT_TRUE(eventually([&] {
-      return client_.call<wire::DescribeTransactionsResponse>(request, 0)
+      return client_->call<wire::DescribeTransactionsResponse>(request, 0)
                  ->transaction_states.at(0)
                  .transaction_state == state;
     }));
@@ -81,7 +81,7 @@ class Transactions : public BrokerTest {
   void expect_stable(Offset end, size_t aborted) {
     for (int32_t i = 0; i < kPartitions; ++i) {
       const auto reply =
-          client_.call<wire::FetchResponse>(fetch_request(topic_, {.partition = i, .isolation = 1}), 17);
+          client_->call<wire::FetchResponse>(fetch_request(topic_, {.partition = i, .isolation = 1}), 17);
       const auto* data = only_partition(reply);
       ASSERT_NE(data, nullptr);
       EXPECT_EQ(data->last_stable_offset, end);
@@ -91,7 +91,7 @@ class Transactions : public BrokerTest {
   size_t count_listed(const wire::ListTransactionsRequest& request) {
     size_t count = 0;
     EXPECT_EQ(retried([&] {
-                const auto reply = client_.call<wire::ListTransactionsResponse>(request, 2);
+                const auto reply = client_->call<wire::ListTransactionsResponse>(request, 2);
                 count = reply->transaction_states.size();
                 return reply->error_code;
               }),
@@ -100,8 +100,8 @@ class Transactions : public BrokerTest {
   }
 
   RunningBroker broker_{with({"offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3"})};
-  Client client_ = broker_.client();
-  const Topic topic_ = create_topic(client_, "t", kPartitions);
+  std::optional<Client> client_ = broker_.client();
+  const Topic topic_ = create_topic(*client_, "t", kPartitions);
   int64_t producer_ = -1;
   int16_t epoch_ = -1;
 };
@@ -110,23 +110,23 @@ TRIBUTARY_ON_SHARDS(Transactions);
 TEST_P(Transactions, RecordsAndOffsets_CountOnlyIfCommitted) {
   write_all(7);
   expect_stable(0, 0);
-  EXPECT_EQ(committed(client_, "g", topic_, 0), -1);
+  EXPECT_EQ(committed(*client_, "g", topic_, 0), -1);
   EXPECT_EQ(end(true), ErrorCode::kNone);
   write_all(8);
   EXPECT_EQ(end(false), ErrorCode::kNone);
   await_state("CompleteAbort");
   expect_stable(4, 1);
-  EXPECT_EQ(committed(client_, "g", topic_, 0), 7);
+  EXPECT_EQ(committed(*client_, "g", topic_, 0), 7);
 }
 
 TEST_P(Transactions, OpenOne_OutlivesARestart) {
   write_all(7);
   broker_.restart();
-  client_ = broker_.client();
+  client_.emplace(broker_.client());
   EXPECT_EQ(end(true), ErrorCode::kNone);
   await_state("CompleteCommit");
   expect_stable(2, 0);
-  EXPECT_EQ(committed(client_, "g", topic_, 0), 7);
+  EXPECT_EQ(committed(*client_, "g", topic_, 0), 7);
 }
 
 TEST_P(Transactions, NewProducer_AbortsAndFencesTheOldOne) {
@@ -142,7 +142,7 @@ TEST_P(Transactions, NewProducer_AbortsAndFencesTheOldOne) {
 TEST_P(Transactions, PartitionThatWasNotAdded_TakesNoRecords) {
   EXPECT_EQ(write(0, kVerifyingProduce), ErrorCode::kTransactionAbortable);
   EXPECT_EQ(write(0, kVerifyingProduce - 1), ErrorCode::kInvalidTxnState);
-  EXPECT_EQ(produce(client_, topic_).base_offset, 0);
+  EXPECT_EQ(produce(*client_, topic_).base_offset, 0);
 }
 
 TEST_P(Transactions, List_AppliesEachFilter) {
