@@ -10,6 +10,8 @@
 namespace tributary::cli {
 namespace {
 
+constexpr int32_t kEpochOfStoppedStaticMember = -2;
+
 // A row is a partition with a committed offset or with a member that reads it.
 struct Row {
   PartitionId id;
@@ -105,6 +107,7 @@ void print_members(Output& out, const DescribedGroup& d) {
       assignment += fmt::format(" (tasks {})", fmt::join(member.active_tasks, ","));
     if (!member.standby_tasks.empty())
       assignment += fmt::format(" (standby {})", fmt::join(member.standby_tasks, ","));
+    if (member.epoch == kEpochOfStoppedStaticMember) assignment += " (stopped; kept until its session ends)";
     table.add({member.id, member.instance_id.value_or("-"), member.client_id, member.host,
                assignment.empty() ? "-" : assignment});
   }

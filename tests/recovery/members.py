@@ -15,17 +15,18 @@ def short(text: str) -> bytes:
 class Member:
     """Of a group that has the name of its protocol, `consumer` or `streams`. It reads the topic orders on a node that is alone."""
 
-    def __init__(self, cluster: Cluster, node: int, protocol: str) -> None:
-        self._client, self._protocol = Client(cluster[node]), protocol
+    def __init__(self, cluster: Cluster, node: int, protocol: str, instance: str = "") -> None:
+        self._client, self._protocol, self._instance = Client(cluster[node]), protocol, instance
         cluster.attempt("group", "describe", protocol, via=node)  # finds the coordinator
         eventually(f"a member joins the group {protocol}", lambda: self._beat(0))
 
     def leave(self) -> None:
-        self._beat(-1)
+        self._beat(-2 if self._instance else -1)
 
     def _beat(self, epoch: int) -> bool:
         head = NO_TAGS + short(self._protocol) + short("member") + struct.pack(">i", epoch)
-        common, topics = 2 * NULL + struct.pack(">i", 60_000), b"\2" + short("orders")
+        instance = short(self._instance) if self._instance else NULL
+        common, topics = instance + NULL + struct.pack(">i", 60_000), b"\2" + short("orders")
         if self._protocol == "consumer":
             answer = self._client.ask(CONSUMER_HEARTBEAT, 1, head + common + topics + 2 * NULL + EMPTY + NO_TAGS)
         else:
