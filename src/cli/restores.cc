@@ -202,7 +202,12 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
   TRIBUTARY_ASSIGN(order.archived, find_archived_topic(session, source, topic, id));
   if (order.stage != Stage::kNew) {
     TRIBUTARY_ASSIGN(const bool continues, can_continue(session, options, order, existing));
-    if (!continues) return refuse_existing(session, order.into, record);
+    if (!continues) {
+      // The records may come from an equal command that has begun since the record was read.
+      TRIBUTARY_ASSIGN(const Json latest, read_restore_record(session.cluster(), order.into));
+      if (latest != record) return plan_restore(session, options, source, topic);
+      return refuse_existing(session, order.into, record);
+    }
   }
   order.configs = order.archived.configs;
   for (const char* name : kNotRestored) order.configs.erase(name);
