@@ -55,9 +55,13 @@ def coordinator_of(broker: Broker, name: str, kind: int) -> int:
     return struct.unpack_from(">i", answer, 8 + max(struct.unpack_from(">h", answer, 6)[0], 0))[0]
 
 
+def tool(broker: Broker, *words: str) -> None:
+    program = broker.loadgen_program.with_name("tributary")
+    subprocess.run([program, "-X", f"127.0.0.1:{broker.port}", *words], check=True, stdout=subprocess.DEVNULL)
+
+
 def transactions(cluster: Quorum) -> Figures:
-    tool = [cluster.loadgen_program.with_name("tributary"), "-X", f"127.0.0.1:{cluster.port}"]
-    subprocess.run([*tool, "topic", "create", "bench", "-p", "3", "-r", "3"], check=True, stdout=subprocess.DEVNULL)
+    tool(cluster, "topic", "create", "bench", "-p", "3", "-r", "3")
     jars = subprocess.run([BENCH.parent / "interop/apache-kafka", "jars"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     brokers, output = (cluster.directory / "bootstrap").read_text().strip(), cluster.directory / "commits"
 
@@ -165,7 +169,8 @@ def time_to_join(broker: Broker, members: Sequence[Member]) -> float:
 
 def large_group(broker: Broker) -> Figures:
     members = [Member(f"member-{n}") for n in range(amount(broker, 10_000, 10_000))]
-    broker.loadgen("create", topic="bench", partitions=len(members) + 1)
+    broker.loadgen("create", topic="bench", partitions=len(members) - 1)  # one request may not create 10,000
+    tool(broker, "topic", "add-partitions", "bench", "-n", "2")
     until("there is a coordinator", lambda: coordinator_of(broker, "large", GROUP) > 0)
 
     def is_stable() -> bool:
