@@ -111,10 +111,10 @@ public class Readers {
         }
     }
 
-    /** The first member stays; the others leave every few seconds and come again as somebody else. */
-    static void member(int number) {
+    /** The first member stays; the others leave every few seconds and come again as somebody else, until the time is up. */
+    static void member(int number, long until) {
         for (int life = 0; !stop; ++life) {
-            long stays = number == 0 ? Long.MAX_VALUE / 2 : (2 + (number * 7 + life * 3) % 5) * 1_000_000_000L;
+            long stays = number == 0 || System.nanoTime() > until ? Long.MAX_VALUE / 2 : (2 + (number * 7 + life * 3) % 5) * 1_000_000_000L;
             try {
                 new Member("member-" + number + "." + life).run(System.nanoTime() + stays);
             } catch (KafkaException failure) {
@@ -194,7 +194,7 @@ public class Readers {
         List<Thread> members = new ArrayList<>();
         for (int i = 0; i < Integer.parseInt(args[2]); ++i) {
             final int number = i;
-            members.add(new Thread(() -> member(number)));
+            members.add(new Thread(() -> member(number, until)));
             members.get(i).start();
         }
         Thread mover = new Thread(() -> moveCoordinators(until, Long.parseLong(args[4])));
