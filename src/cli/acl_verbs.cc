@@ -23,7 +23,9 @@ tl::unexpected<Error> wrong(std::string text) { return fail(Errc::kInvalidArgume
 
 std::vector<std::string> principals_of(const AclOptions& options) {
   std::vector<std::string> all = options.principals;
-  for (std::string& one : all) one = one.find(':') == std::string::npos ? "User:" + one : one;
+  for (std::string& one : all) {
+    if (one.find(':') == std::string::npos) one.insert(0, "User:");
+  }
   return all;
 }
 
