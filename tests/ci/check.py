@@ -17,7 +17,8 @@ from harness.faults import FAULTS  # noqa: E402
 TURNS = int(re.findall(r"^TURNS=(\d+)", (ROOT / ".ci/plan").read_text(), re.MULTILINE)[0])
 # Programs in tests/interop that are no tests, or that a test runs; and where they are used.
 USED_BY = {"check_dump": "tests/interop/compaction", "dump_log.sh": "tests/interop/kafka-directories",
-           "flights": "tests/interop/flights_demo.py", "leaders_after_end": "tests/interop/own-controllers", "logs-alike": "tests/interop/kafka-brokers",
+           "flights": "tests/interop/flights_demo.py", "leaders_after_end": "tests/interop/own-controllers",
+           "logs-alike": "tests/interop/kafka-brokers",
            "rolling-upgrade": "tests/interop/upgrade", "three-brokers": "Makefile", "tiered-cluster": "Makefile"}
 
 
