@@ -76,9 +76,10 @@ void answer_chosen(Shard& shard, const json&, const TakeReport& done) {
 }
 
 void answer_partitions(Shard& shard, const json&, const TakeReport& done) {
-  net::post(shard.context().disk_pool, [&context = shard.context<ArchiveContext>(), done] {
+  auto& context = shard.context<ArchiveContext>();
+  gather_archive_lags(context, [&context, done](const std::vector<ArchiveLag>& lags) {
     json rows = json::array();
-    for (const ArchiveLag& lag : archive_lags(context)) {
+    for (const ArchiveLag& lag : lags) {
       if (lag.archived < 0) continue;
       rows.push_back(json::array(
           {lag.topic_id.to_string(), lag.partition, lag.expected.from, lag.expected.until, lag.log_end,

@@ -46,7 +46,8 @@ class SlowReport : public std::enable_shared_from_this<SlowReport> {
 void report_status(Shard& shard, TakeReport done) {
   auto& context = shard.context<ArchiveContext>();
   const std::function<void()> report = [&context, done = std::make_shared<TakeReport>(std::move(done))] {
-    net::post(context.disk_pool, [&context, done] { (*done)(archive_status(context)); });
+    gather_archive_lags(context,
+                        [&context, done](const auto& lags) { (*done)(archive_status(context, lags)); });
   };
   if (context.store_watch->has_checked()) return report();
   context.store_watch->check(

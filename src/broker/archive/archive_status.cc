@@ -113,6 +113,15 @@ void collect_problems(MetricSink& sink, const ArchiveContext& context, const std
                static_cast<double>(problems.gap_offsets()));
 }
 
+void gather_lags_from(size_t index, ArchiveContext& context, std::vector<ArchiveLag> lags, TakeLags take) {
+  if (index == context.shards.size())
+    return net::post(context.disk_pool, [lags = std::move(lags), take = std::move(take)] { take(lags); });
+  context.shards[index]->post([index, &context, lags = std::move(lags), take = std::move(take)]() mutable {
+    std::ranges::move(context.shards[index]->archive().lags(), std::back_inserter(lags));
+    gather_lags_from(index + 1, context, std::move(lags), std::move(take));
+  });
+}
+
 }  // namespace
 
 bool is_late(const ArchiveContext& context, const ArchiveLag& lag) {
@@ -127,8 +136,11 @@ std::vector<ArchiveLag> archive_lags(ArchiveContext& context) {
   return lags;
 }
 
-ReportParts archive_status(ArchiveContext& context) {
-  const std::vector<ArchiveLag> lags = archive_lags(context);
+void gather_archive_lags(ArchiveContext& context, TakeLags take) {
+  gather_lags_from(0, context, {}, std::move(take));
+}
+
+ReportParts archive_status(ArchiveContext& context, const std::vector<ArchiveLag>& lags) {
   json topics = json::array();
   for (const auto& [topic, lag] : by_topic(context, lags)) {
     topics.push_back({{"topic", topic},

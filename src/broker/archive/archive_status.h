@@ -1,5 +1,6 @@
 // The state of the archive on this broker, for operators and metrics.
 #pragma once
+#include <functional>
 #include <vector>
 
 #include "archive/archive_place.h"
@@ -10,9 +11,13 @@ namespace tributary::broker {
 
 struct ArchiveContext;
 
-// These two wait for the shards.
+// Waits for the shards, so it is only for threads that end before them.
 std::vector<ArchiveLag> archive_lags(ArchiveContext& context);
-ReportParts archive_status(ArchiveContext& context);
+// Does not wait. Calls `take` in the disk pool, or never if the shards stop first.
+using TakeLags = std::function<void(const std::vector<ArchiveLag>&)>;
+void gather_archive_lags(ArchiveContext& context, TakeLags take);
+
+ReportParts archive_status(ArchiveContext& context, const std::vector<ArchiveLag>& lags);
 
 // Returns whether records have waited for longer than the manual promises.
 bool is_late(const ArchiveContext& context, const ArchiveLag& lag);

@@ -3,6 +3,7 @@
 
 #include "archive_test.h"
 #include "tributary/archive/hour_folder.h"
+#include "tributary/wire/messages/describe_configs.h"
 
 namespace tributary::broker::test {
 namespace {
@@ -108,6 +109,20 @@ TEST_P(HourlyWriterTest, SchemaThatCannotBeLookedFor_HoldsTheFilesBack) {
     std::filesystem::remove(schemas);
     std::filesystem::create_directory(schemas);
     EXPECT_TRUE(eventually([&] { return files().size() == written + 1; }));
+  }
+}
+
+// Brokers ask each other for the status before they mark an hour.
+TEST_P(HourlyWriterTest, Stop_WhileTheStatusIsAskedFor_Ends) {
+  wire::DescribeConfigsRequest request;
+  request.resources.push_back({4, "1", {{"tributary.archive.status"}}, {}});
+  for (int round = 0; round < 5; ++round) {
+    RunningBroker broker(hourly(), archive());
+    const auto answer = broker.client().call<wire::DescribeConfigsResponse>(request, 4);
+    ASSERT_FALSE(answer->results.at(0).configs.empty());
+    Client clients[] = {broker.client(), broker.client(), broker.client(), broker.client()};
+    for (int i = 0; i < 1000; ++i) clients[i % 4].send(request, 4);
+    broker.stop();
   }
 }
 
