@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "tributary/config/load.h"
-#include "yaml_tree.h"
+#include "tributary/config/yaml_tree.h"
 
 namespace tributary::config {
 

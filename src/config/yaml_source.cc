@@ -9,8 +9,8 @@
 #include "substitute.h"
 #include "text.h"
 #include "tributary/base/endpoint.h"
+#include "tributary/config/yaml_tree.h"
 #include "yaml_json.h"
-#include "yaml_tree.h"
 
 namespace tributary::config {
 namespace {
