@@ -24,6 +24,7 @@
 #include "controller/founding_host.h"
 #include "controller/quorum_node.h"
 #include "controller/quorum_settings.h"
+#include "declarations/declaration_keeper.h"
 #include "groups/group_lag.h"
 #include "groups/shard_groups.h"
 #include "links/links.h"
@@ -196,6 +197,7 @@ struct Broker::Impl {
   GroupLag group_lag{context};
   StableOffsets stable_offsets{context};
   ArchiveServices archive_services{context, values};
+  DeclarationKeeper declarations{context};
   config::Listeners listeners;
   NodeDirectories directories;
   std::vector<std::unique_ptr<net::Acceptor>> acceptors;
@@ -484,6 +486,7 @@ void Broker::Impl::follow_metadata() {
     context.cleaner->reconfigure();
     context.directory_cordons->reconfigure(*image);
     context.links->reconfigure(image);
+    declarations.follow(image);
     find_shared_addresses(*image, context.node_id, context.problems);
   });
 }
@@ -585,6 +588,7 @@ Status Broker::start() {
   TRIBUTARY_TRY(impl.context.cleaner->start());
   impl.context.scrubber->start(impl.context.values->get_long(kScrubRate));
   impl.archive_services.start();
+  impl.declarations.start(options_.declarations, image);
   impl.follow_metadata();
   impl.context.log_dir_failures->start();
   impl.context.full_disks->start();
@@ -617,6 +621,7 @@ Status Broker::stop() {
   impl.archive_services.stop();
   impl.context.control.stop();
   if (impl.control_thread.joinable()) impl.control_thread.join();
+  impl.declarations.stop();
   impl.context.links.reset();
   impl.group_lag.stop();
   for (auto& shard : impl.context.shards) shard->stop();
@@ -671,6 +676,10 @@ void Broker::reload(const config::Values& loaded) {
   net::post(impl_->context.control, [&impl = *impl_, loaded] { impl.take_over(loaded); });
 }
 
+void Broker::reload(std::shared_ptr<const config::Declarations> declarations) {
+  impl_->declarations.reload(std::move(declarations));
+}
+
 void Broker::Impl::take_over(const config::Values& loaded) {
   auto next = std::make_shared<const config::Values>(config::take_over(*context.values, loaded));
   const auto overrides = net::connection_overrides_of(*next);
@@ -689,6 +698,7 @@ void Broker::Impl::take_over(const config::Values& loaded) {
   context.scrubber->set_rate(next->get_long(kScrubRate));
   context.directory_cordons->reconfigure(*context.partitions->image());
   context.links->reconfigure(context.partitions->image());
+  declarations.follow(context.member->image());
 }
 
 // ---- asked by the admin port
@@ -722,6 +732,7 @@ bool Broker::alive() const {
 std::string Broker::metrics() const {
   return render_broker_metrics(impl_->context, impl_->fs, state_.load(), [this](MetricSink& sink) {
     impl_->group_lag.show(sink);
+    impl_->declarations.show(sink);
     impl_->stable_offsets.show(sink);
   });
 }

@@ -1,6 +1,5 @@
 #include "acl_verbs.h"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <set>
@@ -8,6 +7,7 @@
 #include "configs.h"
 #include "tributary/base/random.h"
 #include "tributary/security/authorizer.h"
+#include "tributary/security/host_address.h"
 #include "tributary/security/rule_text.h"
 
 namespace tributary::cli {
@@ -42,16 +42,6 @@ Status check_can_match(const security::Rule& rule) {
     return wrong(
         "a rule has one user and one topic; name several users with blanks between them, and repeat --topic");
   return {};
-}
-
-// Brokers compare hosts as text, so an address must be written as they write it.
-std::optional<std::string> address_text(const std::string& host) {
-  std::array<uint8_t, 4> bytes{};
-  if (host == kWildcard) return host;
-  if (::inet_pton(AF_INET, host.c_str(), bytes.data()) == 1) return host_text(bytes);
-  in6_addr address{};
-  if (::inet_pton(AF_INET6, host.c_str(), &address) != 1) return std::nullopt;
-  return host_text(ByteView(address.s6_addr).last(IN6_IS_ADDR_V4MAPPED(&address) ? 4 : 16));
 }
 
 std::vector<AclResource> resources_of(const AclOptions& options) {
@@ -144,7 +134,7 @@ Result<AccessRules> select_rules(Session& session, const AclOptions& options, bo
   const std::vector<std::string> principals = principals_of(options);
   const auto is_host = [&](const Rule& rule) {
     return std::ranges::any_of(options.hosts, [&](const auto& host) {
-      return host == rule.host || address_text(host) == rule.host;
+      return host == rule.host || security::address_text(host) == rule.host;
     });
   };
   std::erase_if(rules, [&](const Rule& rule) {
@@ -269,7 +259,7 @@ Result<AccessRules> rules_named(const AclOptions& options) {
   std::set<Rule> rules;
   for (const std::string& given :
        options.hosts.empty() ? std::vector{std::string(kWildcard)} : options.hosts) {
-    const auto host = acl::address_text(given);
+    const auto host = security::address_text(given);
     if (!host)
       return acl::wrong(
           fmt::format("'{}' is no IP address; rules know neither host names nor networks", given));

@@ -6,6 +6,7 @@
 
 #include "archives.h"
 #include "configs.h"
+#include "declared_topics.h"
 #include "links.h"
 #include "restored_users.h"
 
@@ -39,15 +40,15 @@ Status set_for_all(Session& session, const ConfigChange& change, Commitment comm
 
 // Topics that are here already may rely on the defaults: a shorter retention would delete their records.
 Status restore_configs(Session& session, const std::vector<ConfigChange>& changes, Commitment commitment) {
-  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::nullopt));
-  const bool has_topics = std::ranges::any_of(
-      metadata.topics, [](const TopicInfo& topic) { return !topic.name.starts_with("__"); });
+  TRIBUTARY_ASSIGN(Metadata metadata, session.cluster().metadata(std::nullopt));
+  std::erase_if(metadata.topics, [](const TopicInfo& topic) { return topic.name.starts_with("__"); });
+  TRIBUTARY_ASSIGN(const bool is_new, are_unused_declared(session, metadata));
   TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
   if (brokers.empty()) return fail(Errc::kBusy, "the cluster lists no broker");
   for (const ConfigChange& change : changes) {
     TRIBUTARY_ASSIGN(const auto own, own_value(session, brokers.front(), change.name));
     if (own && own->value == change.value) continue;
-    if (!own && !has_topics) {
+    if (!own && is_new) {
       TRIBUTARY_TRY(set_for_all(session, change, commitment));
     } else {
       session.out.note(

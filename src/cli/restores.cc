@@ -7,6 +7,7 @@
 #include "archive_watch.h"
 #include "archives.h"
 #include "configs.h"
+#include "declared_topics.h"
 #include "links.h"
 #include "topics.h"
 #include "tributary/wire/messages/create_topics.h"
@@ -90,6 +91,8 @@ Result<Created> create(Session& session, const RestoreOrder& order, const Restor
   topic.name = order.into;
   topic.num_partitions = order.archived.partitions;
   topic.replication_factor = options.replicas;
+  if (options.replicas < 0 && order.replaces)
+    topic.replication_factor = static_cast<int16_t>(order.replaces->topics.front().replication_factor());
   for (const auto& [name, value] : order.configs) {
     auto& config = topic.configs.emplace_back();
     config.name = name;
@@ -147,6 +150,15 @@ Result<bool> create_paused(Session& session, const RestoreOptions& options, cons
                    change_records(session, order.into,
                                   {{ConfigOperation::kSet, key, record_of(order, source, "paused")}}));
   if (!noted) return false;
+  if (order.replaces) {
+    TRIBUTARY_ASSIGN(const bool is_gone,
+                     delete_unused(session, *order.replaces, record_of(order, source, "paused")));
+    if (!is_gone) {
+      refuse_existing(session, order.into, Json());
+      TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));
+      return false;
+    }
+  }
   TRIBUTARY_ASSIGN(const auto created, create(session, order, options));
   order.id = created.id;
   if (created.error == wire::ErrorCode::kTopicAlreadyExists) return join_twin(session, source, order);
@@ -193,9 +205,15 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
       here != nullptr && here->error == wire::ErrorCode::kNone) {
     TRIBUTARY_ASSIGN(record, read_restore_record(session.cluster(), order.into));
     const auto stage = earlier_stage(record, options, source, topic, *here);
-    if (!stage) return refuse_existing(session, order.into, record);
-    order.stage = *stage;
-    order.id = here->id;
+    const bool may_replace = stage ? stage == Stage::kCreated : record.is_null();
+    TRIBUTARY_ASSIGN(const bool is_unused, may_replace ? are_unused_declared(session, existing) : false);
+    if (!stage && !is_unused) return refuse_existing(session, order.into, record);
+    if (is_unused) {
+      order.replaces = existing;
+    } else {
+      order.stage = *stage;
+      order.id = here->id;
+    }
   }
   const std::string id =
       order.stage == Stage::kNew ? options.topic_id : std::string(text_in(record, "topic_id"));
@@ -223,6 +241,11 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
 Result<bool> begin_restore(Session& session, const RestoreOptions& options, const ArchiveSource& source,
                            RestoreOrder& order) {
   if (order.stage > Stage::kCreated || (order.stage == Stage::kCreated && options.dry_run)) return true;
+  if (order.replaces) {
+    session.out.note(fmt::format(
+        "{}: the declared topic has never had a record, so the restored one takes its place", order.into));
+    if (options.dry_run) return true;
+  }
   if (options.dry_run)
     return create(session, order, options).map([&](const Created& created) {
       return succeeded(session, order, created);

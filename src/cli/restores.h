@@ -25,6 +25,7 @@ struct RestoreOrder {
   Uuid id = {};      // of that topic, once it exists
   std::map<std::string, std::string> configs = {};
   Stage stage = Stage::kNew;
+  std::optional<Metadata> replaces = {};  // an unused topic of this name that the brokers' files declare
 };
 
 // Changes nothing. Returns null if another topic has the name, which is reported then.

@@ -13,18 +13,25 @@ namespace tributary::config {
 // Returns the setting with this name, also for listener.name.<l>.<name>, or null if there is none.
 const Setting* setting_of(std::string_view name);
 
+struct Declarations;
+
 class Collector {
  public:
-  explicit Collector(LoadResult& result) : result_(result) {}
+  enum class Reads : uint8_t { kAll, kDeclarations };
+  Collector(LoadResult& result, Declarations& declarations, Reads reads)
+      : result_(result), declarations_(declarations), reads_(reads) {}
 
   // The first hundred errors are kept, and as many warnings. One more says that there are others.
   void error(std::string where, std::string text);
   void warn(std::string_view where, std::string_view text);
 
   const Values& values() const { return result_.values; }
+  Declarations& declarations() { return declarations_; }
+  bool reads_settings() const { return reads_ == Reads::kAll; }
 
   // Returns `unknown setting "x"; did you mean "y"?`
   std::string unknown_setting(std::string_view name) const;
+  std::string unknown_topic_setting(std::string_view name) const;
 
   // Normalizes the value of a known setting and keeps it.
   void assign(std::string_view name, const Setting& setting, std::string_view value, Syntax syntax,
@@ -33,8 +40,11 @@ class Collector {
  private:
   // True if there are so many messages that suggestions are not worth their cost.
   bool full() const;
+  std::string unknown(std::string_view name, const std::vector<std::string_view>& names) const;
 
   LoadResult& result_;
+  Declarations& declarations_;
+  Reads reads_;
 };
 
 enum class Utf16 : uint8_t { kDecoded, kRefused };

@@ -157,6 +157,7 @@ inter.broker.listener.name: INTERNAL
   warns of it.
 - `links` is a map of links to other clusters; [regions.md](regions.md) shows examples. Each becomes a setting
   `tributary.link.NAME` with JSON as its value, which can also be set directly.
+- `topics`, `users`, `acls` and `quotas` [declare what the cluster has](declarations.md).
 - In a Marathon task, `advertised.listeners` follows from `HOST` and `PORT_*` unless it is set, and CPUs and memory are those of the
   app. The start fails if a host port does not lead to the listener that it is advertised for.
 - `controller.quorum.bootstrap.servers` decides what a node with the role `controller` belongs to. Without it the node is a cluster

@@ -18,6 +18,7 @@
 #include "tributary/config/providers.h"
 #include "tributary/config/resolve.h"
 #include "unsupported.h"
+#include "yaml_declarations.h"
 
 namespace tributary::config {
 namespace {
@@ -132,6 +133,14 @@ void check_together(LoadResult& result, const Surroundings& surroundings) {
     result.warnings.push_back(fmt::format("{}: {}", place_of(doubt), doubt.text));
 }
 
+void load_yaml_files(const std::vector<std::string>& paths, const Surroundings& surroundings,
+                     Collector& collector) {
+  each_file(paths, Utf16::kDecoded, surroundings, collector,
+            [&](const std::string& path, std::string_view text) {
+              load_yaml(path, text, surroundings, collector);
+            });
+}
+
 }  // namespace
 
 Result<std::string> read_text(const std::string& path, const Surroundings& surroundings, Utf16 utf16) {
@@ -170,8 +179,20 @@ void Collector::warn(std::string_view where, std::string_view text) {
 }
 
 std::string Collector::unknown_setting(std::string_view name) const {
-  std::vector<std::string_view> names;
+  std::vector<std::string_view> names(kDeclarationSections.begin(), kDeclarationSections.end());
   for (const Setting& setting : broker_settings()) names.push_back(setting.name);
+  if (std::ranges::count(kDeclarationSections, name) > 0)
+    return fmt::format("only a YAML file can declare {}", name);
+  return unknown(name, names);
+}
+
+std::string Collector::unknown_topic_setting(std::string_view name) const {
+  std::vector<std::string_view> names;
+  for (const TopicSetting& setting : topic_settings()) names.push_back(setting.name);
+  return unknown(name, names);
+}
+
+std::string Collector::unknown(std::string_view name, const std::vector<std::string_view>& names) const {
   const auto near = full() ? std::nullopt : nearest(name, names);
   return fmt::format("unknown setting \"{}\"{}", name,
                      near ? fmt::format("; did you mean \"{}\"?", *near) : "");
@@ -217,12 +238,24 @@ void load_override(std::string_view assignment, Collector& collector) {
 Surroundings real_surroundings() { return {read_whole_file, real_variable, is_own_address}; }
 
 LoadResult load(const Sources& sources, const Surroundings& surroundings) {
+  Declarations dropped;
+  return load(sources, surroundings, dropped);
+}
+
+Result<Declarations> load_declarations(const std::vector<std::string>& yaml_files,
+                                       const Surroundings& surroundings) {
   LoadResult result;
-  Collector collector(result);
-  each_file(sources.yaml_files, Utf16::kDecoded, surroundings, collector,
-            [&](const std::string& path, std::string_view text) {
-              load_yaml(path, text, surroundings, collector);
-            });
+  Declarations declarations;
+  Collector collector(result, declarations, Collector::Reads::kDeclarations);
+  load_yaml_files(yaml_files, surroundings, collector);
+  if (!result.errors.empty()) return fail(Errc::kInvalidArgument, std::string(trim(describe(result.errors))));
+  return declarations;
+}
+
+LoadResult load(const Sources& sources, const Surroundings& surroundings, Declarations& declarations) {
+  LoadResult result;
+  Collector collector(result, declarations, Collector::Reads::kAll);
+  load_yaml_files(sources.yaml_files, surroundings, collector);
   each_file(sources.properties_files, Utf16::kRefused, surroundings, collector,
             [&](const std::string& path, std::string_view text) {
               load_properties(path, text, surroundings, collector);
@@ -231,6 +264,7 @@ LoadResult load(const Sources& sources, const Surroundings& surroundings) {
   share_identity(result.values);
   if (const Status advertised = advertise_by_marathon(result.values, surroundings); !advertised)
     collector.error("environment", advertised.error().message);
+  check_declarations(collector);
   check_support(result);
   if (result.errors.empty()) check_together(result, surroundings);
   return result;

@@ -10,6 +10,7 @@
 #include "text.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/config/yaml_tree.h"
+#include "yaml_declarations.h"
 #include "yaml_json.h"
 
 namespace tributary::config {
@@ -78,6 +79,11 @@ class YamlLoader {
   }
 
   void visit(const std::string& name, Position position, const YamlNode& value) {
+    if (std::ranges::count(kDeclarationSections, name) > 0)
+      return read_declarations(name, value, path_, surroundings_, collector_);
+    if (!collector_.reads_settings() &&
+        (name.starts_with(kLinks) || is_prefix(name) || setting_of(name) || secret_behind(name)))
+      return;
     if (name.starts_with(kLinks)) return set_link(name.substr(kLinks.size()), position, value);
     if (value.kind == YamlNode::Kind::kMap && !setting_of(name) && !is_prefix(name))
       return unknown(name, position, value);
@@ -94,7 +100,9 @@ class YamlLoader {
 
   // Follows a map under a misspelt key down to the full name, so that the error can suggest a known name.
   void unknown(const std::string& name, Position position, const YamlNode& value) {
-    if (value.kind == YamlNode::Kind::kMap && value.items.size() == 1 && !value.keys[0].first.empty())
+    const bool is_section = std::ranges::count(kDeclarationSections, name + "s") > 0;
+    if (!is_section && value.kind == YamlNode::Kind::kMap && value.items.size() == 1 &&
+        !value.keys[0].first.empty())
       return unknown(name + "." + value.keys[0].first, position, value.items[0]);
     if (is_prefix(name))
       return error(position,

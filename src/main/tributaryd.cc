@@ -42,10 +42,16 @@ config::Sources sources_of(const DaemonArguments& arguments) {
   return {arguments.yaml_files, arguments.properties_files, arguments.overrides};
 }
 
+struct Loaded : config::LoadResult {
+  std::shared_ptr<const config::Declarations> declarations;
+};
+
 // Also checks the definitions of links.
-config::LoadResult load(const config::Sources& sources) {
-  auto loaded = config::load(sources, config::real_surroundings());
-  for (auto& error : broker::check_links(loaded.values)) loaded.errors.push_back(std::move(error));
+Loaded load(const config::Sources& sources) {
+  const auto declarations = std::make_shared<config::Declarations>();
+  Loaded loaded{config::load(sources, config::real_surroundings(), *declarations), declarations};
+  for (auto& error : broker::check_links(loaded.values, *declarations))
+    loaded.errors.push_back(std::move(error));
   if (loaded.errors.empty()) broker::check_security(loaded);
   if (loaded.errors.empty())
     config::set_partition_limit(loaded.values, config::detect_machine(config::real_surroundings()));
@@ -99,6 +105,7 @@ void reload(const config::Sources& sources, const config::Values& started, broke
   }
   const auto changes = config::changes_between(started, loaded.values);
   spdlog::set_level(spdlog::level::from_str(loaded.values.get_string("logging.level")));
+  broker.reload(loaded.declarations);
   broker.reload(loaded.values);
   admin_port.reload(loaded.values);
   spdlog::info(
@@ -124,7 +131,8 @@ void choose_stores(const config::Values& values, broker::BrokerOptions& options)
     };
 }
 
-int run(const DaemonArguments& arguments, const config::Values& values) {
+int run(const DaemonArguments& arguments, const Loaded& loaded) {
+  const config::Values& values = loaded.values;
   const SystemClock clock;
   keep_freed_memory();
   raise_descriptor_limit();
@@ -138,6 +146,7 @@ int run(const DaemonArguments& arguments, const config::Values& values) {
   broker::BrokerOptions options{&values, &clock, config::detect_machine(config::real_surroundings()),
                                 on_fault, say_waiting};
   choose_stores(values, options);
+  options.declarations = loaded.declarations;
   broker::Broker broker(options);
   AdminPort admin_port(broker, clock);
   if (Status bound = admin_port.start(values); !bound) {
@@ -223,7 +232,7 @@ int configure_and_run(const DaemonArguments& arguments) {
   set_up_logging(loaded.values);
   log_discovered_settings(loaded.values);
   for (const auto& warning : loaded.warnings) spdlog::warn("{}", warning);
-  return run(arguments, loaded.values);
+  return run(arguments, loaded);
 }
 
 }  // namespace

@@ -69,6 +69,7 @@ class Node:
         self.output = directory / f"{number}.log"
         self.roles = "broker,controller"
         self.settings: Settings = {}
+        self.files: list[pathlib.Path] = []  # YAML
         self.environment: dict[str, str] = {}
         self.wrapper: list[str] = []  # a command before the daemon's, which must exec it
         self.daemon = BIN / "tributaryd"
@@ -92,7 +93,7 @@ class Node:
                "log.dirs": ",".join(map(str, [self.data, *self.more_data])),
                "listeners": ",".join(listeners[role] for role in self.roles.split(","))}
         options = [f"--set={name}={value}" for name, value in (own | shared | self.settings).items() if value is not None]
-        return [*self.wrapper, str(self.daemon), *options]
+        return [*self.wrapper, str(self.daemon), *(f"--config={file}" for file in self.files), *options]
 
     def start(self, shared: Settings) -> None:
         assert not self.runs(), f"node {self.number} runs already"

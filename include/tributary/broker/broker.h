@@ -14,6 +14,10 @@
 #include "tributary/config/values.h"
 #include "tributary/storage/file_system.h"
 
+namespace tributary::config {
+struct Declarations;
+}
+
 namespace tributary::broker {
 
 enum class BrokerState { kStarting, kRecovering, kServing, kStopping, kStopped };
@@ -35,6 +39,7 @@ struct BrokerOptions {
   // The same for hourly files of the node. Null: the archive has them.
   std::function<std::unique_ptr<archive::FileStore>(NodeId node, const std::atomic<bool>& cancelled)>
       open_hourly_store = nullptr;
+  std::shared_ptr<const config::Declarations> declarations = nullptr;
 };
 
 class Broker {
@@ -56,6 +61,7 @@ class Broker {
   // Applies a reloaded configuration: values that may change at run time take effect soon after, the others
   // stay. Only while serving.
   void reload(const config::Values& loaded);
+  void reload(std::shared_ptr<const config::Declarations> declarations);
   // Reports a configuration that was not reloaded, until the next reload().
   void note_refused_reload();
 

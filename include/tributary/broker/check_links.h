@@ -2,11 +2,12 @@
 #pragma once
 #include <vector>
 
-#include "tributary/config/load.h"
+#include "tributary/config/declarations.h"
 
 namespace tributary::broker {
 
 // Returns what is wrong with them, each with the place of its definition.
-std::vector<config::ConfigError> check_links(const config::Values& values);
+std::vector<config::ConfigError> check_links(const config::Values& values,
+                                             const config::Declarations& declarations = {});
 
 }  // namespace tributary::broker

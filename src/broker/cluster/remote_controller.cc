@@ -270,6 +270,7 @@ void RemoteController::answer(const std::shared_ptr<Forwarded>& forwarded,
 ControllerAccess::TopicsMade RemoteController::claim_topics(wire::CreateTopicsRequest& request,
                                                             TopicsMade done) {
   std::erase_if(request.topics, [&](const auto& topic) {
+    if (reserved_.contains(topic.name)) return true;
     return !creating_.emplace(topic.name).second && !context_.is_single_node;
   });
   if (request.topics.empty()) {

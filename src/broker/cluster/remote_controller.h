@@ -38,6 +38,9 @@ class RemoteController final : public ControllerAccess {
   void create_partitions(wire::CreatePartitionsRequest request, PartitionsMade done) override;
   void alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) override;
   void allocate_producer_ids(IdsGiven done) override;
+  // Links and automatic creation leave these topics out, because they are declared with settings of their
+  // own.
+  void reserve_topics(std::set<std::string, std::less<>> names) { reserved_ = std::move(names); }
   // Sends a request that the previous controller does not answer soon to the new one.
   void follow_controller();
   void close();
@@ -69,6 +72,7 @@ class RemoteController final : public ControllerAccess {
   std::set<std::shared_ptr<boost::asio::steady_timer>> waits_;  // before another attempt
   boost::asio::steady_timer patience_;           // with a node that no longer is the controller
   std::set<std::string, std::less<>> creating_;  // topics with an unanswered request
+  std::set<std::string, std::less<>> reserved_;
   bool closed_ = false;
 };
 

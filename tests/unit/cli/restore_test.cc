@@ -30,7 +30,8 @@ class RestoreDryRun : public testing::Test {
                   [this](int16_t version, wire::Reader& in, wire::Writer& out) {
                     wire::DescribeConfigsRequest request;
                     EXPECT_TRUE(request.decode(in, version));
-                    const std::string_view key = request.resources.at(0).configuration_keys->at(0);
+                    const auto& keys = request.resources.at(0).configuration_keys;
+                    const std::string_view key = keys && !keys->empty() ? keys->front() : "num.io.threads";
                     wire::DescribeConfigsResponse response;
                     auto& result = response.results.emplace_back();
                     result.resource_type = request.resources.at(0).resource_type;

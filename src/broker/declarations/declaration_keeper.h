@@ -1,0 +1,76 @@
+// Creates what this broker's files declare and the cluster has never had, and reports other differences.
+// It changes nothing that exists, so brokers with different files cannot undo each other's work. Passwords
+// are slow to compute, so it has a thread of its own, which starts only if there is something to do.
+#pragma once
+#include <condition_variable>
+#include <mutex>
+#include <thread>
+
+#include "cluster/cluster_context.h"
+#include "declarations/declaration_report.h"
+#include "tributary/declared/image_facts.h"
+#include "tributary/declared/requests.h"
+
+namespace tributary::net {
+class PeerChannel;
+}
+
+namespace tributary::broker {
+
+class DeclarationKeeper {
+ public:
+  using DeclarationsPtr = std::shared_ptr<const config::Declarations>;
+
+  explicit DeclarationKeeper(ClusterContext& context) : context_(context), report_(context.problems) {}
+
+  // Main thread, before links and clients can create topics or ask for the node's health.
+  void start(DeclarationsPtr declarations, control::ImagePtr image);
+  void reload(DeclarationsPtr declarations);  // main thread
+  void stop();                                // main thread, after the control thread has ended
+  void follow(control::ImagePtr image);       // control thread; also after a change of the settings
+  void show(MetricSink& sink) const { report_.show(sink); }
+
+ private:
+  struct Inputs {
+    DeclarationsPtr declarations;
+    control::ImagePtr image;
+    std::shared_ptr<const config::Values> values;
+    bool operator==(const Inputs&) const = default;
+  };
+
+  void start_thread();
+  void run();
+  // Returns whether something is left to do.
+  bool compare(const Inputs& inputs);
+  void note_brokers(const control::Image& image);
+  void publish(const Inputs& inputs, const declared::Plan& plan);
+  void reserve(std::set<std::string, std::less<>> topics);
+  void create(const declared::Plan& plan, const control::Image& image, int32_t default_replicas);
+  // Returns whether the cluster has them.
+  bool keep_marks(const control::Image& image);
+  void back_off();
+  Result<declared::Outcomes> send(declared::AnyCall& call);
+  template <typename Call>
+  void ask_controller(Call& call);
+  void answer(Result<declared::Outcomes> outcomes);
+
+  ClusterContext& context_;
+  DeclarationReport report_;
+  std::shared_ptr<net::PeerChannel> channel_;  // control thread
+
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  Inputs inputs_;
+  std::optional<Result<declared::Outcomes>> answer_;
+  std::atomic<bool> stopping_{false};
+
+  // Of the own thread.
+  declared::PasswordChecks passwords_;
+  declared::Marks marks_;
+  DeclarationReport::Refusals refusals_;
+  std::set<NodeId> running_;
+  int64_t running_since_ms_ = 0, retry_at_ms_ = 0, retry_after_ms_ = 0;
+  std::thread thread_;
+};
+
+}  // namespace tributary::broker
