@@ -453,6 +453,7 @@ Status Broker::Impl::begin_serving() {
   TRIBUTARY_TRY(context.is_single_node ? membership.wait_until_running()
                                        : membership.wait_until_registered());
   TRIBUTARY_TRY(start_acceptors(false));
+  membership.wait_until_reached();
   return membership.wait_until_running();
 }
 

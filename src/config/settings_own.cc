@@ -47,6 +47,10 @@ constexpr Setting kRows[] = {
     {.name = "allow_unserved_transactions", .type = kBoolean, .default_value = "false", .own = true,
      .listed = false,
      .doc = "Has no effect: this version supports transactions. Files of older versions may have it."},
+    {.name = "broker.reachability.timeout.ms", .type = kLong, .unit = kMilliseconds, .default_value = "60000",
+     .allowed = "[0,]", .own = true, .listed = false,
+     .doc = "How long a starting broker stays fenced while other brokers cannot connect to the host name that it "
+            "advertises. Make it longer than DNS keeps an old address; 0: it does not ask them."},
     {.name = "broker.silence.timeout.ms", .type = kInt, .unit = kMilliseconds, .default_value = "900",
      .allowed = "[900,]", .own = true, .listed = false,
      .doc = "Tributary's controllers fence a Tributary broker that sends no heartbeat for this long. A broker that still "
@@ -120,6 +124,9 @@ constexpr Setting kRows[] = {
      .allowed = "[1,]", .scope = kClusterWide, .reloadable = true, .own = true, .listed = false,
      .doc = "How fast a broker copies the replicas that the controller moves to its rack, because they had to share "
             "another one. It must be higher than the rate at which these partitions are written."},
+    {.name = "readiness.catch.up.timeout.ms", .type = kLong, .unit = kMilliseconds, .default_value = "300000",
+     .allowed = "[0,]", .own = true, .listed = false,
+     .doc = "How long after a start `/readyz` waits for the replicas of the broker to be in sync."},
     {.name = "region", .type = kString, .own = true, .listed = false,
      .doc = "Name of the region of this cluster, for logs and metrics."},
     {.name = "state.dir", .type = kString, .default_value = "", .own = true, .listed = false,

@@ -21,14 +21,14 @@ bool blames_the_network(const error_code& error) {
 
 class CutCheck : public std::enable_shared_from_this<CutCheck> {
  public:
-  CutCheck(boost::asio::io_context& context, std::function<void(bool)> done)
+  CutCheck(boost::asio::io_context& context, std::function<void(Reach)> done)
       : resolver_(context), socket_(context), timer_(context), done_(std::move(done)) {}
 
   void begin(const Endpoint& to, std::chrono::milliseconds patience) {
     resolver_.async_resolve(
         to.host, std::to_string(to.port),
         [self = shared_from_this(), patience](const error_code& error, const auto& addresses) {
-          error ? self->end(false) : self->connect(addresses, patience);
+          error ? self->end(Reach::kOwnFault) : self->connect(addresses, patience);
         });
   }
 
@@ -36,37 +36,44 @@ class CutCheck : public std::enable_shared_from_this<CutCheck> {
   void connect(const tcp::resolver::results_type& addresses, std::chrono::milliseconds patience) {
     boost::asio::async_connect(socket_, addresses,
                                [self = shared_from_this()](const error_code& error, const auto&) {
-                                 self->end(blames_the_network(error));
+                                 if (!error) return self->end(Reach::kConnected);
+                                 self->end(blames_the_network(error) ? Reach::kCut : Reach::kOwnFault);
                                });
     timer_.expires_after(patience);
     // If this thread was held up, the connection may be there although its handler has not run yet.
     timer_.async_wait([self = shared_from_this()](const error_code&) {
       error_code unconnected;
       (void)self->socket_.remote_endpoint(unconnected);
-      self->end(unconnected.failed());
+      self->end(unconnected ? Reach::kCut : Reach::kConnected);
     });
   }
 
-  void end(bool is_cut) {
+  void end(Reach reach) {
     const auto done = std::exchange(done_, nullptr);
     if (!done) return;
     timer_.cancel();
     error_code ignored;
     socket_.close(ignored);
-    done(is_cut);
+    done(reach);
   }
 
   tcp::resolver resolver_;
   tcp::socket socket_;
   boost::asio::steady_timer timer_;
-  std::function<void(bool)> done_;
+  std::function<void(Reach)> done_;
 };
 
 }  // namespace
 
+void check_connection(boost::asio::io_context& context, const Endpoint& to,
+                      std::chrono::milliseconds patience, std::function<void(Reach)> done) {
+  std::make_shared<CutCheck>(context, std::move(done))->begin(to, patience);
+}
+
 void check_for_cut(boost::asio::io_context& context, const Endpoint& to, std::chrono::milliseconds patience,
                    std::function<void(bool is_cut)> done) {
-  std::make_shared<CutCheck>(context, std::move(done))->begin(to, patience);
+  check_connection(context, to, patience,
+                   [done = std::move(done)](Reach reach) { done(reach == Reach::kCut); });
 }
 
 }  // namespace tributary::net

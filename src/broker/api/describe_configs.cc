@@ -4,6 +4,7 @@
 #include "api/handlers.h"
 #include "archive/archive_report.h"
 #include "cluster/cut_report.h"
+#include "cluster/name_check.h"
 #include "links/link_report.h"
 #include "security/denied_items.h"
 #include "shard/audit_log.h"
@@ -80,7 +81,8 @@ std::optional<std::string> report_asked_for(const Resource& resource, NodeId sel
       resource.resource_name != std::to_string(raw(self)))
     return std::nullopt;
   for (const std::string_view key : *resource.configuration_keys) {
-    if (key == kLinksKey || key == kCutsKey || is_archive_key(key)) return std::string(key);
+    if (key == kLinksKey || key == kCutsKey || key.starts_with(kReachKey) || is_archive_key(key))
+      return std::string(key);
   }
   return std::nullopt;
 }
@@ -145,6 +147,7 @@ void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message)
         });
       };
   if (*report == kCutsKey) return ask_cuts(context, std::move(answer));
+  if (report->starts_with(kReachKey)) return try_to_reach(context, *report, std::move(answer));
   if (*report != kLinksKey) return ask_archive(context, *report, std::move(answer));
   ask_links(context,
             [answer = std::move(answer), self](const LinksReport& links) { answer(to_json(links, self)); });

@@ -6,6 +6,7 @@
 #include <future>
 
 #include "cluster/metadata_source.h"
+#include "cluster/name_check.h"
 #include "cluster/standing.h"
 #include "shard/shard.h"
 #include "tributary/control/successors.h"
@@ -13,7 +14,7 @@
 namespace tributary::broker {
 namespace {
 
-constexpr int64_t kLongestNs = 300'000'000'000;
+constexpr int64_t kLongestWithoutLeaderMs = 300'000;
 
 bool names_node(const std::vector<NodeId>& nodes, NodeId node) {
   return std::ranges::find(nodes, node) != nodes.end();
@@ -99,7 +100,7 @@ NodeId broker_to_replace(const control::Image& image, NodeId self) {
 
 void CatchUp::begin(bool is_controller) {
   is_controller_ = is_controller;
-  until_ns_ = context_.clock.monotonic_ns() + kLongestNs;
+  since_ns_ = context_.clock.monotonic_ns();
   const control::ImagePtr image = current_image();
   is_new_ = image && !has_own_replica(*image, context_.node_id) && !is_additional(*image, context_.node_id);
 }
@@ -116,7 +117,7 @@ std::string CatchUp::missing() {
   std::string text = why_left_behind(context_);
   if (!text.empty()) {
     done_ = false;
-    until_ns_ = context_.clock.monotonic_ns() + kLongestNs;
+    since_ns_ = context_.clock.monotonic_ns();
   }
   if (std::string cause = context_.metadata_source->health().hindrance(); !cause.empty()) return cause;
   if (!text.empty() || done_) return text;
@@ -133,8 +134,10 @@ std::string CatchUp::missing() {
 
 // A node that is a controller, too, is never started first and alone: it would find no majority.
 std::string CatchUp::missing_replicas(const control::Image& image) const {
-  if (context_.clock.monotonic_ns() > until_ns_) return "";
-  if (const size_t count = partitions_without_leader(image, context_.node_id, !is_controller_); count > 0)
+  const int64_t waited_ms = (context_.clock.monotonic_ns() - since_ns_) / 1'000'000;
+  if (waited_ms >= context_.values->get_long("readiness.catch.up.timeout.ms")) return "";
+  if (const size_t count = partitions_without_leader(image, context_.node_id, !is_controller_);
+      count > 0 && waited_ms < kLongestWithoutLeaderMs)
     return fmt::format("{} of its partitions have no leader; see: tributary cluster health", count);
   const size_t behind = replicas_behind(image, context_.node_id);
   return behind == 0 ? "" : fmt::format("{} replica(s) not in sync yet", behind);
@@ -154,6 +157,9 @@ std::string CatchUp::missing_member(const control::Image& image) const {
 }
 
 std::string CatchUp::describe_start(const std::string& step) const {
+  for (const HealthProblem& problem : context_.problems.list()) {
+    if (problem.kind == kUnreached) return problem.text;
+  }
   const std::string text = context_.metadata_source->health().hindrance();
   return text.empty() ? step : step + ", but " + text;
 }

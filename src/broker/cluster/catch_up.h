@@ -25,7 +25,7 @@ class CatchUp {
 
   void begin(bool is_controller);  // the broker serves clients now
   // Returns what is missing. Once the broker has caught up, its replicas count again only after it was
-  // fenced, and always for five minutes at most. Admin thread.
+  // fenced, and always for a limited time. Admin thread.
   std::string missing();
   // Returns `step`, and what the start waits for if that is known. Admin thread, once the metadata
   // log is open.
@@ -37,7 +37,7 @@ class CatchUp {
   std::string missing_replicas(const control::Image& image) const;
 
   ClusterContext& context_;
-  std::atomic<int64_t> until_ns_{0};
+  std::atomic<int64_t> since_ns_{0};
   std::atomic<bool> is_new_{false};  // the node started without replicas, and may stand in for another
   std::atomic<bool> done_{false};
   std::atomic<bool> is_controller_{false};

@@ -66,6 +66,11 @@ void ClusterMember::set_ready() {
   live();
 }
 
+void ClusterMember::register_fenced() {
+  awaits_logs_ = false;
+  live();
+}
+
 void ClusterMember::set_cordoned_directories(std::vector<Uuid> ids) {
   life_.set_cordoned_directories(std::move(ids), now_ms());
   live();

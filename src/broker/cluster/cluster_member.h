@@ -54,6 +54,8 @@ class ClusterMember {
   void start();
   // The logs are open, and the node follows the metadata.
   void set_ready();
+  // The same, but the broker only registers, and stays fenced until set_ready().
+  void register_fenced();
   void set_offline_directories(std::vector<Uuid> ids);
   void set_cordoned_directories(std::vector<Uuid> ids);
   void set_full_directories(const std::vector<Uuid>& ids);

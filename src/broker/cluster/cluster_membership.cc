@@ -1,7 +1,10 @@
 #include "cluster/cluster_membership.h"
 
+#include <spdlog/spdlog.h>
+
 #include "cluster/directory_reports.h"
 #include "cluster/isr_proposals.h"
+#include "cluster/name_check.h"
 #include "cluster/peer_survey.h"
 #include "cluster/remote_controller.h"
 #include "security/node_security.h"
@@ -16,6 +19,8 @@ using control::BrokerLife;
 namespace {
 // On a single node, heartbeats only carry changes, and those are sent at once.
 constexpr int64_t kSingleNodeBeatMs = 60'000;
+constexpr std::string_view kReachTimeout = "broker.reachability.timeout.ms";
+constexpr std::chrono::milliseconds kReachPause{500};
 }  // namespace
 
 Result<quorum::ObserverOptions> observer_options(const config::Values& values) {
@@ -97,7 +102,7 @@ void ClusterMembership::follow(std::function<void(const control::ImagePtr&)> act
   net::post(context_.control, [this, act = std::move(act)]() mutable {
     act_ = std::move(act);
     if (newest_ != first_) act_(newest_);
-    context_.member->set_ready();
+    checks_its_name() ? context_.member->register_fenced() : context_.member->set_ready();
     if (config::has_role(*context_.values, "broker") && !context_.is_single_node)
       context_.peer_survey->start();
   });
@@ -105,6 +110,34 @@ void ClusterMembership::follow(std::function<void(const control::ImagePtr&)> act
 
 Status ClusterMembership::wait_until_registered() {
   return wait_for([this] { return life_ != BrokerLife::kStarting; });
+}
+
+bool ClusterMembership::checks_its_name() const {
+  return config::has_role(*context_.values, "broker") && context_.values->get_long(kReachTimeout) > 0 &&
+         advertises_a_name(context_);
+}
+
+// The first answers raise no problem: their brokers may not have read the registration yet.
+void ClusterMembership::wait_until_reached() {
+  if (!checks_its_name()) return;
+  const int64_t began_ms = context_.member->now_ms();
+  for (bool is_first = true;; is_first = false) {
+    const std::string why = why_unreached(context_);
+    if (why.empty()) break;
+    if (context_.member->now_ms() - began_ms >= context_.values->get_long(kReachTimeout)) {
+      spdlog::warn("{}; it starts anyway, because {} has passed", why, kReachTimeout);
+      break;
+    }
+    if (!is_first) {
+      context_.problems.raise({std::string(kUnreached), "",
+                               why + "; it leads nothing until they can. DNS may still have its old address; "
+                                     "if not, check advertised.listeners and the network"});
+    }
+    std::unique_lock lock(mutex_);
+    if (changed_.wait_for(lock, kReachPause, [this] { return cancelled_ || ended_; })) return;
+  }
+  context_.problems.clear(kUnreached);
+  net::post(context_.control, [this] { context_.member->set_ready(); });
 }
 
 Status ClusterMembership::wait_until_running() {

@@ -29,6 +29,8 @@ class ClusterMembership {
   void follow(std::function<void(const control::ImagePtr&)> act);
   // Returns when the metadata has this process.
   Status wait_until_registered();
+  // Returns when the other brokers reach this one, which listens now, or after the time limit.
+  void wait_until_reached();
   // Returns when the controller has unfenced this broker.
   Status wait_until_running();
   void cancel();  // any thread
@@ -40,6 +42,7 @@ class ClusterMembership {
   int64_t epoch() const { return context_.member->life().epoch(); }
 
  private:
+  bool checks_its_name() const;
   void on_image(control::ImagePtr image);
   void on_life(control::BrokerLife life);
   void follow_controller();

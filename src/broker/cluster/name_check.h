@@ -1,0 +1,29 @@
+// Finds out whether the other brokers reach this one under its advertised name. After a move to another
+// address, caches of DNS go on answering with the old one. The broker could still copy its replicas, but
+// nobody could follow it, and the partitions that it leads would take no records.
+#pragma once
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "cluster/cluster_context.h"
+
+namespace tributary::broker {
+
+// The problem of a starting broker that others do not reach.
+inline constexpr std::string_view kUnreached = "unreached";
+// Followed by the id of a broker. Brokers ask each other for their configuration with this name.
+inline constexpr std::string_view kReachKey = "tributary.reach.";
+
+// True if other brokers depend on DNS to reach this one. Any thread.
+bool advertises_a_name(const ClusterContext& context);
+
+// Asks all running brokers, and waits for them. Returns who does not reach this one; empty if none says so.
+// Brokers that are silent or do not know the question have no say. Not on the control thread.
+std::string why_unreached(ClusterContext& context);
+
+// Connects to the broker that `key` names. `done` gets the answer on the control thread. Any thread.
+void try_to_reach(ClusterContext& context, std::string_view key,
+                  std::function<void(std::vector<std::string>)> done);
+
+}  // namespace tributary::broker
