@@ -13,6 +13,7 @@ using ReplicaPreview = wire::recovery::ElectionPreview::ReplicaPreview;
 
 constexpr int8_t kPreferredElection = 0;
 constexpr int8_t kUncleanElection = 1;
+constexpr std::chrono::seconds kUsualStart{3};
 
 std::string name_of(const PartitionId& partition) {
   return fmt::format("{} partition {}", partition.first, partition.second);
@@ -145,6 +146,20 @@ Result<Metadata> await_leaders(Cluster& cluster, const Metadata& before,
   }
 }
 
+// A broker that has just started needs a moment to report its logs and its directories.
+void await_candidates(Cluster& cluster, const Metadata& topics, const std::vector<PartitionId>& partitions) {
+  const auto runs = [&](const ReplicaPreview& replica) {
+    return std::ranges::count(topics.brokers, replica.broker_id, &BrokerInfo::id) != 0;
+  };
+  const auto may_get_one = [&](const ElectionPreviews::value_type& entry) {
+    return entry.second.winner < 0 && std::ranges::any_of(entry.second.replicas, runs);
+  };
+  for (const Deadline end = cluster.with_timeout(kUsualStart).deadline();;) {
+    const auto previews = preview_elections(cluster, partitions);
+    if (!previews || std::ranges::none_of(*previews, may_get_one) || !Cluster::pause(end)) return;
+  }
+}
+
 Status hold_elections(Session& session, const Metadata& topics, int8_t type,
                       const std::vector<PartitionId>& partitions) {
   TRIBUTARY_ASSIGN(const auto answer, elect_leaders(session.cluster(), type, partitions));
@@ -191,6 +206,7 @@ Status topic_elect(Session& session, const TopicElectOptions& options) {
     ElectionResults(session.out, topics).show();
     return {};
   }
+  if (options.unclean) await_candidates(session.cluster(), topics, partitions);
   if (!options.dry_run)
     return hold_elections(session, topics, options.unclean ? kUncleanElection : kPreferredElection,
                           partitions);

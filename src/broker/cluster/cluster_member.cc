@@ -176,6 +176,8 @@ bool ClusterMember::is_registered_in(const control::Image& image) const {
 
 // Tributary's controllers end a broker's session sooner than Apache Kafka's, so they need more heartbeats.
 void ClusterMember::greet(const net::PeerChannel::Served& apis) {
+  // An empty node at the controller's address serves only what finds a cluster.
+  if (!apis.contains(static_cast<int16_t>(wire::ApiKey::kBrokerHeartbeat))) return;
   const int64_t usual = options_.life.heartbeat_interval_ms;
   const bool is_ours = apis.contains(static_cast<int16_t>(wire::ApiKey::kFindFounders));
   life_.set_heartbeat_interval(is_ours && !options_.is_single_node ? std::min(usual, kFrequentBeatMs)
