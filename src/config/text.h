@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "tributary/config/nearest.h"
+
 namespace tributary::config {
 
 std::string_view trim(std::string_view text);
@@ -22,9 +24,5 @@ std::optional<double> parse_double(std::string_view text);
 
 // Formats like Java's Double.toString, as Kafka does: 0.5, 1.0, 1.0E7.
 std::string java_text(double number);
-
-// Returns the candidate with the smallest edit distance, or null if none is close enough to be a typo.
-std::optional<std::string_view> nearest(std::string_view name,
-                                        const std::vector<std::string_view>& candidates);
 
 }  // namespace tributary::config

@@ -1,15 +1,13 @@
 #include "tributary/transport/authority.h"
 
-#include <fcntl.h>
 #include <re2/re2.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 
 #include "certificate.h"
 #include "issuing.h"
 #include "stores.h"
-#include "tributary/base/descriptor.h"
 #include "tributary/base/hex.h"
+#include "tributary/base/whole_file.h"
 
 namespace tributary::transport {
 namespace {
@@ -19,39 +17,10 @@ using Action = IssuedFile::Action;
 
 constexpr TimestampMs kHourMs = 3'600'000, kDayMs = 24 * kHourMs;
 constexpr int kAuthorityDays = 3650;
-constexpr mode_t kPrivateMode = 0600, kPublicMode = 0644;
-
-tl::unexpected<Error> cannot(std::string_view verb, const fs::path& path) {
-  return fail(Errc::kIo, fmt::format("cannot {} {}: {}", verb, path.string(), std::strerror(errno)));
-}
 
 bool is_present(const fs::path& path) {
   struct stat status{};
   return ::lstat(path.c_str(), &status) == 0 || errno != ENOENT;
-}
-
-// A renewed file keeps its owner, so that the node can still read it.
-Status write_whole(const fs::path& path, std::string_view text, mode_t mode) {
-  const fs::path draft = path.parent_path() / ".draft";
-  ::unlink(draft.c_str());
-  const Descriptor file(::open(draft.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, kPrivateMode));
-  struct stat old{};
-  bool good = file && ::fchmod(file.get(), mode) == 0 &&
-              (::stat(path.c_str(), &old) != 0 || old.st_uid == ::geteuid() ||
-               ::fchown(file.get(), old.st_uid, old.st_gid) == 0);
-  while (good && !text.empty()) {
-    const ssize_t written = ::write(file.get(), text.data(), text.size());
-    good = written > 0;
-    if (good) text.remove_prefix(static_cast<size_t>(written));
-  }
-  if (!good || ::fsync(file.get()) != 0 || ::rename(draft.c_str(), path.c_str()) != 0) {
-    auto error = cannot("write", path);
-    ::unlink(draft.c_str());
-    return error;
-  }
-  const Descriptor directory(::open(path.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (::fsync(directory.get()) != 0) return cannot("sync", path.parent_path());
-  return {};
 }
 
 Status check_holders(const std::vector<Holder>& holders) {
@@ -183,11 +152,7 @@ Result<std::vector<IssuedFile>> issue_certificates(const fs::path& directory,
                                                    const std::vector<Holder>& holders, int days,
                                                    TimestampMs now) {
   TRIBUTARY_TRY(check_holders(holders));
-  std::error_code error;
-  fs::create_directories(directory, error);
-  if (error) return fail(Errc::kIo, fmt::format("cannot create {}: {}", directory.string(), error.message()));
-  const Descriptor lock(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!lock || ::flock(lock.get(), LOCK_EX) != 0) return cannot("lock", directory);
+  TRIBUTARY_ASSIGN(const Descriptor lock, lock_directory(directory));
   Authority authority(directory, now);
   std::vector<IssuedFile> files;
   TRIBUTARY_ASSIGN(files.emplace_back(), authority.open(days));
