@@ -45,8 +45,9 @@ tributary_room(azure COLD LINKS tributary_cloud pugixml)
 tributary_room(gcs COLD LINKS tributary_s3)
 tributary_room(hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
 tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
+tributary_room(platform COLD LINKS tributary_link tributary_transport nlohmann_json::nlohmann_json)
 tributary_room(cli COLD ALONE apply declared_.* TOGETHER .*_commands completion daemon_arguments man_page program run
-               LINKS tributary_link tributary_archive tributary_client tributary_declared rdkafka nlohmann_json::nlohmann_json)
+               LINKS tributary_platform tributary_archive tributary_client tributary_declared rdkafka nlohmann_json::nlohmann_json)
 tributary_room(net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 # Its folders too, lowest first; what stands in the room itself may include them all.
 tributary_room(broker FOLDERS shard security cluster controller partitions coordinators groups transactions replication links archive declarations api

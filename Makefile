@@ -27,6 +27,11 @@ cluster: programs    ## build, start three brokers as one cluster with config/cl
 demo: programs    ## two regions and a centre on this machine, three brokers each: real records gathered while a broker dies, and counted
 	@tests/interop/demo
 
+platform: programs    ## seven regions and a centre on this machine, closed and archived, under a billion bids a day; OPTIONS=--help
+	@.ci/install platform
+	@cmake --build build/release --target platform_bids
+	@build/python/bin/python tests/platform/run $(OPTIONS)
+
 secure-demo: programs    ## the same with TLS, logins and rules everywhere; then a stranger is refused at each port
 	@tests/interop/secure-demo
 
@@ -186,5 +191,6 @@ tools:
 java:
 	@.ci/install java
 
-.PHONY: help run cluster demo secure-demo streams-demo archive-demo programs build install package clean test lint format races asan tsan sim planted fuzz bad-days
+.PHONY: help run cluster demo platform secure-demo streams-demo archive-demo programs build install package clean test lint format races
+.PHONY: asan tsan sim planted fuzz bad-days
 .PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction checks tiered bench tools java

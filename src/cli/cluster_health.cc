@@ -191,6 +191,16 @@ Result<Health> wait_for_health(Session& session, std::chrono::milliseconds at_mo
 
 }  // namespace
 
+Result<HealthSummary> summarize_health(Session& session) {
+  const auto health = check(session);
+  if (!health) return tl::unexpected(health.error());
+  HealthSummary summary{health->metadata, health->racks.spare, awaited(health)};
+  for (const Problem& problem : health->problems) {
+    if (!problem.is_unhealthy()) summary.warnings.push_back(text_of(problem));
+  }
+  return summary;
+}
+
 Status cluster_health(Session& session, const ClusterHealthOptions& options) {
   std::chrono::milliseconds wait{0};
   if (!options.wait.empty()) {

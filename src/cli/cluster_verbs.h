@@ -16,6 +16,15 @@ struct ClusterHealthOptions {
 };
 Status cluster_health(Session& session, const ClusterHealthOptions& options);
 
+// The same check, in short.
+struct HealthSummary {
+  Metadata metadata;
+  std::optional<int> spare_racks;
+  std::string fault;  // empty if the cluster is healthy
+  std::vector<std::string> warnings = {};
+};
+Result<HealthSummary> summarize_health(Session& session);
+
 struct ClusterFeatureOptions {
   std::string name;
   int16_t level = 0;

@@ -29,6 +29,7 @@ void add_produce_command(CLI::App& program, Session& session);
 void add_consume_command(CLI::App& program, Session& session);
 void add_quota_commands(CLI::App& program, Session& session);
 void add_apply_command(CLI::App& program, Session& session);
+void add_platform_commands(CLI::App& program, Session& session);
 void add_tls_commands(CLI::App& program, Session& session);
 void add_user_commands(CLI::App& program, Session& session);
 void add_profile_commands(CLI::App& program, Session& session);

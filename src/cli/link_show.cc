@@ -24,17 +24,6 @@ std::string source_of(const LinkStatus& link) {
   return or_dash(all);
 }
 
-Json summary_json(const LinkStatus& link) {
-  return {{"name", link.name},
-          {"state", link.state},
-          {"reason", link.reason},
-          {"cluster_id", link.cluster_id.empty() ? Json(nullptr) : Json(link.cluster_id)},
-          {"partitions", link.partitions.size()},
-          {"failed", link.failed()},
-          {"lag", or_null(link.lag())},
-          {"lag_seconds", or_null(link.lag_seconds())}};
-}
-
 Json partition_json(const LinkPartition& partition) {
   return {{"topic", partition.topic},
           {"partition", partition.partition},
@@ -86,6 +75,17 @@ void print_refused(Output& out, const LinkStatus& link) {
 }
 
 }  // namespace
+
+Json summary_json(const LinkStatus& link) {
+  return {{"name", link.name},
+          {"state", link.state},
+          {"reason", link.reason},
+          {"cluster_id", link.cluster_id.empty() ? Json(nullptr) : Json(link.cluster_id)},
+          {"partitions", link.partitions.size()},
+          {"failed", link.failed()},
+          {"lag", or_null(link.lag())},
+          {"lag_seconds", or_null(link.lag_seconds())}};
+}
 
 Status link_list(Session& session, const LinkListOptions&) {
   TRIBUTARY_ASSIGN(const auto links, read_links(session));

@@ -43,6 +43,9 @@ struct LinkStatus {
   std::optional<double> lag_seconds() const;  // belongs to the partition that is furthest behind
 };
 
+// Returns the link as `link list` prints it.
+Json summary_json(const LinkStatus& link);
+
 // Parses a JSON object. The error names line and column.
 Result<Json> parse_object(std::string_view text);
 

@@ -110,6 +110,7 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   add_restore_command(*program, session);
   add_quota_commands(*program, session);
   add_apply_command(*program, session);
+  add_platform_commands(*program, session);
   add_tls_commands(*program, session);
   add_user_commands(*program, session);
   add_profile_commands(*program, session);

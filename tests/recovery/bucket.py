@@ -48,14 +48,14 @@ def offsets_of(key: str) -> range:
 
 
 class Bucket:
-    def __init__(self, cluster: Cluster, topics: str | None = None) -> None:
+    def __init__(self, cluster: Cluster, topics: str | None = None, host: str = "127.0.0.1") -> None:
         self.objects: dict[str, bytes] = {}
         self.requests: list[tuple[str, str]] = []  # method and key; LIST and the prefix for a listing
         self.interfere: Callable[[Request], Response | None] = lambda _: None  # None: the bucket answers
         self.lock = threading.Lock()
-        self.server = ThreadingHTTPServer(("127.0.0.1", PORT + 39), self.handler())
+        self.server = ThreadingHTTPServer((host, PORT + 39), self.handler())
         os.environ.update(AWS_ACCESS_KEY_ID="tributary", AWS_SECRET_ACCESS_KEY="tributary-secret")
-        cluster.settings |= {"tributary.archive.s3.bucket": NAME, "tributary.archive.s3.endpoint": f"http://127.0.0.1:{PORT + 39}",
+        cluster.settings |= {"tributary.archive.s3.bucket": NAME, "tributary.archive.s3.endpoint": f"http://{host}:{PORT + 39}",
                              "tributary.archive.interval.ms": 500, "tributary.archive.topics": topics,
                              "log.retention.check.interval.ms": 300, "rack.discovery": "never"}
 

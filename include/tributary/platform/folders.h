@@ -1,0 +1,42 @@
+// The two folders that the operator keeps: rendered files, and secrets. An interrupted call can be repeated.
+#pragma once
+#include <filesystem>
+
+#include "tributary/platform/render.h"
+
+namespace tributary::platform {
+
+struct FileChange {
+  enum class Action {
+    kUnchanged,
+    kCreated,
+    kUpdated,
+    kEdited,    // by hand; the description has no news for it, so it stays
+    kConflict,  // edited by hand, and the description has news for it
+    kObsolete,  // an earlier description had it; it stays
+    kMissing,   // a secret that only the operator can supply
+  };
+
+  std::string path;
+  Action action = Action::kUnchanged;
+};
+std::string_view name_of(FileChange::Action action);
+
+struct WriteOptions {
+  bool dry_run = false;
+  bool force = false;  // replaces files that were edited
+};
+
+// Writes nothing if there is a conflict. A list of checksums in the folder tells which files were edited.
+Result<std::vector<FileChange>> write_files(const std::filesystem::path& folder,
+                                            const std::vector<File>& files, const WriteOptions& options);
+
+// Returns the paths of the secrets that are missing or empty.
+std::vector<std::string> missing_secrets(const std::filesystem::path& folder, const Description& description);
+
+// Creates the missing passwords and certificates. It renews a certificate of its own authority if `renew`
+// is set, or if the cluster's names have changed.
+Result<std::vector<FileChange>> create_secrets(const std::filesystem::path& folder,
+                                               const Description& description, bool renew, int64_t now_ms);
+
+}  // namespace tributary::platform

@@ -1,0 +1,35 @@
+// Declares the verbs of `tributary platform`.
+#pragma once
+#include <string>
+
+#include "session.h"
+#include "tributary/platform/description.h"
+
+namespace tributary::cli {
+
+struct PlatformOptions {
+  std::string file;     // the description
+  std::string secrets;  // their folder; empty if it was not given
+};
+// Reports each error of the description.
+Result<platform::Description> read_description(Session& session, const PlatformOptions& options);
+
+struct PlatformRenderOptions : PlatformOptions {
+  std::string directory;
+  bool check = false;
+  bool force = false;
+};
+Status platform_render(Session& session, const PlatformRenderOptions& options);
+
+struct PlatformSecretsOptions : PlatformOptions {
+  bool renew = false;
+};
+Status platform_secrets(Session& session, const PlatformSecretsOptions& options);
+
+// Fails the run unless all clusters are healthy and all their links run.
+struct PlatformStatusOptions : PlatformOptions {
+  std::string wait;
+};
+Status platform_status(Session& session, const PlatformStatusOptions& options);
+
+}  // namespace tributary::cli

@@ -1,0 +1,157 @@
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include "steps.h"
+
+namespace tributary::platform {
+namespace {
+
+constexpr Form kFolderForm{R"(([a-z][a-z0-9-]*/)*([a-z][a-z0-9-]*)?\{cluster\}(/?[a-z0-9-]*[a-z0-9])*)",
+                           "give a path such as stream/{cluster}, of a-z, 0-9 and dashes"};
+constexpr Form kVariableForm{"[A-Z][A-Z0-9_]*", "use A-Z, 0-9 and _"};
+
+// Returns the narrowest simple rule that covers all names that the regular expression matches.
+YamlNode link_rule(const std::string& user, const std::vector<std::string>& operations,
+                   const std::string& resource, const YamlNode& expression, const std::string& prefix = "") {
+  static const RE2 beginning(R"(([\w-]*)($|[^|?*{][^|]*))");
+  std::string name = replaced(replaced(expression.text, "\\.", "."), "[.]", ".");
+  const bool is_literal = is_plain_name(name);
+  if (!is_literal && !RE2::FullMatch(expression.text, beginning, &name)) name.clear();
+  name.insert(0, prefix);
+  std::vector<Declaration> rule = {{"principal", text_node("User:" + user)},
+                                   {"operations", list_node(operations)},
+                                   {resource, text_node(name.empty() ? "*" : name)}};
+  if (!is_literal && !name.empty()) rule.push_back({"pattern", text_node("prefixed")});
+  return map_node(std::move(rule), expression.position);
+}
+
+void add_link_rules(const std::string& user, const YamlNode& link, Cluster& source) {
+  source.acls.push_back(
+      map_node({{"principal", text_node("User:" + user)},
+                {"operations", list_node({"describe_configs"})},
+                {"cluster", {.kind = YamlNode::Kind::kScalar, .text = "true", .plain = true}}},
+               link.position));
+  for (const YamlNode& group : Reader::items(field_of(link, "groups")))
+    source.acls.push_back(link_rule(user, {"describe"}, "group", group));
+  for (const YamlNode& flow : Reader::items(field_of(link, "flows"))) {
+    const YamlNode* archive = field_of(flow, "archive");
+    for (const YamlNode& topic : Reader::items(field_of(flow, "topics"))) {
+      source.acls.push_back(link_rule(user, {"read", "describe_configs"}, "topic", topic));
+      if (archive != nullptr && RE2::FullMatch(archive->text, "(?i)true"))
+        source.acls.push_back(link_rule(user, {"read"}, "topic", topic, "@archive:"));
+    }
+  }
+}
+
+YamlNode user_fields(const std::string& user, Position position) {
+  return map_node({{"password", text_node(fmt::format("${{{}}}", password_variable(user)))}}, position);
+}
+
+class SecretsReader {
+ public:
+  SecretsReader(Reader& reader, const YamlNode& fields) : reader_(reader), position_(fields.position) {
+    reader.allow_only(fields, {"folder", "keystore", "truststore", "passwords", "variables"});
+    folder_ = reader.text(reader.required(fields, "folder"), kFolderForm);
+    keystore_ = secret_name(reader.required(fields, "keystore"));
+    truststore_ = secret_name(reader.required(fields, "truststore"));
+    for (const auto& [user, name] : reader.entries(reader.required(fields, "passwords")))
+      passwords_[user] = secret_name(&name);
+    for (const auto& [variable, name] : reader.entries(field_of(fields, "variables"))) {
+      reader.check(variable, kVariableForm, name.position);
+      variables_[variable] = secret_name(&name);
+    }
+  }
+
+  void close(Cluster& cluster) {
+    add(cluster, kKeystoreVariable, keystore_, position_).kind = Secret::Kind::kKeystore;
+    add(cluster, kTruststoreVariable, truststore_, position_).kind = Secret::Kind::kTruststore;
+    for (const char* user : {"node", "admin", "monitor"})
+      add(cluster, password_variable(user), password_of(user, position_), position_);
+    for (auto& [user, fields] : cluster.users) {
+      add(cluster, password_variable(user), password_of(user, fields.position), fields.position);
+      fields = user_fields(user, fields.position);
+    }
+    for (const auto& [variable, name] : variables_) add(cluster, variable, name, position_).is_foreign = true;
+  }
+
+  // Each link has a password of its own, so one region cannot log in at another.
+  void close_link(const YamlNode& link, Cluster& source, Cluster& target) {
+    const std::string user = link_user(target), name = password_of("link", link.position);
+    const std::string original =
+        add(source, password_variable(user), name + "-to-" + target.name, link.position).path;
+    add(target, link_variable(source.name), name + "-from-" + source.name, link.position).copy_of = original;
+    source.users.push_back({user, user_fields(user, link.position)});
+    add_link_rules(user, link, source);
+  }
+
+ private:
+  // The error does not quote the text: somebody may have written a password there.
+  std::string secret_name(const YamlNode* node) {
+    static const RE2 form("[a-z]([a-z0-9-]{0,98}[a-z0-9])?");
+    if (node == nullptr) return {};
+    if (!RE2::FullMatch(node->text, form))
+      reader_.error(node->position, "expected the name of a secret, of a-z, 0-9 and dashes, not its value");
+    return node->text;
+  }
+
+  std::string password_of(const std::string& user, Position position) {
+    if (const auto found = passwords_.find(user); found != passwords_.end()) return found->second;
+    reader_.error(position,
+                  fmt::format("the secret with the password of {0} is missing; add \"{0}: NAME\" to "
+                              "secrets.passwords",
+                              user));
+    return password_variable(user);
+  }
+
+  Secret& add(Cluster& cluster, std::string_view variable, const std::string& name, Position position) {
+    const std::string path = replaced(folder_, "{cluster}", cluster.name) + "/" + name;
+    if (!taken_.emplace(cluster.name, variable).second) {
+      reader_.error(
+          position,
+          fmt::format("the variable {} is taken by another user or secret; choose another name", variable));
+    } else if (!taken_.emplace(cluster.name, path).second) {
+      reader_.error(position, fmt::format("the secret {} is used twice; give each use its own", name));
+    }
+    return cluster.secrets.emplace_back(Secret{.variable = std::string(variable), .path = path});
+  }
+
+  Reader& reader_;
+  Position position_;
+  std::string folder_, keystore_, truststore_;
+  std::map<std::string, std::string> passwords_, variables_;
+  std::set<std::pair<std::string, std::string>> taken_;  // the variables and paths of each cluster
+};
+
+void check_open(Reader& reader, const Cluster& cluster) {
+  if (cluster.users.empty() && cluster.acls.empty()) return;
+  reader.error(cluster.users.empty() ? cluster.acls.front().position : cluster.users.front().fields.position,
+               "users and acls need logins, but \"secrets\" is \"none\"");
+}
+
+}  // namespace
+
+bool is_plain_name(std::string_view expression) {
+  static const RE2 form(R"([\w.-]+)");
+  return RE2::FullMatch(expression, form);
+}
+
+void read_secrets(Reader& reader, const YamlNode& root, Description& description) {
+  const YamlNode* fields = field_of(root, "secrets");
+  if (fields == nullptr)
+    return reader.error(root.position,
+                        "the field \"secrets\" is missing; \"secrets: none\" leaves all clusters open, "
+                        "without TLS and logins");
+  if (fields->text == "none") {
+    for (const Cluster& cluster : description.clusters) check_open(reader, cluster);
+    return;
+  }
+  SecretsReader secrets(reader, *fields);
+  if (reader.has_errors()) return;
+  for (Cluster& cluster : description.clusters) secrets.close(cluster);
+  for (Cluster& target : description.clusters) {
+    for (const auto& [source, link] : target.links)
+      secrets.close_link(link, *std::ranges::find(description.clusters, source, &Cluster::name), target);
+  }
+}
+
+}  // namespace tributary::platform

@@ -1,0 +1,28 @@
+// The steps of parse_description(), in their order. Each runs only if those before it found no error.
+#pragma once
+#include <map>
+
+#include "reader.h"
+
+namespace tributary::platform {
+
+// For the name of a cluster or a kind, the indexes of the clusters that it stands for.
+using Members = std::map<std::string, std::vector<size_t>, std::less<>>;
+
+Members read_clusters(Reader& reader, const YamlNode& root, Description& description);
+void read_links(Reader& reader, const YamlNode& root, const Members& members, Description& description);
+// Also gives each link a user with the rights that it needs at its source.
+void read_secrets(Reader& reader, const YamlNode& root, Description& description);
+// Loads the cluster's files as a broker would.
+void check_cluster_files(Reader& reader, const Description& description, const Cluster& cluster);
+
+// The user as which `cluster` logs in at its sources, and the variable with its password for one of them.
+inline std::string link_user(const Cluster& cluster) { return "link-to-" + cluster.name; }
+inline std::string link_variable(const std::string& source) {
+  return password_variable("link-from-" + source);
+}
+
+// Returns true if the regular expression is just the name of a topic or group.
+bool is_plain_name(std::string_view expression);
+
+}  // namespace tributary::platform

@@ -1,0 +1,221 @@
+// Sends advertising bids to the regions at a fixed rate. It reads each of them back there, and the winning
+// ones in the centre. It prints its counts as a line of JSON each second, until it is killed.
+//
+// Standard input has the plan: {"rate", "seconds", "age_ms", "centre": CLIENT, "regions": [{"producer":
+// CLIENT, "consumer": CLIENT}]}. A CLIENT is an object with settings of librdkafka.
+#include <fmt/format.h>
+#include <librdkafka/rdkafkacpp.h>
+
+#include <iostream>
+#include <thread>
+
+#include "tributary/base/assert.h"
+#include "tributary/base/clock.h"
+#include "tributary/base/json.h"
+#include "tributary/base/parse_number.h"
+
+namespace {
+
+using nlohmann::json;
+using namespace tributary;
+
+constexpr size_t kBidBytes = 380;
+constexpr uint64_t kOneWinIn = 10;
+constexpr int64_t kLongestDelayMs = 60'000;
+
+// Knows which numbers it has seen.
+struct Tally {
+  std::vector<bool> seen;
+  uint64_t distinct = 0, doubled = 0;
+
+  void add(uint64_t number) {
+    if (number >= seen.size()) seen.resize(2 * number + 1);
+    ++(seen[number] ? doubled : distinct);
+    seen[number] = true;
+  }
+};
+
+struct Delays {
+  std::vector<uint64_t> by_ms = std::vector<uint64_t>(kLongestDelayMs + 1);
+  uint64_t count = 0;
+  int64_t recent_most = 0;
+
+  void add(int64_t ms) {
+    ++by_ms[static_cast<size_t>(std::clamp<int64_t>(ms, 0, kLongestDelayMs))];
+    ++count;
+    recent_most = std::max(recent_most, ms);
+  }
+  size_t percentile(uint64_t percent) const {
+    size_t ms = 0;
+    for (uint64_t below = by_ms[0]; below * 100 < count * percent;) below += by_ms[++ms];
+    return ms;
+  }
+};
+
+struct Region : RdKafka::DeliveryReportCb {
+  std::unique_ptr<RdKafka::Producer> producer;
+  std::unique_ptr<RdKafka::KafkaConsumer> consumer;
+  uint64_t sent = 0, acknowledged = 0, failed = 0;
+  Tally read, wins;
+  Delays delays;
+
+  void dr_cb(RdKafka::Message& message) override {
+    ++(message.err() == RdKafka::ERR_NO_ERROR ? acknowledged : failed);
+  }
+
+  json counts() {
+    return {{"sent", sent},
+            {"acknowledged", acknowledged},
+            {"failed", failed},
+            {"read", read.distinct},
+            {"won", (sent + kOneWinIn - 1) / kOneWinIn},
+            {"in_centre", wins.distinct},
+            {"doubled", read.doubled + wins.doubled},
+            {"p50_ms", delays.percentile(50)},
+            {"p99_ms", delays.percentile(99)},
+            {"recent_most_ms", std::exchange(delays.recent_most, 0)}};
+  }
+};
+
+template <typename Client>
+std::unique_ptr<Client> make_client(const json& settings, RdKafka::DeliveryReportCb* reports = nullptr) {
+  const std::unique_ptr<RdKafka::Conf> conf(RdKafka::Conf::create(RdKafka::Conf::CONF_GLOBAL));
+  std::string error;
+  for (const auto& [name, value] : settings.items()) conf->set(name, value.get<std::string>(), error);
+  if (reports != nullptr) conf->set("dr_cb", reports, error);
+  std::unique_ptr<Client> client(Client::create(conf.get(), error));
+  TRIBUTARY_ASSERT(client && error.empty(), "{}", error);
+  return client;
+}
+
+std::unique_ptr<RdKafka::KafkaConsumer> make_consumer(const json& settings) {
+  auto consumer = make_client<RdKafka::KafkaConsumer>(settings);
+  consumer->subscribe({"bids"});
+  return consumer;
+}
+
+// The same arguments give the same text, so a reader can compare every byte.
+std::string bid_text(size_t region, uint64_t number) {
+  uint64_t mix = (number + 1) * 0x9e3779b97f4a7c15ULL + region;
+  const auto next = [&] { return (mix = mix * 6364136223846793005ULL + 1442695040888963407ULL) >> 16; };
+  const std::array draws{next(), next(), next(), next(), next()};
+  std::string text = fmt::format(
+      R"({{"region":{},"number":{},"event":"{}","auction":"{:012x}","campaign":{},"price":{:.3f},)"
+      R"("currency":"USD","site":"news-{}.example","slot":{{"width":300,"height":250}},"device":"{:012x}","token":")",
+      region, number, number % kOneWinIn == 0 ? "win" : "loss", draws[0], draws[1] % 5000,
+      static_cast<double>(draws[2] % 9000) / 1000, draws[3] % 20000, draws[4]);
+  while (text.size() < kBidBytes) fmt::format_to(std::back_inserter(text), "{:012x}", next());
+  text.resize(kBidBytes - 2);
+  return text + "\"}";
+}
+
+uint64_t number_after(std::string_view text, std::string_view name) {
+  text.remove_prefix(std::min(text.size(), text.find(name) + name.size()));
+  return parse_number<uint64_t>(text.substr(0, text.find(','))).value_or(UINT64_MAX);
+}
+
+class Auction {
+ public:
+  explicit Auction(const json& plan)
+      : rate_(plan.at("rate")),
+        total_(rate_ * plan.at("seconds").get<uint64_t>()),
+        age_ms_(plan.at("age_ms")),
+        regions_(plan.at("regions").size()),
+        centre_(make_consumer(plan.at("centre"))) {
+    for (size_t i = 0; i < regions_.size(); ++i) {
+      regions_[i].producer = make_client<RdKafka::Producer>(plan["regions"][i].at("producer"), &regions_[i]);
+      regions_[i].consumer = make_consumer(plan["regions"][i].at("consumer"));
+    }
+  }
+
+  [[noreturn]] void run() {
+    for (int64_t printed_ms = 0;; std::this_thread::sleep_for(std::chrono::milliseconds(2))) {
+      const int64_t now = clock_.wall_ms();
+      if (began_ms_ == 0 && is_centre_assigned()) began_ms_ = now;
+      while (began_ms_ != 0 && sent_ < total_ && due_ms(sent_) <= now && send_next()) ++sent_;
+      for (Region& region : regions_) {
+        region.producer->poll(0);
+        read(*region.consumer);
+      }
+      read(*centre_);
+      if (now - printed_ms < 1000) continue;
+      printed_ms = now;
+      print();
+    }
+  }
+
+ private:
+  bool is_centre_assigned() {
+    std::vector<RdKafka::TopicPartition*> partitions;
+    centre_->assignment(partitions);
+    const bool is_assigned = !partitions.empty();
+    RdKafka::TopicPartition::destroy(partitions);
+    return is_assigned;
+  }
+
+  // Delays count from this time, so they include the time by which this program is late.
+  int64_t due_ms(uint64_t bid) const { return began_ms_ + static_cast<int64_t>(bid * 1000 / rate_); }
+
+  bool send_next() {
+    const size_t index = sent_ % regions_.size();
+    Region& region = regions_[index];
+    std::string bid = bid_text(index, region.sent);
+    const auto code =
+        region.producer->produce("bids", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                                 bid.data(), bid.size(), nullptr, 0, due_ms(sent_) - age_ms_, nullptr);
+    if (code == RdKafka::ERR__QUEUE_FULL) return false;
+    if (code != RdKafka::ERR_NO_ERROR) ++region.failed;
+    ++region.sent;
+    return true;
+  }
+
+  void read(RdKafka::KafkaConsumer& consumer) {
+    for (;;) {
+      const std::unique_ptr<RdKafka::Message> message(consumer.consume(0));
+      if (message->err() == RdKafka::ERR__TIMED_OUT) return;
+      if (message->err() != RdKafka::ERR_NO_ERROR) {
+        fmt::print(stderr, "{}\n", message->errstr());
+      } else if (!count({static_cast<const char*>(message->payload()), message->len()}, consumer)) {
+        ++wrong_;
+      }
+    }
+  }
+
+  // Returns false if nobody has sent this record, or if it should not have come to this consumer.
+  bool count(std::string_view bid, const RdKafka::KafkaConsumer& consumer) {
+    const uint64_t index = number_after(bid, "\"region\":"), number = number_after(bid, "\"number\":");
+    if (index >= regions_.size() || number >= regions_[index].sent || bid != bid_text(index, number))
+      return false;
+    Region& region = regions_[index];
+    if (&consumer == region.consumer.get()) {
+      region.read.add(number);
+      return true;
+    }
+    region.wins.add(number);
+    region.delays.add(clock_.wall_ms() - due_ms(number * regions_.size() + index));
+    return &consumer == centre_.get() && number % kOneWinIn == 0;
+  }
+
+  void print() {
+    json line = {{"unsent", total_ - sent_}, {"wrong", wrong_}};
+    for (Region& region : regions_) line["regions"].push_back(region.counts());
+    fmt::print("{}\n", json_text(line));
+    std::fflush(stdout);
+  }
+
+  SystemClock clock_;
+  const uint64_t rate_, total_;
+  const int64_t age_ms_;  // of the records' timestamps
+  std::vector<Region> regions_;
+  std::unique_ptr<RdKafka::KafkaConsumer> centre_;
+  int64_t began_ms_ = 0;
+  uint64_t sent_ = 0, wrong_ = 0;
+};
+
+}  // namespace
+
+int main() {
+  std::string plan;
+  std::getline(std::cin, plan);
+  Auction(read_json(plan)).run();
+}

@@ -1,0 +1,146 @@
+"""All clusters of config/platform.yaml on this machine, started with the rendered files and secrets."""
+import dataclasses
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+from typing import Any
+
+import yaml
+
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("recovery", "fault")]
+from bucket import NAME, Bucket  # noqa: E402
+from harness.network import HUB, Network, address  # noqa: E402
+from nodes import BIN, PORT, ROOT, Cluster  # noqa: E402
+
+CENTRE = "central"
+DIES_WITH_US = ["setpriv", "--pdeathsig", "KILL"]
+
+
+@dataclasses.dataclass
+class Broker:
+    cluster: str
+    number: int  # among all brokers
+    zone: str
+    host: str
+    process: subprocess.Popen[bytes] | None = None
+
+
+class Site:
+    """Each broker has an address on loopback, or with `separate` a network namespace."""
+
+    def __init__(self, directory: pathlib.Path, separate: bool = False) -> None:
+        self.directory, self.file, self.secrets = directory, directory / "platform.yaml", directory / "secrets"
+        self.description = yaml.safe_load((ROOT / "config/platform.yaml").read_text())
+        self.brokers: list[Broker] = []
+        for name, cluster in self.description["clusters"].items():
+            for zone in cluster["zones"]:
+                number = len(self.brokers) + 1
+                self.brokers.append(Broker(name, number, zone, address(number) if separate else f"127.0.34.{number}"))
+            cluster["hosts"] = [broker.host for broker in self.brokers_of(name)]
+        self.regions = [name for name in self.description["clusters"] if name != CENTRE]
+        self.network = Network([broker.number for broker in self.brokers]) if separate else None
+        host = address(HUB) if separate else "127.0.0.1"
+        self.bucket = Bucket(Cluster(directory), host=host)
+        self.description["archive"]["s3"] |= {"endpoint": f"http://{host}:{PORT + 39}", "credentials": "environment"}
+
+    def __enter__(self) -> "Site":
+        self.bucket.__enter__()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.kill(self.brokers)
+        self.bucket.__exit__()
+
+    def brokers_of(self, cluster: str) -> list[Broker]:
+        return [broker for broker in self.brokers if broker.cluster == cluster]
+
+    def secret(self, cluster: str, name: str) -> pathlib.Path:
+        return self.secrets / "stream" / cluster / name
+
+    def attempt(self, verb: str, *words: object) -> subprocess.CompletedProcess[str]:
+        """Runs `tributary platform VERB`."""
+        return subprocess.run([BIN / "tributary", "platform", verb, self.file, "--secrets", self.secrets, *map(str, words)],
+                              capture_output=True, text=True)
+
+    def platform(self, verb: str, *words: object) -> str:
+        done = self.attempt(verb, *words)
+        assert done.returncode == 0, f"tributary platform {verb}:\n{done.stdout}{done.stderr}"
+        return done.stdout
+
+    def login(self, cluster: str) -> list[str]:
+        return ["-X", f"{self.brokers_of(cluster)[0].host}:9092", "--user", "admin",
+                "--password-file", str(self.secret(cluster, "admin-password")), "--tls-ca", str(self.secret(cluster, "truststore"))]
+
+    def ask(self, cluster: str, *words: str) -> Any:
+        done = subprocess.run([BIN / "tributary", *self.login(cluster), *words, "--output", "json"], capture_output=True, text=True)
+        assert done.returncode == 0, f"{cluster}: tributary {' '.join(words)}: {done.stderr}"
+        return json.loads(done.stdout or "null")
+
+    def client(self, cluster: str, user: str) -> dict[str, str]:
+        """The settings of librdkafka."""
+        return {"bootstrap.servers": ",".join(f"{broker.host}:9092" for broker in self.brokers_of(cluster)),
+                "security.protocol": "SASL_SSL", "ssl.ca.location": str(self.secret(cluster, "truststore")),
+                "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": user,
+                "sasl.password": self.secret(cluster, f"{user}-password").read_text()}
+
+    def deploy(self, shards: int) -> None:
+        self.file.write_text(yaml.safe_dump(self.description, sort_keys=False))
+        self.platform("secrets")
+        self.platform("render", "--dir", self.directory)
+        for broker in self.brokers:
+            self.start(broker, shards)
+
+    def environment(self, broker: Broker) -> dict[str, str]:
+        variables = {"ZONE": broker.zone, "ARCHIVE_BUCKET": NAME, "TLS_KEYSTORE": str(self.secret(broker.cluster, "keystore")),
+                     "TLS_TRUSTSTORE": str(self.secret(broker.cluster, "truststore"))}
+        for file in self.secret(broker.cluster, "").glob("*-password*"):
+            variables[f"{file.name.replace('-password', '')}_password".upper().replace("-", "_")] = file.read_text()
+        return os.environ | variables
+
+    def start(self, broker: Broker, shards: int) -> None:
+        """The brokers share a machine, so each is told its address, its folder and its share of the CPUs."""
+        name, host = f"{broker.cluster}-{broker.number}", broker.host
+        settings = {"listeners": f"CLIENTS://{host}:9092,INTERNAL://{host}:9192,CONTROLLER://{host}:9093",
+                    "admin.listen": f"{host}:9644", "log.dirs": self.directory / "data" / name, "network.threads": shards}
+        command = [*(self.network.command(broker.number) if self.network else []), *DIES_WITH_US, BIN / "tributaryd",
+                   "--config", f"config/regions/{broker.cluster}.yaml", "--config", f"config/closed/{broker.cluster}-closed.yaml",
+                   *(f"--set={setting}={value}" for setting, value in settings.items())]
+        with (self.directory / f"{name}.log").open("ab") as log:
+            broker.process = subprocess.Popen(command, cwd=self.directory, env=self.environment(broker), stdout=log, stderr=log,
+                                              process_group=0)
+
+    def check_running(self) -> None:
+        for broker in self.brokers:
+            log = self.directory / f"{broker.cluster}-{broker.number}.log"
+            assert broker.process and broker.process.poll() is None, f"{log.stem} has ended: {log.read_text().splitlines()[-1:]}"
+
+    @staticmethod
+    def kill(brokers: list[Broker]) -> None:
+        for process in (broker.process for broker in brokers if broker.process):
+            process.kill()
+            process.wait()
+
+    def set_cut(self, region: str, is_cut: bool) -> None:
+        """Packets between that region and the centre are lost without an error."""
+        assert self.network
+        change = self.network.cut if is_cut else self.network.restore
+        for one in self.brokers_of(region):
+            for other in self.brokers_of(CENTRE):
+                change(one.number, other.number)
+                change(other.number, one.number)
+
+    def pids(self, *clusters: str) -> list[int]:
+        return [broker.process.pid for broker in self.brokers if broker.process and broker.cluster in clusters]
+
+
+def cpu_seconds(pids: list[int]) -> float:
+    fields = [pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in pids]
+    return sum(int(one[11]) + int(one[12]) for one in fields) / os.sysconf("SC_CLK_TCK")
+
+
+def memory_mb(pids: list[int]) -> float:
+    """Without the program's code and the page cache."""
+    return sum(int(re.findall(r"RssAnon:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) for pid in pids) * 1024 / 1e6

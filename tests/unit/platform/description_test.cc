@@ -1,0 +1,147 @@
+#include "descriptions.h"
+#include "reader.h"
+#include "tributary/base/random.h"
+#include "yaml_text.h"
+
+namespace tributary::platform {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+std::string files_of(std::string_view text, std::string_view cluster) {
+  const Description description = parsed(text);
+  std::string all;
+  for (const File& file : cluster_files(description, *description.find(cluster))) all += file.text;
+  return all;
+}
+
+TEST(Description, Cluster_HasItsKindsFieldsAndItsOwn) {
+  const Description description = parsed(kSmall);
+  const Cluster& east = *description.find("us-east");
+  EXPECT_THAT(east.zones, ElementsAre("a", "b", "c"));
+  EXPECT_EQ(east.size.memory_mib, 2048);
+  EXPECT_EQ(east.hosts.back(), "broker-6.us-east.example");
+  EXPECT_EQ(east.bootstrap.back(), "broker-3.us-east.example:9092");
+  EXPECT_EQ(east.secret("BIDDER_PASSWORD").path, "stream/us-east/bidder-password");
+  EXPECT_EQ(description.find("central")->secret("LINK_FROM_US_EAST_PASSWORD").copy_of,
+            east.secret("LINK_TO_CENTRAL_PASSWORD").path);
+}
+
+// Brokers refuse their data if the id changes.
+TEST(Description, DerivedId_NeverChanges) {
+  EXPECT_EQ(parsed(kSmall).find("eu-west")->id, "DVnUkRoJU07pnxA69TMmIg");
+}
+
+TEST(Description, Settings_ReplaceThoseOfTheKindAndOfBothFiles) {
+  const std::string text = files_of(
+      edited(kSmall, "region: aws/eu-west-1",
+             "settings: {log.retention.ms: 1d, rack.discovery: try, super.users: 'User:node;User:ops'}"),
+      "eu-west");
+  for (const char* there : {"log.retention.ms: 1d", "rack.discovery: try", "User:ops"})
+    EXPECT_THAT(text, HasSubstr(there));
+  for (const char* gone : {": 3d", "discovery: require", "User:admin"})
+    EXPECT_THAT(text, Not(HasSubstr(gone)));
+}
+
+TEST(Description, Mistakes_AreNamedWithTheirLines) {
+  const std::tuple<const char*, const char*, int, const char*> mistakes[] = {
+      {"from: edge", "from: [eu-wets]", 20, "did you mean \"eu-west\""},
+      {"kind: edge", "kind: egde", 16, "did you mean \"edge\""},
+      {"zones: [a, b, c]", "zones: [a, b]", 7, "3 replicas need 3 zones"},
+      {"zones: [a, b, c]", "zones: [a, b, b]", 7, "given twice"},
+      {"partitions: 6", "replication.factor: 4", 11, "4 replicas need 4 zones"},
+      {"partitions: 6", "partitons: 6", 11, "unknown key"},
+      {"retention.ms: 7d", "retention.ms: soon", 12, "soon"},
+      {"retention.ms: 3d", "retension.ms: 3d", 9, "did you mean \"log.retention.ms\""},
+      {"retention.ms: 3d", "dirs: '${DISK}'", 9, "secrets.variables"},
+      {"log: {retention.ms: 3d}", "ssl.key.password: hunter2", 9, "is a secret"},
+      {"log: {retention.ms: 3d}", "cluster.id: x", 9, "use \"id\""},
+      {"[write]", "[wirte]", 14, "wirte"},
+      {"secrets:", "  - {from: central, to: eu-west}\nsecrets:", 20, "loop: eu-west -> central -> eu-west"},
+      {"secrets:", "  - {from: eu-west, to: central}\nsecrets:", 25, "already"},
+      {"to: central", "to: eu-west", 20, "loop: eu-west -> eu-west"},
+      {", bidder: bidder-password", "", 13, "password of bidder is missing"},
+      {", link: link-password", "", 20, "password of link is missing"},
+      {"  keystore: keystore\n", "", 26, "\"keystore\" is missing"},
+      {"users: [bidder]", "users: [admin]", 13, "ADMIN_PASSWORD is taken"},
+      {"bidder-password", "node-password", 13, "used twice"},
+      {"stream/{cluster}", "../{cluster}", 26, "not allowed"},
+      {"key == ", "key === ", 23, "filter"},
+      {"topics: orders", "topics: ordres", 24, "did you mean \"orders\""},
+      {", into: '{link}.{topic}'", "", 24, "would be a mirror"},
+      {"{n}.{cluster}", "{n}", 17, "the same host"},
+      {", 10.0.0.3", "", 18, "a host for each"},
+      {"2GiB", "2048", 17, "such as 8GiB"},
+      {"aws/eu-west-1", "'{{ x }}'", 16, "not allowed"},
+      {"  eu-west:", "  ../eu:", 16, "not allowed"},
+      {"  us-east:", "  eu-west:", 17, "duplicate key"},
+      {"example/tributary", "example/tributary:1", 2, "without a tag"}};
+  for (const auto& [old, now, line, cause] : mistakes) {
+    const auto description = parse_description("f", edited(kSmall, old, now));
+    ASSERT_FALSE(description) << now;
+    const config::ConfigError& first = description.error().front();
+    EXPECT_THAT(first.where, testing::StartsWith(fmt::format("f:{}:", line))) << first.text;
+    EXPECT_THAT(first.text, HasSubstr(cause));
+  }
+}
+
+TEST(Description, OpenPlatform_MustBeAskedFor) {
+  std::string text(kSmall.substr(0, kSmall.find("secrets:")));
+  EXPECT_FALSE(parse_description("f", text + "secrets: none")) << "it has users";
+  text = edited(edited(text, "users:", "#"), "acls:", "#");
+  EXPECT_FALSE(parse_description("f", text));
+  EXPECT_THAT(files_of(text + "secrets: none", "central"), Not(HasSubstr("SASL")));
+}
+
+TEST(Description, LinksUser_MayReadWhatItsFlowsMatch) {
+  const std::pair<const char*, const char*> cases[] = {{"orders", "orders}"},
+                                                       {"'a[.]b'", "a.b}"},
+                                                       {"ord.*", "ord, pattern: prefixed}"},
+                                                       {"'orders?'", "order, pattern: prefixed}"},
+                                                       {"'orders|x'", "'*'}"},
+                                                       {"'.*rs'", "'*'}"}};
+  for (const auto& [expression, rule] : cases) {
+    EXPECT_THAT(
+        files_of(edited(kSmall, "topics: orders", fmt::format("topics: {}", expression)), "eu-west"),
+        HasSubstr(fmt::format("link-to-central, operations: [read, describe_configs], topic: {}", rule)));
+  }
+}
+
+TEST(Description, DamagedText_GivesErrorsOrFiles) {
+  constexpr std::string_view kSigns = "{}[]:,-'\"\n #$*&ae09";
+  int rendered = 0;
+  for (uint64_t seed = 0; seed < 600; ++seed) {
+    Random random(seed);
+    std::string text(kSmall);
+    text.replace(random.below(text.size()), random.below(6), random.below(2),
+                 kSigns[random.below(kSigns.size())]);
+    const auto description = parse_description("f", text);
+    EXPECT_FALSE(description ? render(*description).empty() : description.error().empty()) << seed;
+    rendered += description ? 1 : 0;
+  }
+  EXPECT_GT(rendered, 0);
+}
+
+TEST(YamlText, AnyText_IsReadBackAsItWas) {
+  const std::vector<std::string> pieces = {"a",  "1",  "null", "~",      " ",      ":",    "#",     "'", "\"",
+                                           "\\", "\n", "\t",   "{",      "]",      ",",    "*",     "&", "-",
+                                           "!",  "%",  "é",    "\u2028", "\u0085", "\x7f", "\ufeff"};
+  for (uint64_t seed = 0; seed < 3000; ++seed) {
+    Random random(seed);
+    std::string text;
+    for (uint64_t n = random.below(5); n > 0; --n) text += pieces[random.below(pieces.size())];
+    const std::string yaml =
+        yaml_entry("k" + text, text_node(text), 0) + yaml_entry("l", list_node({text, text}), 0);
+    std::vector<config::YamlError> errors;
+    const YamlNode back = config::parse_yaml(yaml, errors);
+    ASSERT_TRUE(errors.empty()) << yaml;
+    EXPECT_EQ(back.keys.at(0).first, "k" + text) << yaml;
+    EXPECT_EQ(back.items.at(0).text, text) << yaml;
+    EXPECT_EQ(back.items.at(1).items.at(1).text, text) << yaml;
+  }
+}
+
+}  // namespace
+}  // namespace tributary::platform
