@@ -26,8 +26,7 @@ class Services:
         self.folder, self.cluster, self.jars = folder, cluster, jars
         self.running: dict[str, subprocess.Popen[bytes]] = {}
 
-    def compile(self, name: str) -> None:
-        source = HERE / f"exactly-once.d/{name}.java"
+    def compile(self, source: pathlib.Path) -> None:
         subprocess.run(["javac", "-proc:none", "-cp", f"{self.jars}/*", "-d", self.folder, source], check=True)
 
     def start(self, name: str, *words: object) -> None:
