@@ -604,6 +604,7 @@ Status Broker::start() {
 }
 
 void Broker::cancel_start() {
+  if (state_ == BrokerState::kServing) return;  // it may serve on for a while, and open new logs
   impl_->context.start_cancelled = true;
   impl_->founding.cancel();
   impl_->membership.cancel();
@@ -614,6 +615,7 @@ void Broker::cancel_start() {
 Status Broker::stop() {
   Impl& impl = *impl_;
   if (std::exchange(impl.stopped, true)) return {};
+  impl.context.start_cancelled = true;
   const bool served = state_.exchange(BrokerState::kStopping) == BrokerState::kServing;
   if (served) impl.membership.leave();
   if (impl.context.quorum_node != nullptr && served) impl.hand_over_quorum();
@@ -664,12 +666,17 @@ Status Broker::Impl::mark_clean() {
   return {};
 }
 
+void Broker::raise_warning(std::string_view kind, std::string text) {
+  impl_->context.problems.raise({std::string(kind), "", std::move(text), HealthProblem::Severity::kWarning});
+}
+
+void Broker::clear_warning(std::string_view kind) { impl_->context.problems.clear(kind); }
+
 void Broker::note_refused_reload() {
-  impl_->context.problems.raise(
-      {std::string(kNotReloaded), "",
-       "the configuration is invalid, so the previous settings and users stay, and the next start would "
-       "fail; correct what this node's log names, and send SIGHUP again",
-       HealthProblem::Severity::kWarning});
+  raise_warning(
+      kNotReloaded,
+      "the configuration is invalid, so the previous settings and users stay, and the next start would "
+      "fail; correct what this node's log names, and send SIGHUP again");
 }
 
 void Broker::reload(const config::Values& loaded) {
@@ -703,6 +710,8 @@ void Broker::Impl::take_over(const config::Values& loaded) {
 }
 
 // ---- asked by the admin port
+
+NodeId Broker::node_id() const { return impl_->context.node_id; }
 
 bool Broker::ready() const {
   if (impl_->founding.waiting()) return true;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "survey.h"
+#include "tributary/cli/stop_turn.h"
 
 namespace tributary::cli {
 
@@ -15,5 +16,8 @@ struct StopCheck {
 
 // Does not count on in-sync replicas whose brokers do not answer, or are not healthy themselves.
 StopCheck check_stop(const Survey& survey, int32_t node);
+
+// For a broker that was told to stop. If all that run were, the whole cluster stops, and nobody waits.
+StopTurn decide_stop_turn(Survey survey, int32_t broker);
 
 }  // namespace tributary::cli

@@ -129,6 +129,10 @@ constexpr Setting kRows[] = {
      .doc = "How long after a start `/readyz` waits for the replicas of the broker to be in sync."},
     {.name = "region", .type = kString, .own = true, .listed = false,
      .doc = "Name of the region of this cluster, for logs and metrics."},
+    {.name = "safe.shutdown.timeout.ms", .type = kInt, .unit = kMilliseconds, .default_value = "0",
+     .allowed = "[0,]", .own = true, .listed = false,
+     .doc = "After SIGTERM a broker serves on for at most this long, while partitions would refuse writes without it or "
+            "the controllers would lose their majority. It does not wait if all brokers stop."},
     {.name = "state.dir", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Directory for data that the broker derives from its logs and can rebuild. By default the first of "
             "`log.dirs` with `.state` appended."},

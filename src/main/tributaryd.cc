@@ -13,6 +13,7 @@
 #include "logging.h"
 #include "neighbours.h"
 #include "ready.h"
+#include "safe_stop.h"
 #include "signals.h"
 #include "tributary/broker/adopt_check.h"
 #include "tributary/broker/broker.h"
@@ -137,10 +138,12 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
   keep_freed_memory();
   raise_descriptor_limit();
   std::atomic<int> exit_code{0};
+  std::promise<void> failure;  // the broker reports only its first fault
   const auto on_fault = [&](const Error& why) {
     spdlog::critical("{}", why.message);
     // The next start finds out whether the damage lasts, because it can fetch the metadata again.
     exit_code = why.code == Errc::kCorruption ? 1 : exit_code_of(why);
+    failure.set_value();
     ::kill(::getpid(), SIGTERM);
   };
   broker::BrokerOptions options{&values, &clock, config::detect_machine(config::real_surroundings()),
@@ -165,6 +168,8 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
   spdlog::info("tributaryd {} ready", kVersion);
   say_ready(arguments.ready_fd);
   signals.wait_for_stop([&] { reload(sources_of(arguments), values, broker, admin_port); });
+  wait_for_safe_stop(broker, std::chrono::milliseconds(values.get_long("safe.shutdown.timeout.ms")),
+                     failure.get_future());
   spdlog::info("stopping");
   const Status closed = broker.stop();
   admin_port.stop();

@@ -64,8 +64,12 @@ class Broker {
   void reload(std::shared_ptr<const config::Declarations> declarations);
   // Reports a configuration that was not reloaded, until the next reload().
   void note_refused_reload();
+  // Shows a problem of this node that leaves the cluster healthy. Any thread.
+  void raise_warning(std::string_view kind, std::string text);
+  void clear_warning(std::string_view kind);
 
   BrokerState state() const { return state_.load(); }
+  NodeId node_id() const;  // only while serving
   // Returns false if a shard's event loop did not answer within a second.
   bool alive() const;
   std::string metrics() const;

@@ -178,6 +178,51 @@ TEST(NodeReport, SkipsEntriesThatItDoesNotUnderstand) {
   EXPECT_TRUE(report.problems[0].is_unhealthy()) << "an unknown severity is no reason to go on";
 }
 
+using TurnStep = StopTurn::Step;
+
+Survey with_intents(const std::map<int32_t, std::string_view>& intents) {
+  Survey survey = sound_cluster();
+  for (const auto& [id, kind] : intents)
+    survey.reports[id].problems.push_back({id, std::string(kind), Severity::kWarning, ""});
+  return survey;
+}
+
+TEST(StopTurn, BrokerStopsOnlyAfterItsClaimWasVisible) {
+  EXPECT_EQ(decide_stop_turn(with_intents({{2, kWaitsToStop}}), 2).step, TurnStep::kClaim);
+  EXPECT_EQ(decide_stop_turn(with_intents({{2, kStopsNext}}), 2).step, TurnStep::kStop);
+}
+
+TEST(StopTurn, OfTwoClaims_TheHigherIdGivesWayBeforeTheOtherStops) {
+  const Survey both = with_intents({{1, kStopsNext}, {2, kStopsNext}});
+  EXPECT_EQ(decide_stop_turn(both, 1).step, TurnStep::kClaim);
+  EXPECT_EQ(decide_stop_turn(both, 2).reason, "broker 1 stops first");
+  EXPECT_EQ(decide_stop_turn(with_intents({{1, kStopsNext}, {2, kWaitsToStop}}), 1).step, TurnStep::kStop);
+}
+
+TEST(StopTurn, WaitsOnlyForReplicasThatCanHelp) {
+  Survey survey = with_intents({{1, kStopsNext}});
+  PartitionInfo& partition = survey.metadata.topics[0].partitions[0];
+  partition.isr = {1, 2};
+  EXPECT_EQ(decide_stop_turn(survey, 1).step, TurnStep::kWait);
+  partition.replicas = {1, 2};
+  EXPECT_EQ(decide_stop_turn(survey, 1).step, TurnStep::kStop);
+}
+
+TEST(StopTurn, SilentBroker_StaysUntilItIsFenced) {
+  Survey survey = with_intents({{1, kWaitsToStop}, {2, kWaitsToStop}});
+  survey.reports.erase(3);
+  EXPECT_EQ(decide_stop_turn(survey, 1).step, TurnStep::kWait);
+  survey.brokers[2].alive = false;
+  EXPECT_EQ(decide_stop_turn(survey, 1).step, TurnStep::kStop);
+}
+
+TEST(StopTurn, BrokerThatDoesNotAnswerItself_LearnsThat) {
+  Survey survey = sound_cluster();
+  survey.reports.erase(1);
+  EXPECT_FALSE(decide_stop_turn(survey, 1).reaches_itself);
+  EXPECT_TRUE(decide_stop_turn(survey, 2).reaches_itself);
+}
+
 TEST(MoveState, SaysWhetherTheMoveCanEnd) {
   using enum MoveState::Kind;
   std::vector<RegisteredBroker> brokers = sound_cluster().brokers;

@@ -1,0 +1,59 @@
+#include "safe_stop.h"
+
+#include <spdlog/spdlog.h>
+
+#include "tributary/cli/stop_turn.h"
+
+namespace tributary {
+namespace {
+
+constexpr std::chrono::milliseconds kBetweenSurveys{500};
+// A broker that hangs, or has lost its address, is of no use to clients.
+constexpr std::chrono::seconds kLongestOutOfReach{20};
+
+// In both functions the new intent appears before the old one goes: a broker that shows none means to stay.
+void show_claim(broker::Broker& broker) {
+  broker.raise_warning(cli::kStopsNext,
+                       "this broker was told to stop, and does so if the others can take over");
+  broker.clear_warning(cli::kWaitsToStop);
+}
+
+void show_wait(broker::Broker& broker, const std::string& reason, std::chrono::seconds left) {
+  broker.raise_warning(cli::kWaitsToStop,
+                       fmt::format("this broker was told to stop, but serves on for up to {} s "
+                                   "(safe.shutdown.timeout.ms): {}; see: tributary broker can-stop {}",
+                                   left.count(), reason, raw(broker.node_id())));
+  broker.clear_warning(cli::kStopsNext);
+}
+
+}  // namespace
+
+void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds patience,
+                        const std::future<void>& failure) {
+  using Step = cli::StopTurn::Step;
+  if (patience.count() == 0 || broker.bootstrap().empty()) return;
+  auto reached = std::chrono::steady_clock::now();
+  const auto end = reached + patience;
+  show_claim(broker);
+  for (std::chrono::milliseconds pause{0}; failure.wait_for(pause) == std::future_status::timeout;
+       pause = kBetweenSurveys) {
+    const cli::StopTurn turn = cli::ask_stop_turn(
+        {broker.bootstrap(), broker.own_security(), broker.own_controller_security()}, raw(broker.node_id()));
+    if (turn.step == Step::kStop) return;
+    const auto now = std::chrono::steady_clock::now();
+    if (turn.reaches_itself) reached = now;
+    if (now - reached > kLongestOutOfReach)
+      return spdlog::error("this broker waits no longer: {}", turn.reason);
+    const auto left = std::chrono::ceil<std::chrono::seconds>(end - now);
+    if (left.count() <= 0) {
+      spdlog::error("safe.shutdown.timeout.ms has passed, so this broker stops although clients may need it");
+      return show_claim(broker);
+    }
+    if (turn.step == Step::kClaim)
+      show_claim(broker);
+    else
+      show_wait(broker, turn.reason, left);
+  }
+}
+
+}  // namespace tributary

@@ -1,0 +1,15 @@
+// Carries out safe.shutdown.timeout.ms.
+#pragma once
+#include <chrono>
+#include <future>
+
+#include "tributary/broker/broker.h"
+
+namespace tributary {
+
+// Returns when the cluster can do without this broker, which serves meanwhile; or after `patience`; or when
+// the broker has failed.
+void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds patience,
+                        const std::future<void>& failure);
+
+}  // namespace tributary
