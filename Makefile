@@ -151,6 +151,15 @@ hourly: build java    ## hourly files read by Java's Avro, Apache Arrow and Duck
 	@tests/interop/parquet
 	@tests/interop/hdfs
 
+marathon: programs    ## the rendered apps, the services and the DC/OS package on a stand-in for Marathon; needs root; OPTIONS=--help
+	@.ci/install machines java jq
+	@tests/marathon/run $(OPTIONS)
+
+salt: programs    ## a real Salt master deploys and upgrades the Debian package on machines with systemd; needs root; OPTIONS=--help
+	@.ci/install machines package salt
+	@cmake --build build/release --target installed
+	@tests/salt/run $(OPTIONS)
+
 ## Test with Apache Kafka and its clients
 
 mixed: build java    ## clusters of Apache Kafka's brokers and controllers and ours; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d; SECURE=1: with SASL_SSL
@@ -192,5 +201,5 @@ java:
 	@.ci/install java
 
 .PHONY: help run cluster demo platform secure-demo streams-demo archive-demo programs build install package clean test lint format races
-.PHONY: asan tsan sim planted fuzz bad-days
+.PHONY: marathon salt asan tsan sim planted fuzz bad-days
 .PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction checks tiered bench tools java

@@ -24,7 +24,7 @@ RUN apt-get update \
  && groupadd --system --gid 900 tributary && useradd --system --uid 900 --gid 900 tributary \
  && install -d -o tributary -g tributary /var/lib/tributary
 COPY --from=programs /programs/ /usr/local/bin/
-COPY config/one-node.yaml /etc/tributary/
+COPY config/one-node.yaml config/dcos.yaml config/closed.yaml /etc/tributary/
 # A number, so that Kubernetes can tell that it is not root.
 USER 900:900
 ENV HOST=localhost

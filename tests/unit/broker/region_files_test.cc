@@ -53,7 +53,6 @@ Environment environment_by_marathon(const nlohmann::json& app, int first_port) {
     std::ranges::transform(name, name.begin(), ::toupper);
     environment["PORT_" + name] = std::to_string(first_port++);
   }
-  environment.merge(app.value("env", Environment()));
   return environment;
 }
 
@@ -104,7 +103,7 @@ TEST(RegionFiles, MarathonsEnvironment_IsEnough) {
     const auto app = json_in("docker/marathon/" + region + ".json");
     EXPECT_EQ(app["id"], "/stream/" + region + "/broker");
     EXPECT_EQ(app["args"][1], "/mnt/mesos/sandbox/" + region + ".yaml");
-    EXPECT_EQ(app["args"][3], "controller.quorum.bootstrap.servers=_controller._broker-" + region +
+    EXPECT_EQ(app["args"][5], "controller.quorum.bootstrap.servers=_controller._broker-" + region +
                                   "-stream._tcp.marathon.mesos");
     const auto values = loaded(file, environment_by_marathon(app, 31005));
     EXPECT_TRUE(config::is_cluster_controller(values));

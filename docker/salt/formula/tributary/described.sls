@@ -1,0 +1,2 @@
+tributary-described:
+  tributary.described
