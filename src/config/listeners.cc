@@ -60,6 +60,7 @@ class Resolver {
     TRIBUTARY_TRY(advertise());
     TRIBUTARY_TRY(check_advertised());
     TRIBUTARY_TRY(choose_inter_broker());
+    TRIBUTARY_TRY(check_reachable());
     TRIBUTARY_TRY(choose_own_protocols());
     return std::move(result_);
   }
@@ -156,12 +157,6 @@ class Resolver {
                           "connect to it; set advertised.listeners",
                           listener.name, listener.host));
       }
-    for (const Listener& listener : result_.advertised)
-      if (!is_reachable(values_, listener.host))
-        return wrong(
-            fmt::format("listener {} cannot be advertised as {}, because other machines in the cluster "
-                        "cannot reach it there; set advertised.listeners",
-                        listener.name, listener.host));
     if (has_role("broker") && result_.advertised.empty())
       return wrong("there is no listener for clients: controller.listener.names contains all listeners");
     return {};
@@ -183,6 +178,16 @@ class Resolver {
           "brokers");
     result_.inter_broker = result_.advertised[0].name;
     return {};
+  }
+
+  // Other listeners may be for ports that containers publish on their machine.
+  Status check_reachable() const {
+    const Listener* listener = find(result_.advertised, result_.inter_broker);
+    if (listener == nullptr || is_reachable(values_, listener->host)) return {};
+    return wrong(
+            fmt::format("listener {} cannot be advertised as {}, because other machines in the cluster "
+                        "cannot reach it there; set advertised.listeners",
+                        listener->name, listener->host));
   }
 
   // A node that is only a controller need not know the brokers' listener.

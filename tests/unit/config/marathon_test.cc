@@ -104,6 +104,15 @@ TEST(OwnAddress, IsThatOfAnInterface) {
   EXPECT_FALSE(is_own_address("192.0.2.1")) << "an address for documentation";
 }
 
+TEST(Listeners, Loopback_IsAllowedWhereBrokersDoNotUseIt) {
+  const std::string file = std::string(kBroker) +
+      "listeners: [{name: A, port: 1}, {name: B, port: 2}]\n"
+      "advertised.listeners: A://broker-1:1,B://localhost:2\n";
+  EXPECT_EQ(errors_of(FakeMachine().yaml(file + "inter.broker.listener.name: A\n")), "");
+  EXPECT_THAT(errors_of(FakeMachine().yaml(file + "inter.broker.listener.name: B\n")),
+              testing::HasSubstr("listener B cannot be advertised as localhost"));
+}
+
 TEST(Listeners, Loopback_IsRefusedWhereControllersAreElsewhere) {
   FakeMachine machine;
   const std::string refused =
