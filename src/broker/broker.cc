@@ -29,6 +29,7 @@
 #include "groups/shard_groups.h"
 #include "links/links.h"
 #include "links/shard_links.h"
+#include "machine_shares.h"
 #include "metrics.h"
 #include "partitions/bounded_file_system.h"
 #include "partitions/directory_cordons.h"
@@ -73,25 +74,6 @@ std::string local_host_name() {
   char name[256] = "localhost";
   gethostname(name, sizeof name - 1);
   return name;
-}
-
-// One CPU is left to the disk pool, the system and whoever else is there.
-size_t shard_count_of(const config::Values& values, const config::Machine& machine) {
-  const int64_t configured = values.get_long("network.threads");
-  return configured > 0 ? static_cast<size_t>(configured)
-                        : static_cast<size_t>(std::max(1, machine.cpus - 1));
-}
-
-size_t disk_threads_of(const config::Values& values, const config::Machine& machine) {
-  const int64_t configured = values.get_long("io.threads");
-  return configured > 0 ? static_cast<size_t>(configured)
-                        : static_cast<size_t>(std::clamp(machine.cpus, 2, 16));
-}
-
-// Half of the descriptors are for clients. Some are kept for connections to other brokers, the view of
-// groups and files that are open for a moment.
-size_t open_log_files_of(const config::Machine& machine) {
-  return static_cast<size_t>(machine.open_files / 2 - std::min<uint64_t>(machine.open_files / 8, 1024));
 }
 
 // A broken disk under the metadata log is a fault of its directory, and of the quorum.
