@@ -1,11 +1,15 @@
 """All clusters of config/platform.yaml on this machine, started with the rendered files and secrets."""
+import base64
 import dataclasses
 import json
 import os
 import pathlib
 import re
+import ssl
 import subprocess
 import sys
+import urllib.request
+from collections.abc import Iterator
 from typing import Any
 
 import yaml
@@ -131,6 +135,17 @@ class Site:
             for other in self.brokers_of(CENTRE):
                 change(one.number, other.number)
                 change(other.number, one.number)
+
+    def scrape(self) -> Iterator[str]:
+        """The metrics of each broker, fetched as the rendered file tells Prometheus to."""
+        for job in yaml.safe_load((self.directory / "docker/monitoring/prometheus.yaml").read_text())["scrape_configs"]:
+            login = f"{job['basic_auth']['username']}:{(self.directory / job['basic_auth']['password_file']).read_text()}"
+            tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self.directory / job["tls_config"]["ca_file"]))
+            opener = urllib.request.build_opener(tls, urllib.request.ProxyHandler({}))
+            opener.addheaders = [("Authorization", "Basic " + base64.b64encode(login.encode()).decode())]
+            for target in job["static_configs"][0]["targets"]:
+                with opener.open(f"{job['scheme']}://{target}/metrics", timeout=30) as answer:
+                    yield answer.read().decode()
 
     def pids(self, *clusters: str) -> list[int]:
         return [broker.process.pid for broker in self.brokers if broker.process and broker.cluster in clusters]
