@@ -62,6 +62,10 @@ package: programs    ## make a Debian package, build/tributary_*.deb
 	@cmake --build build/release --target installed
 	@packaging/deb
 
+image:    ## build docker/Dockerfile from the tracked files with buildah, compiling everything; needs root
+	@.ci/install machines
+	@python3 tests/deploy/image.py
+
 clean:    ## remove the builds; data stays
 	rm -rf build
 
@@ -160,6 +164,17 @@ salt: programs    ## a real Salt master deploys and upgrades the Debian package 
 	@cmake --build build/release --target installed
 	@tests/salt/run $(OPTIONS)
 
+kubernetes: programs    ## the Helm charts on real pods: install, roll, drain, scale, break; needs root and micromamba; OPTIONS=--help
+	@.ci/install machines java
+	@tests/deploy/kubernetes $(OPTIONS)
+
+compose: programs    ## the services of docker/compose.yaml form a cluster, in the real image; needs root and micromamba
+	@.ci/install machines
+	@tests/deploy/compose
+
+charts: programs    ## render the Helm charts and the Compose file, and check what comes out; needs micromamba
+	@tests/deploy/charts
+
 ## Test with Apache Kafka and its clients
 
 mixed: build java    ## clusters of Apache Kafka's brokers and controllers and ours; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d; SECURE=1: with SASL_SSL
@@ -202,4 +217,5 @@ java:
 
 .PHONY: help run cluster demo platform secure-demo streams-demo archive-demo programs build install package clean test lint format races
 .PHONY: marathon salt asan tsan sim planted fuzz bad-days
+.PHONY: image kubernetes compose charts
 .PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction checks tiered bench tools java

@@ -1,5 +1,6 @@
 #include "tributary/platform/render.h"
 
+#include "helm_files.h"
 #include "marathon_files.h"
 #include "prometheus_file.h"
 #include "salt_files.h"
@@ -12,6 +13,7 @@ std::vector<File> render(const Description& description) {
   for (const Cluster& cluster : description.clusters) add(cluster_files(description, cluster));
   add(marathon_files(description));
   add(salt_files(description));
+  add(helm_files(description));
   add({prometheus_file(description)});
   return all;
 }

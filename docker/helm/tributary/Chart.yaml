@@ -1,0 +1,8 @@
+apiVersion: v2
+name: tributary
+description: A cluster of Tributary, a Kafka-compatible message broker
+type: application
+version: 0.2.0
+appVersion: 0.2.0
+kubeVersion: '>=1.30.0-0'
+keywords: [kafka, streaming]

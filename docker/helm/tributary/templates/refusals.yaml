@@ -1,0 +1,68 @@
+{{- /* Refuses what values.schema.json cannot. It makes no object. */}}
+{{- $name := .Release.Name }}
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,39}$" $name) }}
+{{- fail "Services are named like the release, so its name must begin with a letter and have at most 40 letters, digits and dashes" }}
+{{- end }}
+
+{{- /* Takes a prefix, a map of settings, and the settings that it must not have. */}}
+{{- define "tributary.refuseOwned" }}
+{{- range $key, $value := index . 1 }}
+{{- $setting := print (first $) $key }}
+{{- if hasKey (last $) $setting }}
+{{- fail (printf "config: the chart sets %s itself; see its values external, security, zones, controllers and safeShutdownSeconds" $setting) }}
+{{- end }}
+{{- if kindIs "map" $value }}{{ include "tributary.refuseOwned" (list (print $setting ".") $value (last $)) }}{{ end }}
+{{- end }}
+{{- end }}
+{{- $brokers := merge (dict "role" "broker") (pick . "Values" "Release" "Files") }}
+{{- include "tributary.refuseOwned" (list "" .Values.config (omit (include "tributary.wiring" $brokers | fromYaml) "admin.anonymous.role")) }}
+{{- if gt (include "tributary.files" $brokers | len) 200000 }}
+{{- fail "config and files may have 200 kB together. Create large numbers of topics and rules with: tributary apply" }}
+{{- end }}
+
+{{- if and .Values.security.certManager.issuerRef (not .Values.security.enabled) }}
+{{- fail "security.certManager needs security.enabled=true" }}
+{{- end }}
+{{- if and .Values.zones.minimum (eq .Values.zones.source "none") }}
+{{- fail "with zones.source=none brokers have no racks: set zones.minimum=0, or choose another source" }}
+{{- end }}
+
+{{- $external := .Values.external }}
+{{- if $external.enabled }}
+{{- $seen := dict }}
+{{- range $id := int .Values.replicas | until }}
+{{- $host := include "tributary.outsideHost" (list $external $id) }}
+{{- $port := ternary (add $external.firstNodePort $id) (int64 $external.port) (eq $external.type "NodePort") }}
+{{- if and (not $host) (eq $external.type "LoadBalancer") }}
+{{- fail (printf "broker %d must advertise the name of its load balancer: set external.host, such as broker-{id}.example.com, or external.hosts" $id) }}
+{{- end }}
+{{- if and (eq $external.type "NodePort") (eq $port (int64 $external.bootstrapNodePort)) }}
+{{- fail (printf "external.bootstrapNodePort is the port of broker %d" $id) }}
+{{- end }}
+{{- if lt $id (len $external.advertisedPorts) }}{{ $port = index $external.advertisedPorts $id | int64 }}{{ end }}
+{{- $address := printf "%s:%d" $host $port }}
+{{- if and $host (hasKey $seen $address) }}
+{{- fail (printf "brokers %d and %d would both advertise %s: write {id} in external.host, or list external.hosts" (get $seen $address) $id $address) }}
+{{- end }}
+{{- $_ := set $seen $address $id }}
+{{- end }}
+{{- end }}
+
+{{- range $set := include "tributary.sets" . | fromYamlArray }}
+{{- $installed := lookup "apps/v1" "StatefulSet" $.Release.Namespace $set.name | dig "metadata" "annotations" (dict) }}
+{{- range list "security.enabled" "controllers.dedicated" }}
+{{- $was := get $installed (print "fixed.tributary/" .) }}
+{{- if and $was (ne $was (index $.Values (splitList "." . | first) (splitList "." . | last) | toString)) }}
+{{- fail (printf "%s is %s in this cluster and cannot change: old and new pods would not work together. Is a values file missing?" . $was) }}
+{{- end }}
+{{- end }}
+{{- $voters := include "tributary.voters" $ }}
+{{- $founders := get $installed "quorum.tributary/size" | default $voters }}
+{{- if ne $voters $founders }}
+{{- fail (printf "this cluster has %s controller(s), and the chart cannot change that to %s: check replicas and controllers.replicas" $founders $voters) }}
+{{- end }}
+{{- $size := get $installed "volume.tributary/size" | default $set.size }}
+{{- if ne $size $set.size }}
+{{- fail (printf "the volumes of %s have %s, and a StatefulSet cannot change that to %s. See \"Grow the volumes\" in docs/kubernetes.md" $set.name $size $set.size) }}
+{{- end }}
+{{- end }}

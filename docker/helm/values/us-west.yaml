@@ -1,0 +1,126 @@
+# helm install us-west docker/helm/tributary -f docker/helm/values/us-west.yaml
+# `tributary platform render` wrote this file; docs/kubernetes.md explains it.
+image:
+  repository: registry.example/tributary
+  tag: '0.2.0'
+replicas: 3
+resources:
+  requests: {cpu: 4, memory: 8Gi}
+  limits: {memory: 8Gi}
+persistence: {size: 500Gi}
+zones: {minimum: 3}
+
+# Turn it on if clients or links come from outside this Kubernetes cluster, and point each host at its load balancer.
+external:
+  enabled: false
+  type: LoadBalancer
+  hosts:
+    - broker-1.us-west.example
+    - broker-2.us-west.example
+    - broker-3.us-west.example
+
+# kubectl create secret generic stream-us-west --from-file=SECRETS/stream/us-west
+security:
+  enabled: true
+  secret: stream-us-west
+  tls:
+    keystore: keystore
+    truststore: truststore
+  passwords:
+    NODE_PASSWORD: node-password
+    ADMIN_PASSWORD: admin-password
+    MONITOR_PASSWORD: monitor-password
+    BIDDER_PASSWORD: bidder-password
+    LINK_TO_CENTRAL_PASSWORD: link-password-to-central
+
+# The chart overrides the listeners, addresses, racks and directories in these.
+files:
+  - name: us-west.yaml
+    text: |
+      # The cluster us-west. All its brokers read this file, and the first three are its controllers, too.
+      # `tributary platform render` wrote it; docs/platform.md explains it.
+      region: us-west
+      cluster.id: PHbW4MvQRMiAnx5cRaJImg
+      process.roles: broker,controller
+      controller.listener.names: CONTROLLER
+      # Marathon and Kubernetes replace these addresses by names of their own.
+      controller.quorum.bootstrap.servers:
+        - broker-1.us-west.example:9093
+        - broker-2.us-west.example:9093
+        - broker-3.us-west.example:9093
+
+      # Marathon hands out the ports, and gives the HOST that the broker advertises. Elsewhere it advertises the name of its machine.
+      listeners:
+        - {name: CLIENTS, port: '${PORT_CLIENTS:-9092}'}
+        - {name: INTERNAL, port: '${PORT_INTERNAL:-9192}'}
+        - {name: CONTROLLER, port: '${PORT_CONTROLLER:-9093}'}
+      inter.broker.listener.name: INTERNAL
+
+      # Only the probes need no login. The variables have NAME:PASSWORD for each user, and the file with key and certificate for HTTPS.
+      admin.listen: 0.0.0.0:${PORT_ADMIN:-9644}
+      admin.anonymous.role: none
+      admin.users.view: ${ADMIN_VIEWERS:-}
+      admin.users.operate: ${ADMIN_OPERATORS:-}
+      admin.ssl.keystore.location: ${ADMIN_KEYSTORE:-}
+
+      # The replicas of a partition stand in different zones, and consumers read the one in theirs. The machine knows its zone.
+      rack.discovery: require
+      replica.selector.class: org.apache.kafka.common.replica.RackAwareReplicaSelector
+
+      # A write with acks=all needs min.insync.replicas zones.
+      default.replication.factor: 3
+      min.insync.replicas: 2
+      auto.create.topics.enable: false
+      log.dirs: ${MESOS_SANDBOX:-/var/lib/tributary}/data/logs
+
+      # The archive and the settings of the description.
+      tributary.archive.s3.bucket: '${ARCHIVE_BUCKET:-}'
+      tributary.archive.s3.prefix: kafka/
+      tributary.archive.s3.credentials: role
+      tributary.archive.topics: '${ARCHIVE_BUCKET:+.*}'
+      log.retention.ms: 3d
+
+      # The cluster creates what is missing, and never deletes anything because of a file.
+      topics:
+        bids: {partitions: 6}
+        orders: {partitions: 6}
+        payments: {partitions: 6}
+  - name: us-west-closed.yaml
+    text: |
+      # Closes the cluster us-west: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it as a second
+      # --config after us-west.yaml. `tributary platform render` wrote it; docs/platform.md explains the variables.
+      listener.security.protocol.map: CLIENTS:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SASL_SSL
+      ssl.keystore.location: ${TLS_KEYSTORE}
+      ssl.truststore.location: ${TLS_TRUSTSTORE}
+      admin.ssl.keystore.location: ${TLS_KEYSTORE}
+      admin.users.view: monitor:${MONITOR_PASSWORD} ${ADMIN_VIEWERS:-}
+      admin.users.operate: admin:${ADMIN_PASSWORD} ${ADMIN_OPERATORS:-}
+
+      # The brokers log in as `node`, and operators as `admin`.
+      authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
+      super.users: User:node;User:admin
+      sasl.enabled.mechanisms: SCRAM-SHA-512
+      sasl.mechanism.inter.broker.protocol: SCRAM-SHA-512
+      sasl.mechanism.controller.protocol: SCRAM-SHA-512
+      sasl.scram.initial.users: node="${NODE_PASSWORD}" admin="${ADMIN_PASSWORD}"
+      listener.name.clients.scram-sha-512.sasl.jaas.config: >-
+        org.apache.kafka.common.security.scram.ScramLoginModule required username="node" password="${NODE_PASSWORD}";
+      listener.name.internal.scram-sha-512.sasl.jaas.config: >-
+        org.apache.kafka.common.security.scram.ScramLoginModule required username="node" password="${NODE_PASSWORD}";
+      listener.name.controller.scram-sha-512.sasl.jaas.config: >-
+        org.apache.kafka.common.security.scram.ScramLoginModule required username="node" password="${NODE_PASSWORD}";
+
+      users:
+        bidder: {password: '${BIDDER_PASSWORD}'}
+        link-to-central: {password: '${LINK_TO_CENTRAL_PASSWORD}'}
+
+      acls:
+        - {principal: User:bidder, operations: [write], topic: [bids, orders, payments]}
+        - {principal: User:link-to-central, operations: [describe_configs], cluster: true}
+        - {principal: User:link-to-central, operations: [describe], group: billing-, pattern: prefixed}
+        - {principal: User:link-to-central, operations: [read, describe_configs], topic: bids}
+        - {principal: User:link-to-central, operations: [read, describe_configs], topic: orders}
+        - {principal: User:link-to-central, operations: [read, describe_configs], topic: payments}
+
+      quotas:
+        - {user: bidder, producer_byte_rate: 50MiB}
