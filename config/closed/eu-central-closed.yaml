@@ -7,9 +7,9 @@ admin.ssl.keystore.location: ${TLS_KEYSTORE}
 admin.users.view: monitor:${MONITOR_PASSWORD} ${ADMIN_VIEWERS:-}
 admin.users.operate: admin:${ADMIN_PASSWORD} ${ADMIN_OPERATORS:-}
 
-# The brokers log in as `node`, and operators as `admin`.
+# The brokers log in as `node`, or as `node2` after a change of their password. Operators log in as `admin`.
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
-super.users: User:node;User:admin
+super.users: User:node;User:node2;User:admin
 sasl.enabled.mechanisms: SCRAM-SHA-512
 sasl.mechanism.inter.broker.protocol: SCRAM-SHA-512
 sasl.mechanism.controller.protocol: SCRAM-SHA-512

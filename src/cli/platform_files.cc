@@ -22,7 +22,7 @@ void show_file_changes(Output& out, const FileChanges& changes) {
     json.push_back({{"file", path}, {"state", name_of(action)}});
   }
   out.show(table, json);
-  if (table.empty() && !out.json()) out.print(fmt::format("all {} files are up to date\n", changes.size()));
+  if (table.empty() && !out.json()) out.print("all files are up to date\n");
 }
 
 void report_files(Output& out, const FileChanges& changes, FileAction action, std::string_view text) {
@@ -38,11 +38,14 @@ void report_differences(Output& out, const FileChanges& changes) {
   report_files(out, changes, FileAction::kObsolete, "the description no longer has it");
 }
 
-Status check_secrets(Output& out, const PlatformOptions& options, const platform::Description& description) {
-  for (const std::string& path : platform::missing_secrets(options.secrets, description))
-    out.failure(fmt::format("{}/{}", options.secrets, path), "the secret is missing");
-  if (!out.failed()) return {};
-  return fail(Errc::kNotFound, "nothing was written; 'tributary platform secrets' creates missing secrets");
+Status report_secrets(Session& session, const PlatformOptions& options,
+                      const platform::Description& description) {
+  for (const auto& [path, fault] : platform::check_secrets(options.secrets, description, session.now()))
+    session.out.failure(fmt::format("{}/{}", options.secrets, path), fault);
+  if (!session.out.failed()) return {};
+  return fail(Errc::kNotFound,
+              "correct these secrets; 'tributary platform secrets' creates those that are missing, and with "
+              "--renew all certificates");
 }
 
 }  // namespace
@@ -58,7 +61,7 @@ Result<platform::Description> read_description(Session& session, const PlatformO
 Status platform_render(Session& session, const PlatformRenderOptions& options) {
   Output& out = session.out;
   TRIBUTARY_ASSIGN(const auto description, read_description(session, options));
-  if (!options.secrets.empty()) TRIBUTARY_TRY(check_secrets(out, options, description));
+  if (!options.secrets.empty()) TRIBUTARY_TRY(report_secrets(session, options, description));
   TRIBUTARY_ASSIGN(const FileChanges changes,
                    platform::write_files(options.directory, platform::render(description),
                                          {.dry_run = options.check, .force = options.force})
@@ -67,6 +70,9 @@ Status platform_render(Session& session, const PlatformRenderOptions& options) {
       out, changes, FileAction::kConflict,
       "it was edited by hand, and the description changes it; move the edit into the description, or "
       "repeat it after --force");
+  report_files(out, changes, FileAction::kOtherCluster,
+               "it has another cluster.id, and brokers refuse the data of another cluster; write that id "
+               "into the description, or give --force for a new cluster");
   if (options.check) report_differences(out, changes);
   if (out.failed()) return fail(Errc::kExists, "nothing was written");
   show_file_changes(out, changes);
@@ -80,10 +86,9 @@ Status platform_secrets(Session& session, const PlatformSecretsOptions& options)
   TRIBUTARY_ASSIGN(const FileChanges changes,
                    platform::create_secrets(options.secrets, description, options.renew, session.now())
                        .map_error(of_local_files));
-  show_file_changes(session.out, changes);
-  report_files(session.out, changes, FileAction::kMissing,
-               "another system issues this secret; write it into the file");
-  return {};
+  Status checked = report_secrets(session, options, description);
+  if (checked || !changes.empty()) show_file_changes(session.out, changes);
+  return checked;
 }
 
 }  // namespace tributary::cli

@@ -42,6 +42,29 @@ void add_archive_state(Session& session, ClusterState& state) {
   state.faults.push_back("archive: " + status->faults.front().reason);
 }
 
+void add_missing_topics(ClusterState& state, std::string_view verb, const std::vector<std::string>& topics) {
+  if (topics.empty()) return;
+  state.faults.push_back(
+      fmt::format("{} {}{}; deploy the rendered files, or run 'tributary apply' with them", verb,
+                  topics.front(), topics.size() > 1 ? fmt::format(" and {} more", topics.size() - 1) : ""));
+}
+
+void compare_topics(ClusterState& state) {
+  std::vector<std::string> missing;
+  for (const platform::Declaration& topic : state.described->topics) {
+    if (state.health->metadata.find(topic.name) == nullptr) missing.push_back(topic.name);
+  }
+  add_missing_topics(state, "it lacks the topic", missing);
+  for (auto [source, uncopied] : state.described->copied_topics) {
+    const LinkStatus& link = *std::ranges::find(state.links, source, &LinkStatus::name);
+    std::set<std::string_view> copied;
+    for (const LinkPartition& partition : link.partitions) copied.insert(partition.source_topic);
+    std::erase_if(uncopied, [&](const std::string& topic) { return copied.contains(topic); });
+    if (link.state == "running")
+      add_missing_topics(state, fmt::format("its link from {} does not copy", source), uncopied);
+  }
+}
+
 void add_link_states(Session& session, ClusterState& state) {
   auto links = read_links(session);
   if (!links) return state.faults.push_back("links: " + links.error().message);
@@ -69,6 +92,7 @@ Status fill_cluster_state(Session& session, ClusterState& state) {
         fmt::format("{} of its {} brokers run", metadata.brokers.size(), state.described->size.brokers));
   if (!state.health->fault.empty()) state.faults.push_back(state.health->fault);
   add_link_states(session, state);
+  compare_topics(state);
   add_archive_state(session, state);
   return {};
 }

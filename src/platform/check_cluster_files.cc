@@ -37,10 +37,36 @@ void report(Reader& reader, const Cluster& cluster, const std::vector<TracedFile
   reader.error(is_traced ? file->origins[line - 1] : cluster.position, std::move(error.text));
 }
 
+// A broker notices these only when it runs.
+std::vector<config::ConfigError> check_cluster_settings(const Cluster& cluster,
+                                                        const config::Values& values) {
+  std::vector<config::ConfigError> errors;
+  const std::string super_users = ";" + replaced(values.get_string("super.users"), " ", "") + ";";
+  for (const std::string& user : {cluster.node_user, std::string("admin")}) {
+    if (cluster.is_closed() && super_users.find(fmt::format(";User:{};", user)) == std::string::npos)
+      errors.push_back(
+          {values.origin("super.users").where, fmt::format("super.users must have User:{}", user)});
+  }
+  if (values.get_int("min.insync.replicas") > cluster.replicas)
+    errors.push_back({values.origin("min.insync.replicas").where,
+                      fmt::format("min.insync.replicas is more than the {} replicas", cluster.replicas)});
+  return errors;
+}
+
+void check_topic_names(Reader& reader, const Cluster& cluster) {
+  std::map<std::string, std::string> names;
+  for (const auto& [name, fields] : cluster.topics) {
+    if (const auto [first, fresh] = names.emplace(replaced(name, ".", "_"), name); !fresh)
+      reader.error(fields.position,
+                   fmt::format("topic {} collides with {}: names must differ in more than . and _", name,
+                               first->second));
+  }
+}
+
 // Checks the links into one cluster against the topics that both sides declare.
 class FlowCheck {
  public:
-  FlowCheck(Reader& reader, const Cluster& target) : reader_(reader), target_(target) {
+  FlowCheck(Reader& reader, Cluster& target) : reader_(reader), target_(target) {
     for (const Declaration& topic : target.topics) is_mirror_[topic.name] = false;
   }
 
@@ -78,25 +104,29 @@ class FlowCheck {
     const bool mirrors = flow.mode == link::FlowMode::kMirror;
     for (const Declaration& topic : source.topics) {
       if (!patterns->match(topic.name)) continue;
+      target_.copied_topics[source.name].push_back(topic.name);
       const auto [first, fresh] = is_mirror_.emplace(link::destination_of(link, flow, topic.name), mirrors);
       if (!fresh && (mirrors || first->second))
-        reader_.error(position,
-                      fmt::format("topic {} of cluster {} would be a mirror, but it is also declared "
-                                  "or has another source; use into: '{{link}}.{{topic}}'",
-                                  first->first, target_.name));
+        reader_.error(
+            position,
+            fmt::format("topic {} of cluster {} would be a mirror, but it is also declared "
+                        "or has another source; do not declare it, and use into: '{{link}}.{{topic}}'",
+                        first->first, target_.name));
     }
   }
 
   Reader& reader_;
-  const Cluster& target_;
+  Cluster& target_;
   std::map<std::string, bool> is_mirror_;  // by topic of the target
 };
 
 }  // namespace
 
-void check_cluster_files(Reader& reader, const Description& description, const Cluster& cluster) {
+void check_cluster_files(Reader& reader, const Description& description, Cluster& cluster) {
   const auto files = traced_cluster_files(description, cluster);
-  const config::LoadResult loaded = load_files(cluster, files);
+  check_topic_names(reader, cluster);
+  config::LoadResult loaded = load_files(cluster, files);
+  if (loaded.errors.empty()) loaded.errors = check_cluster_settings(cluster, loaded.values);
   for (const config::ConfigError& error : loaded.errors) report(reader, cluster, files, error);
   if (!loaded.errors.empty()) return;
   FlowCheck flows(reader, cluster);

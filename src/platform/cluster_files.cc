@@ -53,20 +53,20 @@ admin.ssl.keystore.location: ${{TLS_KEYSTORE}}
 admin.users.view: monitor:${{MONITOR_PASSWORD}} ${{ADMIN_VIEWERS:-}}
 admin.users.operate: admin:${{ADMIN_PASSWORD}} ${{ADMIN_OPERATORS:-}}
 
-# The brokers log in as `node`, and operators as `admin`.
+# The brokers log in as `node`, or as `node2` after a change of their password. Operators log in as `admin`.
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
-super.users: User:node;User:admin
+super.users: User:node;User:node2;User:admin
 sasl.enabled.mechanisms: SCRAM-SHA-512
 sasl.mechanism.inter.broker.protocol: SCRAM-SHA-512
 sasl.mechanism.controller.protocol: SCRAM-SHA-512
-sasl.scram.initial.users: node="${{NODE_PASSWORD}}" admin="${{ADMIN_PASSWORD}}"
+sasl.scram.initial.users: {node}="${{NODE_PASSWORD}}" admin="${{ADMIN_PASSWORD}}"
 listener.name.clients.{login}
 listener.name.internal.{login}
 listener.name.controller.{login}
 )";
 
 constexpr std::string_view kNodeLogin = R"(scram-sha-512.sasl.jaas.config: >-
-  org.apache.kafka.common.security.scram.ScramLoginModule required username="node" password="${NODE_PASSWORD}";)";
+  org.apache.kafka.common.security.scram.ScramLoginModule required username="{}" password="${{NODE_PASSWORD}}";)";
 
 class FileWriter {
  public:
@@ -147,8 +147,9 @@ YamlNode link_credentials(const Cluster& source, const Cluster& target) {
 
 TracedFile closed_file(const Description& description, const Cluster& cluster) {
   FileWriter file(fmt::format("config/closed/{}-closed.yaml", cluster.name), cluster);
-  file.add_defaults(
-      fmt::format(kClosedTemplate, fmt::arg("cluster", cluster.name), fmt::arg("login", kNodeLogin)));
+  file.add_defaults(fmt::format(kClosedTemplate, fmt::arg("cluster", cluster.name),
+                                fmt::arg("node", cluster.node_user),
+                                fmt::arg("login", fmt::format(kNodeLogin, cluster.node_user))));
   file.add_map("users:", cluster.users);
   file.add_list("acls:", cluster.acls);
   file.add_list("quotas:", cluster.quotas);

@@ -24,7 +24,7 @@ void read_description(Reader& reader, const YamlNode& root, Description& descrip
   if (!reader.has_errors()) read_links(reader, root, members, description);
   if (!reader.has_errors()) read_secrets(reader, root, description);
   if (reader.has_errors()) return;
-  for (const Cluster& cluster : description.clusters) check_cluster_files(reader, description, cluster);
+  for (Cluster& cluster : description.clusters) check_cluster_files(reader, description, cluster);
 }
 
 }  // namespace

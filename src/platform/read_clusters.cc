@@ -14,8 +14,9 @@ constexpr size_t kMostClusters = 200;
 constexpr int64_t kMostBrokers = 500;
 constexpr Form kIdForm{R"(\w[\w-]{20}[AQgw])", "a cluster id has 22 characters; leave it out to get one"};
 constexpr Form kPlaceForm{R"(\w[\w./-]{0,62})", "use up to 63 letters, digits and _./-"};
-constexpr Form kHostForm{R"([a-z0-9][a-z0-9-]*(\.[a-z0-9-]+)*)",
-                         "give a host name in lower case or an IPv4 address, without a port"};
+constexpr Form kHostForm{
+    R"(([a-z0-9][a-z0-9-]*\.)*(\d[\d-]*)?[a-z][a-z0-9-]*|((25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(25[0-5]|2[0-4]\d|1?\d?\d))",
+    "give a host name in lower case or an IPv4 address, without a port"};
 constexpr Form kNamesForm{R"((\*\.)?[a-z0-9][a-z0-9-]*(\.[a-z0-9-]+)*)",
                           "give a host name in lower case, *.DOMAIN or an IPv4 address, without a port"};
 constexpr Form kAddressForm{R"([a-z0-9][a-z0-9-]*(\.[a-z0-9-]+)*:\d+)", "write HOST:PORT in lower case"};

@@ -65,7 +65,10 @@ class SecretsReader {
   void close(Cluster& cluster) {
     add(cluster, kKeystoreVariable, keystore_, position_).kind = Secret::Kind::kKeystore;
     add(cluster, kTruststoreVariable, truststore_, position_).kind = Secret::Kind::kTruststore;
-    for (const char* user : {"node", "admin", "monitor"})
+    if (passwords_.contains("node2")) cluster.node_user = "node2";
+    add(cluster, password_variable("node"), password_of(cluster.node_user, position_), position_);
+    taken_.emplace(cluster.name, password_variable("node2"));
+    for (const char* user : {"admin", "monitor"})
       add(cluster, password_variable(user), password_of(user, position_), position_);
     for (auto& [user, fields] : cluster.users) {
       add(cluster, password_variable(user), password_of(user, fields.position), fields.position);

@@ -13,8 +13,8 @@ Members read_clusters(Reader& reader, const YamlNode& root, Description& descrip
 void read_links(Reader& reader, const YamlNode& root, const Members& members, Description& description);
 // Also gives each link a user with the rights that it needs at its source.
 void read_secrets(Reader& reader, const YamlNode& root, Description& description);
-// Loads the cluster's files as a broker would.
-void check_cluster_files(Reader& reader, const Description& description, const Cluster& cluster);
+// Loads the cluster's files as a broker would, and notes which topics its links copy.
+void check_cluster_files(Reader& reader, const Description& description, Cluster& cluster);
 
 // The user as which `cluster` logs in at its sources, and the variable with its password for one of them.
 inline std::string link_user(const Cluster& cluster) { return "link-to-" + cluster.name; }

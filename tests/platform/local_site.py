@@ -90,10 +90,13 @@ class Site:
                 "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": user,
                 "sasl.password": self.secret(cluster, f"{user}-password").read_text()}
 
-    def deploy(self, shards: int) -> None:
+    def render(self) -> None:
         self.file.write_text(yaml.safe_dump(self.description, sort_keys=False))
         self.platform("secrets")
         self.platform("render", "--dir", self.directory)
+
+    def deploy(self, shards: int) -> None:
+        self.render()
         for broker in self.brokers:
             self.start(broker, shards)
 
@@ -102,7 +105,7 @@ class Site:
                      "TLS_TRUSTSTORE": str(self.secret(broker.cluster, "truststore"))}
         for file in self.secret(broker.cluster, "").glob("*-password*"):
             variables[f"{file.name.replace('-password', '')}_password".upper().replace("-", "_")] = file.read_text()
-        return os.environ | variables
+        return os.environ | variables | {"NODE_PASSWORD": variables.get("NODE2_PASSWORD") or variables["NODE_PASSWORD"]}
 
     def start(self, broker: Broker, shards: int) -> None:
         """The brokers share a machine, so each is told its address, its folder and its share of the CPUs."""

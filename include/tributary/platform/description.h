@@ -2,6 +2,7 @@
 // docs/platform.md explains the file.
 #pragma once
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -64,6 +65,7 @@ struct Cluster {
   std::vector<std::string> bootstrap;  // HOST:PORT at which other clusters and the operator reach it
   std::vector<std::string> names;      // all names and addresses of its brokers; may begin with *.
   std::vector<Secret> secrets;         // all that its brokers need; empty if the platform is open
+  std::string node_user = "node";      // or node2: the brokers take turns to change their password
   int64_t replicas = 3;
   std::vector<Declaration> settings;
   std::vector<Declaration> topics;
@@ -71,6 +73,8 @@ struct Cluster {
   std::vector<config::YamlNode> acls;
   std::vector<config::YamlNode> quotas;
   std::vector<Declaration> links;  // named like the clusters that they copy from
+  // For each link, the declared topics of its source that its flows select.
+  std::map<std::string, std::vector<std::string>> copied_topics;
 
   bool is_closed() const { return !secrets.empty(); }
   const Secret& secret(std::string_view variable) const;  // it must be there

@@ -1,6 +1,7 @@
 // The two folders that the operator keeps: rendered files, and secrets. An interrupted call can be repeated.
 #pragma once
 #include <filesystem>
+#include <map>
 
 #include "tributary/platform/render.h"
 
@@ -11,10 +12,10 @@ struct FileChange {
     kUnchanged,
     kCreated,
     kUpdated,
-    kEdited,    // by hand; the description has no news for it, so it stays
-    kConflict,  // edited by hand, and the description has news for it
-    kObsolete,  // an earlier description had it; it stays
-    kMissing,   // a secret that only the operator can supply
+    kEdited,        // by hand; the description has no news for it, so it stays
+    kConflict,      // edited by hand, and the description has news for it
+    kOtherCluster,  // it has another cluster.id
+    kObsolete,      // an earlier description had it; it stays
   };
 
   std::string path;
@@ -27,12 +28,14 @@ struct WriteOptions {
   bool force = false;  // replaces files that were edited
 };
 
-// Writes nothing if there is a conflict. A list of checksums in the folder tells which files were edited.
+// Writes nothing for kConflict or kOtherCluster. A list of checksums in the folder tells which files were
+// edited.
 Result<std::vector<FileChange>> write_files(const std::filesystem::path& folder,
                                             const std::vector<File>& files, const WriteOptions& options);
 
-// Returns the paths of the secrets that are missing or empty.
-std::vector<std::string> missing_secrets(const std::filesystem::path& folder, const Description& description);
+// Returns what is wrong with each secret that is missing or would not work, by its path.
+std::map<std::string, std::string> check_secrets(const std::filesystem::path& folder,
+                                                 const Description& description, int64_t now_ms);
 
 // Creates the missing passwords and certificates. It renews a certificate of its own authority if `renew`
 // is set, or if the cluster's names have changed.

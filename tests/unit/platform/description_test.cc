@@ -35,13 +35,13 @@ TEST(Description, DerivedId_NeverChanges) {
 }
 
 TEST(Description, Settings_ReplaceThoseOfTheKindAndOfBothFiles) {
-  const std::string text = files_of(
-      edited(kSmall, "region: aws/eu-west-1",
-             "settings: {log.retention.ms: 1d, rack.discovery: try, super.users: 'User:node;User:ops'}"),
-      "eu-west");
+  const std::string text = files_of(edited(kSmall, "region: aws/eu-west-1",
+                                           "settings: {log.retention.ms: 1d, rack.discovery: try, "
+                                           "super.users: 'User:node;User:admin;User:ops'}"),
+                                    "eu-west");
   for (const char* there : {"log.retention.ms: 1d", "rack.discovery: try", "User:ops"})
     EXPECT_THAT(text, HasSubstr(there));
-  for (const char* gone : {": 3d", "discovery: require", "User:admin"})
+  for (const char* gone : {": 3d", "discovery: require", "User:node2"})
     EXPECT_THAT(text, Not(HasSubstr(gone)));
 }
 
@@ -58,6 +58,10 @@ TEST(Description, Mistakes_AreNamedWithTheirLines) {
       {"retention.ms: 3d", "dirs: '${DISK}'", 9, "secrets.variables"},
       {"log: {retention.ms: 3d}", "ssl.key.password: hunter2", 9, "is a secret"},
       {"log: {retention.ms: 3d}", "cluster.id: x", 9, "use \"id\""},
+      {"log: {retention.ms: 3d}", "super.users: 'User:admin'", 9, "must have User:node"},
+      {"log: {retention.ms: 3d}", "min.insync.replicas: 4", 9, "more than the 3 replicas"},
+      {"orders: {config", "a.b: {}\n      a_b: {}\n      orders: {config", 13, "collides"},
+      {"10.0.0.3", "10.0.0.322", 18, "not allowed"},
       {"[write]", "[wirte]", 14, "wirte"},
       {"secrets:", "  - {from: central, to: eu-west}\nsecrets:", 20, "loop: eu-west -> central -> eu-west"},
       {"secrets:", "  - {from: eu-west, to: central}\nsecrets:", 25, "already"},

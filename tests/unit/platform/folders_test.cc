@@ -31,6 +31,12 @@ class Folders : public testing::Test {
   std::string secrets(std::string_view text, bool renew = false) const {
     return told(create_secrets(folder_, parsed(text), renew, SystemClock().wall_ms()));
   }
+  std::string faults(std::string_view text) const {
+    std::string all;
+    for (const auto& [path, fault] : check_secrets(folder_, parsed(text), SystemClock().wall_ms()))
+      all += fmt::format("{}: {};", path, fault);
+    return all;
+  }
   std::string read(const std::string& path) const { return text_of_file(folder_ / path); }
 
   std::filesystem::path folder_;
@@ -62,9 +68,9 @@ TEST_F(Folders, EditedFile_IsReplacedOnlyByForce) {
 }
 
 TEST_F(Folders, Secrets_AreCreatedOnce) {
-  EXPECT_THAT(missing_secrets(folder_, parsed(kSmall)), testing::Contains("stream/central/keystore"));
+  EXPECT_THAT(faults(kSmall), testing::HasSubstr("stream/central/keystore: the secret is missing"));
   secrets(kSmall);
-  EXPECT_THAT(missing_secrets(folder_, parsed(kSmall)), testing::IsEmpty());
+  EXPECT_EQ(faults(kSmall), "");
   EXPECT_EQ(secrets(kSmall), "");
   EXPECT_EQ(read("stream/eu-west/link-password-to-central"),
             read("stream/central/link-password-from-eu-west"));
@@ -75,19 +81,62 @@ TEST_F(Folders, Secrets_AreCreatedOnce) {
 
 TEST_F(Folders, Certificate_FollowsTheNamesOfItsCluster) {
   secrets(kSmall);
+  EXPECT_THAT(faults(edited(kSmall, "brokers: 6", "brokers: 9")), testing::HasSubstr("other names"));
   EXPECT_EQ(secrets(edited(kSmall, "brokers: 6", "brokers: 9")), "stream/us-east/keystore updated;");
   EXPECT_EQ(
       secrets(kSmall, true),
-      "stream/central/keystore updated;stream/eu-west/keystore updated;stream/us-east/keystore updated;");
+      "stream/eu-west/keystore updated;stream/us-east/keystore updated;stream/central/keystore updated;");
 }
 
 TEST_F(Folders, SecretsOfOtherSystems_AreNeverMadeUp) {
+  const std::string text = std::string(kSmall) + "  variables: {AWS_SECRET_ACCESS_KEY: aws}";
+  secrets(text);
+  EXPECT_THAT(faults(text), testing::HasSubstr("stream/central/aws: the secret is missing"));
+}
+
+TEST_F(Folders, LostAuthority_GetsNoSuccessor) {
   secrets(kSmall);
-  std::ofstream(folder_ / "stream/central/truststore") << "another authority";
-  std::filesystem::remove(folder_ / "stream/central/keystore");
-  EXPECT_EQ(secrets(kSmall), "stream/central/keystore missing;");
-  EXPECT_THAT(secrets(std::string(kSmall) + "  variables: {AWS_SECRET_ACCESS_KEY: aws}"),
-              testing::HasSubstr("stream/central/aws missing;"));
+  std::filesystem::remove_all(folder_ / ".authority");
+  EXPECT_EQ(secrets(kSmall) + faults(kSmall), "");
+  EXPECT_THAT(secrets(edited(kSmall, "  central:", "  rome: {kind: edge}\n  central:")),
+              testing::HasSubstr("restore that folder"));
+}
+
+TEST_F(Folders, LostPasswordOfALink_ComesBackFromTheOtherSide) {
+  secrets(kSmall);
+  for (const std::string path :
+       {"stream/eu-west/link-password-to-central", "stream/central/link-password-from-eu-west"}) {
+    const std::string before = read(path);
+    std::filesystem::remove(folder_ / path);
+    EXPECT_EQ(secrets(kSmall), path + " created;");
+    EXPECT_EQ(read(path), before);
+  }
+}
+
+TEST_F(Folders, BrokenSecrets_AreNamed) {
+  secrets(kSmall);
+  const std::pair<std::string, std::string> broken[] = {
+      {"keystore", read("stream/central/keystore").substr(0, 300)},
+      {"keystore", read("stream/eu-west/keystore")},
+      {"truststore", "junk"},
+      {"admin-password", "a b"},
+      {"node-password", "secret\n"},
+      {"link-password-from-eu-west", "another"}};
+  for (const auto& [name, text] : broken) {
+    const std::string path = "stream/central/" + name, before = read(path);
+    std::ofstream(folder_ / path) << text;
+    EXPECT_EQ(secrets(kSmall), "");
+    EXPECT_THAT(faults(kSmall), testing::HasSubstr(path));
+    std::ofstream(folder_ / path) << before;
+  }
+}
+
+TEST_F(Folders, RenamedPlatform_DoesNotChangeTheIdsInSilence) {
+  write(render(parsed(kSmall)));
+  const std::string before = read("config/regions/central.yaml");
+  EXPECT_THAT(write(render(parsed(edited(kSmall, "name: stream", "name: shop")))),
+              testing::HasSubstr("central.yaml other-cluster"));
+  EXPECT_EQ(read("config/regions/central.yaml"), before);
 }
 
 }  // namespace
