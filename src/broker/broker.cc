@@ -9,6 +9,7 @@
 #include "api/api_table.h"
 #include "api/broker_context.h"
 #include "api/fetch_session.h"
+#include "api/silent_leaders.h"
 #include "archive/archive_services.h"
 #include "archive/archived_producers.h"
 #include "archive/shard_archive.h"
@@ -180,6 +181,7 @@ struct Broker::Impl {
   StableOffsets stable_offsets{context};
   ArchiveServices archive_services{context, values};
   DeclarationKeeper declarations{context};
+  SilentLeaders silent_leaders{context};
   config::Listeners listeners;
   NodeDirectories directories;
   std::vector<std::unique_ptr<net::Acceptor>> acceptors;
@@ -470,6 +472,7 @@ void Broker::Impl::follow_metadata() {
     context.directory_cordons->reconfigure(*image);
     context.links->reconfigure(image);
     declarations.follow(image);
+    silent_leaders.follow(image);
     find_shared_addresses(*image, context.node_id, context.problems);
   });
 }

@@ -133,6 +133,10 @@ constexpr Setting kRows[] = {
      .allowed = "[0,]", .own = true, .listed = false,
      .doc = "After SIGTERM a broker serves on for at most this long, while partitions would refuse writes without it or "
             "the controllers would lose their majority. It does not wait if all brokers stop."},
+    {.name = "silent.leader.notice.enable", .type = kBoolean, .default_value = "true", .reloadable = true,
+     .own = true, .listed = false,
+     .doc = "When a leader's machine goes silent, make producers without idempotence ask for the new leaders at once: "
+            "see [availability.md](availability.md#silent-machines)."},
     {.name = "state.dir", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Directory for data that the broker derives from its logs and can rebuild. By default the first of "
             "`log.dirs` with `.state` appended."},

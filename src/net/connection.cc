@@ -132,6 +132,7 @@ void Connection::mute_for(std::chrono::nanoseconds time) {
 void Connection::close_after(std::chrono::nanoseconds time, std::string why) {
   if (closed_) return;
   muted_ = true;
+  muted_until_ = TimerQueue::TimePoint::max();  // no quota replaces this timer
   want(0);
   pause_ = thread_.timers().after(time, [this, why = std::move(why)] { close_loudly(why); });
 }

@@ -88,6 +88,8 @@ class Connection final
   };
   std::shared_ptr<const Note> quotas;
   std::shared_ptr<const void> counted_as_anonymous;
+  // What a producer is told because a leader has gone silent.
+  std::shared_ptr<const Note> leader_notice;
 
  private:
   enum class Stage : uint8_t { kHandshake, kLogin, kOpen };

@@ -55,6 +55,10 @@ class IoThread {
   std::shared_ptr<Connection> adopt(Descriptor socket, const boost::asio::ip::tcp::endpoint& peer,
                                     const BoundListener& listener, ConnectionCounts::Place place);
   void close_connections();
+  // `visit` must not close them.
+  void for_each_connection(const auto& visit) {
+    for (auto& connection : connections_) visit(connection);
+  }
   void memory_released();
 
   // Called by connections.

@@ -6,6 +6,7 @@
 #include "api/cut_off.h"
 #include "api/handlers.h"
 #include "api/leader_hints.h"
+#include "api/silent_leaders.h"
 #include "partitions/full_disks.h"
 #include "partitions/partitions_context.h"
 #include "shard/shard.h"
@@ -170,6 +171,7 @@ class ProduceOperation final : public replica::AppendObserver,
   std::vector<Answer*> answers_;  // by slot, into response_; null when it is final
   Countdown pending_;
   bool failed_ = false;
+  bool gives_hints_ = true;
   bool misdirected_ = false;  // this broker does not lead one of the partitions
   net::TimerQueue::Handle timeout_;
 };
@@ -287,6 +289,11 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
   const auto refusal = refused_on(shard).keep_order(range, [&]() -> RefusedBatches::Refusal {
     if (place.error != ErrorCode::kNone) return storage::AppendError{place.error, {}, {}};
     if (auto fault = fault_of(data.records, request_->version())) return fault;
+    if (request_->connection().leader_notice && acks_ != 0 && !range &&
+        take_leader_notice(*request_, place.topic_id)) {
+      gives_hints_ = false;  // with a hint, the producer would not ask
+      return storage::AppendError{ErrorCode::kNotLeaderOrFollower, "Leaders of this topic have changed", {}};
+    }
     const MutableBytes batch = mutable_bytes(*data.records);
     const bool is_transactional = range && range->is_transactional;
     if (is_transactional && !transactional_id_)
@@ -353,7 +360,8 @@ void ProduceOperation::finish() {
   timeout_.cancel();
   if (failed_) request_->count_error();
   const control::ImagePtr image = request_->shard().image();  // what hints point into
-  if (failed_ && request_->version() >= kProduceHintsSince && can_give_hints(request_->shard()))
+  if (failed_ && gives_hints_ && request_->version() >= kProduceHintsSince &&
+      can_give_hints(request_->shard()))
     add_leader_hints(*image);
   if (misdirected_ && request_->shard().replicas().is_cut_off()) send_away(*request_);
   if (acks_ != 0) return request_->respond(response_);
