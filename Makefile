@@ -117,6 +117,11 @@ fault: build java    ## faults of real processes and networks under load; SECOND
 
 ## Test with real processes
 
+year: programs java    ## availability under the events of a year, in half an hour; OPTIONS='--sample 1' or --kafka
+	@.ci/install year network
+	@tests/year/run --self-test
+	@tests/year/run $(OPTIONS)
+
 recovery: build    ## each way out of docs/recovery.md, with real brokers
 	@.ci/run $$(.ci/plan all | grep -o 'recovery-[^ ]*')
 
@@ -216,6 +221,6 @@ java:
 	@.ci/install java
 
 .PHONY: help run cluster demo platform secure-demo streams-demo archive-demo programs build install package clean test lint format races
-.PHONY: marathon salt asan tsan sim planted fuzz bad-days
 .PHONY: image kubernetes compose charts
+.PHONY: marathon salt asan tsan sim planted fuzz bad-days year
 .PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction checks tiered bench tools java
