@@ -661,7 +661,7 @@ void Broker::note_refused_reload() {
   raise_warning(
       kNotReloaded,
       "the configuration is invalid, so the previous settings and users stay, and the next start would "
-      "fail; correct what this node's log names, and send SIGHUP again");
+      "fail; correct what this node's log names, and send SIGHUP again. A new variable needs a restart");
 }
 
 void Broker::reload(const config::Values& loaded) {

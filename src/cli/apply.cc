@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "declared_facts.h"
+#include "text.h"
 #include "tributary/declared/requests.h"
 
 namespace tributary::cli {
@@ -39,7 +40,8 @@ struct AppliedStatus {
 AppliedStatus status_after(const Difference& one, const AppliedSteps& applied, const ApplyOptions& options) {
   using enum declared::Step;
   if (!one.reason.empty()) return {"LEFT", one.reason};
-  if (one.step == kPassword && !options.passwords) return {"LEFT", "the user exists; --passwords adds this mechanism"};
+  if (one.step == kPassword && !options.passwords)
+    return {"LEFT", "the user exists; --passwords adds this mechanism"};
   const auto found = applied.find(&one);
   if (found == applied.end()) return {"UNKNOWN", ""};
   if (!found->second.is_done()) return {"FAILED", found->second.text()};
@@ -47,7 +49,8 @@ AppliedStatus status_after(const Difference& one, const AppliedSteps& applied, c
   return {options.dry_run ? "WOULD-CHANGE" : "CHANGED", ""};
 }
 
-void show_applied(Output& out, const declared::Plan& plan, const AppliedSteps& applied, const ApplyOptions& options) {
+void show_applied(Output& out, const declared::Plan& plan, const AppliedSteps& applied,
+                  const ApplyOptions& options) {
   const auto cell = [](const std::string& text) { return text.empty() ? "-" : text; };
   const auto field = [](const std::string& text) { return text.empty() ? Json() : Json(text); };
   Table table({"TYPE", "NAME", "FIELD", "ACTUAL", "DECLARED", "STATUS"});
@@ -55,20 +58,34 @@ void show_applied(Output& out, const declared::Plan& plan, const AppliedSteps& a
   for (const Difference& one : plan.differences) {
     const auto [status, reason] = status_after(one, applied, options);
     const bool was_deleted = one.step == declared::Step::kRecreate;
-    table.add({std::string(one.type()), one.name, cell(one.field), was_deleted ? "(deleted)" : cell(one.actual),
-               cell(one.declared), status});
-    json.push_back({{"type", one.type()}, {"name", one.name}, {"field", field(one.field)},
-                    {"actual", field(one.actual)}, {"declared", field(one.declared)}, {"deleted", was_deleted},
-                    {"status", status}, {"reason", field(reason)}, {"where", one.where}});
+    table.add({std::string(one.type()), one.name, cell(one.field),
+               was_deleted ? "(deleted)" : cell(one.actual), cell(one.declared), status});
+    json.push_back({{"type", one.type()},
+                    {"name", one.name},
+                    {"field", field(one.field)},
+                    {"actual", field(one.actual)},
+                    {"declared", field(one.declared)},
+                    {"deleted", was_deleted},
+                    {"status", status},
+                    {"reason", field(reason)},
+                    {"where", one.where}});
     if (!reason.empty()) out.failure(fmt::format("{}: {}", one.where, one.title()), reason);
   }
   out.show(table, json);
 }
 
+Result<config::Declarations> read_declarations(Output& out, const std::vector<std::string>& files) {
+  auto declarations = config::load_declarations(files, config::real_surroundings());
+  if (declarations) return declarations;
+  for (const std::string& line : split(declarations.error().message, '\n')) out.note(printable(line));
+  return fail(Errc::kInvalidArgument,
+              "nothing was changed; this command takes the files that brokers get with --config");
+}
+
 }  // namespace
 
 Status apply_files(Session& session, const ApplyOptions& options) {
-  TRIBUTARY_ASSIGN(const auto declarations, config::load_declarations(options.files, config::real_surroundings()));
+  TRIBUTARY_ASSIGN(const auto declarations, read_declarations(session.out, options.files));
   if (declarations.size() == 0)
     return fail(Errc::kInvalidArgument, "these files declare no topics, users, acls or quotas");
   TRIBUTARY_ASSIGN(declared::Facts facts, read_declared_facts(session, declarations));
@@ -86,10 +103,12 @@ Status apply_files(Session& session, const ApplyOptions& options) {
       chosen, [&](declared::AnyCall& call) { return std::visit(send, call); },
       [&](const Difference& one, const declared::Outcome& outcome) { applied[&one] = outcome; });
   show_applied(session.out, plan, applied, options);
-  if (plan.differences.empty()) session.out.note(fmt::format("the cluster has all {} declarations", declarations.size()));
+  if (plan.differences.empty())
+    session.out.note(fmt::format("the cluster has all {} declarations", declarations.size()));
   if (!options.passwords && !facts.users.empty())
-    session.out.note("only brokers can compare passwords: 'cluster health' names those that differ from their files, "
-                     "and --passwords sets them");
+    session.out.note(
+        "only brokers can compare passwords: 'cluster health' names those that differ from their files, "
+        "and --passwords sets them");
   if (!sent) session.out.close_with("repeat the command for the rest");
   return sent;
 }

@@ -32,7 +32,8 @@ Status discount_leaving_replicas(Cluster& cluster, declared::Facts& facts) {
   return check_listed("the moves of partitions", moves->error_code);
 }
 
-Status add_declared_topics(Session& session, const config::Declarations& declarations, declared::Facts& facts) {
+Status add_declared_topics(Session& session, const config::Declarations& declarations,
+                           declared::Facts& facts) {
   std::vector<std::string> names;
   std::set<std::string> keys;
   for (const auto& [name, topic] : declarations.topics) {
@@ -45,19 +46,20 @@ Status add_declared_topics(Session& session, const config::Declarations& declara
   for (const TopicInfo& topic : metadata.topics) {
     if (topic.error == wire::ErrorCode::kUnknownTopicOrPartition) continue;
     TRIBUTARY_TRY(check_listed("topic " + topic.name, topic.error));
-    facts.topics[topic.name] = {static_cast<int32_t>(topic.partitions.size()),
-                                static_cast<int32_t>(topic.replication_factor()), {}};
+    facts.topics[topic.name] = {
+        static_cast<int32_t>(topic.partitions.size()), static_cast<int32_t>(topic.replication_factor()), {}};
     existing.push_back({ConfigResource::Type::kTopic, topic.name});
   }
   TRIBUTARY_ASSIGN(const auto described, describe_configs(session, existing, {keys.begin(), keys.end()}));
   for (size_t i = 0; i < existing.size(); ++i) {
     for (const ConfigEntry& entry : described[i])
-      facts.topics[existing[i].name].settings[entry.name] = entry.value.value_or("");
+      facts.topics[existing[i].name].add_setting(entry.name, entry.value.value_or(""), entry.source);
   }
   return discount_leaving_replicas(session.cluster(), facts);
 }
 
-Status add_declared_users(Cluster& cluster, const config::Declarations& declarations, declared::Facts& facts) {
+Status add_declared_users(Cluster& cluster, const config::Declarations& declarations,
+                          declared::Facts& facts) {
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeUserScramCredentialsResponse>(
                                           kAnyBroker, wire::DescribeUserScramCredentialsRequest{}));
   for (const auto& user : answer->results) {
@@ -73,7 +75,8 @@ Status add_declared_users(Cluster& cluster, const config::Declarations& declarat
 }  // namespace
 
 Result<control::ConfigMap> read_broker_defaults(Session& session) {
-  TRIBUTARY_ASSIGN(const auto described, describe_configs(session, {{ConfigResource::Type::kBroker, ""}}, {}));
+  TRIBUTARY_ASSIGN(const auto described,
+                   describe_configs(session, {{ConfigResource::Type::kBroker, ""}}, {}));
   control::ConfigMap defaults;
   for (const ConfigEntry& entry : described.front()) defaults[entry.name] = entry.value.value_or("");
   return defaults;
@@ -93,12 +96,13 @@ Result<declared::Facts> read_declared_facts(Session& session, const config::Decl
     facts.rules.insert(rules.begin(), rules.end());
   }
   if (!declarations.quotas.empty()) {
-    TRIBUTARY_ASSIGN(const auto quotas,
-                     cluster.ask<wire::DescribeClientQuotasResponse>(kAnyBroker, wire::DescribeClientQuotasRequest{}));
+    TRIBUTARY_ASSIGN(const auto quotas, cluster.ask<wire::DescribeClientQuotasResponse>(
+                                            kAnyBroker, wire::DescribeClientQuotasRequest{}));
     TRIBUTARY_TRY(check_listed("the quotas", quotas->error_code));
     facts.add_quotas(*quotas);
   }
-  if (session.out.failed()) return fail(Errc::kBusy, "nothing is changed, because some settings cannot be read");
+  if (session.out.failed())
+    return fail(Errc::kBusy, "nothing is changed, because some settings cannot be read");
   return facts;
 }
 

@@ -19,15 +19,18 @@ void add_topics(Facts& facts, const config::Declarations& declarations, const co
     if (!topic || topic->partitions.empty()) continue;
     const control::PartitionImage& first = topic->partitions.front();
     facts.topics[name] = {static_cast<int32_t>(topic->partitions.size()),
-                          static_cast<int32_t>(first.replicas.size() - first.removing_replicas.size()), {}};
-    request.resources.push_back({static_cast<int8_t>(control::ResourceType::kTopic), name, settings_to_read(wanted), {}});
+                          static_cast<int32_t>(first.replicas.size() - first.removing_replicas.size()),
+                          {}};
+    request.resources.push_back(
+        {static_cast<int8_t>(control::ResourceType::kTopic), name, settings_to_read(wanted), {}});
   }
   wire::Arena arena;
-  const auto described =
-      control::describe_configs(image, values, self, request, wire::DescribeConfigsRequest::kMaxVersion, arena);
+  const auto described = control::describe_configs(image, values, self, request,
+                                                   wire::DescribeConfigsRequest::kMaxVersion, arena);
   for (const auto& result : described.results) {
-    auto& settings = facts.topics[std::string(result.resource_name)].settings;
-    for (const auto& setting : result.configs) settings.emplace(setting.name, setting.value.value_or(""));
+    Facts::Topic& topic = facts.topics[std::string(result.resource_name)];
+    for (const auto& setting : result.configs)
+      topic.add_setting(setting.name, setting.value.value_or(""), setting.config_source);
   }
 }
 
@@ -45,8 +48,8 @@ const control::ConfigMap& broker_defaults(const control::Image& image) {
   return found != nullptr ? *found : kNone;
 }
 
-Facts facts_of(const config::Declarations& declarations, const control::Image& image, const config::Values& values,
-               NodeId self) {
+Facts facts_of(const config::Declarations& declarations, const control::Image& image,
+               const config::Values& values, NodeId self) {
   Facts facts;
   add_topics(facts, declarations, image, values, self);
   for (const auto& [name, user] : declarations.users) {
@@ -75,7 +78,8 @@ void PasswordChecks::fill(Facts& facts, const config::Declarations& declarations
     if (!goes_on()) return;
     const std::string& password = *declarations.users.at(name).password;
     for (auto& [mechanism, state] : mechanisms) {
-      const auto user = control::find_scram_user(image, static_cast<int8_t>(*sasl::scram_hash_of(mechanism)), name);
+      const auto user =
+          control::find_scram_user(image, static_cast<int8_t>(*sasl::scram_hash_of(mechanism)), name);
       const std::pair key{password, std::string(as_text(user->stored_key))};
       const bool is_same = known.contains(key) ? known.at(key) : is_password_of(*user, password);
       matches_[key] = is_same;

@@ -48,8 +48,8 @@ class Planner {
   void rule(const security::Rule& rule, const std::string& where) {
     const bool exists = facts_.rules.contains(rule);
     const Step step = note(mark_of(fmt::format("acl\n{}\n{}\n{}\n{}\n{}\n{}\n{}", name_of(rule.resource_type),
-                                               rule.resource_name, name_of(rule.pattern), rule.principal, rule.host,
-                                               name_of(rule.operation), name_of(rule.permission))),
+                                               rule.resource_name, name_of(rule.pattern), rule.principal,
+                                               rule.host, name_of(rule.operation), name_of(rule.permission))),
                            exists);
     if (!exists) add({Subject::kRule, step, to_text(rule), where}).rule = &rule;
   }
@@ -57,12 +57,12 @@ class Planner {
   void quota(const std::pair<const config::QuotaName, config::DeclaredQuota>& quota) {
     const auto& [entity, key] = quota.first;
     const double* actual = find_in(facts_.quotas, quota.first);
-    const Step step = note(
-        mark_of(fmt::format("quota\n{}\n{}\n{}", entity.user.value_or("*"), entity.client_id.value_or("*"), key)),
-        actual != nullptr);
+    const Step step = note(mark_of(fmt::format("quota\n{}\n{}\n{}", entity.user.value_or("*"),
+                                               entity.client_id.value_or("*"), key)),
+                           actual != nullptr);
     if (actual != nullptr && *actual == quota.second.value) return;
-    add({Subject::kQuota, step, name_of(entity), quota.second.where, key, actual ? fmt::to_string(*actual) : "",
-         fmt::to_string(quota.second.value)})
+    add({Subject::kQuota, step, name_of(entity), quota.second.where, key,
+         actual ? fmt::to_string(*actual) : "", fmt::to_string(quota.second.value)})
         .quota = &quota;
   }
 
@@ -71,7 +71,11 @@ class Planner {
     const auto* found = find_in(facts_.users, name);
     const auto present = found ? *found : std::map<std::string, Facts::Password>{};
     const auto differs = [&](Step step, const std::string& mechanism) -> Difference& {
-      return add({.subject = Subject::kUser, .step = step, .name = name, .where = user.where, .field = mechanism,
+      return add({.subject = Subject::kUser,
+                  .step = step,
+                  .name = name,
+                  .where = user.where,
+                  .field = mechanism,
                   .user = &user});
     };
     bool is_same = true;
@@ -80,7 +84,8 @@ class Planner {
       if (password == Facts::Password::kOther) differs(Step::kPassword, mechanism).actual = "[hidden]";
     }
     for (const std::string& mechanism : user.mechanisms) {
-      const Step step = note(mark_of(fmt::format("user\n{}\n{}", name, mechanism)), present.contains(mechanism));
+      const Step step =
+          note(mark_of(fmt::format("user\n{}\n{}", name, mechanism)), present.contains(mechanism));
       if (!present.contains(mechanism)) differs(is_same ? step : Step::kPassword, mechanism);
     }
   }
@@ -93,8 +98,10 @@ class Planner {
     const int32_t replicas = topic.replicas.value_or(facts_.default_replicas);
     if (missing.step == Step::kCreate && replicas > facts_.brokers) {
       missing.step = Step::kWait;
-      missing.reason = fmt::format("it waits for {} running brokers, and the cluster has {}; start more, or lower its "
-                                   "replication.factor", replicas, facts_.brokers);
+      missing.reason = fmt::format(
+          "it waits for {} running brokers, and the cluster has {}; start more, or lower its "
+          "replication.factor",
+          replicas, facts_.brokers);
     }
     if (actual == nullptr) {
       add(std::move(missing));
@@ -113,11 +120,13 @@ class Planner {
     difference.reason = std::move(reason);
   }
 
-  void compare_shape(const std::string& name, const config::DeclaredTopic& topic, const Facts::Topic& actual) {
+  void compare_shape(const std::string& name, const config::DeclaredTopic& topic,
+                     const Facts::Topic& actual) {
     if (topic.replicas && *topic.replicas != actual.replicas)
-      add({Subject::kReplicas, Step::kManual, name, topic.where, "replication.factor", std::to_string(actual.replicas),
-           std::to_string(*topic.replicas),
-           fmt::format("this moves data; run 'tributary topic reassign {} --replicas {}'", name, *topic.replicas)});
+      add({Subject::kReplicas, Step::kManual, name, topic.where, "replication.factor",
+           std::to_string(actual.replicas), std::to_string(*topic.replicas),
+           fmt::format("this moves data; run 'tributary topic reassign {} --replicas {}'", name,
+                       *topic.replicas)});
     if (!topic.partitions || *topic.partitions == actual.partitions) return;
     Difference& count = add({Subject::kPartitions, Step::kChange, name, topic.where, "partitions",
                              std::to_string(actual.partitions), std::to_string(*topic.partitions)});
@@ -126,19 +135,26 @@ class Planner {
     if (*topic.partitions < actual.partitions) {
       forbid(count, "a topic cannot lose partitions; correct the file");
     } else if (policy == nullptr || policy->find("compact") != std::string::npos) {
-      forbid(count, "the keys of a compacted topic would move; if you want that, use 'tributary topic add-partitions'");
+      forbid(
+          count,
+          "the keys of a compacted topic would move; if you want that, use 'tributary topic add-partitions'");
     }
   }
 
-  void compare_settings(const std::string& name, const config::DeclaredTopic& topic, const Facts::Topic& actual) {
+  void compare_settings(const std::string& name, const config::DeclaredTopic& topic,
+                        const Facts::Topic& actual) {
     for (const auto& [setting, value] : topic.settings) {
       const std::string* found = find_in(actual.settings, setting);
-      const std::string present = found ? config::normalize_topic_config(setting, *found).value_or(*found) : "unknown";
+      const std::string present =
+          found ? config::normalize_topic_config(setting, *found).value_or(*found) : "unknown";
+      if (present == value && actual.inherited.contains(setting))
+        add({Subject::kSetting, Step::kChange, name, topic.where, setting, present + " (default)", value});
       if (present == value) continue;
-      Difference& change = add({Subject::kSetting, Step::kChange, name, topic.where, setting, present, value});
+      Difference& change =
+          add({Subject::kSetting, Step::kChange, name, topic.where, setting, present, value});
       if (const std::string_view risk = risk_of(actual, setting, value); !risk.empty())
-        forbid(change, fmt::format("{}; if you want that, run 'tributary topic alter-config {} --set {}={}'", risk,
-                                   name, setting, value));
+        forbid(change, fmt::format("{}; if you want that, run 'tributary topic alter-config {} --set {}={}'",
+                                   risk, name, setting, value));
     }
   }
 
@@ -147,6 +163,12 @@ class Planner {
 };
 
 }  // namespace
+
+void Facts::Topic::add_setting(std::string_view name, std::string_view value, int8_t source) {
+  constexpr int8_t kTopicConfig = 1;
+  settings.emplace(name, value);
+  if (source != kTopicConfig) inherited.emplace(name);
+}
 
 void Facts::add_quotas(const wire::DescribeClientQuotasResponse& described) {
   if (!described.entries) return;
@@ -188,7 +210,8 @@ Plan make_plan(const config::Declarations& declarations, const Facts& facts) {
 
 std::string name_of(const security::QuotaEntity& entity) {
   std::vector<std::string> parts;
-  for (const auto& [type, name] : {std::pair{"user", entity.user}, std::pair{"client.id", entity.client_id}}) {
+  for (const auto& [type, name] :
+       {std::pair{"user", entity.user}, std::pair{"client.id", entity.client_id}}) {
     if (!name) continue;
     const bool is_plain = security::shown(*name) == *name;
     parts.push_back(name->empty() ? fmt::format("{}={}", type, config::kDefaultEntity)

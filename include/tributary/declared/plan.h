@@ -17,11 +17,15 @@ struct Facts {
   struct Topic {
     int32_t partitions = 0, replicas = 0;
     std::map<std::string, std::string> settings;  // in effect: those of settings_to_read()
+    std::set<std::string> inherited = {};         // those that would change with the brokers' defaults
+
+    // `source` is that of DescribeConfigs.
+    void add_setting(std::string_view name, std::string_view value, int8_t source);
   };
   enum class Password { kUnknown, kSame, kOther };
 
   std::map<std::string, Topic> topics;
-  std::map<std::string, std::string> mirrors;                    // the link of each, also if the topic is missing
+  std::map<std::string, std::string> mirrors;  // the link of each, also if the topic is missing
   std::map<std::string, std::map<std::string, Password>> users;  // by name and mechanism
   std::set<security::Rule> rules;
   std::map<config::QuotaName, double> quotas;

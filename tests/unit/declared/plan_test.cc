@@ -45,6 +45,13 @@ TEST_F(DeclaredPlan, ATopicIsCreatedOnceWhileItIsDeclared) {
   EXPECT_TRUE(plan_.marks.empty());
 }
 
+TEST_F(DeclaredPlan, ValueThatIsOnlyTheDefaultIsSet) {
+  facts_.topics["own"].add_setting("retention.ms", "1000", 1);
+  facts_.topics["inherits"].add_setting("retention.ms", "1000", 5);
+  EXPECT_EQ(steps("topics: {own: {config: {retention.ms: 1000}}}"), Steps{});
+  EXPECT_EQ(steps("topics: {inherits: {config: {retention.ms: 1000}}}"), Steps{kChange});
+}
+
 TEST_F(DeclaredPlan, OnlyChangesThatLoseNothingAreSafe) {
   const std::array<std::string, 3> safe[] = {{"retention.ms", "1000", "2000"},
                                              {"retention.ms", "1000", "-1"},
