@@ -15,6 +15,14 @@ DEFAULTS = {"apt_source": "", "environment": {}, "force": False, "secret_files":
 PORTS = {"CLIENTS": 9092, "INTERNAL": 9192, "CONTROLLER": 9093}
 
 
+def _word(given: dict[str, Any], key: str, pattern: str, expected: str) -> str:
+    """A pillar that is made of files has only text, also for numbers and switches."""
+    word = str(given[key]).strip().lower()
+    if not re.fullmatch(pattern, word):
+        raise CommandExecutionError(f"the pillar tributary:{key} must be {expected}, not {given[key]!r}")
+    return word
+
+
 def settings() -> dict[str, Any]:
     """The pillar with its defaults. Fails if something is missing."""
     given = DEFAULTS | __pillar__.get("tributary", {})
@@ -25,7 +33,8 @@ def settings() -> dict[str, Any]:
         raise CommandExecutionError(f"the pillar of {__opts__['id']} lacks {', '.join(missing)}")
     if odd := [name for name in given["environment"] if not re.fullmatch(r"[A-Za-z_]\w*", str(name), re.ASCII)]:
         raise CommandExecutionError(f"tributary:environment has names that are not those of variables: {odd}")
-    return given
+    return given | {"force": _word(given, "force", "true|false", "true or false") == "true",
+                    "wait_seconds": int(_word(given, "wait_seconds", "[1-9][0-9]{0,5}", "a number from 1 to 999999"))}
 
 
 def _secrets(kind: str) -> dict[str, str]:
@@ -77,5 +86,6 @@ def wait_until_it_can_stop() -> str:
     brokers = [one for one in json.loads(run("broker", "list", "--output", "json")) if one["host"] == __opts__["id"]]
     if not brokers:
         raise CommandExecutionError(f"no broker advertises {__opts__['id']}; the pillar tributary:force restarts this one without a check")
-    # A broker that has lost its disk comes back with a higher id.
-    return run("broker", "can-stop", max(one["id"] for one in brokers), "--wait", f"{settings()['wait_seconds']}s")
+    # Each data directory that this machine has started with has an id of its own.
+    own = max(brokers, key=lambda one: (one["state"] != "OFFLINE", one["id"]))
+    return run("broker", "can-stop", own["id"], "--wait", f"{settings()['wait_seconds']}s")

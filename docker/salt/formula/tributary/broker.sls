@@ -46,3 +46,8 @@ tributary-package:
 tributary-service:
   tributary.running:
     - require: [tributary-package]
+
+tributary-starts-at-boot:
+  service.enabled:
+    - name: tributaryd
+    - require: [tributary-service]

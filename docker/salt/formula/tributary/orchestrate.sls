@@ -18,6 +18,9 @@
 {{ step(title, 'state', hosts) }}
     - sls: {{ sls }}
     - queue: true
+{%- if 'wait_seconds' in given %}
+    - pillar: {{ {'tributary': {'wait_seconds': given.wait_seconds} } | json }}
+{%- endif %}
 {%- endmacro %}
 
 {%- if clusters %}
