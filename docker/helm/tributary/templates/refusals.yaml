@@ -15,7 +15,9 @@
 {{- end }}
 {{- end }}
 {{- $brokers := merge (dict "role" "broker") (pick . "Values" "Release" "Files") }}
-{{- include "tributary.refuseOwned" (list "" .Values.config (omit (include "tributary.wiring" $brokers | fromYaml) "admin.anonymous.role")) }}
+{{- $wired := omit (include "tributary.wiring" $brokers | fromYaml) "admin.anonymous.role" }}
+{{- /* These two follow from node.id and log.dirs. */}}
+{{- include "tributary.refuseOwned" (list "" .Values.config (merge $wired (dict "broker.id" true "metadata.log.dir" true))) }}
 {{- if gt (include "tributary.files" $brokers | len) 200000 }}
 {{- fail "config and files may have 200 kB together. Create large numbers of topics and rules with: tributary apply" }}
 {{- end }}
