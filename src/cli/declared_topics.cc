@@ -11,11 +11,13 @@
 namespace tributary::cli {
 namespace {
 
-Status await_mirror_record(Cluster& cluster, int32_t broker, const std::string& topic, const std::string& record) {
+Status await_mirror_record(Cluster& cluster, int32_t broker, const std::string& topic,
+                           const std::string& record) {
   const Deadline end = cluster.deadline();
   do {
-    TRIBUTARY_ASSIGN(const std::string known,
-                     read_config(cluster, {ConfigResource::Type::kBroker, std::to_string(broker)}, mirror_key(topic)));
+    TRIBUTARY_ASSIGN(
+        const std::string known,
+        read_config(cluster, {ConfigResource::Type::kBroker, std::to_string(broker)}, mirror_key(topic)));
     if (known == record) return {};
   } while (Cluster::pause(end));
   return fail(Errc::kBusy, fmt::format("broker {} has not heard of the restore of {}", broker, topic));
@@ -41,19 +43,22 @@ Result<bool> are_unused_declared(Session& session, const Metadata& topics) {
 Result<bool> delete_unused(Session& session, const Metadata& topics, const std::string& record) {
   Cluster& cluster = session.cluster();
   const TopicInfo& topic = topics.topics.front();
-  for (const BrokerInfo& broker : topics.brokers) TRIBUTARY_TRY(await_mirror_record(cluster, broker.id, topic.name, record));
+  for (const BrokerInfo& broker : topics.brokers)
+    TRIBUTARY_TRY(await_mirror_record(cluster, broker.id, topic.name, record));
   TRIBUTARY_ASSIGN(const bool is_unused, are_unused_declared(session, topics));
   if (!is_unused) return false;
   wire::DeleteTopicsRequest request;
   request.timeout_ms = cluster.timeout_ms();
   request.topics.push_back({std::nullopt, topic.id, {}});  // another restore may have taken the name
   const auto code_of = [](const auto& response) {
-    return response.responses.empty() ? wire::ErrorCode::kUnknownServerError : response.responses.front().error_code;
+    return response.responses.empty() ? wire::ErrorCode::kUnknownServerError
+                                      : response.responses.front().error_code;
   };
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask_controller<wire::DeleteTopicsResponse>(request, code_of));
   const wire::ErrorCode code = code_of(*answer);
   if (code == wire::ErrorCode::kNone || code == wire::ErrorCode::kUnknownTopicId) return true;
-  return fail(Errc::kBusy, fmt::format("cannot replace the empty topic {}: {}", topic.name, describe(code, {})));
+  return fail(Errc::kBusy,
+              fmt::format("cannot replace the empty topic {}: {}", topic.name, describe(code, {})));
 }
 
 }  // namespace tributary::cli

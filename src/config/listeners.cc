@@ -185,9 +185,9 @@ class Resolver {
     const Listener* listener = find(result_.advertised, result_.inter_broker);
     if (listener == nullptr || is_reachable(values_, listener->host)) return {};
     return wrong(
-            fmt::format("listener {} cannot be advertised as {}, because other machines in the cluster "
-                        "cannot reach it there; set advertised.listeners",
-                        listener->name, listener->host));
+        fmt::format("listener {} cannot be advertised as {}, because other machines in the cluster "
+                    "cannot reach it there; set advertised.listeners",
+                    listener->name, listener->host));
   }
 
   // A node that is only a controller need not know the brokers' listener.

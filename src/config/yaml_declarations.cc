@@ -56,7 +56,8 @@ class DeclarationReader {
       if (section == "acls") rules(node.items[i]);
       if (section == "quotas") quotas(node.items[i]);
     }
-    if (is_full()) error(node.position, fmt::format("there are more than {} declarations", kMostDeclarations));
+    if (is_full())
+      error(node.position, fmt::format("there are more than {} declarations", kMostDeclarations));
   }
 
  private:
@@ -93,7 +94,8 @@ class DeclarationReader {
   std::vector<std::string> texts(const YamlNode& node) {
     std::vector<std::string> all;
     if (node.kind == NodeKind::kSequence && node.items.empty()) error(node.position, "the list is empty");
-    for (const YamlNode& item : node.kind == NodeKind::kSequence ? std::span(node.items) : std::span(&node, 1))
+    for (const YamlNode& item :
+         node.kind == NodeKind::kSequence ? std::span(node.items) : std::span(&node, 1))
       if (auto one = text(item)) all.push_back(*std::move(one));
     return all;
   }
@@ -133,7 +135,8 @@ class DeclarationReader {
     DeclaredTopic& topic = all_.topics[*topic_name];
     topic.where = where(at);
     Fields fields = fields_of(node, {"partitions", "replication.factor", "config"});
-    if (const YamlNode* value = fields["partitions"]) topic.partitions = count(*value, kMostDeclaredPartitions);
+    if (const YamlNode* value = fields["partitions"])
+      topic.partitions = count(*value, kMostDeclaredPartitions);
     if (const YamlNode* value = fields["replication.factor"]) topic.replicas = count(*value, INT16_MAX);
     if (const YamlNode* value = fields["config"]) settings(*topic_name, "", *value);
   }
@@ -157,7 +160,8 @@ class DeclarationReader {
   void setting(DeclaredTopic& topic, const TopicSetting& row, const YamlNode& node) {
     const auto given = row.type == ValueType::kList ? join_list(texts(node)) : text(node);
     if (!given) return;
-    const Setting rule{.name = row.name, .type = row.type, .unit = row.unit, .allowed = row.allowed, .doc = {}};
+    const Setting rule{
+        .name = row.name, .type = row.type, .unit = row.unit, .allowed = row.allowed, .doc = {}};
     auto normal = normalize(rule, *given, Syntax::kUnits);
     if (!normal) return error(node.position, normal.error().message);
     topic.settings[std::string(row.name)] = *std::move(normal);
@@ -180,7 +184,8 @@ class DeclarationReader {
     const auto user_name = name(key, at, fault_of_user_name);
     Fields fields = fields_of(node, {"password", "password_file", "mechanisms"});
     const YamlNode *plain = fields["password"], *file = fields["password_file"];
-    if ((plain == nullptr) == (file == nullptr)) return error(at, "a user needs either password or password_file");
+    if ((plain == nullptr) == (file == nullptr))
+      return error(at, "a user needs either password or password_file");
     const std::set<std::string> both{"SCRAM-SHA-256", "SCRAM-SHA-512"};
     std::set<std::string> chosen;
     if (const YamlNode* list = fields["mechanisms"]) {
@@ -189,8 +194,8 @@ class DeclarationReader {
         error(list->position, fmt::format("the mechanisms are {}", fmt::join(both, " and ")));
     }
     if (user_name)
-      all_.users[*user_name] = {password(file ? *file : *plain, file != nullptr), chosen.empty() ? both : chosen,
-                                where(at)};
+      all_.users[*user_name] = {password(file ? *file : *plain, file != nullptr),
+                                chosen.empty() ? both : chosen, where(at)};
   }
 
   std::set<security::AclOperation> operations(const YamlNode& node, AclResourceType type) {
@@ -221,30 +226,34 @@ class DeclarationReader {
       error(fields["principal"]->position, "write a principal as User:NAME");
     const YamlNode* host = fields["host"];
     rule.host = security::address_text(host ? text(*host).value_or("*") : "*").value_or("");
-    if (rule.host.empty()) error(host->position, "expected an IP address; rules know neither names nor networks");
+    if (rule.host.empty())
+      error(host->position, "expected an IP address; rules know neither names nor networks");
     return rule;
   }
 
   void rules(const YamlNode& node) {
-    Fields fields = fields_of(node, {"principal", "operations", "topic", "group", "transactional.id", "cluster",
-                                     "pattern", "permission", "host"});
+    Fields fields = fields_of(node, {"principal", "operations", "topic", "group", "transactional.id",
+                                     "cluster", "pattern", "permission", "host"});
     const auto is_named = [&](const auto& resource) { return fields.contains(resource.first); };
     if (!fields["principal"] || !fields["operations"] || std::ranges::count_if(kRuleResources, is_named) != 1)
-      return error(node.position,
-                   "a rule needs principal, operations, and one of topic, group, transactional.id and cluster");
+      return error(
+          node.position,
+          "a rule needs principal, operations, and one of topic, group, transactional.id and cluster");
     const auto& [key, type] = *std::ranges::find_if(kRuleResources, is_named);
     const YamlNode& resource = *fields[key];
     security::Rule rule = common_part(fields, type);
     const bool is_prefix = rule.pattern == security::AclPattern::kPrefixed;
     std::vector<std::string> names = texts(resource);
     if (type == AclResourceType::kCluster) {
-      if (join_list(names) != "true" || is_prefix) error(resource.position, "write cluster: true, without a pattern");
+      if (join_list(names) != "true" || is_prefix)
+        error(resource.position, "write cluster: true, without a pattern");
       names = {std::string(security::kClusterName)};
     }
     const auto granted = operations(*fields["operations"], type);
     for (const std::string& one : names) {
       if (one.empty() || (one.ends_with('*') && (is_prefix || one != "*")))
-        error(resource.position, "expected a name, '*' for all, or the start of names with pattern: prefixed");
+        error(resource.position,
+              "expected a name, '*' for all, or the start of names with pattern: prefixed");
       rule.resource_name = one;
       for (const auto operation : granted) {
         rule.operation = operation;
@@ -256,13 +265,15 @@ class DeclarationReader {
   std::optional<std::string> entity_name(const YamlNode* node) {
     auto found = node ? text(*node) : std::nullopt;
     if (found && (found->empty() || *found == "*" || found->starts_with("User:")))
-      error(node->position, fmt::format("expected a name without User:, or '{}' for each one", kDefaultEntity));
+      error(node->position,
+            fmt::format("expected a name without User:, or '{}' for each one", kDefaultEntity));
     if (found == kDefaultEntity) found->clear();
     return found;
   }
 
   void quotas(const YamlNode& node) {
-    const auto keys = std::span(security::kQuotaKeys).first(static_cast<size_t>(security::QuotaKind::kConnections));
+    const auto keys =
+        std::span(security::kQuotaKeys).first(static_cast<size_t>(security::QuotaKind::kConnections));
     std::vector<std::string_view> known{"user", "client.id"};
     known.insert(known.end(), keys.begin(), keys.end());
     Fields fields = fields_of(node, known);
@@ -280,12 +291,15 @@ class DeclarationReader {
     const auto given = text(node);
     if (!given) return;
     const bool is_bytes = key.ends_with("_byte_rate");
-    const double value = is_bytes ? static_cast<double>(parse_with_unit(*given, Unit::kBytesPerSecond).value_or(0))
-                                  : parse_double(*given).value_or(0);
+    const double value = is_bytes
+                             ? static_cast<double>(parse_with_unit(*given, Unit::kBytesPerSecond).value_or(0))
+                             : parse_double(*given).value_or(0);
     if (value <= 0)
-      return error(node.position, fmt::format("{} must be {} above 0, not {:?}", key,
-                                              is_bytes ? "bytes per second, such as 10MiB," : "a number", *given));
-    claim(fmt::format("{:?} {:?} {}", entity.user.value_or("*"), entity.client_id.value_or("*"), key), node.position);
+      return error(node.position,
+                   fmt::format("{} must be {} above 0, not {:?}", key,
+                               is_bytes ? "bytes per second, such as 10MiB," : "a number", *given));
+    claim(fmt::format("{:?} {:?} {}", entity.user.value_or("*"), entity.client_id.value_or("*"), key),
+          node.position);
     all_.quotas[quota_name] = {value, where(node.position)};
   }
 

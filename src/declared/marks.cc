@@ -13,7 +13,8 @@ constexpr size_t kMarkLength = 12;
 constexpr size_t kMarksInPart = 2500;  // a value has at most 32,767 bytes
 
 void for_each_part(const control::ConfigMap& defaults, const auto& visit) {
-  for (auto at = defaults.lower_bound(kMarksPrefix); at != defaults.end() && at->first.starts_with(kMarksPrefix); ++at)
+  for (auto at = defaults.lower_bound(kMarksPrefix);
+       at != defaults.end() && at->first.starts_with(kMarksPrefix); ++at)
     visit(at->first, at->second);
 }
 

@@ -16,7 +16,8 @@ constexpr int32_t kWeightOfUnknownTopic = 50, kWeightOfPassword = 20;
 Outcomes by_name(const auto& results, auto name_in) {
   Outcomes outcomes;
   for (const auto& result : results)
-    outcomes[std::string(name_in(result))] = {result.error_code, std::string(result.error_message.value_or(""))};
+    outcomes[std::string(name_in(result))] = {result.error_code,
+                                              std::string(result.error_message.value_or(""))};
   return outcomes;
 }
 
@@ -27,7 +28,8 @@ std::pair<Subject, std::string_view> request_kind(const Difference* one) {
 
 int32_t weight_of(const Difference& one) {
   if (one.topic == nullptr) return one.user != nullptr ? kWeightOfPassword : 1;
-  return one.topic->partitions.value_or(kWeightOfUnknownTopic) + static_cast<int32_t>(one.topic->settings.size());
+  return one.topic->partitions.value_or(kWeightOfUnknownTopic) +
+         static_cast<int32_t>(one.topic->settings.size());
 }
 
 // The settings of a topic stay together, because the controller checks them against each other.
@@ -52,7 +54,8 @@ QuotasCall quotas_call(Batch batch) {
   auto& entries = call.request.entries;
   const auto add_part = [&](std::string_view type, const std::optional<std::string>& name) {
     if (name)
-      entries.back().entity.push_back({type, name->empty() ? std::nullopt : std::optional<std::string_view>(*name), {}});
+      entries.back().entity.push_back(
+          {type, name->empty() ? std::nullopt : std::optional<std::string_view>(*name), {}});
   };
   for (const Difference* one : batch) {
     const security::QuotaEntity& entity = one->quota->first.first;
@@ -73,8 +76,12 @@ UsersCall users_call(Batch batch, std::deque<std::string>& kept) {
     const std::string& salt = kept.emplace_back(sasl::random_text());
     const std::string& salted =
         kept.emplace_back(sasl::salted_password(hash, *one->user->password, salt, sasl::kFewestIterations));
-    call.request.upsertions.push_back(
-        {one->name, static_cast<int8_t>(hash), sasl::kFewestIterations, as_bytes(salt), as_bytes(salted), {}});
+    call.request.upsertions.push_back({one->name,
+                                       static_cast<int8_t>(hash),
+                                       sasl::kFewestIterations,
+                                       as_bytes(salt),
+                                       as_bytes(salted),
+                                       {}});
   }
   return call;
 }
@@ -107,7 +114,8 @@ SettingsCall settings_call(Batch batch) {
 PartitionsCall partitions_call(Batch batch) {
   PartitionsCall call;
   call.request.timeout_ms = kRequestTimeoutMs;
-  for (const Difference* one : batch) call.request.topics.push_back({one->name, *one->topic->partitions, std::nullopt, {}});
+  for (const Difference* one : batch)
+    call.request.topics.push_back({one->name, *one->topic->partitions, std::nullopt, {}});
   return call;
 }
 

@@ -5,9 +5,9 @@
 namespace tributary::declared {
 namespace {
 
-constexpr std::string_view kKeepRecords[] = {"retention.ms",          "retention.bytes",     "local.retention.ms",
-                                             "local.retention.bytes", "delete.retention.ms", "min.compaction.lag.ms",
-                                             "max.compaction.lag.ms"};
+constexpr std::string_view kKeepRecords[] = {
+    "retention.ms",        "retention.bytes",       "local.retention.ms",   "local.retention.bytes",
+    "delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms"};
 constexpr std::pair<std::string_view, std::string_view> kLoseRecords[] = {
     {"remote.storage.enable", "false"},
     {"remote.log.copy.disable", "true"},
@@ -36,7 +36,8 @@ std::string_view risk_of(const Facts::Topic& topic, const std::string& setting, 
   if (setting == "min.insync.replicas" && !is_lower && limit_of(value) >= topic.replicas)
     return "writes would fail whenever a broker stops";
   const std::pair<std::string_view, std::string_view> change{setting, value};
-  const bool is_less_safe = std::ranges::count(kLoseRecords, change) > 0 || (setting == "min.insync.replicas" && is_lower);
+  const bool is_less_safe =
+      std::ranges::count(kLoseRecords, change) > 0 || (setting == "min.insync.replicas" && is_lower);
   return is_less_safe ? "records could be lost" : "";
 }
 

@@ -7,8 +7,8 @@ namespace tributary::declared {
 const control::ConfigMap& broker_defaults(const control::Image& image);
 
 // Leaves the passwords unknown.
-Facts facts_of(const config::Declarations& declarations, const control::Image& image, const config::Values& values,
-               NodeId self);
+Facts facts_of(const config::Declarations& declarations, const control::Image& image,
+               const config::Values& values, NodeId self);
 
 // Compares declared passwords with the stored keys. Each takes milliseconds, so the results are kept.
 class PasswordChecks {

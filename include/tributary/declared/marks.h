@@ -19,7 +19,8 @@ std::string mark_of_topic(std::string_view name);
 // Returns those of all brokers.
 Marks read_marks(const control::ConfigMap& broker_defaults);
 
-// Returns what stores the marks of `self`, and removes those of brokers that are not registered. Null deletes.
+// Returns what stores the marks of `self`, and removes those of brokers that are not registered. Null
+// deletes.
 using MarkChanges = std::map<std::string, std::optional<std::string>>;
 MarkChanges store_marks(const Marks& marks, NodeId self, const std::set<NodeId>& registered,
                         const control::ConfigMap& broker_defaults);

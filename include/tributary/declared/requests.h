@@ -33,7 +33,9 @@ struct Outcome {
   std::string message = {};
 
   // Another broker may have been faster.
-  bool is_done() const { return error == wire::ErrorCode::kNone || error == wire::ErrorCode::kTopicAlreadyExists; }
+  bool is_done() const {
+    return error == wire::ErrorCode::kNone || error == wire::ErrorCode::kTopicAlreadyExists;
+  }
   std::string text() const { return message.empty() ? std::string(wire::error_name(error)) : message; }
 };
 using Outcomes = std::map<std::string, Outcome>;  // by name; those of rules by their place in the request

@@ -13,7 +13,8 @@ using Severity = HealthProblem::Severity;
 constexpr size_t kMostNamedDifferences = 9;
 
 std::string_view advice_for(const declared::Difference& one) {
-  if (one.step == Step::kRecreate) return "remove it from the file, or create it again with 'tributary apply'";
+  if (one.step == Step::kRecreate)
+    return "remove it from the file, or create it again with 'tributary apply'";
   if (one.step == Step::kPassword) return "correct the file, or run 'tributary apply --passwords'";
   if (one.step == Step::kChange) return "correct the file, or run 'tributary apply'";
   return one.reason;
@@ -55,22 +56,25 @@ void DeclarationReport::update(size_t declarations, const declared::Plan& plan, 
   // In this order the node never looks healthy between two states that are not.
   constexpr const char* kPending = "declarations_pending";
   if (!pending.empty())
-    problems_.raise({kPending, "",
-                     fmt::format("{} declarations do not exist yet, such as {}; topics wait up to 10 s for further "
-                                 "brokers and racks",
-                                 pending.size(), pending.back())});
+    problems_.raise(
+        {kPending, "",
+         fmt::format("{} declarations do not exist yet, such as {}; topics wait up to 10 s for further "
+                     "brokers and racks",
+                     pending.size(), pending.back())});
   raise_first(problems_, "declaration_blocked", is_new_ ? Severity::kUnhealthy : Severity::kWarning, blocked);
   raise_first(problems_, "declaration_differs", Severity::kWarning, differing);
   if (pending.empty()) problems_.clear(kPending);
 }
 
 void DeclarationReport::show(MetricSink& sink) const {
-  sink.gauge("tributary_declarations", "Topics, users, access rules and quotas that this broker's files declare.", {},
+  sink.gauge("tributary_declarations",
+             "Topics, users, access rules and quotas that this broker's files declare.", {},
              static_cast<double>(declarations_));
   sink.gauge("tributary_declarations_missing", "Declarations that have not been created yet.", {},
              static_cast<double>(missing_));
-  sink.gauge("tributary_declarations_differing", "Differences from the declarations that are left to an operator.",
-             {}, static_cast<double>(differing_));
+  sink.gauge("tributary_declarations_differing",
+             "Differences from the declarations that are left to an operator.", {},
+             static_cast<double>(differing_));
 }
 
 }  // namespace tributary::broker

@@ -106,8 +106,8 @@ TEST(OwnAddress, IsThatOfAnInterface) {
 
 TEST(Listeners, Loopback_IsAllowedWhereBrokersDoNotUseIt) {
   const std::string file = std::string(kBroker) +
-      "listeners: [{name: A, port: 1}, {name: B, port: 2}]\n"
-      "advertised.listeners: A://broker-1:1,B://localhost:2\n";
+                           "listeners: [{name: A, port: 1}, {name: B, port: 2}]\n"
+                           "advertised.listeners: A://broker-1:1,B://localhost:2\n";
   EXPECT_EQ(errors_of(FakeMachine().yaml(file + "inter.broker.listener.name: A\n")), "");
   EXPECT_THAT(errors_of(FakeMachine().yaml(file + "inter.broker.listener.name: B\n")),
               testing::HasSubstr("listener B cannot be advertised as localhost"));
