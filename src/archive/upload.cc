@@ -96,7 +96,7 @@ Status store_marks(ObjectStore& store, const PartitionAddress& address, const Up
 class RecordCollector {
  public:
   RecordCollector(const OffsetRange& offsets, size_t capacity) : offsets_(offsets), capacity_(capacity) {
-    records_.buffer = std::make_unique_for_overwrite<uint8_t[]>(capacity);
+    records_.buffer = map_bytes(capacity);
     records_.next = offsets.from;
   }
 

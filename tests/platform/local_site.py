@@ -4,7 +4,6 @@ import dataclasses
 import json
 import os
 import pathlib
-import re
 import ssl
 import subprocess
 import sys
@@ -157,8 +156,3 @@ class Site:
 def cpu_seconds(pids: list[int]) -> float:
     fields = [pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in pids]
     return sum(int(one[11]) + int(one[12]) for one in fields) / os.sysconf("SC_CLK_TCK")
-
-
-def memory_mb(pids: list[int]) -> float:
-    """Without the program's code and the page cache."""
-    return sum(int(re.findall(r"RssAnon:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) for pid in pids) * 1024 / 1e6

@@ -15,6 +15,7 @@ Environment: PORT, the first of 40 ports (25400); BIN, the folder of the program
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
@@ -55,6 +56,11 @@ def throughout(what: str, look: Callable[[], object], seconds: float) -> None:
     while time.monotonic() < end:
         assert look(), f"not any more: {what}"
         time.sleep(0.2)
+
+
+def memory_mb(pids: list[int]) -> float:
+    """Without the program's code and the page cache."""
+    return sum(int(re.findall(r"RssAnon:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) for pid in pids) * 1024 / 1e6
 
 
 class Node:

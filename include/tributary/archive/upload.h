@@ -8,6 +8,7 @@
 
 #include "tributary/archive/progress.h"
 #include "tributary/archive/segment_object.h"
+#include "tributary/base/mapped_bytes.h"
 
 namespace tributary::archive {
 
@@ -57,7 +58,7 @@ struct UploadTask {
 };
 
 struct UploadRecords {
-  std::unique_ptr<uint8_t[]> buffer;
+  MappedBytes buffer;
   ByteView batches;  // in the buffer; empty if compaction has left none
   Offset next = 0;   // the batches are all that the log has of the task's offsets below this one
   std::vector<uint8_t> txn_index;

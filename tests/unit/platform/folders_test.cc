@@ -14,7 +14,7 @@ class Folders : public testing::Test {
     std::string pattern = testing::TempDir() + "platform-XXXXXX";
     folder_ = ::mkdtemp(pattern.data());
   }
-  ~Folders() override { std::filesystem::remove_all(folder_); }
+  void TearDown() override { std::filesystem::remove_all(folder_); }
 
   // Leaves out what is unchanged.
   static std::string told(const Result<std::vector<FileChange>>& changes) {
