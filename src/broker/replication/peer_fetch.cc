@@ -182,11 +182,16 @@ void PeerFetch::ask_fetch() {
   if (options_.fetcher.self == kNoNode) wire::ask_for_archive_notes(request->unknown_tags);  // a link
   probe_.requests.add_unshared();
   exchange(*request, versions_->fetch, &PeerFetch::take_fetch);
+  forget_names();
 }
 
 void PeerFetch::name_topics(wire::FetchRequest& request) {
   for (auto& topic : request.topics) topic.topic = names_.at(topic.topic_id);
   for (auto& topic : request.forgotten_topics_data) topic.topic = names_.at(topic.topic_id);
+}
+
+// Only after the request is encoded: it has views of the names.
+void PeerFetch::forget_names() {
   for (const Uuid& id : std::exchange(left_, {})) {
     const auto next = members_.lower_bound({id, INT32_MIN});
     if (next != members_.end() && next->first.topic_id == id) continue;

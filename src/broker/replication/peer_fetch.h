@@ -145,6 +145,7 @@ class PeerFetch {
   void ask_fetch();
   void take_fetch(wire::FetchResponse& answer);
   void name_topics(wire::FetchRequest& request);
+  void forget_names();
   void carry_out(const Key& key, const replica::FetchAction& action);
   void look_up_offsets();
   void take_list_offsets(wire::ListOffsetsResponse& answer);
