@@ -26,6 +26,9 @@ void Gathering::read_on() {
   read_log(shard_, partition_, *from, kReadAtOnce,
            while_alive_([this](const Result<std::vector<uint8_t>>& batches) {
              const Status taken = batches ? gather_.on_read(*batches) : tl::unexpected(batches.error());
+             // From now on add() begins a source by itself, so those that wait must begin before it is
+             // called.
+             if (taken && gather_.is_ready()) return read_on();
              if (taken) return shard_.schedule(while_alive_([this] { read_on(); }));
              say(taken.error());
              wake_ = shard_.timers().after(std::chrono::milliseconds(kRestMs), [this] { read_on(); });

@@ -147,6 +147,7 @@ void ShardLink::gather(Copy& copy) {
   Gathering& gathering = gatherings_.of(*copy.partition);
   copy.source_key = {work_->cluster_id, copy.feed.topic, copy.feed.topic_id, copy.feed.partition};
   const auto begin = [this, &copy, &gathering](link::GatherSource& source) {
+    TRIBUTARY_ASSERT(copy.source == nullptr, "a source must be in one lane only");
     copy.source = &source;
     log_transitions(source, work_->link->name, copy.feed, *copy.partition);
     source.know({copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch()});
