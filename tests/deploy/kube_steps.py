@@ -128,9 +128,24 @@ def refusals(bed: Bed) -> None:
     Release("us-east", "--values", CHARTS / "values/us-east.yaml").expect_refusal("no Secret stream-us-east with the key node-password")
     bed.region.expect_refusal("security.enabled is true in this cluster", "security.enabled=false")
     bed.region.expect_refusal("has 3 controller(s)", "replicas=2")
+    bed.region.expect_refusal("this release has the cluster.id", f"--values={CHARTS}/values/us-east.yaml")
+    bed.region.expect_refusal("Change the storage class", "persistence.storageClass=other")
     bed.region.expect_refusal("certificate must name *.default.svc.other.local", "clusterDomain=other.local")
     bed.region.expect_refusal("log.retension.ms", "config.log.retension.ms=1d")
     bed.region.expect_refusal("eu-west-check", "image.repository=localhost/pause", "--set-string=image.tag=1")
+
+
+def wrong_logins(bed: Bed) -> None:
+    release, wrong_admin = bed.region, "security.passwords.ADMIN_PASSWORD=monitor-password"
+    release.expect_refusal("brokers' login as node with", "security.passwords.NODE_PASSWORD=monitor-password")
+    release.expect_refusal("refuses the password of admin", wrong_admin)
+    second = bed.folder / "node2.yaml"
+    second.write_text(VALUES.read_text().replace('username="node"', 'username="node2"'))
+    release.expect_refusal("brokers' login as node2 with", f"--values={second}")
+    kubectl("patch", "secret", "stream-eu-west", "--patch", "stringData: {admin-password: wrong}")
+    done = run("helm", "test", release.name, check=False)
+    bed.store_secrets("eu-west")
+    assert done.returncode and "refuses the password of admin" in kubectl("logs", "job/eu-west-test")
 
 
 def roll(bed: Bed) -> None:
@@ -256,6 +271,9 @@ def larger_volumes(bed: Bed) -> None:
     for number in range(3):
         kubectl("patch", "pvc", f"data-eu-west-{number}", "--patch", "spec: {resources: {requests: {storage: 600Gi}}}")
     kubectl("delete", "statefulset", "eu-west", "--cascade=orphan")
+    Release("eu-west").expect_refusal("security.enabled is true in this cluster", "persistence.size=600Gi")
+    release.expect_refusal("has 3 controller(s)", "persistence.size=600Gi", "replicas=2")
+    release.expect_refusal("has 600Gi, and volumes cannot shrink to 500Gi")
     release.deploy("persistence.size=600Gi")
     assert release.identities() == before
 
@@ -320,11 +338,14 @@ def uninstall(bed: Bed) -> None:
     before = release.read("payments") + release.read("orders")
     with timed("until the last pod has ended"):
         release.uninstall()
+    kubectl("delete", "jobs", "--selector=app.kubernetes.io/instance=eu-west")
+    assert "eu-west" not in kubectl("get", "jobs", "--output=name")
+    release.expect_refusal("data-eu-west-2 is left from a cluster with more than 2 brokers", "replicas=2")
     release.deploy()
     assert before and release.read("payments") + release.read("orders") == before
     print(f"   a new installation has all {len(before):,} records")
 
 
-STEPS = [default_values, refusals, roll, drain, silent_node, replaced_volume, broken_image, broken_file, bad_luck_in_a_stuck_roll,
-         certificate_change, scaling, larger_volumes, outside_access, prometheus, link, corrected_install, interrupted_install,
-         services, uninstall]
+STEPS = [default_values, refusals, wrong_logins, roll, drain, silent_node, replaced_volume, broken_image, broken_file,
+         bad_luck_in_a_stuck_roll, certificate_change, scaling, larger_volumes, outside_access, prometheus, link, corrected_install,
+         interrupted_install, services, uninstall]

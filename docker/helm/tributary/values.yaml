@@ -2,7 +2,7 @@
 
 image:
   repository: tributary
-  tag: ''                    # by default the version of the chart
+  tag: ''                    # or a digest, sha256:…; by default the version of the chart
   pullPolicy: IfNotPresent
   pullSecrets: []            # names
 
@@ -10,7 +10,7 @@ image:
 replicas: 3
 
 # Settings, topics, users, access rules, quotas and links, as in a broker's YAML file. Whoever may read pods can read them, so write
-# ${VARIABLE} for a secret, and name the variable in security.passwords or env.
+# ${VARIABLE} for a secret, and name the variable in security.passwords or env. Put numbers of 16 digits or more in quotes.
 config: {}
 # Whole files, as {name, text}: `tributary platform render` writes them. `config` overrides them, and so do the chart's listeners.
 files: []
@@ -99,7 +99,7 @@ minReadySeconds: 10
 # A broker that is told to stop serves on for up to that long, while the others cannot do without it.
 safeShutdownSeconds: 900
 
-# Jobs before and after each change: image, configuration and scaling down are checked first, and the cluster's health at the end.
+# Jobs before and after each change: image, configuration, logins and scaling down are checked first, and health at the end.
 checks:
   before: true
   after: true
@@ -119,7 +119,7 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
 
-# As in a pod.
+# As in a pod. The pods of the jobs get them, too.
 env: []
 volumes: []
 volumeMounts: []

@@ -1,5 +1,9 @@
 {{- $selector := dict "app.kubernetes.io/name" .Values.service "app.kubernetes.io/instance" .Release.Name | toJson }}
 {{- $metadata := dict "name" .Release.Name "namespace" .Release.Namespace "labels" (fromJson $selector) | toJson }}
+{{- if regexMatch "@|:[^/]*$" .Values.image.repository }}
+{{- fail "image.repository must have no tag or digest: write that in image.tag" }}
+{{- end }}
+{{- $tag := .Values.image.tag | default .Chart.AppVersion | trimPrefix "@" }}
 {{- $login := .Values.login }}
 {{- $env := dict "BOOTSTRAP_SERVERS" (required "set bootstrapServers to the address of the cluster" .Values.bootstrapServers) }}
 {{- if or $login.user $login.secret }}
@@ -37,7 +41,7 @@ spec:
         {{- end }}
       containers:
         - name: {{ .Values.service }}
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          image: {{ print .Values.image.repository (ternary "@" ":" (hasPrefix "sha256:" $tag)) $tag | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [{{ .Values.service }}]
           env:

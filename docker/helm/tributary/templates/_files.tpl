@@ -10,6 +10,27 @@ reaches it. Otherwise a broken file would stop every broker whose container rest
 {{- toJson $files }}
 {{- end }}
 
+{{/* Takes a prefix, a map of settings, and a map that gets their texts by their full names. */}}
+{{- define "tributary.flatten" }}
+{{- range $key, $value := index . 1 }}
+{{- if kindIs "map" $value }}{{ include "tributary.flatten" (list (print (first $) $key ".") $value (last $)) }}
+{{- else }}{{ $_ := set (last $) (print (first $) $key) ($value | default "" | toString) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The cluster's id and the brokers' SCRAM login, as the last file that has them says. Either may be empty, or have variables. */}}
+{{- define "tributary.identity" -}}
+{{- $settings := dict }}
+{{- range $name, $text := merge (dict "role" "broker") (pick . "Values" "Release" "Files") | include "tributary.files" | fromJson }}
+{{- if hasSuffix ".yaml" $name }}{{ include "tributary.flatten" (list "" (omit (fromYaml $text) "topics" "users") $settings) }}{{ end }}
+{{- end }}
+{{- $login := "listener.name.internal.scram-sha-512.sasl.jaas.config" }}
+{{- $isUsed := and .Values.security.enabled (eq (get $settings "sasl.mechanism.inter.broker.protocol") "SCRAM-SHA-512")
+                   (not (hasKey $settings (print $login "_file"))) }}
+{{- dict "id" (get $settings "cluster.id") "login" (ternary (get $settings $login) "" $isUsed) | toJson }}
+{{- end }}
+
 {{- define "tributary.fileAnnotations" -}}
 {{- $annotations := dict }}
 {{- range $name, $text := include "tributary.files" . | fromJson }}{{ $_ := set $annotations (print "files.tributary/" $name) $text }}{{ end }}

@@ -21,7 +21,8 @@ dnsConfig:
 {{- end }}
 
 {{- define "tributary.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{- $tag := .Values.image.tag | default .Chart.AppVersion | trimPrefix "@" -}}
+image: {{ print .Values.image.repository (ternary "@" ":" (hasPrefix "sha256:" $tag)) $tag | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 resources: {{ toJson .resources }}
 terminationMessagePolicy: FallbackToLogsOnError

@@ -4,13 +4,14 @@
 {{- $jobs = dict "name" "health" "hooks" "post-install,post-upgrade,post-rollback" "checks" (list "members" "health") | append $jobs }}
 {{- end }}
 {{- if .Values.checks.before }}
-{{- $checks := ternary (list "secrets" "configuration") (list "configuration") $security.enabled }}
-{{- $jobs = dict "name" "check" "hooks" "pre-upgrade,pre-rollback" "checks" (append $checks "scaling") | append $jobs }}
+{{- $checks := ternary (list "secrets" "configuration" "domain") (list "configuration" "domain") $security.enabled }}
+{{- $jobs = dict "name" "check" "hooks" "pre-upgrade,pre-rollback" "checks" (concat $checks (list "joining" "scaling")) | append $jobs }}
 {{- $jobs = dict "name" "first-check" "hooks" "pre-install" "checks" $checks | append $jobs }}
 {{- end }}
 
 {{- $set := dict "role" "broker" "name" .Release.Name "isCheck" true "resources" .Values.checks.resources }}
 {{- $set = merge $set (pick . "Values" "Release" "Chart" "Files") }}
+{{- $identity := include "tributary.identity" . | fromJson }}
 {{- range $jobs }}
 ---
 apiVersion: batch/v1
@@ -27,7 +28,9 @@ spec:
   template:
     metadata:
       labels: {{ merge (include "tributary.selector" (dict "Release" $.Release "role" "check") | fromYaml) $.Values.podLabels | toJson }}
-      annotations: {{- include "tributary.fileAnnotations" $set | nindent 8 }}
+      annotations:
+        {{- include "tributary.fileAnnotations" $set | nindent 8 }}
+        {{- with $.Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "tributary.pod" $set | nindent 6 }}
       restartPolicy: Never
@@ -45,7 +48,10 @@ spec:
             - {name: DOMAIN, value: {{ include "tributary.domain" $ }}}
             - {name: REPLICAS, value: {{ quote $.Values.replicas }}}
             - {name: PATIENCE, value: {{ quote $.Values.checks.timeoutSeconds }}}
+            - {name: WANTED_ID, value: {{ replace "$" "$$" $identity.id | toJson }}}
+            - {name: NODE_LOGIN, value: {{ replace "$" "$$" $identity.login | toJson }}}
             {{- if $security.enabled }}
+            - {name: SECRET_NAME, value: {{ include "tributary.secret" $ | quote }}}
             - name: SECRETS
               value: |-
                 {{- range $variable, $key := $security.passwords }}

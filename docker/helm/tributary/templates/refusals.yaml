@@ -22,6 +22,20 @@
 {{- fail "config and files may have 200 kB together. Create large numbers of topics and rules with: tributary apply" }}
 {{- end }}
 
+{{- /* Takes a path and its value. Helm reads the numbers of a file as floats, which are exact below 2^53. */}}
+{{- define "tributary.refuseRounded" }}
+{{- $value := last . }}
+{{- if or (kindIs "map" $value) (kindIs "slice" $value) }}
+{{- range $key, $inner := $value }}{{ include "tributary.refuseRounded" (list (printf "%s.%v" (first $) $key) $inner) }}{{ end }}
+{{- else if and (kindIs "float64" $value) (or (ge $value 9007199254740992.0) (le $value -9007199254740992.0)) }}
+{{- fail (printf "%s: Helm rounds a number of this size. Put it in quotes" (first .)) }}
+{{- end }}
+{{- end }}
+{{- include "tributary.refuseRounded" (list "config" .Values.config) }}
+
+{{- if regexMatch "@|:[^/]*$" .Values.image.repository }}
+{{- fail "image.repository must have no tag or digest: write that in image.tag" }}
+{{- end }}
 {{- if and .Values.security.certManager.issuerRef (not .Values.security.enabled) }}
 {{- fail "security.certManager needs security.enabled=true" }}
 {{- end }}
@@ -47,24 +61,5 @@
 {{- fail (printf "brokers %d and %d would both advertise %s: write {id} in external.host, or list external.hosts" (get $seen $address) $id $address) }}
 {{- end }}
 {{- $_ := set $seen $address $id }}
-{{- end }}
-{{- end }}
-
-{{- range $set := include "tributary.sets" . | fromYamlArray }}
-{{- $installed := lookup "apps/v1" "StatefulSet" $.Release.Namespace $set.name | dig "metadata" "annotations" (dict) }}
-{{- range list "security.enabled" "controllers.dedicated" }}
-{{- $was := get $installed (print "fixed.tributary/" .) }}
-{{- if and $was (ne $was (index $.Values (splitList "." . | first) (splitList "." . | last) | toString)) }}
-{{- fail (printf "%s is %s in this cluster and cannot change: old and new pods would not work together. Is a values file missing?" . $was) }}
-{{- end }}
-{{- end }}
-{{- $voters := include "tributary.voters" $ }}
-{{- $founders := get $installed "quorum.tributary/size" | default $voters }}
-{{- if ne $voters $founders }}
-{{- fail (printf "this cluster has %s controller(s), and the chart cannot change that to %s: check replicas and controllers.replicas" $founders $voters) }}
-{{- end }}
-{{- $size := get $installed "volume.tributary/size" | default $set.size }}
-{{- if ne $size $set.size }}
-{{- fail (printf "the volumes of %s have %s, and a StatefulSet cannot change that to %s. See \"Grow the volumes\" in docs/kubernetes.md" $set.name $size $set.size) }}
 {{- end }}
 {{- end }}

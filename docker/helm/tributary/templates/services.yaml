@@ -2,6 +2,12 @@
 apiVersion: v1
 kind: Service
 {{ include "tributary.metadata" (list . .Release.Name) }}
+  # What no upgrade may change. It stands here because a StatefulSet is deleted to grow its volumes.
+  annotations:
+    fixed.tributary/security.enabled: {{ quote .Values.security.enabled }}
+    fixed.tributary/controllers.dedicated: {{ quote .Values.controllers.dedicated }}
+    quorum.tributary/size: {{ include "tributary.voters" . | quote }}
+    fixed.tributary/cluster.id: {{ (include "tributary.identity" . | fromJson).id | quote }}
 spec:
   selector: {{- include "tributary.selector" (dict "Release" .Release "role" "broker") | nindent 4 }}
   ports: [{name: clients, port: 9092}]

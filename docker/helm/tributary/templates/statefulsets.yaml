@@ -9,9 +9,6 @@ apiVersion: apps/v1
 kind: StatefulSet
 {{ include "tributary.metadata" (list . .name) }}
   annotations:
-    fixed.tributary/security.enabled: {{ quote .Values.security.enabled }}
-    fixed.tributary/controllers.dedicated: {{ quote .Values.controllers.dedicated }}
-    quorum.tributary/size: {{ include "tributary.voters" . | quote }}
     volume.tributary/size: {{ quote .size }}
 spec:
   replicas: {{ .count }}
