@@ -11,6 +11,10 @@ from typing import Any
 from salt.exceptions import CommandExecutionError
 from salt.utils.stringutils import to_str
 
+__salt__: dict[str, Any]
+__opts__: dict[str, Any]
+__pillar__: dict[str, Any]
+
 DEFAULTS = {"apt_source": "", "environment": {}, "force": False, "secret_files": {}, "secret_variables": {}, "wait_seconds": 600}
 PORTS = {"CLIENTS": 9092, "INTERNAL": 9192, "CONTROLLER": 9093}
 
@@ -25,7 +29,7 @@ def _word(given: dict[str, Any], key: str, pattern: str, expected: str) -> str:
 
 def settings() -> dict[str, Any]:
     """The pillar with its defaults. Fails if something is missing."""
-    given = DEFAULTS | __pillar__.get("tributary", {})
+    given: dict[str, Any] = DEFAULTS | __pillar__.get("tributary", {})
     if __opts__["id"] not in given.get("zones", {}):
         raise CommandExecutionError(f"the pillar tributary:zones lacks {__opts__['id']}; a minion's id must be its host in the description")
     keys = ["tributary:version", "tributary:config", *given["secret_files"].values(), *given["secret_variables"].values()]

@@ -16,6 +16,10 @@ from typing import Any
 
 from salt.exceptions import CommandExecutionError
 
+__salt__: dict[str, Any]
+__opts__: dict[str, Any]
+__env__: str
+
 CONFIGURATIONS = Path("/etc/tributary/salt")
 DROP_IN = Path("/etc/systemd/system/tributaryd.service.d/salt.conf")
 Result = dict[str, Any]
