@@ -5,7 +5,7 @@
 # Mesos pulls only Docker's format: use `buildah bud --format docker`, or add --provenance=false --output type=image,oci-mediatypes=false.
 # Clients on other machines need its address: add -e HOST=ADDRESS. Metrics and commands on port 9644 need a login: add
 # --env-file FILE, with ADMIN_VIEWERS=NAME:PASSWORD and ADMIN_OPERATORS=NAME:PASSWORD in it.
-FROM docker.io/library/debian:bookworm-slim AS programs
+FROM debian:bookworm-slim AS programs
 RUN apt-get update && apt-get install -y --no-install-recommends binutils
 ARG PROGRAMS=""
 WORKDIR /source
@@ -15,7 +15,7 @@ COPY . .
 RUN if [ -z "$PROGRAMS" ]; then rm -rf build && make programs; fi \
  && cd "${PROGRAMS:-build/release/bin}" && install -D --strip -t /programs tributaryd tributary
 
-FROM docker.io/library/debian:bookworm-slim
+FROM debian:bookworm-slim
 RUN apt-get update \
  && apt-get install -y --no-install-recommends ca-certificates curl tzdata libcctz2 libcurl4 libfmt9 libgssapi-krb5-2 libisal2 liblz4-1 \
       libprometheus-cpp-core1.0 libpugixml1v5 librdkafka1 libre2-9 librocksdb7.8 libsimdjson14 libsnappy1v5 libspdlog1.10 libssl3 \

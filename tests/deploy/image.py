@@ -45,7 +45,7 @@ def _buildah(*arguments: object) -> str:
 
 
 def _provide_base() -> None:
-    if BASE not in _buildah("images", "--format", "{{.Name}}:{{.Tag}}").split():
+    if f"localhost/{BASE}" not in _buildah("images", "--format", "{{.Name}}:{{.Tag}}").split():
         container = _buildah("from", "scratch")
         _buildah("add", container, cache.debian(), "/")
         _buildah("config", "--env", f"PATH={PATH}", container)
