@@ -21,6 +21,7 @@ from machines import run, wait_for
 DESCRIPTION = image.ROOT / "config/platform.yaml"
 VALUES = CHARTS / "values/eu-west.yaml"
 SMALL = ["--set=resources.requests.cpu=250m", "--set=resources.requests.memory=256Mi", "--set=config.network.threads=3"]
+OTHER_ID = "MkU3OEVBNTcwNTJENDM2Qg"
 OUTSIDER = 9  # a machine that reaches the nodes, but no pod and no Service
 
 
@@ -94,6 +95,8 @@ def default_values(_: Bed) -> None:
         run("tributary", "produce", "first", "-X", release.bootstrap, input="record\n")
     expect_zones_as_racks(release)
     run("helm", "test", release.name)
+    release.expect_refusal("Is clusterDomain right?", "clusterDomain=other.local")
+    release.expect_refusal(f"in this cluster and cannot change to {OTHER_ID}", f"config.cluster.id={OTHER_ID}")
     before = release.identities()
     release.deploy("persistence.deleteOnUninstall=true")
     assert release.identities() == before, "the same pods were rendered differently"
