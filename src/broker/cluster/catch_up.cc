@@ -98,6 +98,9 @@ NodeId broker_to_replace(const control::Image& image, NodeId self) {
   return at_address == kNoNode ? in_rack : at_address;
 }
 
+CatchUp::CatchUp(ClusterContext& context)
+    : context_(context), timeout_ms_(context.values->get_long("readiness.catch.up.timeout.ms")) {}
+
 void CatchUp::begin(bool is_controller) {
   is_controller_ = is_controller;
   since_ns_ = context_.clock.monotonic_ns();
@@ -135,7 +138,7 @@ std::string CatchUp::missing() {
 // A node that is a controller, too, is never started first and alone: it would find no majority.
 std::string CatchUp::missing_replicas(const control::Image& image) const {
   const int64_t waited_ms = (context_.clock.monotonic_ns() - since_ns_) / 1'000'000;
-  if (waited_ms >= context_.values->get_long("readiness.catch.up.timeout.ms")) return "";
+  if (waited_ms >= timeout_ms_) return "";
   if (const size_t count = partitions_without_leader(image, context_.node_id, !is_controller_);
       count > 0 && waited_ms < kLongestWithoutLeaderMs)
     return fmt::format("{} of its partitions have no leader; see: tributary cluster health", count);

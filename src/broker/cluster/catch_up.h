@@ -21,7 +21,7 @@ NodeId broker_to_replace(const control::Image& image, NodeId self);
 
 class CatchUp {
  public:
-  explicit CatchUp(ClusterContext& context) : context_(context) {}
+  explicit CatchUp(ClusterContext& context);
 
   void begin(bool is_controller);  // the broker serves clients now
   // Returns what is missing. Once the broker has caught up, its replicas count again only after it was
@@ -37,6 +37,7 @@ class CatchUp {
   std::string missing_replicas(const control::Image& image) const;
 
   ClusterContext& context_;
+  const int64_t timeout_ms_;
   std::atomic<int64_t> since_ns_{0};
   std::atomic<bool> is_new_{false};  // the node started without replicas, and may stand in for another
   std::atomic<bool> done_{false};
