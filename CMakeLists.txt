@@ -45,7 +45,7 @@ tributary_room(azure COLD LINKS tributary_cloud pugixml)
 tributary_room(gcs COLD LINKS tributary_s3)
 tributary_room(hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
 tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
-tributary_room(platform COLD LINKS tributary_link tributary_transport nlohmann_json::nlohmann_json)
+tributary_room(platform COLD LINKS tributary_link tributary_transport tributary_cloud nlohmann_json::nlohmann_json)
 tributary_room(cli COLD ALONE apply declared_.* TOGETHER .*_commands completion daemon_arguments man_page program run
                LINKS tributary_platform tributary_archive tributary_client tributary_declared rdkafka nlohmann_json::nlohmann_json)
 tributary_room(net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)

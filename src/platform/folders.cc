@@ -5,9 +5,8 @@
 
 #include <sstream>
 
-#include "digest.h"
 #include "folder_io.h"
-#include "tributary/base/hex.h"
+#include "tributary/cloud/digest.h"
 
 namespace tributary::platform {
 namespace {
@@ -17,7 +16,7 @@ using Action = FileChange::Action;
 
 constexpr std::string_view kChecksumsFile = "config/platform.sha256";
 
-std::string checksum_of(std::string_view text) { return to_hex(digest_of(text)); }
+std::string checksum_of(std::string_view text) { return cloud::sha256_hex(as_bytes(text)); }
 
 // The file has the format of sha256sum.
 Result<std::map<std::string, std::string>> read_checksums(const fs::path& folder) {

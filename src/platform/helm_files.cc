@@ -33,8 +33,6 @@ std::string quantity_of_mib(int64_t mib) {
   return mib % 1024 == 0 ? fmt::format("{}Gi", mib / 1024) : fmt::format("{}Mi", mib);
 }
 
-std::string last_part_of(const std::string& path) { return path.substr(path.rfind('/') + 1); }
-
 // The folder of a cluster's secrets is one Secret, and each file is a key.
 std::string security_values(const Cluster& cluster) {
   const std::string& path = cluster.secrets.front().path;
@@ -42,7 +40,7 @@ std::string security_values(const Cluster& cluster) {
   std::string name = folder, passwords, stores;
   std::ranges::replace(name, '/', '-');
   for (const Secret& secret : cluster.secrets) {
-    const std::string key = yaml_string(last_part_of(secret.path));
+    const std::string key = yaml_string(file_name(secret.path));
     if (secret.kind == Secret::Kind::kPassword)
       passwords += fmt::format("    {}: {}\n", yaml_string(secret.variable), key);
     else
@@ -56,7 +54,7 @@ std::string security_values(const Cluster& cluster) {
 }
 
 std::string file_value(const File& file) {
-  std::string text = fmt::format("  - name: {}\n    text: |\n", yaml_string(last_part_of(file.path)));
+  std::string text = fmt::format("  - name: {}\n    text: |\n", yaml_string(file_name(file.path)));
   for (const char next : file.text) {
     if (text.back() == '\n' && next != '\n') text += "      ";
     text += next;

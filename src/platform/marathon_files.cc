@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "digest.h"
-#include "tributary/base/hex.h"
 #include "tributary/base/json.h"
+#include "tributary/cloud/digest.h"
 
 namespace tributary::platform {
 namespace {
@@ -55,8 +54,6 @@ std::string app_text(const AppJson& json, size_t indent = 0) {
   return fmt::format("{0}\n  {1}{2}\n{1}{3}", brackets[0], margin, fmt::join(parts, separator), brackets[1]);
 }
 
-std::string name_in_sandbox(const std::string& path) { return path.substr(path.rfind('/') + 1); }
-
 void add_app_option(AppJson& app, std::string_view option, const std::string& value) {
   app["args"].push_back(option);
   app["args"].push_back(value);
@@ -64,7 +61,7 @@ void add_app_option(AppJson& app, std::string_view option, const std::string& va
 
 // Marathon restarts nothing for new content behind the same address.
 void add_app_file(AppJson& app, const std::string& artifacts, const File& file) {
-  const std::string name = name_in_sandbox(file.path), hash = to_hex(digest_of(file.text)).substr(0, 12);
+  const std::string name = file_name(file.path), hash = cloud::sha256_hex(as_bytes(file.text)).substr(0, 12);
   app["fetch"].push_back({{"uri", fmt::format("{}/{}?v={}", artifacts, file.path, hash)},
                           {"destPath", name},
                           {"extract", false}});
@@ -85,7 +82,7 @@ void close_app(AppJson& app, const std::vector<Secret>& secrets) {
   app["healthChecks"][0]["protocol"] = "MESOS_HTTPS";
   app["readinessChecks"][0]["protocol"] = "HTTPS";
   for (const Secret& secret : secrets) {
-    const std::string name = name_in_sandbox(secret.path);
+    const std::string name = file_name(secret.path);
     app["secrets"][name]["source"] = secret.path;
     if (secret.kind == Secret::Kind::kPassword) {
       app["env"][secret.variable]["secret"] = name;

@@ -1,9 +1,10 @@
 #include <fmt/format.h>
 
-#include "digest.h"
 #include "steps.h"
 #include "tributary/base/endpoint.h"
+#include "tributary/base/hex.h"
 #include "tributary/base/uuid.h"
+#include "tributary/cloud/digest.h"
 #include "tributary/config/setting.h"
 #include "tributary/config/units.h"
 
@@ -53,7 +54,7 @@ std::vector<Declaration> last_of_each(std::vector<Declaration> all) {
 }
 
 std::string derived_id(std::string_view platform, std::string_view cluster) {
-  const std::string digest = digest_of(fmt::format("{}/{}", platform, cluster));
+  const std::string digest = *from_hex(cloud::sha256_hex(as_bytes(fmt::format("{}/{}", platform, cluster))));
   Uuid id;
   std::copy_n(digest.begin(), id.bytes.size(), id.bytes.begin());
   id.bytes[0] &= 0x7f;  // so the text begins with a letter

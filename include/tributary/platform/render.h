@@ -12,6 +12,8 @@ struct File {
   std::string text;
 };
 
+inline std::string file_name(const std::string& path) { return path.substr(path.rfind('/') + 1); }
+
 // What a broker of `cluster` gets with --config, in this order: config/regions/NAME.yaml and, if the cluster
 // is closed, config/closed/NAME-closed.yaml.
 std::vector<File> cluster_files(const Description& description, const Cluster& cluster);
