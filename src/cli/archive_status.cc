@@ -28,6 +28,8 @@ std::vector<ArchiveFault> find_unattended(const ArchiveStatus& status,
   return faults;
 }
 
+}  // namespace
+
 Result<ArchiveStatus> read_whole_status(Session& session) {
   const Deadline end = std::chrono::steady_clock::now() + kUsualElection;
   for (;;) {
@@ -41,8 +43,6 @@ Result<ArchiveStatus> read_whole_status(Session& session) {
     return status;
   }
 }
-
-}  // namespace
 
 Status archive_status(Session& session, const ArchiveStatusOptions&) {
   TRIBUTARY_ASSIGN(const ArchiveStatus status, read_whole_status(session));

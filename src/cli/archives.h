@@ -29,6 +29,8 @@ struct ArchiveStatus {
   std::vector<ArchiveTopicLag> topics;  // by name
 };
 Result<ArchiveStatus> read_archive_status(Session& session);
+// The same, with a fault for each topic that has partitions which no broker archives.
+Result<ArchiveStatus> read_whole_status(Session& session);
 
 // Takes the name of each broker's store. Returns a message if they differ.
 std::string compare_stores(const std::map<int32_t, std::string>& stores);

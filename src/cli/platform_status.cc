@@ -33,7 +33,7 @@ struct ClusterState {
 };
 
 void add_archive_state(Session& session, ClusterState& state) {
-  const auto status = read_archive_status(session);
+  const auto status = read_whole_status(session);
   if (!status) return state.faults.push_back("archive: " + status.error().message);
   const bool has_store = !status->cluster_id.empty();
   state.archive = has_store && !status->topics.empty() ? "on" : "off";
@@ -55,14 +55,28 @@ void compare_topics(ClusterState& state) {
     if (state.health->metadata.find(topic.name) == nullptr) missing.push_back(topic.name);
   }
   add_missing_topics(state, "it lacks the topic", missing);
-  for (auto [source, uncopied] : state.described->copied_topics) {
-    const LinkStatus& link = *std::ranges::find(state.links, source, &LinkStatus::name);
-    std::set<std::string_view> copied;
-    for (const LinkPartition& partition : link.partitions) copied.insert(partition.source_topic);
-    std::erase_if(uncopied, [&](const std::string& topic) { return copied.contains(topic); });
-    if (link.state == "running")
-      add_missing_topics(state, fmt::format("its link from {} does not copy", source), uncopied);
+}
+
+// A link is `running` before all brokers have begun to copy, and without the topics that it may not read.
+void compare_copies(const ClusterState& source, ClusterState& target) {
+  const auto link = std::ranges::find(target.links, source.described->name, &LinkStatus::name);
+  const auto wanted = target.described->copied_topics.find(source.described->name);
+  if (wanted == target.described->copied_topics.end() || link->state != "running") return;
+  std::map<std::string_view, std::set<int32_t>> copied;
+  for (const LinkPartition& one : link->partitions) copied[one.source_topic].insert(one.source_partition);
+  std::vector<std::string> missing;
+  for (const auto& [name, takes_all] : wanted->second) {
+    const TopicInfo* topic = source.health ? source.health->metadata.find(name) : nullptr;
+    const size_t count = copied[name].size();
+    if (count == 0) {
+      missing.push_back(name);
+    } else if (takes_all && topic != nullptr && count < topic->partitions.size()) {
+      target.faults.push_back(fmt::format(
+          "its link from {0} copies {1} of the {2} partitions of {3}; see 'tributary link describe {0}'",
+          link->name, count, topic->partitions.size(), name));
+    }
   }
+  add_missing_topics(target, fmt::format("its link from {} does not copy", link->name), missing);
 }
 
 void add_link_states(Session& session, ClusterState& state) {
@@ -148,6 +162,9 @@ std::vector<ClusterState> read_platform(const GlobalOptions& options,
                           [&, i] { return read_cluster_state(options, description.clusters[i], logins[i]); });
   std::vector<ClusterState> states;
   std::ranges::transform(asked, std::back_inserter(states), [](auto& answer) { return answer.get(); });
+  for (ClusterState& target : states) {
+    for (const ClusterState& source : states) compare_copies(source, target);
+  }
   return states;
 }
 
@@ -226,6 +243,9 @@ void show_platform(Output& out, const std::vector<ClusterState>& states) {
 }  // namespace
 
 Status platform_status(Session& session, const PlatformStatusOptions& options) {
+  if (!session.options.brokers.empty())
+    return fail(Errc::kInvalidArgument,
+                "this command takes no --brokers; set \"bootstrap\" in the description");
   TRIBUTARY_ASSIGN(const auto wait, parse_duration(options.wait.empty() ? "0s" : options.wait));
   TRIBUTARY_ASSIGN(const auto description, read_description(session, options));
   TRIBUTARY_ASSIGN(const auto logins, platform_logins(session, description, options.secrets));

@@ -104,7 +104,7 @@ class FlowCheck {
     const bool mirrors = flow.mode == link::FlowMode::kMirror;
     for (const Declaration& topic : source.topics) {
       if (!patterns->match(topic.name)) continue;
-      target_.copied_topics[source.name].push_back(topic.name);
+      target_.copied_topics[source.name][topic.name] |= flow.partitions.empty();
       const auto [first, fresh] = is_mirror_.emplace(link::destination_of(link, flow, topic.name), mirrors);
       if (!fresh && (mirrors || first->second))
         reader_.error(

@@ -73,8 +73,8 @@ struct Cluster {
   std::vector<config::YamlNode> acls;
   std::vector<config::YamlNode> quotas;
   std::vector<Declaration> links;  // named like the clusters that they copy from
-  // For each link, the declared topics of its source that its flows select.
-  std::map<std::string, std::vector<std::string>> copied_topics;
+  // For each link, the declared topics of its source that its flows select. True if one takes all partitions.
+  std::map<std::string, std::map<std::string, bool>> copied_topics;
 
   bool is_closed() const { return !secrets.empty(); }
   const Secret& secret(std::string_view variable) const;  // it must be there
