@@ -120,7 +120,8 @@ class ClusterReader {
   void check_setting(const std::string& name, const YamlNode& value) {
     for (const auto& [setting, field] : kDecidedSettings) {
       if ((name + ".").starts_with(fmt::format("{}.", setting)))
-        reader_.error(value.position, fmt::format("{} cannot stand in settings; use {:?}", setting, field));
+        reader_.error(value.position,
+                      fmt::format("{} is not allowed under \"settings\"; use {:?}", setting, field));
     }
     const std::string_view base = config::listener_override_base(name);
     const config::Setting* setting = config::find_setting(base.empty() ? name : base);

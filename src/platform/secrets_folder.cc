@@ -125,7 +125,7 @@ std::string certificate_fault(const fs::path& folder, const Cluster& server, con
   if (&server != &client) return {};
   const std::string issued_for = content_of(names_file(folder, server)).value_or("");
   if (!issued_for.empty() && issued_for != names_text(server) && trusts_own_authority(folder, server))
-    return "the cluster has other names than when this certificate was issued";
+    return "this certificate was issued for other names; run 'tributary platform secrets'";
   for (const std::string& address : server.bootstrap) {
     listener.advertised_host = split_address(address).host;
     if (transport::check_listener(listener, now_ms).warnings != general.warnings)
