@@ -38,7 +38,7 @@ tributary_room(admin COLD LINKS tributary_transport tributary_asio prometheus-cp
 tributary_room(http COLD LINKS tributary_base curl)
 tributary_room(cloud COLD LINKS tributary_http crypto nlohmann_json::nlohmann_json)
 tributary_room(sasl COLD LINKS tributary_config tributary_security tributary_cloud gssapi_krb5 krb5)
-tributary_room(client LINKS tributary_transport tributary_sasl)
+tributary_room(client LINKS tributary_transport tributary_sasl rdkafka)
 tributary_room(declared COLD LINKS tributary_link tributary_sasl)
 tributary_room(s3 COLD LINKS tributary_cloud pugixml)
 tributary_room(azure COLD LINKS tributary_cloud pugixml)
@@ -46,15 +46,16 @@ tributary_room(gcs COLD LINKS tributary_s3)
 tributary_room(hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
 tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
 tributary_room(platform COLD LINKS tributary_link tributary_transport tributary_cloud nlohmann_json::nlohmann_json)
-tributary_room(cli COLD ALONE apply declared_.* TOGETHER .*_commands completion daemon_arguments man_page program run
-               LINKS tributary_platform tributary_archive tributary_client tributary_declared rdkafka nlohmann_json::nlohmann_json)
+tributary_room(ops COLD ALONE apply declared_.* LINKS tributary_archive tributary_client tributary_declared nlohmann_json::nlohmann_json)
+tributary_room(web COLD LINKS tributary_ops tributary_admin)
+tributary_room(cli COLD TOGETHER .*_commands completion daemon_arguments man_page program run LINKS tributary_ops tributary_platform rdkafka)
 tributary_room(net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 # Its folders too, lowest first; what stands in the room itself may include them all.
 tributary_room(broker FOLDERS shard security cluster controller partitions coordinators groups transactions replication links archive declarations api
                LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_archive tributary_admin tributary_net tributary_declared
                COLD_FOLDERS archive cluster controller declarations partitions links security)
 
-tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_cli tributary_config nlohmann_json::nlohmann_json)
+tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_web tributary_cli tributary_config nlohmann_json::nlohmann_json)
 target_compile_definitions(tributaryd PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")
 tributary_program(tributary cli/main LINKS tributary_cli)
 

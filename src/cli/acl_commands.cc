@@ -1,5 +1,5 @@
-#include "acl_verbs.h"
 #include "commands.h"
+#include "tributary/ops/acl_verbs.h"
 
 namespace tributary::cli {
 namespace {

@@ -1,5 +1,5 @@
-#include "apply.h"
 #include "commands.h"
+#include "tributary/ops/apply.h"
 
 namespace tributary::cli {
 

@@ -1,5 +1,5 @@
-#include "archive_verbs.h"
 #include "commands.h"
+#include "tributary/ops/archive_verbs.h"
 
 namespace tributary::cli {
 

@@ -1,5 +1,5 @@
-#include "broker_verbs.h"
 #include "commands.h"
+#include "tributary/ops/broker_verbs.h"
 
 namespace tributary::cli {
 namespace {

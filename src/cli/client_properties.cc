@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "password.h"
-#include "text.h"
-#include "text_file.h"
+#include "tributary/base/text.h"
 #include "tributary/config/providers.h"
+#include "tributary/ops/password.h"
+#include "tributary/ops/text_file.h"
 #include "tributary/sasl/jaas.h"
 
 namespace tributary::cli {

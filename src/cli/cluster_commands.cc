@@ -1,5 +1,5 @@
-#include "cluster_verbs.h"
 #include "commands.h"
+#include "tributary/ops/cluster_verbs.h"
 
 namespace tributary::cli {
 

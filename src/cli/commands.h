@@ -37,12 +37,34 @@ void add_completion_commands(CLI::App& program, Session& session);
 
 // Returns options that live as long as the command. `verb` runs with them if the command line chooses it.
 template <typename Options>
-Options& bind(CLI::App& command, Session& session, Status (*verb)(Session&, const Options&)) {
+Options& bind_verb(CLI::App& command, Session& session,
+                   std::function<Status(Session&, const Options&)> verb) {
   auto options = std::make_shared<Options>();
   command.callback([&session, options, verb] {
     session.verb = [options, verb](Session& running) { return verb(running, *options); };
   });
   return *options;
+}
+
+// For a verb that prints by itself.
+template <typename AnySession, typename Options>
+Options& bind(CLI::App& command, Session& session, Status (*verb)(AnySession&, const Options&)) {
+  return bind_verb<Options>(command, session, verb);
+}
+
+// For a verb that runs one operation, and shows its result as JSON or by `print`.
+template <typename T, typename Options>
+Options& bind(CLI::App& command, Session& session, Result<T> (*operation)(ops::Session&, const Options&),
+              void (*print)(Output&, const T&, const Options&)) {
+  return bind_verb<Options>(command, session, [=](Session& running, const Options& options) -> Status {
+    TRIBUTARY_ASSIGN(const T result, operation(running, options));
+    if (running.out.json()) {
+      running.out.print_json(to_json(result));
+    } else {
+      print(running.out, result, options);
+    }
+    return {};
+  });
 }
 
 // The command and its verbs work whatever the profile says, and ask for no password.

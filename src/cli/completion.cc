@@ -4,7 +4,7 @@
 #include <map>
 
 #include "commands.h"
-#include "text.h"
+#include "tributary/base/text.h"
 
 namespace tributary::cli {
 namespace {

@@ -1,5 +1,5 @@
 #include "commands.h"
-#include "config_verbs.h"
+#include "tributary/ops/config_verbs.h"
 
 namespace tributary::cli {
 namespace {

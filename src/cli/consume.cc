@@ -3,13 +3,13 @@
 
 #include <map>
 
-#include "archive_watch.h"
 #include "consumer.h"
 #include "format.h"
-#include "interrupt.h"
 #include "reading_plan.h"
 #include "record_verbs.h"
-#include "spans.h"
+#include "tributary/client/interrupt.h"
+#include "tributary/ops/archive_watch.h"
+#include "tributary/ops/spans.h"
 
 namespace tributary::cli {
 namespace {
@@ -45,6 +45,7 @@ class Printing {
   Printing(Session& session, Consumer& consumer, Wakeup& wakeup, ReadingPlan* plan, ArchiveWatch& watch,
            Format format, bool json, int64_t count)
       : out_(session.out),
+        report_(session.report),
         consumer_(consumer),
         wakeup_(wakeup),
         plan_(plan),
@@ -58,7 +59,7 @@ class Printing {
       if (const KafkaMessage message = consumer_.poll()) {
         take(*message);
       } else if (const Status status = consumer_.status(); !status) {
-        out_.failure("consume", status.error().message);
+        report_.failure("consume", status.error().message);
         failed_ = true;
       } else {
         out_.flush();
@@ -71,7 +72,7 @@ class Printing {
     }
     out_.flush();
     if (Interrupt::count() == 0) watch_.finish();
-    if (Interrupt::count() > 0 || failed_) out_.close_with(summary());
+    if (Interrupt::count() > 0 || failed_) report_.close_with(summary());
   }
 
  private:
@@ -98,9 +99,10 @@ class Printing {
       watch_.note_end(id_of(message), message.offset);
     } else if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
       const bool known = message.rkt != nullptr;
-      out_.failure(known ? fmt::format("{} partition {}", rd_kafka_topic_name(message.rkt), message.partition)
-                         : "consume",
-                   describe(message.err));
+      report_.failure(
+          known ? fmt::format("{} partition {}", rd_kafka_topic_name(message.rkt), message.partition)
+                : "consume",
+          describe(message.err));
       failed_ = true;
     } else {
       const PartitionId id = id_of(message);
@@ -129,6 +131,7 @@ class Printing {
   }
 
   Output& out_;
+  Report& report_;
   Consumer& consumer_;
   Wakeup& wakeup_;
   ReadingPlan* plan_;
@@ -186,8 +189,8 @@ Result<Reading> plan_reading(Session& session, const Metadata& topics, const Off
   for (const auto& [id, entry] : begin) {
     if (const auto& worse = entry.error != wire::ErrorCode::kNone ? entry : end.at(id);
         worse.error != wire::ErrorCode::kNone) {
-      session.out.failure(fmt::format("{} partition {}", id.first, id.second), worse.error,
-                          worse.notes.fault);
+      session.report.failure(fmt::format("{} partition {}", id.first, id.second), worse.error,
+                             worse.notes.fault);
       continue;
     }
     // An exact offset may lie beyond the end: then the records before it are skipped.
@@ -257,7 +260,7 @@ Status consume(Session& session, const ConsumeOptions& options) {
       return fail(Errc::kInvalidArgument, "--partitions cannot be combined with --group");
   }
   if (const std::string times = describe_times(range, session.now()); !times.empty())
-    session.out.note("reading " + times);
+    session.report.note("reading " + times);
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics, options.regex));
   if (topics.topics.empty()) return {};
   TRIBUTARY_ASSIGN(KafkaConfig config, make_config(session, settings_of(options, from_end)));

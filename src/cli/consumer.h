@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "kafka_handle.h"
-#include "topics.h"
+#include "tributary/ops/topics.h"
 #include "wakeup.h"
 
 namespace tributary::cli {

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "configs.h"
-#include "health.h"
-#include "kafka_error.h"
-#include "links.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/client/kafka_error.h"
+#include "tributary/ops/configs.h"
+#include "tributary/ops/health.h"
+#include "tributary/ops/links.h"
 
 namespace tributary::cli {
 namespace {
@@ -49,7 +49,7 @@ Result<std::string> DeliveryFaults::find_obstacle(std::string topic, int32_t par
   TRIBUTARY_ASSIGN(const Metadata metadata, cluster_.metadata(std::vector<std::string>{topic}));
   const TopicInfo* found = metadata.find(topic);
   if (found == nullptr || found->error != wire::ErrorCode::kNone)
-    return describe(found == nullptr ? wire::ErrorCode::kUnknownTopicOrPartition : found->error, {});
+    return client::describe(found == nullptr ? wire::ErrorCode::kUnknownTopicOrPartition : found->error, {});
   TRIBUTARY_ASSIGN(const std::string min_isr, topic_config(topic, "min.insync.replicas"));
   const auto needed = parse_number<size_t>(min_isr).value_or(1);
   for (const PartitionInfo& info : found->partitions) {

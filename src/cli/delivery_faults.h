@@ -5,9 +5,9 @@
 #include <string>
 #include <tuple>
 
-#include "cluster.h"
 #include "format.h"
 #include "kafka_handle.h"
+#include "tributary/client/cluster.h"
 
 namespace tributary::cli {
 

@@ -1,5 +1,5 @@
 #include "commands.h"
-#include "feature_verbs.h"
+#include "tributary/ops/feature_verbs.h"
 
 namespace tributary::cli {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "text.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 
 namespace tributary::cli {
 namespace {

@@ -1,5 +1,5 @@
 #include "commands.h"
-#include "group_verbs.h"
+#include "tributary/ops/group_verbs.h"
 
 namespace tributary::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "interrupt.h"
+#include "tributary/client/interrupt.h"
 
 namespace tributary::cli {
 

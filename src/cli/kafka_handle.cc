@@ -7,7 +7,7 @@
 #include <future>
 #include <thread>
 
-#include "kafka_error.h"
+#include "tributary/client/kafka_error.h"
 
 namespace tributary::cli {
 namespace {
@@ -134,7 +134,7 @@ std::string_view name_of(rd_kafka_resp_err_t code) {
 }
 
 std::string describe(rd_kafka_resp_err_t code) {
-  if (code > RD_KAFKA_RESP_ERR_UNKNOWN) return describe(static_cast<wire::ErrorCode>(code), {});
+  if (code > RD_KAFKA_RESP_ERR_UNKNOWN) return client::describe(static_cast<wire::ErrorCode>(code), {});
   std::string_view text = rd_kafka_err2str(code);
   constexpr std::string_view kPrefix = "Local: ";
   if (text.starts_with(kPrefix)) text.remove_prefix(kPrefix.size());

@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "client_properties.h"
-#include "text.h"
+#include "tributary/base/text.h"
 #include "tributary/sasl/jaas.h"
 #include "tributary/transport/tls_context.h"
 

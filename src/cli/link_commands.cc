@@ -1,5 +1,5 @@
 #include "commands.h"
-#include "link_verbs.h"
+#include "tributary/ops/link_verbs.h"
 
 namespace tributary::cli {
 namespace {
@@ -43,7 +43,7 @@ void add_definition(CLI::App& command, LinkDefineOptions& options) {
 }
 
 void add_change(CLI::App& link, Session& session, const std::string& verb, const std::string& description,
-                Status (*run)(Session&, const LinkTopicsOptions&)) {
+                Status (*run)(ops::Session&, const LinkTopicsOptions&)) {
   CLI::App& command = *link.add_subcommand(verb, description);
   LinkTopicsOptions& options = bind(command, session, run);
   add_name(command, options.name);

@@ -2,6 +2,6 @@
 #pragma once
 #include <fmt/format.h>
 
-#include "output.h"
 #include "session.h"
 #include "tributary/base/json.h"
+#include "tributary/ops/output.h"

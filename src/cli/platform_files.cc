@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
 #include "platform_verbs.h"
-#include "text_file.h"
+#include "tributary/ops/text_file.h"
 #include "tributary/platform/folders.h"
 
 namespace tributary::cli {
@@ -25,24 +25,24 @@ void show_file_changes(Output& out, const FileChanges& changes) {
   if (table.empty() && !out.json()) out.print("all files are up to date\n");
 }
 
-void report_files(Output& out, const FileChanges& changes, FileAction action, std::string_view text) {
+void report_files(Report& report, const FileChanges& changes, FileAction action, std::string_view text) {
   for (const FileChange& change : changes) {
-    if (change.action == action) out.failure(change.path, text);
+    if (change.action == action) report.failure(change.path, text);
   }
 }
 
-void report_differences(Output& out, const FileChanges& changes) {
-  report_files(out, changes, FileAction::kCreated, "it is missing");
-  report_files(out, changes, FileAction::kUpdated, "it differs from the description");
-  report_files(out, changes, FileAction::kEdited, "it was edited by hand");
-  report_files(out, changes, FileAction::kObsolete, "the description no longer has it");
+void report_differences(Report& report, const FileChanges& changes) {
+  report_files(report, changes, FileAction::kCreated, "it is missing");
+  report_files(report, changes, FileAction::kUpdated, "it differs from the description");
+  report_files(report, changes, FileAction::kEdited, "it was edited by hand");
+  report_files(report, changes, FileAction::kObsolete, "the description no longer has it");
 }
 
 Status report_secrets(Session& session, const PlatformOptions& options,
                       const platform::Description& description) {
   for (const auto& [path, fault] : platform::check_secrets(options.secrets, description, session.now()))
-    session.out.failure(fmt::format("{}/{}", options.secrets, path), fault);
-  if (!session.out.failed()) return {};
+    session.report.failure(fmt::format("{}/{}", options.secrets, path), fault);
+  if (!session.report.failed()) return {};
   return fail(Errc::kNotFound,
               "correct these secrets; 'tributary platform secrets' creates those that are missing, and with "
               "--renew all certificates");
@@ -54,12 +54,12 @@ Result<platform::Description> read_description(Session& session, const PlatformO
   TRIBUTARY_ASSIGN(const std::string text, read_text_file(options.file));
   auto description = platform::parse_description(options.file, text);
   if (description) return *std::move(description);
-  for (const auto& [where, cause] : description.error()) session.out.failure(where, cause);
+  for (const auto& [where, cause] : description.error()) session.report.failure(where, cause);
   return fail(Errc::kInvalidArgument, "the description has errors; nothing was done");
 }
 
 Status platform_render(Session& session, const PlatformRenderOptions& options) {
-  Output& out = session.out;
+  Report& report = session.report;
   TRIBUTARY_ASSIGN(const auto description, read_description(session, options));
   if (!options.secrets.empty()) TRIBUTARY_TRY(report_secrets(session, options, description));
   TRIBUTARY_ASSIGN(const FileChanges changes,
@@ -67,15 +67,15 @@ Status platform_render(Session& session, const PlatformRenderOptions& options) {
                                          {.dry_run = options.check, .force = options.force})
                        .map_error(of_local_files));
   report_files(
-      out, changes, FileAction::kConflict,
+      report, changes, FileAction::kConflict,
       "it was edited by hand, and the description changes it; move the edit into the description, or "
       "repeat it after --force");
-  report_files(out, changes, FileAction::kOtherCluster,
+  report_files(report, changes, FileAction::kOtherCluster,
                "it has another cluster.id, and brokers refuse the data of another cluster; write that id "
                "into the description, or give --force for a new cluster");
-  if (options.check) report_differences(out, changes);
-  if (out.failed()) return fail(Errc::kExists, "nothing was written");
-  show_file_changes(out, changes);
+  if (options.check) report_differences(report, changes);
+  if (report.failed()) return fail(Errc::kExists, "nothing was written");
+  show_file_changes(session.out, changes);
   return {};
 }
 

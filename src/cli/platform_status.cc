@@ -3,15 +3,14 @@
 
 #include <future>
 
-#include "archives.h"
-#include "cluster_verbs.h"
-#include "interrupt.h"
-#include "links.h"
-#include "output_capture.h"
 #include "platform_verbs.h"
-#include "text.h"
+#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
-#include "wait_notes.h"
+#include "tributary/client/interrupt.h"
+#include "tributary/ops/archives.h"
+#include "tributary/ops/cluster_verbs.h"
+#include "tributary/ops/links.h"
+#include "tributary/ops/wait_notes.h"
 
 namespace tributary::cli {
 namespace {
@@ -113,8 +112,8 @@ Status fill_cluster_state(Session& session, ClusterState& state) {
 
 ClusterState read_cluster_state(const GlobalOptions& options, const platform::Cluster& cluster,
                                 const Login& login) {
-  OutputCapture capture;
   Session session;
+  session.report.pass_to(nullptr);
   session.options = options;
   session.options.brokers = fmt::format("{}", fmt::join(cluster.bootstrap, ","));
   session.login = login;
@@ -126,7 +125,8 @@ ClusterState read_cluster_state(const GlobalOptions& options, const platform::Cl
   }
   if (const Status read = fill_cluster_state(session, state); !read)
     state.faults.push_back(read.error().message);
-  if (session.out.failed() && state.faults.empty()) state.faults = split(capture.remarks, '\n');
+  if (!session.report.failed() || !state.faults.empty()) return state;
+  for (const Remark& remark : session.report.remarks()) state.faults.push_back(remark.text);
   return state;
 }
 
@@ -250,13 +250,13 @@ Status platform_status(Session& session, const PlatformStatusOptions& options) {
   TRIBUTARY_ASSIGN(const auto description, read_description(session, options));
   TRIBUTARY_ASSIGN(const auto logins, platform_logins(session, description, options.secrets));
   const Deadline end = std::chrono::steady_clock::now() + wait;
-  for (WaitNotes notes(session.out);;) {
+  for (WaitNotes notes(session.report);;) {
     const auto states = read_platform(session.options, description, logins);
     if (Interrupt::signal() != 0) return fail(Errc::kCancelled, "interrupted");
     const auto faults = platform_faults(states);
     if (faults.empty() || !Cluster::pause(end)) {
       show_platform(session.out, states);
-      for (const auto& [subject, fault] : faults) session.out.failure(subject, fault);
+      for (const auto& [subject, fault] : faults) session.report.failure(subject, fault);
       return {};
     }
     notes.say(printable(fmt::format("waiting: {}: {}", faults.front().first, faults.front().second)));

@@ -3,17 +3,17 @@
 
 #include <set>
 
-#include "configs.h"
 #include "delivery_faults.h"
 #include "input.h"
-#include "interrupt.h"
 #include "producer.h"
 #include "record_reader.h"
 #include "record_verbs.h"
-#include "text.h"
-#include "topics.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
+#include "tributary/client/interrupt.h"
+#include "tributary/ops/configs.h"
+#include "tributary/ops/topics.h"
 
 namespace tributary::cli {
 namespace {
@@ -69,7 +69,7 @@ Result<Headers> parse_headers(const std::vector<std::string>& texts) {
 class Reporter {
  public:
   Reporter(Session& session, Format format)
-      : out_(session.out), format_(std::move(format)), faults_(session.cluster()) {}
+      : out_(session.out), remarks_(session.report), format_(std::move(format)), faults_(session.cluster()) {}
 
   // `unit` is "line" or "record".
   void set_unit(std::string_view unit) { unit_ = unit; }
@@ -99,12 +99,13 @@ class Reporter {
     const bool given_up = error == RD_KAFKA_RESP_ERR__PURGE_QUEUE ||
                           error == RD_KAFKA_RESP_ERR__PURGE_INFLIGHT || is_denial(error);
     if (++failures_ <= kShown && !given_up)
-      out_.failure(fmt::format("{} {} to {}", unit_, record.number, record.topic),
-                   faults_.explain(record, error));
-    if (failures_ == kShown + 1 && !given_up) out_.note("further failures are only counted");
+      remarks_.failure(fmt::format("{} {} to {}", unit_, record.number, record.topic),
+                       faults_.explain(record, error));
+    if (failures_ == kShown + 1 && !given_up) remarks_.note("further failures are only counted");
   }
 
   Output& out_;
+  Report& remarks_;
   Format format_;
   DeliveryFaults faults_;
   std::string_view unit_ = "record";
@@ -165,10 +166,10 @@ Result<bool> send_all(const ProduceOptions& options, const Input& input, RecordR
 }
 
 // Waits until all records are acknowledged. A second signal ends the wait.
-void finish(Output& out, Producer& producer) {
+void finish(Report& report, Producer& producer) {
   if (Interrupt::count() > 0 && !producer.flush(std::chrono::seconds(1))) {
-    out.note(fmt::format("waiting for {} records to be acknowledged; interrupt again to give up",
-                         producer.pending()));
+    report.note(fmt::format("waiting for {} records to be acknowledged; interrupt again to give up",
+                            producer.pending()));
   }
   while (!producer.flush(std::chrono::minutes(1))) {
   }
@@ -211,7 +212,7 @@ Status produce(Session& session, const ProduceOptions& options) {
   reporter.set_unit(reader.unit());
   uint64_t last = 0;
   const Result<bool> all_read = send_all(options, input, reader, topics, *producer, last);
-  finish(session.out, *producer);
+  finish(session.report, *producer);
   std::string summary = summary_of(options, producer->sent(), reporter);
   const bool cut_short = !all_read || !*all_read;
   if (cut_short) {
@@ -219,7 +220,7 @@ Status produce(Session& session, const ProduceOptions& options) {
                           reader.unit(), last, summary);
   }
   if (cut_short || Interrupt::count() > 0 || reporter.failures() > 0 || session.options.verbose)
-    session.out.close_with(std::move(summary));
+    session.report.close_with(std::move(summary));
   if (!all_read) return tl::unexpected(all_read.error());
   return producer->status();
 }

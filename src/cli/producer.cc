@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "interrupt.h"
+#include "tributary/client/interrupt.h"
 
 namespace tributary::cli {
 namespace {

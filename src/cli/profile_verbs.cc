@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "password.h"
+#include "tributary/ops/password.h"
 
 namespace tributary::cli {
 namespace {
@@ -51,7 +51,7 @@ Status profile_set(Session& session, const ProfileSetOptions& options) {
   TRIBUTARY_TRY(security_from(settings));
   TRIBUTARY_TRY(profiles.save(options.name, properties));
   if (profiles.current() != options.name)
-    session.out.note(
+    session.report.note(
         fmt::format("saved; give --profile {0}, or run: tributary profile use {0}", options.name));
   return {};
 }
@@ -64,7 +64,7 @@ Status profile_list(Session& session, const ProfileListOptions&) {
   for (const std::string& name : profiles.names()) {
     const auto properties = profiles.read(name);
     if (!properties) {
-      session.out.failure(name, properties.error().message);
+      session.report.failure(name, properties.error().message);
       continue;
     }
     const std::string brokers = value_of(*properties, "bootstrap.servers"), user = user_of(*properties);

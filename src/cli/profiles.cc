@@ -8,8 +8,8 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "text_file.h"
 #include "tributary/base/descriptor.h"
+#include "tributary/ops/text_file.h"
 
 namespace tributary::cli {
 namespace {

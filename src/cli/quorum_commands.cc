@@ -1,5 +1,5 @@
 #include "commands.h"
-#include "quorum_verbs.h"
+#include "tributary/ops/quorum_verbs.h"
 
 namespace tributary::cli {
 

@@ -1,5 +1,5 @@
 #include "commands.h"
-#include "quota_verbs.h"
+#include "tributary/ops/quota_verbs.h"
 
 namespace tributary::cli {
 namespace {

@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
 #include "format.h"
-#include "text.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/json.h"
+#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 
 namespace tributary::cli {

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <array>
 
-#include "text.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 
 namespace tributary::cli {

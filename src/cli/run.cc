@@ -4,10 +4,10 @@
 
 #include "commands.h"
 #include "completion.h"
-#include "groups.h"
-#include "interrupt.h"
 #include "program.h"
-#include "text.h"
+#include "tributary/base/text.h"
+#include "tributary/client/interrupt.h"
+#include "tributary/ops/groups.h"
 
 namespace tributary::cli {
 namespace {
@@ -33,13 +33,14 @@ Status log_in_and_run(Session& session) {
 int finish(Session& session, const std::string& command, const Status& status) {
   session.out.flush();
   if (!status) fmt::print(stderr, "tributary: {}\n", printable(status.error().message));
-  MissingRights rights = session.out.missing_rights();
+  MissingRights rights = session.report.missing_rights();
   if (!status) rights.notice(status.error().message);
-  if (const std::string needed = rights.explain(command); !needed.empty()) session.out.note(needed);
-  if (!session.out.summary().empty()) fmt::print(stderr, "tributary: {}\n", printable(session.out.summary()));
+  if (const std::string needed = rights.explain(command); !needed.empty()) session.report.note(needed);
+  if (!session.report.summary().empty())
+    fmt::print(stderr, "tributary: {}\n", printable(session.report.summary()));
   if (Interrupt::signal() != 0) return kExitSignal + Interrupt::signal();
   if (!status) return exit_code_of(status.error());
-  return session.out.failed() ? kExitFailed : kExitOk;
+  return session.report.failed() || session.out.failed() ? kExitFailed : kExitOk;
 }
 
 Result<std::string> password_without_prompt(const std::string&) {

@@ -4,6 +4,13 @@
 
 namespace tributary::cli {
 
+Session::Session() {
+  report.pass_to([this](std::string_view line) {
+    out.flush();
+    fmt::print(stderr, "tributary: {}\n", line);
+  });
+}
+
 Status Session::open() {
   const std::string& brokers = options.brokers.empty() ? login.brokers : options.brokers;
   TRIBUTARY_ASSIGN(auto bootstrap, parse_addresses(brokers.empty() ? "127.0.0.1:9092" : brokers));
@@ -15,14 +22,8 @@ Status Session::open() {
   ClusterOptions cluster{std::move(bootstrap), timeout, options.verbose};
   cluster.security = login.to_brokers;
   cluster.controller_security = login.to_controllers;
-  cluster_ = std::make_unique<Cluster>(std::move(cluster));
+  ops::Session::open(std::move(cluster));
   return {};
-}
-
-TimestampMs Session::now() const {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
 }
 
 }  // namespace tributary::cli

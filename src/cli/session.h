@@ -1,17 +1,15 @@
-// A Session holds the global options, the output and the cluster of one run. It connects when a verb first
-// needs the cluster. Only one thread may use it.
+// The session of one run of the program: its global options, and the verb that the command line has chosen.
+// Its report goes to standard error. Only one thread may use it.
 #pragma once
-#include <chrono>
 #include <functional>
-#include <memory>
 #include <string>
 
-#include "cluster.h"
 #include "login.h"
-#include "output.h"
-#include "tributary/base/ids.h"
+#include "tributary/ops/session.h"
 
 namespace tributary::cli {
+
+using namespace ops;
 
 struct GlobalOptions {
   std::string brokers;  // empty: those of the login
@@ -21,23 +19,21 @@ struct GlobalOptions {
   bool verbose = false;
 };
 
-class Session {
+class Session : public ops::Session {
  public:
+  Session();
+  Session(const Session&) = delete;
+  Session& operator=(const Session&) = delete;
+
   GlobalOptions options;
   Login login;  // is set before open()
-  Output out;
 
   // Checks the global options and prepares the cluster. It sends nothing yet.
   Status open();
-  Cluster& cluster() { return *cluster_; }
-  TimestampMs now() const;
 
   // The command line chose this verb.
   std::function<Status(Session&)> verb;
   bool needs_cluster = true;  // if not, nobody looks for a login
-
- private:
-  std::unique_ptr<Cluster> cluster_;
 };
 
 }  // namespace tributary::cli

@@ -1,5 +1,5 @@
 #include "commands.h"
-#include "topic_verbs.h"
+#include "tributary/ops/topic_verbs.h"
 
 namespace tributary::cli {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <filesystem>
 
-#include "batches.h"
-#include "interrupt.h"
 #include "segment_folder.h"
-#include "topic_verbs.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/client/interrupt.h"
+#include "tributary/ops/batches.h"
+#include "tributary/ops/topic_verbs.h"
 #include "tributary/storage/truncated_records.h"
 #include "tributary/wire/messages/produce.h"
 
@@ -170,7 +170,7 @@ Status topic_resend(Session& session, const TopicResendOptions& options) {
   const auto uncommitted =
       read_segment_folder(options.folder, [&](const wire::BatchView& batch) { return resender.add(batch); });
   if (const Status done = uncommitted ? resender.flush() : tl::unexpected(uncommitted.error()); !done) {
-    session.out.close_with(
+    session.report.close_with(
         fmt::format("{} records were sent; repeat the command to send the rest", resender.sent()));
     return done;
   }

@@ -1,5 +1,5 @@
 #include "commands.h"
-#include "txn_verbs.h"
+#include "tributary/ops/txn_verbs.h"
 
 namespace tributary::cli {
 namespace {

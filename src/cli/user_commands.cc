@@ -1,5 +1,5 @@
 #include "commands.h"
-#include "user_verbs.h"
+#include "tributary/ops/user_verbs.h"
 
 namespace tributary::cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include "tributary/base/parse_number.h"
-#include "tributary/cli/http_api.h"
+#include "tributary/web/http_api.h"
 
 namespace tributary {
 namespace {
@@ -43,10 +43,10 @@ admin::HttpResponse describe_partition(const broker::Broker& broker, const admin
 admin::HttpResponse run_command(const broker::Broker& broker, const admin::HttpRequest& request) {
   if (broker.state() == broker::BrokerState::kServing && broker.bootstrap().empty())
     return {503, "application/json", "{\"error\":\"this node is only a controller; ask a broker\"}\n"};
-  cli::ApiCluster cluster;
+  web::ApiCluster cluster;
   if (broker.state() == broker::BrokerState::kServing)
     cluster = {broker.bootstrap(), broker.own_security(), broker.own_controller_security()};
-  auto answer = cli::call_api(cluster, {request.method, request.path, request.body});
+  auto answer = web::call_api(cluster, {request.method, request.path, request.body});
   return {answer.status, "application/json", std::move(answer.body)};
 }
 

@@ -2,7 +2,8 @@
 
 #include <spdlog/spdlog.h>
 
-#include "tributary/cli/stop_turn.h"
+#include "own_cluster.h"
+#include "tributary/ops/stop_turn.h"
 
 namespace tributary {
 namespace {
@@ -13,32 +14,31 @@ constexpr std::chrono::seconds kLongestOutOfReach{20};
 
 // In both functions the new intent appears before the old one goes: a broker that shows none means to stay.
 void show_claim(broker::Broker& broker) {
-  broker.raise_warning(cli::kStopsNext,
+  broker.raise_warning(ops::kStopsNext,
                        "this broker was told to stop, and does so if the others can take over");
-  broker.clear_warning(cli::kWaitsToStop);
+  broker.clear_warning(ops::kWaitsToStop);
 }
 
 void show_wait(broker::Broker& broker, const std::string& reason, std::chrono::seconds left) {
-  broker.raise_warning(cli::kWaitsToStop,
+  broker.raise_warning(ops::kWaitsToStop,
                        fmt::format("this broker was told to stop, but serves on for up to {} s "
                                    "(safe.shutdown.timeout.ms): {}; see: tributary broker can-stop {}",
                                    left.count(), reason, raw(broker.node_id())));
-  broker.clear_warning(cli::kStopsNext);
+  broker.clear_warning(ops::kStopsNext);
 }
 
 }  // namespace
 
 void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds patience,
                         const std::future<void>& failure) {
-  using Step = cli::StopTurn::Step;
+  using Step = ops::StopTurn::Step;
   if (patience.count() == 0 || broker.bootstrap().empty()) return;
   auto reached = std::chrono::steady_clock::now();
   const auto end = reached + patience;
   show_claim(broker);
   for (std::chrono::milliseconds pause{0}; failure.wait_for(pause) == std::future_status::timeout;
        pause = kBetweenSurveys) {
-    const cli::StopTurn turn = cli::ask_stop_turn(
-        {broker.bootstrap(), broker.own_security(), broker.own_controller_security()}, raw(broker.node_id()));
+    const ops::StopTurn turn = ops::ask_stop_turn(own_cluster(broker), raw(broker.node_id()));
     if (turn.step == Step::kStop) return;
     const auto now = std::chrono::steady_clock::now();
     if (turn.reaches_itself) reached = now;

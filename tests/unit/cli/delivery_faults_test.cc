@@ -1,8 +1,8 @@
 #include "cli/delivery_faults.h"
 
-#include "fake_broker.h"
 #include "tributary/wire/messages/describe_configs.h"
 #include "tributary/wire/messages/describe_log_dirs.h"
+#include "unit/ops/fake_broker.h"
 
 namespace tributary::cli {
 namespace {

@@ -1,10 +1,10 @@
-#include "cli/interrupt.h"
+#include "tributary/client/interrupt.h"
 
 #include <csignal>
 
-#include "cli/cluster.h"
 #include "cli/wakeup.h"
-#include "fake_broker.h"
+#include "tributary/client/cluster.h"
+#include "unit/ops/fake_broker.h"
 
 namespace tributary::cli {
 namespace {

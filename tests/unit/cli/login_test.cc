@@ -7,7 +7,7 @@
 #include <random>
 
 #include "cli/kafka_security.h"
-#include "cli/rights.h"
+#include "tributary/ops/rights.h"
 #include "tributary/sasl/jaas.h"
 
 namespace tributary::cli {

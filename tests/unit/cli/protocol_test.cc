@@ -1,7 +1,7 @@
 #include <array>
 
-#include "cli/consumer_protocol.h"
 #include "cli/reading_plan.h"
+#include "tributary/ops/consumer_protocol.h"
 #include "tributary/wire/writer.h"
 
 namespace tributary::cli {

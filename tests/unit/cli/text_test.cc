@@ -1,10 +1,10 @@
-#include "cli/text.h"
+#include "tributary/base/text.h"
 
-#include "cli/address.h"
-#include "cli/offset_file.h"
-#include "cli/table.h"
+#include "ops/offset_file.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/name_patterns.h"
+#include "tributary/client/address.h"
+#include "tributary/ops/table.h"
 
 namespace tributary::cli {
 namespace {

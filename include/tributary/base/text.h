@@ -1,0 +1,28 @@
+// These functions help several verbs with text. They are pure.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace tributary {
+
+// Returns the pieces between separators, without empty ones.
+std::vector<std::string> split(std::string_view text, char separator);
+
+std::string join(const std::vector<int32_t>& numbers, std::string_view separator);
+
+// Returns the most similar name, if it is similar enough to be what was meant.
+std::optional<std::string> nearest(std::string_view name, const std::vector<std::string>& names);
+
+// Replaces control characters by '?', so that a name cannot control the terminal.
+std::string printable(std::string text);
+
+std::string to_upper(std::string text);  // only ASCII letters
+
+bool is_utf8(std::string_view text);
+std::string to_base64(std::string_view bytes);
+std::optional<std::string> from_base64(std::string_view text);
+
+}  // namespace tributary

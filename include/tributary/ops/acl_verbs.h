@@ -1,0 +1,34 @@
+// The verbs of `tributary acl`.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "tributary/ops/acls.h"
+
+namespace tributary::ops {
+
+// Names rules, or rights, by all combinations of its parts.
+struct AclOptions {
+  std::vector<std::string> principals;  // anna stands for User:anna
+  std::vector<std::string> hosts;
+  std::vector<std::string> operations;
+  std::vector<std::string> topics, groups, transactional_ids, tokens, token_owners;
+  bool cluster = false;
+  bool prefix = false;  // the names are prefixes
+  bool producer = false, consumer = false;
+  bool allow = false, deny = false;
+  bool all = false;  // remove: without any other part
+  bool dry_run = false;
+};
+
+Status acl_list(Session& session, const AclOptions& options);
+Status acl_add(Session& session, const AclOptions& options);
+Status acl_remove(Session& session, const AclOptions& options);
+// These tell what the brokers would decide, and by which rule.
+Status acl_check(Session& session, const AclOptions& options);
+Status acl_show(Session& session, const AclOptions& options);
+
+// Returns the rules that `add` creates. Pure.
+Result<AccessRules> rules_named(const AclOptions& options);
+
+}  // namespace tributary::ops

@@ -1,0 +1,68 @@
+// Reads groups of all protocols.
+#pragma once
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tributary/ops/consumer_protocol.h"
+#include "tributary/ops/topics.h"
+
+namespace tributary::ops {
+
+struct GroupMember {
+  std::string id;
+  std::optional<std::string> instance_id;
+  std::string client_id;
+  std::string host;
+  std::vector<std::string> topics;  // the topics it subscribed to
+  std::vector<TopicPartitions> assignment;
+  std::optional<int32_t> epoch = {};  // not in classic groups
+  // Of a streams group, such as 0_3: the subtopology and the partition.
+  std::vector<std::string> active_tasks = {}, standby_tasks = {};
+};
+
+struct GroupInfo {
+  std::string name;
+  wire::ErrorCode error{};
+  std::string message;  // explains the error
+  int32_t coordinator = -1;
+  std::string state;
+  std::string type;      // classic, consumer or streams
+  std::string assignor;  // the protocol of a classic group
+  std::vector<GroupMember> members;
+  std::optional<int32_t> epoch = {};
+};
+
+// A group that does not exist has the error GROUP_ID_NOT_FOUND.
+Result<GroupInfo> describe_group(Cluster& cluster, const std::string& group);
+
+struct Committed {
+  Offset offset = -1;
+  std::string metadata;
+};
+using CommittedOffsets = std::map<PartitionId, Committed>;
+Result<CommittedOffsets> committed_offsets(Cluster& cluster, const std::string& group);
+
+// Commits for a group without members. Returns the outcome for each partition.
+Result<std::map<PartitionId, wire::ErrorCode>> commit_offsets(Cluster& cluster, const std::string& group,
+                                                              const std::map<PartitionId, Offset>& offsets);
+
+struct ListedGroup {
+  std::string name;
+  int32_t broker;  // its coordinator
+  std::string protocol_type;
+  std::string state;  // empty if the broker does not say
+  std::string type;   // empty if the broker does not say
+};
+struct GroupFilter {
+  std::vector<std::string> states, types;
+};
+// Lists the groups of all brokers by name. A broker that fails is reported.
+Result<std::vector<ListedGroup>> list_groups(Session& session, const GroupFilter& filter);
+
+// Returns the groups that a command line names, or those that match.
+Result<std::vector<std::string>> find_groups(Session& session, const std::vector<std::string>& names,
+                                             bool regex);
+
+}  // namespace tributary::ops

@@ -1,0 +1,86 @@
+// Reads mirror links from the brokers. Each broker reports the partitions that it leads in a configuration
+// entry of its own. Operators' definitions are among the defaults of all brokers.
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tributary/ops/configs.h"
+
+namespace tributary::ops {
+
+struct LinkPartition {
+  int32_t broker = -1;
+  std::string flow, topic, source_topic;
+  int32_t partition = 0, source_partition = 0;
+  std::string state, reason;
+  std::optional<int64_t> position, lag;  // of the source; missing while unknown
+  std::optional<int64_t> kept, dropped;  // count records since this broker leads the partition
+  std::optional<double> lag_seconds;
+  int64_t lost = 0;  // offsets that the source no longer had, since then too
+};
+
+struct LinkTopic {  // a topic that is not copied
+  std::string name, reason;
+};
+
+struct LinkReturn {  // a topic that can become a mirror of its promoted copy, or the reason why not
+  std::string topic, reason;
+  Json record;  // has to be written to make it a mirror
+};
+
+struct LinkStatus {
+  std::string name;
+  std::string state, reason;  // the worst that a broker reports
+  std::string cluster_id;     // identifies the source; empty until it has answered
+  Json definition;
+  std::vector<LinkPartition> partitions;  // by topic, partition and source
+  std::vector<LinkTopic> topics;
+  std::vector<LinkReturn> returns;
+
+  size_t failed() const;
+  std::optional<int64_t> lag() const;         // adds up all partitions
+  std::optional<double> lag_seconds() const;  // belongs to the partition that is furthest behind
+};
+
+// Returns the link as `link list` prints it.
+Json summary_json(const LinkStatus& link);
+
+// Parses a JSON object. The error names line and column.
+Result<Json> parse_object(std::string_view text);
+
+// Return keys of records among the defaults of all brokers: of a mirror topic, of a link's definition, and of
+// the point to which a flow was rewound.
+std::string mirror_key(std::string_view topic);
+std::string link_key(std::string_view link);
+std::string rewind_key(std::string_view link, std::string_view flow);
+
+// Returns all brokers as resources whose configuration can be read.
+Result<std::vector<ConfigResource>> every_broker(Session& session);
+// Reads the links of all brokers, by name. If a broker cannot answer, that is reported.
+Result<std::vector<LinkStatus>> read_links(Session& session);
+// Fails with kNotFound if there is no such link, and suggests the most similar name.
+Result<LinkStatus> find_link(Session& session, const std::string& name);
+
+// Changes records of links among the defaults of all brokers. Returns false if a broker refused; `link` is
+// reported then.
+Result<bool> change_records(Session& session, const std::string& link,
+                            const std::vector<ConfigChange>& changes);
+
+// Returns the names of flows that gather. A flow without a name has its number.
+std::vector<std::string> gatherings_of(const LinkStatus& link);
+// Returns what deletes the link's definition, and where its flows were rewound to.
+std::vector<ConfigChange> removal_of(const LinkStatus& link);
+
+// Returns a number for the next rewind that is recorded under `key`. The brokers carry out each number only
+// once, and numbers only rise.
+Result<int64_t> next_rewind(Session& session, const std::string& key);
+
+// Merges the reports of the brokers. Malformed text is kCorruption. The function is pure.
+struct BrokerLinks {
+  int32_t broker;
+  std::string text;
+};
+Result<std::vector<LinkStatus>> merge_links(const std::vector<BrokerLinks>& told);
+
+}  // namespace tributary::ops

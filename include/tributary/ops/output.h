@@ -1,0 +1,49 @@
+// Prints the results of a verb: to stdout, as tables or JSON. Nothing else may write
+// to stdout. Only one thread may use it.
+#pragma once
+#include <string_view>
+
+#include "tributary/base/result.h"
+#include "tributary/ops/json.h"
+#include "tributary/ops/table.h"
+
+namespace tributary::ops {
+
+// These are the exit codes of the process.
+inline constexpr int kExitOk = 0;
+inline constexpr int kExitFailed = 1;       // a request failed, or a part of it
+inline constexpr int kExitUsage = 2;        // the command line is wrong
+inline constexpr int kExitUnreachable = 3;  // no broker could be reached
+inline constexpr int kExitSignal = 128;     // plus the number of the signal that ended the run
+
+int exit_code_of(const Error& error);
+
+class Output {
+ public:
+  enum class Form { kTable, kJson };
+
+  void set_form(Form form) { form_ = form; }
+  bool json() const { return form_ == Form::kJson; }
+
+  void print(std::string_view text);
+  void print(const Table& table) { print(table.to_string()); }
+  void print_json(const Json& json);
+  // Prints the table or the JSON, whichever was asked for. A table without rows is left out.
+  void show(const Table& table, const Json& json);
+  // Prints a heading, with an empty line before it unless it is the first.
+  void section(std::string_view title);
+
+  // Returns true if stdout could not be written, and not because its reader has left.
+  bool failed() const { return failed_; }
+  // Returns false once stdout cannot be written, for example because the reader of a pipe has left.
+  bool writable() const { return writable_; }
+  void flush();
+
+ private:
+  Form form_ = Form::kTable;
+  bool failed_ = false;
+  bool writable_ = true;
+  bool in_sections_ = false;
+};
+
+}  // namespace tributary::ops

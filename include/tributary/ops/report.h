@@ -1,0 +1,48 @@
+// What an operation says beside its result: the parts that failed, and notes for a person. Only one thread
+// may use it.
+#pragma once
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tributary/ops/rights.h"
+#include "tributary/wire/error_code.h"
+
+namespace tributary::ops {
+
+struct Remark {
+  bool is_failure = false;  // else a note
+  std::string text;
+};
+
+class Report {
+ public:
+  using Listener = std::function<void(std::string_view line)>;
+
+  // The listener gets each failure and note at once, and the report no longer keeps them.
+  void pass_to(Listener listener) { listener_ = std::move(listener); }
+
+  // Reports a part that failed as "what: NAME: message". The other parts go on.
+  void failure(std::string_view what, wire::ErrorCode code, std::string_view message = {});
+  void failure(std::string_view what, std::string_view message);
+  void note(std::string_view text);
+  // Sets the line that says how much was done, in case the run does not do everything.
+  void close_with(std::string summary) { summary_ = std::move(summary); }
+
+  bool failed() const { return failed_; }
+  const std::vector<Remark>& remarks() const { return remarks_; }
+  const std::string& summary() const { return summary_; }
+  const MissingRights& missing_rights() const { return missing_rights_; }
+
+ private:
+  void say(Remark remark);
+
+  Listener listener_;
+  bool failed_ = false;
+  std::vector<Remark> remarks_;
+  std::string summary_;
+  MissingRights missing_rights_;
+};
+
+}  // namespace tributary::ops

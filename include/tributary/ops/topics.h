@@ -1,0 +1,49 @@
+// Finds topics, partitions and offsets for several verbs.
+#pragma once
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "tributary/base/ids.h"
+#include "tributary/ops/client_names.h"
+#include "tributary/ops/session.h"
+#include "tributary/wire/archive_notes.h"
+
+namespace tributary::ops {
+
+using PartitionId = std::pair<std::string, int32_t>;  // topic and index
+using Positions = std::map<PartitionId, Offset>;
+
+// Returns the topics that a command line names, or those whose whole names match it as regular expressions
+// (without internal topics). A topic that does not exist is reported with the most similar name, and left
+// out.
+Result<Metadata> find_topics(Session& session, const std::vector<std::string>& names, bool regex);
+
+struct ListedOffset {
+  wire::ErrorCode error{};
+  Offset offset = -1;      // -1: there is no record that late
+  bool has_notes = false;  // the archive has to do with this answer
+  wire::ArchiveNotes notes = {};
+};
+
+// Sends ListOffsets to the leader of each partition of `topics`, and again if leadership moved.
+inline constexpr TimestampMs kEarliest = -2;
+inline constexpr TimestampMs kLatest = -1;
+inline constexpr TimestampMs kEarliestLocal = -4;
+enum class Isolation : int8_t { kReadUncommitted = 0, kReadCommitted = 1 };
+enum class Reach { kTopic, kWholeArchive };  // the second includes records that the topic no longer keeps
+using OffsetList = std::map<PartitionId, ListedOffset>;
+Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,
+                                Isolation isolation = Isolation::kReadUncommitted,
+                                Reach reach = Reach::kTopic);
+
+// topic:0,1 chooses partitions, topic chooses all of them.
+struct PartitionChoice {
+  std::string topic;
+  std::vector<int32_t> partitions;  // empty: all
+};
+Result<PartitionChoice> parse_partition_choice(std::string_view text);
+Result<std::vector<int32_t>> parse_partitions(std::string_view list);
+
+}  // namespace tributary::ops

@@ -1,0 +1,116 @@
+#include "tributary/ops/apply.h"
+
+#include <fmt/format.h>
+
+#include "declared_facts.h"
+#include "tributary/base/text.h"
+#include "tributary/declared/requests.h"
+
+namespace tributary::ops {
+namespace {
+
+using declared::Difference;
+using AppliedSteps = std::map<const Difference*, declared::Outcome>;
+
+// A dry run lets the controller check what it can. Requests for users and rules have no such option.
+template <typename Call>
+Result<declared::Outcomes> send_declared(Cluster& cluster, Call& call, bool dry_run) {
+  declared::Outcomes unchecked;
+  if constexpr (requires { call.request.validate_only; }) {
+    call.request.validate_only = dry_run;
+  } else if constexpr (requires { call.request.upsertions; }) {
+    for (const auto& user : call.request.upsertions) unchecked.try_emplace(std::string(user.name));
+    if (dry_run) return unchecked;
+  } else {
+    for (size_t i = 0; i < call.request.creations.size(); ++i) unchecked.try_emplace(std::to_string(i));
+    if (dry_run) return unchecked;
+  }
+  const auto code_of = [](const auto& response) {
+    const declared::Outcomes outcomes = declared::outcomes_of(response);
+    return outcomes.empty() ? wire::ErrorCode::kNone : outcomes.begin()->second.error;
+  };
+  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_controller<typename Call::Response>(call.request, code_of));
+  return declared::outcomes_of(*answer);
+}
+
+struct AppliedStatus {
+  std::string status, reason;
+};
+
+AppliedStatus status_after(const Difference& one, const AppliedSteps& applied, const ApplyOptions& options) {
+  using enum declared::Step;
+  if (!one.reason.empty()) return {"LEFT", one.reason};
+  if (one.step == kPassword && !options.passwords)
+    return {"LEFT", "the user exists; --passwords adds this mechanism"};
+  const auto found = applied.find(&one);
+  if (found == applied.end()) return {"UNKNOWN", ""};
+  if (!found->second.is_done()) return {"FAILED", found->second.text()};
+  if (one.step == kCreate || one.step == kRecreate) return {options.dry_run ? "WOULD-CREATE" : "CREATED", ""};
+  return {options.dry_run ? "WOULD-CHANGE" : "CHANGED", ""};
+}
+
+void show_applied(Output& out, Report& remarks, const declared::Plan& plan, const AppliedSteps& applied,
+                  const ApplyOptions& options) {
+  const auto cell = [](const std::string& text) { return text.empty() ? "-" : text; };
+  const auto field = [](const std::string& text) { return text.empty() ? Json() : Json(text); };
+  Table table({"TYPE", "NAME", "FIELD", "ACTUAL", "DECLARED", "STATUS"});
+  Json json = Json::array();
+  for (const Difference& one : plan.differences) {
+    const auto [status, reason] = status_after(one, applied, options);
+    const bool was_deleted = one.step == declared::Step::kRecreate;
+    table.add({std::string(one.type()), one.name, cell(one.field),
+               was_deleted ? "(deleted)" : cell(one.actual), cell(one.declared), status});
+    json.push_back({{"type", one.type()},
+                    {"name", one.name},
+                    {"field", field(one.field)},
+                    {"actual", field(one.actual)},
+                    {"declared", field(one.declared)},
+                    {"deleted", was_deleted},
+                    {"status", status},
+                    {"reason", field(reason)},
+                    {"where", one.where}});
+    if (!reason.empty()) remarks.failure(fmt::format("{}: {}", one.where, one.title()), reason);
+  }
+  out.show(table, json);
+}
+
+Result<config::Declarations> read_declarations(Report& report, const std::vector<std::string>& files) {
+  auto declarations = config::load_declarations(files, config::real_surroundings());
+  if (declarations) return declarations;
+  for (const std::string& line : split(declarations.error().message, '\n')) report.note(printable(line));
+  return fail(Errc::kInvalidArgument,
+              "nothing was changed; this command takes the files that brokers get with --config");
+}
+
+}  // namespace
+
+Status apply_files(Session& session, const ApplyOptions& options) {
+  TRIBUTARY_ASSIGN(const auto declarations, read_declarations(session.report, options.files));
+  if (declarations.size() == 0)
+    return fail(Errc::kInvalidArgument, "these files declare no topics, users, acls or quotas");
+  TRIBUTARY_ASSIGN(declared::Facts facts, read_declared_facts(session, declarations));
+  for (auto& [name, mechanisms] : facts.users) {
+    for (auto& [mechanism, password] : mechanisms)
+      if (options.passwords) password = declared::Facts::Password::kOther;
+  }
+  const declared::Plan plan = make_plan(declarations, facts);
+  std::vector<const Difference*> chosen;
+  for (const Difference& one : plan.differences)
+    if (options.passwords || one.step != declared::Step::kPassword) chosen.push_back(&one);
+  AppliedSteps applied;
+  const auto send = [&](auto& call) { return send_declared(session.cluster(), call, options.dry_run); };
+  Status sent = carry_out(
+      chosen, [&](declared::AnyCall& call) { return std::visit(send, call); },
+      [&](const Difference& one, const declared::Outcome& outcome) { applied[&one] = outcome; });
+  show_applied(session.out, session.report, plan, applied, options);
+  if (plan.differences.empty())
+    session.report.note(fmt::format("the cluster has all {} declarations", declarations.size()));
+  if (!options.passwords && !facts.users.empty())
+    session.report.note(
+        "only brokers can compare passwords: 'cluster health' names those that differ from their files, "
+        "and --passwords sets them");
+  if (!sent) session.report.close_with("repeat the command for the rest");
+  return sent;
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,51 @@
+// Asks the brokers what the archive has of a topic that is to be restored.
+#pragma once
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tributary/ops/session.h"
+#include "tributary/wire/archive_notes.h"
+
+namespace tributary::ops {
+
+// Whose records are restored, and which.
+struct ArchiveSource {
+  std::string cluster;
+  TimestampMs from = 0, until = INT64_MAX;
+
+  bool has_span() const { return from > 0 || until < INT64_MAX; }
+};
+
+using PartitionGaps = std::map<int32_t, std::set<wire::ArchiveNotes::Gap>>;
+
+struct ArchivedTopic {
+  std::string name, id;
+  int32_t partitions = 0;
+  TimestampMs newest_record = 0;  // in one of its partitions; 0: not known
+  TimestampMs deleted = 0;        // since when the topic is known to be deleted; 0: it is not
+  bool is_replaced = false;       // a newer topic has its name
+  bool has_settings = true;
+  std::map<std::string, std::string> configs = {};
+
+  // What the span has. Older brokers do not tell; `ends` is then empty.
+  std::vector<Offset> ends = {};  // by partition
+  int64_t offsets = 0;            // with those of the gaps
+  PartitionGaps gaps = {};
+  std::vector<std::string> damage = {};  // of objects
+
+  bool is_known_to_be_empty() const { return !ends.empty() && offsets == 0 && damage.empty(); }
+};
+
+// Finds the topic with this id, or else the newest one with records. Notes the other topics of that name.
+Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource& source,
+                                          const std::string& name, const std::string& id);
+
+// Returns the names of the topics that a cluster has archived. If there are none, the error names the
+// clusters that the archive has.
+Result<std::vector<std::string>> list_archived_topics(Session& session, const std::string& cluster);
+// Fails in the same way if the archive has nothing at all of the cluster.
+Status check_archiving_cluster(Session& session, const std::string& cluster);
+
+}  // namespace tributary::ops

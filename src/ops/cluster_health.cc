@@ -1,0 +1,225 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "elections.h"
+#include "problems.h"
+#include "tributary/base/text.h"
+#include "tributary/base/time_text.h"
+#include "tributary/ops/cluster_verbs.h"
+#include "tributary/ops/wait_notes.h"
+
+namespace tributary::ops {
+namespace {
+
+constexpr size_t kMostPrintedProblems = 50;
+
+struct Health : Survey {
+  std::vector<int32_t> offline_brokers = {};
+  std::vector<PartitionHealth> partitions = {};  // only those that are not healthy
+  Racks racks = {};
+  std::vector<Problem> problems = {};
+
+  size_t count(PartitionState state) const {
+    return static_cast<size_t>(std::ranges::count(partitions, state, &PartitionHealth::state));
+  }
+  size_t full() const { return static_cast<size_t>(std::ranges::count_if(log_dirs, &LogDir::full)); }
+  size_t offline() const { return static_cast<size_t>(std::ranges::count(log_dirs, false, &LogDir::online)); }
+};
+
+std::string_view severity_of(const Problem& problem) {
+  return problem.is_unhealthy() ? "UNHEALTHY" : "WARNING";
+}
+
+std::string text_of(const Problem& problem) {
+  return problem.node == kWholeCluster ? problem.text
+                                       : fmt::format("node {}: {}", problem.node, problem.text);
+}
+
+std::string_view state_of(const LogDir& log_dir) {
+  if (!log_dir.online) return "OFFLINE";
+  return log_dir.full() ? "FULL" : "ONLINE";
+}
+
+Json bytes_json(int64_t bytes) { return bytes < 0 ? Json(nullptr) : Json(bytes); }
+
+Json to_json(const Health& health, bool healthy) {
+  Json json = {{"healthy", healthy},
+               {"brokers", health.metadata.brokers.size()},
+               {"controller", health.controller ? Json(*health.controller) : Json(nullptr)},
+               {"partitions", Json::array()},
+               {"offline_brokers", health.offline_brokers},
+               {"failed_coordinators", health.failed_coordinators},
+               {"lost_racks", health.racks.lost},
+               {"spare_racks", health.racks.spare ? Json(*health.racks.spare) : Json(nullptr)},
+               {"log_dirs", Json::array()},
+               {"voters", Json::array()},
+               {"problems", Json::array()}};
+  for (const Voter& voter : health.voters)
+    json["voters"].push_back({{"id", voter.id}, {"working", voter.state == Voter::State::kWorking}});
+  for (const Problem& problem : health.problems) {
+    json["problems"].push_back({{"node", problem.node == kWholeCluster ? Json(nullptr) : Json(problem.node)},
+                                {"kind", problem.kind},
+                                {"severity", severity_of(problem)},
+                                {"subject", problem.subject.empty() ? Json(nullptr) : Json(problem.subject)},
+                                {"text", problem.text}});
+  }
+  for (const PartitionHealth& partition : health.partitions) {
+    json["partitions"].push_back({{"topic", partition.topic},
+                                  {"partition", partition.partition},
+                                  {"state", name_of(partition.state)}});
+  }
+  for (const LogDir& log_dir : health.log_dirs) {
+    json["log_dirs"].push_back({{"broker", log_dir.broker},
+                                {"path", log_dir.path},
+                                {"state", state_of(log_dir)},
+                                {"total_bytes", bytes_json(log_dir.total_bytes)},
+                                {"usable_bytes", bytes_json(log_dir.usable_bytes)}});
+  }
+  return json;
+}
+
+std::string working_voters(const Health& health) {
+  if (health.voters.empty()) return "-";
+  return fmt::format("{} of {}", std::ranges::count(health.voters, Voter::State::kWorking, &Voter::state),
+                     health.voters.size());
+}
+
+void print_problems(Output& out, const std::vector<Problem>& problems) {
+  if (!problems.empty()) out.print("\n");
+  const size_t printed = std::min(problems.size(), kMostPrintedProblems);
+  for (size_t i = 0; i < printed; ++i)
+    out.print(fmt::format("{:<9}  {}\n", severity_of(problems[i]), printable(text_of(problems[i]))));
+  if (printed < problems.size())
+    out.print(fmt::format("and {} more; --output json lists them\n", problems.size() - printed));
+}
+
+void print_tables(Output& out, const Health& health, bool healthy) {
+  const auto list = [](const auto& items) {
+    return items.empty() ? "-" : fmt::format("{}", fmt::join(items, ","));
+  };
+  const auto count = [&](PartitionState state) { return std::to_string(health.count(state)); };
+  out.print(to_lines({{"HEALTHY", healthy ? "true" : "false"},
+                      {"BROKERS", std::to_string(health.metadata.brokers.size())},
+                      {"CONTROLLER", health.controller ? std::to_string(*health.controller) : "-"},
+                      {"OFFLINE-BROKERS", list(health.offline_brokers)},
+                      {"FAILED-COORDINATORS", list(health.failed_coordinators)},
+                      {"LOST-RACKS", list(health.racks.lost)},
+                      {"SPARE-RACKS", health.racks.spare ? std::to_string(*health.racks.spare) : "-"},
+                      {"LEADERLESS", count(PartitionState::kLeaderless)},
+                      {"UNDER-MIN-ISR", count(PartitionState::kUnderMinIsr)},
+                      {"UNDER-REPLICATED", count(PartitionState::kUnderReplicated)},
+                      {"WORKING-VOTERS", working_voters(health)}}));
+  if (!health.partitions.empty()) {
+    out.print("\n");
+    Table table({"TOPIC", "PARTITION", "STATE"});
+    for (const PartitionHealth& partition : health.partitions)
+      table.add(
+          {partition.topic, std::to_string(partition.partition), std::string(name_of(partition.state))});
+    out.print(table);
+  }
+  if (health.full() + health.offline() == 0) return;
+  out.print("\n");
+  Table table({"BROKER", "LOG-DIR", "STATE"});
+  for (const LogDir& log_dir : health.log_dirs) {
+    if (log_dir.full() || !log_dir.online)
+      table.add({std::to_string(log_dir.broker), log_dir.path, std::string(state_of(log_dir))});
+  }
+  out.print(table);
+}
+
+// Lists what clients notice, the worst first.
+std::string faults_of(const Health& health) {
+  std::vector<std::string> faults;
+  if (!health.controller_fault.empty())
+    faults.push_back(fmt::format("no active controller ({})", health.controller_fault));
+  const auto add = [&](size_t count, std::string_view what) {
+    if (count > 0) faults.push_back(fmt::format("{}: {}", what, count));
+  };
+  add(health.count(PartitionState::kLeaderless), "partitions without a leader");
+  add(health.count(PartitionState::kUnderMinIsr), "partitions that refuse writes with acks=all");
+  add(health.full(), "full log directories");
+  add(health.offline(), "offline log directories");
+  add(health.failed_coordinators.size(), "brokers that cannot serve their consumer groups or transactions");
+  add(health.count(PartitionState::kUnderReplicated), "under-replicated partitions");
+  const auto problems = static_cast<size_t>(std::ranges::count_if(health.problems, &Problem::is_unhealthy));
+  if (problems == 1) faults.push_back(text_of(health.problems.front()));
+  if (problems > 1)
+    faults.push_back(fmt::format("{} problems, such as: {}", problems, text_of(health.problems.front())));
+  return fmt::format("{}", fmt::join(faults, ", "));
+}
+
+Result<Health> check(Session& session) {
+  TRIBUTARY_ASSIGN(Survey survey, take_survey(session.cluster()));
+  Health health{std::move(survey)};
+  health.partitions = check_partitions(health.metadata, health.needed);
+  health.racks = check_racks(health.metadata, health.brokers, health.needed);
+  health.problems = find_problems(health);
+  if (health.controller) {
+    // Without a preview, the partitions are still listed as leaderless.
+    const auto previews = preview_elections(session.cluster(), leaderless_partitions(health.metadata));
+    const auto causes = explain_missing_leaders(previews.value_or(ElectionPreviews()));
+    health.problems.insert(health.problems.begin(), causes.begin(), causes.end());
+  }
+  for (const RegisteredBroker& broker : health.brokers) {
+    if (!broker.alive) health.offline_brokers.push_back(broker.id);
+  }
+  return health;
+}
+
+bool is_healthy(const Result<Health>& health) {
+  return health && faults_of(*health).empty() && health->silent_brokers.empty();
+}
+
+std::string awaited(const Result<Health>& health) {
+  if (!health) return health.error().message;
+  if (health->silent_brokers.empty()) return faults_of(*health);
+  const auto& [broker, reason] = *health->silent_brokers.begin();
+  return fmt::format("broker {}: {}", broker, reason);
+}
+
+// Checks again until all is well. Brokers that start or stop meanwhile may be out of reach.
+Result<Health> wait_for_health(Session& session, std::chrono::milliseconds at_most) {
+  const Deadline end = std::chrono::steady_clock::now() + at_most;
+  for (WaitNotes notes(session.report);;) {
+    auto health = check(session);
+    if (is_healthy(health) || (!health && is_final(health.error())) || !Cluster::pause(end)) return health;
+    notes.say("waiting: " + awaited(health));
+  }
+}
+
+}  // namespace
+
+Result<HealthSummary> summarize_health(Session& session) {
+  const auto health = check(session);
+  if (!health) return tl::unexpected(health.error());
+  HealthSummary summary{health->metadata, health->racks.spare, awaited(health)};
+  for (const Problem& problem : health->problems) {
+    if (!problem.is_unhealthy()) summary.warnings.push_back(text_of(problem));
+  }
+  return summary;
+}
+
+Status cluster_health(Session& session, const ClusterHealthOptions& options) {
+  std::chrono::milliseconds wait{0};
+  if (!options.wait.empty()) {
+    TRIBUTARY_ASSIGN(wait, parse_duration(options.wait));
+  }
+  const auto health = wait_for_health(session, wait);
+  if (!health) return tl::unexpected(health.error());
+  const bool healthy = is_healthy(health);
+  if (session.out.json()) {
+    session.out.print_json(to_json(*health, healthy));
+  } else {
+    print_tables(session.out, *health, healthy);
+    print_problems(session.out, health->problems);
+  }
+  for (const auto& [broker, reason] : health->silent_brokers)
+    session.report.failure(fmt::format("broker {}", broker), reason);
+  if (const std::string faults = faults_of(*health); !faults.empty())
+    session.report.failure("cluster", faults);
+  return {};
+}
+
+}  // namespace tributary::ops

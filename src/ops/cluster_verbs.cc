@@ -1,0 +1,90 @@
+#include "tributary/ops/cluster_verbs.h"
+
+#include <fmt/format.h>
+
+#include "quorum_facts.h"
+
+namespace tributary::ops {
+namespace {
+
+// Returns the leader of the metadata quorum, or what brokers name as the controller if they do not tell it.
+Result<int32_t> active_controller(Cluster& cluster, const Metadata& metadata) {
+  TRIBUTARY_ASSIGN(const bool served, cluster.serves(wire::ApiKey::kDescribeQuorum));
+  if (!served) return metadata.controller;
+  const auto quorum = ask_quorum(cluster);
+  return quorum ? quorum->log().leader_id : metadata.controller;
+}
+
+struct Info {
+  Metadata metadata;
+  int32_t controller;
+  std::vector<Feature> features;
+
+  size_t partitions() const {
+    size_t count = 0;
+    for (const TopicInfo& topic : metadata.topics) count += topic.partitions.size();
+    return count;
+  }
+};
+
+Json to_json(const Info& info) {
+  Json json = {{"cluster_id", info.metadata.cluster_id},
+               {"controller", info.controller < 0 ? Json(nullptr) : Json(info.controller)},
+               {"topics", info.metadata.topics.size()},
+               {"partitions", info.partitions()},
+               {"brokers", Json::array()},
+               {"features", Json::array()}};
+  for (const BrokerInfo& broker : info.metadata.brokers) {
+    json["brokers"].push_back({{"id", broker.id},
+                               {"host", broker.address.host},
+                               {"port", broker.address.port},
+                               {"rack", broker.rack ? Json(*broker.rack) : Json(nullptr)}});
+  }
+  for (const Feature& feature : info.features) {
+    json["features"].push_back({{"name", feature.name},
+                                {"finalized", feature.finalized},
+                                {"supported_min", feature.supported_min},
+                                {"supported_max", feature.supported_max}});
+  }
+  return json;
+}
+
+void print_tables(Output& out, const Info& info) {
+  out.section("CLUSTER");
+  out.print(to_lines({{"ID", info.metadata.cluster_id},
+                      {"CONTROLLER", info.controller < 0 ? "-" : std::to_string(info.controller)},
+                      {"TOPICS", std::to_string(info.metadata.topics.size())},
+                      {"PARTITIONS", std::to_string(info.partitions())}}));
+  out.section("BROKERS");
+  Table brokers({"ID", "HOST", "PORT", "RACK"});
+  for (const BrokerInfo& broker : info.metadata.brokers) {
+    brokers.add({std::to_string(broker.id), broker.address.host, std::to_string(broker.address.port),
+                 broker.rack.value_or("-")});
+  }
+  out.print(brokers);
+  if (info.features.empty()) return;
+  out.section("FEATURES");
+  Table features({"NAME", "FINALIZED", "SUPPORTED"});
+  for (const Feature& feature : info.features) {
+    features.add({feature.name, std::to_string(feature.finalized),
+                  fmt::format("{}-{}", feature.supported_min, feature.supported_max)});
+  }
+  out.print(features);
+}
+
+}  // namespace
+
+Status cluster_info(Session& session, const ClusterInfoOptions&) {
+  TRIBUTARY_ASSIGN(Metadata metadata, session.cluster().metadata(std::nullopt));
+  TRIBUTARY_ASSIGN(const int32_t controller, active_controller(session.cluster(), metadata));
+  TRIBUTARY_ASSIGN(auto features, session.cluster().features());
+  const Info info{std::move(metadata), controller, std::move(features)};
+  if (session.out.json()) {
+    session.out.print_json(to_json(info));
+  } else {
+    print_tables(session.out, info);
+  }
+  return {};
+}
+
+}  // namespace tributary::ops

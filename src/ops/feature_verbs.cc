@@ -1,0 +1,250 @@
+#include "tributary/ops/feature_verbs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tributary/base/parse_number.h"
+#include "tributary/ops/cluster_verbs.h"
+#include "tributary/wire/messages/list_groups.h"
+#include "tributary/wire/messages/update_features.h"
+
+namespace tributary::ops {
+namespace {
+
+using FeatureLevels = std::map<std::string, int16_t>;
+
+struct KnownFeature {
+  std::string_view name;
+  std::string_view purpose;
+  int16_t default_upgrade = 0;
+  std::string_view after_downgrade = {};
+};
+constexpr KnownFeature kKnownFeatures[] = {
+    {"eligible.leader.replicas.version", "safe leaders from outside the ISR"},
+    {"group.version", "group.protocol=consumer", 1, "clients with group.protocol=consumer fail at level 0"},
+    {"kraft.version", "voters that change"},
+    {"metadata.version", "format of the metadata"},
+    {"streams.version", "group.protocol=streams", 1, "clients with group.protocol=streams fail at level 0"},
+    {"transaction.version", "an epoch for each transaction", 2,
+     "below level 2, transactions use the old protocol"},
+};
+
+KnownFeature known_feature(std::string_view name) {
+  const auto* found = std::ranges::find(kKnownFeatures, name, &KnownFeature::name);
+  return found == std::end(kKnownFeatures) ? KnownFeature{name, "-"} : *found;
+}
+
+// A broker that does not name a feature supports only level 0.
+Feature feature_in(const std::vector<Feature>& features, std::string_view name) {
+  const auto found = std::ranges::find(features, name, &Feature::name);
+  return found == features.end() ? Feature{std::string(name)} : *found;
+}
+
+Result<FeatureLevels> wanted_levels(const std::vector<std::string>& texts,
+                                    const std::vector<Feature>& present) {
+  FeatureLevels levels;
+  for (const std::string& text : texts) {
+    const size_t sign = text.find('=');
+    const int level =
+        sign == std::string::npos ? -1 : parse_number<int16_t>(text.substr(sign + 1)).value_or(-1);
+    if (level < 0)
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("'{}': expected NAME=LEVEL, such as group.version=1", text));
+    const std::string name = text.substr(0, sign);
+    if (std::ranges::count(present, name, &Feature::name) +
+            std::ranges::count(kKnownFeatures, name, &KnownFeature::name) ==
+        0)
+      return fail(Errc::kNotFound, fmt::format("there is no feature '{}'; see tributary feature list", name));
+    levels[name] = static_cast<int16_t>(level);
+  }
+  for (const KnownFeature& known : kKnownFeatures) {
+    if (texts.empty() && feature_in(present, known.name).finalized < known.default_upgrade)
+      levels.emplace(known.name, known.default_upgrade);
+  }
+  return levels;
+}
+
+struct FeatureOutcome {
+  wire::ErrorCode error;
+  std::string message;
+};
+
+Result<FeatureOutcome> update_features(Cluster& cluster, const FeatureLevels& levels, bool downgrade,
+                                       bool dry_run) {
+  constexpr int8_t kUpgrade = 1, kSafeDowngrade = 2;
+  wire::UpdateFeaturesRequest request;
+  request.timeout_ms = cluster.timeout_ms();
+  request.validate_only = dry_run;
+  for (const auto& [name, level] : levels) {
+    auto& update = request.feature_updates.emplace_back();
+    update.feature = name;
+    update.max_version_level = level;
+    update.allow_downgrade = downgrade;
+    update.upgrade_type = downgrade ? kSafeDowngrade : kUpgrade;
+  }
+  const auto code_of = [](const auto& response) { return response.error_code; };
+  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_controller<wire::UpdateFeaturesResponse>(request, code_of));
+  FeatureOutcome outcome{answer->error_code, std::string(answer->error_message.value_or(""))};
+  for (const auto& result : answer->results) {
+    if (outcome.error == wire::ErrorCode::kNone)
+      outcome = {result.error_code, std::string(result.error_message.value_or(""))};
+  }
+  return outcome;
+}
+
+// The controller names only the first node that is too old, but it also knows those that do not run.
+void name_old_brokers(Session& session, const Metadata& metadata, const FeatureLevels& levels) {
+  for (const BrokerInfo& broker : metadata.brokers) {
+    const auto features = session.cluster().features(broker.id);
+    std::string lacking;
+    for (const auto& [name, level] : levels) {
+      if (features && feature_in(*features, name).supported_max < level)
+        lacking += fmt::format(" {}={}", name, level);
+    }
+    if (!lacking.empty())
+      session.report.note(
+          fmt::format("broker {} at {} is too old for{}", broker.id, broker.address.to_string(), lacking));
+  }
+  session.report.close_with(
+      "nothing has changed. All brokers and voters must support a level, also those that are down");
+}
+
+Status check_no_group_fails(Cluster& cluster, const Metadata& metadata, const FeatureLevels& levels) {
+  wire::ListGroupsRequest request{.states_filter = {"NotReady", "Assigning", "Reconciling", "Stable"}};
+  for (const auto& [name, level] : levels) {
+    if (level == 0 && name == "group.version") request.types_filter.emplace_back("consumer");
+    if (level == 0 && name == "streams.version") request.types_filter.emplace_back("streams");
+  }
+  if (request.types_filter.empty()) return {};
+  for (const BrokerInfo& broker : metadata.brokers) {
+    TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::ListGroupsResponse>(broker.id, request));
+    if (answer->error_code != wire::ErrorCode::kNone)
+      return fail(Errc::kBusy, fmt::format("broker {} cannot list its groups: {}; try again, or add --force",
+                                           broker.id, wire::error_name(answer->error_code)));
+    if (!answer->groups.empty())
+      return fail(
+          Errc::kBusy,
+          fmt::format(
+              "the members of group '{}' would fail; move them to group.protocol=classic, or add --force",
+              answer->groups.front().group_id));
+  }
+  return {};
+}
+
+Status wait_for_levels(Cluster& cluster, int32_t broker, const FeatureLevels& levels) {
+  const Deadline end = cluster.deadline();
+  do {
+    TRIBUTARY_ASSIGN(const auto features, cluster.until(end).features(broker));  // on a new connection
+    const auto has = [&](const auto& one) { return feature_in(features, one.first).finalized == one.second; };
+    if (std::ranges::all_of(levels, has)) return {};
+  } while (Cluster::pause(end));
+  return fail(Errc::kBusy, "it still has the old ones");
+}
+
+void show_levels(Output& out, const FeatureLevels& levels, const std::vector<Feature>& before) {
+  Table table({"FEATURE", "FROM", "TO"});
+  Json json = Json::array();
+  for (const auto& [name, level] : levels) {
+    const int16_t old = feature_in(before, name).finalized;
+    table.add({name, std::to_string(old), std::to_string(level)});
+    json.push_back({{"name", name}, {"previous_level", old}, {"level", level}});
+  }
+  out.show(table, json);
+}
+
+void tell_consequences(Report& report, const FeatureLevels& levels, const std::vector<Feature>& before) {
+  std::string way_back;
+  for (const auto& [name, level] : levels) {
+    const int16_t old = feature_in(before, name).finalized;
+    const KnownFeature known = known_feature(name);
+    if (level < old && !known.after_downgrade.empty()) report.note(known.after_downgrade);
+    if (level > old && known.default_upgrade > 0) way_back += fmt::format(" {}={}", name, old);
+    if (level > old && name == "metadata.version")
+      report.note("metadata.version cannot be lowered past a level that has changed the format");
+  }
+  if (way_back.empty()) return;
+  report.note(
+      "older versions do not start with these levels. To lower them again: tributary feature downgrade" +
+      way_back);
+  report.note(
+      "that does not roll back what clients have used meanwhile: older versions serve neither transactional "
+      "ids nor groups of the new protocols");
+}
+
+}  // namespace
+
+Status feature_list(Session& session, const FeatureListOptions&) {
+  TRIBUTARY_ASSIGN(const auto features, session.cluster().features());
+  Table table({"FEATURE", "LEVEL", "SUPPORTED", "FOR"});
+  Json json = Json::array();
+  for (const Feature& one : features) {
+    if (one.name.starts_with("tributary.")) continue;  // these never get a level
+    table.add({one.name, std::to_string(one.finalized),
+               fmt::format("{}-{}", one.supported_min, one.supported_max),
+               std::string(known_feature(one.name).purpose)});
+    json.push_back({{"name", one.name},
+                    {"level", one.finalized},
+                    {"supported_min", one.supported_min},
+                    {"supported_max", one.supported_max}});
+  }
+  session.out.show(table, json);
+  TRIBUTARY_ASSIGN(const FeatureLevels missing, wanted_levels({}, features));
+  if (!missing.empty())
+    session.report.note("to turn on the new protocols of groups and transactions: tributary feature upgrade");
+  return {};
+}
+
+Status feature_change(Session& session, const FeatureChangeOptions& options) {
+  Cluster& cluster = session.cluster();
+  TRIBUTARY_ASSIGN(const auto before, cluster.features());
+  TRIBUTARY_ASSIGN(const FeatureLevels levels, wanted_levels(options.levels, before));
+  if (levels.empty()) {
+    show_levels(session.out, levels, before);
+    session.report.note("the new protocols of groups and transactions are on already");
+    return {};
+  }
+  TRIBUTARY_ASSIGN(const Metadata metadata, cluster.metadata(std::vector<std::string>{}));
+  if (options.downgrade && !options.force) TRIBUTARY_TRY(check_no_group_fails(cluster, metadata, levels));
+  const auto asked = update_features(cluster, levels, options.downgrade, options.dry_run);
+  if (!options.dry_run && (!asked || asked->error == wire::ErrorCode::kRequestTimedOut))
+    session.report.note("the change may still take effect; check with tributary feature list");
+  if (!asked) return tl::unexpected(asked.error());
+  const FeatureOutcome& outcome = *asked;
+  if (outcome.error != wire::ErrorCode::kNone) {
+    session.report.failure("features", outcome.error, outcome.message);
+    if (outcome.error == wire::ErrorCode::kInvalidUpdateVersion &&
+        outcome.message.find(" support") != std::string::npos)
+      name_old_brokers(session, metadata, levels);
+    return {};
+  }
+  show_levels(session.out, levels, before);
+  tell_consequences(session.report, levels, before);
+  if (options.dry_run) {
+    session.report.note("dry run: nothing has changed");
+    return {};
+  }
+  for (const BrokerInfo& broker : metadata.brokers) {
+    if (const Status known = wait_for_levels(cluster, broker.id, levels); !known)
+      session.report.failure(
+          fmt::format("the levels are changed, but broker {} has not confirmed them", broker.id),
+          known.error().message);
+  }
+  return {};
+}
+
+Status cluster_set_feature(Session& session, const ClusterFeatureOptions& options) {
+  const FeatureLevels levels{{options.name, options.level}};
+  TRIBUTARY_ASSIGN(const auto outcome, update_features(session.cluster(), levels, options.downgrade, false));
+  Json row{{"name", options.name}, {"level", options.level}};
+  put_error(row, outcome.error, outcome.message);
+  if (session.out.json()) session.out.print_json(Json::array({row}));
+  if (outcome.error != wire::ErrorCode::kNone) {
+    session.report.failure(options.name, outcome.error, outcome.message);
+  } else {
+    session.report.note(fmt::format("{} is {} now", options.name, options.level));
+  }
+  return {};
+}
+
+}  // namespace tributary::ops

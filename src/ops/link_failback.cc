@@ -1,0 +1,146 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tributary/ops/configs.h"
+#include "tributary/ops/link_verbs.h"
+#include "tributary/ops/links.h"
+#include "tributary/ops/topics.h"
+#include "tributary/wire/messages/fetch.h"
+#include "tributary/wire/record_batch.h"
+
+namespace tributary::ops {
+namespace {
+
+constexpr int16_t kLastFetchByName = 12;
+constexpr int32_t kFetchBytes = 4 << 20;
+
+// A Cut holds the offsets from `common` to `end`, which only this cluster has.
+struct Cut {
+  std::string topic;
+  int32_t partition;
+  int32_t leader;
+  Offset common, end;
+  std::optional<int64_t> records;  // missing if they were not counted
+};
+
+Result<std::vector<LinkReturn>> choose(Session& session, const LinkFailbackOptions& options) {
+  TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
+  std::vector<LinkReturn> chosen;
+  for (const std::string& topic : options.topics) {
+    const auto offer = std::ranges::find(link.returns, topic, &LinkReturn::topic);
+    if (offer == link.returns.end())
+      return fail(Errc::kNotFound,
+                  fmt::format("{} was not copied from here by the source of link {}", topic, link.name));
+    if (offer->record.is_null())
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("{} cannot become a mirror again: {}", topic, offer->reason));
+    chosen.push_back(*offer);
+  }
+  for (const LinkReturn& offer : link.returns) {
+    if (!options.topics.empty()) break;
+    if (!offer.record.is_null()) chosen.push_back(offer);
+    if (offer.record.is_null())
+      session.report.note(fmt::format("{} is left as it is: {}", offer.topic, offer.reason));
+  }
+  if (chosen.empty())
+    return fail(Errc::kNotFound,
+                fmt::format("link {} has no topic that can become a mirror again", link.name));
+  return chosen;
+}
+
+Result<std::vector<Cut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
+  std::vector<std::string> names(returns.size());
+  std::ranges::transform(returns, names.begin(), &LinkReturn::topic);
+  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(names));
+  TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), metadata, kLatest));
+  std::vector<Cut> cuts;
+  for (const LinkReturn& offer : returns) {
+    const auto common = offer.record.at("ends").get<std::vector<Offset>>();
+    const TopicInfo* topic = metadata.find(offer.topic);
+    for (size_t i = 0; topic != nullptr && i < topic->partitions.size(); ++i) {
+      const PartitionInfo& partition = topic->partitions[i];
+      const auto end = ends.find({offer.topic, partition.index});
+      if (end == ends.end() || end->second.error != wire::ErrorCode::kNone)
+        return fail(Errc::kBusy,
+                    fmt::format("{} partition {}: the end offset is unknown", offer.topic, partition.index));
+      const Offset until = end->second.offset;
+      cuts.push_back({offer.topic,
+                      partition.index,
+                      partition.leader,
+                      std::min(i < common.size() ? common[i] : 0, until),
+                      until,
+                      {}});
+    }
+  }
+  return cuts;
+}
+
+// Counts the records. Transaction markers do not count.
+Status count_records(Session& session, Cut& cut) {
+  cut.records = 0;
+  for (Offset next = cut.common; next < cut.end;) {
+    wire::FetchRequest request;
+    request.max_bytes = kFetchBytes;
+    auto& topic = request.topics.emplace_back();
+    topic.topic = cut.topic;
+    auto& partition = topic.partitions.emplace_back();
+    partition.partition = cut.partition;
+    partition.fetch_offset = next;
+    partition.partition_max_bytes = kFetchBytes;
+    TRIBUTARY_ASSIGN(const auto answer,
+                     session.cluster().ask<wire::FetchResponse>(cut.leader, request, kLastFetchByName));
+    const auto* part = answer->responses.empty() || answer->responses.front().partitions.empty()
+                           ? nullptr
+                           : &answer->responses.front().partitions.front();
+    if (part == nullptr || part->error_code != wire::ErrorCode::kNone || !part->records ||
+        part->records->empty())
+      return fail(Errc::kBusy,
+                  fmt::format("{} partition {} cannot be read at offset {}", cut.topic, cut.partition, next));
+    for (ByteView rest = *part->records; !rest.empty();) {
+      const auto batch = wire::BatchView::parse(rest);
+      if (!batch) break;  // the last one may be cut off
+      if (!batch->is_control()) *cut.records += batch->record_count();
+      next = batch->next_offset();
+      rest = rest.subspan(batch->size());
+    }
+  }
+  return {};
+}
+
+void show(Session& session, const std::vector<Cut>& cuts) {
+  Table table({"TOPIC", "PARTITION", "COMMON-END", "END", "CUT-OFFSETS", "CUT-RECORDS"});
+  Json json = Json::array();
+  for (const Cut& cut : cuts) {
+    table.add({cut.topic, std::to_string(cut.partition), std::to_string(cut.common), std::to_string(cut.end),
+               std::to_string(cut.end - cut.common), cut.records ? std::to_string(*cut.records) : "-"});
+    json.push_back({{"topic", cut.topic},
+                    {"partition", cut.partition},
+                    {"common_end", cut.common},
+                    {"end", cut.end},
+                    {"cut_offsets", cut.end - cut.common},
+                    {"cut_records", cut.records ? Json(*cut.records) : Json(nullptr)}});
+  }
+  session.out.show(table, json);
+}
+
+}  // namespace
+
+Status link_failback(Session& session, const LinkFailbackOptions& options) {
+  TRIBUTARY_ASSIGN(const auto returns, choose(session, options));
+  TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
+  if (options.dry_run) {
+    for (Cut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
+    show(session, cuts);
+    return {};
+  }
+  std::vector<ConfigChange> changes;
+  for (const LinkReturn& offer : returns)
+    changes.push_back({ConfigOperation::kSet, mirror_key(offer.topic), json_text(offer.record)});
+  TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes));
+  if (!changed) return {};
+  show(session, cuts);
+  return {};
+}
+
+}  // namespace tributary::ops

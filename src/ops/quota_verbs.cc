@@ -1,0 +1,172 @@
+#include "tributary/ops/quota_verbs.h"
+
+#include "tributary/base/parse_number.h"
+#include "tributary/client/kafka_error.h"
+#include "tributary/config/units.h"
+#include "tributary/security/quota_table.h"
+#include "tributary/wire/messages/alter_client_quotas.h"
+#include "tributary/wire/messages/describe_client_quotas.h"
+
+namespace tributary::ops {
+namespace {
+
+using security::QuotaEntity;
+using security::QuotaKind;
+using QuotaOperations = std::vector<wire::AlterClientQuotasRequest::OpData>;
+
+struct ListedQuota {
+  QuotaEntity entity;
+  QuotaKind kind;
+  double value;
+  auto operator<=>(const ListedQuota&) const = default;
+};
+
+std::string_view quota_key(QuotaKind kind) { return security::kQuotaKeys[static_cast<size_t>(kind)]; }
+
+Result<std::vector<ListedQuota>> read_listed_quotas(Session& session) {
+  TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask<wire::DescribeClientQuotasResponse>(
+                                          kAnyBroker, wire::DescribeClientQuotasRequest{}));
+  if (answer->error_code != wire::ErrorCode::kNone)
+    return fail(Errc::kDenied, fmt::format("cannot list the quotas: {}",
+                                           describe(answer->error_code, answer->error_message.value_or(""))));
+  std::vector<ListedQuota> quotas;
+  if (!answer->entries) return quotas;
+  for (const auto& entry : *answer->entries) {
+    QuotaEntity entity;
+    for (const auto& part : entry.entity)
+      (part.entity_type == "client-id" ? entity.client_id : entity.user) = part.entity_name.value_or("");
+    for (const auto& one : entry.values) {
+      if (const auto kind = security::parse_quota_key(one.key)) quotas.push_back({entity, *kind, one.value});
+    }
+  }
+  std::ranges::sort(quotas, [](const auto& one, const auto& other) { return one < other; });
+  return quotas;
+}
+
+void print_quotas(Session& session, const std::vector<ListedQuota>& quotas) {
+  const auto shown = [](const std::optional<std::string>& name) {
+    return !name ? "-" : name->empty() ? "(each)" : *name;
+  };
+  const auto in_json = [](const std::optional<std::string>& name) { return name ? Json(*name) : Json(); };
+  Table table({"USER", "CLIENT-ID", "IP", "QUOTA", "VALUE"});
+  Json json = Json::array();
+  for (const auto& [entity, kind, value] : quotas) {
+    const auto ip = kind == QuotaKind::kConnections ? entity.user : std::nullopt;
+    const auto user = ip ? std::nullopt : entity.user;
+    table.add({shown(user), shown(entity.client_id), shown(ip), std::string(quota_key(kind)),
+               fmt::format("{}", value)});
+    json.push_back({{"user", in_json(user)},
+                    {"client_id", in_json(entity.client_id)},
+                    {"ip", in_json(ip)},
+                    {"quota", quota_key(kind)},
+                    {"value", value}});
+  }
+  session.out.show(table, json);
+  if (quotas.empty()) session.report.note("there are no such quotas");
+}
+
+Result<QuotaKind> parse_quota_kind(std::string_view key) {
+  if (const auto kind = security::parse_quota_key(key)) return *kind;
+  return fail(Errc::kInvalidArgument,
+              fmt::format("there is no quota '{}'; use {}", key, fmt::join(security::kQuotaKeys, ", ")));
+}
+
+Result<double> parse_quota_value(QuotaKind kind, std::string_view text) {
+  const bool is_bytes = kind == QuotaKind::kProduce || kind == QuotaKind::kFetch;
+  const auto bytes = is_bytes ? config::parse_with_unit(text, config::Unit::kBytesPerSecond) : std::nullopt;
+  const double value = bytes ? static_cast<double>(*bytes) : parse_number<double>(text).value_or(0);
+  if (value > 0 && std::isfinite(value)) return value;
+  return fail(Errc::kInvalidArgument,
+              fmt::format("{} must be {} above 0, not '{}'", quota_key(kind),
+                          is_bytes ? "bytes per second, such as 10MB," : "a number", text));
+}
+
+// A rule's principal has a type, but a quota's user has none. With the type, the quota would limit nobody.
+Status check_quota_user(std::string_view user) {
+  if (user == "*" || user == "<default>")
+    return fail(Errc::kInvalidArgument, "for all users, give --each-user");
+  if (!user.starts_with("User:")) return {};
+  return fail(Errc::kInvalidArgument,
+              fmt::format("write the user without its type: --for-user {}", user.substr(5)));
+}
+
+Status change_quotas(Session& session, const QuotaChangeOptions& options, QuotaOperations operations) {
+  const QuotaTarget& target = options.target;
+  TRIBUTARY_TRY(check_quota_user(target.user.value_or("")));
+  wire::AlterClientQuotasRequest request;
+  request.validate_only = options.dry_run;
+  auto& entry = request.entries.emplace_back();
+  entry.ops = std::move(operations);
+  const auto add = [&](std::string_view type, const std::optional<std::string>& name, bool is_default) {
+    if (name || is_default)
+      entry.entity.push_back({type, name ? std::optional<std::string_view>(*name) : std::nullopt, {}});
+  };
+  add("user", target.user, target.default_user);
+  add("client-id", target.client_id, target.default_client_id);
+  add("ip", target.ip, target.default_ip);
+  const auto code_of = [](const auto& response) {
+    return response.entries.empty() ? wire::ErrorCode::kUnknownServerError
+                                    : response.entries.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask_controller<wire::AlterClientQuotasResponse>(request, code_of));
+  const wire::ErrorCode code = code_of(*answer);
+  const std::string_view message =
+      answer->entries.empty() ? "" : answer->entries.front().error_message.value_or("");
+  if (code != wire::ErrorCode::kNone) session.report.failure("quota", code, message);
+  Table table({"QUOTA", "STATUS"});
+  Json json = Json::array();
+  for (const auto& operation : entry.ops) {
+    if (code == wire::ErrorCode::kNone)
+      table.add({std::string(operation.key), options.dry_run ? "VALID" : "OK"});
+    put_error(json.emplace_back(Json{{"quota", operation.key}}), code, message);
+  }
+  session.out.show(table, json);
+  return {};
+}
+
+}  // namespace
+
+Status quota_list(Session& session, const QuotaListOptions&) {
+  TRIBUTARY_ASSIGN(const auto quotas, read_listed_quotas(session));
+  print_quotas(session, quotas);
+  return {};
+}
+
+Status quota_show(Session& session, const QuotaShowOptions& options) {
+  TRIBUTARY_TRY(check_quota_user(options.user));
+  TRIBUTARY_ASSIGN(const auto quotas, read_listed_quotas(session));
+  security::QuotaTable table;
+  for (const auto& [entity, kind, value] : quotas) table.set(kind, entity, value);
+  std::vector<ListedQuota> counting;
+  for (const QuotaKind kind :
+       {QuotaKind::kProduce, QuotaKind::kFetch, QuotaKind::kRequestTime, QuotaKind::kMutations}) {
+    if (const auto match = table.find(kind, options.user, options.client_id))
+      counting.push_back({match->set_for, kind, match->value});
+  }
+  print_quotas(session, counting);
+  return {};
+}
+
+Status quota_set(Session& session, const QuotaChangeOptions& options) {
+  QuotaOperations operations;
+  for (const std::string_view item : options.items) {
+    const size_t equals = std::min(item.find('='), item.size());
+    TRIBUTARY_ASSIGN(const QuotaKind kind, parse_quota_kind(item.substr(0, equals)));
+    TRIBUTARY_ASSIGN(const double value,
+                     parse_quota_value(kind, item.substr(std::min(equals + 1, item.size()))));
+    operations.push_back({quota_key(kind), value, false, {}});
+  }
+  return change_quotas(session, options, std::move(operations));
+}
+
+Status quota_unset(Session& session, const QuotaChangeOptions& options) {
+  QuotaOperations operations;
+  for (const std::string& key : options.items) {
+    TRIBUTARY_ASSIGN(const QuotaKind kind, parse_quota_kind(key));
+    operations.push_back({quota_key(kind), 0, true, {}});
+  }
+  return change_quotas(session, options, std::move(operations));
+}
+
+}  // namespace tributary::ops

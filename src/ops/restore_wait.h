@@ -1,0 +1,20 @@
+// Waits for the brokers to restore topics, and finds out what they have restored.
+#pragma once
+#include <span>
+
+#include "restores.h"
+
+namespace tributary::ops {
+
+// Returns when clients can write to all topics. Notes the progress, and what the brokers wait for. Fails at
+// `end`, and if only damaged objects are left.
+Status wait_until_restored(Session& session, std::span<const RestoreOrder> orders, Deadline end);
+
+struct RestoredRecords {
+  int64_t count = 0;
+  bool is_exact = true;  // otherwise a leader has changed, and the offsets of its partition were counted
+};
+// Also reports the gaps that the brokers have found only while they copied, and adds them to the order.
+Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order);
+
+}  // namespace tributary::ops

@@ -1,0 +1,13 @@
+// Gives this cluster the settings that an archived one had for all its brokers, and its users and quotas.
+#pragma once
+#include <string>
+
+#include "tributary/ops/archive_verbs.h"
+
+namespace tributary::ops {
+
+// Changes no setting if this cluster has topics, and none for which it has a value of its own. Remarks
+// tell what was set, and what was not.
+Status restore_settings(Session& session, const RestoreOptions& options, const std::string& cluster);
+
+}  // namespace tributary::ops

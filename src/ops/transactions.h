@@ -1,0 +1,67 @@
+// Reads transactions from their coordinators and from the partitions, and compares the two.
+#pragma once
+#include <set>
+
+#include "tributary/ops/topics.h"
+#include "tributary/wire/messages/list_transactions.h"
+
+namespace tributary::ops {
+
+// What a coordinator has.
+struct TransactionInfo {
+  std::string id;
+  int32_t coordinator = -1;
+  std::string state;
+  int64_t producer_id = -1;
+  int32_t producer_epoch = -1;
+  int32_t timeout_ms = 0;
+  TimestampMs started = kNoTimestamp;
+  std::set<PartitionId> partitions = {};
+
+  bool is_ongoing() const { return state == "Ongoing"; }
+  bool is_decided() const { return state.starts_with("Prepare"); }  // its markers are being written
+};
+
+Result<TransactionInfo> describe_transaction(Cluster& cluster, const std::string& id);
+// Sorted by id. Fails unless all coordinators have answered.
+Result<std::vector<TransactionInfo>> list_transactions(Cluster& cluster,
+                                                       const wire::ListTransactionsRequest& filter);
+// The same, but it reports the brokers that do not answer and goes on with the others.
+Result<std::vector<TransactionInfo>> list_reachable_transactions(Session& session,
+                                                                 const wire::ListTransactionsRequest& filter);
+wire::ListTransactionsRequest unfinished_transactions();  // a filter
+// Fails if __transaction_state is among the topics, and has a transaction that would hang without it.
+Status check_no_transaction_is_lost(Cluster& cluster, const Metadata& deleted);
+
+// What the leader of a partition has.
+struct OpenTransaction {
+  PartitionId partition;
+  int32_t leader = -1;
+  int64_t producer_id = -1;
+  int32_t producer_epoch = -1;
+  Offset first_offset = -1;
+  int32_t coordinator_epoch = -1;
+  auto operator<=>(const OpenTransaction&) const = default;
+};
+// Partitions that do not answer are reported.
+Result<std::set<OpenTransaction>> find_open_transactions(Session& session, const Metadata& topics);
+
+enum class TxnVerdict {
+  kCopied,           // the topic is a mirror or is being restored, so the marker comes from its source
+  kCoordinated,      // the coordinator will write the marker
+  kHanging,          // nobody will
+  kHangingUnfenced,  // the same, but its producer could make these records part of its next transaction
+};
+// `owner` has the same producer id. Pure.
+TxnVerdict judge_transaction(const OpenTransaction& open, const std::optional<TransactionInfo>& owner);
+
+struct JudgedTransaction {
+  OpenTransaction open;
+  TxnVerdict verdict;
+  std::optional<TransactionInfo> owner;
+};
+// Returns the transactions that were open both before and after the coordinators were asked. Fails if a
+// coordinator may have a transaction that it has not shown.
+Result<std::vector<JudgedTransaction>> judge_transactions(Session& session, const Metadata& topics);
+
+}  // namespace tributary::ops

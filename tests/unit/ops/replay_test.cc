@@ -1,0 +1,144 @@
+// A replay copies what the brokers can read. It says when records come from the archive.
+#include <gmock/gmock.h>
+
+#include "fake_broker.h"
+#include "tributary/ops/link_verbs.h"
+#include "tributary/ops/output_capture.h"
+#include "tributary/ops/topics.h"
+#include "tributary/wire/messages/fetch.h"
+#include "tributary/wire/messages/list_offsets.h"
+#include "tributary/wire/own_tags.h"
+#include "tributary/wire/record_batch.h"
+
+namespace tributary::ops {
+namespace {
+
+using wire::ApiKey;
+
+constexpr TimestampMs kFrom = 1'797'760'800'000;  // 2026-12-20T10:00:00Z
+
+// Broker 1 with topic t, whose only partition has the offsets from 50 to 100. Its archive has the earlier
+// ones.
+class Replay : public testing::Test {
+ protected:
+  void SetUp() override {
+    broker_.serve(ApiKey::kMetadata, 0, 12, [this](int16_t version, wire::Reader&, wire::Writer& out) {
+      wire::MetadataResponse response;
+      response.brokers.push_back({1, "127.0.0.1", broker_.address().port, std::nullopt, {}});
+      auto& topic = response.topics.emplace_back();
+      topic.name = "t";
+      topic.partitions.emplace_back().leader_id = 1;
+      response.encode(out, version);
+      return true;
+    });
+    broker_.serve(ApiKey::kListOffsets, 1, 7, [this](int16_t version, wire::Reader& in, wire::Writer& out) {
+      wire::ListOffsetsRequest request;
+      EXPECT_TRUE(request.decode(in, version));
+      wire::ListOffsetsResponse response;
+      auto& topic = response.topics.emplace_back();
+      topic.name = "t";
+      const TimestampMs time = request.topics.at(0).partitions.at(0).timestamp;
+      const bool is_whole = wire::find_own_tag(request.unknown_tags, wire::kWholeArchiveTag).has_value();
+      if (is_whole) has_asked_the_archive_ = true;
+      const Offset found = time == kEarliest ? 0 : time == kFrom ? found_ : 100;
+      topic.partitions.emplace_back().offset = is_whole ? found : std::max<Offset>(found, 50);
+      response.encode(out, version);
+      return true;
+    });
+    broker_.serve<wire::FetchRequest>([this](const auto& request) {
+      wire::FetchResponse response;
+      auto& data = response.responses.emplace_back().partitions.emplace_back();
+      data.last_stable_offset = last_stable_;
+      data.aborted_transactions.emplace().push_back({7, 54, {}});
+      const Offset offset = request.topics.at(0).partitions.at(0).fetch_offset;
+      data.log_start_offset = readable_from_;
+      data.error_code =
+          offset < readable_from_ ? wire::ErrorCode::kOffsetOutOfRange : std::exchange(error_, {});
+      if (data.error_code != wire::ErrorCode::kNone) return response;
+      const auto batch = batches_.upper_bound(offset);
+      if (batch != batches_.end()) data.records = batch->second;
+      return response;
+    });
+  }
+
+  // The transaction of producer 7 is aborted.
+  void put(Offset offset, const std::vector<std::string>& values, ProducerId producer = kNoProducer) {
+    wire::BatchBuilder builder(
+        {.base_offset = offset, .producer_id = producer, .transactional = producer != kNoProducer});
+    for (const std::string& value : values) builder.append(kFrom, std::nullopt, as_bytes(value));
+    batches_[offset + builder.count()] = builder.build();
+  }
+
+  std::string remarks(const std::string& from, const std::string& filter = "") {
+    broker_.start();
+    Session session;
+    OutputCapture capture;
+    open_session(session, broker_);
+    ReplayOptions options;
+    options.topic = "t";
+    options.into = "again";
+    options.from = from;
+    options.filter = filter;
+    options.dry_run = true;
+    const Status done = replay(session, options);
+    EXPECT_TRUE(done) << done.error().message;
+    shown_ = capture.data;
+    if (options.from.empty()) return remarks_of(session);
+    EXPECT_THAT(remarks_of(session),
+                testing::StartsWith("the span is from 2026-12-20T10:00:00.000Z (UTC) to "));
+    return remarks_of(session).substr(remarks_of(session).find('\n') + 1);
+  }
+
+  std::map<Offset, std::vector<uint8_t>> batches_;  // by the offset behind them
+  Offset last_stable_ = 101, readable_from_ = 0;
+  wire::ErrorCode error_{};  // of the next fetch that is in range
+  std::string shown_;
+  test::FakeBroker broker_;
+  Offset found_ = 20;  // the first record from kFrom on
+  std::atomic<bool> has_asked_the_archive_ = false;
+};
+
+TEST_F(Replay, RecordsThatOnlyTheArchiveHas_AreCounted) {
+  EXPECT_EQ(remarks("2026-12-20T10:00:00Z"),
+            "the topic no longer has 30 of these offsets; the brokers read them from the archive\n");
+}
+
+TEST_F(Replay, SpanThatTheDisksHave_NeedsNoArchive) {
+  found_ = 60;
+  EXPECT_EQ(remarks("2026-12-20T10:00:00Z"), "");
+  EXPECT_FALSE(has_asked_the_archive_);
+}
+
+TEST_F(Replay, WithoutATimeToBeginWith_TheBackupIsNotRead) {
+  EXPECT_EQ(remarks(""), "");
+  EXPECT_FALSE(has_asked_the_archive_);
+}
+
+TEST_F(Replay, Filter_CountsCommittedRecordsOfTheSpan) {
+  found_ = 51;
+  put(50, {R"({"a": 1})", R"({"a": 1})", R"({"a": 2})", "text"});
+  put(54, {R"({"a": 1})"}, ProducerId{7});
+  put(98, {R"({"a": 1})", R"({"a": 1})", R"({"a": 1})"});
+  EXPECT_EQ(remarks("2026-12-20T10:00:00Z", R"(json("/a") == 1)"),
+            "records that do not match because their value is not JSON: 1\n");
+  EXPECT_THAT(shown_, testing::ContainsRegex("MATCHING\n +0 +51 +100 +49 +3\n"));
+}
+
+TEST_F(Replay, Filter_CountsOnBehindAGapAndAnErrorThatPasses) {
+  put(98, {"a", "b"});
+  readable_from_ = 98;
+  error_ = wire::ErrorCode::kNotLeaderOrFollower;
+  EXPECT_EQ(remarks("", R"(value == "a")"), "");
+  EXPECT_THAT(shown_, testing::ContainsRegex("MATCHING\n +0 +50 +100 +50 +1\n"));
+}
+
+TEST_F(Replay, Filter_CountsUpToAnOpenTransaction) {
+  put(50, {"a", "b"});
+  last_stable_ = 52;
+  EXPECT_EQ(remarks("", R"(value == "a")"),
+            "partition 0 is counted up to offset 52, where an open transaction begins\n");
+  EXPECT_THAT(shown_, testing::ContainsRegex("MATCHING\n +0 +50 +100 +50 +1\n"));
+}
+
+}  // namespace
+}  // namespace tributary::ops
