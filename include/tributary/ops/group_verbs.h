@@ -26,6 +26,7 @@ Status group_describe(Session& session, const GroupDescribeOptions& options);
 
 struct GroupDeleteOptions {
   GroupNames groups;
+  bool dry_run = false;
 };
 Status group_delete(Session& session, const GroupDeleteOptions& options);
 

@@ -39,6 +39,7 @@ Status topic_describe(Session& session, const TopicDescribeOptions& options);
 struct TopicDeleteOptions {
   TopicNames topics;
   bool if_exists = false;
+  bool dry_run = false;
 };
 Status topic_delete(Session& session, const TopicDeleteOptions& options);
 

@@ -25,6 +25,7 @@ struct TxnAbortOptions {
   std::string topic;
   int32_t partition = 0;
   int64_t producer_id = -1;  // -1: any
+  bool dry_run = false;
 };
 Status txn_abort(Session& session, const TxnAbortOptions& options);
 

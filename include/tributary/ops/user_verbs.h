@@ -15,7 +15,9 @@ struct UserPasswordOptions {
   std::vector<std::string> mechanisms;
   int32_t iterations = 0;  // 0: as before, or the fewest
   std::string password_file;
+  std::string password;
   bool generate = false;
+  bool dry_run = false;
 };
 // Without mechanisms, the user gets both.
 Status user_create(Session& session, const UserPasswordOptions& options);
@@ -27,6 +29,7 @@ Status user_list(Session& session, const UserListOptions& options);
 
 struct UserDeleteOptions {
   std::vector<std::string> names;
+  bool dry_run = false;
 };
 Status user_delete(Session& session, const UserDeleteOptions& options);
 
