@@ -1,4 +1,5 @@
 #include "commands.h"
+#include "tributary/ops/archive_verbs.h"
 #include "tributary/ops/group_verbs.h"
 
 namespace tributary::cli {

@@ -1,4 +1,5 @@
 #include "commands.h"
+#include "tributary/ops/move_verbs.h"
 #include "tributary/ops/topic_verbs.h"
 
 namespace tributary::cli {

@@ -5,8 +5,8 @@
 
 #include "move_progress.h"
 #include "replica_plan.h"
+#include "tributary/ops/move_verbs.h"
 #include "tributary/ops/session.h"
-#include "tributary/ops/topic_verbs.h"
 
 namespace tributary::ops {
 

@@ -2,8 +2,8 @@
 #include <fmt/ranges.h>
 
 #include "elections.h"
+#include "tributary/ops/move_verbs.h"
 #include "tributary/ops/spans.h"
-#include "tributary/ops/topic_verbs.h"
 #include "tributary/storage/log_loss.h"
 
 namespace tributary::ops {

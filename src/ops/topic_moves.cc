@@ -4,7 +4,7 @@
 #include "move_progress.h"
 #include "reassign.h"
 #include "tributary/base/text.h"
-#include "tributary/ops/topic_verbs.h"
+#include "tributary/ops/move_verbs.h"
 
 namespace tributary::ops {
 

@@ -4,7 +4,7 @@
 #include "reassign.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
-#include "tributary/ops/topic_verbs.h"
+#include "tributary/ops/move_verbs.h"
 
 namespace tributary::ops {
 namespace {

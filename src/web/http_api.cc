@@ -10,6 +10,7 @@
 #include "tributary/ops/cluster_verbs.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
+#include "tributary/ops/move_verbs.h"
 #include "tributary/ops/output_capture.h"
 #include "tributary/ops/quorum_verbs.h"
 #include "tributary/ops/topic_verbs.h"

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "tributary/ops/group_verbs.h"
 #include "tributary/ops/session.h"
 
 namespace tributary::ops {
@@ -52,5 +53,13 @@ struct RestoreOptions {
 // Creates topics with the records, offsets and settings that the archive has. They are read-only until all
 // records are here.
 Status restore(Session& session, const RestoreOptions& options);
+
+struct GroupRestoreOptions {
+  GroupNames groups;          // regular expressions; if empty, all
+  std::string cluster;        // that archived them; empty: this one
+  std::string since = "-7d";  // older offsets have expired
+};
+// Commits the offsets that the archive has, where groups have none.
+Status group_restore(Session& session, const GroupRestoreOptions& options);
 
 }  // namespace tributary::ops

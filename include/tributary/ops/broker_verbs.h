@@ -18,6 +18,7 @@ Status broker_can_stop(Session& session, const BrokerCanStopOptions& options);
 
 struct BrokerDrainOptions {
   int32_t broker = -1;
+  bool dry_run = false;
 };
 // Lets other brokers lead, and keeps new replicas away, until broker_undrain.
 Status broker_drain(Session& session, const BrokerDrainOptions& options);

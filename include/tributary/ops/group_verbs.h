@@ -50,12 +50,4 @@ struct GroupSeekOptions {
 };
 Status group_seek(Session& session, const GroupSeekOptions& options);
 
-struct GroupRestoreOptions {
-  GroupNames groups;          // regular expressions; if empty, all
-  std::string cluster;        // that archived them; empty: this one
-  std::string since = "-7d";  // older offsets have expired
-};
-// Commits the offsets that the archive has, where groups have none.
-Status group_restore(Session& session, const GroupRestoreOptions& options);
-
 }  // namespace tributary::ops

@@ -30,6 +30,7 @@ Status link_put(Session& session, const LinkDefineOptions& options);
 
 struct LinkNameOptions {
   std::string name;
+  bool dry_run = false;
 };
 Status link_delete(Session& session, const LinkNameOptions& options);
 
@@ -39,6 +40,7 @@ Status set_link_paused(Session& session, const std::string& name, bool paused);
 struct LinkTopicsOptions {
   std::string name;
   std::vector<std::string> topics;  // mirrors in this cluster; if empty, all of the link
+  bool dry_run = false;
 };
 // If no topics are given, these apply to the link itself.
 Status link_pause(Session& session, const LinkTopicsOptions& options);
@@ -61,6 +63,7 @@ struct LinkRewindOptions {
   std::string name;
   std::string flow;          // may be empty if only one flow gathers
   std::string time, offset;  // exactly one of them is set
+  bool dry_run = false;
 };
 // A flow that gathers reads its sources again from this position.
 Status link_rewind(Session& session, const LinkRewindOptions& options);

@@ -1,6 +1,6 @@
 // Groups get their archived offsets back, but none beyond the end of what was restored.
 #include "fake_broker.h"
-#include "tributary/ops/group_verbs.h"
+#include "tributary/ops/archive_verbs.h"
 #include "tributary/ops/output_capture.h"
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/all.h"
