@@ -12,6 +12,8 @@
 #include "tributary/client/security.h"
 #include "tributary/config/machine.h"
 #include "tributary/config/values.h"
+#include "tributary/security/principal.h"
+#include "tributary/security/rule.h"
 #include "tributary/storage/file_system.h"
 
 namespace tributary::config {
@@ -89,6 +91,12 @@ class Broker {
   // How the node connects and logs in there. Only while serving.
   const client::Security& own_security() const;
   const client::Security& own_controller_security() const;  // the same for the controllers' listeners
+
+  // These two only while serving, on any thread.
+  bool has_access_rules() const;  // an authorizer is configured
+  // Decides as for a Kafka client at the IP address `host`. A denial is counted and goes to the audit log.
+  bool allows(const security::Principal& principal, std::string_view host, security::AclOperation operation,
+              std::string_view topic) const;
 
  private:
   struct Impl;
