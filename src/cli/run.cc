@@ -27,7 +27,10 @@ Status log_in_and_run(Session& session) {
     TRIBUTARY_ASSIGN(session.login, find_login(session.options.login, Profiles::of_user(), ask_for_password));
   }
   TRIBUTARY_TRY(session.open());
-  return session.verb(session);
+  Status status = session.verb(session);
+  session.report.pass_footnotes();
+  if (const auto& error = session.report.early_end()) return tl::unexpected(*error);
+  return status;
 }
 
 int finish(Session& session, const std::string& command, const Status& status) {

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
 
@@ -18,6 +20,22 @@ void Report::failure(std::string_view what, std::string_view message) {
 }
 
 void Report::note(std::string_view text) { say({false, std::string(text)}); }
+
+void Report::footnote(std::string text) {
+  if (!listener_) return note(text);
+  footnotes_.push_back(std::move(text));
+}
+
+void Report::pass_footnotes() {
+  for (const std::string& text : std::exchange(footnotes_, {})) note(text);
+}
+
+void Report::end_early(Error error) {
+  failed_ = true;
+  missing_rights_.notice(error.message);
+  if (!listener_) remarks_.push_back({true, printable(error.message)});
+  early_end_ = std::move(error);
+}
 
 void Report::say(Remark remark) {
   if (listener_) return listener_(remark.text);

@@ -2,6 +2,7 @@
 // may use it.
 #pragma once
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,10 +28,17 @@ class Report {
   void failure(std::string_view what, wire::ErrorCode code, std::string_view message = {});
   void failure(std::string_view what, std::string_view message);
   void note(std::string_view text);
+  // A note that is best read after the result. A listener gets it only with pass_footnotes().
+  void footnote(std::string text);
+  void pass_footnotes();
+  // For an operation that this error has stopped, and that returns what it had done by then. It counts as a
+  // failure, but a listener does not get it.
+  void end_early(Error error);
   // Sets the line that says how much was done, in case the run does not do everything.
   void close_with(std::string summary) { summary_ = std::move(summary); }
 
   bool failed() const { return failed_; }
+  const std::optional<Error>& early_end() const { return early_end_; }
   const std::vector<Remark>& remarks() const { return remarks_; }
   const std::string& summary() const { return summary_; }
   const MissingRights& missing_rights() const { return missing_rights_; }
@@ -41,6 +49,8 @@ class Report {
   Listener listener_;
   bool failed_ = false;
   std::vector<Remark> remarks_;
+  std::vector<std::string> footnotes_;
+  std::optional<Error> early_end_;
   std::string summary_;
   MissingRights missing_rights_;
 };
