@@ -52,20 +52,44 @@ Options& bind(CLI::App& command, Session& session, Status (*verb)(AnySession&, c
   return bind_verb<Options>(command, session, verb);
 }
 
-// For a verb that runs one operation, and shows its result as JSON or by `print`.
+// Shows a result as JSON or by `print`, and then its footnotes.
+template <typename T, typename Options>
+void show_result(Session& session, const T& result, const Options& options,
+                 void (*print)(Output&, const T&, const Options&)) {
+  if (session.out.json()) {
+    session.out.print_json(to_json(result));
+  } else {
+    print(session.out, result, options);
+  }
+  session.report.pass_footnotes();
+}
+
+// For a verb that runs one operation, and shows its result.
 template <typename T, typename Options>
 Options& bind(CLI::App& command, Session& session, Result<T> (*operation)(ops::Session&, const Options&),
               void (*print)(Output&, const T&, const Options&)) {
   return bind_verb<Options>(command, session, [=](Session& running, const Options& options) -> Status {
     TRIBUTARY_ASSIGN(const T result, operation(running, options));
-    if (running.out.json()) {
-      running.out.print_json(to_json(result));
-    } else {
-      print(running.out, result, options);
-    }
+    show_result(running, result, options, print);
     return {};
   });
 }
+
+// The same, if the operation may have no result.
+template <typename T, typename Options>
+Options& bind(CLI::App& command, Session& session,
+              Result<std::optional<T>> (*operation)(ops::Session&, const Options&),
+              void (*print)(Output&, const T&, const Options&)) {
+  return bind_verb<Options>(command, session, [=](Session& running, const Options& options) -> Status {
+    TRIBUTARY_ASSIGN(const auto result, operation(running, options));
+    if (result) show_result(running, *result, options, print);
+    return {};
+  });
+}
+
+// For a result of which only the report tells people.
+template <typename T, typename Options>
+void print_nothing(Output&, const T&, const Options&) {}
 
 // The command and its verbs work whatever the profile says, and ask for no password.
 inline void needs_no_cluster(CLI::App& command, Session& session) {

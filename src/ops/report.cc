@@ -27,6 +27,7 @@ void Report::footnote(std::string text) {
 }
 
 void Report::pass_footnotes() {
+  in_footnotes_ = false;
   for (const std::string& text : std::exchange(footnotes_, {})) note(text);
 }
 
@@ -38,6 +39,7 @@ void Report::end_early(Error error) {
 }
 
 void Report::say(Remark remark) {
+  if (listener_ && in_footnotes_) return footnote(std::move(remark.text));
   if (listener_) return listener_(remark.text);
   remarks_.push_back(std::move(remark));
 }

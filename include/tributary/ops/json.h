@@ -24,6 +24,12 @@ Json to_json(const std::vector<T>& items) {
   return json;
 }
 
+// An operation may have no result if the cluster has refused all of it. Its report then says why.
+template <typename T>
+Json to_json(const std::optional<T>& result) {
+  return result ? to_json(*result) : Json(nullptr);
+}
+
 // Returns the name of the error, or null if there is none.
 inline Json error_json(wire::ErrorCode code) {
   return code == wire::ErrorCode::kNone ? Json(nullptr) : Json(wire::error_name(code));

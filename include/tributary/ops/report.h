@@ -30,6 +30,8 @@ class Report {
   void note(std::string_view text);
   // A note that is best read after the result. A listener gets it only with pass_footnotes().
   void footnote(std::string text);
+  // Makes footnotes of all failures and notes from now on, until pass_footnotes().
+  void begin_footnotes() { in_footnotes_ = true; }
   void pass_footnotes();
   // For an operation that this error has stopped, and that returns what it had done by then. It counts as a
   // failure, but a listener does not get it.
@@ -47,7 +49,7 @@ class Report {
   void say(Remark remark);
 
   Listener listener_;
-  bool failed_ = false;
+  bool failed_ = false, in_footnotes_ = false;
   std::vector<Remark> remarks_;
   std::vector<std::string> footnotes_;
   std::optional<Error> early_end_;
