@@ -6,12 +6,13 @@
 #include <future>
 #include <thread>
 
+#include "activity/traffic_sampler.h"
+#include "admin_access.h"
 #include "api/api_table.h"
 #include "api/broker_context.h"
 #include "api/fetch_session.h"
 #include "api/silent_leaders.h"
 #include "archive/archive_services.h"
-#include "archive/archived_producers.h"
 #include "archive/shard_archive.h"
 #include "cluster/catch_up.h"
 #include "cluster/cluster_membership.h"
@@ -29,8 +30,8 @@
 #include "groups/group_lag.h"
 #include "groups/shard_groups.h"
 #include "links/links.h"
-#include "links/shard_links.h"
 #include "machine_shares.h"
+#include "make_shard.h"
 #include "metrics.h"
 #include "partitions/bounded_file_system.h"
 #include "partitions/directory_cordons.h"
@@ -49,7 +50,6 @@
 #include "security/node_users.h"
 #include "shard/shard.h"
 #include "transactions/producer_ids.h"
-#include "transactions/shard_transactions.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/random.h"
 #include "tributary/config/reload.h"
@@ -85,29 +85,6 @@ std::function<void(const Error&)> only_first(std::function<void(const Error&)> o
       };
 }
 
-std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
-  auto shard = std::make_unique<Shard>(context, index);
-  auto groups = std::make_unique<ShardGroups>(*shard);
-  auto transactions = std::make_unique<ShardTransactions>(*shard);
-  auto archive = std::make_unique<ShardArchive>(*shard);
-  auto links = std::make_unique<ShardLinks>(*shard);
-  auto replicas = std::make_unique<ShardReplicas>(*shard, find_archived_producers);
-  ShardParts parts;
-  parts.groups = groups.get();
-  parts.transactions = transactions.get();
-  parts.coordinators = {groups.get(), transactions.get()};
-  parts.archive = archive.get();
-  parts.links = links.get();
-  parts.roles = parts.replicas = replicas.get();
-  parts.all.push_back(std::move(groups));
-  parts.all.push_back(std::move(transactions));
-  parts.all.push_back(std::move(links));
-  parts.all.push_back(std::move(archive));
-  parts.all.push_back(std::move(replicas));
-  shard->set_parts(std::move(parts));
-  return shard;
-}
-
 }  // namespace
 
 struct Broker::Impl {
@@ -131,6 +108,8 @@ struct Broker::Impl {
         context.request_memory.limit() / kBytesOfSessionPartition, kSessionEvictionMs, random.next());
     for (size_t i = 0; i < shards; ++i) context.shards.push_back(make_shard(context, i));
     context.refused_batches.resize(shards);
+    context.traffic.resize(shards);
+    context.group_lag = &group_lag;
   }
 
   std::unique_ptr<storage::FileSystem> watched(std::unique_ptr<storage::FileSystem> below) {
@@ -176,6 +155,7 @@ struct Broker::Impl {
   BoundedFileSystem fs;  // the same, for all that is kept open
   BrokerContext context;
   NodeSecurity security{context};
+  AdminAccess admin_access{*context.access_control};
   CatchUp catch_up{context};
   GroupLag group_lag{context};
   StableOffsets stable_offsets{context};
@@ -467,6 +447,7 @@ void Broker::Impl::checkpoint_now() {
 
 void Broker::Impl::follow_metadata() {
   membership.follow([this](const control::ImagePtr& image) {
+    admin_access.follow(image);
     context.partitions->apply(image);
     context.cleaner->reconfigure();
     context.directory_cordons->reconfigure(*image);
@@ -516,6 +497,7 @@ void Broker::Impl::schedule_upkeep() {
         [this] { context.coordinators.flush_soon(); });
   every(StableOffsets::kIntervalMs, [this] { stable_offsets.check(); });
   if (group_lag.interval_ms() > 0) every(group_lag.interval_ms(), [this] { group_lag.measure(); });
+  context.sampler->start();
   every(kOpenViewAgainMs, [this] { context.coordinators.reopen_failed_views(); });
   every(values.get_long("offsets.retention.check.interval.ms"), [this] {
     for (auto& shard : context.shards) {
@@ -575,6 +557,7 @@ Status Broker::start() {
   impl.context.scrubber->start(impl.context.values->get_long(kScrubRate));
   impl.archive_services.start();
   impl.declarations.start(options_.declarations, image);
+  impl.admin_access.follow(image);
   impl.follow_metadata();
   impl.context.log_dir_failures->start();
   impl.context.full_disks->start();
@@ -787,5 +770,12 @@ std::string Broker::bootstrap() const {
 
 const client::Security& Broker::own_security() const { return impl_->context.to_brokers; }
 const client::Security& Broker::own_controller_security() const { return impl_->context.to_controllers; }
+
+bool Broker::has_access_rules() const { return impl_->context.has_authorizer; }
+
+bool Broker::allows(const security::Principal& principal, std::string_view host,
+                    security::AclOperation operation, std::string_view topic) const {
+  return impl_->admin_access.allows(principal, host, operation, topic);
+}
 
 }  // namespace tributary::broker

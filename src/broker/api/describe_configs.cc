@@ -1,4 +1,5 @@
 // DescribeConfigs and ListConfigResources. They return settings, and the resources that can have some.
+#include "api/activity_report.h"
 #include "api/broker_context.h"
 #include "api/broker_logger.h"
 #include "api/handlers.h"
@@ -81,7 +82,8 @@ std::optional<std::string> report_asked_for(const Resource& resource, NodeId sel
       resource.resource_name != std::to_string(raw(self)))
     return std::nullopt;
   for (const std::string_view key : *resource.configuration_keys) {
-    if (key == kLinksKey || key == kCutsKey || key.starts_with(kReachKey) || is_archive_key(key))
+    if (key == kLinksKey || key == kCutsKey || key.starts_with(kReachKey) || is_archive_key(key) ||
+        key.starts_with(kActivityKey))
       return std::string(key);
   }
   return std::nullopt;
@@ -135,10 +137,12 @@ void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message)
     if (!report) report = report_asked_for(resource, self);
   if (!report) return request->respond(joined(describe(*request, message), std::move(denied)));
   audit_report(*request, *report);
+  Shard& here = request->shard();
+  const bool is_activity = report->starts_with(kActivityKey);  // its key is too long to repeat in each entry
   // The request must be released on its own shard, so the function passes it on without keeping it.
   std::function<void(std::vector<std::string>)> answer =
       [request = std::move(request), message, denied, self,
-       name = *report](std::vector<std::string> texts) mutable {
+       name = is_activity ? std::string(kActivityKey) : *report](std::vector<std::string> texts) mutable {
         Shard& home = request->shard();
         home.post([request = std::move(request), message, denied, self, name, texts = std::move(texts)] {
           auto response = describe(*request, message);
@@ -146,6 +150,7 @@ void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message)
           request->respond(joined(std::move(response), denied));
         });
       };
+  if (is_activity) return ask_activity(here, *report, std::move(answer));
   if (*report == kCutsKey) return ask_cuts(context, std::move(answer));
   if (report->starts_with(kReachKey)) return try_to_reach(context, *report, std::move(answer));
   if (*report != kLinksKey) return ask_archive(context, *report, std::move(answer));

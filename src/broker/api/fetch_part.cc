@@ -313,6 +313,7 @@ void FetchPart::note_sent(Shard& here, replica::Partition& partition, size_t byt
     here.replicas().note_sent(partition, bytes);
   } else {
     partition.counters().bytes_out.add_unshared(bytes);
+    traffic_of(here).bytes_out += bytes;
   }
 }
 

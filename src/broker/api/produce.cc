@@ -98,9 +98,11 @@ RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition,
                                     int16_t acks, bool may_write_internal,
                                     std::shared_ptr<replica::AppendObserver> observer, uint32_t slot) {
   if (auto fault = refuse_append(owner, partition, may_write_internal)) return fault;
+  Intake intake(partition);
   auto accepted = partition.append(batch, replica::Acks{acks}, owner.context().clock.wall_ms(),
                                    std::move(observer), slot);
   if (!accepted) return std::move(accepted.error());
+  intake.add_to(traffic_of(owner));
   owner.schedule_write(partition);
   return std::nullopt;
 }
@@ -145,6 +147,7 @@ class ProduceOperation final : public replica::AppendObserver,
       : request_(std::move(request)),
         acks_(acks_to_wait_for(*request_, message.acks)),
         timeout_ms_(message.timeout_ms),
+        began_ns_(request_->shard().now_ns()),
         transactional_id_(message.transactional_id) {}
 
   void start(const wire::ProduceRequest& message, const Access& access);
@@ -166,6 +169,7 @@ class ProduceOperation final : public replica::AppendObserver,
   RequestPtr request_;
   const int16_t acks_;
   const int32_t timeout_ms_;
+  const int64_t began_ns_;
   const std::optional<std::string_view> transactional_id_;  // valid during start()
   wire::ProduceResponse response_;
   std::vector<Answer*> answers_;  // by slot, into response_; null when it is final
@@ -358,6 +362,8 @@ void ProduceOperation::done_one() {
 
 void ProduceOperation::finish() {
   timeout_.cancel();
+  Shard& home = request_->shard();
+  traffic_of(home).produce_us->record_unshared(static_cast<uint64_t>(home.now_ns() - began_ns_) / 1000);
   if (failed_) request_->count_error();
   const control::ImagePtr image = request_->shard().image();  // what hints point into
   if (failed_ && gives_hints_ && request_->version() >= kProduceHintsSince &&

@@ -120,7 +120,9 @@ Status Restore::append(Found& found) {
   const bool was_empty = partition_.log().start_offset() == partition_.log().end_offset();
   // A write that fails may have stored some of the batches. Their number is then unknown.
   const int64_t records = std::exchange(progress_.notes.restored_records, -1);
+  Intake intake(partition_);
   if (!found.batches->empty()) TRIBUTARY_TRY(partition_.append_copies(*found.batches));
+  intake.add_to(traffic_of(shard_));
   if (records >= 0) progress_.notes.restored_records = records + count_records(*found.batches, found.begin);
   if (was_empty && partition_.log().start_offset() < found.begin) {  // a part of the batch was deleted
     shard_.archive().skip_until(partition_, found.begin);

@@ -284,6 +284,11 @@ void ShardArchive::allow_deletions() {
   if (!partitions_.empty()) shard_.context<ArchiveContext>().archive_state->note_change();
 }
 
+std::optional<ArchiveLag> ShardArchive::lag_of(const replica::Partition& partition) const {
+  const LedPartition* led = find(partition);
+  return led == nullptr ? std::nullopt : std::optional(led->lag());
+}
+
 std::vector<ArchiveLag> ShardArchive::lags() const {
   std::vector<ArchiveLag> lags;
   lags.reserve(partitions_.size());

@@ -46,6 +46,7 @@ class ShardArchive final : public ShardPart {
   OldRecords& old_records() { return old_records_; }
   // The first offset that is not archived yet. Null: the partition is not archived, or that is not known yet.
   std::optional<Offset> next_of(const replica::Partition& partition) const;
+  std::optional<ArchiveLag> lag_of(const replica::Partition& partition) const;  // null: it is not archived
   // See LedPartition::when_uploaded(). Calls `done` at once if the partition is not archived.
   void when_uploaded(const replica::Partition& partition, Offset offset, std::function<void()> done);
   // The records below `offset` are deleted on purpose, and need no upload.

@@ -21,9 +21,14 @@ GroupLag::GroupLag(GroupsContext& context)
 void GroupLag::measure() {
   if (awaited_ > 0 || !context_.partitions->image()->find_topic(kOffsetsTopic)) return;
   awaited_ = 1;
+  began_ns_ = context_.clock.monotonic_ns();
   read_lag_offsets(context_,
                    static_cast<size_t>(context_.values->get_long("group.lag.max.offsets.per.partition")),
                    [this](LagOffsets offsets) { take(std::move(offsets)); });
+}
+
+void GroupLag::refresh() {
+  if (interval_ms_ > 0 && context_.clock.monotonic_ns() >= fresh_until_ns_) measure();
 }
 
 void GroupLag::take(LagOffsets offsets) {
@@ -72,8 +77,11 @@ Endpoint GroupLag::address_of(NodeId broker, const control::EndpointImage& adver
 }
 
 void GroupLag::one_answered() {
+  constexpr int64_t kFreshNs = 5'000'000'000, kPausePerRound = 20;
   if (--awaited_ > 0) return;
   publish();
+  const int64_t now_ns = context_.clock.monotonic_ns();
+  fresh_until_ns_ = now_ns + std::max(kFreshNs, kPausePerRound * (now_ns - began_ns_));
   offsets_ = {};
   image_.reset();
 }
@@ -93,8 +101,30 @@ void GroupLag::publish() {
     }
     report.rows.push_back(std::move(row));
   }
+  const auto lags = by_group(report.rows);
   const std::lock_guard lock(mutex_);
+  history_.add(lags, now_, report.incomplete == 0);
   report_ = std::make_shared<const Report>(std::move(report));
+}
+
+// A sum that lacks a partition would look as if the group had caught up, so it counts as not known.
+std::vector<LagHistory::Lag> GroupLag::by_group(const std::vector<Row>& rows) {
+  std::vector<LagHistory::Lag> lags;
+  for (const Row& row : rows) {
+    if (lags.empty() || lags.back().group != row.group) lags.push_back({row.group});
+    LagHistory::Lag& lag = lags.back();
+    lag.records = lag.records < 0 || row.unknown > 0 ? -1 : lag.records + row.records;
+    lag.ms = std::max(lag.ms, row.ms);
+  }
+  for (LagHistory::Lag& lag : lags) {
+    if (lag.records < 0 || (lag.records > 0 && lag.ms == 0)) lag.ms = -1;
+  }
+  return lags;
+}
+
+std::vector<LagHistory::Point> GroupLag::history_of(std::string_view group, size_t most_points) const {
+  const std::lock_guard lock(mutex_);
+  return history_.of(group, most_points);
 }
 
 void GroupLag::show(MetricSink& sink) const {

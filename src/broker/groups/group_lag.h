@@ -1,8 +1,10 @@
 // Measures the lag of the groups that this broker coordinates. Each round reads their offsets, asks all
-// leaders at the same time, and publishes the result for /metrics. Control thread, except show().
+// leaders at the same time, and publishes the result for /metrics and the console. Control thread, except
+// interval_ms(), show() and history_of().
 #pragma once
 #include <mutex>
 
+#include "groups/lag_history.h"
 #include "groups/lag_offsets.h"
 #include "groups/lag_probe.h"
 
@@ -15,7 +17,10 @@ class GroupLag {
   int64_t interval_ms() const { return interval_ms_; }  // 0: never
   void measure();                                       // does nothing while a round runs
   void stop() { probes_.clear(); }                      // after the control thread has ended
+  // Somebody watches. Begins a round if the last one ended some seconds ago, and later if it took long.
+  void refresh();
   void show(MetricSink& sink) const;
+  std::vector<LagHistory::Point> history_of(std::string_view group, size_t most_points) const;
 
  private:
   struct Row {
@@ -34,20 +39,24 @@ class GroupLag {
   Endpoint address_of(NodeId broker, const control::EndpointImage& advertised) const;
   void one_answered();
   void publish();
+  static std::vector<LagHistory::Lag> by_group(const std::vector<Row>& rows);
 
   GroupsContext& context_;
   const int64_t interval_ms_;
   std::map<std::pair<Uuid, int32_t>, PartitionLag> partitions_;
   std::map<NodeId, LagProbe> probes_;
+  int64_t fresh_until_ns_ = 0;
 
   // Of the present round:
   size_t awaited_ = 0;  // the offsets, and then the leaders
   control::ImagePtr image_;
   LagOffsets offsets_;
   TimestampMs now_ = 0;
+  int64_t began_ns_ = 0;
 
   mutable std::mutex mutex_;
   std::shared_ptr<const Report> report_;
+  LagHistory history_;
 };
 
 }  // namespace tributary::broker

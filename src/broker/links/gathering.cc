@@ -1,5 +1,6 @@
 #include "links/gathering.h"
 
+#include "activity/activity_context.h"
 #include "partitions/log_reader.h"
 
 namespace tributary::broker {
@@ -75,7 +76,9 @@ void Gathering::flush() {
   shard_.assert_owner();
   flush_due_ = false;
   const Offset end = partition_.log().end_offset();
+  Intake intake(partition_);
   const Status stored = gather_.flush(shard_.context().clock.wall_ms());
+  intake.add_to(traffic_of(shard_));
   if (partition_.log().end_offset() > end) shard_.appended(partition_);
   if (!stored) {
     say(stored.error());

@@ -4,7 +4,7 @@
 
 namespace tributary::broker {
 
-LinksContext::LinksContext(const ContextOptions& options) : TransactionsContext(options) {}
+LinksContext::LinksContext(const ContextOptions& options) : ActivityContext(options) {}
 LinksContext::~LinksContext() = default;
 
 }  // namespace tributary::broker

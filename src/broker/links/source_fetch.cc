@@ -1,5 +1,6 @@
 #include "links/source_fetch.h"
 
+#include "activity/activity_context.h"
 #include "links/shard_links.h"
 #include "partitions/log_reader.h"
 #include "shard/shard.h"
@@ -86,6 +87,7 @@ void SourceFetch::add(Copy copy, Partition& partition) {
   const link::LinkDefinition& link = *link_.work().link;
   copy.backlog = link::Backlog(live_share(link));
   copy.router = link::ReadRouter(copy.feed.leader, way_.tells_rack, now_ms());
+  copy.intake.emplace(partition);
   const Copy& added = copies_.insert_or_assign(key, std::move(copy)).first->second;
   PeerFetch::add(key, added.feed.topic, partition, *added.target);
 }
@@ -147,6 +149,7 @@ void SourceFetch::fetched(const Key& key, Partition& partition,
   }
   find_route(key, copy, part);
   if (copy.gathering != nullptr) return copy.gathering->flush_soon();
+  copy.intake->add_to(traffic_of(shard_));
   if (part.records && !part.records->empty()) shard_.appended(partition);
 }
 

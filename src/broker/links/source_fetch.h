@@ -4,6 +4,7 @@
 #include <deque>
 #include <functional>
 
+#include "activity/traffic.h"
 #include "links/gathering.h"
 #include "links/topic_writer.h"
 #include "replication/peer_fetch.h"
@@ -66,6 +67,7 @@ class SourceFetch final : public PeerFetch {
     link::Backlog backlog{0};
     link::ReadRouter router = {};
     link::Stall stall = {};
+    std::optional<Intake> intake = {};  // set by add(); a Gathering counts for itself
   };
 
   Result<Endpoint> where() const override;

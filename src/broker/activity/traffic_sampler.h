@@ -1,0 +1,48 @@
+// Collects the traffic of all shards into a SampleRing. A timer of the control thread begins each sample,
+// which then goes from shard to shard.
+#pragma once
+#include <boost/asio/steady_timer.hpp>
+#include <mutex>
+#include <optional>
+
+#include "activity/activity_context.h"
+#include "activity/sample_ring.h"
+
+namespace tributary::broker {
+
+class TrafficSampler {
+ public:
+  explicit TrafficSampler(ActivityContext& context) : context_(context), timer_(context.control) {}
+
+  void start();  // control thread
+
+  // These run on any thread.
+  std::vector<TrafficSample> samples_after(TimestampMs time) const;
+  int64_t connections() const;
+  // Tells the bytes of all replicas on this broker, as of a few seconds ago at most. `done` runs at once, or
+  // on a shard.
+  void ask_size(const control::Image& image, std::function<void(uint64_t)> done);
+
+ private:
+  struct Reading;
+  struct Size {
+    uint64_t bytes;
+    int64_t measured_ns;
+  };
+
+  void wait();
+  void read_shard(size_t index, std::shared_ptr<Reading> reading);
+  void finish(Reading& reading);
+
+  ActivityContext& context_;
+  boost::asio::steady_timer timer_;
+  // Control thread:
+  uint64_t requests_ = 0;  // at the last sample
+  int64_t sampled_ns_ = 0;
+
+  mutable std::mutex mutex_;
+  SampleRing ring_;
+  std::optional<Size> size_;
+};
+
+}  // namespace tributary::broker

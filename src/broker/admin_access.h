@@ -1,0 +1,24 @@
+// Applies the access rules to the users of the admin port, who have no Kafka connection. Any thread.
+#pragma once
+#include <mutex>
+
+#include "shard/access.h"
+#include "tributary/control/image.h"
+
+namespace tributary::broker {
+
+class AdminAccess {
+ public:
+  explicit AdminAccess(AccessControl& control) : control_(control) {}
+
+  void follow(control::ImagePtr image);
+  bool allows(const security::Principal& principal, std::string_view host, AclOperation operation,
+              std::string_view topic) const;
+
+ private:
+  AccessControl& control_;
+  mutable std::mutex mutex_;
+  control::ImagePtr image_;
+};
+
+}  // namespace tributary::broker
