@@ -1,0 +1,160 @@
+import { useState } from "react";
+import { Call, pathOf } from "../api/client";
+import { Page } from "../api/cluster";
+import { isObject } from "../api/json";
+import { useResource, useSteady } from "../api/resource";
+import { href } from "../app/route";
+import { ChangeDialog } from "../change/ChangeDialog";
+import { Text, visible } from "../text/Text";
+import { Badge } from "../ui/Badge";
+import { Button, CopyButton } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { Empty } from "../ui/Empty";
+import { Check, TextField } from "../ui/fields";
+import { PagedTable, SearchBox, useListing, usePagePath } from "../ui/lists";
+import { Notice } from "../ui/Notice";
+import { Panel } from "../ui/Panel";
+import { Column } from "../ui/Table";
+
+interface User {
+  name: string;
+  mechanisms: string[];
+}
+
+function generatedPassword(result: unknown) {
+  if (!isObject(result) || typeof result.password !== "string") return null;
+  return (
+    <Notice
+      tone="warn"
+      text="Copy the password now. Nobody can show it again."
+      action={<CopyButton text={result.password} label="Copy the password" />}
+    />
+  );
+}
+
+/** Creates a user, or changes the password of `user`. */
+function SetPassword({ user }: { user?: string }) {
+  const [name, setName] = useState(user ?? "");
+  const [generates, setGenerates] = useState(true);
+  const [password, setPassword] = useState("");
+  const secret = generates ? { generate: true } : { password };
+  const call: Call =
+    user === undefined
+      ? { method: "POST", path: "v1/users", body: { name, ...secret } }
+      : { method: "PUT", path: pathOf("users", user, "/password"), body: secret };
+  return (
+    <ChangeDialog
+      title={user === undefined ? "Create a user" : `Change the password of ${user}`}
+      verb={user === undefined ? "Create user" : "Change password"}
+      call={name && (generates || password) ? call : null}
+      after={generatedPassword}
+    >
+      {user === undefined && <TextField label="Name" value={name} onChange={setName} />}
+      <Check label="Generate a password" value={generates} onChange={setGenerates} />
+      {!generates && (
+        <TextField
+          label="New password"
+          type="password"
+          autoComplete="new-password"
+          value={password}
+          onChange={setPassword}
+        />
+      )}
+    </ChangeDialog>
+  );
+}
+
+function DeleteUser({ name }: { name: string }) {
+  return (
+    <ChangeDialog
+      title={`Delete ${name}`}
+      verb="Delete user"
+      about="This ends no connection and removes no rule."
+      confirm={name}
+      call={{ method: "DELETE", path: pathOf("users", name) }}
+    />
+  );
+}
+
+const COLUMNS: Column<User>[] = [
+  {
+    title: "Name",
+    cell: ({ name }) => (
+      <span className="name">
+        <Text>{name}</Text>
+      </span>
+    ),
+  },
+  {
+    title: "Mechanisms",
+    look: "minor",
+    cell: ({ mechanisms }) => (
+      <div className="chips">
+        {mechanisms.map((one) => (
+          <Badge key={one}>
+            <Text>{one}</Text>
+          </Badge>
+        ))}
+      </div>
+    ),
+  },
+  {
+    title: "Actions",
+    look: "actions",
+    cell: ({ name }) => (
+      <>
+        <a
+          className="button quiet"
+          href={href(["access", "rules"], { q: `User:${name}` })}
+          aria-label={`Rules of ${visible(name)}`}
+        >
+          Rules
+        </a>
+        <Button
+          kind="quiet"
+          label={`Change the password of ${visible(name)}`}
+          onClick={() => openDialog(<SetPassword user={name} />)}
+        >
+          Password
+        </Button>
+        <Button kind="quiet" label={`Delete ${visible(name)}`} onClick={() => openDialog(<DeleteUser name={name} />)}>
+          Delete
+        </Button>
+      </>
+    ),
+  },
+];
+
+export function UsersPanel() {
+  const listing = useListing();
+  const users = useSteady(useResource<Page<User>>(usePagePath("v1/users", listing), 15_000));
+  const empty = (
+    <Empty icon="key" title="No users yet">
+      Users log in with SCRAM, on listeners that ask for SASL. The console&apos;s own logins are in the broker&apos;s
+      file.
+    </Empty>
+  );
+  return (
+    <Panel
+      title="Users"
+      of={users}
+      lead={<SearchBox label="Search users" listing={listing} />}
+      tools={
+        <Button kind="primary" icon="plus" onClick={() => openDialog(<SetPassword />)}>
+          Create user
+        </Button>
+      }
+    >
+      {(page) => (
+        <PagedTable
+          label="Users"
+          page={page}
+          listing={listing}
+          rowKey={({ name }) => name}
+          columns={COLUMNS}
+          empty={empty}
+        />
+      )}
+    </Panel>
+  );
+}

@@ -1,0 +1,71 @@
+import { useState } from "react";
+import { words } from "../text/format";
+import { Choices, Row, Select, TextField } from "../ui/fields";
+
+export interface Rule {
+  principal: string;
+  host: string;
+  operation: string;
+  permission: string;
+  resource_type: string;
+  resource_name: string;
+  pattern_type: string;
+}
+
+// The option that names resources of each type.
+const OPTIONS: Record<string, string> = { TOPIC: "topics", GROUP: "groups", TRANSACTIONAL_ID: "transactional_ids" };
+
+export const isNameable = (type: string) => type === "CLUSTER" || type in OPTIONS;
+
+export function resourceOption(type: string, name: string): Record<string, unknown> {
+  const option = OPTIONS[type];
+  return option ? { [option]: [name] } : { cluster: true };
+}
+
+const choicesOf = (names: string[]): Choices<string> => names.map((name) => [name, words(name)]);
+
+const TYPES = choicesOf([...Object.keys(OPTIONS), "CLUSTER"]);
+const OPERATIONS = choicesOf([
+  "READ",
+  "WRITE",
+  "CREATE",
+  "DELETE",
+  "ALTER",
+  "DESCRIBE",
+  "DESCRIBE_CONFIGS",
+  "ALTER_CONFIGS",
+  "IDEMPOTENT_WRITE",
+  "CLUSTER_ACTION",
+  "ALL",
+]);
+
+/** The fields that say who does what with which resource, and the options of a request for them. */
+export function useRuleFields() {
+  const [principal, setPrincipal] = useState("");
+  const [operation, setOperation] = useState("READ");
+  const [type, setType] = useState("TOPIC");
+  const [name, setName] = useState("");
+  const [host, setHost] = useState("");
+  const fields = (
+    <>
+      <Row>
+        <TextField label="User" placeholder="alice, or * for all" value={principal} onChange={setPrincipal} />
+        <Select label="Operation" value={operation} onChange={setOperation} choices={OPERATIONS} />
+        <TextField label="From the address" placeholder="Any" value={host} onChange={setHost} />
+      </Row>
+      <Row>
+        <Select label="Resource type" value={type} onChange={setType} choices={TYPES} />
+        {type !== "CLUSTER" && (
+          <TextField label="Resource name" placeholder="orders, or * for all" value={name} onChange={setName} />
+        )}
+      </Row>
+    </>
+  );
+  const options = {
+    principals: [principal],
+    operations: [operation],
+    hosts: host ? [host] : [],
+    ...resourceOption(type, name),
+  };
+  return { fields, hasName: type !== "CLUSTER", options: principal && (name || type === "CLUSTER") ? options : null };
+}

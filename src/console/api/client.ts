@@ -1,0 +1,125 @@
+import { isObject, parseExact } from "./json";
+import { askForLogin, currentAuthorization } from "./login";
+
+export interface Report<T> {
+  result: T;
+  command: string | null;
+  notes: string[];
+  failures: string[];
+}
+
+export interface Call {
+  method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
+  path: string;
+  body?: Record<string, unknown>;
+}
+
+export interface CallOptions {
+  signal?: AbortSignal;
+  timeoutMs?: number;
+  isPoll?: boolean;
+  /** Tries these credentials, and asks for no others. */
+  authorization?: string;
+}
+
+export class ApiError extends Error {
+  /** `status` is null if no answer came. `report` has what a request did that failed only in part. */
+  constructor(
+    message: string,
+    readonly status: number | null,
+    readonly report: Partial<Report<unknown>> = {},
+  ) {
+    super(message);
+  }
+}
+
+export const asApiError = (error: unknown) => (error instanceof ApiError ? error : new ApiError(String(error), null));
+
+type QueryValue = string | number | boolean | null | undefined;
+export type Query = Record<string, QueryValue>;
+
+/** Adds the options that have a value. */
+export function withQuery(path: string, query: Query): string {
+  const given = Object.entries(query).filter(([, value]) => value === 0 || Boolean(value));
+  const text = given.map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`).join("&");
+  return text ? `${path}${path.includes("?") ? "&" : "?"}${text}` : path;
+}
+
+/** The path of a topic, group, user or link. A name that a URL's path might change goes into the query. */
+export function pathOf(kind: "topics" | "groups" | "users" | "links", name: string, tail = ""): string {
+  const isPlain = /^\w[\w.-]*$/.test(name) && !["moves", "reassign", "cancel-moves", "elect"].includes(name);
+  return isPlain ? `v1/${kind}/${name}${tail}` : `v1/${kind}/-${tail}?name=${encodeURIComponent(name)}`;
+}
+
+export interface Answer {
+  status: number;
+  headers: Headers;
+  body: Blob;
+}
+
+async function exchange({ method, path, body }: Call, options: CallOptions): Promise<Answer> {
+  const { signal, timeoutMs = 20_000, authorization = currentAuthorization() } = options;
+  const controller = new AbortController();
+  const abort = () => controller.abort();
+  const timer = setTimeout(abort, timeoutMs);
+  signal?.addEventListener("abort", abort);
+  if (signal?.aborted) abort();
+  const headers = new Headers({ "X-Tributary-Request": "1" });
+  if (authorization) headers.set("Authorization", authorization);
+  if (body) headers.set("Content-Type", "application/json");
+  try {
+    // The page's own address may contain a login, which fetch refuses.
+    const url = new URL(path, location.origin + location.pathname);
+    const response = await fetch(url, {
+      method,
+      headers,
+      body: body && JSON.stringify(body),
+      signal: controller.signal,
+    });
+    return { status: response.status, headers: response.headers, body: await response.blob() };
+  } catch {
+    if (controller.signal.aborted) throw new ApiError(`The broker did not answer within ${timeoutMs / 1000} s.`, null);
+    throw new ApiError("The broker does not answer. Check that it runs, or open the console of another broker.", null);
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener("abort", abort);
+  }
+}
+
+async function errorOf({ status, body }: Answer): Promise<ApiError> {
+  const text = await body.text();
+  try {
+    const json = parseExact(text);
+    if (isObject(json))
+      return new ApiError(typeof json.error === "string" ? json.error : `Status ${status}`, status, json);
+  } catch {
+    // A proxy answers with text or a page of its own.
+  }
+  const detail = text.trimStart().startsWith("<") ? "" : text.trim().slice(0, 300);
+  return new ApiError(detail || `The broker, or a proxy before it, answered with status ${status}.`, status);
+}
+
+const needsLogin = ({ status, message }: ApiError) => status === 401 || (status === 403 && /\brole\b/.test(message));
+
+/** Sends a request. If it needs a login, asks for one and sends it again. */
+export async function send(call: Call, options: CallOptions = {}): Promise<Answer> {
+  for (let isFirst = true; ; isFirst = false) {
+    const used = currentAuthorization();
+    const answer = await exchange(call, options);
+    if (answer.status < 300) return answer;
+    const error = await errorOf(answer);
+    if (!needsLogin(error) || options.authorization || (options.isPoll && error.status === 403)) throw error;
+    if (used !== currentAuthorization()) continue;
+    if (!(await askForLogin(error.message, isFirst && Boolean(options.isPoll)))) throw error;
+  }
+}
+
+export async function request<T>(call: Call, options: CallOptions = {}): Promise<Report<T>> {
+  const answer = await send({ ...call, path: withQuery(call.path, { report: true }) }, options);
+  const text = await answer.body.text();
+  try {
+    return parseExact(text) as Report<T>;
+  } catch {
+    throw new ApiError("The answer is not JSON. A proxy may have answered in place of the broker.", null);
+  }
+}

@@ -1,0 +1,34 @@
+import { toBase64, utf8 } from "../text/bytes";
+import { Store } from "./store";
+
+export interface LoginPrompt {
+  reason: string;
+  /** Ends the prompt: with the value of an Authorization header that the broker has accepted, or with null. */
+  answer: (authorization: string | null) => void;
+}
+
+export const loginPrompt = new Store<LoginPrompt | null>(null);
+
+// The credentials exist only here, so they end with the page.
+let authorization: string | null = null;
+let pending: Promise<boolean> | null = null;
+let wasDeclined = false;
+
+export const currentAuthorization = () => authorization;
+export const basic = (user: string, password: string) => `Basic ${toBase64(utf8(`${user}:${password}`))}`;
+
+/** Tells whether the person has logged in. After a refusal, only what the person does asks again; polls do not. */
+export function askForLogin(reason: string, isPoll: boolean): Promise<boolean> {
+  if (isPoll && wasDeclined && !pending) return Promise.resolve(false);
+  pending ??= new Promise((resolve) => {
+    const answer = (accepted: string | null) => {
+      authorization = accepted ?? authorization;
+      wasDeclined = accepted === null;
+      pending = null;
+      loginPrompt.set(null);
+      resolve(accepted !== null);
+    };
+    loginPrompt.set({ reason, answer });
+  });
+  return pending;
+}

@@ -1,0 +1,53 @@
+import { useState } from "react";
+import { asApiError, request } from "../api/client";
+import { basic, LoginPrompt } from "../api/login";
+import { refreshAll } from "../api/resource";
+import { Button } from "../ui/Button";
+import { Dialog } from "../ui/Dialog";
+import { Form, TextField } from "../ui/fields";
+import { Notice } from "../ui/Notice";
+
+export function LoginDialog({ prompt }: { prompt: LoginPrompt }) {
+  const [user, setUser] = useState("");
+  const [password, setPassword] = useState("");
+  const [error, setError] = useState("");
+  const cancel = () => prompt.answer(null);
+
+  async function logIn() {
+    const authorization = basic(user, password);
+    try {
+      await request({ method: "GET", path: "v1/session" }, { authorization });
+      prompt.answer(authorization);
+      refreshAll();
+    } catch (thrown) {
+      const { status, message } = asApiError(thrown);
+      setError(status === 401 ? "The user or the password is wrong." : message);
+    }
+  }
+
+  return (
+    <Dialog title="Log in" onClose={cancel} small>
+      <Form onSubmit={() => void logIn()}>
+        <div className="dialog-body">
+          <Notice tone="info" text={prompt.reason} />
+          <TextField label="User" value={user} onChange={setUser} autoComplete="username" />
+          <TextField
+            label="Password"
+            value={password}
+            onChange={setPassword}
+            type="password"
+            autoComplete="current-password"
+            hint="The page forgets it when you close or reload it."
+          />
+          {error && <Notice tone="bad" text={error} />}
+        </div>
+        <footer>
+          <Button onClick={cancel}>Cancel</Button>
+          <Button kind="primary" type="submit" disabled={!user}>
+            Log in
+          </Button>
+        </footer>
+      </Form>
+    </Dialog>
+  );
+}

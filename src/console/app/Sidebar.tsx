@@ -1,0 +1,133 @@
+import { useState } from "react";
+import { useHealth, useSession } from "../api/cluster";
+import { askForLogin } from "../api/login";
+import { useStore } from "../api/store";
+import { Text } from "../text/Text";
+import { Status } from "../ui/Badge";
+import { Button } from "../ui/Button";
+import { Icon, IconName } from "../ui/Icon";
+import { href } from "./route";
+import { chooseTheme, Theme, theme } from "./theme";
+
+const SECTIONS: { title?: string; entries: [view: string, title: string, icon: IconName][] }[] = [
+  {
+    entries: [
+      ["", "Overview", "overview"],
+      ["map", "Map", "map"],
+    ],
+  },
+  {
+    title: "Data",
+    entries: [
+      ["topics", "Topics", "topics"],
+      ["groups", "Groups", "groups"],
+      ["transactions", "Transactions", "transactions"],
+      ["archive", "Archive", "archive"],
+      ["dead-letters", "Dead letters", "letter"],
+    ],
+  },
+  {
+    title: "Cluster",
+    entries: [
+      ["brokers", "Brokers", "brokers"],
+      ["access", "Access", "key"],
+    ],
+  },
+];
+
+const THEMES: [Theme, string, IconName][] = [
+  ["system", "System theme", "screen"],
+  ["light", "Light theme", "sun"],
+  ["dark", "Dark theme", "moon"],
+];
+
+function ThemeSwitch() {
+  const chosen = useStore(theme);
+  return (
+    <div className="segments" role="group" aria-label="Theme">
+      {THEMES.map(([value, label, icon]) => (
+        <button
+          key={value}
+          aria-label={label}
+          title={label}
+          aria-pressed={chosen === value}
+          onClick={() => chooseTheme(value)}
+        >
+          <Icon name={icon} />
+        </button>
+      ))}
+    </div>
+  );
+}
+
+function HealthWord() {
+  const { data, error } = useHealth();
+  if (error) return <Status tone="bad">{error.status === null ? "No answer" : "Health unknown"}</Status>;
+  if (!data) return <Status tone="plain">Checking</Status>;
+  return <Status tone={data.healthy ? "good" : "bad"}>{data.healthy ? "Healthy" : "Not healthy"}</Status>;
+}
+
+function Whereabouts() {
+  const session = useSession().data;
+  return (
+    <div className="whereabouts">
+      <HealthWord />
+      {session && (
+        <span>
+          Node {session.node} · version <Text>{session.version}</Text>
+        </span>
+      )}
+      {session?.has_logins && (
+        <span>
+          <Text>{session.user ?? "Anonymous"}</Text> may {session.role} ·{" "}
+          <button className="link" onClick={() => void askForLogin("Log in as a user of the admin port.", false)}>
+            {session.user ? "Switch user" : "Log in"}
+          </button>
+        </span>
+      )}
+    </div>
+  );
+}
+
+export function Sidebar({ view }: { view: string }) {
+  const [isOpen, setOpen] = useState(false);
+  const region = useSession().data?.region;
+  return (
+    <header className="sidebar" data-open={isOpen}>
+      <div className="brand">
+        <a href={href([])}>
+          <img src="icon.svg" alt="" width="26" height="26" />
+          Tributary
+        </a>
+        {region && (
+          <span className="badge">
+            <Text>{region}</Text>
+          </span>
+        )}
+        <Button kind="quiet" icon="menu" label="Menu" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)} />
+      </div>
+      <nav aria-label="Views">
+        {SECTIONS.map(({ title, entries }) => (
+          <div key={title ?? ""}>
+            {title && <p>{title}</p>}
+            {entries.map(([target, name, icon]) => (
+              <a
+                key={target}
+                href={href([target])}
+                aria-current={target === view ? "page" : undefined}
+                onClick={() => setOpen(false)}
+              >
+                <Icon name={icon} />
+                {name}
+              </a>
+            ))}
+          </div>
+        ))}
+      </nav>
+      <div className="sidebar-foot">
+        <Whereabouts />
+        <ThemeSwitch />
+      </div>
+    </header>
+  );
+}

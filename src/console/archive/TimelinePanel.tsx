@@ -1,0 +1,97 @@
+import { pathOf } from "../api/client";
+import { useResource } from "../api/resource";
+import { setParams, useParam } from "../app/route";
+import { bytes, integer } from "../text/format";
+import { dateTime, parseTime } from "../text/time";
+import { Empty } from "../ui/Empty";
+import { Notices } from "../ui/Notice";
+import { Panel } from "../ui/Panel";
+import { Brush } from "./Brush";
+import { SpanCard } from "./SpanCard";
+import { clamp, KINDS, Range, rangeOf, Timeline } from "./timeline";
+import { TimelineChart } from "./TimelineChart";
+
+function Legend({ timeline: { partitions, partitions_total, hourly_files_until } }: { timeline: Timeline }) {
+  const used = new Set<string>(partitions.flatMap(({ spans }) => spans.map(({ kind }) => kind)));
+  return (
+    <div className="legend timeline-legend">
+      {Object.entries(KINDS).map(
+        ([kind, name]) =>
+          used.has(kind) && (
+            <span key={kind}>
+              <i className={`swatch ${kind}`} />
+              {name}
+            </span>
+          ),
+      )}
+      {hourly_files_until !== null && (
+        <span>
+          <i className="swatch hourly" />
+          Hourly files are complete until {dateTime(hourly_files_until)}
+        </span>
+      )}
+      {partitions_total > partitions.length && (
+        <span>
+          The first {partitions.length} of {integer(partitions_total)} partitions
+        </span>
+      )}
+      <span className="tools">Drag to choose a span. Times are in UTC.</span>
+    </div>
+  );
+}
+
+function gapsOf({ partitions }: Timeline): string[] {
+  return partitions.flatMap(({ partition, spans }) =>
+    spans
+      .filter(({ kind }) => kind === "gap")
+      .map(
+        (gap) =>
+          `Partition ${partition}: offsets from ${integer(gap.start_offset)} and before ${integer(gap.end_offset)}`,
+      ),
+  );
+}
+
+export function TimelinePanel({ topic }: { topic: string }) {
+  const resource = useResource<Timeline>(pathOf("topics", topic, "/timeline"), 15_000);
+  const [from, to] = [useParam("from"), useParam("to")];
+  const timeline = resource.data;
+  const whole = timeline && rangeOf(timeline);
+  if (!timeline || !whole) {
+    return (
+      <Panel title="Timeline" of={resource}>
+        {() => (
+          <Empty icon="archive" title="No records to draw">
+            The timeline shows when records were written, and which of them the disks and the archive have.
+          </Empty>
+        )}
+      </Panel>
+    );
+  }
+  const start = clamp(parseTime(from, timeline.now) ?? whole.from, whole.from, whole.to);
+  const span = { from: start, to: clamp(parseTime(to, timeline.now) ?? whole.to, start, whole.to) };
+  const choose = (chosen: Range) =>
+    setParams({
+      from: chosen.from > whole.from && dateTime(chosen.from),
+      to: chosen.to < whole.to && dateTime(chosen.to),
+    });
+  const detail =
+    timeline.is_archived || timeline.archived_bytes > 0
+      ? `${bytes(timeline.archived_bytes)} in the archive`
+      : "This topic is not archived";
+  return (
+    <>
+      <Panel title="Timeline" detail={detail} of={resource}>
+        {() => (
+          <>
+            <TimelineChart timeline={timeline} whole={whole}>
+              <Brush whole={whole} span={span} onChange={choose} />
+            </TimelineChart>
+            <Legend timeline={timeline} />
+            <Notices tone="warn" title="The archive lacks these records" lines={gapsOf(timeline)} />
+          </>
+        )}
+      </Panel>
+      <SpanCard topic={topic} timeline={timeline} span={span} wholeStart={dateTime(whole.from)} />
+    </>
+  );
+}

@@ -1,0 +1,100 @@
+import { useState } from "react";
+import { isObject } from "../api/json";
+import { href } from "../app/route";
+import { ChangeDialog } from "../change/ChangeDialog";
+import { TopicField } from "../topics/TopicField";
+import { closeDialog } from "../ui/Dialog";
+import { Check, TextField } from "../ui/fields";
+import { Notice } from "../ui/Notice";
+
+export interface Selection {
+  from?: string;
+  to?: string;
+  filter?: string;
+}
+
+function Follow({ link }: { link: unknown }) {
+  if (typeof link !== "string") return null;
+  return (
+    <p>
+      The brokers copy the records now.{" "}
+      <a href={href(["map"], { link })} onClick={closeDialog}>
+        Follow the progress
+      </a>
+    </p>
+  );
+}
+
+interface ReplayProps {
+  topic: string;
+  selection: Selection;
+  /** Where dead letters say that they came from. */
+  origin?: string;
+}
+
+export function ReplayDialog({ topic, selection, origin }: ReplayProps) {
+  const [into, setInto] = useState(origin ?? "");
+  const [keepsTimes, setKeepsTimes] = useState(false);
+  const isLetters = origin !== undefined;
+  return (
+    <ChangeDialog
+      title={isLetters ? "Send dead letters back" : `Replay from ${topic}`}
+      verb={isLetters ? "Send back" : "Replay"}
+      allowsFailures
+      about={`The brokers copy each chosen record once. The originals stay in ${topic}.`}
+      call={
+        into
+          ? { method: "POST", path: "v1/replay", body: { topic, into, ...selection, keep_timestamps: keepsTimes } }
+          : null
+      }
+      after={(result) => <Follow link={isObject(result) && result.link} />}
+    >
+      <TopicField label="Into the topic" value={into} onChange={setInto} />
+      {origin && (
+        <Notice
+          tone="warn"
+          text="This target comes from the records' headers, which any producer can forge. Check it."
+        />
+      )}
+      <Check
+        label="Keep the timestamps, even if the target's retention then deletes the copies soon"
+        value={keepsTimes}
+        onChange={setKeepsTimes}
+      />
+    </ChangeDialog>
+  );
+}
+
+export function RestoreDialog({
+  topic,
+  exists,
+  selection: { from, to, filter },
+}: {
+  topic: string;
+  exists: boolean;
+  selection: Selection;
+}) {
+  const [into, setInto] = useState(exists ? `${topic}.restored` : topic);
+  return (
+    <ChangeDialog
+      title={`Restore ${topic}`}
+      verb="Restore"
+      allowsFailures
+      about="A new topic gets the archived records, at the same offsets and with the same settings."
+      call={into ? { method: "POST", path: "v1/restore", body: { topics: [topic], into, from, to } } : null}
+      after={() => (
+        <p>
+          Clients can read it at once.{" "}
+          <a href={href(["topics", into])} onClick={closeDialog}>
+            Open the topic
+          </a>
+        </p>
+      )}
+    >
+      <TextField label="Name of the new topic" value={into} onChange={setInto} />
+      {filter && (
+        <Notice tone="warn" text="A restore takes all records of the span. Only a replay applies the filter." />
+      )}
+    </ChangeDialog>
+  );
+}

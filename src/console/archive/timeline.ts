@@ -1,0 +1,49 @@
+import { Int } from "../api/json";
+
+export interface Span {
+  kind: "archived" | "disk" | "waiting" | "gap";
+  from_time: number | null;
+  to_time: number | null;
+  start_offset: Int;
+  end_offset: Int;
+}
+
+export interface Bucket {
+  from_time: number;
+  to_time: number;
+  records: number;
+  bytes: number;
+}
+
+export interface Timeline {
+  exists: boolean;
+  is_archived: boolean;
+  now: number;
+  from_time: number | null;
+  to_time: number | null;
+  archived_bytes: number;
+  hourly_files_until: number | null;
+  buckets: Bucket[];
+  partitions_total: number;
+  partitions: { partition: number; spans: Span[] }[];
+}
+
+export const KINDS: Record<Span["kind"], string> = {
+  archived: "In the archive",
+  disk: "On disk",
+  waiting: "Waits for the archive",
+  gap: "Gap",
+};
+
+export interface Range {
+  from: number;
+  to: number;
+}
+
+/** The whole seconds that contain all records. */
+export function rangeOf({ from_time, to_time }: Timeline): Range | null {
+  if (from_time === null || to_time === null) return null;
+  return { from: Math.floor(Number(from_time) / 1000) * 1000, to: Math.floor(Number(to_time) / 1000) * 1000 + 1000 };
+}
+
+export const clamp = (value: number, least: number, most: number) => Math.min(most, Math.max(least, value));

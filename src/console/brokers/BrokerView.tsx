@@ -1,0 +1,124 @@
+import { useState } from "react";
+import { asApiError, request } from "../api/client";
+import { Broker, useActivity, useBrokers } from "../api/cluster";
+import { isObject } from "../api/json";
+import { SettingsPanel } from "../settings/SettingsPanel";
+import { bytes, bytesPerSecond, capital, integer } from "../text/format";
+import { Text } from "../text/Text";
+import { timeOfDay } from "../text/time";
+import { Tone } from "../ui/Badge";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { Notices } from "../ui/Notice";
+import { Card } from "../ui/Panel";
+import { Stat, Stats } from "../ui/Stats";
+import { View } from "../ui/View";
+import { ChangeBroker, ReplaceBroker } from "./dialogs";
+import { addressOf, BrokerState } from "./parts";
+
+interface Verdict {
+  tone: Tone;
+  title: string;
+  lines: string[];
+}
+
+/** A no comes as status 409, with the same JSON as a yes. */
+async function askCanStop(id: number): Promise<Verdict> {
+  const when = () => `Asked at ${timeOfDay(Date.now())} UTC.`;
+  let result: unknown;
+  try {
+    ({ result } = await request({ method: "GET", path: `v1/brokers/${id}/can-stop` }, { timeoutMs: 40_000 }));
+  } catch (thrown) {
+    const { report, message } = asApiError(thrown);
+    if (!report.result) return { tone: "bad", title: "The check failed", lines: [message] };
+    result = report.result;
+  }
+  const { can_stop, reasons } = isObject(result) ? result : { can_stop: false, reasons: [] };
+  if (can_stop)
+    return {
+      tone: "good",
+      title: `Yes, broker ${id} can stop`,
+      lines: [`${when()} The answer reserves nothing, so stop one node at a time.`],
+    };
+  const lines = Array.isArray(reasons) ? reasons.map((reason) => capital(String(reason))) : [];
+  return { tone: "warn", title: `No, broker ${id} cannot stop`, lines: [...lines, when()] };
+}
+
+function CanStop({ id }: { id: number }) {
+  const [verdict, setVerdict] = useState<Verdict | "asking" | null>(null);
+  const ask = () => {
+    if (verdict === "asking") return;
+    setVerdict("asking");
+    void askCanStop(id).then(setVerdict);
+  };
+  return (
+    <Card
+      title="Can it stop?"
+      detail="Tells what would suffer without this broker."
+      tools={<Button onClick={ask}>{verdict === "asking" ? "Checking…" : "Check now"}</Button>}
+    >
+      {verdict && verdict !== "asking" && <Notices {...verdict} />}
+    </Card>
+  );
+}
+
+function Actions({ broker: { id, state } }: { broker: Broker }) {
+  return (
+    <>
+      {state !== "DRAINED" && (
+        <Button onClick={() => openDialog(<ChangeBroker id={id} action="drain" />)}>Drain</Button>
+      )}
+      {state !== "RUNNING" && (
+        <Button onClick={() => openDialog(<ChangeBroker id={id} action="undrain" />)}>Undrain</Button>
+      )}
+      <Button onClick={() => openDialog(<ReplaceBroker id={id} />)}>Replace</Button>
+      <Button onClick={() => openDialog(<ChangeBroker id={id} action="decommission" />)}>Decommission</Button>
+    </>
+  );
+}
+
+function OneBroker({ id }: { id: number }) {
+  const broker = useBrokers().data?.find((one) => one.id === id);
+  const load = useActivity(1).data?.brokers.find((one) => one.id === id);
+  return (
+    <View
+      title={`Broker ${id}`}
+      parent="brokers"
+      badge={broker && <BrokerState broker={broker} />}
+      actions={broker && <Actions broker={broker} />}
+      summary={
+        broker && <Text>{`${addressOf(broker)} · ${broker.rack === null ? "no rack" : `rack ${broker.rack}`}`}</Text>
+      }
+    >
+      <Stats>
+        <Stat
+          label="Leaders"
+          value={broker ? `${integer(broker.leaders)} of ${integer(broker.replicas)}` : integer(null)}
+        />
+        <Stat label="In" value={bytesPerSecond(load?.bytes_in)} />
+        <Stat label="Out" value={bytesPerSecond(load?.bytes_out)} />
+        <Stat label="Connections" value={integer(load?.connections)} />
+        <Stat label="Size" value={bytes(load?.size_bytes)} />
+      </Stats>
+      <CanStop id={id} />
+      <SettingsPanel path={`v1/brokers/${id}/settings`} owner={`broker ${id}`} ownSource="DYNAMIC_BROKER_CONFIG" />
+    </View>
+  );
+}
+
+export function BrokerView({ id }: { id: string }) {
+  if (/^\d+$/.test(id)) return <OneBroker id={Number(id)} />;
+  return (
+    <View
+      title="Settings of all brokers"
+      parent="brokers"
+      summary="They count for each broker that has no value of its own."
+    >
+      <SettingsPanel
+        path="v1/brokers/defaults/settings"
+        owner="all brokers"
+        ownSource="DYNAMIC_DEFAULT_BROKER_CONFIG"
+      />
+    </View>
+  );
+}

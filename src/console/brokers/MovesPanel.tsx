@@ -1,0 +1,82 @@
+import { useResource } from "../api/resource";
+import { bytes, capital, plural, words } from "../text/format";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { LocalTable, useListing } from "../ui/lists";
+import { Panel } from "../ui/Panel";
+import { Meter } from "../ui/Stats";
+import { Column } from "../ui/Table";
+import { TopicLink } from "../ui/View";
+import { CancelMoves } from "./dialogs";
+
+interface Move {
+  topic: string;
+  partition: number;
+  from: number[];
+  to: number[];
+  copied_bytes: number;
+  total_bytes: number;
+  state: string;
+  reason: string | null;
+}
+
+const COLUMNS: Column<Move>[] = [
+  { title: "Topic", cell: ({ topic }) => <TopicLink topic={topic} tab="partitions" /> },
+  { title: "Partition", look: "number", cell: ({ partition }) => partition },
+  { title: "Brokers", cell: ({ from, to }) => `${from.join(", ")} → ${to.join(", ")}` },
+  {
+    title: "Progress",
+    cell: ({ topic, partition, copied_bytes, total_bytes }) => (
+      <div className="metered">
+        <Meter role="progressbar" label={`Move of ${topic}-${partition}`} share={copied_bytes / total_bytes} />
+        {bytes(copied_bytes)} of {bytes(total_bytes)}
+      </div>
+    ),
+  },
+  {
+    title: "State",
+    look: "prose",
+    cell: ({ state, reason }) => (reason ? `${words(state)}. ${capital(reason)}` : words(state)),
+  },
+  {
+    title: "Actions",
+    look: "actions",
+    cell: ({ topic, partition }) => (
+      <Button
+        kind="quiet"
+        label={`Cancel the move of ${topic}-${partition}`}
+        onClick={() => openDialog(<CancelMoves topic={topic} partition={partition} />)}
+      >
+        Cancel
+      </Button>
+    ),
+  },
+];
+
+export function MovesPanel() {
+  const moves = useResource<Move[]>("v1/topics/moves", 3000);
+  const listing = useListing("moves-");
+  const count = moves.data?.length ?? 0;
+  return (
+    <Panel
+      title="Moves"
+      of={moves}
+      detail={count > 0 && plural(count, "partition")}
+      tools={count > 0 && <Button onClick={() => openDialog(<CancelMoves />)}>Cancel all moves</Button>}
+    >
+      {(rows) => (
+        <LocalTable
+          label="Moves"
+          listing={listing}
+          rows={rows}
+          columns={COLUMNS}
+          empty={
+            <p className="nothing">
+              No replica is moving. Moves begin when you reassign topics, or decommission or replace a broker.
+            </p>
+          }
+        />
+      )}
+    </Panel>
+  );
+}

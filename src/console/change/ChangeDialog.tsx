@@ -1,0 +1,136 @@
+import { ReactNode, useEffect, useRef, useState } from "react";
+import { ApiError, Call } from "../api/client";
+import { capital } from "../text/format";
+import { visible } from "../text/Text";
+import { Button } from "../ui/Button";
+import { closeDialog, Dialog } from "../ui/Dialog";
+import { Command } from "../ui/Empty";
+import { Form, TextField } from "../ui/fields";
+import { Notice, Notices } from "../ui/Notice";
+import { ResultTable } from "./ResultTable";
+import { isUnanswered, Outcome, useChange } from "./useChange";
+
+const LONGEST_COMMAND = 20_000;
+
+function Failure({ error, isDryRun }: { error: ApiError; isDryRun: boolean }) {
+  let title = isDryRun ? "The dry run failed" : "The change failed";
+  let advice = "";
+  if (error.status === 413) {
+    [title, advice] = ["The request is too large", "Nothing was changed."];
+  } else if (error.status === 401 || error.status === 403) {
+    [title, advice] = [error.status === 401 ? "You are not logged in" : "This is not allowed", "Nothing was changed."];
+  } else if (!isDryRun && isUnanswered(error)) {
+    [title, advice] = [
+      "The change may have taken effect",
+      "No answer confirms or denies it. Check before you repeat it.",
+    ];
+  }
+  return <Notice tone="bad" title={title} text={`${capital(error.message)}\n${advice}`.trim()} />;
+}
+
+function Details({ outcome: { report, error }, isDryRun }: { outcome: Outcome; isDryRun: boolean }) {
+  const { result, notes, failures, command } = report;
+  return (
+    <>
+      {error && <Failure error={error} isDryRun={isDryRun} />}
+      <Notices tone="bad" lines={failures?.filter((line) => !error?.message.includes(line))} />
+      <ResultTable result={result} />
+      <Notices tone="info" lines={notes} />
+      {command && command.length <= LONGEST_COMMAND && <Command>{command}</Command>}
+    </>
+  );
+}
+
+interface Props {
+  title: string;
+  /** The name of the button that makes the change. */
+  verb: string;
+  /** Null while the form is not complete. */
+  call: Call | null;
+  about?: string;
+  /** What the person must type, for a change that cannot be undone. */
+  confirm?: string;
+  /** The change is of use even if its dry run fails in part. */
+  allowsFailures?: boolean;
+  /** Adds to what is shown after the change. */
+  after?: (result: unknown) => ReactNode;
+  /** Runs when the dialog closes after the change. */
+  onDone?: () => void;
+  children?: ReactNode;
+}
+
+/** Every change goes through this dialog: first its dry run, then the change itself. */
+export function ChangeDialog({ title, verb, call, about, confirm, allowsFailures, after, onDone, children }: Props) {
+  const { busy, preview, applied, run } = useChange(call);
+  const [typed, setTyped] = useState("");
+  const firstRun = useRef(run);
+  const end = useRef<HTMLDivElement>(null);
+  useEffect(() => void firstRun.current("preview"), []);
+  useEffect(() => {
+    if (preview ?? applied) end.current?.scrollIntoView({ block: "nearest" });
+  }, [preview, applied]);
+
+  if (applied && !applied.error) {
+    const finish = () => {
+      closeDialog();
+      onDone?.();
+    };
+    return (
+      <Dialog title={title} onClose={finish}>
+        <div className="dialog-body">
+          <Notice tone="good" title="Done" />
+          <Details outcome={applied} isDryRun={false} />
+          {after?.(applied.report.result)}
+        </div>
+        <footer>
+          <Button kind="primary" autoFocus onClick={finish}>
+            Close
+          </Button>
+        </footer>
+      </Dialog>
+    );
+  }
+
+  const hasPassed = preview !== null && (!preview.error || Boolean(allowsFailures && preview.report.result));
+  const isAllowed = hasPassed && (confirm === undefined || typed === confirm || typed === visible(confirm));
+  return (
+    <Dialog title={title} onClose={closeDialog} isBusy={busy === "apply"}>
+      <Form onSubmit={() => void run(isAllowed && confirm !== undefined ? "apply" : "preview")}>
+        <div className="dialog-body">
+          {about && <p className="muted">{about}</p>}
+          {children}
+          {applied && <Details outcome={applied} isDryRun={false} />}
+          <section className="preview" aria-label="Dry run" aria-live="polite" aria-busy={busy === "preview"}>
+            <h3>Dry run{hasPassed && <span>Nothing has changed yet</span>}</h3>
+            {preview && <Details outcome={preview} isDryRun />}
+            {!preview && (
+              <p className="muted">
+                {busy === "preview" ? "Asking the broker…" : "Preview shows what would happen, and the equal command."}
+              </p>
+            )}
+          </section>
+          {confirm !== undefined && (
+            <TextField label={`Type ${visible(confirm)} to confirm`} value={typed} onChange={setTyped} />
+          )}
+          <div ref={end} className="dialog-end" />
+        </div>
+        <footer>
+          <Button kind="quiet" disabled={busy === "apply"} onClick={closeDialog}>
+            Cancel
+          </Button>
+          <Button type="submit" className="unseen" tabIndex={-1} aria-hidden disabled={!call} />
+          <Button kind={hasPassed ? undefined : "primary"} disabled={!call} onClick={() => void run("preview")}>
+            Preview
+          </Button>
+          <Button
+            kind={!hasPassed ? undefined : confirm === undefined ? "primary" : "danger"}
+            disabled={!isAllowed || busy !== null}
+            onClick={() => void run("apply")}
+          >
+            {busy === "apply" ? "Working…" : verb}
+          </Button>
+        </footer>
+      </Form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,50 @@
+import { useRef, useState } from "react";
+import { ApiError, asApiError, Call, Report, request } from "../api/client";
+import { refreshAll } from "../api/resource";
+
+/** What came of sending `call`. A request that failed in part has both a report and an error. */
+export interface Outcome {
+  call: string;
+  report: Partial<Report<unknown>>;
+  error?: ApiError;
+}
+
+async function attempt(call: Call, isDryRun: boolean): Promise<Outcome> {
+  const body = isDryRun ? { ...call.body, dry_run: true } : (call.body ?? {});
+  try {
+    return { call: JSON.stringify(call), report: await request({ ...call, body }, { timeoutMs: 60_000 }) };
+  } catch (thrown) {
+    const error = asApiError(thrown);
+    return { call: JSON.stringify(call), report: error.report, error };
+  }
+}
+
+/** The two steps of a change. A dry run counts only for the very request that it has tried, and only once. */
+export function useChange(call: Call | null) {
+  const [busy, setBusy] = useState<"preview" | "apply" | null>(null);
+  const [lastPreview, setPreview] = useState<Outcome | null>(null);
+  const [applied, setApplied] = useState<Outcome | null>(null);
+  const isRunning = useRef(false);
+
+  async function run(step: "preview" | "apply") {
+    if (!call || isRunning.current) return;
+    isRunning.current = true;
+    setBusy(step);
+    const outcome = await attempt(call, step === "preview");
+    setPreview(step === "preview" ? outcome : null);
+    if (step === "apply") {
+      setApplied(outcome);
+      refreshAll();
+    } else if (!outcome.error) {
+      setApplied((last) => (last?.error && isUnanswered(last.error) ? last : null));
+    }
+    setBusy(null);
+    isRunning.current = false;
+  }
+
+  const preview = lastPreview?.call === JSON.stringify(call) ? lastPreview : null;
+  return { busy, preview, applied, run };
+}
+
+/** No answer came, or only that of a proxy or of a broker that has waited in vain itself. */
+export const isUnanswered = ({ status }: ApiError) => status === null || status >= 500;

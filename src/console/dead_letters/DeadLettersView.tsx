@@ -1,0 +1,74 @@
+import { useState } from "react";
+import { Page } from "../api/cluster";
+import { useResource } from "../api/resource";
+import { href, navigate } from "../app/route";
+import { bytes, integer } from "../text/format";
+import { Topic } from "../topics/topic";
+import { TopicField } from "../topics/TopicField";
+import { Button } from "../ui/Button";
+import { Empty } from "../ui/Empty";
+import { Form } from "../ui/fields";
+import { Card, Panel } from "../ui/Panel";
+import { Column, Table } from "../ui/Table";
+import { NameLink, View } from "../ui/View";
+import { Letters } from "./Letters";
+
+const COLUMNS: Column<Topic>[] = [
+  { title: "Topic", cell: ({ name }) => <NameLink to={href(["dead-letters", name])}>{name}</NameLink> },
+  { title: "Records", look: "number", cell: ({ activity }) => integer(activity?.records) },
+  { title: "Size", look: "number", cell: ({ activity }) => bytes(activity?.size_bytes) },
+];
+
+const useTopicsWith = (word: string) => useResource<Page<Topic>>(`v1/topics?q=${word}&activity=true`, 15_000);
+
+function LikelyTopics() {
+  const found = [useTopicsWith("dead"), useTopicsWith("dlq"), useTopicsWith("dlt")];
+  const topics = new Map(found.flatMap(({ data }) => data?.items ?? []).map((topic) => [topic.name, topic]));
+  const slowest = found.find(({ error }) => error) ?? found.find(({ data }) => !data) ?? found[0] ?? {};
+  return (
+    <Panel title="Likely topics" detail="Their names contain dead, dlq or dlt" of={slowest}>
+      {() =>
+        topics.size > 0 ? (
+          <Table label="Likely topics" rows={[...topics.values()]} columns={COLUMNS} />
+        ) : (
+          <Empty icon="letter" title="No topic looks like one for dead letters">
+            Links, Kafka Connect and Spring put records that they cannot handle into a topic, with the reason in a
+            header. Here you can send them back.
+          </Empty>
+        )
+      }
+    </Panel>
+  );
+}
+
+function OtherTopic() {
+  const [name, setName] = useState("");
+  return (
+    <Card title="Another topic">
+      <Form className="query" onSubmit={() => navigate(href(["dead-letters", name]))}>
+        <div className="query-line">
+          <TopicField label="Topic" value={name} onChange={setName} />
+          <Button type="submit" disabled={!name}>
+            Group its records
+          </Button>
+        </div>
+      </Form>
+    </Card>
+  );
+}
+
+export function DeadLettersView({ topic }: { topic?: string }) {
+  const summary = "Records that have failed, grouped by their origin and reason.";
+  if (topic)
+    return (
+      <View title={topic} parent="dead-letters" summary={summary}>
+        <Letters topic={topic} />
+      </View>
+    );
+  return (
+    <View title="Dead letters" summary={summary}>
+      <LikelyTopics />
+      <OtherTopic />
+    </View>
+  );
+}

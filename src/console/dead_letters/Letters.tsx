@@ -1,0 +1,130 @@
+import { useState } from "react";
+import { hrefWith, href, setParams, useParam } from "../app/route";
+import { ReplayDialog } from "../archive/dialogs";
+import { RecordDetail } from "../records/RecordDetail";
+import { isComplete, LetterGroup } from "../records/scan";
+import { ScanStatus } from "../records/ScanStatus";
+import { useScan } from "../records/useScan";
+import { integer, largest, plural, sum } from "../text/format";
+import { Text, visible } from "../text/Text";
+import { dateTime } from "../text/time";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { Empty } from "../ui/Empty";
+import { Segments } from "../ui/fields";
+import { Notice } from "../ui/Notice";
+import { Card } from "../ui/Panel";
+import { Meter } from "../ui/Stats";
+
+interface Props {
+  topic: string;
+  from?: string;
+}
+
+function sendBack({ topic, from }: Props, groups: LetterGroup[]) {
+  const filter = groups.map((group) => (groups.length > 1 ? `(${group.filter})` : group.filter)).join(" or ");
+  openDialog(
+    <ReplayDialog topic={topic} origin={groups[0]?.topic ?? ""} selection={{ from, filter: filter || undefined }} />,
+  );
+}
+
+function Reason({ group, most, ...scope }: Props & { group: LetterGroup; most: number }) {
+  const isOpen = useParam("example") === group.filter;
+  const { reason, count, first_time, last_time, filter, example } = group;
+  return (
+    <li>
+      <div className="reason">
+        <div className="amount">
+          <strong>{integer(count)}</strong>
+          <Meter label="Share of the largest group" share={count / most} tone="warn" />
+        </div>
+        <div>
+          <p>
+            <Text>{reason || "No reason is given"}</Text>
+          </p>
+          <span className="muted">
+            {dateTime(first_time)} to {dateTime(last_time)} UTC
+          </span>
+        </div>
+        <div className="tools">
+          <a className="button quiet" href={hrefWith({ example: isOpen ? null : filter })} aria-expanded={isOpen}>
+            Example
+          </a>
+          <a className="button quiet" href={href(["topics", scope.topic, "records"], { filter, from: scope.from })}>
+            Records
+          </a>
+          <Button icon="replay" label={`Send back: ${visible(reason)}`} onClick={() => sendBack(scope, [group])}>
+            Send back
+          </Button>
+        </div>
+      </div>
+      {isOpen && <RecordDetail topic={scope.topic} record={example} />}
+    </li>
+  );
+}
+
+export function Letters({ topic }: { topic: string }) {
+  const since = useParam("since");
+  const [round, setRound] = useState(0);
+  const scope = { topic, from: since || undefined };
+  const scan = useScan(topic, { mode: "dead_letters", from: scope.from }, round);
+  const groups = [...scan.dead_letters].sort((a, b) => b.count - a.count);
+  const most = largest(groups, ({ count }) => count) ?? 1;
+  const ungrouped = scan.matched - sum(groups, ({ count }) => count);
+  const spans = (
+    <Segments
+      label="Span"
+      value={since}
+      onChange={(value) => setParams({ since: value })}
+      choices={[
+        ["-1h", "1 hour"],
+        ["-1d", "1 day"],
+        ["-7d", "7 days"],
+        ["", "All"],
+      ]}
+    />
+  );
+  return (
+    <>
+      <Card title="Search" lead={spans} tools={<Button onClick={() => setRound(round + 1)}>Search again</Button>}>
+        <ScanStatus scan={scan} />
+        {ungrouped > 0 && (
+          <Notice
+            tone="info"
+            text={`${plural(ungrouped, "record")} in none of the groups below. Choose a shorter span to see more groups.`}
+          />
+        )}
+        {isComplete(scan) && groups.length === 0 && (
+          <Empty icon="letter" title="No dead letters here">
+            No record of this span says why it has failed.
+          </Empty>
+        )}
+      </Card>
+      {[...new Set(groups.map((group) => group.topic))].map((origin) => {
+        const own = groups.filter((group) => group.topic === origin);
+        const all = own.length > 1 && (
+          <Button kind="primary" icon="replay" onClick={() => sendBack(scope, own)}>
+            Send all back
+          </Button>
+        );
+        return (
+          <Card
+            key={origin ?? ""}
+            title={origin === null ? "Of unknown origin" : `From ${origin}`}
+            detail={`${plural(
+              sum(own, ({ count }) => count),
+              "record",
+            )}, ${plural(own.length, "reason")}`}
+            tools={all}
+          >
+            <ul className="reasons">
+              {own.map((group) => (
+                <Reason key={group.filter} {...scope} group={group} most={most} />
+              ))}
+            </ul>
+          </Card>
+        );
+      })}
+    </>
+  );
+}

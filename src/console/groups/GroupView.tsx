@@ -1,0 +1,152 @@
+import { pathOf } from "../api/client";
+import { Resource, useResource } from "../api/resource";
+import { LineChart, Series } from "../charts/LineChart";
+import { compact, integer, largest, plural, seconds, UNKNOWN } from "../text/format";
+import { Text } from "../text/Text";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { LocalTable, SearchBox, useListing } from "../ui/lists";
+import { Panel } from "../ui/Panel";
+import { Meter } from "../ui/Stats";
+import { Column } from "../ui/Table";
+import { Tabs, TopicLink, View } from "../ui/View";
+import { DeleteGroup, ResetOffsets } from "./dialogs";
+import { Group, GroupState, Lag, LagSample, Member, Offset } from "./group";
+
+const RECORDS: Series<LagSample>[] = [{ label: "Now", color: "accent", valueOf: ({ lag }) => lag }];
+const SECONDS: Series<LagSample>[] = [{ label: "Now", color: "violet", valueOf: ({ lag_seconds }) => lag_seconds }];
+const NO_SAMPLES = "The chart begins after the group's first commits.";
+
+function offsetColumns({ members, offsets }: Group): Column<Offset>[] {
+  const most = largest(offsets, ({ lag }) => lag) ?? 0;
+  const clients = new Map(members.map(({ member_id, client_id }) => [member_id, client_id]));
+  return [
+    { title: "Topic", sort: "topic", by: ({ topic }) => topic, cell: ({ topic }) => <TopicLink topic={topic} /> },
+    { title: "Partition", look: "number", cell: ({ partition }) => partition },
+    { title: "Committed", look: "number minor", cell: ({ committed_offset }) => integer(committed_offset) },
+    { title: "End", look: "number minor", cell: ({ end_offset }) => integer(end_offset) },
+    {
+      title: "Lag",
+      look: "number",
+      sort: "lag",
+      by: ({ lag }) => lag,
+      cell: ({ lag, error }) =>
+        error ?? (
+          <div className="trend">
+            <Meter label="Share of the largest lag" share={Number(lag) / most} />
+            <span>{integer(lag)}</span>
+          </div>
+        ),
+    },
+    { title: "Client", look: "minor", cell: ({ member_id }) => clients.get(member_id ?? "") ?? UNKNOWN },
+  ];
+}
+
+const MOST_NAMED = 12;
+
+function assignmentOf({ assignment }: Member): string {
+  const parts = assignment
+    .slice(0, MOST_NAMED)
+    .map(
+      ({ topic, partitions }) =>
+        `${topic}: ${partitions.length > MOST_NAMED ? plural(partitions.length, "partition") : partitions.join(", ")}`,
+    );
+  if (assignment.length > MOST_NAMED) parts.push(`${assignment.length - MOST_NAMED} more topics`);
+  return parts.join("; ") || UNKNOWN;
+}
+
+const MEMBER_COLUMNS: Column<Member>[] = [
+  { title: "Client", sort: "client", by: ({ client_id }) => client_id, cell: ({ client_id }) => client_id },
+  { title: "Host", look: "mono", sort: "host", by: ({ host }) => host, cell: ({ host }) => host },
+  { title: "Member", look: "mono minor", cell: ({ member_id, instance_id }) => instance_id ?? member_id },
+  { title: "Partitions", look: "prose", cell: assignmentOf },
+];
+
+function Tables({ described, tab }: { described: Resource<Group>; tab: string }) {
+  const listing = useListing();
+  const isMembers = tab === "members";
+  return (
+    <Panel
+      title={isMembers ? "Members" : "Offsets"}
+      of={described}
+      lead={<SearchBox label={isMembers ? "Search members" : "Search topics"} listing={listing} />}
+    >
+      {(group) =>
+        isMembers ? (
+          <LocalTable
+            label="Members"
+            listing={listing}
+            rows={group.members}
+            columns={MEMBER_COLUMNS}
+            textOf={(one) => `${one.client_id} ${one.host} ${one.member_id}`}
+            empty={<p className="nothing">No consumer is in this group now, so its offsets can be reset.</p>}
+          />
+        ) : (
+          <LocalTable
+            label="Offsets"
+            listing={listing}
+            rows={group.offsets}
+            columns={offsetColumns(group)}
+            textOf={({ topic }) => topic}
+            empty={<p className="nothing">The group has committed no offsets.</p>}
+          />
+        )
+      }
+    </Panel>
+  );
+}
+
+export function GroupView({ group, tab = "offsets" }: { group: string; tab?: string }) {
+  const described = useResource<Group>(pathOf("groups", group));
+  const lag = useResource<Lag | null>(pathOf("groups", group, "/lag"));
+  const { data } = described;
+  const summary =
+    data &&
+    `${plural(data.members.length, "member")} · ${plural(data.offsets.length, "partition")} · ${data.type} protocol · coordinated by broker ${data.coordinator}`;
+  const actions = (
+    <>
+      <Button icon="trash" onClick={() => openDialog(<DeleteGroup group={group} />)}>
+        Delete
+      </Button>
+      <Button kind="primary" icon="replay" onClick={() => openDialog(<ResetOffsets group={group} />)}>
+        Reset offsets
+      </Button>
+    </>
+  );
+  return (
+    <View
+      title={group}
+      parent="groups"
+      badge={data && <GroupState state={data.state} />}
+      summary={<Text>{summary ?? "\u00a0"}</Text>}
+      actions={actions}
+    >
+      <div className="halves">
+        <Panel title="Lag in records" of={lag}>
+          {(known) => (
+            <LineChart
+              label="Lag in records over time"
+              samples={known?.history ?? []}
+              series={RECORDS}
+              format={compact}
+              blank={NO_SAMPLES}
+            />
+          )}
+        </Panel>
+        <Panel title="Lag in time" of={lag}>
+          {(known) => (
+            <LineChart
+              label="Lag in seconds over time"
+              samples={known?.history ?? []}
+              series={SECONDS}
+              format={seconds}
+              blank={NO_SAMPLES}
+            />
+          )}
+        </Panel>
+      </div>
+      <Tabs base={["groups", group]} tabs={["offsets", "members"]} current={tab} />
+      <Tables described={described} tab={tab} />
+    </View>
+  );
+}

@@ -1,0 +1,169 @@
+import { useEffect, useRef } from "react";
+import { pathOf } from "../api/client";
+import { useResource } from "../api/resource";
+import { href } from "../app/route";
+import { capital, integer, largest, seconds, sum, UNKNOWN } from "../text/format";
+import { Text } from "../text/Text";
+import { Badge } from "../ui/Badge";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { Icon } from "../ui/Icon";
+import { LocalTable, SearchBox, useListing } from "../ui/lists";
+import { Notice, Notices } from "../ui/Notice";
+import { Panel } from "../ui/Panel";
+import { Column, Table } from "../ui/Table";
+import { TopicLink } from "../ui/View";
+import { ChangeLink, DeleteLink, LinkAction } from "./dialogs";
+import { DescribedLink, Flow, isLocal, LinkPartition, LinkState, toneOf } from "./link";
+
+const isStuck = ({ state }: LinkPartition) => toneOf(state) === "bad" || toneOf(state) === "warn";
+
+const PARTITIONS: Column<LinkPartition>[] = [
+  { title: "Topic", sort: "topic", by: ({ topic }) => topic, cell: ({ topic }) => <TopicLink topic={topic} /> },
+  { title: "Partition", look: "number", cell: ({ partition }) => partition },
+  {
+    title: "Source",
+    look: "minor",
+    cell: ({ source_topic, source_partition }) => `${source_topic}-${source_partition}`,
+  },
+  { title: "State", sort: "state", by: ({ state }) => state, cell: ({ state }) => <LinkState state={state} /> },
+  { title: "Position", look: "number minor", cell: ({ position }) => integer(position) },
+  { title: "Lag", look: "number", sort: "lag", by: ({ lag }) => lag, cell: ({ lag }) => integer(lag) },
+  { title: "Lag in time", look: "number minor", cell: ({ lag_seconds }) => seconds(lag_seconds) },
+];
+
+const REASON: Column<LinkPartition> = { title: "Reason", look: "prose", cell: ({ reason }) => reason ?? "" };
+
+function Flows({ link: { definition, partitions } }: { link: DescribedLink }) {
+  const flows = definition?.flows ?? [];
+  const partsOf = (flow: Flow) =>
+    flows.length === 1 ? partitions : partitions.filter((one) => one.flow === flow.name);
+  const columns: Column<Flow>[] = [
+    {
+      title: "Flow",
+      cell: ({ name }) => (
+        <span className="name">
+          <Text>{name ?? UNKNOWN}</Text>
+        </span>
+      ),
+    },
+    {
+      title: "Mode",
+      cell: ({ mode = "mirror" }) => (
+        <Badge tone={mode === "mirror" ? "info" : "plain"}>
+          <Text>{capital(mode)}</Text>
+        </Badge>
+      ),
+    },
+    {
+      title: "Topics",
+      look: "mono",
+      cell: ({ topics = [], into = "{topic}" }) => `${[topics].flat().join(", ")} → ${into}`,
+    },
+    {
+      title: "Filter",
+      look: "prose",
+      cell: ({ filter }) =>
+        filter ? (
+          <code>
+            <Text>{filter}</Text>
+          </code>
+        ) : (
+          <span className="muted">All records</span>
+        ),
+    },
+    { title: "Partitions", look: "number minor", cell: (flow) => integer(partsOf(flow).length) },
+    {
+      title: "Lag",
+      look: "number",
+      cell: (flow) => integer(largest(partsOf(flow), ({ lag }) => lag) && sum(partsOf(flow), ({ lag }) => lag)),
+    },
+  ];
+  return flows.length > 0 ? <Table label="Flows" rows={flows} columns={columns} /> : null;
+}
+
+function Actions({ link }: { link: DescribedLink }) {
+  const { name, state, partitions, definition } = link;
+  const button = (action: LinkAction, text: string) => (
+    <Button onClick={() => openDialog(<ChangeLink name={name} action={action} />)}>{text}</Button>
+  );
+  const hasMirrors = state === "deleted" || definition?.flows?.some(({ mode }) => mode !== "gather");
+  const isHeld = state === "paused" || partitions.some((one) => one.state === "paused" || one.state === "promoting");
+  if (name.startsWith("@")) return null;
+  return (
+    <>
+      {state !== "paused" && state !== "deleted" && button("pause", "Pause")}
+      {isHeld && button("resume", "Resume")}
+      {hasMirrors && state !== "deleted" && button("promote", "Promote")}
+      {hasMirrors && button("failover", "Fail over")}
+      {state !== "deleted" && <Button onClick={() => openDialog(<DeleteLink name={name} />)}>Delete</Button>}
+    </>
+  );
+}
+
+function Details({ link }: { link: DescribedLink }) {
+  const listing = useListing();
+  const { state, reason, partitions, refused_topics } = link;
+  const stuck = partitions.filter(isStuck);
+  const done = partitions.filter((one) => one.state === "done").length;
+  return (
+    <>
+      {reason && <Notice tone={toneOf(state)} text={capital(reason)} />}
+      {isLocal(link) && done > 0 && done === partitions.length && (
+        <Notice tone="good" text="All records are copied. You can delete this link." />
+      )}
+      <Notices
+        tone="warn"
+        title="Topics that are not copied, or not in full"
+        lines={refused_topics.map((one) => `${one.topic}: ${one.reason}`)}
+      />
+      <Flows link={link} />
+      <div className="subhead">
+        <h3>Partitions</h3>
+        {stuck.length > 0 && <Badge tone="warn">{integer(stuck.length)} stuck</Badge>}
+        <div className="tools">
+          <SearchBox label="Search partitions" listing={listing} />
+        </div>
+      </div>
+      <LocalTable
+        label="Partitions of the link"
+        listing={listing}
+        rows={stuck.concat(partitions.filter((one) => !isStuck(one)))}
+        textOf={(one) => `${one.topic} ${one.source_topic} ${one.state}`}
+        columns={partitions.some((one) => one.reason) ? [...PARTITIONS, REASON] : PARTITIONS}
+        empty={<p className="nothing">The link copies no partition now.</p>}
+      />
+    </>
+  );
+}
+
+export function LinkPanel({ name }: { name: string }) {
+  const link = useResource<DescribedLink>(pathOf("links", name));
+  const anchor = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    anchor.current?.focus({ preventScroll: true });
+    anchor.current?.firstElementChild?.scrollIntoView({ block: "nearest" });
+  }, []);
+  const close = (
+    <a className="button quiet square" href={href(["map"])} aria-label="Close the link">
+      <Icon name="close" />
+    </a>
+  );
+  return (
+    <div ref={anchor} tabIndex={-1} className="link-details">
+      <Panel
+        title={`Link ${name}`}
+        of={link}
+        detail={link.data && <LinkState state={link.data.state} />}
+        tools={
+          <>
+            {link.data && <Actions link={link.data} />}
+            {close}
+          </>
+        }
+      >
+        {(data) => <Details link={data} />}
+      </Panel>
+    </div>
+  );
+}

@@ -1,0 +1,144 @@
+import { useRates } from "../api/rates";
+import { useResource } from "../api/resource";
+import { href, useParam } from "../app/route";
+import { Sparkline } from "../charts/Sparkline";
+import { compact, integer, largest, perSecond, seconds, sum } from "../text/format";
+import { Status } from "../ui/Badge";
+import { Empty } from "../ui/Empty";
+import { LocalTable, useListing } from "../ui/lists";
+import { Card, Panel } from "../ui/Panel";
+import { Stat, Stats } from "../ui/Stats";
+import { Column } from "../ui/Table";
+import { NameLink, View } from "../ui/View";
+import { isLocal, Link, LinkState } from "./link";
+import { LinkPanel } from "./LinkPanel";
+import { River } from "./River";
+
+function Figures({ links }: { links: Link[] }) {
+  const running = links.filter(({ state }) => state === "running").length;
+  const stuck = sum(links, ({ failed, stalled }) => failed + stalled);
+  return (
+    <Stats>
+      <Stat label="Links that run" value={`${running} of ${links.length}`} />
+      <Stat label="Longest lag" value={seconds(largest(links, ({ lag_seconds }) => lag_seconds))} />
+      <Stat label="Offsets to copy" value={compact(largest(links, ({ lag }) => lag) && sum(links, ({ lag }) => lag))} />
+      <Stat
+        label="Stuck partitions"
+        value={`${integer(stuck)} of ${integer(sum(links, ({ partitions }) => partitions))}`}
+        tone={stuck > 0 ? "warn" : undefined}
+      />
+    </Stats>
+  );
+}
+
+interface ListProps {
+  title: string;
+  prefix: string;
+  links: Link[];
+  ratesOf: (name: string) => number[];
+}
+
+function LinkList({ title, prefix, links, ratesOf }: ListProps) {
+  const listing = useListing(prefix);
+  const hasCaughtUp = (link: Link) =>
+    isLocal(link) && link.state === "running" && link.partitions > 0 && link.lag === 0;
+  const columns: Column<Link>[] = [
+    {
+      title: "Name",
+      sort: "name",
+      by: ({ name }) => name,
+      cell: ({ name }) => <NameLink to={href(["map"], { link: name })}>{name}</NameLink>,
+    },
+    {
+      title: "State",
+      sort: "state",
+      by: ({ state }) => state,
+      cell: (link) =>
+        hasCaughtUp(link) ? <Status tone="good">Nothing left</Status> : <LinkState state={link.state} />,
+    },
+    { title: "Partitions", look: "number minor", cell: ({ partitions }) => integer(partitions) },
+    {
+      title: "Rate",
+      look: "number minor",
+      cell: ({ name }) => (
+        <div className="trend">
+          <Sparkline values={ratesOf(name)} />
+          <span>{perSecond(ratesOf(name).at(-1))}</span>
+        </div>
+      ),
+    },
+    { title: "Lag", look: "number", sort: "lag", by: ({ lag }) => lag, cell: ({ lag }) => integer(lag) },
+    {
+      title: "Lag in time",
+      look: "number minor",
+      sort: "seconds",
+      by: (link) => link.lag_seconds,
+      cell: ({ lag_seconds }) => seconds(lag_seconds),
+    },
+  ];
+  if (links.some(({ reason }) => reason))
+    columns.push({ title: "Reason", look: "prose", cell: ({ reason }) => reason ?? "" });
+  if (links.length === 0) return null;
+  return (
+    <Card title={title}>
+      <LocalTable
+        label={title}
+        listing={listing}
+        rows={links}
+        rowKey={({ name }) => name}
+        columns={columns}
+        empty={null}
+      />
+    </Card>
+  );
+}
+
+export function MapView() {
+  const links = useResource<Link[]>("v1/links", 3000);
+  const chosen = useParam("link");
+  const ratesOf = useRates(links.data, (all) =>
+    all.flatMap(({ name, position }) =>
+      position === null ? [] : [{ key: name, time: links.time ?? 0, total: Number(position) }],
+    ),
+  );
+  const remote = links.data?.filter((link) => !isLocal(link)) ?? [];
+  const empty = (
+    <Empty
+      icon="map"
+      title="No other cluster flows into this one"
+      command="tributary link create eu --source eu1:9092 --topic 'orders.*'"
+    >
+      A link copies topics from Tributary or Apache Kafka, with nothing to install at the source. Each link becomes a
+      stream on this map.
+    </Empty>
+  );
+  return (
+    <View title="Map" summary="The clusters that flow into this one.">
+      {remote.length > 0 && <Figures links={remote} />}
+      <Panel title="Sources" of={links} detail={remote.length > 0 && "Rates count the records read at each source"}>
+        {() =>
+          remote.length === 0 ? (
+            empty
+          ) : (
+            <River
+              links={remote}
+              rateOf={({ name }) => (links.error ? undefined : ratesOf(name).at(-1))}
+              chosen={chosen}
+            />
+          )
+        }
+      </Panel>
+      {chosen ? (
+        <LinkPanel key={chosen} name={chosen} />
+      ) : (
+        <LinkList title="Links" prefix="links-" links={remote} ratesOf={ratesOf} />
+      )}
+      <LinkList
+        title="Replays and restores"
+        prefix="replays-"
+        links={links.data?.filter(isLocal) ?? []}
+        ratesOf={ratesOf}
+      />
+    </View>
+  );
+}

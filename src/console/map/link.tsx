@@ -1,0 +1,65 @@
+import { Int } from "../api/json";
+import { words } from "../text/format";
+import { Status, Tone } from "../ui/Badge";
+
+export interface Link {
+  name: string;
+  state: string;
+  reason: string | null;
+  source: string[];
+  is_replay: boolean;
+  partitions: number;
+  failed: number;
+  stalled: number;
+  lag: Int | null;
+  lag_seconds: number | null;
+  position: Int | null;
+}
+
+export interface LinkPartition {
+  topic: string;
+  partition: number;
+  flow: string;
+  source_topic: string;
+  source_partition: number;
+  state: string;
+  reason: string | null;
+  position: Int | null;
+  lag: Int | null;
+  lag_seconds: number | null;
+}
+
+export interface Flow {
+  name?: string;
+  topics?: string | string[];
+  mode?: string;
+  into?: string;
+  filter?: string;
+}
+
+export interface DescribedLink extends Omit<Link, "partitions"> {
+  definition: { flows?: Flow[] } | null;
+  partitions: LinkPartition[];
+  refused_topics: { topic: string; reason: string }[];
+}
+
+/** Replays and restores copy within this cluster, so the map does not draw them. */
+export const isLocal = ({ name, is_replay }: Pick<Link, "name" | "is_replay">) => is_replay || name.startsWith("@");
+
+const TONES: Record<string, Tone> = {
+  running: "good",
+  copying: "good",
+  done: "good",
+  degraded: "warn",
+  stalled: "warn",
+  stopped: "warn",
+  unreachable: "bad",
+  refused: "bad",
+  failed: "bad",
+  paused: "plain",
+  deleted: "plain",
+};
+
+export const toneOf = (state: string) => TONES[state] ?? "info";
+
+export const LinkState = ({ state }: { state: string }) => <Status tone={toneOf(state)}>{words(state)}</Status>;

@@ -1,0 +1,121 @@
+import { Health, useHealth } from "../api/cluster";
+import { capital, plural } from "../text/format";
+import { Text } from "../text/Text";
+import { Badge } from "../ui/Badge";
+import { Icon } from "../ui/Icon";
+import { Age, Loaded } from "../ui/Panel";
+import { TopicLink } from "../ui/View";
+
+interface Finding {
+  isUnhealthy: boolean;
+  text: string;
+  topics?: string[];
+}
+
+const MOST_FINDINGS = 20;
+const MOST_TOPICS = 6;
+
+const PARTITION_FAULTS = [
+  [
+    "LEADERLESS",
+    "without a leader: clients can neither read nor write there. Start the brokers that have the replicas.",
+  ],
+  ["UNDER-MIN-ISR", "with too few replicas in sync: writes with acks=all fail. Start the missing brokers."],
+  ["UNDER-REPLICATED", "with a replica that is not in sync. Clients notice nothing yet; stop no other broker."],
+] as const;
+
+function findingsOf(health: Health, failures: string[]): Finding[] {
+  const findings: Finding[] = [];
+  const add = (text: string, topics?: string[]) => findings.push({ isUnhealthy: true, text, topics });
+  if (health.controller === null)
+    add("There is no active controller, so no partition gets a new leader. Start the missing controllers.");
+  for (const [state, text] of PARTITION_FAULTS) {
+    const affected = health.partitions.filter((partition) => partition.state === state);
+    if (affected.length > 0)
+      add(`${plural(affected.length, "partition")} ${text}`, [...new Set(affected.map(({ topic }) => topic))]);
+  }
+  for (const { broker, path, state } of health.log_dirs) {
+    if (state === "FULL")
+      add(`${path} of broker ${broker} is full: writes to its partitions fail. Free space, or shorten a retention.`);
+    if (state === "OFFLINE")
+      add(`${path} of broker ${broker} has failed. Repair or replace the disk, then restart the broker.`);
+  }
+  for (const broker of health.failed_coordinators)
+    add(`Broker ${broker} cannot serve its groups or transactions. /readyz on its admin port tells why.`);
+  // The failure of the whole cluster only sums up the rest.
+  failures.filter((line) => !line.startsWith("cluster:")).forEach((line) => add(capital(line)));
+  for (const { node, severity, text } of health.problems) {
+    findings.push({
+      isUnhealthy: severity === "UNHEALTHY",
+      text: node === null ? capital(text) : `Node ${node}: ${text}`,
+    });
+  }
+  return findings;
+}
+
+function sentenceOf({ brokers, offline_brokers, partitions, spare_racks }: Health): string {
+  const all = brokers === 1 ? "Its broker runs" : `All ${brokers} brokers run`;
+  const running = offline_brokers.length === 0 ? all : `${brokers} of ${brokers + offline_brokers.length} brokers run`;
+  const inSync = partitions.length === 0 ? " and every partition is in sync" : "";
+  const spare = spare_racks ? ` ${plural(spare_racks, "rack")} can fail without stopping writes.` : "";
+  return `${running}${inSync}.${spare}`;
+}
+
+function FindingItem({ finding: { isUnhealthy, text, topics = [] } }: { finding: Finding }) {
+  return (
+    <li>
+      <Badge tone={isUnhealthy ? "bad" : "warn"}>{isUnhealthy ? "Unhealthy" : "Warning"}</Badge>
+      <div>
+        <Text>{text}</Text>
+        <div className="topics">
+          {topics.slice(0, MOST_TOPICS).map((topic) => (
+            <TopicLink key={topic} topic={topic} tab="partitions" />
+          ))}
+          {topics.length > MOST_TOPICS && `and ${topics.length - MOST_TOPICS} more`}
+        </div>
+      </div>
+    </li>
+  );
+}
+
+export function HealthPanel() {
+  const resource = useHealth();
+  return (
+    <section className="card health" aria-label="Health">
+      <Loaded of={resource} showsFailures>
+        {(health) => {
+          const findings = findingsOf(health, resource.failures ?? []);
+          const tone = resource.error ? "plain" : !health.healthy ? "bad" : findings.length > 0 ? "warn" : "good";
+          return (
+            <>
+              <div className={`verdict tone-${tone}`}>
+                <span className="emblem">
+                  <Icon name={health.healthy ? "check" : "warning"} />
+                </span>
+                <div>
+                  <h2>
+                    The cluster {resource.error ? "was" : "is"} {health.healthy ? "healthy" : "not healthy"}
+                  </h2>
+                  <p>{sentenceOf(health)}</p>
+                </div>
+                <Age of={resource} />
+              </div>
+              {findings.length > 0 && (
+                <ul className="findings">
+                  {findings.slice(0, MOST_FINDINGS).map((finding, index) => (
+                    <FindingItem key={index} finding={finding} />
+                  ))}
+                  {findings.length > MOST_FINDINGS && (
+                    <li className="muted">
+                      {findings.length - MOST_FINDINGS} more; tributary cluster health lists them.
+                    </li>
+                  )}
+                </ul>
+              )}
+            </>
+          );
+        }}
+      </Loaded>
+    </section>
+  );
+}

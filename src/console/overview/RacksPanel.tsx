@@ -1,0 +1,58 @@
+import { Activity, Broker, useBrokers, useHealth } from "../api/cluster";
+import { href } from "../app/route";
+import { BrokerState, DiskMeter } from "../brokers/parts";
+import { bytesPerSecond, integer, plural } from "../text/format";
+import { Text } from "../text/Text";
+import { Badge } from "../ui/Badge";
+import { Panel } from "../ui/Panel";
+
+function BrokerTile({ broker, activity }: { broker: Broker; activity?: Activity }) {
+  const load = activity?.brokers.find(({ id }) => id === broker.id);
+  return (
+    <a className="tile" href={href(["brokers", broker.id])} data-state={broker.state}>
+      <div className="spread">
+        <strong>Broker {broker.id}</strong>
+        <BrokerState broker={broker} />
+      </div>
+      <div className="spread">
+        <span>Leads</span>
+        {integer(broker.leaders)} of {integer(broker.replicas)}
+      </div>
+      <div className="spread">
+        <span>In</span>
+        {bytesPerSecond(load?.bytes_in)}
+      </div>
+      <div className="spread">
+        <span>Disk</span>
+        <DiskMeter broker={broker.id} />
+      </div>
+    </a>
+  );
+}
+
+export function RacksPanel({ activity }: { activity?: Activity }) {
+  const health = useHealth().data;
+  const spare = health?.spare_racks ?? null;
+  const detail = spare === null ? undefined : spare > 0 ? `${plural(spare, "rack")} to spare` : "No rack to spare";
+  return (
+    <Panel title="Racks" detail={detail} of={useBrokers()}>
+      {(brokers) => (
+        <div className="racks">
+          {[...new Set(brokers.map(({ rack }) => rack))].sort().map((rack) => (
+            <div key={rack ?? ""}>
+              <h3>
+                <Text>{rack ?? "Without a rack"}</Text>
+                {rack !== null && health?.lost_racks.includes(rack) && <Badge tone="bad">Lost</Badge>}
+              </h3>
+              {brokers
+                .filter((broker) => broker.rack === rack)
+                .map((broker) => (
+                  <BrokerTile key={broker.id} broker={broker} activity={activity} />
+                ))}
+            </div>
+          ))}
+        </div>
+      )}
+    </Panel>
+  );
+}

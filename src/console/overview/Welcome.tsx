@@ -1,0 +1,39 @@
+import { Cluster } from "../api/cluster";
+import { href } from "../app/route";
+import { CreateTopic } from "../topics/dialogs";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { Command } from "../ui/Empty";
+import { Icon } from "../ui/Icon";
+
+const STREAMS = [8, 44, 82, 138, 176, 212];
+
+export function Welcome({ cluster }: { cluster: Cluster }) {
+  const [broker] = cluster.brokers;
+  return (
+    <section className="card welcome" aria-label="First steps">
+      <svg viewBox="0 0 480 220" preserveAspectRatio="xMaxYMid slice" aria-hidden="true">
+        {STREAMS.map((y, index) => (
+          <path key={y} d={`M0 ${y}C190 ${y} 170 ${95 + index * 6} 370 ${95 + index * 6}H480`} />
+        ))}
+      </svg>
+      <h2>Welcome to Tributary</h2>
+      <p>The cluster runs, and has no topic yet. Create one, send it a record, and watch it arrive here.</p>
+      <div className="actions">
+        <Button kind="primary" icon="plus" onClick={() => openDialog(<CreateTopic />)}>
+          Create your first topic
+        </Button>
+        <a className="button" href={href(["map"])}>
+          <Icon name="map" />
+          Copy from another cluster
+        </a>
+      </div>
+      {broker && (
+        <>
+          <p>Or connect any Kafka client. In a terminal:</p>
+          <Command>{`echo hello | tributary produce greetings -X ${broker.host}:${broker.port}`}</Command>
+        </>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,124 @@
+import { useEffect, useRef, useState } from "react";
+import { asApiError, pathOf, send } from "../api/client";
+import { bytes, integer, plural, sum } from "../text/format";
+import { Button } from "../ui/Button";
+import { closeDialog, Dialog } from "../ui/Dialog";
+import { Notice } from "../ui/Notice";
+import { Meter } from "../ui/Stats";
+import { save } from "./record";
+import { SearchOptions } from "./scan";
+
+const LARGEST_FILE = 256_000_000;
+
+interface Export {
+  state: "ready" | "running" | "paused" | "done";
+  cursor?: string;
+  records: number;
+  size: number;
+  files: number;
+  total?: number;
+  remaining: number;
+  unscanned: number;
+  fault?: string;
+}
+
+/** Saves one file: up to the end, the largest size, an error or a stop. The result tells where to go on. */
+async function exportFile(
+  topic: string,
+  options: SearchOptions,
+  from: Export,
+  signal: AbortSignal,
+  show: (now: Export) => void,
+): Promise<Export> {
+  const parts: Blob[] = [];
+  let now: Export = { ...from, state: "running", fault: undefined };
+  try {
+    while (now.state === "running" && sum(parts, ({ size }) => size) < LARGEST_FILE) {
+      show(now);
+      const call = {
+        method: "POST",
+        path: pathOf("topics", topic, "/export"),
+        body: { ...options, cursor: now.cursor },
+      } as const;
+      const { headers, body } = await send(call, { signal, timeoutMs: 120_000 });
+      const count = (name: string) => Number(headers.get(`X-Tributary-${name}`));
+      const cursor = headers.get("X-Tributary-Cursor") ?? undefined;
+      if (cursor !== undefined && cursor === now.cursor && body.size === 0) {
+        now = { ...now, fault: "The partitions that are left cannot be read now. Go on when they have a leader." };
+        break;
+      }
+      parts.push(body);
+      now = {
+        ...now,
+        state: cursor === undefined ? "done" : "running",
+        cursor,
+        records: now.records + count("Records"),
+        size: now.size + body.size,
+        total: now.total ?? count("Remaining") + count("Records"),
+        remaining: count("Remaining"),
+        unscanned: now.unscanned + count("Unscanned"),
+      };
+    }
+  } catch (error) {
+    if (!signal.aborted) now = { ...now, fault: asApiError(error).message };
+  }
+  const files = now.files + (now.size > from.size ? 1 : 0);
+  if (files > now.files)
+    save(parts, files === 1 && now.state === "done" ? `${topic}.jsonl` : `${topic}.part${files}.jsonl`);
+  return { ...now, files, state: now.state === "done" ? "done" : "paused" };
+}
+
+export function ExportDialog({ topic, options }: { topic: string; options: SearchOptions }) {
+  const [job, setJob] = useState<Export>({ state: "ready", records: 0, size: 0, files: 0, remaining: 0, unscanned: 0 });
+  const controller = useRef<AbortController>();
+  useEffect(() => () => controller.current?.abort(), []);
+  const { state, records, size, total, remaining, unscanned, fault } = job;
+  const start = () => {
+    controller.current = new AbortController();
+    void exportFile(topic, options, job, controller.current.signal, setJob).then(setJob);
+  };
+  const amount = `${plural(records, "record")}, ${bytes(size)}`;
+  return (
+    <Dialog title={`Export from ${topic}`} onClose={closeDialog} small>
+      <div className="dialog-body">
+        <p className="muted">
+          Saves every record that this search finds, whole, as lines of JSON. A file has up to {bytes(LARGEST_FILE)}.
+        </p>
+        {state === "running" && (
+          <div className="metered">
+            <Meter role="progressbar" label="Exported" share={total ? 1 - remaining / total : 0} />
+            {amount}
+          </div>
+        )}
+        {state === "paused" && (
+          <Notice
+            tone="warn"
+            title="The export is not complete"
+            text={`Saved so far: ${amount}. Go on for the next file.`}
+          />
+        )}
+        {state === "done" && (
+          <Notice
+            tone="good"
+            title="Done"
+            text={records > 0 ? `Saved ${amount}.` : "No record matches, so there is no file."}
+          />
+        )}
+        {unscanned > 0 && (
+          <Notice tone="warn" text={`${integer(unscanned)} offsets could not be read, and are left out.`} />
+        )}
+        {fault && <Notice tone="bad" text={fault} />}
+      </div>
+      <footer>
+        <Button kind="quiet" onClick={closeDialog}>
+          Close
+        </Button>
+        {state !== "done" && (
+          <Button kind="primary" onClick={state === "running" ? () => controller.current?.abort() : start}>
+            {{ ready: "Export", running: "Stop", paused: "Go on" }[state]}
+          </Button>
+        )}
+      </footer>
+    </Dialog>
+  );
+}

@@ -1,0 +1,166 @@
+import { useEffect, useState } from "react";
+import { asApiError, pathOf } from "../api/client";
+import { Store } from "../api/store";
+import { ChangeDialog } from "../change/ChangeDialog";
+import { toBase64 } from "../text/bytes";
+import { bytes } from "../text/format";
+import { TopicField } from "../topics/TopicField";
+import { Button } from "../ui/Button";
+import { Choices, NumberField, numberOf, Row, Select, TextArea, TextField } from "../ui/fields";
+import { Notice } from "../ui/Notice";
+import { Draft, draftOf, optionOf } from "./draft";
+import { Field, KafkaRecord, readWhole } from "./record";
+
+/** Counts the records that this page has sent, so that a list can show them. */
+export const produced = new Store(0);
+
+// What fits into a request as Base64.
+const LARGEST_ORIGINAL = 12_000_000;
+
+const ENCODINGS: Choices<Draft["encoding"]> = [
+  ["text", "Text"],
+  ["base64", "Base64"],
+  ["null", "Null"],
+];
+
+interface DraftProps {
+  label: string;
+  draft: Draft;
+  onChange: (draft: Draft) => void;
+  rows?: number;
+  original?: Field | null;
+}
+
+function DraftField({ label, draft, onChange, rows, original }: DraftProps) {
+  const { encoding } = draft;
+  const field = {
+    label,
+    value: encoding === "null" || encoding === "original" ? "" : draft.text,
+    placeholder:
+      encoding === "original" ? `The original, ${bytes(original?.size)}` : encoding === "null" ? "null" : undefined,
+    disabled: encoding === "original",
+    onChange: (text: string) => onChange({ encoding: encoding === "null" ? "text" : encoding, text }),
+  };
+  return (
+    <div className="draft">
+      {rows ? <TextArea {...field} rows={rows} /> : <TextField {...field} />}
+      <Select
+        label={`${label} as`}
+        value={encoding}
+        choices={original?.cut ? [["original", "Original"], ...ENCODINGS] : ENCODINGS}
+        onChange={(chosen) => onChange({ ...draft, encoding: chosen })}
+      />
+    </div>
+  );
+}
+
+/** The draft of a key or value. If the original is cut, its whole bytes are fetched. */
+function usePart(topic: string, record: KafkaRecord | undefined, name: "key" | "value") {
+  const field = record?.[name] ?? null;
+  const blank: Draft = { encoding: name === "key" ? "null" : "text", text: "" };
+  const [draft, setDraft] = useState<Draft>(
+    field?.cut ? { encoding: "original", text: "" } : record ? draftOf(field, name === "value") : blank,
+  );
+  const [whole, setWhole] = useState<{ base64?: string; fault?: string }>({});
+  useEffect(() => {
+    if (!record || !field?.cut) return;
+    if (field.size > LARGEST_ORIGINAL)
+      return setWhole({ fault: "It is too large for the console. Replay it from the timeline." });
+    readWhole(topic, record, name)
+      .then((blob) => blob.arrayBuffer())
+      .then(
+        (buffer) => setWhole({ base64: toBase64(new Uint8Array(buffer)) }),
+        (error) => setWhole({ fault: asApiError(error).message }),
+      );
+  }, [topic, record, field, name]);
+  const isOriginal = draft.encoding === "original";
+  return {
+    props: { draft, onChange: setDraft, original: field },
+    option: isOriginal && whole.base64 === undefined ? null : optionOf(name, draft, whole.base64),
+    notice: isOriginal && whole.fault && (
+      <Notice tone="bad" title={`The original ${name} cannot be sent`} text={whole.fault} />
+    ),
+  };
+}
+
+interface Header {
+  key: string;
+  value: Draft;
+}
+
+function Headers({ headers, onChange }: { headers: Header[]; onChange: (headers: Header[]) => void }) {
+  const change = (index: number, part: Partial<Header>) =>
+    onChange(headers.map((one, at) => (at === index ? { ...one, ...part } : one)));
+  return (
+    <>
+      {headers.map(({ key, value }, index) => (
+        <div className="header-draft" key={index}>
+          <TextField label={`Header ${index + 1}`} value={key} onChange={(text) => change(index, { key: text })} />
+          <DraftField
+            label={`Content ${index + 1}`}
+            draft={value}
+            onChange={(draft) => change(index, { value: draft })}
+          />
+          <Button
+            kind="quiet"
+            icon="close"
+            label={`Remove header ${index + 1}`}
+            onClick={() => onChange(headers.filter((_, at) => at !== index))}
+          />
+        </div>
+      ))}
+      <div>
+        <Button icon="plus" onClick={() => onChange([...headers, { key: "", value: { encoding: "text", text: "" } }])}>
+          Add a header
+        </Button>
+      </div>
+    </>
+  );
+}
+
+export function ProduceDialog({ topic, original }: { topic: string; original?: KafkaRecord }) {
+  const wholeHeaders =
+    original?.headers.filter(({ key, value }) => key.text !== undefined && !key.cut && !value?.cut) ?? [];
+  const lost = (original?.header_count ?? 0) - wholeHeaders.length;
+  const [target, setTarget] = useState(topic);
+  const [partition, setPartition] = useState("");
+  const [headers, setHeaders] = useState(
+    wholeHeaders.map(({ key, value }) => ({ key: key.text ?? "", value: draftOf(value) })),
+  );
+  const key = usePart(topic, original, "key");
+  const value = usePart(topic, original, "value");
+  const body = {
+    ...key.option,
+    ...value.option,
+    headers: headers.map((header) => ({ key: header.key, ...optionOf("value", header.value) })),
+    partition: numberOf(partition),
+  };
+  return (
+    <ChangeDialog
+      title={original ? "Send the record again" : "Produce a record"}
+      verb="Send record"
+      onDone={() => produced.set(produced.get() + 1)}
+      call={
+        target && key.option && value.option
+          ? { method: "POST", path: pathOf("topics", target, "/records"), body }
+          : null
+      }
+    >
+      <Row>
+        <TopicField label="Topic" value={target} onChange={setTarget} />
+        <NumberField label="Partition" placeholder="Chosen by the key" value={partition} onChange={setPartition} />
+      </Row>
+      <DraftField label="Key" {...key.props} />
+      {key.notice}
+      <DraftField label="Value" rows={5} {...value.props} />
+      {value.notice}
+      <Headers headers={headers} onChange={setHeaders} />
+      {lost > 0 && (
+        <Notice
+          tone="warn"
+          text={`${lost} of the original's headers are too large or too many, and are left out. A replay keeps them.`}
+        />
+      )}
+    </ChangeDialog>
+  );
+}

@@ -1,0 +1,152 @@
+import { KeyboardEvent, memo, useState } from "react";
+import { useSession } from "../api/cluster";
+import { useStore } from "../api/store";
+import { setParams, useParam } from "../app/route";
+import { integer } from "../text/format";
+import { preciseTime } from "../text/time";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { Empty } from "../ui/Empty";
+import { ChosenRecord } from "./ChosenRecord";
+import { ExportDialog } from "./ExportDialog";
+import { FieldLine } from "./FieldView";
+import { produced, ProduceDialog } from "./ProduceDialog";
+import { idOf, KafkaRecord } from "./record";
+import { isComplete, SearchOptions } from "./scan";
+import { ScanStatus } from "./ScanStatus";
+import { SearchForm, useSearchOptions } from "./SearchForm";
+import { RunningScan, useScan } from "./useScan";
+
+const RecordRow = memo(function RecordRow({ record, isChosen }: { record: KafkaRecord; isChosen: boolean }) {
+  const { partition, offset, timestamp, key, value } = record;
+  return (
+    <tr className={isChosen ? "current" : undefined} onClick={() => setParams({ record: idOf(record) })}>
+      <td className="minor muted">{preciseTime(timestamp)}</td>
+      <td className="number minor muted">{partition}</td>
+      <td className="number">
+        <button
+          id={`record-${idOf(record)}`}
+          aria-label={`Show offset ${offset} of partition ${partition}`}
+          aria-expanded={isChosen}
+        >
+          {integer(offset)}
+        </button>
+      </td>
+      <td className="mono">
+        <FieldLine field={key} />
+      </td>
+      <td className="mono">
+        <FieldLine field={value} />
+      </td>
+    </tr>
+  );
+});
+
+function stepByArrows({ key, target }: KeyboardEvent) {
+  const row = target instanceof HTMLElement ? target.closest("tr") : null;
+  const next = key === "ArrowDown" ? row?.nextElementSibling : key === "ArrowUp" ? row?.previousElementSibling : null;
+  next?.querySelector("button")?.focus();
+  return Boolean(next);
+}
+
+function NoRecords({ topic, options, scan }: { topic: string; options: SearchOptions; scan: RunningScan }) {
+  if (scan.error) return null;
+  if (options.tail)
+    return (
+      <Empty icon="topics" title="Waiting for records">
+        New records appear here as they arrive.
+      </Empty>
+    );
+  if (!isComplete(scan) || scan.unscanned.length > 0)
+    return <p className="nothing">{scan.isRunning ? "Searching…" : "Nothing was found so far."}</p>;
+  if (options.filter ?? options.from ?? options.to ?? options.offset ?? options.partitions) {
+    return (
+      <Empty icon="search" title="No record matches">
+        A comparison with a value of another type is false: 5 is not &quot;5&quot;.
+      </Empty>
+    );
+  }
+  const action = (
+    <Button icon="send" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
+      Send the first record
+    </Button>
+  );
+  return (
+    <Empty icon="topics" title="This topic has no records" action={action}>
+      Any Kafka client can write to it, and so can this page.
+    </Empty>
+  );
+}
+
+export function RecordsPanel({ topic }: { topic: string }) {
+  const options = useSearchOptions();
+  const [round, setRound] = useState(0);
+  const sent = useStore(produced);
+  const scan = useScan(topic, options, round + (options.tail ? 0 : sent));
+  const chosen = useParam("record");
+  const canExport = useSession().data?.can_export && !options.tail;
+  const { records, matched } = scan;
+  return (
+    <div className={chosen ? "split" : undefined}>
+      <section className="card" aria-label="Records">
+        <SearchForm onSearch={() => setRound(round + 1)} />
+        <ScanStatus scan={scan} isTail={options.tail}>
+          {canExport && (
+            <Button
+              kind="quiet"
+              icon="download"
+              onClick={() => openDialog(<ExportDialog topic={topic} options={options} />)}
+            >
+              Export
+            </Button>
+          )}
+        </ScanStatus>
+        {records.length === 0 ? (
+          <NoRecords topic={topic} options={options} scan={scan} />
+        ) : (
+          <table className="records" aria-label="Records">
+            <thead>
+              <tr>
+                <th scope="col" className="minor time">
+                  Time (UTC)
+                </th>
+                <th scope="col" className="number minor partition">
+                  Partition
+                </th>
+                <th scope="col" className="number offset">
+                  Offset
+                </th>
+                <th scope="col" className="key">
+                  Key
+                </th>
+                <th scope="col">Value</th>
+              </tr>
+            </thead>
+            <tbody onKeyDown={(event) => stepByArrows(event) && event.preventDefault()}>
+              {records.map((record) => (
+                <RecordRow key={idOf(record)} record={record} isChosen={idOf(record) === chosen} />
+              ))}
+            </tbody>
+          </table>
+        )}
+        {records.length > 0 && (
+          <div className="pager">
+            <span>
+              {matched > records.length
+                ? `The last ${records.length} of ${integer(matched)} that were found`
+                : `${records.length} shown`}
+            </span>
+            {!options.tail && !isComplete(scan) && (
+              <Button onClick={scan.isRunning ? undefined : scan.start}>
+                {scan.isRunning ? "Searching…" : "Load more"}
+              </Button>
+            )}
+          </div>
+        )}
+      </section>
+      {chosen && (
+        <ChosenRecord key={chosen} topic={topic} id={chosen} listed={records.find((one) => idOf(one) === chosen)} />
+      )}
+    </div>
+  );
+}

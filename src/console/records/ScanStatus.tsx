@@ -1,0 +1,66 @@
+import { ReactNode } from "react";
+import { bytes, capital, integer, plural } from "../text/format";
+import { Status } from "../ui/Badge";
+import { Button } from "../ui/Button";
+import { Notice, Notices } from "../ui/Notice";
+import { Age } from "../ui/Panel";
+import { Meter } from "../ui/Stats";
+import { isComplete, Unscanned } from "./scan";
+import { RunningScan } from "./useScan";
+
+function State({ scan, isTail }: { scan: RunningScan; isTail: boolean }) {
+  if (scan.error) return <Status tone="bad">{scan.isRunning ? "Trying again" : "Failed"}</Status>;
+  if (scan.isRunning) return <Status tone="info">{isTail ? "Live" : "Searching"}</Status>;
+  if (isTail) return <Status>Paused</Status>;
+  if (isComplete(scan))
+    return scan.unscanned.length > 0 ? <Status tone="warn">Done, in part</Status> : <Status tone="good">Done</Status>;
+  if (scan.stopped === "error") return <Status tone="warn">The rest cannot be read now</Status>;
+  return <Status>{scan.stopped === "limit" ? "Page is full" : "Stopped"}</Status>;
+}
+
+function lineOf({ partition, start_offset, end_offset, reason }: Unscanned): string {
+  const isKnown = Number(start_offset ?? -1) >= 0 && Number(end_offset ?? -1) > Number(start_offset);
+  return `Partition ${partition}${isKnown ? `, offsets from ${integer(start_offset)} and before ${integer(end_offset)}` : ""}: ${reason}`;
+}
+
+/** How far a search is, why it has stopped, and what it has not seen. */
+export function ScanStatus({
+  scan,
+  isTail = false,
+  children,
+}: {
+  scan: RunningScan;
+  isTail?: boolean;
+  children?: ReactNode;
+}) {
+  const { matched, scanned_records, scanned_bytes, unparsable, skipped, error, isRunning } = scan;
+  const remaining = isTail ? 0 : Number(scan.remaining);
+  const facts = [`${integer(matched)} matched`, `${integer(scanned_records)} scanned (${bytes(scanned_bytes)})`];
+  if (remaining > 0) facts.push(`${integer(scan.remaining)} left`);
+  if (unparsable > 0) facts.push(`${integer(unparsable)} not JSON`);
+  if (skipped > 0) facts.push(`${plural(skipped, "offset")} skipped to stay live`);
+  return (
+    <>
+      <div className="scan" role="group" aria-label="Progress of the search">
+        <span role="status">
+          <State scan={scan} isTail={isTail} />
+        </span>
+        <span className="muted">{facts.join(" · ")}</span>
+        {remaining > 0 && (isRunning || scan.stopped !== "limit") && (
+          <Meter role="progressbar" label="Scanned" share={scanned_records / (scanned_records + remaining)} />
+        )}
+        <div className="tools">
+          <Age of={scan} />
+          {(isTail || !isComplete(scan)) && (
+            <Button kind="quiet" icon={isRunning ? "pause" : "play"} onClick={isRunning ? scan.stop : scan.start}>
+              {isRunning ? "Stop" : "Go on"}
+            </Button>
+          )}
+          {children}
+        </div>
+      </div>
+      {error && <Notice tone="bad" text={capital(error.message)} />}
+      <Notices tone="warn" title="Not scanned" lines={scan.unscanned.map(lineOf)} />
+    </>
+  );
+}

@@ -1,0 +1,165 @@
+import { useState } from "react";
+import { useResource } from "../api/resource";
+import { useParam } from "../app/route";
+import { ChangeDialog } from "../change/ChangeDialog";
+import { bytes, milliseconds, UNKNOWN, words } from "../text/format";
+import { Text } from "../text/Text";
+import { Badge } from "../ui/Badge";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { TextField } from "../ui/fields";
+import { LocalTable, ParamCheck, SearchBox, useListing } from "../ui/lists";
+import { Panel } from "../ui/Panel";
+import { Column } from "../ui/Table";
+
+interface Setting {
+  name: string;
+  value: string | null;
+  source: string;
+  read_only: boolean;
+  sensitive: boolean;
+}
+
+interface Target {
+  path: string;
+  owner: string;
+  /** The source of the values that were set for this very topic or broker. */
+  ownSource: string;
+}
+
+const SOURCES: Record<string, string> = {
+  DYNAMIC_TOPIC_CONFIG: "This topic",
+  DYNAMIC_BROKER_CONFIG: "This broker",
+  DYNAMIC_DEFAULT_BROKER_CONFIG: "All brokers",
+  STATIC_BROKER_CONFIG: "Broker's file",
+  DEFAULT_CONFIG: "Default",
+};
+
+/** 604800000 also reads as 7 d. */
+function glossOf(name: string, value: string): string | undefined {
+  if (!/^\d{4,15}$/.test(value)) return undefined;
+  if (name.endsWith(".ms")) return milliseconds(Number(value));
+  return name.endsWith(".bytes") ? bytes(Number(value)) : undefined;
+}
+
+function SetSetting({ target, setting }: { target: Target; setting?: Setting }) {
+  const [name, setName] = useState(setting?.name ?? "");
+  const [value, setValue] = useState(setting?.value ?? "");
+  const isNew = name !== "" && (setting ? value !== (setting.value ?? "") : true);
+  return (
+    <ChangeDialog
+      title={`Change a setting of ${target.owner}`}
+      verb="Change setting"
+      call={isNew ? { method: "PATCH", path: target.path, body: { set: [`${name}=${value}`] } } : null}
+    >
+      {!setting && <TextField label="Name" value={name} onChange={setName} />}
+      <TextField
+        label={setting?.name ?? "Value"}
+        type={setting?.sensitive ? "password" : "text"}
+        hint={glossOf(name, value)}
+        value={value}
+        onChange={setValue}
+      />
+    </ChangeDialog>
+  );
+}
+
+function ResetSetting({ target: { path, owner }, name }: { target: Target; name: string }) {
+  return (
+    <ChangeDialog
+      title={`Reset ${name} of ${owner}`}
+      verb="Reset setting"
+      about="The default counts again."
+      call={{ method: "PATCH", path, body: { unset: [name] } }}
+    />
+  );
+}
+
+function Value({ setting: { name, value, sensitive } }: { setting: Setting }) {
+  if (sensitive) return <Badge>Secret</Badge>;
+  if (!value) return <span className="muted">{UNKNOWN}</span>;
+  return (
+    <>
+      <code>
+        <Text>{value}</Text>
+      </code>{" "}
+      <span className="gloss">{glossOf(name, value)}</span>
+    </>
+  );
+}
+
+function columnsOf(target: Target): Column<Setting>[] {
+  const actions = (setting: Setting) => (
+    <>
+      {setting.source === target.ownSource && (
+        <Button
+          kind="quiet"
+          label={`Reset ${setting.name}`}
+          onClick={() => openDialog(<ResetSetting target={target} name={setting.name} />)}
+        >
+          Reset
+        </Button>
+      )}
+      <Button
+        kind="quiet"
+        label={`Edit ${setting.name}`}
+        onClick={() => openDialog(<SetSetting target={target} setting={setting} />)}
+      >
+        Edit
+      </Button>
+    </>
+  );
+  return [
+    { title: "Name", look: "mono", sort: "name", by: ({ name }) => name, cell: ({ name }) => name },
+    { title: "Value", look: "prose", cell: (setting) => <Value setting={setting} /> },
+    {
+      title: "Source",
+      look: "minor",
+      cell: ({ source }) =>
+        source === "DEFAULT_CONFIG" ? (
+          <span className="muted">Default</span>
+        ) : (
+          <Badge tone={source === target.ownSource ? "info" : "plain"}>{SOURCES[source] ?? words(source)}</Badge>
+        ),
+    },
+    { title: "Actions", look: "actions", cell: (setting) => !setting.read_only && actions(setting) },
+  ];
+}
+
+export function SettingsPanel(target: Target) {
+  const listing = useListing();
+  const onlyChanged = Boolean(useParam("changed"));
+  const rank = ({ source }: Setting) => (source === target.ownSource ? 0 : source === "DEFAULT_CONFIG" ? 2 : 1);
+  const lead = (
+    <>
+      <SearchBox label="Search settings" listing={listing} />
+      <ParamCheck label="Hide defaults" name="changed" />
+    </>
+  );
+  return (
+    <Panel
+      title="Settings"
+      lead={lead}
+      of={useResource<Setting[]>(target.path, 15_000)}
+      tools={
+        <Button icon="plus" onClick={() => openDialog(<SetSetting target={target} />)}>
+          Set a value
+        </Button>
+      }
+    >
+      {(settings) => (
+        <LocalTable
+          label="Settings"
+          listing={listing}
+          columns={columnsOf(target)}
+          rowKey={({ name }) => name}
+          textOf={({ name, value }) => `${name} ${value ?? ""}`}
+          rows={settings
+            .filter((one) => !onlyChanged || rank(one) < 2)
+            .sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name))}
+          empty={<p className="nothing">Every setting has its default.</p>}
+        />
+      )}
+    </Panel>
+  );
+}

@@ -1,0 +1,117 @@
+import { pathOf, withQuery } from "../api/client";
+import { Page } from "../api/cluster";
+import { Int } from "../api/json";
+import { useResource, useSteady } from "../api/resource";
+import { href, useParam } from "../app/route";
+import { ElectLeaders, Reassign } from "../brokers/dialogs";
+import { bytes, integer } from "../text/format";
+import { Text } from "../text/Text";
+import { Badge, Status } from "../ui/Badge";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { PagedTable, ParamCheck, useListing } from "../ui/lists";
+import { Panel } from "../ui/Panel";
+import { Column } from "../ui/Table";
+import { NameLink } from "../ui/View";
+import { AddPartitions } from "./dialogs";
+import { Topic } from "./topic";
+
+interface Partition {
+  partition: number;
+  leader: number | null;
+  replicas: number[];
+  isr: number[];
+  offline_replicas: number[];
+  start_offset: Int | null;
+  end_offset: Int | null;
+  error: string | null;
+  size_bytes: number | null;
+}
+
+export type Partitions = Page<Partition> & { topic: Topic };
+
+function Replicas({ partition: { leader, replicas, isr, offline_replicas } }: { partition: Partition }) {
+  const chip = (id: number) => {
+    if (offline_replicas.includes(id))
+      return (
+        <Badge key={id} tone="bad">
+          {id} offline
+        </Badge>
+      );
+    if (!isr.includes(id))
+      return (
+        <Badge key={id} tone="warn">
+          {id} behind
+        </Badge>
+      );
+    return (
+      <Badge key={id} tone={id === leader ? "info" : "plain"}>
+        {id === leader ? `${id} leads` : id}
+      </Badge>
+    );
+  };
+  return <div className="chips">{replicas.map(chip)}</div>;
+}
+
+function State({ partition: { leader, replicas, isr, error } }: { partition: Partition }) {
+  if (leader === null || leader < 0) return <Status tone="bad">Leaderless</Status>;
+  if (error)
+    return (
+      <Status tone="bad">
+        <Text>{error}</Text>
+      </Status>
+    );
+  return isr.length < replicas.length ? (
+    <Status tone="warn">Under-replicated</Status>
+  ) : (
+    <Status tone="good">In sync</Status>
+  );
+}
+
+export function PartitionsPanel({ topic }: { topic: string }) {
+  const listing = useListing();
+  const query = { offset: listing.offset || null, unhealthy: Boolean(useParam("unhealthy")) };
+  const partitions = useSteady(useResource<Partitions>(withQuery(pathOf("topics", topic, "/partitions"), query)));
+  const columns: Column<Partition>[] = [
+    {
+      title: "Partition",
+      cell: ({ partition }) => (
+        <NameLink to={href(["topics", topic, "records"], { partitions: partition })}>{String(partition)}</NameLink>
+      ),
+    },
+    { title: "State", cell: (partition) => <State partition={partition} /> },
+    { title: "Replicas", cell: (partition) => <Replicas partition={partition} /> },
+    { title: "Start offset", look: "number minor", cell: ({ start_offset }) => integer(start_offset) },
+    { title: "End offset", look: "number", cell: ({ end_offset }) => integer(end_offset) },
+    { title: "Size", look: "number", cell: ({ size_bytes }) => bytes(size_bytes) },
+  ];
+  const count = partitions.data?.topic.partitions;
+  const tools = count !== undefined && (
+    <>
+      <Button onClick={() => openDialog(<ElectLeaders topic={topic} />)}>Elect leaders</Button>
+      <Button onClick={() => openDialog(<Reassign topic={topic} />)}>Reassign replicas</Button>
+      <Button icon="plus" onClick={() => openDialog(<AddPartitions topic={topic} now={count} />)}>
+        Add partitions
+      </Button>
+    </>
+  );
+  return (
+    <Panel
+      title="Partitions"
+      of={partitions}
+      lead={<ParamCheck label="Only unhealthy" name="unhealthy" />}
+      tools={tools}
+    >
+      {(page) => (
+        <PagedTable
+          label="Partitions"
+          page={page}
+          listing={listing}
+          rowKey={({ partition }) => partition}
+          columns={columns}
+          empty={<p className="nothing">Every partition has a leader and is in sync.</p>}
+        />
+      )}
+    </Panel>
+  );
+}

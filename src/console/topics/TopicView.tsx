@@ -1,0 +1,70 @@
+import { pathOf, withQuery } from "../api/client";
+import { useRates } from "../api/rates";
+import { useResource } from "../api/resource";
+import { href } from "../app/route";
+import { TimelinePanel } from "../archive/TimelinePanel";
+import { ProduceDialog } from "../records/ProduceDialog";
+import { RecordsPanel } from "../records/RecordsPanel";
+import { SettingsPanel } from "../settings/SettingsPanel";
+import { bytes, compact, perSecond, plural } from "../text/format";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { Empty } from "../ui/Empty";
+import { Tabs, View } from "../ui/View";
+import { DeleteTopic } from "./dialogs";
+import { Partitions, PartitionsPanel } from "./PartitionsPanel";
+import { countersOf, Topic, TopicState } from "./topic";
+
+const TABS = ["records", "partitions", "settings", "timeline"];
+
+function summaryOf({ partitions, replicas, activity }: Topic, rate?: number): string {
+  const parts = [plural(partitions, "partition"), plural(replicas, "replica")];
+  if (activity)
+    parts.push(
+      `${compact(activity.records)} ${activity.records === 1 ? "record" : "records"}`,
+      bytes(activity.size_bytes),
+    );
+  if (rate) parts.push(`${perSecond(rate)} in`);
+  return parts.join(" · ");
+}
+
+export function TopicView({ topic, tab = "records" }: { topic: string; tab?: string }) {
+  const { data, error } = useResource<Partitions>(withQuery(pathOf("topics", topic, "/partitions"), { limit: 1 }));
+  const rate = useRates(data?.topic, countersOf)(`records:${topic}`).at(-1);
+  if (error?.status === 404) {
+    return (
+      <View title={topic} parent="topics">
+        <Empty icon="topics" title="There is no such topic">
+          It may have been deleted. <a href={href(["archive", topic])}>Look for it in the archive</a>.
+        </Empty>
+      </View>
+    );
+  }
+  const actions = (
+    <>
+      <Button icon="trash" onClick={() => openDialog(<DeleteTopic topic={topic} />)}>
+        Delete
+      </Button>
+      <Button kind="primary" icon="send" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
+        Produce
+      </Button>
+    </>
+  );
+  return (
+    <View
+      title={topic}
+      parent="topics"
+      badge={data && !error && <TopicState topic={data.topic} />}
+      summary={data ? summaryOf(data.topic, rate) : "\u00a0"}
+      actions={actions}
+    >
+      <Tabs base={["topics", topic]} tabs={TABS} current={tab} />
+      {tab === "records" && <RecordsPanel topic={topic} />}
+      {tab === "partitions" && <PartitionsPanel topic={topic} />}
+      {tab === "settings" && (
+        <SettingsPanel path={pathOf("topics", topic, "/settings")} owner={topic} ownSource="DYNAMIC_TOPIC_CONFIG" />
+      )}
+      {tab === "timeline" && <TimelinePanel topic={topic} />}
+    </View>
+  );
+}

@@ -1,0 +1,168 @@
+import { Int } from "../api/json";
+import { useResource } from "../api/resource";
+import { href } from "../app/route";
+import { ChangeDialog } from "../change/ChangeDialog";
+import { integer, milliseconds, UNKNOWN } from "../text/format";
+import { Text, visible } from "../text/Text";
+import { Status } from "../ui/Badge";
+import { Button } from "../ui/Button";
+import { openDialog } from "../ui/Dialog";
+import { Empty } from "../ui/Empty";
+import { LocalTable, SearchBox, useListing } from "../ui/lists";
+import { Panel } from "../ui/Panel";
+import { Column } from "../ui/Table";
+import { NameLink, TopicLink, View } from "../ui/View";
+
+interface Transaction {
+  transactional_id: string;
+  state: string;
+  producer_id: Int;
+  timeout_ms: number;
+  start_time_ms: number | null;
+  partitions: { topic: string; partition: number }[];
+}
+
+interface Hanging {
+  topic: string;
+  partition: number;
+  first_offset: Int;
+  producer_id: Int;
+  transactional_id: string | null;
+}
+
+const MOST_NAMED = 4;
+
+function abortButton(name: string, about: string, body: Record<string, unknown>) {
+  const dialog = (
+    <ChangeDialog
+      title={`Abort the transaction of ${name}`}
+      verb="Abort transaction"
+      about={about}
+      confirm={name}
+      call={{ method: "POST", path: "v1/transactions/abort", body }}
+    />
+  );
+  return (
+    <Button kind="quiet" label={`Abort the transaction of ${visible(name)}`} onClick={() => openDialog(dialog)}>
+      Abort
+    </Button>
+  );
+}
+
+function partitionsOf({ partitions }: Transaction): string {
+  const named = partitions
+    .slice(0, MOST_NAMED)
+    .map(({ topic, partition }) => `${topic}-${partition}`)
+    .join(", ");
+  return partitions.length > MOST_NAMED ? `${named} and ${partitions.length - MOST_NAMED} more` : named || UNKNOWN;
+}
+
+const OPEN: Column<Transaction>[] = [
+  {
+    title: "Transactional id",
+    sort: "id",
+    by: (one) => one.transactional_id,
+    cell: (one) => (
+      <span className="name">
+        <Text>{one.transactional_id}</Text>
+      </span>
+    ),
+  },
+  {
+    title: "State",
+    cell: ({ state }) => (
+      <Status tone={state === "Ongoing" ? "info" : "warn"}>
+        <Text>{state}</Text>
+      </Status>
+    ),
+  },
+  {
+    title: "Open for",
+    look: "number",
+    sort: "age",
+    by: ({ start_time_ms }) => -(start_time_ms ?? Infinity),
+    cell: ({ start_time_ms: start }) => milliseconds(start === null ? null : Math.max(0, Date.now() - start)),
+  },
+  { title: "Timeout", look: "number minor", cell: ({ timeout_ms }) => milliseconds(timeout_ms) },
+  { title: "Producer", look: "mono minor", cell: ({ producer_id }) => String(producer_id) },
+  { title: "Partitions", look: "prose", cell: partitionsOf },
+  {
+    title: "Actions",
+    look: "actions",
+    cell: ({ transactional_id: id }) =>
+      abortButton(id, "Its records are dropped. Its producer fails, and has to be started again.", { id }),
+  },
+];
+
+const HANGING: Column<Hanging>[] = [
+  { title: "Topic", cell: ({ topic }) => <TopicLink topic={topic} /> },
+  { title: "Partition", look: "number", cell: ({ partition }) => partition },
+  {
+    title: "First offset",
+    look: "number",
+    cell: ({ topic, partition, first_offset }) => (
+      <NameLink
+        to={href(["topics", topic, "records"], {
+          partitions: partition,
+          offset: first_offset,
+          order: "oldest",
+          uncommitted: true,
+        })}
+      >
+        {integer(first_offset)}
+      </NameLink>
+    ),
+  },
+  { title: "Producer", look: "mono minor", cell: ({ producer_id }) => String(producer_id) },
+  { title: "Transactional id", look: "minor", cell: ({ transactional_id }) => transactional_id ?? UNKNOWN },
+  {
+    title: "Actions",
+    look: "actions",
+    cell: ({ topic, partition, producer_id }) =>
+      abortButton(
+        `${topic}-${partition}`,
+        "Its other partitions may have committed. Read its records before you abort it.",
+        { topic, partition, producer_id: String(producer_id) },
+      ),
+  },
+];
+
+export function TransactionsView() {
+  const all = useResource<{ transactions: Transaction[]; hanging: Hanging[] }>("v1/transactions", 10_000);
+  const [open, hanging] = [useListing(), useListing("hanging-")];
+  return (
+    <View title="Transactions" summary="Consumers of committed records wait behind each open transaction.">
+      <Panel title="Open" of={all} tools={<SearchBox label="Search transactions" listing={open} />}>
+        {({ transactions }) => (
+          <LocalTable
+            label="Open transactions"
+            listing={open}
+            rows={transactions}
+            columns={OPEN}
+            textOf={(one) => one.transactional_id}
+            empty={
+              <Empty icon="transactions" title="No transaction is open">
+                One that takes long appears here, and you can abort it.
+              </Empty>
+            }
+          />
+        )}
+      </Panel>
+      <Panel title="Hanging" detail="Open in a partition, but unknown to every coordinator" of={all} showsFailures>
+        {(data) => (
+          <LocalTable
+            label="Hanging transactions"
+            listing={hanging}
+            rows={data.hanging}
+            columns={HANGING}
+            empty={
+              <p className="nothing">
+                {all.failures?.length ? "None was found in the partitions that answered." : "No transaction hangs."}
+              </p>
+            }
+          />
+        )}
+      </Panel>
+    </View>
+  );
+}

@@ -1,0 +1,44 @@
+import { ReactNode } from "react";
+import { Text } from "../text/Text";
+import { Tone } from "./Badge";
+import { Icon } from "./Icon";
+
+interface Props {
+  tone: Tone;
+  title?: string;
+  text?: string;
+  action?: ReactNode;
+  children?: ReactNode;
+}
+
+export function Notice({ tone, title, text, action, children }: Props) {
+  const icon = tone === "good" ? "check" : tone === "bad" || tone === "warn" ? "warning" : "info";
+  return (
+    <div className={`notice tone-${tone}`} role={tone === "bad" ? "alert" : "status"}>
+      <Icon name={icon} />
+      <div>
+        {title && (
+          <strong>
+            <Text>{title}</Text>
+          </strong>
+        )}
+        {text && (
+          <p>
+            <Text multiline>{text}</Text>
+          </p>
+        )}
+        {children}
+      </div>
+      {action}
+    </div>
+  );
+}
+
+const MOST_LINES = 8;
+
+/** One notice for the broker's notes or failures, however many there are. */
+export function Notices({ tone, title, lines = [] }: { tone: Tone; title?: string; lines?: string[] }) {
+  if (lines.length === 0) return null;
+  const more = lines.length > MOST_LINES ? [`and ${lines.length - MOST_LINES} more`] : [];
+  return <Notice tone={tone} title={title} text={[...lines.slice(0, MOST_LINES), ...more].join("\n")} />;
+}
