@@ -1,3 +1,4 @@
+#include "acl_tables.h"
 #include "commands.h"
 #include "tributary/ops/acl_verbs.h"
 
@@ -46,10 +47,10 @@ void add_acl_commands(CLI::App& program, Session& session) {
   acl.require_subcommand(1);
 
   CLI::App& list = *acl.add_subcommand("list", "List rules; for a resource, all that cover it")->alias("ls");
-  add_selection(list, bind(list, session, acl_list));
+  add_selection(list, bind(list, session, acl_list, print_rules));
 
   CLI::App& add = *acl.add_subcommand("add", "Allow or deny operations")->alias("create");
-  AclOptions& added = bind(add, session, acl_add);
+  AclOptions& added = bind(add, session, acl_add, print_rules);
   add_principals(add, added)->required();
   add_rule_parts(add, added);
   add.add_flag("--deny", added.deny, "Deny instead of allowing; a denial wins over all other rules");
@@ -58,18 +59,18 @@ void add_acl_commands(CLI::App& program, Session& session) {
   CLI::App& remove = *acl.add_subcommand("remove", "Remove the rules that have all the named parts")
                           ->alias("rm")
                           ->alias("delete");
-  AclOptions& removed = bind(remove, session, acl_remove);
+  AclOptions& removed = bind(remove, session, acl_remove, print_rules);
   add_selection(remove, removed);
   remove.add_flag("--all", removed.all, "Rules of all principals and resources");
   remove.add_flag("-d,--dry,--dry-run", removed.dry_run, "Only show what would be removed");
 
   CLI::App& check = *acl.add_subcommand("check", "Tell whether a user may do something, and by which rule");
-  AclOptions& checked = bind(check, session, acl_check);
+  AclOptions& checked = bind(check, session, acl_check, print_acl_verdicts);
   add_principals(check, checked)->required()->expected(1);
   add_rule_parts(check, checked);
 
   CLI::App& show = *acl.add_subcommand("show", "Show what a user may do, and by which rules");
-  add_principals(show, bind(show, session, acl_show))->required()->expected(1);
+  add_principals(show, bind(show, session, acl_show, print_acl_verdicts))->required()->expected(1);
 }
 
 }  // namespace tributary::cli

@@ -1,7 +1,42 @@
 #include "commands.h"
+#include "tributary/base/text.h"
 #include "tributary/ops/apply.h"
 
 namespace tributary::cli {
+namespace {
+
+struct ApplyCommandOptions : ApplyOptions {
+  std::vector<std::string> files;
+};
+
+Result<config::Declarations> read_declarations(Report& report, const std::vector<std::string>& files) {
+  auto declarations = config::load_declarations(files, config::real_surroundings());
+  if (declarations) return declarations;
+  for (const std::string& line : split(declarations.error().message, '\n')) report.note(printable(line));
+  return fail(Errc::kInvalidArgument,
+              "nothing was changed; this command takes the files that brokers get with --config");
+}
+
+void print_applied(Output& out, const std::vector<AppliedDifference>& differences,
+                   const ApplyCommandOptions&) {
+  const auto cell = [](const std::string& text) { return text.empty() ? "-" : text; };
+  Table table({"TYPE", "NAME", "FIELD", "ACTUAL", "DECLARED", "STATUS"});
+  for (const AppliedDifference& one : differences)
+    table.add({one.type, one.name, cell(one.field), one.was_deleted ? "(deleted)" : cell(one.actual),
+               cell(one.declared), one.status});
+  if (!table.empty()) out.print(table);
+}
+
+Status apply_files(Session& session, const ApplyCommandOptions& options) {
+  TRIBUTARY_ASSIGN(const auto declarations, read_declarations(session.report, options.files));
+  if (declarations.size() == 0)
+    return fail(Errc::kInvalidArgument, "these files declare no topics, users, acls or quotas");
+  TRIBUTARY_ASSIGN(const auto differences, apply_declarations(session, declarations, options));
+  show_result(session, differences, options, print_applied);
+  return {};
+}
+
+}  // namespace
 
 void add_apply_command(CLI::App& program, Session& session) {
   CLI::App& apply = *program.add_subcommand(

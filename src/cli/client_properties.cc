@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "password.h"
 #include "tributary/base/text.h"
 #include "tributary/config/providers.h"
-#include "tributary/ops/password.h"
 #include "tributary/ops/text_file.h"
 #include "tributary/sasl/jaas.h"
 

@@ -1,5 +1,6 @@
 #include "commands.h"
 #include "tributary/ops/cluster_verbs.h"
+#include "tributary/ops/feature_verbs.h"
 
 namespace tributary::cli {
 
@@ -19,7 +20,7 @@ void add_cluster_commands(CLI::App& program, Session& session) {
       ->type_name("DURATION");
   CLI::App& feature =
       *cluster.add_subcommand("set-feature", "Change the level of a feature, such as metadata.version");
-  auto& options = bind(feature, session, cluster_set_feature);
+  auto& options = bind(feature, session, cluster_set_feature, print_nothing);
   feature.add_option("name", options.name, "Feature, as cluster info lists it")
       ->type_name("NAME")
       ->required();

@@ -1,4 +1,5 @@
 #include "commands.h"
+#include "config_tables.h"
 #include "tributary/ops/config_verbs.h"
 
 namespace tributary::cli {
@@ -30,17 +31,17 @@ void add_config_commands(CLI::App& program, Session& session) {
   CLI::App& list = *config.add_subcommand("list", "List settings that differ from their defaults")
                         ->alias("ls")
                         ->alias("describe");
-  auto& listing = bind(list, session, config_list);
+  auto& listing = bind(list, session, config_list, print_config_list);
   add_target(list, listing.target);
   list.add_flag("-a,--all", listing.all, "Include settings that have their default value");
 
   CLI::App& get = *config.add_subcommand("get", "Show the value of settings and where it comes from");
-  auto& getting = bind(get, session, config_get);
+  auto& getting = bind(get, session, config_get, print_config_values);
   add_target(get, getting.target);
   get.add_option("keys", getting.keys, "Names of settings")->type_name("KEY")->required();
 
   CLI::App& set = *config.add_subcommand("set", "Change settings")->alias("alter");
-  auto& setting = bind(set, session, config_set);
+  auto& setting = bind(set, session, config_set, print_config_changes);
   add_target(set, setting.target);
   set.add_option("settings,--add-config", setting.items, "Settings to change")
       ->type_name("KEY=VALUE")
@@ -48,7 +49,7 @@ void add_config_commands(CLI::App& program, Session& session) {
   set.add_flag("-d,--dry,--dry-run", setting.dry_run, "Only check the request; change nothing");
 
   CLI::App& unset = *config.add_subcommand("unset", "Remove settings, so that their defaults apply");
-  auto& unsetting = bind(unset, session, config_unset);
+  auto& unsetting = bind(unset, session, config_unset, print_config_changes);
   add_target(unset, unsetting.target);
   unset.add_option("keys,--delete-config", unsetting.items, "Names of settings")
       ->type_name("KEY")

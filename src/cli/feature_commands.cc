@@ -1,11 +1,20 @@
 #include "commands.h"
+#include "feature_tables.h"
 #include "tributary/ops/feature_verbs.h"
 
 namespace tributary::cli {
 namespace {
 
+Status run_feature_change(Session& session, const FeatureChangeOptions& options) {
+  TRIBUTARY_ASSIGN(const FeatureChange change, feature_change(session, options));
+  if (session.report.failed()) return {};
+  show_result(session, change, options, print_feature_change);
+  await_feature_change(session, change);
+  return {};
+}
+
 void add_feature_change(CLI::App& command, Session& session, bool downgrade) {
-  auto& options = bind(command, session, feature_change);
+  auto& options = bind(command, session, run_feature_change);
   options.downgrade = downgrade;
   command.add_option("levels,--feature", options.levels, "Features and their new levels")
       ->type_name("NAME=LEVEL")
@@ -19,7 +28,8 @@ void add_feature_change(CLI::App& command, Session& session, bool downgrade) {
 void add_feature_commands(CLI::App& program, Session& session) {
   CLI::App& feature = *program.add_subcommand("feature", "Show and change the feature levels of the cluster");
   feature.require_subcommand(1);
-  bind(*feature.add_subcommand("list", "List features and their levels")->alias("ls"), session, feature_list);
+  bind(*feature.add_subcommand("list", "List features and their levels")->alias("ls"), session, feature_list,
+       print_feature_list);
   add_feature_change(
       *feature.add_subcommand(
           "upgrade", "Raise levels; by default, turn on the new protocols of groups and transactions"),

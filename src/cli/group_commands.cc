@@ -1,9 +1,39 @@
 #include "commands.h"
+#include "group_tables.h"
+#include "offset_file.h"
 #include "tributary/ops/archive_verbs.h"
 #include "tributary/ops/group_verbs.h"
 
 namespace tributary::cli {
 namespace {
+
+// A script could take a part of the array for the whole.
+Status run_group_describe(Session& session, const GroupDescribeOptions& options) {
+  TRIBUTARY_ASSIGN(const auto groups, group_describe(session, options));
+  if (!session.out.json() || !session.report.early_end())
+    show_result(session, groups, options, print_described_groups);
+  return {};
+}
+
+Status run_group_offset_delete(Session& session, const GroupOffsetDeleteOptions& options) {
+  TRIBUTARY_ASSIGN(const auto deleted, group_offset_delete(session, options));
+  if (!deleted.empty()) show_result(session, deleted, options, print_deleted_offsets);
+  return {};
+}
+
+struct SeekCommandOptions : GroupSeekOptions {
+  std::string to_file;
+};
+
+Status run_group_seek(Session& session, const SeekCommandOptions& given) {
+  GroupSeekOptions options = static_cast<const GroupSeekOptions&>(given);
+  if (!given.to_file.empty()) {
+    TRIBUTARY_ASSIGN(options.to_positions, read_offset_file(given.to_file));
+  }
+  TRIBUTARY_ASSIGN(const auto moves, group_seek(session, options));
+  show_result(session, moves, options, print_moved_offsets);
+  return {};
+}
 
 void add_names(CLI::App& command, GroupNames& groups) {
   command.add_option("groups,--group", groups.names, "Groups")->type_name("GROUP")->required();
@@ -13,7 +43,7 @@ void add_names(CLI::App& command, GroupNames& groups) {
 
 void add_group_queries(CLI::App& group, Session& session) {
   CLI::App& list = *group.add_subcommand("list", "List groups")->alias("ls");
-  auto& listing = bind(list, session, group_list);
+  auto& listing = bind(list, session, group_list, print_group_list);
   list.add_option("-s,--states,--state", listing.states,
                   "List only groups in these states, such as stable,empty")
       ->type_name("LIST");
@@ -22,7 +52,7 @@ void add_group_queries(CLI::App& group, Session& session) {
       ->type_name("LIST");
 
   CLI::App& describe = *group.add_subcommand("describe", "Show members, offsets and lag of groups");
-  auto& options = bind(describe, session, group_describe);
+  auto& options = bind(describe, session, run_group_describe);
   add_names(describe, options.groups);
   describe.add_flag("-s,--summary,--print-summary", options.summary, "Show only the summary");
   describe.add_flag("-m,--members", options.members, "Show only the members");
@@ -31,11 +61,12 @@ void add_group_queries(CLI::App& group, Session& session) {
 
 void add_deletes(CLI::App& group, Session& session) {
   CLI::App& command = *group.add_subcommand("delete", "Delete groups and their offsets")->alias("rm");
-  auto& options = bind(command, session, group_delete);
+  auto& options = bind(command, session, group_delete, print_deleted_groups);
   add_names(command, options.groups);
+  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would be lost");
 
   CLI::App& offsets = *group.add_subcommand("offset-delete", "Delete committed offsets of a group");
-  auto& which = bind(offsets, session, group_offset_delete);
+  auto& which = bind(offsets, session, run_group_offset_delete);
   offsets.add_option("group,--group", which.group, "The group")->type_name("GROUP")->required();
   add_list(offsets, "-t,--topic,--topics", which.topics, "TOPIC", "TOPIC for all partitions, or TOPIC:0,1")
       ->required();
@@ -45,7 +76,7 @@ void add_seek(CLI::App& group, Session& session) {
   CLI::App& command =
       *group.add_subcommand("seek", "Change the committed offsets of a group that has no members")
            ->alias("reset-offsets");
-  auto& options = bind(command, session, group_seek);
+  auto& options = bind(command, session, run_group_seek);
   command.add_option("group,--group", options.group, "The group")->type_name("GROUP")->required();
   CLI::App& target = *command.add_option_group("target", "New position");
   target

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "password.h"
 #include "tributary/base/text.h"
-#include "tributary/ops/password.h"
 
 namespace tributary::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "tributary/ops/password.h"
+#include "password.h"
 
 namespace tributary::cli {
 namespace {

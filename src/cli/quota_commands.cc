@@ -1,4 +1,5 @@
 #include "commands.h"
+#include "quota_tables.h"
 #include "tributary/ops/quota_verbs.h"
 
 namespace tributary::cli {
@@ -24,15 +25,15 @@ void add_quota_commands(CLI::App& program, Session& session) {
   CLI::App& quota = *program.add_subcommand("quota", "Show and change the quotas of clients");
   quota.require_subcommand(1);
 
-  bind(*quota.add_subcommand("list", "List all quotas")->alias("ls"), session, quota_list);
+  bind(*quota.add_subcommand("list", "List all quotas")->alias("ls"), session, quota_list, print_quota_list);
 
   CLI::App& show = *quota.add_subcommand("show", "Show which quotas count for a client");
-  auto& showing = bind(show, session, quota_show);
+  auto& showing = bind(show, session, quota_show, print_client_quotas);
   show.add_option("--for-user", showing.user, "Its user; default: ANONYMOUS")->type_name("NAME");
   show.add_option("--for-client-id", showing.client_id, "Its client id")->type_name("ID");
 
   CLI::App& set = *quota.add_subcommand("set", "Set quotas; each broker applies them by itself");
-  auto& setting = bind(set, session, quota_set);
+  auto& setting = bind(set, session, quota_set, print_quota_changes);
   add_quota_change(set, setting);
   set.add_option("quotas", setting.items,
                  "producer_byte_rate or consumer_byte_rate, such as 10MB; request_percentage; "
@@ -41,7 +42,7 @@ void add_quota_commands(CLI::App& program, Session& session) {
       ->required();
 
   CLI::App& unset = *quota.add_subcommand("unset", "Remove quotas");
-  auto& unsetting = bind(unset, session, quota_unset);
+  auto& unsetting = bind(unset, session, quota_unset, print_quota_changes);
   add_quota_change(unset, unsetting);
   unset.add_option("keys", unsetting.items, "Names of quotas")->type_name("KEY")->required();
 }

@@ -1,4 +1,7 @@
 #include "commands.h"
+#include "topic_resend.h"
+#include "topic_tables.h"
+#include "topic_trim_prefix.h"
 #include "tributary/ops/move_verbs.h"
 #include "tributary/ops/topic_verbs.h"
 
@@ -17,7 +20,7 @@ void add_names_or_regex(CLI::App& command, TopicNames& topics) {
 
 void add_create(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand("create", "Create topics");
-  auto& options = bind(command, session, topic_create);
+  auto& options = bind(command, session, topic_create, print_created_topics);
   add_names(command, options.topics);
   command
       .add_option("-p,--partitions", options.partitions, "Number of partitions; default: set by the broker")
@@ -35,14 +38,14 @@ void add_create(CLI::App& topic, Session& session) {
 
 void add_topic_queries(CLI::App& topic, Session& session) {
   CLI::App& list = *topic.add_subcommand("list", "List topics")->alias("ls");
-  auto& listing = bind(list, session, topic_list);
+  auto& listing = bind(list, session, topic_list, print_topic_list);
   list.add_option("topics,--topic", listing.topics.names, "List only these topics")->type_name("TOPIC");
   list.add_flag("-r,--regex", listing.topics.regex,
                 "Treat the topics as regular expressions that match whole names");
   list.add_flag("-i,--internal", listing.internal, "Include internal topics");
 
   CLI::App& describe = *topic.add_subcommand("describe", "Show partitions, offsets and settings of topics");
-  auto& options = bind(describe, session, topic_describe);
+  auto& options = bind(describe, session, topic_describe, print_described_topics);
   add_names_or_regex(describe, options.topics);
   describe.add_flag("-s,--summary,--print-summary", options.summary, "Show only the summary");
   describe.add_flag("-c,--configs,--print-configs", options.configs, "Show only the settings");
@@ -53,14 +56,15 @@ void add_topic_queries(CLI::App& topic, Session& session) {
 
 void add_delete(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand("delete", "Delete topics and all their records")->alias("rm");
-  auto& options = bind(command, session, topic_delete);
+  auto& options = bind(command, session, topic_delete, print_deleted_topics);
   add_names_or_regex(command, options.topics);
   command.add_flag("--if-exists", options.if_exists, "Do not fail if a topic does not exist");
+  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would be lost");
 }
 
 void add_alter_config(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand("alter-config", "Change settings of topics");
-  auto& options = bind(command, session, topic_alter_config);
+  auto& options = bind(command, session, topic_alter_config, print_altered_topics);
   add_names_or_regex(command, options.topics);
   add_list(command, "-s,--set,--add-config", options.set, "KEY=VALUE", "Change a setting");
   add_list(command, "-d,--delete,--delete-config", options.remove, "KEY", "Reset a setting to its default");
@@ -72,7 +76,7 @@ void add_alter_config(CLI::App& topic, Session& session) {
 
 void add_add_partitions(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand("add-partitions", "Add partitions to topics");
-  auto& options = bind(command, session, topic_add_partitions);
+  auto& options = bind(command, session, topic_add_partitions, print_grown_topics);
   add_names(command, options.topics);
   auto* count = command.add_option_group("count", "New number of partitions");
   count->add_option("-n,--num", options.add, "Number of partitions to add")

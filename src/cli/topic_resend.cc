@@ -1,3 +1,5 @@
+#include "topic_resend.h"
+
 #include <fmt/format.h>
 
 #include <filesystem>
@@ -6,7 +8,7 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/batches.h"
-#include "tributary/ops/topic_verbs.h"
+#include "tributary/ops/topics.h"
 #include "tributary/storage/truncated_records.h"
 #include "tributary/wire/messages/produce.h"
 

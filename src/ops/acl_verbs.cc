@@ -187,29 +187,19 @@ std::string reason_text(const Decision& decision) {
                           : "no rule allows it";
 }
 
-class Verdicts {
- public:
-  // `about` has the resource pattern and the host.
-  void add(const Rule& about, AclOperation operation, const Decision& decision) {
-    const std::string name = about.resource_name + (about.pattern == AclPattern::kPrefixed ? "..." : "");
-    table_.add({std::string(name_of(about.resource_type)), name, about.host, std::string(name_of(operation)),
-                decision.allowed ? "ALLOWED" : "DENIED", reason_text(decision)});
-    json_.push_back({{"resource_type", name_of(about.resource_type)},
-                     {"resource_name", about.resource_name},
-                     {"pattern_type", name_of(about.pattern)},
-                     {"host", about.host},
-                     {"operation", name_of(operation)},
-                     {"allowed", decision.allowed},
-                     {"reason", reason_text(decision)},
-                     {"rule", decision.rule != nullptr ? to_json(*decision.rule) : Json()}});
-  }
-  bool empty() const { return json_.empty(); }
-  void show(Output& out) const { out.show(table_, json_); }
+// `about` has the resource pattern and the host.
+AclVerdict verdict_of(Rule about, AclOperation operation, const Decision& decision) {
+  about.operation = operation;
+  return {std::move(about), decision.allowed, reason_text(decision),
+          decision.rule != nullptr ? std::optional(*decision.rule) : std::nullopt};
+}
 
- private:
-  Table table_{{"RESOURCE-TYPE", "NAME", "HOST", "OPERATION", "RESULT", "BECAUSE"}};
-  Json json_ = Json::array();
-};
+std::vector<ListedRule> as_listed(const AccessRules& rules) {
+  std::vector<ListedRule> listed;
+  listed.reserve(rules.size());
+  for (const Rule& rule : rules) listed.push_back({rule});
+  return listed;
+}
 
 bool is_about(const Rule& rule, const std::string& principal) {
   return rule.principal == principal || rule.principal == kEveryUser;
@@ -237,15 +227,15 @@ Status note_closed_resources(Session& session, const AccessRules& before, const 
                     (rule.pattern == AclPattern::kPrefixed ? "..." : ""));
   }
   for (const std::string& resource : closed)
-    session.report.note(resource +
-                        " had no rules and was open to everybody; with these, all others need rules too");
+    session.report.footnote(resource +
+                            " had no rules and was open to everybody; with these, all others need rules too");
   return {};
 }
 
 Status note_opened_resources(Session& session, const AccessRules& removed) {
   TRIBUTARY_ASSIGN(const auto authorizer, read_authorizer(session));
   if (authorizer && authorizer->allows_by_default() && !removed.empty())
-    session.report.note(
+    session.report.footnote(
         "allow.everyone.if.no.acl.found is true: a resource that loses its last rule is open to everybody");
   return {};
 }
@@ -253,8 +243,21 @@ Status note_opened_resources(Session& session, const AccessRules& removed) {
 }  // namespace
 }  // namespace acl
 
+Json to_json(const AclVerdict& verdict) {
+  const security::Rule& right = verdict.right;
+  return {{"resource_type", name_of(right.resource_type)},
+          {"resource_name", right.resource_name},
+          {"pattern_type", name_of(right.pattern)},
+          {"host", right.host},
+          {"operation", name_of(right.operation)},
+          {"allowed", verdict.allowed},
+          {"reason", verdict.reason},
+          {"rule", verdict.rule ? to_json(*verdict.rule) : Json()}};
+}
+
 Result<AccessRules> rules_named(const AclOptions& options) {
   using namespace security;
+  if (options.principals.empty()) return acl::wrong("name a principal, such as User:anna");
   TRIBUTARY_ASSIGN(const auto rights, acl::rights_named(options));
   std::set<Rule> rules;
   for (const std::string& given :
@@ -281,25 +284,25 @@ Result<AccessRules> rules_named(const AclOptions& options) {
   return AccessRules(rules.begin(), rules.end());
 }
 
-Status acl_list(Session& session, const AclOptions& options) {
+Result<std::vector<ListedRule>> acl_list(Session& session, const AclOptions& options) {
   TRIBUTARY_ASSIGN(const AccessRules rules, acl::select_rules(session, options, true));
-  show_rules(session.out, rules);
-  return {};
+  return acl::as_listed(rules);
 }
 
-Status acl_add(Session& session, const AclOptions& options) {
+Result<std::vector<ListedRule>> acl_add(Session& session, const AclOptions& options) {
   TRIBUTARY_ASSIGN(const AccessRules rules, rules_named(options));
   const security::RuleFilter every;
   TRIBUTARY_ASSIGN(const AccessRules before, list_rules(session.cluster(), {&every, 1}));
   TRIBUTARY_ASSIGN(const AccessRules added,
                    options.dry_run ? Result<AccessRules>(rules) : create_rules(session, rules));
-  show_rules(session.out, added);
   if (options.dry_run) session.report.close_with("dry run: these rules would be added");
-  return acl::note_closed_resources(session, before, added);
+  if (const Status noted = acl::note_closed_resources(session, before, added); !noted)
+    session.report.end_early(noted.error());
+  return acl::as_listed(added);
 }
 
 // Removes exactly the rules that it has listed, so the dry run shows what a real one does.
-Status acl_remove(Session& session, const AclOptions& options) {
+Result<std::vector<ListedRule>> acl_remove(Session& session, const AclOptions& options) {
   if (options.all == (!options.principals.empty() || !acl::resources_of(options).empty()))
     return acl::wrong("name a principal or a resource, or else give --all");
   TRIBUTARY_ASSIGN(const AccessRules rules, acl::select_rules(session, options, false));
@@ -308,18 +311,20 @@ Status acl_remove(Session& session, const AclOptions& options) {
                 "there is no such rule; 'acl list' also shows those with a prefix or a wildcard");
   TRIBUTARY_ASSIGN(const AccessRules removed,
                    options.dry_run ? Result<AccessRules>(rules) : delete_rules(session, rules));
-  show_rules(session.out, removed);
   if (options.dry_run) session.report.close_with("dry run: these rules would be removed");
-  return acl::note_opened_resources(session, removed);
+  if (const Status noted = acl::note_opened_resources(session, removed); !noted)
+    session.report.end_early(noted.error());
+  return acl::as_listed(removed);
 }
 
-Status acl_check(Session& session, const AclOptions& options) {
+Result<std::vector<AclVerdict>> acl_check(Session& session, const AclOptions& options) {
   using security::AclOperation;
+  if (options.principals.size() != 1) return acl::wrong("name one principal, such as User:anna");
   TRIBUTARY_ASSIGN(const AccessRules asked, rules_named(options));
   if (std::ranges::count(asked, AclOperation::kAll, &security::Rule::operation) > 0)
     return acl::wrong("no request needs 'all'; name the operations, or run 'acl show'");
   TRIBUTARY_ASSIGN(const acl::Judge judge, acl::read_judge(session));
-  acl::Verdicts verdicts;
+  std::vector<AclVerdict> verdicts;
   for (const security::Rule& right : asked) {
     // A producer works without CREATE.
     if (right.operation == AclOperation::kCreate && options.operations.empty()) continue;
@@ -330,23 +335,23 @@ Status acl_check(Session& session, const AclOptions& options) {
                                                 right.operation, security::AclResource::cluster());
       if (wide.allowed) decision = wide;
     }
-    verdicts.add(right, right.operation, decision);
+    verdicts.push_back(acl::verdict_of(right, right.operation, decision));
     if (!decision.allowed)
       session.report.failure(
           right.principal,
           fmt::format("lacks {} on {}", name_of(right.operation),
                       to_text(security::AclResource{right.resource_type, right.resource_name})));
   }
-  verdicts.show(session.out);
   const auto depends_on_host = [&](const security::Rule& rule) {
     return rule.host != security::kWildcard && acl::is_about(rule, asked.front().principal);
   };
   if (options.hosts.empty() && std::ranges::any_of(judge.all, depends_on_host))
-    session.report.note("some rules of this user are for one host only; --host takes them into account");
-  return {};
+    session.report.footnote("some rules of this user are for one host only; --host takes them into account");
+  return verdicts;
 }
 
-Status acl_show(Session& session, const AclOptions& options) {
+Result<std::vector<AclVerdict>> acl_show(Session& session, const AclOptions& options) {
+  if (options.principals.size() != 1) return acl::wrong("name one principal, such as User:anna");
   TRIBUTARY_ASSIGN(const acl::Judge judge, acl::read_judge(session));
   const std::string principal = acl::principals_of(options).front();
   const bool is_super_user = judge.authorizer.is_super_user({principal});
@@ -355,17 +360,17 @@ Status acl_show(Session& session, const AclOptions& options) {
     if (!is_super_user && acl::is_about(rule, principal))
       patterns.insert({rule.resource_type, rule.resource_name, rule.pattern, principal, rule.host, {}, {}});
   }
-  acl::Verdicts verdicts;
+  std::vector<AclVerdict> verdicts;
   for (const security::Rule& pattern : patterns) {
     for (const security::AclOperation operation : operations_of(pattern.resource_type)) {
       if (const auto decision = acl::decide(judge, pattern, operation); decision.rule != nullptr)
-        verdicts.add(pattern, operation, decision);
+        verdicts.push_back(acl::verdict_of(pattern, operation, decision));
     }
   }
   if (is_super_user) {
-    verdicts.add(
+    verdicts.push_back(acl::verdict_of(
         {security::AclResourceType::kAny, "*", security::AclPattern::kLiteral, principal, "*", {}, {}},
-        security::AclOperation::kAll, {true, security::Decision::Reason::kSuperUser});
+        security::AclOperation::kAll, {true, security::Decision::Reason::kSuperUser}));
   } else if (judge.authorizer.allows_by_default()) {
     session.report.note(
         "allow.everyone.if.no.acl.found is true: everybody may also do everything with resources that no "
@@ -373,8 +378,7 @@ Status acl_show(Session& session, const AclOptions& options) {
   } else if (verdicts.empty()) {
     session.report.note(fmt::format("no rule is about {}, so it may do nothing", principal));
   }
-  verdicts.show(session.out);
-  return {};
+  return verdicts;
 }
 
 }  // namespace tributary::ops

@@ -119,18 +119,6 @@ Result<AccessRules> delete_rules(Session& session, std::span<const Rule> rules) 
       });
 }
 
-void show_rules(Output& out, const AccessRules& rules) {
-  Table table({"PRINCIPAL", "HOST", "PERMISSION", "OPERATION", "RESOURCE-TYPE", "PATTERN", "NAME"});
-  Json json = Json::array();
-  for (const Rule& rule : rules) {
-    table.add({rule.principal, rule.host, std::string(name_of(rule.permission)),
-               std::string(name_of(rule.operation)), std::string(name_of(rule.resource_type)),
-               std::string(name_of(rule.pattern)), rule.resource_name});
-    json.push_back(to_json(rule));
-  }
-  out.show(table, json);
-}
-
 Json to_json(const Rule& rule) {
   return {{"principal", rule.principal},
           {"host", rule.host},

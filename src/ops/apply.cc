@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "declared_facts.h"
-#include "tributary/base/text.h"
 #include "tributary/declared/requests.h"
 
 namespace tributary::ops {
@@ -49,45 +48,36 @@ AppliedStatus status_after(const Difference& one, const AppliedSteps& applied, c
   return {options.dry_run ? "WOULD-CHANGE" : "CHANGED", ""};
 }
 
-void show_applied(Output& out, Report& remarks, const declared::Plan& plan, const AppliedSteps& applied,
-                  const ApplyOptions& options) {
-  const auto cell = [](const std::string& text) { return text.empty() ? "-" : text; };
-  const auto field = [](const std::string& text) { return text.empty() ? Json() : Json(text); };
-  Table table({"TYPE", "NAME", "FIELD", "ACTUAL", "DECLARED", "STATUS"});
-  Json json = Json::array();
+std::vector<AppliedDifference> report_applied(Report& report, const declared::Plan& plan,
+                                              const AppliedSteps& applied, const ApplyOptions& options) {
+  std::vector<AppliedDifference> differences;
   for (const Difference& one : plan.differences) {
     const auto [status, reason] = status_after(one, applied, options);
-    const bool was_deleted = one.step == declared::Step::kRecreate;
-    table.add({std::string(one.type()), one.name, cell(one.field),
-               was_deleted ? "(deleted)" : cell(one.actual), cell(one.declared), status});
-    json.push_back({{"type", one.type()},
-                    {"name", one.name},
-                    {"field", field(one.field)},
-                    {"actual", field(one.actual)},
-                    {"declared", field(one.declared)},
-                    {"deleted", was_deleted},
-                    {"status", status},
-                    {"reason", field(reason)},
-                    {"where", one.where}});
-    if (!reason.empty()) remarks.failure(fmt::format("{}: {}", one.where, one.title()), reason);
+    differences.push_back({std::string(one.type()), one.name, one.field, one.actual, one.declared,
+                           one.step == declared::Step::kRecreate, status, reason, one.where});
+    if (!reason.empty()) report.failure(fmt::format("{}: {}", one.where, one.title()), reason);
   }
-  out.show(table, json);
-}
-
-Result<config::Declarations> read_declarations(Report& report, const std::vector<std::string>& files) {
-  auto declarations = config::load_declarations(files, config::real_surroundings());
-  if (declarations) return declarations;
-  for (const std::string& line : split(declarations.error().message, '\n')) report.note(printable(line));
-  return fail(Errc::kInvalidArgument,
-              "nothing was changed; this command takes the files that brokers get with --config");
+  return differences;
 }
 
 }  // namespace
 
-Status apply_files(Session& session, const ApplyOptions& options) {
-  TRIBUTARY_ASSIGN(const auto declarations, read_declarations(session.report, options.files));
-  if (declarations.size() == 0)
-    return fail(Errc::kInvalidArgument, "these files declare no topics, users, acls or quotas");
+Json to_json(const AppliedDifference& difference) {
+  const auto field = [](const std::string& text) { return text.empty() ? Json() : Json(text); };
+  return {{"type", difference.type},
+          {"name", difference.name},
+          {"field", field(difference.field)},
+          {"actual", field(difference.actual)},
+          {"declared", field(difference.declared)},
+          {"deleted", difference.was_deleted},
+          {"status", difference.status},
+          {"reason", field(difference.reason)},
+          {"where", difference.where}};
+}
+
+Result<std::vector<AppliedDifference>> apply_declarations(Session& session,
+                                                          const config::Declarations& declarations,
+                                                          const ApplyOptions& options) {
   TRIBUTARY_ASSIGN(declared::Facts facts, read_declared_facts(session, declarations));
   for (auto& [name, mechanisms] : facts.users) {
     for (auto& [mechanism, password] : mechanisms)
@@ -99,18 +89,21 @@ Status apply_files(Session& session, const ApplyOptions& options) {
     if (options.passwords || one.step != declared::Step::kPassword) chosen.push_back(&one);
   AppliedSteps applied;
   const auto send = [&](auto& call) { return send_declared(session.cluster(), call, options.dry_run); };
-  Status sent = carry_out(
+  const Status sent = carry_out(
       chosen, [&](declared::AnyCall& call) { return std::visit(send, call); },
       [&](const Difference& one, const declared::Outcome& outcome) { applied[&one] = outcome; });
-  show_applied(session.out, session.report, plan, applied, options);
+  auto differences = report_applied(session.report, plan, applied, options);
   if (plan.differences.empty())
-    session.report.note(fmt::format("the cluster has all {} declarations", declarations.size()));
+    session.report.footnote(fmt::format("the cluster has all {} declarations", declarations.size()));
   if (!options.passwords && !facts.users.empty())
-    session.report.note(
+    session.report.footnote(
         "only brokers can compare passwords: 'cluster health' names those that differ from their files, "
         "and --passwords sets them");
-  if (!sent) session.report.close_with("repeat the command for the rest");
-  return sent;
+  if (!sent) {
+    session.report.end_early(sent.error());
+    session.report.close_with("repeat the command for the rest");
+  }
+  return differences;
 }
 
 }  // namespace tributary::ops

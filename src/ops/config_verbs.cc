@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "tributary/ops/configs.h"
-
 namespace tributary::ops {
 namespace {
 
@@ -38,61 +36,42 @@ Result<std::vector<ConfigResource>> resources_of(const ConfigTarget& target) {
   return resources;
 }
 
-std::string shown_synonyms(const ConfigEntry& entry) {
-  std::string text;
-  for (const ConfigSynonym& synonym : entry.synonyms) {
-    const std::string value = entry.sensitive ? "(sensitive)" : synonym.value.value_or("(null)");
-    text +=
-        fmt::format("{}{}:{}={}", text.empty() ? "" : ", ", source_name(synonym.source), synonym.name, value);
-  }
-  return text;
+std::vector<ResourceConfigs> by_resource(const std::vector<ConfigResource>& resources,
+                                         std::vector<ConfigEntries> lists) {
+  std::vector<ResourceConfigs> listed;
+  listed.reserve(resources.size());
+  for (size_t i = 0; i < resources.size(); ++i) listed.push_back({resources[i], std::move(lists[i])});
+  return listed;
 }
 
-enum class Detail { kSources, kSynonyms };
-
-void print(Session& session, const std::vector<ConfigResource>& resources,
-           const std::vector<ConfigEntries>& lists, Detail detail) {
-  Json json = Json::array();
-  Table table(detail == Detail::kSynonyms
-                  ? std::vector<std::string>{"RESOURCE", "KEY", "VALUE", "SOURCE", "SYNONYMS"}
-                  : std::vector<std::string>{"RESOURCE", "KEY", "VALUE", "SOURCE"});
-  for (size_t i = 0; i < resources.size(); ++i) {
-    Json& item = json.emplace_back(Json{{"resource_type", resources[i].type_name()},
-                                        {"resource_name", resources[i].name},
-                                        {"configs", Json::array()}});
-    for (const ConfigEntry& entry : lists[i]) {
-      std::vector<std::string> row = {resources[i].to_string(), entry.name, shown_value(entry),
-                                      std::string(source_name(entry.source))};
-      if (detail == Detail::kSynonyms) row.push_back(shown_synonyms(entry));
-      table.add(std::move(row));
-      item["configs"].push_back(to_json(entry));
-    }
-  }
-  session.out.show(table, json);
-}
-
-Status change(Session& session, const ConfigChangeOptions& options,
-              const std::vector<ConfigChange>& changes) {
+Result<std::vector<ConfigOutcome>> change(Session& session, const ConfigChangeOptions& options,
+                                          const std::vector<ConfigChange>& changes) {
   TRIBUTARY_ASSIGN(const auto resources, resources_of(options.target));
+  if (changes.empty()) return fail(Errc::kInvalidArgument, "nothing to change; name a setting");
   return alter_configs(session, resources, changes,
                        options.dry_run ? Commitment::kDryRun : Commitment::kReally);
 }
 
 }  // namespace
 
-Status config_list(Session& session, const ConfigListOptions& options) {
+Json to_json(const ResourceConfigs& listed) {
+  return {{"resource_type", listed.resource.type_name()},
+          {"resource_name", listed.resource.name},
+          {"configs", to_json(listed.configs)}};
+}
+
+Result<std::vector<ResourceConfigs>> config_list(Session& session, const ConfigListOptions& options) {
   TRIBUTARY_ASSIGN(const auto resources, resources_of(options.target));
   TRIBUTARY_ASSIGN(auto lists, describe_configs(session, resources, {}));
   if (!options.all) {
     for (auto& list : lists) std::erase_if(list, [](const ConfigEntry& entry) { return entry.is_default(); });
   }
-  print(session, resources, lists, Detail::kSources);
-  return {};
+  return by_resource(resources, std::move(lists));
 }
 
-Status config_get(Session& session, const ConfigListOptions& options) {
+Result<std::vector<ResourceConfigs>> config_get(Session& session, const ConfigListOptions& options) {
   TRIBUTARY_ASSIGN(const auto resources, resources_of(options.target));
-  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, resources, options.keys));
+  TRIBUTARY_ASSIGN(auto lists, describe_configs(session, resources, options.keys));
   const bool failed = session.report.failed();  // then the failure explains why settings are missing
   for (size_t i = 0; i < resources.size() && !failed; ++i) {
     for (const std::string& key : options.keys) {
@@ -101,11 +80,10 @@ Status config_get(Session& session, const ConfigListOptions& options) {
       }
     }
   }
-  print(session, resources, lists, Detail::kSynonyms);
-  return {};
+  return by_resource(resources, std::move(lists));
 }
 
-Status config_set(Session& session, const ConfigChangeOptions& options) {
+Result<std::vector<ConfigOutcome>> config_set(Session& session, const ConfigChangeOptions& options) {
   const auto& items = options.items;
   // This is rpk's form: set KEY VALUE
   if (items.size() == 2 && items[0].find('=') == std::string::npos) {
@@ -115,7 +93,7 @@ Status config_set(Session& session, const ConfigChangeOptions& options) {
   return change(session, options, changes);
 }
 
-Status config_unset(Session& session, const ConfigChangeOptions& options) {
+Result<std::vector<ConfigOutcome>> config_unset(Session& session, const ConfigChangeOptions& options) {
   std::vector<ConfigChange> changes;
   changes.reserve(options.items.size());
   for (const std::string& key : options.items) changes.push_back({ConfigOperation::kDelete, key, {}});

@@ -121,11 +121,6 @@ std::string_view source_name(int8_t source) {
                                                                    : kNames[0];
 }
 
-std::string shown_value(const ConfigEntry& entry) {
-  if (entry.sensitive) return "(sensitive)";
-  return entry.value.value_or("(null)");
-}
-
 Json to_json(const ConfigEntry& entry) {
   const auto value = [](const std::optional<std::string>& text) {
     return text ? Json(*text) : Json(nullptr);
@@ -215,25 +210,27 @@ Status change_configs(Cluster& cluster, const std::vector<ConfigResource>& resou
   return {};
 }
 
-Status alter_configs(Session& session, const std::vector<ConfigResource>& resources,
-                     const std::vector<ConfigChange>& changes, Commitment commitment) {
+Json to_json(const ConfigOutcome& outcome) {
+  Json json = {{"resource_type", outcome.resource.type_name()}, {"resource_name", outcome.resource.name}};
+  put_error(json, outcome.error, outcome.message);
+  return json;
+}
+
+Result<std::vector<ConfigOutcome>> alter_configs(Session& session,
+                                                 const std::vector<ConfigResource>& resources,
+                                                 const std::vector<ConfigChange>& changes,
+                                                 Commitment commitment) {
   std::vector<ConfigOutcome> outcomes;
   const Status status = change_configs(session.cluster(), resources, changes, commitment, outcomes);
-  if (!status && outcomes.empty()) return status;
-  Table table({"RESOURCE", "STATUS"});
-  Json json = Json::array();
+  if (!status && outcomes.empty()) return tl::unexpected(status.error());
   for (const auto& [resource, error, message] : outcomes) {
-    const bool ok = error == wire::ErrorCode::kNone;
-    if (ok) table.add({resource.to_string(), commitment == Commitment::kDryRun ? "VALID" : "OK"});
-    if (!ok) session.report.failure(resource.to_string(), error, message);
-    Json& item =
-        json.emplace_back(Json{{"resource_type", resource.type_name()}, {"resource_name", resource.name}});
-    put_error(item, error, message);
+    if (error != wire::ErrorCode::kNone) session.report.failure(resource.to_string(), error, message);
   }
-  session.out.show(table, json);
-  if (!status)
+  if (!status) {
+    session.report.end_early(status.error());
     session.report.close_with(fmt::format("{} of {} resources answered", outcomes.size(), resources.size()));
-  return status;
+  }
+  return outcomes;
 }
 
 }  // namespace tributary::ops

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "tributary/base/parse_number.h"
-#include "tributary/ops/cluster_verbs.h"
 #include "tributary/wire/messages/list_groups.h"
 #include "tributary/wire/messages/update_features.h"
 
@@ -142,67 +141,69 @@ Status wait_for_levels(Cluster& cluster, int32_t broker, const FeatureLevels& le
   return fail(Errc::kBusy, "it still has the old ones");
 }
 
-void show_levels(Output& out, const FeatureLevels& levels, const std::vector<Feature>& before) {
-  Table table({"FEATURE", "FROM", "TO"});
-  Json json = Json::array();
-  for (const auto& [name, level] : levels) {
-    const int16_t old = feature_in(before, name).finalized;
-    table.add({name, std::to_string(old), std::to_string(level)});
-    json.push_back({{"name", name}, {"previous_level", old}, {"level", level}});
-  }
-  out.show(table, json);
-}
-
 void tell_consequences(Report& report, const FeatureLevels& levels, const std::vector<Feature>& before) {
   std::string way_back;
   for (const auto& [name, level] : levels) {
     const int16_t old = feature_in(before, name).finalized;
     const KnownFeature known = known_feature(name);
-    if (level < old && !known.after_downgrade.empty()) report.note(known.after_downgrade);
+    if (level < old && !known.after_downgrade.empty()) report.footnote(std::string(known.after_downgrade));
     if (level > old && known.default_upgrade > 0) way_back += fmt::format(" {}={}", name, old);
     if (level > old && name == "metadata.version")
-      report.note("metadata.version cannot be lowered past a level that has changed the format");
+      report.footnote("metadata.version cannot be lowered past a level that has changed the format");
   }
   if (way_back.empty()) return;
-  report.note(
+  report.footnote(
       "older versions do not start with these levels. To lower them again: tributary feature downgrade" +
       way_back);
-  report.note(
+  report.footnote(
       "that does not roll back what clients have used meanwhile: older versions serve neither transactional "
       "ids nor groups of the new protocols");
 }
 
 }  // namespace
 
-Status feature_list(Session& session, const FeatureListOptions&) {
-  TRIBUTARY_ASSIGN(const auto features, session.cluster().features());
-  Table table({"FEATURE", "LEVEL", "SUPPORTED", "FOR"});
-  Json json = Json::array();
-  for (const Feature& one : features) {
-    if (one.name.starts_with("tributary.")) continue;  // these never get a level
-    table.add({one.name, std::to_string(one.finalized),
-               fmt::format("{}-{}", one.supported_min, one.supported_max),
-               std::string(known_feature(one.name).purpose)});
-    json.push_back({{"name", one.name},
-                    {"level", one.finalized},
-                    {"supported_min", one.supported_min},
-                    {"supported_max", one.supported_max}});
-  }
-  session.out.show(table, json);
-  TRIBUTARY_ASSIGN(const FeatureLevels missing, wanted_levels({}, features));
-  if (!missing.empty())
-    session.report.note("to turn on the new protocols of groups and transactions: tributary feature upgrade");
-  return {};
+Json to_json(const ListedFeature& listed) {
+  const Feature& one = listed.feature;
+  return {{"name", one.name},
+          {"level", one.finalized},
+          {"supported_min", one.supported_min},
+          {"supported_max", one.supported_max}};
 }
 
-Status feature_change(Session& session, const FeatureChangeOptions& options) {
+Json to_json(const ChangedLevel& changed) {
+  return {{"name", changed.name}, {"previous_level", changed.previous}, {"level", changed.level}};
+}
+
+Json to_json(const FeatureChange& change) { return to_json(change.levels); }
+
+Json to_json(const FeatureSetting& setting) {
+  Json json = {{"name", setting.name}, {"level", setting.level}};
+  put_error(json, setting.error, setting.message);
+  return json;
+}
+
+Result<std::vector<ListedFeature>> feature_list(Session& session, const FeatureListOptions&) {
+  TRIBUTARY_ASSIGN(const auto features, session.cluster().features());
+  std::vector<ListedFeature> listed;
+  for (const Feature& one : features) {
+    if (one.name.starts_with("tributary.")) continue;  // these never get a level
+    listed.push_back({one, std::string(known_feature(one.name).purpose)});
+  }
+  TRIBUTARY_ASSIGN(const FeatureLevels missing, wanted_levels({}, features));
+  if (!missing.empty())
+    session.report.footnote(
+        "to turn on the new protocols of groups and transactions: tributary feature upgrade");
+  return listed;
+}
+
+Result<FeatureChange> feature_change(Session& session, const FeatureChangeOptions& options) {
   Cluster& cluster = session.cluster();
   TRIBUTARY_ASSIGN(const auto before, cluster.features());
   TRIBUTARY_ASSIGN(const FeatureLevels levels, wanted_levels(options.levels, before));
+  FeatureChange change;
   if (levels.empty()) {
-    show_levels(session.out, levels, before);
-    session.report.note("the new protocols of groups and transactions are on already");
-    return {};
+    session.report.footnote("the new protocols of groups and transactions are on already");
+    return change;
   }
   TRIBUTARY_ASSIGN(const Metadata metadata, cluster.metadata(std::vector<std::string>{}));
   if (options.downgrade && !options.force) TRIBUTARY_TRY(check_no_group_fails(cluster, metadata, levels));
@@ -216,35 +217,40 @@ Status feature_change(Session& session, const FeatureChangeOptions& options) {
     if (outcome.error == wire::ErrorCode::kInvalidUpdateVersion &&
         outcome.message.find(" support") != std::string::npos)
       name_old_brokers(session, metadata, levels);
-    return {};
+    return change;
   }
-  show_levels(session.out, levels, before);
+  for (const auto& [name, level] : levels)
+    change.levels.push_back({name, feature_in(before, name).finalized, level});
   tell_consequences(session.report, levels, before);
   if (options.dry_run) {
-    session.report.note("dry run: nothing has changed");
-    return {};
+    session.report.footnote("dry run: nothing has changed");
+    return change;
   }
-  for (const BrokerInfo& broker : metadata.brokers) {
-    if (const Status known = wait_for_levels(cluster, broker.id, levels); !known)
-      session.report.failure(
-          fmt::format("the levels are changed, but broker {} has not confirmed them", broker.id),
-          known.error().message);
-  }
-  return {};
+  for (const BrokerInfo& broker : metadata.brokers) change.brokers.push_back(broker.id);
+  return change;
 }
 
-Status cluster_set_feature(Session& session, const ClusterFeatureOptions& options) {
+void await_feature_change(Session& session, const FeatureChange& change) {
+  FeatureLevels levels;
+  for (const ChangedLevel& changed : change.levels) levels[changed.name] = changed.level;
+  for (const int32_t broker : change.brokers) {
+    if (const Status known = wait_for_levels(session.cluster(), broker, levels); !known)
+      session.report.failure(
+          fmt::format("the levels are changed, but broker {} has not confirmed them", broker),
+          known.error().message);
+  }
+}
+
+Result<std::vector<FeatureSetting>> cluster_set_feature(Session& session,
+                                                        const ClusterFeatureOptions& options) {
   const FeatureLevels levels{{options.name, options.level}};
   TRIBUTARY_ASSIGN(const auto outcome, update_features(session.cluster(), levels, options.downgrade, false));
-  Json row{{"name", options.name}, {"level", options.level}};
-  put_error(row, outcome.error, outcome.message);
-  if (session.out.json()) session.out.print_json(Json::array({row}));
   if (outcome.error != wire::ErrorCode::kNone) {
     session.report.failure(options.name, outcome.error, outcome.message);
   } else {
-    session.report.note(fmt::format("{} is {} now", options.name, options.level));
+    session.report.footnote(fmt::format("{} is {} now", options.name, options.level));
   }
-  return {};
+  return std::vector<FeatureSetting>{{options.name, options.level, outcome.error, outcome.message}};
 }
 
 }  // namespace tributary::ops

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "tributary/base/text.h"
 #include "tributary/ops/group_verbs.h"
 #include "tributary/ops/groups.h"
 #include "tributary/wire/messages/delete_groups.h"
@@ -41,55 +42,62 @@ wire::OffsetDeleteRequest to_request(const std::string& group,
   return request;
 }
 
-void print(Session& session, const wire::OffsetDeleteResponse& response) {
-  Table table({"TOPIC", "PARTITION", "STATUS"});
-  Json json = Json::array();
-  for (const auto& topic : response.topics) {
-    for (const auto& p : topic.partitions) {
-      const bool ok = p.error_code == wire::ErrorCode::kNone;
-      if (ok) table.add({std::string(topic.name), std::to_string(p.partition_index), "OK"});
-      if (!ok)
-        session.report.failure(fmt::format("{} partition {}", topic.name, p.partition_index), p.error_code);
-      json.push_back(
-          {{"topic", topic.name}, {"partition", p.partition_index}, {"error", error_json(p.error_code)}});
-    }
-  }
-  session.out.show(table, json);
+Result<wire::ErrorCode> delete_group(Cluster& cluster, const std::string& name) {
+  wire::DeleteGroupsRequest request;
+  request.groups_names = {name};
+  const auto code_of = [](const wire::DeleteGroupsResponse& response) {
+    return response.results.empty() ? wire::ErrorCode::kNone : response.results.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   cluster.ask_coordinator<wire::DeleteGroupsResponse>(name, request, code_of));
+  return code_of(*answer);
+}
+
+// Returns what the coordinator would answer.
+Result<wire::ErrorCode> preview_group_deletion(Session& session, const std::string& name) {
+  TRIBUTARY_ASSIGN(const GroupInfo group, describe_group(session.cluster(), name));
+  if (group.error != wire::ErrorCode::kNone) return group.error;
+  if (!group.members.empty()) return wire::ErrorCode::kNonEmptyGroup;
+  TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), name));
+  session.report.footnote(
+      fmt::format("group {} would be deleted, with its committed offsets of {} partition{}", printable(name),
+                  offsets.size(), offsets.size() == 1 ? "" : "s"));
+  return wire::ErrorCode::kNone;
 }
 
 }  // namespace
 
-Status group_delete(Session& session, const GroupDeleteOptions& options) {
-  TRIBUTARY_ASSIGN(const auto names, find_groups(session, options.groups.names, options.groups.regex));
-  Table table({"GROUP", "STATUS"});
-  Json json = Json::array();
-  const auto code_of = [](const wire::DeleteGroupsResponse& response) {
-    return response.results.empty() ? wire::ErrorCode::kNone : response.results.front().error_code;
-  };
-  Status status;
-  auto name = names.begin();
-  for (; name != names.end() && status; ++name) {
-    wire::DeleteGroupsRequest request;
-    request.groups_names = {*name};
-    const auto answer =
-        session.cluster().ask_coordinator<wire::DeleteGroupsResponse>(*name, request, code_of);
-    if (!answer) {
-      if (ends_the_run(answer.error())) status = tl::unexpected(answer.error());
-      if (status) session.report.failure(*name, answer.error().message);
-      continue;
-    }
-    const wire::ErrorCode code = code_of(**answer);
-    if (code == wire::ErrorCode::kNone) table.add({*name, "OK"});
-    if (code != wire::ErrorCode::kNone) session.report.failure(*name, code);
-    json.push_back({{"group", *name}, {"error", error_json(code)}});
-  }
-  session.out.show(table, json);
-  if (name != names.end())
-    session.report.close_with(fmt::format("not deleted: {}", fmt::join(name, names.end(), ", ")));
-  return status;
+Json to_json(const DeletedGroup& group) {
+  return {{"group", group.name}, {"error", error_json(group.error)}};
 }
 
-Status group_offset_delete(Session& session, const GroupOffsetDeleteOptions& options) {
+Json to_json(const DeletedOffset& offset) {
+  return {{"topic", offset.id.first}, {"partition", offset.id.second}, {"error", error_json(offset.error)}};
+}
+
+Result<std::vector<DeletedGroup>> group_delete(Session& session, const GroupDeleteOptions& options) {
+  TRIBUTARY_ASSIGN(const auto names, find_groups(session, options.groups.names, options.groups.regex));
+  std::vector<DeletedGroup> deleted;
+  auto name = names.begin();
+  for (; name != names.end() && !session.report.early_end(); ++name) {
+    const auto code =
+        options.dry_run ? preview_group_deletion(session, *name) : delete_group(session.cluster(), *name);
+    if (code) {
+      if (*code != wire::ErrorCode::kNone) session.report.failure(*name, *code);
+      deleted.push_back({*name, *code});
+    } else if (ends_the_run(code.error())) {
+      session.report.end_early(code.error());
+    } else {
+      session.report.failure(*name, code.error().message);
+    }
+  }
+  if (name != names.end() && !options.dry_run)
+    session.report.close_with(fmt::format("not deleted: {}", fmt::join(name, names.end(), ", ")));
+  return deleted;
+}
+
+Result<std::vector<DeletedOffset>> group_offset_delete(Session& session,
+                                                       const GroupOffsetDeleteOptions& options) {
   std::vector<PartitionChoice> choices;
   for (const std::string& text : options.topics) {
     TRIBUTARY_ASSIGN(PartitionChoice choice, parse_partition_choice(text));
@@ -97,17 +105,24 @@ Status group_offset_delete(Session& session, const GroupOffsetDeleteOptions& opt
   }
   TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), options.group));
   const auto chosen = chosen_offsets(session, offsets, choices);
-  if (chosen.empty()) return {};
+  std::vector<DeletedOffset> deleted;
+  if (chosen.empty()) return deleted;
   const auto request = to_request(options.group, chosen);
   const auto code_of = [](const wire::OffsetDeleteResponse& response) { return response.error_code; };
   TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask_coordinator<wire::OffsetDeleteResponse>(
                                           options.group, request, code_of));
   if (answer->error_code != wire::ErrorCode::kNone) {
     session.report.failure(fmt::format("group {}", options.group), answer->error_code);
-    return {};
+    return deleted;
   }
-  print(session, *answer);
-  return {};
+  for (const auto& topic : answer->topics) {
+    for (const auto& p : topic.partitions) {
+      if (p.error_code != wire::ErrorCode::kNone)
+        session.report.failure(fmt::format("{} partition {}", topic.name, p.partition_index), p.error_code);
+      deleted.push_back({{std::string(topic.name), p.partition_index}, p.error_code});
+    }
+  }
+  return deleted;
 }
 
 }  // namespace tributary::ops

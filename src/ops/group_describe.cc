@@ -1,49 +1,19 @@
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <set>
 
-#include "tributary/base/text.h"
 #include "tributary/ops/group_verbs.h"
 #include "tributary/ops/groups.h"
 
 namespace tributary::ops {
 namespace {
 
-constexpr int32_t kEpochOfStoppedStaticMember = -2;
-
-// A row is a partition with a committed offset or with a member that reads it.
-struct Row {
-  PartitionId id;
-  std::optional<Offset> committed;
-  ListedOffset end;
-  const GroupMember* member = nullptr;
-
-  std::optional<Offset> lag() const {
-    if (!committed || end.offset < 0) return std::nullopt;
-    return std::max<Offset>(0, end.offset - *committed);
-  }
-};
-
-struct DescribedGroup {
-  GroupInfo group;
-  std::vector<Row> rows;
-
-  Offset total_lag() const {
-    Offset total = 0;
-    for (const Row& row : rows) total += row.lag().value_or(0);
-    return total;
-  }
-};
-
-using Rows = std::map<PartitionId, Row>;
+using Rows = std::map<PartitionId, GroupPartition>;
 
 Rows committed_and_assigned(const GroupInfo& group, const CommittedOffsets& committed) {
   Rows rows;
   for (const auto& [id, offset] : committed) rows[id].committed = offset.offset;
-  for (const GroupMember& member : group.members) {
-    for (const TopicPartitions& topic : member.assignment) {
-      for (const int32_t partition : topic.partitions) rows[{topic.topic, partition}].member = &member;
+  for (size_t i = 0; i < group.members.size(); ++i) {
+    for (const TopicPartitions& topic : group.members[i].assignment) {
+      for (const int32_t partition : topic.partitions) rows[{topic.topic, partition}].member = i;
     }
   }
   return rows;
@@ -73,66 +43,33 @@ Result<DescribedGroup> read_group(Session& session, const std::string& name) {
   for (auto& [id, row] : rows) {
     row.id = id;
     const auto end = ends.find(id);
-    row.end = end == ends.end() ? ListedOffset{wire::ErrorCode::kUnknownTopicOrPartition} : end->second;
-    described.rows.push_back(row);
+    row.error = end == ends.end() ? wire::ErrorCode::kUnknownTopicOrPartition : end->second.error;
+    if (end != ends.end() && end->second.offset >= 0) row.end = end->second.offset;
+    described.partitions.push_back(std::move(row));
   }
   return described;
 }
 
-std::string shown(const std::optional<Offset>& offset) { return offset ? std::to_string(*offset) : "-"; }
-Json number_json(const std::optional<Offset>& offset) { return offset ? Json(*offset) : Json(nullptr); }
-std::optional<Offset> end_of(const Row& row) {
-  return row.end.offset < 0 ? std::nullopt : std::optional(row.end.offset);
+}  // namespace
+
+std::optional<Offset> GroupPartition::lag() const {
+  if (!committed || !end) return std::nullopt;
+  return std::max<Offset>(0, *end - *committed);
 }
 
-void print_summary(Output& out, const DescribedGroup& d) {
-  out.print(to_lines({{"GROUP", d.group.name},
-                      {"COORDINATOR", std::to_string(d.group.coordinator)},
-                      {"STATE", d.group.state},
-                      {"TYPE", d.group.type},
-                      {"ASSIGNOR", d.group.assignor.empty() ? "-" : d.group.assignor},
-                      {"MEMBERS", std::to_string(d.group.members.size())},
-                      {"TOTAL-LAG", std::to_string(d.total_lag())}}));
-}
-
-void print_members(Output& out, const DescribedGroup& d) {
-  Table table({"MEMBER-ID", "INSTANCE-ID", "CLIENT-ID", "HOST", "ASSIGNMENT"});
-  for (const GroupMember& member : d.group.members) {
-    std::string assignment;
-    for (const TopicPartitions& topic : member.assignment) {
-      assignment +=
-          fmt::format("{}{}:{}", assignment.empty() ? "" : " ", topic.topic, join(topic.partitions, ","));
-    }
-    if (!member.active_tasks.empty())
-      assignment += fmt::format(" (tasks {})", fmt::join(member.active_tasks, ","));
-    if (!member.standby_tasks.empty())
-      assignment += fmt::format(" (standby {})", fmt::join(member.standby_tasks, ","));
-    if (member.epoch == kEpochOfStoppedStaticMember) assignment += " (stopped; kept until its session ends)";
-    table.add({member.id, member.instance_id.value_or("-"), member.client_id, member.host,
-               assignment.empty() ? "-" : assignment});
-  }
-  out.print(table);
-}
-
-void print_offsets(Output& out, const DescribedGroup& d) {
-  Table table(
-      {"TOPIC", "PARTITION", "CURRENT-OFFSET", "END-OFFSET", "LAG", "MEMBER-ID", "CLIENT-ID", "HOST"});
-  for (const Row& row : d.rows) {
-    const GroupMember* member = row.member;
-    table.add({row.id.first, std::to_string(row.id.second), shown(row.committed), shown(end_of(row)),
-               shown(row.lag()), member ? member->id : "", member ? member->client_id : "",
-               member ? member->host : ""});
-  }
-  if (!table.empty()) out.print(table);
+Offset DescribedGroup::total_lag() const {
+  Offset total = 0;
+  for (const GroupPartition& partition : partitions) total += partition.lag().value_or(0);
+  return total;
 }
 
 Json to_json(const GroupMember& member) {
   Json json = {{"member_id", member.id},
-               {"instance_id", member.instance_id ? Json(*member.instance_id) : Json(nullptr)},
+               {"instance_id", or_null(member.instance_id)},
                {"client_id", member.client_id},
                {"host", member.host},
                {"topics", member.topics},
-               {"epoch", number_json(member.epoch)},
+               {"epoch", or_null(member.epoch)},
                {"active_tasks", member.active_tasks},
                {"standby_tasks", member.standby_tasks},
                {"assignment", Json::array()}};
@@ -142,60 +79,48 @@ Json to_json(const GroupMember& member) {
   return json;
 }
 
-Json to_json(const DescribedGroup& d) {
-  Json json = {{"group", d.group.name},
-               {"coordinator", d.group.coordinator},
-               {"state", d.group.state},
-               {"type", d.group.type},
-               {"assignor", d.group.assignor},
-               {"total_lag", d.total_lag()},
-               {"members", Json::array()},
+Json to_json(const DescribedGroup& described) {
+  Json json = {{"group", described.group.name},
+               {"coordinator", described.group.coordinator},
+               {"state", described.group.state},
+               {"type", described.group.type},
+               {"assignor", described.group.assignor},
+               {"total_lag", described.total_lag()},
+               {"members", to_json(described.group.members)},
                {"offsets", Json::array()},
-               {"epoch", number_json(d.group.epoch)}};
-  for (const GroupMember& member : d.group.members) json["members"].push_back(to_json(member));
-  for (const Row& row : d.rows) {
-    json["offsets"].push_back({{"topic", row.id.first},
-                               {"partition", row.id.second},
-                               {"committed_offset", number_json(row.committed)},
-                               {"end_offset", number_json(end_of(row))},
-                               {"lag", number_json(row.lag())},
-                               {"member_id", row.member ? Json(row.member->id) : Json(nullptr)},
-                               {"error", error_json(row.end.error)}});
+               {"epoch", or_null(described.group.epoch)}};
+  for (const GroupPartition& row : described.partitions) {
+    json["offsets"].push_back(
+        {{"topic", row.id.first},
+         {"partition", row.id.second},
+         {"committed_offset", or_null(row.committed)},
+         {"end_offset", or_null(row.end)},
+         {"lag", or_null(row.lag())},
+         {"member_id", row.member ? Json(described.group.members[*row.member].id) : Json(nullptr)},
+         {"error", error_json(row.error)}});
   }
   return json;
 }
 
-void print(Output& out, const GroupDescribeOptions& options, const DescribedGroup& d) {
-  const bool chosen = options.summary || options.members || options.offsets;
-  if (!chosen || options.summary) print_summary(out, d);
-  if (options.members) print_members(out, d);
-  if (!chosen && !d.rows.empty()) out.print("\n");
-  if (!chosen || options.offsets) print_offsets(out, d);
-}
-
-}  // namespace
-
-Status group_describe(Session& session, const GroupDescribeOptions& options) {
+Result<std::vector<DescribedGroup>> group_describe(Session& session, const GroupDescribeOptions& options) {
   TRIBUTARY_ASSIGN(const auto names, find_groups(session, options.groups.names, options.groups.regex));
-  Json json = Json::array();
+  std::vector<DescribedGroup> groups;
   for (const std::string& name : names) {
-    const auto described = read_group(session, name);
+    auto described = read_group(session, name);
+    if (!described && ends_the_run(described.error())) {
+      if (groups.empty()) return tl::unexpected(described.error());
+      session.report.end_early(described.error());
+      break;
+    }
     if (!described) {
-      if (ends_the_run(described.error())) return tl::unexpected(described.error());
       session.report.failure(name, described.error().message);
-      continue;
+    } else if (described->group.error != wire::ErrorCode::kNone) {
+      session.report.failure(name, described->group.error, described->group.message);
+    } else {
+      groups.push_back(std::move(*described));
     }
-    const DescribedGroup& d = *described;
-    if (d.group.error != wire::ErrorCode::kNone) {
-      session.report.failure(name, d.group.error, d.group.message);
-      continue;
-    }
-    if (!session.out.json() && !json.empty()) session.out.print("\n");
-    json.push_back(to_json(d));
-    if (!session.out.json()) print(session.out, options, d);
   }
-  if (session.out.json()) session.out.print_json(json);
-  return {};
+  return groups;
 }
 
 }  // namespace tributary::ops

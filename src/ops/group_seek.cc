@@ -1,17 +1,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
-#include <sstream>
 
-#include "offset_file.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/ops/group_verbs.h"
 #include "tributary/ops/groups.h"
 #include "tributary/ops/spans.h"
-#include "tributary/ops/text_file.h"
 #include "typed_time.h"
 
 namespace tributary::ops {
@@ -24,28 +22,12 @@ struct Target {
   std::optional<std::map<PartitionId, Offset>> positions;  // come from a file or another group
 };
 
-struct Move {
-  PartitionId id;
-  std::optional<Offset> prior;
-  Offset next = 0;
-  wire::ErrorCode error{};
-};
-
 Result<OffsetBound> parse_to(std::string_view text, TimestampMs now) {
   if (text.starts_with('@')) return parse_offset_bound(text, now);
   if (text == "start" || text == "earliest") return OffsetBound{OffsetBound::Kind::kStart, 0};
   if (text == "end" || text == "latest") return OffsetBound{OffsetBound::Kind::kEnd, 0};
   TRIBUTARY_ASSIGN(const TimestampMs time, parse_typed_time(text, now));
   return OffsetBound{OffsetBound::Kind::kTimestamp, time};
-}
-
-Result<Target> positions_of(const std::string& file) {
-  TRIBUTARY_ASSIGN(const std::string text, read_text_file(file));
-  std::istringstream in(text);
-  auto offsets = parse_offset_file(in);
-  if (!offsets) return fail(offsets.error().code, fmt::format("{}: {}", file, offsets.error().message));
-  if (offsets->empty()) return fail(Errc::kInvalidArgument, fmt::format("{} contains no offsets", file));
-  return Target{{}, {}, std::move(*offsets)};
 }
 
 Result<Target> positions_of_group(Cluster& cluster, const std::string& group) {
@@ -58,7 +40,16 @@ Result<Target> positions_of_group(Cluster& cluster, const std::string& group) {
 }
 
 Result<Target> target_of(Session& session, const GroupSeekOptions& options) {
-  if (!options.to_file.empty()) return positions_of(options.to_file);
+  const std::array given = {options.to_positions.has_value(),
+                            !options.to_group.empty(),
+                            !options.shift_by.empty(),
+                            options.to_offset >= 0,
+                            options.to_earliest,
+                            options.to_latest,
+                            !options.to.empty(),
+                            !options.to_datetime.empty()};
+  if (std::ranges::count(given, true) > 1) return fail(Errc::kInvalidArgument, "give only one new position");
+  if (options.to_positions) return Target{{}, {}, options.to_positions};
   if (!options.to_group.empty()) return positions_of_group(session.cluster(), options.to_group);
   if (!options.shift_by.empty()) {
     const auto shift = parse_number<int64_t>(options.shift_by);
@@ -128,11 +119,11 @@ std::optional<Offset> next_offset(const Target& target, const PartitionId& id,
   return std::clamp(found->second, span.start, std::max(span.start, span.end));
 }
 
-Result<std::vector<Move>> plan(Session& session, const Metadata& topics, const Target& target,
-                               const CommittedOffsets& committed) {
+Result<std::vector<MovedOffset>> plan(Session& session, const Metadata& topics, const Target& target,
+                                      const CommittedOffsets& committed) {
   TRIBUTARY_ASSIGN(const Spans spans,
                    list_spans(session.cluster(), topics, target.bound.value_or(OffsetBound{})));
-  std::vector<Move> moves;
+  std::vector<MovedOffset> moves;
   for (const auto& [id, entry] : spans) {
     std::optional<Offset> prior;
     if (const auto found = committed.find(id); found != committed.end()) prior = found->second.offset;
@@ -146,45 +137,36 @@ Result<std::vector<Move>> plan(Session& session, const Metadata& topics, const T
   return moves;
 }
 
-Status commit(Cluster& cluster, const std::string& group, std::vector<Move>& moves) {
+Status commit(Cluster& cluster, const std::string& group, std::vector<MovedOffset>& moves) {
   std::map<PartitionId, Offset> offsets;
-  for (const Move& move : moves) offsets[move.id] = move.next;
+  for (const MovedOffset& move : moves) offsets[move.id] = move.next;
   TRIBUTARY_ASSIGN(const auto codes, commit_offsets(cluster, group, offsets));
-  for (Move& move : moves) move.error = codes.at(move.id);
+  for (MovedOffset& move : moves) move.error = codes.at(move.id);
   return {};
-}
-
-void print(Output& out, Report& remarks, const std::vector<Move>& moves) {
-  Table table({"TOPIC", "PARTITION", "PRIOR-OFFSET", "NEW-OFFSET"});
-  Json json = Json::array();
-  for (const Move& move : moves) {
-    const auto& [topic, partition] = move.id;
-    if (move.error != wire::ErrorCode::kNone) {
-      remarks.failure(fmt::format("{} partition {}", topic, partition), move.error);
-    } else {
-      table.add({topic, std::to_string(partition), move.prior ? std::to_string(*move.prior) : "-",
-                 std::to_string(move.next)});
-    }
-    json.push_back({{"topic", topic},
-                    {"partition", partition},
-                    {"prior_offset", move.prior ? Json(*move.prior) : Json(nullptr)},
-                    {"new_offset", move.next},
-                    {"error", error_json(move.error)}});
-  }
-  out.show(table, json);
 }
 
 }  // namespace
 
-Status group_seek(Session& session, const GroupSeekOptions& options) {
+Json to_json(const MovedOffset& move) {
+  return {{"topic", move.id.first},
+          {"partition", move.id.second},
+          {"prior_offset", or_null(move.prior)},
+          {"new_offset", move.next},
+          {"error", error_json(move.error)}};
+}
+
+Result<std::vector<MovedOffset>> group_seek(Session& session, const GroupSeekOptions& options) {
   TRIBUTARY_ASSIGN(const Target target, target_of(session, options));
   TRIBUTARY_TRY(refuse_active(session, options.group));
   TRIBUTARY_ASSIGN(const auto committed, committed_offsets(session.cluster(), options.group));
   TRIBUTARY_ASSIGN(const Metadata topics, partitions_to_move(session, options.topics, target, committed));
-  TRIBUTARY_ASSIGN(std::vector<Move> moves, plan(session, topics, target, committed));
+  TRIBUTARY_ASSIGN(std::vector<MovedOffset> moves, plan(session, topics, target, committed));
   if (!options.dry_run && !moves.empty()) TRIBUTARY_TRY(commit(session.cluster(), options.group, moves));
-  print(session.out, session.report, moves);
-  return {};
+  for (const MovedOffset& move : moves) {
+    if (move.error != wire::ErrorCode::kNone)
+      session.report.failure(fmt::format("{} partition {}", move.id.first, move.id.second), move.error);
+  }
+  return moves;
 }
 
 }  // namespace tributary::ops

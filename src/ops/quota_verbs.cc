@@ -14,22 +14,22 @@ using security::QuotaEntity;
 using security::QuotaKind;
 using QuotaOperations = std::vector<wire::AlterClientQuotasRequest::OpData>;
 
-struct ListedQuota {
+struct StoredQuota {
   QuotaEntity entity;
   QuotaKind kind;
   double value;
-  auto operator<=>(const ListedQuota&) const = default;
+  auto operator<=>(const StoredQuota&) const = default;
 };
 
 std::string_view quota_key(QuotaKind kind) { return security::kQuotaKeys[static_cast<size_t>(kind)]; }
 
-Result<std::vector<ListedQuota>> read_listed_quotas(Session& session) {
+Result<std::vector<StoredQuota>> read_stored_quotas(Session& session) {
   TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask<wire::DescribeClientQuotasResponse>(
                                           kAnyBroker, wire::DescribeClientQuotasRequest{}));
   if (answer->error_code != wire::ErrorCode::kNone)
     return fail(Errc::kDenied, fmt::format("cannot list the quotas: {}",
                                            describe(answer->error_code, answer->error_message.value_or(""))));
-  std::vector<ListedQuota> quotas;
+  std::vector<StoredQuota> quotas;
   if (!answer->entries) return quotas;
   for (const auto& entry : *answer->entries) {
     QuotaEntity entity;
@@ -43,26 +43,15 @@ Result<std::vector<ListedQuota>> read_listed_quotas(Session& session) {
   return quotas;
 }
 
-void print_quotas(Session& session, const std::vector<ListedQuota>& quotas) {
-  const auto shown = [](const std::optional<std::string>& name) {
-    return !name ? "-" : name->empty() ? "(each)" : *name;
-  };
-  const auto in_json = [](const std::optional<std::string>& name) { return name ? Json(*name) : Json(); };
-  Table table({"USER", "CLIENT-ID", "IP", "QUOTA", "VALUE"});
-  Json json = Json::array();
+std::vector<ListedQuota> list_quotas(Report& report, const std::vector<StoredQuota>& quotas) {
+  std::vector<ListedQuota> listed;
   for (const auto& [entity, kind, value] : quotas) {
     const auto ip = kind == QuotaKind::kConnections ? entity.user : std::nullopt;
-    const auto user = ip ? std::nullopt : entity.user;
-    table.add({shown(user), shown(entity.client_id), shown(ip), std::string(quota_key(kind)),
-               fmt::format("{}", value)});
-    json.push_back({{"user", in_json(user)},
-                    {"client_id", in_json(entity.client_id)},
-                    {"ip", in_json(ip)},
-                    {"quota", quota_key(kind)},
-                    {"value", value}});
+    listed.push_back(
+        {ip ? std::nullopt : entity.user, entity.client_id, ip, std::string(quota_key(kind)), value});
   }
-  session.out.show(table, json);
-  if (quotas.empty()) session.report.note("there are no such quotas");
+  if (quotas.empty()) report.footnote("there are no such quotas");
+  return listed;
 }
 
 Result<QuotaKind> parse_quota_kind(std::string_view key) {
@@ -90,9 +79,14 @@ Status check_quota_user(std::string_view user) {
               fmt::format("write the user without its type: --for-user {}", user.substr(5)));
 }
 
-Status change_quotas(Session& session, const QuotaChangeOptions& options, QuotaOperations operations) {
+Result<std::vector<QuotaOutcome>> change_quotas(Session& session, const QuotaChangeOptions& options,
+                                                QuotaOperations operations) {
   const QuotaTarget& target = options.target;
   TRIBUTARY_TRY(check_quota_user(target.user.value_or("")));
+  if (operations.empty()) return fail(Errc::kInvalidArgument, "nothing to change; name a quota");
+  if ((target.user && target.default_user) || (target.client_id && target.default_client_id) ||
+      (target.ip && target.default_ip))
+    return fail(Errc::kInvalidArgument, "a quota is for one name or for each, but not for both");
   wire::AlterClientQuotasRequest request;
   request.validate_only = options.dry_run;
   auto& entry = request.entries.emplace_back();
@@ -114,41 +108,49 @@ Status change_quotas(Session& session, const QuotaChangeOptions& options, QuotaO
   const std::string_view message =
       answer->entries.empty() ? "" : answer->entries.front().error_message.value_or("");
   if (code != wire::ErrorCode::kNone) session.report.failure("quota", code, message);
-  Table table({"QUOTA", "STATUS"});
-  Json json = Json::array();
-  for (const auto& operation : entry.ops) {
-    if (code == wire::ErrorCode::kNone)
-      table.add({std::string(operation.key), options.dry_run ? "VALID" : "OK"});
-    put_error(json.emplace_back(Json{{"quota", operation.key}}), code, message);
-  }
-  session.out.show(table, json);
-  return {};
+  std::vector<QuotaOutcome> outcomes;
+  outcomes.reserve(entry.ops.size());
+  for (const auto& operation : entry.ops)
+    outcomes.push_back({std::string(operation.key), code, std::string(message)});
+  return outcomes;
 }
 
 }  // namespace
 
-Status quota_list(Session& session, const QuotaListOptions&) {
-  TRIBUTARY_ASSIGN(const auto quotas, read_listed_quotas(session));
-  print_quotas(session, quotas);
-  return {};
+Json to_json(const ListedQuota& quota) {
+  return {{"user", or_null(quota.user)},
+          {"client_id", or_null(quota.client_id)},
+          {"ip", or_null(quota.ip)},
+          {"quota", quota.quota},
+          {"value", quota.value}};
 }
 
-Status quota_show(Session& session, const QuotaShowOptions& options) {
+Json to_json(const QuotaOutcome& outcome) {
+  Json json = {{"quota", outcome.quota}};
+  put_error(json, outcome.error, outcome.message);
+  return json;
+}
+
+Result<std::vector<ListedQuota>> quota_list(Session& session, const QuotaListOptions&) {
+  TRIBUTARY_ASSIGN(const auto quotas, read_stored_quotas(session));
+  return list_quotas(session.report, quotas);
+}
+
+Result<std::vector<ListedQuota>> quota_show(Session& session, const QuotaShowOptions& options) {
   TRIBUTARY_TRY(check_quota_user(options.user));
-  TRIBUTARY_ASSIGN(const auto quotas, read_listed_quotas(session));
+  TRIBUTARY_ASSIGN(const auto quotas, read_stored_quotas(session));
   security::QuotaTable table;
   for (const auto& [entity, kind, value] : quotas) table.set(kind, entity, value);
-  std::vector<ListedQuota> counting;
+  std::vector<StoredQuota> counting;
   for (const QuotaKind kind :
        {QuotaKind::kProduce, QuotaKind::kFetch, QuotaKind::kRequestTime, QuotaKind::kMutations}) {
     if (const auto match = table.find(kind, options.user, options.client_id))
       counting.push_back({match->set_for, kind, match->value});
   }
-  print_quotas(session, counting);
-  return {};
+  return list_quotas(session.report, counting);
 }
 
-Status quota_set(Session& session, const QuotaChangeOptions& options) {
+Result<std::vector<QuotaOutcome>> quota_set(Session& session, const QuotaChangeOptions& options) {
   QuotaOperations operations;
   for (const std::string_view item : options.items) {
     const size_t equals = std::min(item.find('='), item.size());
@@ -160,7 +162,7 @@ Status quota_set(Session& session, const QuotaChangeOptions& options) {
   return change_quotas(session, options, std::move(operations));
 }
 
-Status quota_unset(Session& session, const QuotaChangeOptions& options) {
+Result<std::vector<QuotaOutcome>> quota_unset(Session& session, const QuotaChangeOptions& options) {
   QuotaOperations operations;
   for (const std::string& key : options.items) {
     TRIBUTARY_ASSIGN(const QuotaKind kind, parse_quota_kind(key));

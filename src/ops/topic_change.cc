@@ -3,6 +3,7 @@
 
 #include "transactions.h"
 #include "tributary/ops/configs.h"
+#include "tributary/ops/spans.h"
 #include "tributary/ops/topic_verbs.h"
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/create_partitions.h"
@@ -11,26 +12,11 @@
 namespace tributary::ops {
 namespace {
 
-// Collects what a response says about each topic.
-class Results {
- public:
-  Results(Session& session, std::string done)
-      : out_(session.out), report_(session.report), done_(std::move(done)) {}
-
-  void add(std::string_view topic, wire::ErrorCode code, std::string_view message) {
-    put_error(json_.emplace_back(Json{{"name", topic}}), code, message);
-    if (code != wire::ErrorCode::kNone) return report_.failure(topic, code, message);
-    table_.add({std::string(topic), done_});
-  }
-  void show() { out_.show(table_, json_); }
-
- private:
-  Output& out_;
-  Report& report_;
-  std::string done_;
-  Table table_{{"TOPIC", "STATUS"}};
-  Json json_ = Json::array();
-};
+TopicOutcome reported_outcome(Report& report, std::string_view topic, wire::ErrorCode code,
+                              std::string_view message) {
+  if (code != wire::ErrorCode::kNone) report.failure(topic, code, message);
+  return {std::string(topic), code, std::string(message)};
+}
 
 wire::DeleteTopicsRequest delete_request(const Metadata& topics, int32_t timeout_ms) {
   wire::DeleteTopicsRequest request;
@@ -40,6 +26,48 @@ wire::DeleteTopicsRequest delete_request(const Metadata& topics, int32_t timeout
     request.topic_names.push_back(topic.name);
   }
   return request;
+}
+
+// Returns nothing unless all partitions have answered. Compaction and transaction markers make it too high.
+std::optional<uint64_t> count_offsets(const TopicInfo& topic, const Result<Spans>& spans) {
+  if (!spans) return std::nullopt;
+  uint64_t offsets = 0;
+  for (const PartitionInfo& partition : topic.partitions) {
+    const auto found = spans->find({topic.name, partition.index});
+    if (found == spans->end() || found->second.error != wire::ErrorCode::kNone) return std::nullopt;
+    const PartitionSpan& span = found->second.span;
+    if (span.start >= 0 && span.end > span.start) offsets += static_cast<uint64_t>(span.end - span.start);
+  }
+  return offsets;
+}
+
+std::string loss_of_topic(const TopicInfo& topic, std::optional<uint64_t> records) {
+  const size_t partitions = topic.partitions.size();
+  std::string held = "all its records, which cannot be counted now";
+  if (records)
+    held =
+        *records == 0 ? "no records" : fmt::format("about {} record{}", *records, *records == 1 ? "" : "s");
+  return fmt::format("topic {} would be deleted, with {} partition{} and {}", topic.name, partitions,
+                     partitions == 1 ? "" : "s", held);
+}
+
+// DeleteTopics cannot only check a request. A topic whose leaders are down can be deleted all the same.
+Result<std::vector<TopicOutcome>> preview_topic_deletion(Session& session, const Metadata& topics) {
+  TRIBUTARY_ASSIGN(const int32_t controller, session.cluster().controller());
+  const bool is_disabled =
+      read_config(session.cluster(), {ConfigResource::Type::kBroker, std::to_string(controller)},
+                  "delete.topic.enable") == "false";
+  const auto spans = list_spans(session.cluster(), topics, {});
+  if (!spans && spans.error().code == Errc::kCancelled) return tl::unexpected(spans.error());
+  std::vector<TopicOutcome> outcomes;
+  for (const TopicInfo& topic : topics.topics) {
+    const wire::ErrorCode code = is_disabled ? wire::ErrorCode::kTopicDeletionDisabled : topic.error;
+    outcomes.push_back(reported_outcome(session.report, topic.name, code,
+                                        is_disabled ? "delete.topic.enable is false" : ""));
+    if (code == wire::ErrorCode::kNone)
+      session.report.footnote(loss_of_topic(topic, count_offsets(topic, spans)));
+  }
+  return outcomes;
 }
 
 Result<std::vector<ConfigChange>> changes_of(const TopicAlterOptions& options) {
@@ -56,7 +84,13 @@ Result<std::vector<ConfigChange>> changes_of(const TopicAlterOptions& options) {
 
 }  // namespace
 
-Status topic_delete(Session& session, const TopicDeleteOptions& options) {
+Json to_json(const TopicOutcome& outcome) {
+  Json json = {{"name", outcome.name}};
+  put_error(json, outcome.error, outcome.message);
+  return json;
+}
+
+Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDeleteOptions& options) {
   Metadata found;
   if (options.if_exists && !options.topics.regex) {
     TRIBUTARY_ASSIGN(found, session.cluster().metadata(options.topics.names));
@@ -66,23 +100,22 @@ Status topic_delete(Session& session, const TopicDeleteOptions& options) {
     TRIBUTARY_ASSIGN(found, find_topics(session, options.topics.names, options.topics.regex));
   }
   TRIBUTARY_TRY(check_no_transaction_is_lost(session.cluster(), found));
-  Results results(session, "OK");
-  if (!found.topics.empty()) {
-    const auto request = delete_request(found, session.cluster().timeout_ms());
-    const auto code_of = [](const auto& response) {
-      return response.responses.empty() ? wire::ErrorCode::kNone : response.responses.front().error_code;
-    };
-    TRIBUTARY_ASSIGN(const auto answer,
-                     session.cluster().ask_controller<wire::DeleteTopicsResponse>(request, code_of));
-    for (const auto& topic : answer->responses) {
-      results.add(topic.name.value_or(""), topic.error_code, topic.error_message.value_or(""));
-    }
-  }
-  results.show();
-  return {};
+  std::vector<TopicOutcome> outcomes;
+  if (found.topics.empty()) return outcomes;
+  if (options.dry_run) return preview_topic_deletion(session, found);
+  const auto request = delete_request(found, session.cluster().timeout_ms());
+  const auto code_of = [](const auto& response) {
+    return response.responses.empty() ? wire::ErrorCode::kNone : response.responses.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask_controller<wire::DeleteTopicsResponse>(request, code_of));
+  for (const auto& topic : answer->responses)
+    outcomes.push_back(reported_outcome(session.report, topic.name.value_or(""), topic.error_code,
+                                        topic.error_message.value_or("")));
+  return outcomes;
 }
 
-Status topic_alter_config(Session& session, const TopicAlterOptions& options) {
+Result<std::vector<ConfigOutcome>> topic_alter_config(Session& session, const TopicAlterOptions& options) {
   TRIBUTARY_ASSIGN(const auto changes, changes_of(options));
   TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, options.topics.names, options.topics.regex));
   std::vector<ConfigResource> resources;
@@ -92,9 +125,13 @@ Status topic_alter_config(Session& session, const TopicAlterOptions& options) {
                        options.dry_run ? Commitment::kDryRun : Commitment::kReally);
 }
 
-Status topic_add_partitions(Session& session, const TopicAddPartitionsOptions& options) {
+Result<std::vector<TopicOutcome>> topic_add_partitions(Session& session,
+                                                       const TopicAddPartitionsOptions& options) {
+  if (options.total <= 0 && options.add <= 0)
+    return fail(Errc::kInvalidArgument, "the number of partitions must be at least 1");
   TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, options.topics.names, false));
-  Results results(session, options.dry_run ? "VALID" : "OK");
+  std::vector<TopicOutcome> outcomes;
+  if (found.topics.empty()) return outcomes;
   wire::CreatePartitionsRequest request;
   request.timeout_ms = session.cluster().timeout_ms();
   request.validate_only = options.dry_run;
@@ -105,18 +142,15 @@ Status topic_add_partitions(Session& session, const TopicAddPartitionsOptions& o
         options.total > 0 ? options.total : static_cast<int32_t>(topic.partitions.size()) + options.add;
     asked.assignments = std::nullopt;
   }
-  if (!request.topics.empty()) {
-    const auto code_of = [](const auto& response) {
-      return response.results.empty() ? wire::ErrorCode::kNone : response.results.front().error_code;
-    };
-    TRIBUTARY_ASSIGN(const auto answer,
-                     session.cluster().ask_controller<wire::CreatePartitionsResponse>(request, code_of));
-    for (const auto& topic : answer->results) {
-      results.add(topic.name, topic.error_code, topic.error_message.value_or(""));
-    }
-  }
-  results.show();
-  return {};
+  const auto code_of = [](const auto& response) {
+    return response.results.empty() ? wire::ErrorCode::kNone : response.results.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask_controller<wire::CreatePartitionsResponse>(request, code_of));
+  for (const auto& topic : answer->results)
+    outcomes.push_back(
+        reported_outcome(session.report, topic.name, topic.error_code, topic.error_message.value_or("")));
+  return outcomes;
 }
 
 }  // namespace tributary::ops

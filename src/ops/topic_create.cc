@@ -7,8 +7,6 @@
 namespace tributary::ops {
 namespace {
 
-using CreatedTopic = wire::CreateTopicsResponse::CreatableTopicResult;
-
 wire::CreateTopicsRequest to_request(const TopicCreateOptions& options,
                                      const std::vector<ConfigChange>& configs, int32_t timeout_ms) {
   wire::CreateTopicsRequest request;
@@ -28,19 +26,18 @@ wire::CreateTopicsRequest to_request(const TopicCreateOptions& options,
   return request;
 }
 
+}  // namespace
+
 Json to_json(const CreatedTopic& topic) {
-  const auto number = [](int32_t n) { return n < 0 ? Json(nullptr) : Json(n); };
   Json json = {{"name", topic.name},
-               {"topic_id", topic.topic_id.is_zero() ? Json(nullptr) : Json(topic.topic_id.to_string())},
-               {"partitions", number(topic.num_partitions)},
-               {"replicas", number(topic.replication_factor)}};
-  put_error(json, topic.error_code, topic.error_message.value_or(""));
+               {"topic_id", null_if_zero(topic.id)},
+               {"partitions", null_if_negative(topic.partitions)},
+               {"replicas", null_if_negative(topic.replicas)}};
+  put_error(json, topic.error, topic.message);
   return json;
 }
 
-}  // namespace
-
-Status topic_create(Session& session, const TopicCreateOptions& options) {
+Result<std::vector<CreatedTopic>> topic_create(Session& session, const TopicCreateOptions& options) {
   TRIBUTARY_ASSIGN(const auto configs, parse_assignments(options.configs, ConfigOperation::kSet));
   const auto request = to_request(options, configs, session.cluster().timeout_ms());
   const auto code_of = [](const auto& response) {
@@ -48,20 +45,16 @@ Status topic_create(Session& session, const TopicCreateOptions& options) {
   };
   TRIBUTARY_ASSIGN(const auto answer,
                    session.cluster().ask_controller<wire::CreateTopicsResponse>(request, code_of));
-  Table table({"TOPIC", "STATUS"});
-  Json json = Json::array();
-  for (const CreatedTopic& topic : answer->topics) {
-    json.push_back(to_json(topic));
-    if (topic.error_code == wire::ErrorCode::kNone) {
-      table.add({std::string(topic.name), options.dry_run ? "VALID" : "OK"});
-    } else if (topic.error_code == wire::ErrorCode::kTopicAlreadyExists && options.if_not_exists) {
-      table.add({std::string(topic.name), "EXISTS"});
-    } else {
-      session.report.failure(topic.name, topic.error_code, topic.error_message.value_or(""));
-    }
+  std::vector<CreatedTopic> created;
+  for (const auto& topic : answer->topics) {
+    created.push_back({std::string(topic.name), topic.topic_id, topic.num_partitions,
+                       topic.replication_factor, topic.error_code,
+                       std::string(topic.error_message.value_or(""))});
+    const bool may_exist = topic.error_code == wire::ErrorCode::kTopicAlreadyExists && options.if_not_exists;
+    if (topic.error_code != wire::ErrorCode::kNone && !may_exist)
+      session.report.failure(topic.name, topic.error_code, created.back().message);
   }
-  session.out.show(table, json);
-  return {};
+  return created;
 }
 
 }  // namespace tributary::ops

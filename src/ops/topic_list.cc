@@ -3,25 +3,26 @@
 
 namespace tributary::ops {
 
-Status topic_list(Session& session, const TopicListOptions& options) {
+Json to_json(const ListedTopic& topic) {
+  return {{"name", topic.name},
+          {"topic_id", null_if_zero(topic.id)},
+          {"internal", topic.internal},
+          {"partitions", topic.partitions},
+          {"replicas", topic.replicas}};
+}
+
+Result<std::vector<ListedTopic>> topic_list(Session& session, const TopicListOptions& options) {
   const bool all = options.topics.names.empty();
   TRIBUTARY_ASSIGN(const Metadata found,
                    all ? session.cluster().metadata(std::nullopt)
                        : find_topics(session, options.topics.names, options.topics.regex));
-  Table table({"NAME", "PARTITIONS", "REPLICAS"});
-  Json json = Json::array();
+  std::vector<ListedTopic> listed;
   for (const TopicInfo& topic : found.topics) {
     if (all && topic.internal && !options.internal) continue;
-    const size_t partitions = topic.partitions.size(), replicas = topic.replication_factor();
-    table.add({topic.name, std::to_string(partitions), std::to_string(replicas)});
-    json.push_back({{"name", topic.name},
-                    {"topic_id", topic.id.is_zero() ? Json(nullptr) : Json(topic.id.to_string())},
-                    {"internal", topic.internal},
-                    {"partitions", partitions},
-                    {"replicas", replicas}});
+    listed.push_back(
+        {topic.name, topic.id, topic.internal, topic.partitions.size(), topic.replication_factor()});
   }
-  session.out.show(table, json);
-  return {};
+  return listed;
 }
 
 }  // namespace tributary::ops

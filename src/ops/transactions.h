@@ -3,24 +3,10 @@
 #include <set>
 
 #include "tributary/ops/topics.h"
+#include "tributary/ops/txn_verbs.h"
 #include "tributary/wire/messages/list_transactions.h"
 
 namespace tributary::ops {
-
-// What a coordinator has.
-struct TransactionInfo {
-  std::string id;
-  int32_t coordinator = -1;
-  std::string state;
-  int64_t producer_id = -1;
-  int32_t producer_epoch = -1;
-  int32_t timeout_ms = 0;
-  TimestampMs started = kNoTimestamp;
-  std::set<PartitionId> partitions = {};
-
-  bool is_ongoing() const { return state == "Ongoing"; }
-  bool is_decided() const { return state.starts_with("Prepare"); }  // its markers are being written
-};
 
 Result<TransactionInfo> describe_transaction(Cluster& cluster, const std::string& id);
 // Sorted by id. Fails unless all coordinators have answered.

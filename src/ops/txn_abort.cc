@@ -30,7 +30,7 @@ Status fence_producer(Cluster& cluster, const TransactionInfo& info) {
               "their marker");
 }
 
-Status abort_by_id(Session& session, const TxnAbortOptions& options) {
+Result<TxnAbortResult> abort_by_id(Session& session, const TxnAbortOptions& options) {
   TRIBUTARY_ASSIGN(const TransactionInfo info, describe_transaction(session.cluster(), options.id));
   if (info.state == "PrepareCommit")
     return fail(Errc::kBusy, fmt::format("the transaction of '{}' is committed and cannot be aborted; "
@@ -41,13 +41,11 @@ Status abort_by_id(Session& session, const TxnAbortOptions& options) {
     return fail(Errc::kNotFound,
                 fmt::format("'{}' has no open transaction (state {}); --fence fences its producer anyway",
                             info.id, info.state));
-  TRIBUTARY_TRY(fence_producer(session.cluster(), info));
-  if (session.out.json())
-    session.out.print_json(
-        {{"transactional_id", info.id}, {"producer_id", info.producer_id}, {"previous_state", info.state}});
-  session.report.note(
-      fmt::format("producer {} is fenced, and all that it had not committed is aborted", info.producer_id));
-  return {};
+  if (!options.dry_run) TRIBUTARY_TRY(fence_producer(session.cluster(), info));
+  session.report.footnote(
+      fmt::format("producer {0} {1} fenced, and all that it {2} not committed {1} aborted", info.producer_id,
+                  options.dry_run ? "would be" : "is", options.dry_run ? "has" : "had"));
+  return TxnAbortResult{info, std::nullopt};
 }
 
 Status check_hanging(const JudgedTransaction& one) {
@@ -96,11 +94,11 @@ Status abort_hanging(Session& session, const Metadata& partition, const JudgedTr
   return {};
 }
 
-Status abort_in_partition(Session& session, const TxnAbortOptions& options) {
+Result<TxnAbortResult> abort_in_partition(Session& session, const TxnAbortOptions& options) {
   TRIBUTARY_ASSIGN(Metadata partition, find_topics(session, {options.topic}, false));
   keep_partitions(session, partition, {options.partition});
   TRIBUTARY_ASSIGN(auto judged, judge_transactions(session, partition));
-  if (session.report.failed()) return {};
+  if (session.report.failed()) return TxnAbortResult{};
   std::erase_if(judged, [&](const auto& one) {
     return options.producer_id >= 0 && one.open.producer_id != options.producer_id;
   });
@@ -111,24 +109,38 @@ Status abort_in_partition(Session& session, const TxnAbortOptions& options) {
   // Beside a hanging transaction, those of working producers are no failure.
   const auto is_coordinated = [](const auto& one) { return one.verdict == TxnVerdict::kCoordinated; };
   if (!std::ranges::all_of(judged, is_coordinated)) std::erase_if(judged, is_coordinated);
-  Table table({"PRODUCER-ID", "FIRST-OFFSET", "STATUS"});
-  Json json = Json::array();
+  std::vector<AbortedTransaction> aborted;
   for (const JudgedTransaction& one : judged) {
-    if (const Status aborted = abort_hanging(session, partition, one); !aborted) {
-      session.report.failure(fmt::format("the transaction of producer {}", one.open.producer_id),
-                             aborted.error().message);
+    const std::string what = fmt::format("the transaction of producer {}", one.open.producer_id);
+    if (const Status done = options.dry_run ? check_hanging(one) : abort_hanging(session, partition, one);
+        !done) {
+      session.report.failure(what, done.error().message);
       continue;
     }
-    table.add({std::to_string(one.open.producer_id), std::to_string(one.open.first_offset), "ABORTED"});
-    json.push_back({{"producer_id", one.open.producer_id}, {"first_offset", one.open.first_offset}});
+    aborted.push_back({one.open.producer_id, one.open.first_offset});
+    if (options.dry_run)
+      session.report.footnote(fmt::format("{} would be aborted, with its records from offset {} on", what,
+                                          one.open.first_offset));
   }
-  session.out.show(table, json);
-  return {};
+  return TxnAbortResult{std::nullopt, std::move(aborted)};
 }
 
 }  // namespace
 
-Status txn_abort(Session& session, const TxnAbortOptions& options) {
+Json to_json(const AbortedTransaction& aborted) {
+  return {{"producer_id", aborted.producer_id}, {"first_offset", aborted.first_offset}};
+}
+
+Json to_json(const TxnAbortResult& result) {
+  if (!result.fenced) return result.hanging ? to_json(*result.hanging) : Json();
+  return {{"transactional_id", result.fenced->id},
+          {"producer_id", result.fenced->producer_id},
+          {"previous_state", result.fenced->state}};
+}
+
+Result<TxnAbortResult> txn_abort(Session& session, const TxnAbortOptions& options) {
+  if (!options.id.empty() && !options.topic.empty())
+    return fail(Errc::kInvalidArgument, "name a transactional id or a topic, but not both");
   if (!options.id.empty()) return abort_by_id(session, options);
   if (!options.topic.empty()) return abort_in_partition(session, options);
   return fail(Errc::kInvalidArgument,

@@ -1,14 +1,13 @@
 #include "tributary/ops/user_verbs.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <openssl/rand.h>
 
 #include <algorithm>
 #include <map>
 
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
-#include "tributary/ops/password.h"
 #include "tributary/sasl/scram.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/describe_user_scram_credentials.h"
@@ -102,53 +101,77 @@ Status check_new_name(const std::string& name) {
   return {};
 }
 
-Result<std::string> new_password(const UserPasswordOptions& options) {
-  if (options.generate) return generate_password();
-  if (!options.password_file.empty()) return read_password(options.password_file);
-  if (const char* password = std::getenv(kNewPasswordVariable); password && *password) return password;
-  const std::string advice =
-      fmt::format("give --new-password-file or --generate, or set {}", kNewPasswordVariable);
-  TRIBUTARY_ASSIGN(std::string password,
-                   prompt_password(fmt::format("New password of {}: ", printable(options.name)), advice));
-  TRIBUTARY_ASSIGN(const std::string again, prompt_password("Once more: ", advice));
-  if (again != password) return fail(Errc::kInvalidArgument, "the two passwords differ");
+// 32 characters out of 32 are 160 bits. Those that look alike are left out.
+Result<std::string> generate_password() {
+  constexpr std::string_view kAlphabet = "abcdefghijkmnpqrstuvwxyz23456789";
+  std::string password(kAlphabet.size(), '\0');
+  if (RAND_bytes(reinterpret_cast<uint8_t*>(password.data()), static_cast<int>(password.size())) != 1)
+    return fail(Errc::kUnsupported, "the system gives no random numbers");
+  for (char& c : password) c = kAlphabet[static_cast<uint8_t>(c) % kAlphabet.size()];
   return password;
 }
 
-// Shows a generated password also if only a part has succeeded, because it is valid then.
-Status set_password(Session& session, const UserPasswordOptions& options, UserCredentials credentials) {
+Status check_password_options(const UserPasswordOptions& options) {
+  if (options.generate != options.password.empty())
+    return fail(Errc::kInvalidArgument, "either give a password or have one generated");
+  if (options.iterations != 0 &&
+      (options.iterations < kFewestIterations || options.iterations > kMostIterations))
+    return fail(Errc::kInvalidArgument,
+                fmt::format("the iterations must be between {} and {}", kFewestIterations, kMostIterations));
+  for (const std::string& mechanism : options.mechanisms) {
+    if (mechanism != scram_name(kScramSha256) && mechanism != scram_name(kScramSha512))
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("'{}' is no mechanism; use SCRAM-SHA-256 or SCRAM-SHA-512", mechanism));
+  }
+  return {};
+}
+
+// Returns a generated password also if only a part has succeeded, because it is valid then.
+Result<ChangedUser> set_password(Session& session, const UserPasswordOptions& options,
+                                 UserCredentials credentials) {
+  TRIBUTARY_TRY(check_password_options(options));
   for (const std::string& mechanism : options.mechanisms)
     credentials.emplace(mechanism == scram_name(kScramSha256) ? kScramSha256 : kScramSha512,
                         kFewestIterations);
-  TRIBUTARY_ASSIGN(const std::string password, new_password(options));
-  std::vector<std::string> done;
+  ChangedUser user{options.name, {}, std::nullopt};
+  if (options.dry_run) {
+    for (const auto& [mechanism, iterations] : credentials)
+      user.mechanisms.emplace_back(scram_name(mechanism));
+    return user;
+  }
+  if (options.generate) {
+    TRIBUTARY_ASSIGN(user.generated_password, generate_password());
+  }
+  const std::string password = user.generated_password.value_or(options.password);
   for (auto& [mechanism, iterations] : credentials) {
     if (options.iterations != 0) iterations = options.iterations;
     const Status set = set_credential(session.cluster(), options.name, mechanism, iterations, password);
-    if (!set && done.empty()) return set;
-    if (set) done.emplace_back(scram_name(mechanism));
+    if (!set && user.mechanisms.empty()) return tl::unexpected(set.error());
+    if (set) user.mechanisms.emplace_back(scram_name(mechanism));
     if (!set)
       session.report.failure(fmt::format("user {}, {}", options.name, scram_name(mechanism)),
                              set.error().message + "; run: tributary user passwd");
   }
   if (!session.report.failed()) await_credentials(session, options.name, credentials);
-  std::vector<std::string> header = {"USER", "MECHANISMS"};
-  std::vector<std::string> row = {options.name, fmt::format("{}", fmt::join(done, ","))};
-  if (options.generate) {
-    header.emplace_back("PASSWORD");
-    row.push_back(password);
-  }
-  Table table(std::move(header));
-  table.add(std::move(row));
-  session.out.show(table, {{"name", options.name},
-                           {"mechanisms", done},
-                           {"password", options.generate ? Json(password) : Json(nullptr)}});
-  return {};
+  return user;
 }
 
-Status delete_user(Session& session, const std::string& name) {
+Result<UserCredentials> existing_credentials(Session& session, const std::string& name) {
+  TRIBUTARY_ASSIGN(UserCredentials credentials, credentials_of(session.cluster(), kAnyBroker, name));
+  if (credentials.empty())
+    return fail(Errc::kNotFound, fmt::format("there is no user {}; see: tributary user list", name));
+  return credentials;
+}
+
+Status delete_user(Session& session, const std::string& name, bool dry_run) {
   TRIBUTARY_ASSIGN(const UserCredentials credentials, credentials_of(session.cluster(), kAnyBroker, name));
   if (credentials.empty()) return fail(Errc::kNotFound, "there is no such user");
+  if (dry_run) {
+    session.report.footnote(
+        fmt::format("user {} could no longer log in; its open connections and its access rules would stay",
+                    printable(name)));
+    return {};
+  }
   for (const auto& [mechanism, iterations] : credentials) {
     AlterUsers request;
     request.deletions.push_back({name, mechanism, {}});
@@ -160,51 +183,72 @@ Status delete_user(Session& session, const std::string& name) {
 
 }  // namespace
 
-Status user_create(Session& session, const UserPasswordOptions& options) {
-  TRIBUTARY_TRY(check_new_name(options.name));
-  TRIBUTARY_ASSIGN(UserCredentials credentials, credentials_of(session.cluster(), kAnyBroker, options.name));
-  if (!credentials.empty())
-    return fail(
-        Errc::kExists,
-        fmt::format("user {0} exists; to change the password, run: tributary user passwd {0}", options.name));
+Json to_json(const ChangedUser& user) {
+  return {
+      {"name", user.name}, {"mechanisms", user.mechanisms}, {"password", or_null(user.generated_password)}};
+}
+
+Json to_json(const UserCredential& credential) {
+  return {
+      {"name", credential.name}, {"mechanism", credential.mechanism}, {"iterations", credential.iterations}};
+}
+
+Json to_json(const DeletedUser& user) { return {{"name", user.name}, {"error", or_null(user.error)}}; }
+
+Status check_user_is_new(Session& session, const std::string& name) {
+  TRIBUTARY_TRY(check_new_name(name));
+  TRIBUTARY_ASSIGN(const UserCredentials credentials, credentials_of(session.cluster(), kAnyBroker, name));
+  if (credentials.empty()) return {};
+  return fail(Errc::kExists,
+              fmt::format("user {0} exists; to change the password, run: tributary user passwd {0}", name));
+}
+
+Status check_user_exists(Session& session, const std::string& name) {
+  TRIBUTARY_TRY(existing_credentials(session, name));
+  return {};
+}
+
+Result<ChangedUser> user_create(Session& session, const UserPasswordOptions& options) {
+  TRIBUTARY_TRY(check_user_is_new(session, options.name));
+  // The controller refuses it in a real run.
+  if (options.dry_run && options.name.empty())
+    return fail(Errc::kInvalidArgument, "the user's name is empty");
+  UserCredentials credentials;
   if (options.mechanisms.empty())
     credentials = {{kScramSha256, kFewestIterations}, {kScramSha512, kFewestIterations}};
-  return set_password(session, options, std::move(credentials));
+  TRIBUTARY_ASSIGN(ChangedUser user, set_password(session, options, std::move(credentials)));
+  if (options.dry_run) session.report.footnote(fmt::format("user {} would be created", options.name));
+  return user;
 }
 
-Status user_passwd(Session& session, const UserPasswordOptions& options) {
-  TRIBUTARY_ASSIGN(UserCredentials credentials, credentials_of(session.cluster(), kAnyBroker, options.name));
-  if (credentials.empty())
-    return fail(Errc::kNotFound, fmt::format("there is no user {}; see: tributary user list", options.name));
-  return set_password(session, options, std::move(credentials));
+Result<ChangedUser> user_passwd(Session& session, const UserPasswordOptions& options) {
+  TRIBUTARY_ASSIGN(UserCredentials credentials, existing_credentials(session, options.name));
+  TRIBUTARY_ASSIGN(ChangedUser user, set_password(session, options, std::move(credentials)));
+  if (options.dry_run)
+    session.report.footnote(
+        fmt::format("user {} could no longer log in with the old password", printable(options.name)));
+  return user;
 }
 
-Status user_list(Session& session, const UserListOptions&) {
+Result<std::vector<UserCredential>> user_list(Session& session, const UserListOptions&) {
   TRIBUTARY_ASSIGN(const UserTable users, describe_users(session.cluster(), kAnyBroker, std::nullopt));
-  Table table({"USER", "MECHANISM", "ITERATIONS"});
-  Json json = Json::array();
+  std::vector<UserCredential> listed;
   for (const auto& [name, credentials] : users) {
-    for (const auto& [mechanism, iterations] : credentials) {
-      table.add({name, std::string(scram_name(mechanism)), std::to_string(iterations)});
-      json.push_back({{"name", name}, {"mechanism", scram_name(mechanism)}, {"iterations", iterations}});
-    }
+    for (const auto& [mechanism, iterations] : credentials)
+      listed.push_back({name, std::string(scram_name(mechanism)), iterations});
   }
-  session.out.show(table, json);
-  return {};
+  return listed;
 }
 
-Status user_delete(Session& session, const UserDeleteOptions& options) {
-  Table table({"USER", "STATUS"});
-  Json json = Json::array();
+Result<std::vector<DeletedUser>> user_delete(Session& session, const UserDeleteOptions& options) {
+  std::vector<DeletedUser> users;
   for (const std::string& name : options.names) {
-    const Status deleted = delete_user(session, name);
-    if (!deleted && ends_the_run(deleted.error())) return deleted;
+    const Status deleted = delete_user(session, name, options.dry_run);
+    if (!deleted && ends_the_run(deleted.error())) return tl::unexpected(deleted.error());
     if (!deleted) session.report.failure("user " + name, deleted.error().message);
-    table.add({name, deleted ? "OK" : "FAILED"});
-    json.push_back({{"name", name}, {"error", deleted ? Json(nullptr) : Json(deleted.error().message)}});
+    users.push_back({name, deleted ? std::nullopt : std::optional(deleted.error().message)});
   }
-  session.out.show(table, json);
-  return {};
+  return users;
 }
 
 }  // namespace tributary::ops

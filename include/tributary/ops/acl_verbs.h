@@ -1,5 +1,6 @@
 // The verbs of `tributary acl`.
 #pragma once
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,12 +22,24 @@ struct AclOptions {
   bool dry_run = false;
 };
 
-Status acl_list(Session& session, const AclOptions& options);
-Status acl_add(Session& session, const AclOptions& options);
-Status acl_remove(Session& session, const AclOptions& options);
+// A type of this namespace, so that templates find its to_json().
+struct ListedRule : security::Rule {};
+
+// All of these fail with Errc::kUnsupported if the cluster has no authorizer.
+Result<std::vector<ListedRule>> acl_list(Session& session, const AclOptions& options);
+Result<std::vector<ListedRule>> acl_add(Session& session, const AclOptions& options);
+Result<std::vector<ListedRule>> acl_remove(Session& session, const AclOptions& options);
+
+struct AclVerdict {
+  security::Rule right;  // what was asked about; its permission means nothing
+  bool allowed = false;
+  std::string reason;
+  std::optional<security::Rule> rule;  // the one that decides
+};
+Json to_json(const AclVerdict& verdict);
 // These tell what the brokers would decide, and by which rule.
-Status acl_check(Session& session, const AclOptions& options);
-Status acl_show(Session& session, const AclOptions& options);
+Result<std::vector<AclVerdict>> acl_check(Session& session, const AclOptions& options);
+Result<std::vector<AclVerdict>> acl_show(Session& session, const AclOptions& options);
 
 // Returns the rules that `add` creates. Pure.
 Result<AccessRules> rules_named(const AclOptions& options);

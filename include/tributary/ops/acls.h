@@ -1,4 +1,4 @@
-// Reads and changes the access rules of a cluster, and shows them.
+// Reads and changes the access rules of a cluster.
 #pragma once
 #include <span>
 #include <vector>
@@ -17,7 +17,6 @@ Result<AccessRules> list_rules(Cluster& cluster, std::span<const security::RuleF
 Result<AccessRules> create_rules(Session& session, std::span<const security::Rule> rules);
 Result<AccessRules> delete_rules(Session& session, std::span<const security::Rule> rules);
 
-void show_rules(Output& out, const AccessRules& rules);
 // The fields are those of the archive's settings.
 Json to_json(const security::Rule& rule);
 security::Rule rule_from_json(const Json& item);

@@ -25,11 +25,4 @@ struct HealthSummary {
 };
 Result<HealthSummary> summarize_health(Session& session);
 
-struct ClusterFeatureOptions {
-  std::string name;
-  int16_t level = 0;
-  bool downgrade = false;
-};
-Status cluster_set_feature(Session& session, const ClusterFeatureOptions& options);
-
 }  // namespace tributary::ops

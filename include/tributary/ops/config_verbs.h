@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tributary/ops/session.h"
+#include "tributary/ops/configs.h"
 
 namespace tributary::ops {
 
@@ -21,15 +21,20 @@ struct ConfigListOptions {
   std::vector<std::string> keys;  // for get
   bool all = false;               // makes list include defaults
 };
-Status config_list(Session& session, const ConfigListOptions& options);
-Status config_get(Session& session, const ConfigListOptions& options);
+struct ResourceConfigs {
+  ConfigResource resource;
+  ConfigEntries configs;
+};
+Json to_json(const ResourceConfigs& listed);
+Result<std::vector<ResourceConfigs>> config_list(Session& session, const ConfigListOptions& options);
+Result<std::vector<ResourceConfigs>> config_get(Session& session, const ConfigListOptions& options);
 
 struct ConfigChangeOptions {
   ConfigTarget target;
   std::vector<std::string> items;  // key=value for set, keys for unset
   bool dry_run = false;
 };
-Status config_set(Session& session, const ConfigChangeOptions& options);
-Status config_unset(Session& session, const ConfigChangeOptions& options);
+Result<std::vector<ConfigOutcome>> config_set(Session& session, const ConfigChangeOptions& options);
+Result<std::vector<ConfigOutcome>> config_unset(Session& session, const ConfigChangeOptions& options);
 
 }  // namespace tributary::ops

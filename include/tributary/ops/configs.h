@@ -67,12 +67,14 @@ struct ConfigOutcome {
 Status change_configs(Cluster& cluster, const std::vector<ConfigResource>& resources,
                       const std::vector<ConfigChange>& changes, Commitment commitment,
                       std::vector<ConfigOutcome>& outcomes, std::optional<int32_t> via = {});
-// Prints a row for each resource that was changed and reports those that were not.
-Status alter_configs(Session& session, const std::vector<ConfigResource>& resources,
-                     const std::vector<ConfigChange>& changes, Commitment commitment);
+// Reports the resources that were not changed. If only some have answered, the report ends early.
+Result<std::vector<ConfigOutcome>> alter_configs(Session& session,
+                                                 const std::vector<ConfigResource>& resources,
+                                                 const std::vector<ConfigChange>& changes,
+                                                 Commitment commitment);
 
 std::string_view source_name(int8_t source);
-std::string shown_value(const ConfigEntry& entry);
 Json to_json(const ConfigEntry& entry);
+Json to_json(const ConfigOutcome& outcome);
 
 }  // namespace tributary::ops

@@ -4,14 +4,15 @@
 #include <string>
 #include <vector>
 
-#include "tributary/ops/session.h"
+#include "tributary/ops/groups.h"
 
 namespace tributary::ops {
 
 struct GroupListOptions {
   std::string states, types;  // lists with commas
 };
-Status group_list(Session& session, const GroupListOptions& options);
+Json to_json(const ListedGroup& group);
+Result<std::vector<ListedGroup>> group_list(Session& session, const GroupListOptions& options);
 
 struct GroupNames {
   std::vector<std::string> names;
@@ -22,24 +23,54 @@ struct GroupDescribeOptions {
   GroupNames groups;
   bool summary = false, members = false, offsets = false;  // if none is set: summary and offsets
 };
-Status group_describe(Session& session, const GroupDescribeOptions& options);
+// A partition with a committed offset, or with a member that reads it.
+struct GroupPartition {
+  PartitionId id;
+  std::optional<Offset> committed, end;
+  wire::ErrorCode error{};       // says why the end is unknown
+  std::optional<size_t> member;  // its index in the group's members
+
+  std::optional<Offset> lag() const;
+};
+struct DescribedGroup {
+  GroupInfo group;
+  std::vector<GroupPartition> partitions;
+
+  Offset total_lag() const;
+};
+Json to_json(const GroupMember& member);
+Json to_json(const DescribedGroup& described);
+// If the cluster is lost after the first group, the report ends early.
+Result<std::vector<DescribedGroup>> group_describe(Session& session, const GroupDescribeOptions& options);
 
 struct GroupDeleteOptions {
   GroupNames groups;
   bool dry_run = false;
 };
-Status group_delete(Session& session, const GroupDeleteOptions& options);
+struct DeletedGroup {
+  std::string name;
+  wire::ErrorCode error{};
+};
+Json to_json(const DeletedGroup& group);
+// If the cluster is lost, the report ends early.
+Result<std::vector<DeletedGroup>> group_delete(Session& session, const GroupDeleteOptions& options);
 
 struct GroupOffsetDeleteOptions {
   std::string group;
   std::vector<std::string> topics;  // topic or topic:0,1
 };
-Status group_offset_delete(Session& session, const GroupOffsetDeleteOptions& options);
+struct DeletedOffset {
+  PartitionId id;
+  wire::ErrorCode error{};
+};
+Json to_json(const DeletedOffset& offset);
+Result<std::vector<DeletedOffset>> group_offset_delete(Session& session,
+                                                       const GroupOffsetDeleteOptions& options);
 
 struct GroupSeekOptions {
   std::string group;
   std::string to;  // start, end, +N, -N, @TIME or a bare time
-  std::string to_file;
+  std::optional<Positions> to_positions;
   std::string to_group;
   int64_t to_offset = -1;
   std::string shift_by;  // N or -N, relative to the committed offsets
@@ -48,6 +79,14 @@ struct GroupSeekOptions {
   std::vector<std::string> topics;  // topic or topic:0,1
   bool dry_run = false;
 };
-Status group_seek(Session& session, const GroupSeekOptions& options);
+struct MovedOffset {
+  PartitionId id;
+  std::optional<Offset> prior;
+  Offset next = 0;
+  wire::ErrorCode error{};
+};
+Json to_json(const MovedOffset& move);
+// Refuses a group with members, also in a dry run.
+Result<std::vector<MovedOffset>> group_seek(Session& session, const GroupSeekOptions& options);
 
 }  // namespace tributary::ops

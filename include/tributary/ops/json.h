@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tributary/base/json.h"
+#include "tributary/base/uuid.h"
 #include "tributary/wire/error_code.h"
 
 namespace tributary::ops {
@@ -29,6 +30,10 @@ template <typename T>
 Json to_json(const std::optional<T>& result) {
   return result ? to_json(*result) : Json(nullptr);
 }
+
+// For numbers that are -1 when they are unknown.
+inline Json null_if_negative(int64_t number) { return number < 0 ? Json(nullptr) : Json(number); }
+inline Json null_if_zero(const Uuid& id) { return id.is_zero() ? Json(nullptr) : Json(id.to_string()); }
 
 // Returns the name of the error, or null if there is none.
 inline Json error_json(wire::ErrorCode code) {

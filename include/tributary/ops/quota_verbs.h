@@ -14,21 +14,34 @@ struct QuotaTarget {
   bool default_user = false, default_client_id = false, default_ip = false;
 };
 
+struct ListedQuota {
+  std::optional<std::string> user, client_id, ip;  // an empty name stands for each one without its own quota
+  std::string quota;
+  double value = 0;
+};
+Json to_json(const ListedQuota& quota);
+
 struct QuotaListOptions {};
-Status quota_list(Session& session, const QuotaListOptions& options);
+Result<std::vector<ListedQuota>> quota_list(Session& session, const QuotaListOptions& options);
 
 struct QuotaShowOptions {
   std::string user = "ANONYMOUS", client_id;
 };
 // Shows the quotas that count for a client, and where each is set.
-Status quota_show(Session& session, const QuotaShowOptions& options);
+Result<std::vector<ListedQuota>> quota_show(Session& session, const QuotaShowOptions& options);
 
 struct QuotaChangeOptions {
   QuotaTarget target;
   std::vector<std::string> items;  // key=value for set, keys for unset
   bool dry_run = false;
 };
-Status quota_set(Session& session, const QuotaChangeOptions& options);
-Status quota_unset(Session& session, const QuotaChangeOptions& options);
+struct QuotaOutcome {
+  std::string quota;
+  wire::ErrorCode error{};
+  std::string message;
+};
+Json to_json(const QuotaOutcome& outcome);
+Result<std::vector<QuotaOutcome>> quota_set(Session& session, const QuotaChangeOptions& options);
+Result<std::vector<QuotaOutcome>> quota_unset(Session& session, const QuotaChangeOptions& options);
 
 }  // namespace tributary::ops

@@ -4,7 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "tributary/ops/session.h"
+#include "tributary/ops/configs.h"
+#include "tributary/ops/topics.h"
 
 namespace tributary::ops {
 
@@ -21,34 +22,70 @@ struct TopicCreateOptions {
   bool if_not_exists = false;
   bool dry_run = false;
 };
-Status topic_create(Session& session, const TopicCreateOptions& options);
+struct CreatedTopic {
+  std::string name;
+  Uuid id;                                 // zero if the broker does not say
+  int32_t partitions = -1, replicas = -1;  // -1: the broker does not say
+  wire::ErrorCode error{};
+  std::string message;
+};
+Json to_json(const CreatedTopic& topic);
+Result<std::vector<CreatedTopic>> topic_create(Session& session, const TopicCreateOptions& options);
 
 struct TopicListOptions {
   TopicNames topics;
   bool internal = false;
 };
-Status topic_list(Session& session, const TopicListOptions& options);
+struct ListedTopic {
+  std::string name;
+  Uuid id;
+  bool internal = false;
+  size_t partitions = 0, replicas = 0;
+};
+Json to_json(const ListedTopic& topic);
+Result<std::vector<ListedTopic>> topic_list(Session& session, const TopicListOptions& options);
 
 struct TopicDescribeOptions {
   TopicNames topics;
   bool summary = false, configs = false, partitions = false;  // if none is set: all three
   bool all_configs = false;
 };
-Status topic_describe(Session& session, const TopicDescribeOptions& options);
+struct DescribedPartition {
+  PartitionInfo info;
+  Offset start = -1, end = -1;  // -1: unknown
+  wire::ErrorCode error{};      // says why the end is unknown
+};
+struct DescribedTopic {
+  std::string name;
+  Uuid id;
+  bool internal = false;
+  std::vector<DescribedPartition> partitions;
+  ConfigEntries configs;
+};
+Json to_json(const DescribedPartition& partition);
+Json to_json(const DescribedTopic& topic);
+Result<std::vector<DescribedTopic>> topic_describe(Session& session, const TopicDescribeOptions& options);
+
+struct TopicOutcome {
+  std::string name;
+  wire::ErrorCode error{};
+  std::string message;
+};
+Json to_json(const TopicOutcome& outcome);
 
 struct TopicDeleteOptions {
   TopicNames topics;
   bool if_exists = false;
   bool dry_run = false;
 };
-Status topic_delete(Session& session, const TopicDeleteOptions& options);
+Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDeleteOptions& options);
 
 struct TopicAlterOptions {
   TopicNames topics;
   std::vector<std::string> set, remove, append, subtract;
   bool dry_run = false;
 };
-Status topic_alter_config(Session& session, const TopicAlterOptions& options);
+Result<std::vector<ConfigOutcome>> topic_alter_config(Session& session, const TopicAlterOptions& options);
 
 struct TopicAddPartitionsOptions {
   TopicNames topics;
@@ -56,24 +93,30 @@ struct TopicAddPartitionsOptions {
   int32_t total = 0;  // the total number of partitions after the change
   bool dry_run = false;
 };
-Status topic_add_partitions(Session& session, const TopicAddPartitionsOptions& options);
-
-struct TopicResendOptions {
-  std::string folder;
-  std::string topic;       // empty: the one in the folder's name
-  int32_t partition = -1;  // -1: the same
-  bool dry_run = false;
-};
-// Appends the records of a folder of segment files to a partition.
-Status topic_resend(Session& session, const TopicResendOptions& options);
+Result<std::vector<TopicOutcome>> topic_add_partitions(Session& session,
+                                                       const TopicAddPartitionsOptions& options);
 
 struct TopicTrimOptions {
   TopicNames topics;
   std::string offset;
   std::string partitions;
-  bool no_confirm = false;
-  bool dry_run = false;
 };
-Status topic_trim_prefix(Session& session, const TopicTrimOptions& options);
+struct PlannedTrim {
+  PartitionId id;
+  Offset start = 0;   // the first offset now
+  Offset offset = 0;  // the first offset to keep
+  int32_t leader = -1;
+};
+// Changes nothing.
+Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOptions& options);
+
+struct TrimmedPartition {
+  PartitionId id;
+  Offset start = -1;  // the new one; -1: unknown
+  wire::ErrorCode error{};
+};
+Json to_json(const TrimmedPartition& partition);
+// If a leader cannot be asked, the report ends early.
+std::vector<TrimmedPartition> trim_partitions(Session& session, const std::vector<PlannedTrim>& trims);
 
 }  // namespace tributary::ops

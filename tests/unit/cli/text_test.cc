@@ -1,6 +1,6 @@
 #include "tributary/base/text.h"
 
-#include "ops/offset_file.h"
+#include "cli/offset_file.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/client/address.h"

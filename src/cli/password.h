@@ -4,7 +4,7 @@
 
 #include "tributary/base/result.h"
 
-namespace tributary::ops {
+namespace tributary::cli {
 
 // Returns the first line of the file. The path "-" means standard input, of which no more than that line is
 // taken.
@@ -13,9 +13,4 @@ Result<std::string> read_password(const std::string& path);
 // Asks at the terminal, which does not show what is typed. If there is none, the error ends with `advice`.
 Result<std::string> prompt_password(std::string_view prompt, std::string_view advice);
 
-// Returns 32 random letters and digits.
-Result<std::string> generate_password();
-
-Result<std::string> random_bytes(size_t count);
-
-}  // namespace tributary::ops
+}  // namespace tributary::cli

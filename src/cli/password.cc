@@ -1,15 +1,14 @@
-#include "tributary/ops/password.h"
+#include "password.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <openssl/rand.h>
 #include <termios.h>
 
 #include "tributary/base/descriptor.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/text_file.h"
 
-namespace tributary::ops {
+namespace tributary::cli {
 namespace {
 
 constexpr size_t kLongestPassword = 64 * 1024;
@@ -38,7 +37,7 @@ Result<std::string> password_in(std::string text, std::string_view where) {
 }  // namespace
 
 Result<std::string> read_password(const std::string& path) {
-  TRIBUTARY_ASSIGN(std::string text, path == "-" ? read_one_line(STDIN_FILENO) : read_text_file(path));
+  TRIBUTARY_ASSIGN(std::string text, path == "-" ? read_one_line(STDIN_FILENO) : ops::read_text_file(path));
   return password_in(std::move(text), path == "-" ? "on standard input" : "in " + path);
 }
 
@@ -59,19 +58,4 @@ Result<std::string> prompt_password(std::string_view prompt, std::string_view ad
   return password_in(std::move(*typed), "that was typed");
 }
 
-Result<std::string> random_bytes(size_t count) {
-  std::string bytes(count, '\0');
-  if (RAND_bytes(reinterpret_cast<uint8_t*>(bytes.data()), static_cast<int>(count)) != 1)
-    return fail(Errc::kUnsupported, "the system gives no random numbers");
-  return bytes;
-}
-
-// 32 characters out of 32 are 160 bits. Those that look alike are left out.
-Result<std::string> generate_password() {
-  constexpr std::string_view kAlphabet = "abcdefghijkmnpqrstuvwxyz23456789";
-  TRIBUTARY_ASSIGN(std::string password, random_bytes(kAlphabet.size()));
-  for (char& c : password) c = kAlphabet[static_cast<uint8_t>(c) % kAlphabet.size()];
-  return password;
-}
-
-}  // namespace tributary::ops
+}  // namespace tributary::cli

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <sstream>
 
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
+#include "tributary/ops/text_file.h"
 
-namespace tributary::ops {
+namespace tributary::cli {
 
 Result<std::map<std::pair<std::string, int32_t>, Offset>> parse_offset_file(std::istream& in) {
   std::map<std::pair<std::string, int32_t>, Offset> offsets;
@@ -32,4 +34,13 @@ Result<std::map<std::pair<std::string, int32_t>, Offset>> parse_offset_file(std:
   return offsets;
 }
 
-}  // namespace tributary::ops
+Result<std::map<std::pair<std::string, int32_t>, Offset>> read_offset_file(const std::string& path) {
+  TRIBUTARY_ASSIGN(const std::string text, ops::read_text_file(path));
+  std::istringstream in(text);
+  auto offsets = parse_offset_file(in);
+  if (!offsets) return fail(offsets.error().code, fmt::format("{}: {}", path, offsets.error().message));
+  if (offsets->empty()) return fail(Errc::kInvalidArgument, fmt::format("{} contains no offsets", path));
+  return offsets;
+}
+
+}  // namespace tributary::cli
