@@ -1,18 +1,19 @@
+#include "archive_tables.h"
 #include "commands.h"
-#include "tributary/ops/archive_verbs.h"
+#include "new_file.h"
 
 namespace tributary::cli {
 
 void add_archive_commands(CLI::App& program, Session& session) {
   CLI::App& archive = *program.add_subcommand("archive", "Show and verify what is stored in the archive");
   archive.require_subcommand(1);
-  bind(*archive.add_subcommand("status",
-                               "Show how far the archive is behind each topic, and what holds it up"),
-       session, archive_status);
+  bind_whole(*archive.add_subcommand("status",
+                                     "Show how far the archive is behind each topic, and what holds it up"),
+             session, archive_status, print_archive_status);
   bind(*archive.add_subcommand("check", "Try whether each broker can use the object store"), session,
-       archive_check);
+       archive_check, print_store_checks);
   CLI::App& verify = *archive.add_subcommand("verify", "Compare the archive with the logs, and find gaps");
-  auto& verified = bind(verify, session, archive_verify);
+  auto& verified = bind(verify, session, archive_verify, print_verified);
   verify.add_option("topic", verified.topics, "Topics to verify; default: all")->type_name("TOPIC");
   verify.add_option("--cluster", verified.cluster, "Id of the cluster that archived them; default: this one")
       ->type_name("ID");
@@ -21,7 +22,7 @@ void add_archive_commands(CLI::App& program, Session& session) {
       "--accept-gaps", verified.accept_gaps,
       "Record that the gaps which no log can fill are known, so that they no longer count as problems");
   CLI::App& list = *archive.add_subcommand("list", "List the archived topics")->alias("ls");
-  auto& listed = bind(list, session, archive_list);
+  auto& listed = bind(list, session, archive_list, print_archived_names);
   auto* cluster =
       list.add_option("--cluster", listed.cluster, "Id of the cluster that archived them; default: this one");
   cluster->type_name("ID");
@@ -30,7 +31,7 @@ void add_archive_commands(CLI::App& program, Session& session) {
   CLI::App& settings =
       *archive.add_subcommand("settings", "Show the archived settings, users, quotas and access rules");
   settings
-      .add_option("--cluster", bind(settings, session, archive_settings).cluster,
+      .add_option("--cluster", bind(settings, session, archive_settings, print_archived_settings).cluster,
                   "Id of the cluster that archived them; default: this one")
       ->type_name("ID");
 }
@@ -38,12 +39,13 @@ void add_archive_commands(CLI::App& program, Session& session) {
 void add_restore_command(CLI::App& program, Session& session) {
   CLI::App& command =
       *program.add_subcommand("restore", "Create topics again from the archive, with the same offsets");
-  RestoreOptions& options = bind(command, session, restore);
+  RestoreOptions& options = bind(command, session, restore, print_restored_topics);
   command.add_option("topic", options.topics, "Topics to restore")->type_name("TOPIC");
   command.add_flag(
       "--all", options.all,
       "Restore all topics of the cluster, the settings of its brokers, its users, quotas and access rules");
   options.acl_file = "acls.json";
+  options.save_file = write_new_file;
   command
       .add_option(
           "--acl-file", options.acl_file,

@@ -1,3 +1,4 @@
+#include "cluster_tables.h"
 #include "commands.h"
 #include "tributary/ops/cluster_verbs.h"
 #include "tributary/ops/feature_verbs.h"
@@ -10,12 +11,12 @@ void add_cluster_commands(CLI::App& program, Session& session) {
   cluster.require_subcommand(1);
   bind(*cluster.add_subcommand("info", "Show brokers, controller, features and number of topics")
             ->alias("metadata"),
-       session, cluster_info);
+       session, cluster_info, print_cluster_info);
   CLI::App& health = *cluster.add_subcommand(
       "health",
       "Check that clients can read and write, replicas are in sync, voters work and disks have room");
   health
-      .add_option("-w,--wait", bind(health, session, cluster_health).wait,
+      .add_option("-w,--wait", bind(health, session, cluster_health, print_health).wait,
                   "Wait up to this long for the cluster to become healthy, such as 30s or 5m")
       ->type_name("DURATION");
   CLI::App& feature =

@@ -87,6 +87,19 @@ Options& bind(CLI::App& command, Session& session,
   });
 }
 
+// For an operation that reads from all brokers. If one is out of reach, a script must not take the rest for
+// the whole, so only the error is shown.
+template <typename T, typename Options>
+Options& bind_whole(CLI::App& command, Session& session,
+                    Result<T> (*operation)(ops::Session&, const Options&),
+                    void (*print)(Output&, const T&, const Options&)) {
+  return bind_verb<Options>(command, session, [=](Session& running, const Options& options) -> Status {
+    TRIBUTARY_ASSIGN(const T result, operation(running, options));
+    if (!running.report.early_end()) show_result(running, result, options, print);
+    return {};
+  });
+}
+
 // For a result of which only the report tells people.
 template <typename T, typename Options>
 void print_nothing(Output&, const T&, const Options&) {}

@@ -1,3 +1,4 @@
+#include "archive_tables.h"
 #include "commands.h"
 #include "group_tables.h"
 #include "offset_file.h"
@@ -105,7 +106,7 @@ void add_seek(CLI::App& group, Session& session) {
 void add_restore(CLI::App& group, Session& session) {
   CLI::App& command =
       *group.add_subcommand("restore", "Commit the offsets that the archive has, where groups have none");
-  auto& options = bind(command, session, group_restore);
+  auto& options = bind(command, session, group_restore, print_restored_offsets);
   command.add_option("group", options.groups.names, "Groups as regular expressions; default: all")
       ->type_name("REGEX");
   command.add_option("--cluster", options.cluster, "Id of the cluster that archived them; default: this one")

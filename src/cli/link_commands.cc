@@ -1,14 +1,50 @@
 #include "commands.h"
-#include "tributary/ops/link_verbs.h"
+#include "link_tables.h"
+#include "tributary/ops/text_file.h"
 
 namespace tributary::cli {
 namespace {
+
+struct LinkFileOptions : LinkDefineOptions {
+  std::string file;  // has the definition in JSON, or is -
+};
+
+Result<Json> read_link_definition(const LinkFileOptions& options) {
+  if (options.file.empty()) return Json();
+  if (!options.credentials.empty())
+    return fail(Errc::kInvalidArgument, "with --file, write \"credentials\" into the definition");
+  TRIBUTARY_ASSIGN(const std::string text, read_text_file(options.file));
+  auto definition = parse_object(text);
+  if (!definition)
+    return fail(Errc::kInvalidArgument, fmt::format("{}: {}", options.file, definition.error().message));
+  return definition;
+}
+
+template <auto kOperation>
+Status define_link(Session& session, const LinkFileOptions& given) {
+  LinkDefineOptions options = static_cast<const LinkDefineOptions&>(given);
+  TRIBUTARY_ASSIGN(options.definition, read_link_definition(given));
+  TRIBUTARY_ASSIGN(const LinkChanges changes, kOperation(session, options));
+  show_result(session, changes, options, print_link_changes<LinkDefineOptions>);
+  return {};
+}
+
+Status run_replay(Session& session, const ReplayOptions& options) {
+  TRIBUTARY_ASSIGN(auto plan, replay(session, options));
+  if (!plan) return {};
+  show_result(session, *plan, options, print_replay);
+  return options.wait ? await_replay(session, std::move(*plan)) : Status{};
+}
+
+void add_link_dry_run(CLI::App& command, bool& dry_run) {
+  command.add_flag("-d,--dry,--dry-run", dry_run, "Only say what would happen; change nothing");
+}
 
 void add_name(CLI::App& command, std::string& name) {
   command.add_option("link,--link", name, "The link")->type_name("NAME")->required();
 }
 
-void add_definition(CLI::App& command, LinkDefineOptions& options) {
+void add_definition(CLI::App& command, LinkFileOptions& options) {
   add_name(command, options.name);
   command.add_option("--file", options.file, "File with the whole definition in JSON; - is standard input")
       ->type_name("FILE");
@@ -43,12 +79,13 @@ void add_definition(CLI::App& command, LinkDefineOptions& options) {
 }
 
 void add_change(CLI::App& link, Session& session, const std::string& verb, const std::string& description,
-                Status (*run)(ops::Session&, const LinkTopicsOptions&)) {
+                Result<std::optional<LinkChanges>> (*run)(ops::Session&, const LinkTopicsOptions&)) {
   CLI::App& command = *link.add_subcommand(verb, description);
-  LinkTopicsOptions& options = bind(command, session, run);
+  LinkTopicsOptions& options = bind(command, session, run, print_link_changes<LinkTopicsOptions>);
   add_name(command, options.name);
   add_list(command, "-t,--topic", options.topics, "TOPIC",
            "Only this topic, by its name in this cluster; default: all topics of the link");
+  add_link_dry_run(command, options.dry_run);
 }
 
 }  // namespace
@@ -57,13 +94,14 @@ void add_link_commands(CLI::App& program, Session& session) {
   CLI::App& link =
       *program.add_subcommand("link", "Manage mirror links, which copy topics from other clusters");
   link.require_subcommand(1);
-  bind(*link.add_subcommand("list", "List links with their state and lag")->alias("ls"), session, link_list);
+  bind_whole(*link.add_subcommand("list", "List links with their state and lag")->alias("ls"), session,
+             link_list, print_links);
   CLI::App& describe = *link.add_subcommand("describe", "Show definition, topics and partitions of a link");
-  add_name(describe, bind(describe, session, link_describe).name);
+  add_name(describe, bind_whole(describe, session, link_describe, print_link).name);
   CLI::App& create = *link.add_subcommand("create", "Start to copy topics from another cluster");
-  add_definition(create, bind(create, session, link_create));
+  add_definition(create, bind(create, session, define_link<link_create>));
   CLI::App& alter = *link.add_subcommand("alter", "Replace the definition of a link")->alias("update");
-  add_definition(alter, bind(alter, session, link_alter));
+  add_definition(alter, bind(alter, session, define_link<link_alter>));
   add_change(link, session, "pause", "Stop copying until 'link resume'", link_pause);
   add_change(link, session, "resume", "Continue a paused link or topic", link_resume);
   add_change(link, session, "promote", "Make mirrors writable once they have caught up with the source",
@@ -71,7 +109,7 @@ void add_link_commands(CLI::App& program, Session& session) {
   add_change(link, session, "failover", "Make mirrors writable now, without the source", link_failover);
   CLI::App& back = *link.add_subcommand(
       "failback", "Turn the old topics of this cluster into mirrors of their promoted copies");
-  LinkFailbackOptions& failback = bind(back, session, link_failback);
+  LinkFailbackOptions& failback = bind(back, session, link_failback, print_failback);
   add_name(back, failback.name);
   add_list(back, "-t,--topic", failback.topics, "TOPIC",
            "Only this topic, by its name in this cluster; default: all topics of the link");
@@ -79,7 +117,7 @@ void add_link_commands(CLI::App& program, Session& session) {
                 "Only show which records would be removed from this cluster");
   CLI::App& again =
       *link.add_subcommand("rewind", "Copy source records again from an earlier position (gather only)");
-  LinkRewindOptions& rewind = bind(again, session, link_rewind);
+  LinkRewindOptions& rewind = bind(again, session, link_rewind, print_rewind);
   add_name(again, rewind.name);
   again.add_option("--flow", rewind.flow, "Flow of the definition; needed if several of them gather")
       ->type_name("FLOW");
@@ -90,14 +128,17 @@ void add_link_commands(CLI::App& program, Session& session) {
       ->type_name("earliest|latest")
       ->check(CLI::IsMember({"earliest", "latest"}).description(""))
       ->excludes(time);
+  add_link_dry_run(again, rewind.dry_run);
   CLI::App& gone = *link.add_subcommand("delete", "Delete a link; copied topics stay");
-  add_name(gone, bind(gone, session, link_delete).name);
+  LinkNameOptions& deleted = bind(gone, session, link_delete, print_link_changes<LinkNameOptions>);
+  add_name(gone, deleted.name);
+  add_link_dry_run(gone, deleted.dry_run);
 }
 
 void add_replay_command(CLI::App& program, Session& session) {
   CLI::App& command =
       *program.add_subcommand("replay", "Copy records of a span of time into another topic of the cluster");
-  ReplayOptions& options = bind(command, session, replay);
+  ReplayOptions& options = bind(command, session, run_replay);
   command.add_option("topic,--topic", options.topic, "The topic to read")->type_name("TOPIC")->required();
   command.add_option("--into", options.into, "The topic to write to; it is created if it does not exist")
       ->type_name("TOPIC")

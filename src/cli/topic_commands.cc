@@ -1,4 +1,6 @@
 #include "commands.h"
+#include "move_tables.h"
+#include "move_waits.h"
 #include "topic_resend.h"
 #include "topic_tables.h"
 #include "topic_trim_prefix.h"
@@ -101,7 +103,7 @@ void add_partition_list(CLI::App& command, std::string& partitions) {
 void add_reassign(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand(
       "reassign", "Change the number of replicas, or spread them over racks and brokers");
-  auto& options = bind(command, session, topic_reassign);
+  auto& options = bind(command, session, run_topic_reassign);
   add_optional_names(command, options.topics);
   command.add_flag("-a,--all", options.all, "All topics, including internal ones");
   command
@@ -120,11 +122,11 @@ void add_reassign(CLI::App& topic, Session& session) {
 
 void add_topic_moves(CLI::App& topic, Session& session) {
   CLI::App& moves = *topic.add_subcommand("moves", "List the moves of replicas, and what each waits for");
-  auto& listed = bind(moves, session, topic_moves);
+  auto& listed = bind(moves, session, run_topic_moves);
   add_optional_names(moves, listed.topics);
   moves.add_flag("-w,--wait", listed.wait, "Wait until these moves have ended");
   CLI::App& cancel = *topic.add_subcommand("cancel-moves", "Cancel moves, and keep the replicas from before");
-  auto& cancelled = bind(cancel, session, topic_cancel_moves);
+  auto& cancelled = bind(cancel, session, topic_cancel_moves, print_cancelled_moves);
   add_optional_names(cancel, cancelled.topics);
   cancel.add_flag("-a,--all", cancelled.all, "All topics, including internal ones");
   add_partition_list(cancel, cancelled.partitions);
@@ -134,7 +136,7 @@ void add_topic_moves(CLI::App& topic, Session& session) {
 void add_elect(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand(
       "elect", "Move leaders back to their first replica, or give partitions without a leader one");
-  auto& options = bind(command, session, topic_elect);
+  auto& options = bind(command, session, topic_elect, print_elections);
   add_optional_names(command, options.topics);
   command.add_flag("-a,--all", options.all, "All topics, including internal ones");
   add_partition_list(command, options.partitions);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "peer_json.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/archive_verbs.h"
 #include "tributary/ops/archives.h"
@@ -28,12 +29,53 @@ std::vector<ArchiveFault> find_unattended(const ArchiveStatus& status,
   return faults;
 }
 
+Result<StoreCheck> read_store_check(const ArchiveAnswer& answer) {
+  StoreCheck check{answer.broker, answer.head.value("store", ""), answer.fault, {}};
+  for (const Json& row : answer.rows) check.abilities.push_back({row.at(0), row.at(1)});
+  return check;
+}
+
+Json fault_json(const std::string& fault) { return fault.empty() ? Json(nullptr) : Json(fault); }
+
 }  // namespace
 
-Result<ArchiveStatus> read_whole_status(Session& session) {
+Json to_json(const ArchiveTopicLag& topic) {
+  const TimestampMs complete = topic.hourly_complete.value_or(0);
+  return {{"topic", topic.topic},
+          {"partitions", topic.partitions},
+          {"lag", topic.unknown == 0 ? Json(topic.lag) : Json(nullptr)},
+          {"lag_bytes", topic.lag_bytes},
+          {"lag_seconds", topic.lag_seconds},
+          {"hourly_files_until", complete > 0 ? Json(to_rfc3339(complete)) : Json(nullptr)}};
+}
+
+Json to_json(const ArchiveFault& fault) {
+  return {{"broker", fault.broker}, {"reason", fault.reason}, {"kind", fault.kind}};
+}
+
+Json to_json(const ArchiveStatus& status) {
+  return {{"cluster_id", status.cluster_id},
+          {"topics", to_json(status.topics)},
+          {"faults", to_json(status.faults)}};
+}
+
+Json to_json(const StoreAbility& ability) {
+  return {{"ability", ability.ability}, {"fault", fault_json(ability.fault)}};
+}
+
+Json to_json(const StoreCheck& check) {
+  return {{"broker", check.broker},
+          {"store", check.store},
+          {"fault", fault_json(check.fault)},
+          {"abilities", to_json(check.abilities)}};
+}
+
+Result<ArchiveStatus> read_whole_status(Session& session, std::optional<Error>* unreached) {
   const Deadline end = std::chrono::steady_clock::now() + kUsualElection;
   for (;;) {
-    TRIBUTARY_ASSIGN(ArchiveStatus status, read_archive_status(session));
+    TRIBUTARY_ASSIGN(ArchiveStatus status, read_archive_status(session, unreached));
+    if (unreached != nullptr && *unreached)
+      return status;  // the partitions of that broker would look unattended
     // This fails if the brokers are of an earlier version, or have no archive, which the status tells.
     const auto chosen = read_chosen_topics(session);
     if (!chosen && chosen.error().code != Errc::kUnsupported) return tl::unexpected<Error>(chosen.error());
@@ -44,62 +86,41 @@ Result<ArchiveStatus> read_whole_status(Session& session) {
   }
 }
 
-Status archive_status(Session& session, const ArchiveStatusOptions&) {
-  TRIBUTARY_ASSIGN(const ArchiveStatus status, read_whole_status(session));
-  Table table({"TOPIC", "PARTITIONS", "LAG", "LAG-BYTES", "LAG-SECONDS", "HOURLY-FILES-UNTIL"});
-  Json topics = Json::array(), faults = Json::array();
-  for (const ArchiveTopicLag& topic : status.topics) {
-    const bool is_known = topic.unknown == 0;
-    const TimestampMs complete = topic.hourly_complete.value_or(0);
-    const std::string hourly = complete > 0 ? to_rfc3339(complete) : "";
-    table.add({topic.topic, std::to_string(topic.partitions), is_known ? std::to_string(topic.lag) : "-",
-               std::to_string(topic.lag_bytes), fmt::format("{:.1f}", topic.lag_seconds),
-               hourly.empty() ? "-" : hourly});
-    topics.push_back({{"topic", topic.topic},
-                      {"partitions", topic.partitions},
-                      {"lag", is_known ? Json(topic.lag) : Json(nullptr)},
-                      {"lag_bytes", topic.lag_bytes},
-                      {"lag_seconds", topic.lag_seconds},
-                      {"hourly_files_until", hourly.empty() ? Json(nullptr) : Json(hourly)}});
-  }
-  for (const ArchiveFault& fault : status.faults) {
+Result<ArchiveStatus> archive_status(Session& session, const ArchiveStatusOptions&) {
+  std::optional<Error> unreached;
+  TRIBUTARY_ASSIGN(ArchiveStatus status,
+                   reading_peer_json([&] { return read_whole_status(session, &unreached); }));
+  for (const ArchiveFault& fault : status.faults)
     session.report.failure(fault.broker < 0 ? "archive" : fmt::format("broker {}", fault.broker),
                            fault.reason);
-    faults.push_back({{"broker", fault.broker}, {"reason", fault.reason}, {"kind", fault.kind}});
-  }
-  session.out.show(table, Json{{"cluster_id", status.cluster_id}, {"topics", topics}, {"faults", faults}});
-  if (status.topics.empty() && status.faults.empty())
-    session.report.note(
+  if (unreached) {
+    session.report.end_early(*unreached);
+  } else if (status.topics.empty() && status.faults.empty()) {
+    session.report.footnote(
         "no topic is archived; tributary.archive.topics and remote.storage.enable choose them");
-  return {};
+  }
+  return status;
 }
 
-Status archive_check(Session& session, const ArchiveCheckOptions&) {
-  TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, {{"ask", "check"}}));
-  Table table({"BROKER", "STORE", "ABILITY", "STATUS"});
-  Json json = Json::array();
+Result<std::vector<StoreCheck>> archive_check(Session& session, const ArchiveCheckOptions&) {
+  TRIBUTARY_ASSIGN(const auto answers,
+                   reading_peer_json([&] { return ask_every_archive(session, {{"ask", "check"}}); }));
+  std::vector<StoreCheck> checks;
   std::map<int32_t, std::string> stores;
   for (const ArchiveAnswer& answer : answers) {
-    const std::string broker = fmt::format("broker {}", answer.broker),
-                      store = answer.head.value("store", "");
-    if (!answer.fault.empty()) session.report.failure(broker, answer.fault);
-    stores[answer.broker] = store;
-    Json abilities = Json::array();
-    for (const Json& row : answer.rows) {
-      const std::string ability = row.at(0), fault = row.at(1);
+    TRIBUTARY_ASSIGN(StoreCheck check, reading_peer_json([&] { return read_store_check(answer); }));
+    const std::string broker = fmt::format("broker {}", check.broker);
+    if (!check.fault.empty()) session.report.failure(broker, check.fault);
+    for (const auto& [ability, fault] : check.abilities) {
       if (!fault.empty()) session.report.failure(fmt::format("{} cannot {}", broker, ability), fault);
-      table.add({std::to_string(answer.broker), store, ability, fault.empty() ? "OK" : "FAILED"});
-      abilities.push_back({{"ability", ability}, {"fault", fault.empty() ? Json(nullptr) : Json(fault)}});
     }
-    json.push_back({{"broker", answer.broker},
-                    {"store", store},
-                    {"fault", answer.fault.empty() ? Json(nullptr) : Json(answer.fault)},
-                    {"abilities", abilities}});
+    stores[check.broker] = check.store;
+    checks.push_back(std::move(check));
   }
-  session.out.show(table, json);
+  session.report.begin_footnotes();
   if (const std::string fault = compare_stores(stores); !fault.empty())
     session.report.failure("archive", fault);
-  return {};
+  return checks;
 }
 
 }  // namespace tributary::ops

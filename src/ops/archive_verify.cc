@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "archive_survey.h"
+#include "peer_json.h"
 #include "tributary/ops/archives.h"
 
 namespace tributary::ops {
@@ -43,17 +44,14 @@ class TopicVerdict {
   bool has_failed() const { return has_failed_; }
   int64_t waiting() const { return waiting_; }
 
-  void add_to(Table& table, Json& json) const {
-    const std::string status = status_text();
-    table.add({topic_.name, topic_.id.to_string(), std::to_string(topic_.objects()), std::to_string(bytes_),
-               topic_.is_archived_now ? std::to_string(waiting_) : "-", status});
-    json.push_back({{"topic", topic_.name},
-                    {"topic_id", topic_.id.to_string()},
-                    {"objects", topic_.objects()},
-                    {"bytes", bytes_},
-                    {"waiting", topic_.is_archived_now ? Json(waiting_) : Json(nullptr)},
-                    {"status", status},
-                    {"findings", findings_}});
+  VerifiedTopic result() const {
+    return {topic_.name,
+            topic_.id,
+            topic_.objects(),
+            bytes_,
+            topic_.is_archived_now ? std::optional(waiting_) : std::nullopt,
+            status_text(),
+            findings_};
   }
 
  private:
@@ -143,11 +141,9 @@ class TopicVerdict {
 
   void add(int32_t index, const char* kind, const std::string& text,
            std::optional<archive::OffsetRange> offsets) {
-    findings_.push_back({{"kind", kind},
-                         {"partition", index < 0 ? Json(nullptr) : Json(index)},
-                         {"start_offset", offsets ? Json(offsets->from) : Json(nullptr)},
-                         {"end_offset", offsets ? Json(offsets->until) : Json(nullptr)},
-                         {"message", text}});
+    findings_.push_back({kind, index < 0 ? std::nullopt : std::optional(index),
+                         offsets ? std::optional(offsets->from) : std::nullopt,
+                         offsets ? std::optional(offsets->until) : std::nullopt, text});
   }
 
   std::string subject(int32_t index) const {
@@ -158,7 +154,7 @@ class TopicVerdict {
   Session& session_;
   const ArchiveSurvey& survey_;
   const SurveyedTopic& topic_;
-  Json findings_ = Json::array();
+  std::vector<ArchiveFinding> findings_;
   uint64_t bytes_ = 0;
   int64_t waiting_ = 0;
   bool has_failed_ = false, has_accepted_ = false;
@@ -194,14 +190,39 @@ Status check_found(const ArchiveSurvey& survey, const ArchiveVerifyOptions& opti
 
 }  // namespace
 
-Status archive_verify(Session& session, const ArchiveVerifyOptions& options) {
+Json to_json(const ArchiveFinding& finding) {
+  return {{"kind", finding.kind},
+          {"partition", or_null(finding.partition)},
+          {"start_offset", or_null(finding.start_offset)},
+          {"end_offset", or_null(finding.end_offset)},
+          {"message", finding.message}};
+}
+
+Json to_json(const VerifiedTopic& topic) {
+  return {{"topic", topic.name},
+          {"topic_id", topic.id.to_string()},
+          {"objects", topic.objects},
+          {"bytes", topic.bytes},
+          {"waiting", or_null(topic.waiting)},
+          {"status", topic.status},
+          {"findings", to_json(topic.findings)}};
+}
+
+Json to_json(const VerifiedArchive& archive) {
+  return {{"cluster_id", archive.cluster},
+          {"deep", archive.deep},
+          {"settings_fault", archive.settings_fault.empty() ? Json(nullptr) : Json(archive.settings_fault)},
+          {"topics", to_json(archive.topics)}};
+}
+
+Result<VerifiedArchive> archive_verify(Session& session, const ArchiveVerifyOptions& options) {
   if (options.accept_gaps && (options.topics.empty() || !options.cluster.empty()))
     return fail(Errc::kInvalidArgument,
                 "--accept-gaps needs the names of topics of this cluster, and no --cluster");
-  TRIBUTARY_ASSIGN(const ArchiveSurvey survey, survey_archive(session, options));
+  TRIBUTARY_ASSIGN(const ArchiveSurvey survey,
+                   reading_peer_json([&] { return survey_archive(session, options); }));
   TRIBUTARY_TRY(check_found(survey, options));
-  Table table({"TOPIC", "ID", "OBJECTS", "BYTES", "WAITING", "STATUS"});
-  Json topics = Json::array();
+  VerifiedArchive verified{survey.cluster, options.deep, survey.settings_fault, {}};
   std::vector<std::string> to_repair;
   int64_t waiting = 0;
   if (!survey.settings_fault.empty())
@@ -209,23 +230,22 @@ Status archive_verify(Session& session, const ArchiveVerifyOptions& options) {
   for (const auto& [key, topic] : survey.topics) {
     TopicVerdict verdict(session, survey, topic);
     TRIBUTARY_TRY(verdict.judge(options));
-    verdict.add_to(table, topics);
+    verified.topics.push_back(verdict.result());
     waiting += verdict.waiting();
     // The settings of the cluster are stored again with those of any topic.
     const bool repairs_settings = !survey.settings_fault.empty() && to_repair.empty();
     if (topic.is_archived_now && (verdict.has_failed() || repairs_settings))
       to_repair.push_back(topic.id.to_string());
   }
-  session.out.show(table, Json{{"cluster_id", survey.cluster},
-                               {"deep", options.deep},
-                               {"settings_fault",
-                                survey.settings_fault.empty() ? Json(nullptr) : Json(survey.settings_fault)},
-                               {"topics", topics}});
+  session.report.begin_footnotes();
   if (waiting > 0) session.report.note(fmt::format("{} records wait for their upload", waiting));
   if (!to_repair.empty())
     session.report.note(
         "the leaders store again what the archive lacks and their logs have; then run this again");
-  return survey.is_own ? ask_for_repairs(session, std::move(to_repair)) : Status{};
+  if (!survey.is_own) return verified;
+  if (const Status asked = ask_for_repairs(session, std::move(to_repair)); !asked)
+    session.report.end_early(asked.error());
+  return verified;
 }
 
 }  // namespace tributary::ops

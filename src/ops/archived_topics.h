@@ -1,12 +1,10 @@
 // Asks the brokers what the archive has of a topic that is to be restored.
 #pragma once
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
-#include "tributary/ops/session.h"
-#include "tributary/wire/archive_notes.h"
+#include "tributary/ops/archive_verbs.h"
 
 namespace tributary::ops {
 
@@ -17,8 +15,6 @@ struct ArchiveSource {
 
   bool has_span() const { return from > 0 || until < INT64_MAX; }
 };
-
-using PartitionGaps = std::map<int32_t, std::set<wire::ArchiveNotes::Gap>>;
 
 struct ArchivedTopic {
   std::string name, id;

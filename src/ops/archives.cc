@@ -115,14 +115,16 @@ std::string compare_stores(const std::map<int32_t, std::string>& stores) {
   return {};
 }
 
-Result<ArchiveStatus> read_archive_status(Session& session) {
+Result<ArchiveStatus> read_archive_status(Session& session, std::optional<Error>* unreached) {
   TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
   ArchiveStatus status;
   std::map<std::string, ArchiveTopicLag> topics;
   bool is_known = false;
   std::map<int32_t, std::string> stores;
   for (const ConfigResource& broker : brokers) {
-    TRIBUTARY_ASSIGN(const auto parts, read_report(session, broker, std::string(kArchiveStatus)));
+    auto report = read_report(session, broker, std::string(kArchiveStatus));
+    if (!report && goes_on_without_broker(report.error(), unreached)) continue;
+    TRIBUTARY_ASSIGN(const auto parts, std::move(report));
     if (parts.empty()) continue;
     is_known = true;
     status.cluster_id = parts.front().value("cluster_id", status.cluster_id);
@@ -131,6 +133,7 @@ Result<ArchiveStatus> read_archive_status(Session& session) {
     add_faults(id_of(broker), parts, status.faults);
     for (const Json& part : parts) add_lags(part, topics);
   }
+  if (!is_known && unreached != nullptr && *unreached) return tl::unexpected(**unreached);
   if (!is_known)
     return fail(Errc::kUnsupported, "no broker of this cluster has an archive; it needs Tributary");
   if (std::string fault = compare_stores(stores); !fault.empty())

@@ -11,31 +11,34 @@
 namespace tributary::ops {
 namespace {
 
-void show_stop_check(Output& out, Report& remarks, int32_t broker, const Survey& survey,
-                     const StopCheck& check) {
-  Json json = {{"broker", broker},
-               {"can_stop", check.reasons.empty()},
-               {"reasons", check.reasons},
-               {"partitions", Json::array()},
-               {"voters", Json::array()}};
-  Table table({"TOPIC", "PARTITION", "WOULD-BE"});
-  for (const PartitionHealth& partition : check.partitions) {
-    const std::string state(name_of(partition.state));
-    table.add({partition.topic, std::to_string(partition.partition), state});
-    json["partitions"].push_back(
-        {{"topic", partition.topic}, {"partition", partition.partition}, {"state", state}});
-  }
-  for (const Voter& voter : check.voters)
-    json["voters"].push_back({{"id", voter.id}, {"reason", fault_of(voter, survey)}});
-  if (!out.json()) out.print(check.reasons.empty() ? "yes\n" : table.empty() ? "no\n" : "no\n\n");
-  out.show(table, json);
+StopVerdict report_verdict(Report& report, int32_t broker, const Survey& survey, const StopCheck& check) {
+  StopVerdict verdict{broker, check.reasons, check.partitions, {}};
+  for (const Voter& voter : check.voters) verdict.voters.push_back({voter.id, fault_of(voter, survey)});
   const std::string name = fmt::format("{} {}", survey.find_broker(broker) ? "broker" : "controller", broker);
-  for (const std::string& reason : check.reasons) remarks.failure(name, reason);
+  report.begin_footnotes();
+  for (const std::string& reason : check.reasons) report.failure(name, reason);
+  return verdict;
 }
 
 }  // namespace
 
-Status broker_can_stop(Session& session, const BrokerCanStopOptions& options) {
+Json to_json(const StopVerdict& verdict) {
+  Json json = {{"broker", verdict.broker},
+               {"can_stop", verdict.reasons.empty()},
+               {"reasons", verdict.reasons},
+               {"partitions", Json::array()},
+               {"voters", Json::array()}};
+  for (const PartitionHealth& partition : verdict.partitions) {
+    json["partitions"].push_back({{"topic", partition.topic},
+                                  {"partition", partition.partition},
+                                  {"state", name_of(partition.state)}});
+  }
+  for (const VoterFault& voter : verdict.voters)
+    json["voters"].push_back({{"id", voter.id}, {"reason", voter.reason}});
+  return json;
+}
+
+Result<StopVerdict> broker_can_stop(Session& session, const BrokerCanStopOptions& options) {
   std::chrono::milliseconds wait{0};
   if (!options.wait.empty()) {
     TRIBUTARY_ASSIGN(wait, parse_duration(options.wait));
@@ -54,10 +57,8 @@ Status broker_can_stop(Session& session, const BrokerCanStopOptions& options) {
       return fail(Errc::kNotFound,
                   fmt::format("there is no broker or voter {}; see: tributary broker list", id));
     const StopCheck check = check_stop(*survey, id);
-    if (check.reasons.empty() || !Cluster::pause(end)) {
-      show_stop_check(session.out, session.report, id, *survey, check);
-      return {};
-    }
+    if (check.reasons.empty() || !Cluster::pause(end))
+      return report_verdict(session.report, id, *survey, check);
     notes.say("waiting: " + check.reasons.front());
   }
 }

@@ -53,11 +53,8 @@ Status take_vote(Session& session, const Survey& survey, int32_t node) {
                             "one, and run this again; see: tributary cluster health",
                             node));
   }
-  Session quiet;  // its JSON would be a second document
-  quiet.open(session.cluster().options());
-  quiet.report.pass_to([&](std::string_view line) { session.report.note(line); });
-  TRIBUTARY_TRY(quorum_remove(quiet, {.node = node, .directory_id = ""}));
-  if (!quiet.report.failed()) return {};
+  TRIBUTARY_ASSIGN(const VoterChange removal, quorum_remove(session, {.node = node, .directory_id = ""}));
+  if (removal.error == wire::ErrorCode::kNone) return {};
   return fail(Errc::kBusy, fmt::format("broker {} still has its vote; run this again", node));
 }
 
@@ -78,13 +75,19 @@ Status remove_empty_broker(Session& session, int32_t id) {
   return {};
 }
 
+// For a broker without replicas. That no replica moves is a result, even if the removal has failed.
+MoveChanges without_moves(Session& session, const Status& removal) {
+  if (!removal) session.report.end_early(removal.error());
+  return {};
+}
+
 // Earlier versions removed brokers without their votes.
-Status remove_former_broker(Session& session, const BrokerMoveOptions& options, const Error& not_found) {
+Result<MoveChanges> remove_former_broker(Session& session, const BrokerMoveOptions& options,
+                                         const Error& not_found) {
   TRIBUTARY_ASSIGN(const Survey survey, take_survey(session.cluster()));
   const auto voter = std::ranges::find(survey.voters, options.broker, &Voter::id);
   if (voter == survey.voters.end() || voter->state != Voter::State::kSilent) return tl::unexpected(not_found);
-  if (session.out.json()) session.out.print_json(Json::array());
-  return options.dry_run ? Status{} : take_vote(session, survey, options.broker);
+  return without_moves(session, options.dry_run ? Status{} : take_vote(session, survey, options.broker));
 }
 
 MovePlan plan_leaving(Cluster& cluster, int32_t broker) {
@@ -116,16 +119,17 @@ void drain_absent_broker(Session& session, const RegisteredBroker& broker) {
 }
 
 // A broker whose replicas find no place because of other commands is undrained again.
-Status move_replicas_away(Session& session, const RegisteredBroker& broker,
-                          const BrokerMoveOptions& options) {
+Result<MoveChanges> move_replicas_away(Session& session, const RegisteredBroker& broker,
+                                       const BrokerMoveOptions& options) {
   Cluster& cluster = session.cluster();
   const bool drains = !options.dry_run && broker.alive && !is_drained(cluster, broker.id);
   if (drains) TRIBUTARY_TRY(drain_running_broker(cluster, broker));
   if (!options.dry_run && !broker.alive) drain_absent_broker(session, broker);
   TRIBUTARY_ASSIGN(const Metadata targets, read_targets(cluster));
-  Status moved = reassign(session, targets, plan_leaving(cluster, broker.id),
-                          {.dry_run = options.dry_run, .wait = options.wait, .goal = {.leaving = broker.id}});
-  const bool is_refused = !moved && moved.error().code == Errc::kUnsupported;
+  auto moved = reassign(session, targets, plan_leaving(cluster, broker.id),
+                        {.dry_run = options.dry_run, .goal = {.leaving = broker.id}});
+  const std::optional<Error> error = moved ? session.report.early_end() : moved.error();
+  const bool is_refused = error && error->code == Errc::kUnsupported;
   if (is_refused && drains && !set_cordon(cluster, broker, ConfigOperation::kDelete))
     session.report.note(
         fmt::format("broker {0} stays drained; run: tributary broker undrain {0}", broker.id));
@@ -134,7 +138,7 @@ Status move_replicas_away(Session& session, const RegisteredBroker& broker,
 
 }  // namespace
 
-Status broker_decommission(Session& session, const BrokerMoveOptions& options) {
+Result<MoveChanges> broker_decommission(Session& session, const BrokerMoveOptions& options) {
   Cluster& cluster = session.cluster();
   const int32_t id = options.broker;
   TRIBUTARY_ASSIGN(const Metadata metadata, read_targets(cluster));
@@ -144,17 +148,23 @@ Status broker_decommission(Session& session, const BrokerMoveOptions& options) {
   if (!broker) return tl::unexpected(broker.error());
   TRIBUTARY_ASSIGN(const auto moves, plan_moves(cluster, metadata, plan_leaving(cluster, id)));
   if (!moves.empty()) {
-    TRIBUTARY_TRY(move_replicas_away(session, *broker, options));
-    if (options.dry_run || session.report.failed()) return {};
-    if (options.wait) return remove_empty_broker(session, id);
-    session.report.note(fmt::format("when the moves have ended, run this again to remove broker {}", id));
-    return {};
+    TRIBUTARY_ASSIGN(MoveChanges changes, move_replicas_away(session, *broker, options));
+    if (!options.dry_run && !options.wait && !session.report.failed())
+      session.report.note(fmt::format("when the moves have ended, run this again to remove broker {}", id));
+    return changes;
   }
-  if (broker->alive && !options.dry_run) TRIBUTARY_TRY(drain_running_broker(cluster, *broker));
-  if (session.out.json()) session.out.print_json(Json::array());
-  if (!options.dry_run) return remove_empty_broker(session, id);
-  session.report.note(fmt::format("broker {} has no replicas", id));
-  return {};
+  if (options.dry_run) {
+    session.report.footnote(fmt::format("broker {} has no replicas", id));
+    return MoveChanges{};
+  }
+  if (broker->alive) TRIBUTARY_TRY(drain_running_broker(cluster, *broker));
+  return without_moves(session, remove_empty_broker(session, id));
+}
+
+Status finish_decommission(Session& session, const MoveChanges& changes) {
+  if (changes.goal.leaving < 0) return {};  // it had no replicas, so all is done
+  TRIBUTARY_TRY(await_moves(session, changes));
+  return session.report.failed() ? Status{} : remove_empty_broker(session, changes.goal.leaving);
 }
 
 }  // namespace tributary::ops

@@ -24,32 +24,31 @@ std::map<int32_t, Load> loads_of(const Metadata& metadata) {
 
 }  // namespace
 
-Status broker_list(Session& session, const BrokerListOptions&) {
+Json to_json(const ListedBroker& listed) {
+  const RegisteredBroker& broker = listed.broker;
+  const bool located = !broker.address.host.empty();
+  return {{"id", broker.id},
+          {"host", located ? Json(broker.address.host) : Json(nullptr)},
+          {"port", located ? Json(broker.address.port) : Json(nullptr)},
+          {"rack", broker.rack.empty() ? Json(nullptr) : Json(broker.rack)},
+          {"state", listed.state()},
+          {"replicas", listed.replicas},
+          {"leaders", listed.leaders}};
+}
+
+Result<std::vector<ListedBroker>> broker_list(Session& session, const BrokerListOptions&) {
   Cluster& cluster = session.cluster();
   TRIBUTARY_ASSIGN(const Metadata metadata, cluster.whole_metadata());
   TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(cluster, metadata));
   TRIBUTARY_ASSIGN(const auto drained, drained_brokers(cluster, metadata));
   auto loads = loads_of(metadata);
-  Table table({"ID", "HOST", "PORT", "RACK", "STATE", "REPLICAS", "LEADERS"});
-  Json json = Json::array();
+  std::vector<ListedBroker> list;
+  list.reserve(brokers.size());
   for (const RegisteredBroker& broker : brokers) {
-    const bool is_drained = std::ranges::find(drained, broker.id) != drained.end();
-    const std::string_view state = !broker.alive ? "OFFLINE" : is_drained ? "DRAINED" : "RUNNING";
     const auto [replicas, leaders] = loads[broker.id];
-    const bool located = !broker.address.host.empty();
-    table.add({std::to_string(broker.id), located ? broker.address.host : "-",
-               located ? std::to_string(broker.address.port) : "-", broker.rack.empty() ? "-" : broker.rack,
-               std::string(state), std::to_string(replicas), std::to_string(leaders)});
-    json.push_back({{"id", broker.id},
-                    {"host", located ? Json(broker.address.host) : Json(nullptr)},
-                    {"port", located ? Json(broker.address.port) : Json(nullptr)},
-                    {"rack", broker.rack.empty() ? Json(nullptr) : Json(broker.rack)},
-                    {"state", state},
-                    {"replicas", replicas},
-                    {"leaders", leaders}});
+    list.push_back({broker, std::ranges::count(drained, broker.id) > 0, replicas, leaders});
   }
-  session.out.show(table, json);
-  return {};
+  return list;
 }
 
 }  // namespace tributary::ops

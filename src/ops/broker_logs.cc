@@ -9,28 +9,26 @@
 
 namespace tributary::ops {
 
-Status broker_logs(Session& session, const BrokerLogsOptions& options) {
-  TRIBUTARY_ASSIGN(auto logs, ask_replica_logs(session.cluster(), options.broker, std::nullopt));
-  std::ranges::sort(logs, {}, [](const ReplicaLog& log) { return std::tie(log.partition, log.is_copy); });
-  Table table({"TOPIC", "PARTITION", "LOG-DIR", "BYTES", "STATE", "LAG"});
-  Json json = Json::array();
-  for (const ReplicaLog& log : logs) {
-    const auto& [topic, index] = log.partition;
-    const std::string state = log.is_copy ? "COPY" : "CURRENT";
-    table.add({topic, std::to_string(index), log.log_dir, std::to_string(log.bytes), state,
-               log.is_copy ? std::to_string(log.lag) : "-"});
-    json.push_back({{"topic", topic},
-                    {"partition", index},
-                    {"log_dir", log.log_dir},
-                    {"bytes", log.bytes},
-                    {"state", state},
-                    {"lag", log.is_copy ? Json(log.lag) : Json(nullptr)}});
-  }
-  session.out.show(table, json);
-  return {};
+Json to_json(const ReplicaLog& log) {
+  return {{"topic", log.partition.first}, {"partition", log.partition.second},
+          {"log_dir", log.log_dir},       {"bytes", log.bytes},
+          {"state", log.state()},         {"lag", log.is_copy ? Json(log.lag) : Json(nullptr)}};
 }
 
-Status broker_move_log(Session& session, const BrokerMoveLogOptions& options) {
+Json to_json(const LogMove& move) {
+  const Json row{{"topic", move.partition.first},
+                 {"partition", move.partition.second},
+                 {"error", error_json(move.error)}};
+  return Json::array({row});
+}
+
+Result<std::vector<ReplicaLog>> broker_logs(Session& session, const BrokerLogsOptions& options) {
+  TRIBUTARY_ASSIGN(auto logs, ask_replica_logs(session.cluster(), options.broker, std::nullopt));
+  std::ranges::sort(logs, {}, [](const ReplicaLog& log) { return std::tie(log.partition, log.is_copy); });
+  return logs;
+}
+
+Result<LogMove> broker_move_log(Session& session, const BrokerMoveLogOptions& options) {
   wire::AlterReplicaLogDirsRequest request;
   auto& log_dir = request.dirs.emplace_back();
   log_dir.path = options.log_dir;
@@ -45,14 +43,13 @@ Status broker_move_log(Session& session, const BrokerMoveLogOptions& options) {
   const wire::ErrorCode error = answer->results.front().partitions.front().error_code;
   const std::string name = fmt::format("{}-{}", options.topic, options.partition);
   const std::string advice = fmt::format("see: tributary broker logs {}", options.broker);
-  Json row{{"topic", options.topic}, {"partition", options.partition}, {"error", error_json(error)}};
-  if (session.out.json()) session.out.print_json(Json::array({row}));
+  session.report.begin_footnotes();
   if (error != wire::ErrorCode::kNone) {
     session.report.failure(name, error, advice);
   } else {
     session.report.note(fmt::format("the move of {} to {} has begun; {}", name, options.log_dir, advice));
   }
-  return {};
+  return LogMove{{options.topic, options.partition}, error};
 }
 
 }  // namespace tributary::ops

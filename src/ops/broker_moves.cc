@@ -32,50 +32,86 @@ Status warn_of_too_few_brokers(Session& session, const Metadata& metadata, int32
   return {};
 }
 
+struct LeaderMoves {
+  std::vector<ReplicaMove> moves;  // whose first replica can lead
+  size_t alone = 0;                // partitions that have no other replica
+};
+
+void note_planned_leaders(Report& report, const Metadata& metadata, int32_t broker, bool drains,
+                          const LeaderMoves& leaders) {
+  const auto count = std::ranges::count_if(leaders.moves, [&](const ReplicaMove& move) {
+    const TopicInfo* topic = metadata.find(move.topic);
+    const PartitionInfo* partition = topic != nullptr ? topic->find(move.partition) : nullptr;
+    if (partition == nullptr || partition->leader == move.to.front()) return false;
+    return broker == (drains ? partition->leader : move.to.front());
+  });
+  report.note(
+      drains ? fmt::format(
+                   "other brokers would lead {} partition(s) of broker {}, and it would get no new replicas",
+                   count, broker)
+             : fmt::format("broker {} would lead {} more partition(s), and would get new replicas again",
+                           broker, count));
+}
+
+Status finish_leader_moves(Session& session, const Metadata& metadata, const BrokerDrainOptions& options,
+                           bool drains, const LeaderMoves& leaders) {
+  if (options.dry_run) {
+    note_planned_leaders(session.report, metadata, options.broker, drains, leaders);
+  } else {
+    TRIBUTARY_TRY(elect_preferred_leaders(session, leaders.moves));
+  }
+  if (!drains) return {};
+  if (leaders.alone > 0) {
+    session.report.note(fmt::format("partitions that broker {} {}, because they have no other replica: {}",
+                                    options.broker, options.dry_run ? "would still lead" : "still leads",
+                                    leaders.alone));
+  }
+  return warn_of_too_few_brokers(session, metadata, options.broker);
+}
+
 // Changes who leads the partitions of a broker. No record is copied.
-Status move_leaders(Session& session, int32_t broker, ConfigOperation cordon) {
+Result<MoveChanges> move_leaders(Session& session, const BrokerDrainOptions& options,
+                                 ConfigOperation cordon) {
+  const int32_t broker = options.broker;
   Cluster& cluster = session.cluster();
   const bool drains = cordon == ConfigOperation::kSet;
   TRIBUTARY_ASSIGN(const Metadata metadata, read_targets(cluster));
   TRIBUTARY_ASSIGN(const RegisteredBroker found, find_broker(cluster, metadata, broker));
   if (!found.alive) return fail(Errc::kUnsupported, fmt::format("broker {} is not running", broker));
-  TRIBUTARY_TRY(set_cordon(cluster, found, cordon));
-  std::vector<ReplicaMove> moves;  // whose first replica can lead
-  size_t alone = 0;
+  TRIBUTARY_TRY(
+      set_cordon(cluster, found, cordon, options.dry_run ? Commitment::kDryRun : Commitment::kReally));
+  LeaderMoves leaders;
   const auto plan = [&](const Metadata& targets) {
     ReplicaPlanner planner = make_planner(cluster, targets, broker);
     if (drains) planner.avoid(broker);
     auto planned = moves_of(targets, broker, [&](const PartitionInfo& partition) {
       return Result<std::vector<int32_t>>(planner.plan_leader(partition));
     });
-    moves = planned.value_or(std::vector<ReplicaMove>());
-    alone = std::erase_if(moves, [&](const ReplicaMove& move) {
+    leaders.moves = planned.value_or(std::vector<ReplicaMove>());
+    leaders.alone = std::erase_if(leaders.moves, [&](const ReplicaMove& move) {
       const PartitionInfo& partition = *targets.find(move.topic)->find(move.partition);
       return origin_of(partition).size() == 1 || std::ranges::count(partition.adding, move.to.front()) > 0;
     });
     return planned;
   };
-  TRIBUTARY_TRY(reassign(session, metadata, plan, {}));
-  TRIBUTARY_TRY(elect_preferred_leaders(session, moves));
-  if (!drains) return {};
-  if (alone > 0) {
-    session.report.note(fmt::format(
-        "partitions that broker {} still leads, because they have no other replica: {}", broker, alone));
-  }
-  return warn_of_too_few_brokers(session, metadata, broker);
+  TRIBUTARY_ASSIGN(MoveChanges changes, reassign(session, metadata, plan, {.dry_run = options.dry_run}));
+  if (session.report.early_end()) return changes;
+  if (const Status done = finish_leader_moves(session, metadata, options, drains, leaders); !done)
+    session.report.end_early(done.error());
+  return changes;
 }
 
 }  // namespace
 
-Status broker_drain(Session& session, const BrokerDrainOptions& options) {
-  return move_leaders(session, options.broker, ConfigOperation::kSet);
+Result<MoveChanges> broker_drain(Session& session, const BrokerDrainOptions& options) {
+  return move_leaders(session, options, ConfigOperation::kSet);
 }
 
-Status broker_undrain(Session& session, const BrokerDrainOptions& options) {
-  return move_leaders(session, options.broker, ConfigOperation::kDelete);
+Result<MoveChanges> broker_undrain(Session& session, const BrokerDrainOptions& options) {
+  return move_leaders(session, options, ConfigOperation::kDelete);
 }
 
-Status broker_replace(Session& session, const BrokerReplaceOptions& options) {
+Result<MoveChanges> broker_replace(Session& session, const BrokerReplaceOptions& options) {
   Cluster& cluster = session.cluster();
   TRIBUTARY_ASSIGN(const Metadata metadata, read_targets(cluster));
   TRIBUTARY_ASSIGN(const RegisteredBroker broker, find_broker(cluster, metadata, options.broker));
@@ -96,8 +132,7 @@ Status broker_replace(Session& session, const BrokerReplaceOptions& options) {
       return planner.plan_successor(partition, broker.id, successor.id);
     });
   };
-  return reassign(session, metadata, plan,
-                  {.dry_run = options.dry_run, .wait = options.wait, .goal = {.leaving = broker.id}});
+  return reassign(session, metadata, plan, {.dry_run = options.dry_run, .goal = {.leaving = broker.id}});
 }
 
 }  // namespace tributary::ops

@@ -66,12 +66,13 @@ Result<RegisteredBroker> find_broker(Cluster& cluster, const Metadata& metadata,
   return *found;
 }
 
-Status set_cordon(Cluster& cluster, const RegisteredBroker& broker, ConfigOperation operation) {
+Status set_cordon(Cluster& cluster, const RegisteredBroker& broker, ConfigOperation operation,
+                  Commitment commitment) {
   if (operation == ConfigOperation::kSet) TRIBUTARY_TRY(check_level(cluster));
   const ConfigResource resource{ConfigResource::Type::kBroker, std::to_string(broker.id)};
   const ConfigChange change{operation, kCordonedDirs, operation == ConfigOperation::kSet ? "*" : ""};
   std::vector<ConfigOutcome> outcomes;
-  TRIBUTARY_TRY(change_configs(cluster, {resource}, {change}, Commitment::kReally, outcomes,
+  TRIBUTARY_TRY(change_configs(cluster, {resource}, {change}, commitment, outcomes,
                                broker.alive ? broker.id : kAnyBroker));
   for (const ConfigOutcome& outcome : outcomes) {
     if (outcome.error != wire::ErrorCode::kNone)

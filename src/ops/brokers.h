@@ -18,7 +18,8 @@ Result<std::vector<RegisteredBroker>> registered_brokers(Cluster& cluster, const
 Result<RegisteredBroker> find_broker(Cluster& cluster, const Metadata& metadata, int32_t id);
 
 // Sets or deletes the cordon of all log directories of a broker. New replicas stay away from such a broker.
-Status set_cordon(Cluster& cluster, const RegisteredBroker& broker, ConfigOperation operation);
+Status set_cordon(Cluster& cluster, const RegisteredBroker& broker, ConfigOperation operation,
+                  Commitment commitment = Commitment::kReally);
 bool is_drained(Cluster& cluster, int32_t broker);
 // Returns those that `broker drain` has drained.
 Result<std::vector<int32_t>> drained_brokers(Cluster& cluster, const Metadata& metadata);

@@ -5,15 +5,12 @@
 
 #include "elections.h"
 #include "problems.h"
-#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/cluster_verbs.h"
 #include "tributary/ops/wait_notes.h"
 
 namespace tributary::ops {
 namespace {
-
-constexpr size_t kMostPrintedProblems = 50;
 
 struct Health : Survey {
   std::vector<int32_t> offline_brokers = {};
@@ -28,106 +25,7 @@ struct Health : Survey {
   size_t offline() const { return static_cast<size_t>(std::ranges::count(log_dirs, false, &LogDir::online)); }
 };
 
-std::string_view severity_of(const Problem& problem) {
-  return problem.is_unhealthy() ? "UNHEALTHY" : "WARNING";
-}
-
-std::string text_of(const Problem& problem) {
-  return problem.node == kWholeCluster ? problem.text
-                                       : fmt::format("node {}: {}", problem.node, problem.text);
-}
-
-std::string_view state_of(const LogDir& log_dir) {
-  if (!log_dir.online) return "OFFLINE";
-  return log_dir.full() ? "FULL" : "ONLINE";
-}
-
 Json bytes_json(int64_t bytes) { return bytes < 0 ? Json(nullptr) : Json(bytes); }
-
-Json to_json(const Health& health, bool healthy) {
-  Json json = {{"healthy", healthy},
-               {"brokers", health.metadata.brokers.size()},
-               {"controller", health.controller ? Json(*health.controller) : Json(nullptr)},
-               {"partitions", Json::array()},
-               {"offline_brokers", health.offline_brokers},
-               {"failed_coordinators", health.failed_coordinators},
-               {"lost_racks", health.racks.lost},
-               {"spare_racks", health.racks.spare ? Json(*health.racks.spare) : Json(nullptr)},
-               {"log_dirs", Json::array()},
-               {"voters", Json::array()},
-               {"problems", Json::array()}};
-  for (const Voter& voter : health.voters)
-    json["voters"].push_back({{"id", voter.id}, {"working", voter.state == Voter::State::kWorking}});
-  for (const Problem& problem : health.problems) {
-    json["problems"].push_back({{"node", problem.node == kWholeCluster ? Json(nullptr) : Json(problem.node)},
-                                {"kind", problem.kind},
-                                {"severity", severity_of(problem)},
-                                {"subject", problem.subject.empty() ? Json(nullptr) : Json(problem.subject)},
-                                {"text", problem.text}});
-  }
-  for (const PartitionHealth& partition : health.partitions) {
-    json["partitions"].push_back({{"topic", partition.topic},
-                                  {"partition", partition.partition},
-                                  {"state", name_of(partition.state)}});
-  }
-  for (const LogDir& log_dir : health.log_dirs) {
-    json["log_dirs"].push_back({{"broker", log_dir.broker},
-                                {"path", log_dir.path},
-                                {"state", state_of(log_dir)},
-                                {"total_bytes", bytes_json(log_dir.total_bytes)},
-                                {"usable_bytes", bytes_json(log_dir.usable_bytes)}});
-  }
-  return json;
-}
-
-std::string working_voters(const Health& health) {
-  if (health.voters.empty()) return "-";
-  return fmt::format("{} of {}", std::ranges::count(health.voters, Voter::State::kWorking, &Voter::state),
-                     health.voters.size());
-}
-
-void print_problems(Output& out, const std::vector<Problem>& problems) {
-  if (!problems.empty()) out.print("\n");
-  const size_t printed = std::min(problems.size(), kMostPrintedProblems);
-  for (size_t i = 0; i < printed; ++i)
-    out.print(fmt::format("{:<9}  {}\n", severity_of(problems[i]), printable(text_of(problems[i]))));
-  if (printed < problems.size())
-    out.print(fmt::format("and {} more; --output json lists them\n", problems.size() - printed));
-}
-
-void print_tables(Output& out, const Health& health, bool healthy) {
-  const auto list = [](const auto& items) {
-    return items.empty() ? "-" : fmt::format("{}", fmt::join(items, ","));
-  };
-  const auto count = [&](PartitionState state) { return std::to_string(health.count(state)); };
-  out.print(to_lines({{"HEALTHY", healthy ? "true" : "false"},
-                      {"BROKERS", std::to_string(health.metadata.brokers.size())},
-                      {"CONTROLLER", health.controller ? std::to_string(*health.controller) : "-"},
-                      {"OFFLINE-BROKERS", list(health.offline_brokers)},
-                      {"FAILED-COORDINATORS", list(health.failed_coordinators)},
-                      {"LOST-RACKS", list(health.racks.lost)},
-                      {"SPARE-RACKS", health.racks.spare ? std::to_string(*health.racks.spare) : "-"},
-                      {"LEADERLESS", count(PartitionState::kLeaderless)},
-                      {"UNDER-MIN-ISR", count(PartitionState::kUnderMinIsr)},
-                      {"UNDER-REPLICATED", count(PartitionState::kUnderReplicated)},
-                      {"WORKING-VOTERS", working_voters(health)}}));
-  if (!health.partitions.empty()) {
-    out.print("\n");
-    Table table({"TOPIC", "PARTITION", "STATE"});
-    for (const PartitionHealth& partition : health.partitions)
-      table.add(
-          {partition.topic, std::to_string(partition.partition), std::string(name_of(partition.state))});
-    out.print(table);
-  }
-  if (health.full() + health.offline() == 0) return;
-  out.print("\n");
-  Table table({"BROKER", "LOG-DIR", "STATE"});
-  for (const LogDir& log_dir : health.log_dirs) {
-    if (log_dir.full() || !log_dir.online)
-      table.add({std::to_string(log_dir.broker), log_dir.path, std::string(state_of(log_dir))});
-  }
-  out.print(table);
-}
 
 // Lists what clients notice, the worst first.
 std::string faults_of(const Health& health) {
@@ -191,6 +89,56 @@ Result<Health> wait_for_health(Session& session, std::chrono::milliseconds at_mo
 
 }  // namespace
 
+std::string_view severity_of(const Problem& problem) {
+  return problem.is_unhealthy() ? "UNHEALTHY" : "WARNING";
+}
+
+std::string text_of(const Problem& problem) {
+  return problem.node == kWholeCluster ? problem.text
+                                       : fmt::format("node {}: {}", problem.node, problem.text);
+}
+
+std::string_view state_of(const LogDir& log_dir) {
+  if (!log_dir.online) return "OFFLINE";
+  return log_dir.full() ? "FULL" : "ONLINE";
+}
+
+Json to_json(const HealthCheck& health) {
+  Json json = {{"healthy", health.is_healthy},
+               {"brokers", health.brokers},
+               {"controller", health.controller ? Json(*health.controller) : Json(nullptr)},
+               {"partitions", Json::array()},
+               {"offline_brokers", health.offline_brokers},
+               {"failed_coordinators", health.failed_coordinators},
+               {"lost_racks", health.racks.lost},
+               {"spare_racks", health.racks.spare ? Json(*health.racks.spare) : Json(nullptr)},
+               {"log_dirs", Json::array()},
+               {"voters", Json::array()},
+               {"problems", Json::array()}};
+  for (const VoterHealth& voter : health.voters)
+    json["voters"].push_back({{"id", voter.id}, {"working", voter.is_working}});
+  for (const Problem& problem : health.problems) {
+    json["problems"].push_back({{"node", problem.node == kWholeCluster ? Json(nullptr) : Json(problem.node)},
+                                {"kind", problem.kind},
+                                {"severity", severity_of(problem)},
+                                {"subject", problem.subject.empty() ? Json(nullptr) : Json(problem.subject)},
+                                {"text", problem.text}});
+  }
+  for (const PartitionHealth& partition : health.partitions) {
+    json["partitions"].push_back({{"topic", partition.topic},
+                                  {"partition", partition.partition},
+                                  {"state", name_of(partition.state)}});
+  }
+  for (const LogDir& log_dir : health.log_dirs) {
+    json["log_dirs"].push_back({{"broker", log_dir.broker},
+                                {"path", log_dir.path},
+                                {"state", state_of(log_dir)},
+                                {"total_bytes", bytes_json(log_dir.total_bytes)},
+                                {"usable_bytes", bytes_json(log_dir.usable_bytes)}});
+  }
+  return json;
+}
+
 Result<HealthSummary> summarize_health(Session& session) {
   const auto health = check(session);
   if (!health) return tl::unexpected(health.error());
@@ -201,25 +149,31 @@ Result<HealthSummary> summarize_health(Session& session) {
   return summary;
 }
 
-Status cluster_health(Session& session, const ClusterHealthOptions& options) {
+Result<HealthCheck> cluster_health(Session& session, const ClusterHealthOptions& options) {
   std::chrono::milliseconds wait{0};
   if (!options.wait.empty()) {
     TRIBUTARY_ASSIGN(wait, parse_duration(options.wait));
   }
   const auto health = wait_for_health(session, wait);
   if (!health) return tl::unexpected(health.error());
-  const bool healthy = is_healthy(health);
-  if (session.out.json()) {
-    session.out.print_json(to_json(*health, healthy));
-  } else {
-    print_tables(session.out, *health, healthy);
-    print_problems(session.out, health->problems);
-  }
+  session.report.begin_footnotes();
   for (const auto& [broker, reason] : health->silent_brokers)
     session.report.failure(fmt::format("broker {}", broker), reason);
   if (const std::string faults = faults_of(*health); !faults.empty())
     session.report.failure("cluster", faults);
-  return {};
+  std::vector<VoterHealth> voters;
+  for (const Voter& voter : health->voters)
+    voters.push_back({voter.id, voter.state == Voter::State::kWorking});
+  return HealthCheck{.is_healthy = is_healthy(health),
+                     .brokers = health->metadata.brokers.size(),
+                     .controller = health->controller,
+                     .offline_brokers = health->offline_brokers,
+                     .failed_coordinators = health->failed_coordinators,
+                     .racks = health->racks,
+                     .partitions = health->partitions,
+                     .log_dirs = health->log_dirs,
+                     .voters = std::move(voters),
+                     .problems = health->problems};
 }
 
 }  // namespace tributary::ops

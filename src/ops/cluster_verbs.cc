@@ -1,7 +1,5 @@
 #include "tributary/ops/cluster_verbs.h"
 
-#include <fmt/format.h>
-
 #include "quorum_facts.h"
 
 namespace tributary::ops {
@@ -15,19 +13,15 @@ Result<int32_t> active_controller(Cluster& cluster, const Metadata& metadata) {
   return quorum ? quorum->log().leader_id : metadata.controller;
 }
 
-struct Info {
-  Metadata metadata;
-  int32_t controller;
-  std::vector<Feature> features;
+}  // namespace
 
-  size_t partitions() const {
-    size_t count = 0;
-    for (const TopicInfo& topic : metadata.topics) count += topic.partitions.size();
-    return count;
-  }
-};
+size_t ClusterInfo::partitions() const {
+  size_t count = 0;
+  for (const TopicInfo& topic : metadata.topics) count += topic.partitions.size();
+  return count;
+}
 
-Json to_json(const Info& info) {
+Json to_json(const ClusterInfo& info) {
   Json json = {{"cluster_id", info.metadata.cluster_id},
                {"controller", info.controller < 0 ? Json(nullptr) : Json(info.controller)},
                {"topics", info.metadata.topics.size()},
@@ -49,42 +43,11 @@ Json to_json(const Info& info) {
   return json;
 }
 
-void print_tables(Output& out, const Info& info) {
-  out.section("CLUSTER");
-  out.print(to_lines({{"ID", info.metadata.cluster_id},
-                      {"CONTROLLER", info.controller < 0 ? "-" : std::to_string(info.controller)},
-                      {"TOPICS", std::to_string(info.metadata.topics.size())},
-                      {"PARTITIONS", std::to_string(info.partitions())}}));
-  out.section("BROKERS");
-  Table brokers({"ID", "HOST", "PORT", "RACK"});
-  for (const BrokerInfo& broker : info.metadata.brokers) {
-    brokers.add({std::to_string(broker.id), broker.address.host, std::to_string(broker.address.port),
-                 broker.rack.value_or("-")});
-  }
-  out.print(brokers);
-  if (info.features.empty()) return;
-  out.section("FEATURES");
-  Table features({"NAME", "FINALIZED", "SUPPORTED"});
-  for (const Feature& feature : info.features) {
-    features.add({feature.name, std::to_string(feature.finalized),
-                  fmt::format("{}-{}", feature.supported_min, feature.supported_max)});
-  }
-  out.print(features);
-}
-
-}  // namespace
-
-Status cluster_info(Session& session, const ClusterInfoOptions&) {
+Result<ClusterInfo> cluster_info(Session& session, const ClusterInfoOptions&) {
   TRIBUTARY_ASSIGN(Metadata metadata, session.cluster().metadata(std::nullopt));
   TRIBUTARY_ASSIGN(const int32_t controller, active_controller(session.cluster(), metadata));
   TRIBUTARY_ASSIGN(auto features, session.cluster().features());
-  const Info info{std::move(metadata), controller, std::move(features)};
-  if (session.out.json()) {
-    session.out.print_json(to_json(info));
-  } else {
-    print_tables(session.out, info);
-  }
-  return {};
+  return ClusterInfo{std::move(metadata), controller, std::move(features)};
 }
 
 }  // namespace tributary::ops

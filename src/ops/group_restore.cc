@@ -7,6 +7,7 @@
 #include <set>
 
 #include "archived_offsets.h"
+#include "peer_json.h"
 #include "restore_wait.h"
 #include "restores.h"
 #include "tributary/archive/offsets_copy.h"
@@ -179,14 +180,23 @@ Result<Positions> missing_offsets(Session& session, const std::string& group, co
 
 }  // namespace
 
-Status group_restore(Session& session, const GroupRestoreOptions& options) {
+Json to_json(const RestoredOffset& restored) {
+  return {{"group", restored.group},
+          {"topic", restored.partition.first},
+          {"partition", restored.partition.second},
+          {"offset", restored.offset},
+          {"error", error_json(restored.error)}};
+}
+
+Result<std::optional<std::vector<RestoredOffset>>> group_restore(Session& session,
+                                                                 const GroupRestoreOptions& options) {
   TRIBUTARY_ASSIGN(const NamePatterns wanted,
                    NamePatterns::compile(options.groups.names.empty() ? std::vector<std::string>{".*"}
                                                                       : options.groups.names));
-  TRIBUTARY_ASSIGN(const auto offsets, read_archived_offsets(session, options));
-  if (!offsets) return {};
-  Table table({"GROUP", "TOPIC", "PARTITION", "OFFSET"});
-  Json json = Json::array();
+  TRIBUTARY_ASSIGN(const auto offsets,
+                   reading_peer_json([&] { return read_archived_offsets(session, options); }));
+  if (!offsets) return std::nullopt;
+  std::vector<RestoredOffset> restored;
   LeftOut left_out;
   for (const auto& [group, archived] : offsets->groups()) {
     if (!wanted.match(group) || archived.empty()) continue;
@@ -197,18 +207,12 @@ Status group_restore(Session& session, const GroupRestoreOptions& options) {
       const auto code = codes.at(id);
       if (code != wire::ErrorCode::kNone)
         session.report.failure(fmt::format("{}: {}-{}", group, id.first, id.second), code);
-      if (code == wire::ErrorCode::kNone)
-        table.add({group, id.first, std::to_string(id.second), std::to_string(offset)});
-      json.push_back({{"group", group},
-                      {"topic", id.first},
-                      {"partition", id.second},
-                      {"offset", offset},
-                      {"error", error_json(code)}});
+      restored.push_back({group, id, offset, code});
     }
   }
-  session.out.show(table, json);
-  report_left_out(session, options, left_out, !json.empty());
-  return {};
+  session.report.begin_footnotes();
+  report_left_out(session, options, left_out, !restored.empty());
+  return restored;
 }
 
 }  // namespace tributary::ops

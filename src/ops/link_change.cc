@@ -4,7 +4,6 @@
 
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
-#include "tributary/ops/text_file.h"
 
 namespace tributary::ops {
 namespace {
@@ -12,45 +11,29 @@ namespace {
 constexpr int8_t kStaticConfig = 4;
 constexpr size_t kLongestValue = 32'000;  // Apache Kafka cannot read longer settings
 
-Status alter_link(Session& session, const std::string& link, const std::vector<ConfigChange>& changes,
-                  Commitment commitment = Commitment::kReally) {
+Result<LinkChanges> alter_link(Session& session, const std::string& link,
+                               const std::vector<ConfigChange>& changes, bool dry_run) {
   std::vector<ConfigOutcome> outcomes;
-  TRIBUTARY_TRY(change_configs(session.cluster(), {{ConfigResource::Type::kBroker, ""}}, changes, commitment,
-                               outcomes));
-  Table table({"LINK", "STATUS"});
-  Json json = Json::array();
+  TRIBUTARY_TRY(change_configs(session.cluster(), {{ConfigResource::Type::kBroker, ""}}, changes,
+                               dry_run ? Commitment::kDryRun : Commitment::kReally, outcomes));
+  LinkChanges done;
   for (const ConfigOutcome& outcome : outcomes) {
-    const bool ok = outcome.error == wire::ErrorCode::kNone;
-    if (ok) table.add({link, commitment == Commitment::kDryRun ? "VALID" : "OK"});
-    if (!ok) session.report.failure(link, outcome.error, outcome.message);
-    put_error(json.emplace_back(Json{{"name", link}}), outcome.error, outcome.message);
+    if (outcome.error != wire::ErrorCode::kNone) session.report.failure(link, outcome.error, outcome.message);
+    done.links.push_back({link, outcome.error, outcome.message});
   }
-  session.out.show(table, json);
-  return {};
+  return done;
 }
 
 // Stores the definition. Null deletes it.
-Status store(Session& session, const std::string& link, const Json& definition,
-             Commitment commitment = Commitment::kReally) {
+Result<LinkChanges> store(Session& session, const std::string& link, const Json& definition, bool dry_run) {
   const ConfigChange one = definition.is_null()
                                ? ConfigChange{ConfigOperation::kDelete, link_key(link), {}}
                                : ConfigChange{ConfigOperation::kSet, link_key(link), json_text(definition)};
-  return alter_link(session, link, {one}, commitment);
-}
-
-Result<Json> read_definition(const std::string& file) {
-  TRIBUTARY_ASSIGN(const std::string text, read_text_file(file));
-  auto definition = parse_object(text);
-  if (!definition)
-    return fail(Errc::kInvalidArgument, fmt::format("{}: {}", file, definition.error().message));
-  return definition;
+  return alter_link(session, link, {one}, dry_run);
 }
 
 Result<Json> definition_of(const LinkDefineOptions& options) {
   if (!options.definition.is_null()) return options.definition;
-  if (!options.file.empty() && !options.credentials.empty())
-    return fail(Errc::kInvalidArgument, "with --file, write \"credentials\" into the definition");
-  if (!options.file.empty()) return read_definition(options.file);
   if (options.source.empty() || options.topics.empty())
     return fail(Errc::kInvalidArgument, "a link needs --source and --topic, or --file");
   Json flow = {{"topics", options.topics}, {"mode", options.mode}};
@@ -62,10 +45,6 @@ Result<Json> definition_of(const LinkDefineOptions& options) {
   if (!options.credentials.empty()) definition["credentials"] = options.credentials;
   if (!options.groups.empty()) definition["groups"] = options.groups;
   return definition;
-}
-
-Commitment commitment_of(const LinkDefineOptions& options) {
-  return options.dry_run ? Commitment::kDryRun : Commitment::kReally;
 }
 
 // Returns the definitions in the configuration files of the brokers, each once. Brokers return all values
@@ -95,61 +74,97 @@ bool is_defined(const std::vector<LinkStatus>& links, const std::string& name) {
 
 // Tells whether only the name is given.
 bool names_only(const LinkDefineOptions& options) {
-  return options.definition.is_null() && options.file.empty() && options.source.empty() &&
-         options.topics.empty();
+  return options.definition.is_null() && options.source.empty() && options.topics.empty();
+}
+
+// A link that a configuration file defines would come back at the next start, so its definition is hidden.
+Result<LinkChanges> remove_link(Session& session, const LinkStatus& link, bool dry_run) {
+  TRIBUTARY_ASSIGN(const Json in_files, definitions_in_files(session, link.name));
+  if (in_files.empty()) return alter_link(session, link.name, removal_of(link), dry_run);
+  session.report.note(fmt::format(
+      "link {0} is also defined in a configuration file; it {1} deleted until 'link create {0}' or "
+      "a change of that definition",
+      link.name, dry_run ? "would stay" : "stays"));
+  Json deletion{{"deleted", true}, {"definitions", in_files}};
+  if (json_text(deletion).size() > kLongestValue) deletion.erase("definitions");  // without them it hides any
+  return store(session, link.name, deletion, dry_run);
+}
+
+// Returns null if the definition equals one in a file, so that the file counts again.
+Result<Json> definition_to_store(Session& session, const LinkStatus& link) {
+  TRIBUTARY_ASSIGN(Json in_files, definitions_in_files(session, link.name));
+  for (Json& definition : in_files) {
+    if (definition.is_object() && !definition.contains("paused")) definition["paused"] = false;
+    if (definition == link.definition) return Json();
+  }
+  return link.definition;
 }
 
 }  // namespace
 
-Status link_create(Session& session, const LinkDefineOptions& options) {
+Json to_json(const LinkOutcome& outcome) {
+  Json json{{"name", outcome.name}};
+  put_error(json, outcome.error, outcome.message);
+  return json;
+}
+
+Json to_json(const MirrorChange& change) { return {{"topic", change.topic}, {"state", change.state}}; }
+
+Json to_json(const LinkChanges& changes) {
+  return changes.mirrors.empty() ? to_json(changes.links) : to_json(changes.mirrors);
+}
+
+Result<LinkChanges> link_create(Session& session, const LinkDefineOptions& options) {
   TRIBUTARY_ASSIGN(const auto links, read_links(session));
   if (is_defined(links, options.name))
     return fail(Errc::kExists,
                 fmt::format("link {} exists already; change it with 'link alter'", options.name));
   if (names_only(options)) {  // restores what a configuration file defines
     TRIBUTARY_ASSIGN(const Json in_files, definitions_in_files(session, options.name));
-    if (!in_files.empty()) return store(session, options.name, nullptr, commitment_of(options));
+    if (!in_files.empty()) return store(session, options.name, nullptr, options.dry_run);
   }
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
-  return store(session, options.name, definition, commitment_of(options));
+  return store(session, options.name, definition, options.dry_run);
 }
 
-Status link_alter(Session& session, const LinkDefineOptions& options) {
+Result<LinkChanges> link_alter(Session& session, const LinkDefineOptions& options) {
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
   TRIBUTARY_TRY(find_link(session, options.name));
-  return store(session, options.name, definition, commitment_of(options));
+  return store(session, options.name, definition, options.dry_run);
 }
 
-Status link_put(Session& session, const LinkDefineOptions& options) {
+Result<LinkChanges> link_put(Session& session, const LinkDefineOptions& options) {
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
-  return store(session, options.name, definition, commitment_of(options));
+  return store(session, options.name, definition, options.dry_run);
 }
 
-Status set_link_paused(Session& session, const std::string& name, bool paused) {
-  TRIBUTARY_ASSIGN(LinkStatus link, find_link(session, name));
+Result<LinkChanges> set_link_paused(Session& session, const LinkNameOptions& options, bool paused) {
+  TRIBUTARY_ASSIGN(LinkStatus link, find_link(session, options.name));
+  if (!link.definition.is_object() && !link.definition.is_null())
+    return fail(
+        Errc::kCorruption,
+        fmt::format("the definition of link {} is no JSON object; replace it with 'link alter'", link.name));
   link.definition["paused"] = paused;
-  TRIBUTARY_ASSIGN(Json in_files, definitions_in_files(session, name));
-  for (Json& definition : in_files) {  // if this equals a file's definition, the file counts again
-    if (definition.is_object() && !definition.contains("paused")) definition["paused"] = false;
-    if (definition == link.definition) return store(session, name, nullptr);
-  }
-  return store(session, name, link.definition);
+  TRIBUTARY_ASSIGN(const Json definition, definition_to_store(session, link));
+  TRIBUTARY_ASSIGN(LinkChanges changes, store(session, link.name, definition, options.dry_run));
+  if (options.dry_run && !session.report.failed())
+    session.report.footnote(
+        fmt::format("link {} would {}", link.name,
+                    paused ? "copy nothing until it is resumed" : "go on where it has stopped"));
+  return changes;
 }
 
-// A link that a configuration file defines would come back at the next start, so its definition is hidden.
-Status link_delete(Session& session, const LinkNameOptions& options) {
+Result<LinkChanges> link_delete(Session& session, const LinkNameOptions& options) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
   if (link.state == "deleted")
     return fail(Errc::kNotFound, fmt::format("link {} is deleted already: {}", options.name, link.reason));
-  TRIBUTARY_ASSIGN(const Json in_files, definitions_in_files(session, options.name));
-  if (in_files.empty()) return alter_link(session, options.name, removal_of(link));
-  session.report.note(fmt::format(
-      "link {0} is also defined in a configuration file; it stays deleted until 'link create {0}' or "
-      "a change of that definition",
-      options.name));
-  Json deletion{{"deleted", true}, {"definitions", in_files}};
-  if (json_text(deletion).size() > kLongestValue) deletion.erase("definitions");  // without them it hides any
-  return store(session, options.name, deletion);
+  TRIBUTARY_ASSIGN(LinkChanges changes, remove_link(session, link, options.dry_run));
+  if (options.dry_run && !session.report.failed())
+    session.report.footnote(
+        fmt::format("link {} would be deleted; the copied topics would stay, and mirrors would be read-only "
+                    "until 'link failover'",
+                    link.name));
+  return changes;
 }
 
 }  // namespace tributary::ops

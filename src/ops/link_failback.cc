@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "peer_json.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
@@ -14,15 +15,6 @@ namespace {
 
 constexpr int16_t kLastFetchByName = 12;
 constexpr int32_t kFetchBytes = 4 << 20;
-
-// A Cut holds the offsets from `common` to `end`, which only this cluster has.
-struct Cut {
-  std::string topic;
-  int32_t partition;
-  int32_t leader;
-  Offset common, end;
-  std::optional<int64_t> records;  // missing if they were not counted
-};
 
 Result<std::vector<LinkReturn>> choose(Session& session, const LinkFailbackOptions& options) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
@@ -49,12 +41,12 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkFailbackOptio
   return chosen;
 }
 
-Result<std::vector<Cut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
+Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
   std::vector<std::string> names(returns.size());
   std::ranges::transform(returns, names.begin(), &LinkReturn::topic);
   TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(names));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), metadata, kLatest));
-  std::vector<Cut> cuts;
+  std::vector<FailbackCut> cuts;
   for (const LinkReturn& offer : returns) {
     const auto common = offer.record.at("ends").get<std::vector<Offset>>();
     const TopicInfo* topic = metadata.find(offer.topic);
@@ -77,7 +69,7 @@ Result<std::vector<Cut>> cuts_of(Session& session, const std::vector<LinkReturn>
 }
 
 // Counts the records. Transaction markers do not count.
-Status count_records(Session& session, Cut& cut) {
+Status count_records(Session& session, FailbackCut& cut) {
   cut.records = 0;
   for (Offset next = cut.common; next < cut.end;) {
     wire::FetchRequest request;
@@ -97,6 +89,7 @@ Status count_records(Session& session, Cut& cut) {
         part->records->empty())
       return fail(Errc::kBusy,
                   fmt::format("{} partition {} cannot be read at offset {}", cut.topic, cut.partition, next));
+    const Offset before = next;
     for (ByteView rest = *part->records; !rest.empty();) {
       const auto batch = wire::BatchView::parse(rest);
       if (!batch) break;  // the last one may be cut off
@@ -104,43 +97,34 @@ Status count_records(Session& session, Cut& cut) {
       next = batch->next_offset();
       rest = rest.subspan(batch->size());
     }
+    if (next <= before)
+      return fail(Errc::kCorruption, fmt::format("{} partition {} has a damaged batch at offset {}",
+                                                 cut.topic, cut.partition, before));
   }
   return {};
 }
 
-void show(Session& session, const std::vector<Cut>& cuts) {
-  Table table({"TOPIC", "PARTITION", "COMMON-END", "END", "CUT-OFFSETS", "CUT-RECORDS"});
-  Json json = Json::array();
-  for (const Cut& cut : cuts) {
-    table.add({cut.topic, std::to_string(cut.partition), std::to_string(cut.common), std::to_string(cut.end),
-               std::to_string(cut.end - cut.common), cut.records ? std::to_string(*cut.records) : "-"});
-    json.push_back({{"topic", cut.topic},
-                    {"partition", cut.partition},
-                    {"common_end", cut.common},
-                    {"end", cut.end},
-                    {"cut_offsets", cut.end - cut.common},
-                    {"cut_records", cut.records ? Json(*cut.records) : Json(nullptr)}});
-  }
-  session.out.show(table, json);
-}
-
 }  // namespace
 
-Status link_failback(Session& session, const LinkFailbackOptions& options) {
+Json to_json(const FailbackCut& cut) {
+  return {{"topic", cut.topic}, {"partition", cut.partition},          {"common_end", cut.common},
+          {"end", cut.end},     {"cut_offsets", cut.end - cut.common}, {"cut_records", or_null(cut.records)}};
+}
+
+Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
+                                                              const LinkFailbackOptions& options) {
   TRIBUTARY_ASSIGN(const auto returns, choose(session, options));
-  TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
+  TRIBUTARY_ASSIGN(auto cuts, reading_peer_json([&] { return cuts_of(session, returns); }));
   if (options.dry_run) {
-    for (Cut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
-    show(session, cuts);
-    return {};
+    for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
+    return cuts;
   }
   std::vector<ConfigChange> changes;
   for (const LinkReturn& offer : returns)
     changes.push_back({ConfigOperation::kSet, mirror_key(offer.topic), json_text(offer.record)});
   TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes));
-  if (!changed) return {};
-  show(session, cuts);
-  return {};
+  if (!changed) return std::nullopt;
+  return cuts;
 }
 
 }  // namespace tributary::ops

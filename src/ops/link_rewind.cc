@@ -25,25 +25,32 @@ Result<std::string> place_of(Session& session, const LinkRewindOptions& options)
   if (!options.offset.empty()) return options.offset;
   if (options.time.empty()) return fail(Errc::kInvalidArgument, "give --to-time or --to-offset");
   TRIBUTARY_ASSIGN(const TimestampMs time, parse_typed_time(options.time, session.now()));
-  session.report.note("the flow reads again from " + describe_time(time, session.now()));
+  session.report.note(fmt::format("the flow {} again from {}", options.dry_run ? "would read" : "reads",
+                                  describe_time(time, session.now())));
   return to_rfc3339(time);
 }
 
 }  // namespace
 
-Status link_rewind(Session& session, const LinkRewindOptions& options) {
+Json to_json(const RewoundFlow& rewound) {
+  return Json::array({{{"flow", rewound.flow}, {"to", rewound.place}}});
+}
+
+Result<std::optional<RewoundFlow>> link_rewind(Session& session, const LinkRewindOptions& options) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
   TRIBUTARY_ASSIGN(const std::string flow, choose_flow(link, options.flow));
   TRIBUTARY_ASSIGN(const std::string place, place_of(session, options));
   const std::string key = rewind_key(link.name, flow);
   TRIBUTARY_ASSIGN(const int64_t number, next_rewind(session, key));
   const ConfigChange change{ConfigOperation::kSet, key, json_text(Json{{"number", number}, {"to", place}})};
-  TRIBUTARY_ASSIGN(const bool changed, change_records(session, link.name, {change}));
-  if (!changed) return {};
-  Table table({"FLOW", "REWOUND-TO"});
-  table.add({flow, place});
-  session.out.show(table, Json::array({{{"flow", flow}, {"to", place}}}));
-  return {};
+  TRIBUTARY_ASSIGN(const bool changed, change_records(session, link.name, {change}, options.dry_run));
+  if (!changed) return std::nullopt;
+  if (options.dry_run)
+    session.report.footnote(
+        fmt::format("flow {} would go on from {}: an earlier position copies records twice, and a later one "
+                    "skips records",
+                    flow, place));
+  return RewoundFlow{flow, place};
 }
 
 }  // namespace tributary::ops

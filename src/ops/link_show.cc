@@ -1,26 +1,9 @@
-#include <fmt/format.h>
-
-#include "tributary/base/text.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
 
 namespace tributary::ops {
-namespace {
 
-std::string or_dash(const std::optional<int64_t>& value) { return value ? std::to_string(*value) : "-"; }
-std::string or_dash(const std::optional<double>& value) {
-  return value ? fmt::format("{:.3f}", *value) : "-";
-}
-std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
-
-std::string source_of(const LinkStatus& link) {
-  std::string all;
-  const Json addresses = link.definition.value("bootstrap", Json::array());
-  for (const Json& address : addresses) all += (all.empty() ? "" : ",") + address.get<std::string>();
-  return or_dash(all);
-}
-
-Json partition_json(const LinkPartition& partition) {
+Json to_json(const LinkPartition& partition) {
   return {{"topic", partition.topic},
           {"partition", partition.partition},
           {"flow", partition.flow},
@@ -40,37 +23,12 @@ Json partition_json(const LinkPartition& partition) {
 Json to_json(const LinkStatus& link) {
   Json json = summary_json(link);
   json["definition"] = link.definition;
-  json["partitions"] = Json::array();
-  for (const LinkPartition& partition : link.partitions)
-    json["partitions"].push_back(partition_json(partition));
+  json["partitions"] = to_json(link.partitions);
   json["refused_topics"] = Json::array();
   for (const LinkTopic& topic : link.topics)
     json["refused_topics"].push_back({{"topic", topic.name}, {"reason", topic.reason}});
   return json;
 }
-
-void print_partitions(Output& out, const LinkStatus& link) {
-  out.section("PARTITIONS");
-  Table table(
-      {"TOPIC", "PARTITION", "SOURCE", "BROKER", "STATE", "POSITION", "LAG", "LAG-SECONDS", "REASON"});
-  for (const LinkPartition& partition : link.partitions) {
-    table.add({partition.topic, std::to_string(partition.partition),
-               fmt::format("{}-{}", partition.source_topic, partition.source_partition),
-               std::to_string(partition.broker), partition.state, or_dash(partition.position),
-               or_dash(partition.lag), or_dash(partition.lag_seconds), or_dash(partition.reason)});
-  }
-  out.print(table);
-}
-
-void print_refused(Output& out, const LinkStatus& link) {
-  if (link.topics.empty()) return;
-  out.section("TOPICS THAT ARE NOT COPIED, OR NOT IN FULL");
-  Table table({"TOPIC", "REASON"});
-  for (const LinkTopic& topic : link.topics) table.add({topic.name, topic.reason});
-  out.print(table);
-}
-
-}  // namespace
 
 Json summary_json(const LinkStatus& link) {
   return {{"name", link.name},
@@ -80,39 +38,32 @@ Json summary_json(const LinkStatus& link) {
           {"partitions", link.partitions.size()},
           {"failed", link.failed()},
           {"lag", or_null(link.lag())},
-          {"lag_seconds", or_null(link.lag_seconds())}};
+          {"lag_seconds", or_null(link.lag_seconds())},
+          {"source", link.source()},
+          {"is_replay", link.is_replay},
+          {"position", or_null(link.position())},
+          {"kept", or_null(link.kept())},
+          {"stalled", link.stalled()}};
 }
 
-Status link_list(Session& session, const LinkListOptions&) {
-  TRIBUTARY_ASSIGN(const auto links, read_links(session));
-  Table table({"NAME", "STATE", "SOURCE", "PARTITIONS", "FAILED", "LAG", "LAG-SECONDS", "REASON"});
+Json to_json(const LinkList& list) {
   Json json = Json::array();
-  for (const LinkStatus& link : links) {
-    table.add({link.name, link.state, source_of(link), std::to_string(link.partitions.size()),
-               std::to_string(link.failed()), or_dash(link.lag()), or_dash(link.lag_seconds()),
-               or_dash(link.reason)});
-    json.push_back(summary_json(link));
-  }
-  session.out.show(table, json);
-  return {};
+  for (const LinkStatus& link : list.links) json.push_back(summary_json(link));
+  return json;
 }
 
-Status link_describe(Session& session, const LinkDescribeOptions& options) {
-  TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
-  if (session.out.json()) {
-    session.out.print_json(to_json(link));
-    return {};
-  }
-  session.out.section("LINK");
-  session.out.print(to_lines({{"NAME", link.name},
-                              {"STATE", link.state},
-                              {"REASON", or_dash(link.reason)},
-                              {"SOURCE", source_of(link)},
-                              {"CLUSTER", or_dash(link.cluster_id)},
-                              {"DEFINITION", json_text(link.definition)}}));
-  print_partitions(session.out, link);
-  print_refused(session.out, link);
-  return {};
+Result<LinkList> link_list(Session& session, const LinkListOptions&) {
+  std::optional<Error> unreached;
+  TRIBUTARY_ASSIGN(auto links, read_links(session, &unreached));
+  if (unreached) session.report.end_early(*unreached);
+  return LinkList{std::move(links)};
+}
+
+Result<LinkStatus> link_describe(Session& session, const LinkDescribeOptions& options) {
+  std::optional<Error> unreached;
+  TRIBUTARY_ASSIGN(LinkStatus link, find_link(session, options.name, &unreached));
+  if (unreached) session.report.end_early(*unreached);
+  return link;
 }
 
 }  // namespace tributary::ops

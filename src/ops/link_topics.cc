@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "tributary/ops/archives.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
@@ -14,16 +15,22 @@ namespace {
 struct Move {
   std::initializer_list<std::string_view> from;
   std::string_view to;
+  std::string_view effect;  // what the mirrors would do
 };
-constexpr Move kPromote{{"mirror", "paused"}, "promoting"};
-constexpr Move kFailover{{"mirror", "paused", "promoting", "returning"}, "detaching"};
-constexpr Move kPause{{"mirror"}, "paused"};
-constexpr Move kResume{{"paused", "promoting"}, "mirror"};
+constexpr Move kPromote{
+    {"mirror", "paused"}, "promoting", "copy what the source has now, and then become writable for good"};
+constexpr Move kFailover{{"mirror", "paused", "promoting", "returning"},
+                         "detaching",
+                         "become writable for good, without the records that are not copied yet"};
+constexpr Move kPause{{"mirror"}, "paused", "copy nothing until they are resumed"};
+constexpr Move kResume{{"paused", "promoting"}, "mirror", "go on where they have stopped"};
 
 struct Mirror {
   std::string topic, key;
   Json record;
-  std::string state() const { return record.value("state", "mirror"); }
+  std::string state() const {
+    return record.contains("state") ? std::string(text_in(record, "state")) : "mirror";
+  }
 };
 
 // Reads the mirrors among the named topics, or among all topics.
@@ -41,7 +48,7 @@ Result<std::vector<Mirror>> read_mirrors(Session& session, const LinkTopicsOptio
   for (size_t i = 0; i < topics.size(); ++i) {
     const auto entry = std::ranges::find(lists.front(), keys[i], &ConfigEntry::name);
     Json record = entry == lists.front().end() ? Json() : read_json<Json>(entry->value.value_or(""));
-    if (record.is_object() && record.value("link", "") == options.name) {
+    if (record.is_object() && text_in(record, "link") == options.name) {
       mirrors.push_back({topics[i], keys[i], std::move(record)});
     } else if (!options.topics.empty()) {
       return fail(Errc::kNotFound, fmt::format("{} is not a mirror of link {}", topics[i], options.name));
@@ -59,15 +66,15 @@ Status resume_topics(Session& session, const LinkTopicsOptions& options) {
     mirror.record["state"] = "mirror";
     changes.push_back({ConfigOperation::kSet, mirror.key, json_text(mirror.record)});
   }
-  if (!changes.empty()) TRIBUTARY_TRY(change_records(session, options.name, changes));
+  if (!changes.empty()) TRIBUTARY_TRY(change_records(session, options.name, changes, options.dry_run));
   return {};
 }
 
-Status change(Session& session, const LinkTopicsOptions& options, const Move& move) {
+Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOptions& options,
+                                          const Move& move) {
   TRIBUTARY_ASSIGN(auto mirrors, read_mirrors(session, options));
   std::vector<ConfigChange> changes;
-  Table table({"TOPIC", "STATE"});
-  Json json = Json::array();
+  LinkChanges done;
   for (Mirror& mirror : mirrors) {
     const std::string state = mirror.state();
     if (std::ranges::find(move.from, state) == move.from.end()) {
@@ -79,21 +86,27 @@ Status change(Session& session, const LinkTopicsOptions& options, const Move& mo
     }
     mirror.record["state"] = move.to;
     changes.push_back({ConfigOperation::kSet, mirror.key, json_text(mirror.record)});
-    table.add({mirror.topic, std::string(move.to)});
-    json.push_back({{"topic", mirror.topic}, {"state", move.to}});
+    done.mirrors.push_back({mirror.topic, std::string(move.to)});
   }
   if (changes.empty())
     return fail(Errc::kNotFound,
                 fmt::format("link {} has no topic in state {}", options.name, fmt::join(move.from, " or ")));
-  TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes));
-  if (!changed) return {};
-  session.out.show(table, json);
-  return {};
+  TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes, options.dry_run));
+  if (!changed) return std::nullopt;
+  if (options.dry_run)
+    session.report.footnote(fmt::format("{} mirror(s) would {}", changes.size(), move.effect));
+  return done;
+}
+
+Result<std::optional<LinkChanges>> change_whole_link(Session& session, const LinkTopicsOptions& options,
+                                                     bool paused) {
+  TRIBUTARY_ASSIGN(LinkChanges changes, set_link_paused(session, {options.name, options.dry_run}, paused));
+  return changes;
 }
 
 }  // namespace
 
-Status link_promote(Session& session, const LinkTopicsOptions& options) {
+Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopicsOptions& options) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
   if (link.state != "running" && link.state != "degraded")
     session.report.note(fmt::format("link {} is {}; promotion waits for the source, 'link failover' does not",
@@ -101,19 +114,19 @@ Status link_promote(Session& session, const LinkTopicsOptions& options) {
   return change(session, options, kPromote);
 }
 
-Status link_failover(Session& session, const LinkTopicsOptions& options) {
+Result<std::optional<LinkChanges>> link_failover(Session& session, const LinkTopicsOptions& options) {
   return change(session, options, kFailover);
 }
 
-Status link_pause(Session& session, const LinkTopicsOptions& options) {
-  return options.topics.empty() ? set_link_paused(session, options.name, true)
+Result<std::optional<LinkChanges>> link_pause(Session& session, const LinkTopicsOptions& options) {
+  return options.topics.empty() ? change_whole_link(session, options, true)
                                 : change(session, options, kPause);
 }
 
-Status link_resume(Session& session, const LinkTopicsOptions& options) {
+Result<std::optional<LinkChanges>> link_resume(Session& session, const LinkTopicsOptions& options) {
   if (!options.topics.empty()) return change(session, options, kResume);
   TRIBUTARY_TRY(resume_topics(session, options));
-  return set_link_paused(session, options.name, false);
+  return change_whole_link(session, options, false);
 }
 
 }  // namespace tributary::ops

@@ -72,19 +72,57 @@ void add(LinkStatus& link, int32_t broker, const Json& from) {
   for (const Json& offer : returns) add(link, offer);
 }
 
+std::optional<int64_t> sum_of(const std::vector<LinkPartition>& partitions,
+                              std::optional<int64_t> LinkPartition::* field) {
+  std::optional<int64_t> all;
+  for (const LinkPartition& partition : partitions) {
+    if (partition.*field) all = all.value_or(0) + *(partition.*field);
+  }
+  return all;
+}
+
+// A link that a broker refuses may have any definition.
+Json field_of(const Json& definition, const char* name) {
+  return definition.is_object() ? definition.value(name, Json()) : Json();
+}
+
+// The link that restores topics has no source.
+bool reads_own_cluster(const LinkStatus& link, const std::string& own) {
+  if (own.empty() || link.source().empty()) return false;
+  return link.cluster_id == own || field_of(link.definition, "cluster_id") == own;
+}
+
+std::vector<ConfigResource> resources_of_brokers(const Metadata& metadata) {
+  std::vector<ConfigResource> brokers(metadata.brokers.size());
+  std::ranges::transform(metadata.brokers, brokers.begin(), [](const BrokerInfo& broker) {
+    return ConfigResource{ConfigResource::Type::kBroker, std::to_string(broker.id)};
+  });
+  return brokers;
+}
+
 }  // namespace
+
+std::vector<std::string> LinkStatus::source() const {
+  std::vector<std::string> addresses;
+  for (const Json& address : field_of(definition, "bootstrap")) {
+    if (address.is_string()) addresses.push_back(address.get<std::string>());
+  }
+  return addresses;
+}
 
 size_t LinkStatus::failed() const {
   return static_cast<size_t>(std::ranges::count(partitions, "failed", &LinkPartition::state));
 }
 
-std::optional<int64_t> LinkStatus::lag() const {
-  std::optional<int64_t> all;
-  for (const LinkPartition& partition : partitions) {
-    if (partition.lag) all = all.value_or(0) + *partition.lag;
-  }
-  return all;
+size_t LinkStatus::stalled() const {
+  return static_cast<size_t>(std::ranges::count(partitions, "stalled", &LinkPartition::state));
 }
+
+std::optional<int64_t> LinkStatus::position() const { return sum_of(partitions, &LinkPartition::position); }
+
+std::optional<int64_t> LinkStatus::kept() const { return sum_of(partitions, &LinkPartition::kept); }
+
+std::optional<int64_t> LinkStatus::lag() const { return sum_of(partitions, &LinkPartition::lag); }
 
 std::optional<double> LinkStatus::lag_seconds() const {
   std::optional<double> longest;
@@ -137,10 +175,11 @@ std::string rewind_key(std::string_view link, std::string_view flow) {
 
 std::vector<std::string> gatherings_of(const LinkStatus& link) {
   std::vector<std::string> names;
-  const Json flows = link.definition.value("flows", Json::array());
-  for (size_t i = 0; i < flows.size(); ++i) {
-    if (flows[i].value("mode", "mirror") == "gather")
-      names.push_back(flows[i].value("name", std::to_string(i)));
+  const Json flows = field_of(link.definition, "flows");
+  for (size_t i = 0; flows.is_array() && i < flows.size(); ++i) {
+    if (field_of(flows[i], "mode") != "gather") continue;
+    const Json name = field_of(flows[i], "name");
+    names.push_back(name.is_string() ? name.get<std::string>() : std::to_string(i));
   }
   return names;
 }
@@ -153,25 +192,30 @@ std::vector<ConfigChange> removal_of(const LinkStatus& link) {
 }
 
 Result<std::vector<ConfigResource>> every_broker(Session& session) {
-  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::vector<std::string>{}));
-  std::vector<ConfigResource> brokers(metadata.brokers.size());
-  std::ranges::transform(metadata.brokers, brokers.begin(), [](const BrokerInfo& broker) {
-    return ConfigResource{ConfigResource::Type::kBroker, std::to_string(broker.id)};
-  });
-  return brokers;
+  return session.cluster().metadata(std::vector<std::string>{}).map(resources_of_brokers);
 }
 
-Result<std::vector<LinkStatus>> read_links(Session& session) {
-  TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
-  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, brokers, {std::string(kStatusKey)}));
+bool goes_on_without_broker(const Error& error, std::optional<Error>* unreached) {
+  if (unreached == nullptr || error.code != Errc::kIo) return false;
+  if (!*unreached) *unreached = error;
+  return true;
+}
+
+Result<std::vector<LinkStatus>> read_links(Session& session, std::optional<Error>* unreached) {
+  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::vector<std::string>{}));
   std::vector<BrokerLinks> told;
-  for (size_t i = 0; i < lists.size(); ++i) {
+  for (const ConfigResource& broker : resources_of_brokers(metadata)) {
+    const auto lists = describe_configs(session, {broker}, {std::string(kStatusKey)});
+    if (!lists && goes_on_without_broker(lists.error(), unreached)) continue;
+    if (!lists) return tl::unexpected(lists.error());
     // A long report takes several entries. Brokers other than Tributary have no entry and no links.
-    for (const auto& entry : lists[i]) {
-      if (entry.value) told.push_back({parse_number<int32_t>(brokers[i].name).value_or(-1), *entry.value});
+    for (const ConfigEntry& entry : lists->front()) {
+      if (entry.value) told.push_back({parse_number<int32_t>(broker.name).value_or(-1), *entry.value});
     }
   }
-  return merge_links(told);
+  TRIBUTARY_ASSIGN(auto links, merge_links(told));
+  for (LinkStatus& link : links) link.is_replay = reads_own_cluster(link, metadata.cluster_id);
+  return links;
 }
 
 Result<int64_t> next_rewind(Session& session, const std::string& key) {
@@ -179,16 +223,16 @@ Result<int64_t> next_rewind(Session& session, const std::string& key) {
   int64_t before = 0;
   for (const ConfigEntry& entry : lists.front()) {
     const Json known = read_json<Json>(entry.value.value_or(""));
-    if (entry.name == key && known.is_object()) before = known.value("number", int64_t{0});
+    if (entry.name == key && known.is_object()) before = number<int64_t>(known, "number").value_or(0);
   }
   return std::max(before + 1, int64_t{session.now()});
 }
 
 Result<bool> change_records(Session& session, const std::string& link,
-                            const std::vector<ConfigChange>& changes) {
+                            const std::vector<ConfigChange>& changes, bool dry_run) {
   std::vector<ConfigOutcome> outcomes;
   TRIBUTARY_TRY(change_configs(session.cluster(), {{ConfigResource::Type::kBroker, ""}}, changes,
-                               Commitment::kReally, outcomes));
+                               dry_run ? Commitment::kDryRun : Commitment::kReally, outcomes));
   for (const ConfigOutcome& outcome : outcomes) {
     if (outcome.error == wire::ErrorCode::kNone) continue;
     session.report.failure(link, outcome.error, outcome.message);
@@ -197,14 +241,15 @@ Result<bool> change_records(Session& session, const std::string& link,
   return true;
 }
 
-Result<LinkStatus> find_link(Session& session, const std::string& name) {
-  TRIBUTARY_ASSIGN(auto links, read_links(session));
+Result<LinkStatus> find_link(Session& session, const std::string& name, std::optional<Error>* unreached) {
+  TRIBUTARY_ASSIGN(auto links, read_links(session, unreached));
   std::vector<std::string> names;
   names.reserve(links.size());
   for (LinkStatus& link : links) {
     if (link.name == name) return std::move(link);
     names.push_back(link.name);
   }
+  if (unreached != nullptr && *unreached) return tl::unexpected(**unreached);
   const auto near = nearest(name, names);
   return fail(Errc::kNotFound,
               fmt::format("there is no link {}{}", name,

@@ -182,8 +182,14 @@ Status measure_moves(Cluster& cluster, const Metadata& targets, std::vector<Move
   return {};
 }
 
-Status wait_for_moves(Session& session, const std::vector<ReplicaMove>& moves, MoveGoal goal) {
-  return moves.empty() ? Status{} : MoveWait(session, moves, goal).run();
+Status await_moves(Session& session, const MoveChanges& changes) {
+  return changes.awaited.empty() ? Status{} : MoveWait(session, changes.awaited, changes.goal).run();
+}
+
+Status await_moves(Session& session, const std::vector<RunningMove>& moves) {
+  MoveChanges changes;
+  std::ranges::transform(moves, std::back_inserter(changes.awaited), &RunningMove::move);
+  return await_moves(session, changes);
 }
 
 }  // namespace tributary::ops

@@ -23,14 +23,4 @@ std::vector<MoveProgress> moves_under_way(const Metadata& targets);
 // Fills in states and sizes.
 Status measure_moves(Cluster& cluster, const Metadata& targets, std::vector<MoveProgress>& moves);
 
-// What the command wants, besides the targets that it has planned.
-struct MoveGoal {
-  int32_t leaving = -1;       // any target without this broker will do, for example that of another command
-  bool needs_topics = false;  // it has failed if a topic is deleted meanwhile
-};
-
-// Returns when these moves have ended, or when those that are left can never end. Reports each partition
-// that has not reached its target as a failure.
-Status wait_for_moves(Session& session, const std::vector<ReplicaMove>& moves, MoveGoal goal = {});
-
 }  // namespace tributary::ops

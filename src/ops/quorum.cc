@@ -5,6 +5,7 @@
 
 #include "brokers.h"
 #include "quorum_facts.h"
+#include "survey.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/quorum_verbs.h"
@@ -29,97 +30,92 @@ std::string endpoints_of(const DescribeQuorumResponse& response, int32_t id) {
   return fmt::format("{}", fmt::join(endpoints, ","));
 }
 
-// Lists the nodes that have a copy of the metadata log.
-class QuorumReport {
- public:
-  explicit QuorumReport(const Quorum& quorum) : quorum_(quorum) {
-    const auto& log = quorum.log();
-    for (const Replica& voter : log.current_voters) now_ = std::max(now_, voter.last_fetch_timestamp);
-    for (const Replica& voter : log.current_voters)
-      add(voter, voter.replica_id == log.leader_id ? "LEADER" : "VOTER");
-    for (const Replica& observer : log.observers) add(observer, "OBSERVER");
+std::vector<QuorumNode> nodes_of(const Quorum& quorum) {
+  const auto& log = quorum.log();
+  // The clock of the node that answered told all times.
+  int64_t now = 0;
+  for (const Replica& voter : log.current_voters) now = std::max(now, voter.last_fetch_timestamp);
+  std::vector<QuorumNode> nodes;
+  const auto add = [&](const Replica& replica, const char* role) {
+    QuorumNode node{replica.replica_id,           role, endpoints_of(*quorum.answer, replica.replica_id),
+                    replica.replica_directory_id, {},   {}};
+    if (replica.log_end_offset >= 0) node.end_offset = replica.log_end_offset;
+    if (replica.last_fetch_timestamp >= 0)
+      node.silent_ms = std::max<int64_t>(0, now - replica.last_fetch_timestamp);
+    nodes.push_back(std::move(node));
+  };
+  for (const Replica& voter : log.current_voters)
+    add(voter, voter.replica_id == log.leader_id ? "LEADER" : "VOTER");
+  for (const Replica& observer : log.observers) add(observer, "OBSERVER");
+  return nodes;
+}
+
+void note_missing_leader(Report& report, const Quorum& quorum) {
+  const std::string_view cause = quorum.answer->error_message.value_or("");
+  report.note(
+      !cause.empty()
+          ? cause
+          : "there is no active controller that this broker can reach: start the voters that are silent; if "
+            "they run, check this broker's network, or ask another broker with -X");
+}
+
+// The leader lists a voter that runs as a mere broker once more, as an observer without a directory.
+void note_false_voters(Report& report, const Quorum& quorum) {
+  const auto& voters = quorum.log().current_voters;
+  for (const Replica& node : quorum.log().observers) {
+    const auto voter = std::ranges::find(voters, node.replica_id, &Replica::replica_id);
+    if (voter == voters.end() || voter->last_fetch_timestamp >= node.last_fetch_timestamp) continue;
+    if (!node.replica_directory_id.is_zero()) continue;
+    report.note(
+        fmt::format("node {0} cannot vote, because it runs without the role controller; set "
+                    "process.roles=broker,controller, or run: tributary quorum remove {0}",
+                    node.replica_id));
   }
+}
 
-  void print(Output& out, Report& remarks) const {
-    const auto& log = quorum_.log();
-    const std::string cause(quorum_.answer->error_message.value_or(""));
-    if (log.leader_id < 0 && !cause.empty()) {
-      remarks.note(cause);
-    } else if (log.leader_id < 0) {
-      remarks.note(
-          "there is no active controller that this broker can reach: start the voters that are silent; if "
-          "they run, check this broker's network, or ask another broker with -X");
-    }
-    note_false_voters(remarks);
-    if (out.json()) {
-      return out.print_json({{"leader", log.leader_id < 0 ? Json(nullptr) : Json(log.leader_id)},
-                             {"epoch", log.leader_epoch},
-                             {"high_watermark", log.high_watermark},
-                             {"nodes", json_}});
-    }
-    out.print(to_lines({{"LEADER", log.leader_id < 0 ? "-" : std::to_string(log.leader_id)},
-                        {"EPOCH", std::to_string(log.leader_epoch)},
-                        {"HIGH-WATERMARK", std::to_string(log.high_watermark)}}));
-    out.print("\n");
-    out.print(table_);
-  }
-
- private:
-  // The leader lists a voter that runs as a mere broker once more, as an observer without a directory.
-  void note_false_voters(Report& remarks) const {
-    const auto& voters = quorum_.log().current_voters;
-    for (const Replica& node : quorum_.log().observers) {
-      const auto voter = std::ranges::find(voters, node.replica_id, &Replica::replica_id);
-      if (voter == voters.end() || voter->last_fetch_timestamp >= node.last_fetch_timestamp) continue;
-      if (!node.replica_directory_id.is_zero()) continue;
-      remarks.note(
-          fmt::format("node {0} cannot vote, because it runs without the role controller; set "
-                      "process.roles=broker,controller, or run: tributary quorum remove {0}",
-                      node.replica_id));
-    }
-  }
-
-  void add(const Replica& node, std::string_view role) {
-    const std::string endpoints = endpoints_of(*quorum_.answer, node.replica_id);
-    const std::string directory = node.replica_directory_id.to_string();
-    const bool copies = node.log_end_offset >= 0, seen = node.last_fetch_timestamp >= 0;
-    // The clock of the node that answered told both times.
-    const int64_t silent_ms = std::max<int64_t>(0, now_ - node.last_fetch_timestamp);
-    table_.add({std::to_string(node.replica_id), std::string(role), endpoints.empty() ? "-" : endpoints,
-                directory, copies ? std::to_string(node.log_end_offset) : "-",
-                seen ? std::to_string(silent_ms) : "-"});
-    json_.push_back({{"id", node.replica_id},
-                     {"role", role},
-                     {"endpoints", endpoints.empty() ? Json(nullptr) : Json(endpoints)},
-                     {"directory_id", directory},
-                     {"end_offset", copies ? Json(node.log_end_offset) : Json(nullptr)},
-                     {"silent_ms", seen ? Json(silent_ms) : Json(nullptr)}});
-  }
-
-  const Quorum& quorum_;
-  int64_t now_ = 0;
-  Table table_{{"ID", "ROLE", "ENDPOINTS", "DIRECTORY-ID", "END-OFFSET", "SILENT-MS"}};
-  Json json_ = Json::array();
-};
-
-void show_change(Session& session, int32_t node, wire::ErrorCode code, std::string_view message,
-                 std::string_view done) {
-  const std::string name = fmt::format("node {}", node);
-  if (code != wire::ErrorCode::kNone) {
-    session.report.failure(name, code, message);
+VoterChange report_change(Session& session, VoterChange change, std::string_view done) {
+  const std::string name = fmt::format("node {}", change.node);
+  if (change.error != wire::ErrorCode::kNone) {
+    session.report.failure(name, change.error, change.message);
   } else {
     session.report.note(fmt::format("{} {}", name, done));
   }
-  Json row{{"id", node}};
-  put_error(row, code, message);
-  if (session.out.json()) session.out.print_json(Json::array({row}));
+  return change;
 }
 
 template <typename Response, typename Request>
-Status change(Session& session, int32_t node, const Request& request, std::string_view done) {
+Result<VoterChange> change_voters(Session& session, const Request& request, std::string_view done) {
   TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask_controller<Response>(request, kCodeOf));
-  show_change(session, node, answer->error_code, answer->error_message.value_or(""), done);
-  return {};
+  return report_change(
+      session, {request.voter_id, answer->error_code, std::string(answer->error_message.value_or(""))}, done);
+}
+
+// The requests that change voters have no dry run, so these two foresee what the controller would answer.
+VoterChange foresee_addition(const Quorum& quorum, int32_t node) {
+  if (std::ranges::count(quorum.log().current_voters, node, &Replica::replica_id) == 0) return {node, {}, {}};
+  return {node, wire::ErrorCode::kDuplicateVoter, "a voter with this id exists; remove it first"};
+}
+
+Result<VoterChange> foresee_removal(Cluster& cluster, const Quorum& quorum, int32_t node, Uuid directory) {
+  const auto& voters = quorum.log().current_voters;
+  const auto is_meant = [&](const Replica& voter) {
+    return voter.replica_id == node && voter.replica_directory_id == directory;
+  };
+  if (std::ranges::none_of(voters, is_meant))
+    return VoterChange{node, wire::ErrorCode::kVoterNotFound, "no voter has this id and directory id"};
+  if (directory.is_zero())
+    return VoterChange{node, wire::ErrorCode::kUnsupportedVersion,
+                       "the voters are fixed; upgrade kraft.version to 1 first"};
+  if (voters.size() == 1)
+    return VoterChange{node, wire::ErrorCode::kInvalidRequest, "the last voter cannot be removed"};
+  TRIBUTARY_ASSIGN(const Survey survey, take_survey(cluster));
+  const bool keeps_a_vote = std::ranges::count(voters, node, &Replica::replica_id) > 1;
+  if (has_majority_without(survey, keeps_a_vote ? -1 : node, voters.size() - 1))
+    return VoterChange{node, {}, {}};
+  return VoterChange{
+      node, wire::ErrorCode::kInvalidRequest,
+      "too few of the other voters run to go on without this one; start them, or first remove those "
+      "that are lost"};
 }
 
 // `broker decommission` takes the vote, and scripts may remove the voter after it. A mistyped id is an error.
@@ -163,13 +159,38 @@ Result<Uuid> directory_of_voter(const std::vector<Replica>& voters, const Quorum
 
 }  // namespace
 
-Status quorum_describe(Session& session, const QuorumDescribeOptions&) {
-  TRIBUTARY_ASSIGN(const Quorum quorum, ask_quorum(session.cluster()));
-  QuorumReport(quorum).print(session.out, session.report);
-  return {};
+Json to_json(const QuorumNode& node) {
+  return {{"id", node.id},
+          {"role", node.role},
+          {"endpoints", node.endpoints.empty() ? Json(nullptr) : Json(node.endpoints)},
+          {"directory_id", node.directory_id.to_string()},
+          {"end_offset", or_null(node.end_offset)},
+          {"silent_ms", or_null(node.silent_ms)}};
 }
 
-Status quorum_add(Session& session, const QuorumAddOptions& options) {
+Json to_json(const QuorumState& quorum) {
+  return {{"leader", or_null(quorum.leader)},
+          {"epoch", quorum.epoch},
+          {"high_watermark", quorum.high_watermark},
+          {"nodes", to_json(quorum.nodes)}};
+}
+
+Json to_json(const VoterChange& change) {
+  Json row{{"id", change.node}};
+  put_error(row, change.error, change.message);
+  return Json::array({row});
+}
+
+Result<QuorumState> quorum_describe(Session& session, const QuorumDescribeOptions&) {
+  TRIBUTARY_ASSIGN(const Quorum quorum, ask_quorum(session.cluster()));
+  const auto& log = quorum.log();
+  if (log.leader_id < 0) note_missing_leader(session.report, quorum);
+  note_false_voters(session.report, quorum);
+  return QuorumState{log.leader_id < 0 ? std::nullopt : std::optional(log.leader_id), log.leader_epoch,
+                     log.high_watermark, nodes_of(quorum)};
+}
+
+Result<VoterChange> quorum_add(Session& session, const QuorumAddOptions& options) {
   TRIBUTARY_ASSIGN(const auto addresses, parse_addresses(options.address));
   if (addresses.size() != 1) return fail(Errc::kInvalidArgument, "expected one address, HOST:PORT");
   TRIBUTARY_ASSIGN(const Quorum quorum, ask_active_quorum(session.cluster()));
@@ -183,6 +204,11 @@ Status quorum_add(Session& session, const QuorumAddOptions& options) {
   const auto& nodes = quorum.answer->nodes;
   if (nodes.empty() || nodes.front().listeners.empty())
     return fail(Errc::kUnsupported, "this cluster has a fixed set of voters (kraft.version 0)");
+  if (options.dry_run) {
+    return report_change(
+        session, foresee_addition(quorum, options.node),
+        fmt::format("would become a voter, if it answers as a controller at {}", options.address));
+  }
   wire::AddRaftVoterRequest request;
   request.cluster_id = std::nullopt;
   request.timeout_ms = session.cluster().timeout_ms();
@@ -190,20 +216,25 @@ Status quorum_add(Session& session, const QuorumAddOptions& options) {
   request.voter_directory_id = node->replica_directory_id;
   request.listeners.push_back(
       {nodes.front().listeners.front().name, addresses.front().host, addresses.front().port, {}});
-  return change<wire::AddRaftVoterResponse>(session, options.node, request, "is a voter now");
+  return change_voters<wire::AddRaftVoterResponse>(session, request, "is a voter now");
 }
 
-Status quorum_remove(Session& session, const QuorumRemoveOptions& options) {
+Result<VoterChange> quorum_remove(Session& session, const QuorumRemoveOptions& options) {
   TRIBUTARY_ASSIGN(const Quorum quorum, ask_active_quorum(session.cluster()));
   if (options.directory_id.empty() && has_no_vote_already(session.cluster(), quorum, options.node)) {
-    show_change(session, options.node, wire::ErrorCode::kNone, "", "has no vote; nothing was changed");
-    return {};
+    return report_change(session, {options.node, {}, {}}, "has no vote; nothing was changed");
   }
   wire::RemoveRaftVoterRequest request;
   request.cluster_id = std::nullopt;
   request.voter_id = options.node;
   TRIBUTARY_ASSIGN(request.voter_directory_id, directory_of_voter(quorum.log().current_voters, options));
-  return change<wire::RemoveRaftVoterResponse>(session, options.node, request, "is no longer a voter");
+  if (!options.dry_run)
+    return change_voters<wire::RemoveRaftVoterResponse>(session, request, "is no longer a voter");
+  TRIBUTARY_ASSIGN(VoterChange foreseen,
+                   foresee_removal(session.cluster(), quorum, options.node, request.voter_directory_id));
+  return report_change(
+      session, std::move(foreseen),
+      fmt::format("would lose its vote, which leaves {} voter(s)", quorum.log().current_voters.size() - 1));
 }
 
 }  // namespace tributary::ops

@@ -62,40 +62,27 @@ class MoveReport {
   // Returns whether the controller has found a plan outdated, and forgets these.
   bool drop_outdated() {
     const auto is_outdated = [](const auto& row) {
-      return row.second.code == ErrorCode::kInvalidUpdateVersion;
+      return row.second.error == ErrorCode::kInvalidUpdateVersion;
     };
     return std::erase_if(rows_, is_outdated) > 0;
   }
 
-  // Returns the moves that the controller has accepted.
-  std::vector<ReplicaMove> show(Output& out, Report& remarks, const std::string& done) const {
-    Table table({"TOPIC", "PARTITION", "FROM", "TO", "STATUS"});
-    Json json = Json::array();
-    std::vector<ReplicaMove> accepted;
+  // Reports the moves that the controller has refused.
+  MoveChanges conclude(Report& report) const {
+    MoveChanges changes;
     for (const auto& [id, row] : rows_) {
-      const ReplicaMove& move = row.move;
-      put_error(
-          json.emplace_back(Json{
-              {"topic", move.topic}, {"partition", move.partition}, {"from", move.from}, {"to", move.to}}),
-          row.code, row.message);
-      if (row.code != ErrorCode::kNone) {
-        remarks.failure(fmt::format("{}-{}", move.topic, move.partition), row.code, row.message);
-        continue;
+      changes.outcomes.push_back(row);
+      if (row.error == ErrorCode::kNone) {
+        changes.awaited.push_back(row.move);
+      } else {
+        report.failure(fmt::format("{}-{}", id.first, id.second), row.error, row.message);
       }
-      table.add({move.topic, std::to_string(move.partition), list(move.from), list(move.to), done});
-      accepted.push_back(move);
     }
-    out.show(table, json);
-    return accepted;
+    return changes;
   }
 
  private:
-  struct Row {
-    ReplicaMove move;
-    ErrorCode code{};
-    std::string message;
-  };
-  std::map<PartitionId, Row> rows_;
+  std::map<PartitionId, MoveOutcome> rows_;
 };
 
 Status send_moves(Session& session, std::span<const ReplicaMove> moves, MoveChange change,
@@ -156,6 +143,15 @@ Result<std::vector<ReplicaMove>> start_moves(Session& session, Metadata targets,
 
 }  // namespace
 
+Json to_json(const MoveOutcome& outcome) {
+  const ReplicaMove& move = outcome.move;
+  Json json{{"topic", move.topic}, {"partition", move.partition}, {"from", move.from}, {"to", move.to}};
+  put_error(json, outcome.error, outcome.message);
+  return json;
+}
+
+Json to_json(const MoveChanges& changes) { return to_json(changes.outcomes); }
+
 Result<Metadata> choose_topics(Session& session, const Metadata& all, const TopicNames& names,
                                const std::string& partitions) {
   TRIBUTARY_ASSIGN(const auto indexes, parse_partitions(partitions));
@@ -187,33 +183,35 @@ Result<std::vector<ReplicaMove>> plan_moves(Cluster& cluster, const Metadata& ta
   return moves;
 }
 
-Status reassign(Session& session, const Metadata& targets, const MovePlan& plan,
-                const ReassignOptions& options) {
+Result<MoveChanges> reassign(Session& session, const Metadata& targets, const MovePlan& plan,
+                             const ReassignOptions& options) {
   MoveReport report;
   const auto under_way = start_moves(session, targets, plan, options, report);
   if (!under_way && report.empty()) return tl::unexpected(under_way.error());
-  std::vector<ReplicaMove> awaited =
-      report.show(session.out, session.report, options.dry_run ? "PLANNED" : "STARTED");
-  if (!under_way) return tl::unexpected(under_way.error());
+  MoveChanges changes = report.conclude(session.report);
+  changes.goal = options.goal;
+  if (!under_way) {
+    session.report.end_early(under_way.error());
+    return changes;
+  }
+  session.report.begin_footnotes();
   if (!under_way->empty()) {
     session.report.note(
         fmt::format("{} move(s) are under way already; see: tributary topic moves", under_way->size()));
   } else if (report.empty() && !session.report.failed()) {
     session.report.note("nothing to move");
   }
-  if (options.dry_run || !options.wait) return {};
-  awaited.insert(awaited.end(), under_way->begin(), under_way->end());
-  std::ranges::sort(awaited, {},
+  changes.awaited.insert(changes.awaited.end(), under_way->begin(), under_way->end());
+  std::ranges::sort(changes.awaited, {},
                     [](const ReplicaMove& move) { return std::tie(move.topic, move.partition); });
-  return wait_for_moves(session, awaited, options.goal);
+  return changes;
 }
 
-Status cancel_moves(Session& session, const std::vector<ReplicaMove>& moves, bool dry_run) {
+Result<MoveChanges> cancel_moves(Session& session, const std::vector<ReplicaMove>& moves, bool dry_run) {
   MoveReport report;
   TRIBUTARY_TRY(change_moves(session, moves, {.cancels = true}, dry_run, report));
-  report.show(session.out, session.report, dry_run ? "PLANNED" : "CANCELLED");
-  if (moves.empty()) session.report.note("no move is under way");
-  return {};
+  if (moves.empty()) session.report.footnote("no move is under way");
+  return MoveChanges{report.conclude(session.report).outcomes};
 }
 
 Status elect_preferred_leaders(Session& session, const std::vector<ReplicaMove>& partitions) {

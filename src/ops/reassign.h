@@ -20,7 +20,6 @@ Result<Metadata> choose_topics(Session& session, const Metadata& all, const Topi
 
 struct ReassignOptions {
   bool dry_run = false;
-  bool wait = false;  // until the new replicas are in sync
   // Otherwise the controller refuses moves that change the number of replicas, as those planned from outdated
   // metadata may.
   bool changes_factor = false;
@@ -35,12 +34,12 @@ using MovePlan = std::function<Result<std::vector<ReplicaMove>>(const Metadata& 
 // old and the new replicas of a move that has just ended, and there are not enough brokers for so many.
 Result<std::vector<ReplicaMove>> plan_moves(Cluster& cluster, const Metadata& targets, const MovePlan& plan);
 
-// Starts the moves that `plan` returns, and prints a row for each. Moves that change nothing are left out,
-// but waited for if they are under way. Plans again if another command has changed a partition meanwhile.
-Status reassign(Session& session, const Metadata& targets, const MovePlan& plan,
-                const ReassignOptions& options);
-// Cancels the moves of these partitions and prints a row for each. `to` has the replicas from before.
-Status cancel_moves(Session& session, const std::vector<ReplicaMove>& moves, bool dry_run);
+// Starts the moves that `plan` returns. Moves that change nothing are left out, but awaited if they are under
+// way. Plans again if another command has changed a partition meanwhile. May end early.
+Result<MoveChanges> reassign(Session& session, const Metadata& targets, const MovePlan& plan,
+                             const ReassignOptions& options);
+// Cancels the moves of these partitions. `to` has the replicas from before.
+Result<MoveChanges> cancel_moves(Session& session, const std::vector<ReplicaMove>& moves, bool dry_run);
 
 // Lets the first replica of each partition lead, if it is in sync. Partitions that cannot are reported.
 Status elect_preferred_leaders(Session& session, const std::vector<ReplicaMove>& partitions);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "filter_count.h"
+#include "peer_json.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/configs.h"
@@ -47,21 +48,13 @@ Result<ReplaySpan> span_of(Session& session, const ReplayOptions& options) {
 
 using Gap = wire::ArchiveNotes::Gap;
 
-struct ReplayPart {
-  int32_t partition;
-  Offset start, end;
-  bool is_cut = false;      // the span may have earlier records, which the topic no longer keeps
-  std::set<Gap> gaps = {};  // in the archive, that may have had records of the span
-  std::optional<uint64_t> matching = {};  // records; only a dry run with a filter counts them
-
-  // A search for a time within a gap finds the first record behind the gap. Returns the gaps that are new.
-  std::vector<Gap> add_gaps(const wire::ArchiveNotes& notes) {
-    std::vector<Gap> added;
-    for (const Gap& gap : notes.gaps)
-      if (gap.until >= start && gap.from < end && gaps.insert(gap).second) added.push_back(gap);
-    return added;
-  }
-};
+// A search for a time within a gap finds the first record behind the gap. Returns the gaps that are new.
+std::vector<Gap> add_gaps(ReplayPart& part, const wire::ArchiveNotes& notes) {
+  std::vector<Gap> added;
+  for (const Gap& gap : notes.gaps)
+    if (gap.until >= part.start && gap.from < part.end && part.gaps.insert(gap).second) added.push_back(gap);
+  return added;
+}
 
 bool has_answered(Session& session, const Spans& spans) {
   for (const auto& [id, entry] : spans) {
@@ -90,7 +83,7 @@ Result<std::vector<ReplayPart>> find_parts(Session& session, const Metadata& top
         first == kept.start || std::ranges::count(found.notes.gaps, Gap{kept.start, first}) > 0;
     parts.push_back(
         {id.second, first, std::max(first, resolve(until, found.span)), kept.start > 0 && is_first});
-    parts.back().add_gaps(found.notes);
+    add_gaps(parts.back(), found.notes);
   }
   return parts;
 }
@@ -135,29 +128,9 @@ Status count_matching(Session& session, const ReplayOptions& options, const Topi
   return {};
 }
 
-void show_parts(Session& session, const ReplayOptions& options, const std::string& link,
-                const std::vector<ReplayPart>& parts) {
-  std::vector<std::string> columns{"PARTITION", "START", "END", "OFFSETS"};
+void comment_on_parts(Session& session, const ReplayOptions& options, const std::vector<ReplayPart>& parts) {
   const bool is_counted = !parts.empty() && parts.front().matching;
-  if (is_counted) columns.emplace_back("MATCHING");
-  Table table(std::move(columns));
-  Json list = Json::array();
-  for (const ReplayPart& part : parts) {
-    std::vector<std::string> row{std::to_string(part.partition), std::to_string(part.start),
-                                 std::to_string(part.end), std::to_string(part.end - part.start)};
-    list.push_back({{"partition", part.partition}, {"start_offset", part.start}, {"end_offset", part.end}});
-    Json& gaps = list.back()["gaps"] = Json::array();
-    for (const Gap& gap : part.gaps) gaps.push_back({{"start_offset", gap.from}, {"end_offset", gap.until}});
-    if (part.matching) {
-      row.push_back(std::to_string(*part.matching));
-      list.back()["matching_records"] = *part.matching;
-    }
-    table.add(std::move(row));
-  }
-  session.out.show(table, {{"topic", options.topic},
-                           {"into", options.into},
-                           {"link", options.dry_run ? Json() : Json(link)},
-                           {"partitions", std::move(list)}});
+  session.report.begin_footnotes();
   for (const ReplayPart& part : parts)
     for (const Gap& gap : part.gaps) report_gap(session.report, {options.topic, part.partition}, gap);
   if (!options.filter.empty() && !is_counted)
@@ -318,7 +291,7 @@ Status finish_replay(Session& session, const std::string& name, const Metadata& 
   for (ReplayPart& part : parts) {
     const PartitionId id{topic.topics.front().name, part.partition};
     if (const auto found = archive.find(id); found != archive.end())
-      for (const Gap& gap : part.add_gaps(found->second.notes)) report_gap(session.report, id, gap);
+      for (const Gap& gap : add_gaps(part, found->second.notes)) report_gap(session.report, id, gap);
     for (const Gap& gap : part.gaps) missing += gap.until - gap.from;
   }
   if (const int64_t lost = std::max(skipped, missing); lost > 0) {
@@ -334,7 +307,25 @@ Status finish_replay(Session& session, const std::string& name, const Metadata& 
 
 }  // namespace
 
-Status replay(Session& session, const ReplayOptions& options) {
+Json to_json(const ReplayPart& part) {
+  Json json{{"partition", part.partition},
+            {"start_offset", part.start},
+            {"end_offset", part.end},
+            {"gaps", Json::array()}};
+  for (const Gap& gap : part.gaps)
+    json["gaps"].push_back({{"start_offset", gap.from}, {"end_offset", gap.until}});
+  if (part.matching) json["matching_records"] = *part.matching;
+  return json;
+}
+
+Json to_json(const ReplayPlan& plan) {
+  return {{"topic", plan.topic},
+          {"into", plan.into},
+          {"link", or_null(plan.link)},
+          {"partitions", to_json(plan.parts)}};
+}
+
+Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& options) {
   if (options.topic == options.into) return fail(Errc::kInvalidArgument, "--into must be another topic");
   TRIBUTARY_ASSIGN(ReplaySpan span, span_of(session, options));
   TRIBUTARY_ASSIGN(const Metadata metadata, find_topics(session, {options.topic}, false));
@@ -346,24 +337,30 @@ Status replay(Session& session, const ReplayOptions& options) {
     span.reach = Reach::kWholeArchive;
     TRIBUTARY_ASSIGN(parts, add_archived(session, chosen, span, parts));
   }
-  if (session.report.failed()) return {};
+  if (session.report.failed()) return std::nullopt;
   const std::string name = name_for(session, options);
   if (!options.dry_run) {
-    TRIBUTARY_ASSIGN(const bool begun, begin_replay(session, name, options, metadata, span));
-    if (!begun) return {};
+    TRIBUTARY_ASSIGN(const bool begun,
+                     reading_peer_json([&] { return begin_replay(session, name, options, metadata, span); }));
+    if (!begun) return std::nullopt;
   } else if (!options.filter.empty() && options.counts_matches) {
     TRIBUTARY_TRY(count_matching(session, options, chosen.topics.front(), span.reach, parts));
   }
-  show_parts(session, options, name, parts);
-  if (options.dry_run) return {};
-  if (!options.wait) {
+  comment_on_parts(session, options, parts);
+  if (!options.dry_run && !options.wait) {
     session.report.note(fmt::format(
         "the brokers copy the records; 'link describe {0}' shows the progress. When all partitions are done, "
         "remove the link with 'link delete {0}'",
         name));
-    return {};
   }
-  const Status finished = finish_replay(session, name, chosen, span.reach, parts);
+  return ReplayPlan{options.topic,    options.into,      options.dry_run ? std::nullopt : std::optional(name),
+                    std::move(parts), std::move(chosen), span.reach};
+}
+
+Status await_replay(Session& session, ReplayPlan plan) {
+  if (!plan.link) return {};
+  const std::string& name = *plan.link;
+  const Status finished = finish_replay(session, name, plan.source, plan.reach, plan.parts);
   if (!finished)
     session.report.close_with(fmt::format("link {0} stays; 'link describe {0}' shows its progress", name));
   return finished;

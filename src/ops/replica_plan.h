@@ -9,17 +9,9 @@
 
 #include "tributary/base/result.h"
 #include "tributary/ops/client_names.h"
+#include "tributary/ops/move_verbs.h"
 
 namespace tributary::ops {
-
-// The first replica is the preferred leader.
-struct ReplicaMove {
-  std::string topic;
-  int32_t partition = 0;
-  std::vector<int32_t> from;  // if a move is under way, its target
-  std::vector<int32_t> to;
-  bool is_under_way = false;
-};
 
 ReplicaMove move_of(const TopicInfo& topic, const PartitionInfo& partition, std::vector<int32_t> to);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "peer_json.h"
 #include "restore_wait.h"
 #include "restored_settings.h"
 #include "restores.h"
@@ -126,7 +127,7 @@ void note_groups(Session& session, const std::vector<std::string>& archived, con
                   cluster));
 }
 
-Json time_or_null(TimestampMs time) { return time > 0 ? Json(to_rfc3339(time)) : Json(nullptr); }
+std::string time_or_empty(TimestampMs time) { return time > 0 ? to_rfc3339(time) : ""; }
 
 Json gaps_as_json(const PartitionGaps& all) {
   Json list = Json::array();
@@ -138,42 +139,27 @@ Json gaps_as_json(const PartitionGaps& all) {
 }
 
 // `counts` is empty unless the command has waited.
-void show_restores(Session& session, const RestoreOptions& options, const ArchiveSource& source,
-                   const RestoreOrders& orders, const std::vector<RestoredRecords>& counts) {
-  std::vector<std::string> columns{"TOPIC", "PARTITIONS", "FROM", "RECORDS-UNTIL", "DELETED", "STATUS"};
-  if (!counts.empty()) columns.emplace_back("RECORDS");
-  Table table(std::move(columns));
-  Json json = Json::array();
-  const auto cell = [](const Json& time) { return time.is_null() ? "-" : time.get<std::string>(); };
+std::vector<RestoredTopic> describe_restores(const RestoreOptions& options, const ArchiveSource& source,
+                                             const RestoreOrders& orders,
+                                             const std::vector<RestoredRecords>& counts) {
+  std::vector<RestoredTopic> topics;
   for (size_t i = 0; i < orders.size(); ++i) {
     const ArchivedTopic& topic = orders[i].archived;
     const bool is_done = !counts.empty() || orders[i].stage == RestoreOrder::Stage::kDone;
-    const std::string status = is_done ? "RESTORED" : options.dry_run ? "VALID" : "RESTORING";
-    const Json until = time_or_null(std::min(topic.newest_record, source.until)),
-               deleted = time_or_null(topic.deleted);
-    std::vector<std::string> row{orders[i].into,
-                                 std::to_string(topic.partitions),
-                                 fmt::format("{}/{}", source.cluster, topic.name),
-                                 cell(until),
-                                 cell(deleted),
-                                 status};
-    json.push_back({{"topic", orders[i].into},
-                    {"partitions", topic.partitions},
-                    {"cluster_id", source.cluster},
-                    {"source_topic", topic.name},
-                    {"source_topic_id", topic.id},
-                    {"records_until", until},
-                    {"deleted", deleted},
-                    {"status", status},
-                    {"gaps", gaps_as_json(topic.gaps)}});
-    if (!counts.empty()) {
-      row.push_back(fmt::format("{}{}", counts[i].is_exact ? "" : "<=", counts[i].count));
-      json.back()["records"] = counts[i].count;
-      json.back()["records_exact"] = counts[i].is_exact;
-    }
-    table.add(std::move(row));
+    topics.push_back({.name = orders[i].into,
+                      .partitions = topic.partitions,
+                      .cluster = source.cluster,
+                      .source_topic = topic.name,
+                      .source_topic_id = topic.id,
+                      .records_until = time_or_empty(std::min(topic.newest_record, source.until)),
+                      .deleted = time_or_empty(topic.deleted),
+                      .status = is_done           ? "RESTORED"
+                                : options.dry_run ? "VALID"
+                                                  : "RESTORING",
+                      .gaps = topic.gaps,
+                      .records = counts.empty() ? std::nullopt : std::optional(counts[i])});
   }
-  session.out.show(table, json);
+  return topics;
 }
 
 // The summary is the last line of the command.
@@ -214,15 +200,7 @@ void note_next_steps(Session& session, const RestoreOptions& options, const Rest
         "the topics have their retention again, which deletes older records that the archive has");
 }
 
-}  // namespace
-
-Status restore(Session& session, const RestoreOptions& options) {
-  if (options.topics.empty() != options.all)
-    return fail(Errc::kInvalidArgument, "name topics, or give --all");
-  if (!options.into.empty() && options.topics.size() != 1)
-    return fail(Errc::kInvalidArgument, "--into needs exactly one topic");
-  if (std::set(options.topics.begin(), options.topics.end()).size() < options.topics.size())
-    return fail(Errc::kInvalidArgument, "name each topic only once");
+Result<std::vector<RestoredTopic>> restore_topics(Session& session, const RestoreOptions& options) {
   TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, options));
   TRIBUTARY_TRY(await_last_uploads(session, source));
   TRIBUTARY_ASSIGN(const auto topics,
@@ -246,10 +224,39 @@ Status restore(Session& session, const RestoreOptions& options) {
   if (has_begun && options.wait) {
     TRIBUTARY_ASSIGN(counts, await_restores(session, orders));
   }
-  show_restores(session, options, source, orders, counts);
+  session.report.begin_footnotes();
   if (options.all && !orders.empty()) note_groups(session, topics, source.cluster);
   if (has_begun) note_next_steps(session, options, orders);
-  return {};
+  return describe_restores(options, source, orders, counts);
+}
+
+}  // namespace
+
+Json to_json(const RestoredTopic& topic) {
+  const auto time = [](const std::string& text) { return text.empty() ? Json(nullptr) : Json(text); };
+  Json json{{"topic", topic.name},
+            {"partitions", topic.partitions},
+            {"cluster_id", topic.cluster},
+            {"source_topic", topic.source_topic},
+            {"source_topic_id", topic.source_topic_id},
+            {"records_until", time(topic.records_until)},
+            {"deleted", time(topic.deleted)},
+            {"status", topic.status},
+            {"gaps", gaps_as_json(topic.gaps)}};
+  if (!topic.records) return json;
+  json["records"] = topic.records->count;
+  json["records_exact"] = topic.records->is_exact;
+  return json;
+}
+
+Result<std::vector<RestoredTopic>> restore(Session& session, const RestoreOptions& options) {
+  if (options.topics.empty() != options.all)
+    return fail(Errc::kInvalidArgument, "name topics, or give --all");
+  if (!options.into.empty() && options.topics.size() != 1)
+    return fail(Errc::kInvalidArgument, "--into needs exactly one topic");
+  if (std::set(options.topics.begin(), options.topics.end()).size() < options.topics.size())
+    return fail(Errc::kInvalidArgument, "name each topic only once");
+  return reading_peer_json([&] { return restore_topics(session, options); });
 }
 
 }  // namespace tributary::ops

@@ -10,10 +10,6 @@ namespace tributary::ops {
 // `end`, and if only damaged objects are left.
 Status wait_until_restored(Session& session, std::span<const RestoreOrder> orders, Deadline end);
 
-struct RestoredRecords {
-  int64_t count = 0;
-  bool is_exact = true;  // otherwise a leader has changed, and the offsets of its partition were counted
-};
 // Also reports the gaps that the brokers have found only while they copied, and adds them to the order.
 Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order);
 

@@ -3,15 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <cerrno>
-#include <cstdio>
-#include <cstring>
-#include <filesystem>
 #include <set>
 
 #include "tributary/ops/acls.h"
 #include "tributary/ops/archives.h"
-#include "tributary/ops/text_file.h"
 #include "tributary/wire/messages/alter_client_quotas.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/describe_client_quotas.h"
@@ -161,18 +156,6 @@ Status restore_users_and_quotas(Session& session, const std::string& cluster, It
 
 // ---- access rules
 
-// Never replaces a file. An earlier run may have written the same.
-Status write_new_file(const std::string& path, const std::string& text) {
-  if (std::error_code unknown;
-      std::filesystem::is_regular_file(path, unknown) && read_text_file(path) == text)
-    return {};
-  std::FILE* file = std::fopen(path.c_str(), "wx");
-  if (file == nullptr) return fail(Errc::kIo, std::strerror(errno));
-  const bool written = std::fwrite(text.data(), 1, text.size(), file) == text.size();
-  if (std::fclose(file) != 0 || !written) return fail(Errc::kIo, std::strerror(errno));
-  return {};
-}
-
 void save_access_rules(Session& session, const RestoreOptions& options, const std::string& cluster,
                        const Items& rules) {
   const std::string what = fmt::format(
@@ -184,7 +167,7 @@ void save_access_rules(Session& session, const RestoreOptions& options, const st
         fmt::format("{} are in 'tributary archive settings --cluster {}'", what, cluster));
   if (options.dry_run)
     return session.report.note(fmt::format("{} would be saved in {}", what, options.acl_file));
-  const Status saved = write_new_file(options.acl_file, json_text(Json(rules), 2) + "\n");
+  const Status saved = options.save_file(options.acl_file, json_text(Json(rules), 2) + "\n");
   if (saved) return session.report.note(fmt::format("{} are saved in {}", what, options.acl_file));
   session.report.failure(
       options.acl_file,

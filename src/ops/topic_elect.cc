@@ -1,5 +1,4 @@
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "elections.h"
 #include "tributary/ops/move_verbs.h"
@@ -35,39 +34,28 @@ std::string_view state_of(const ReplicaPreview& replica) {
   return "OK";
 }
 
-void show_previews(Output& out, Report& remarks, const ElectionPreviews& previews) {
-  Table table({"TOPIC", "PARTITION", "BROKER", "LOG", "WAS-IN-SYNC", "LAST-EPOCH", "START-OFFSET",
-               "END-OFFSET", "WINS"});
-  Json json = Json::array();
-  for (const auto& [partition, preview] : previews) {
-    Json replicas = Json::array();
-    for (const ReplicaPreview& replica : preview.replicas) {
-      const bool has_log = replica.has_answered && replica.end_offset >= 0;
-      const auto text = [&](int64_t number) { return has_log && number >= 0 ? std::to_string(number) : "-"; };
-      const auto value = [&](int64_t number) {
-        return has_log && number >= 0 ? Json(number) : Json(nullptr);
-      };
-      table.add({partition.first, std::to_string(partition.second), std::to_string(replica.broker_id),
-                 std::string(state_of(replica)), replica.was_in_sync ? "yes" : "no", text(replica.last_epoch),
-                 text(replica.start_offset), text(replica.end_offset),
-                 replica.broker_id == preview.winner ? "yes" : "-"});
-      replicas.push_back({{"broker", replica.broker_id},
-                          {"log", state_of(replica)},
-                          {"was_in_sync", replica.was_in_sync},
-                          {"last_epoch", value(replica.last_epoch)},
-                          {"start_offset", value(replica.start_offset)},
-                          {"end_offset", value(replica.end_offset)}});
-    }
-    json.push_back({{"topic", partition.first},
-                    {"partition", partition.second},
-                    {"winner", preview.winner < 0 ? Json(nullptr) : Json(preview.winner)},
-                    {"may_lose_records", !preview.is_complete},
-                    {"waits_for", preview.waits_for},
-                    {"replicas", std::move(replicas)}});
-    if (preview.winner < 0)
-      remarks.failure(name_of(partition), "no replica can lead now; start a broker that has one");
+std::optional<int32_t> known_broker(int32_t id) { return id < 0 ? std::nullopt : std::optional(id); }
+
+ElectionCandidate candidate_of(const ReplicaPreview& replica) {
+  const bool has_log = replica.has_answered && replica.end_offset >= 0;
+  const auto known = [&](int64_t number) {
+    return has_log && number >= 0 ? std::optional(number) : std::nullopt;
+  };
+  return {replica.broker_id,         std::string(state_of(replica)), replica.was_in_sync,
+          known(replica.last_epoch), known(replica.start_offset),    known(replica.end_offset)};
+}
+
+Result<Elections> preview_unclean(Session& session, const std::vector<PartitionId>& partitions) {
+  TRIBUTARY_ASSIGN(const auto previews, preview_elections(session.cluster(), partitions));
+  Elections elections;
+  for (const auto& [partition, told] : previews) {
+    UncleanPreview preview{partition, known_broker(told.winner), !told.is_complete, told.waits_for, {}};
+    std::ranges::transform(told.replicas, std::back_inserter(preview.replicas), candidate_of);
+    if (!preview.winner)
+      session.report.failure(name_of(partition), "no replica can lead now; start a broker that has one");
+    elections.previews.push_back(std::move(preview));
   }
-  out.show(table, json);
+  return elections;
 }
 
 // Returns the partitions whose leader is not the first of their replicas.
@@ -84,26 +72,17 @@ std::vector<PartitionId> misplaced_leaders(const Metadata& topics) {
 
 class ElectionResults {
  public:
-  ElectionResults(Session& session, const Metadata& before)
-      : out_(session.out), report_(session.report), before_(before) {}
+  ElectionResults(Session& session, const Metadata& before) : report_(session.report), before_(before) {}
 
   // `leader` is -1 if it is not known.
   void add(const PartitionId& partition, int32_t leader, wire::ErrorCode code) {
     const int32_t old = before_.find(partition.first)->find(partition.second)->leader;
-    const auto text = [](int32_t id) { return id < 0 ? "-" : std::to_string(id); };
-    const auto value = [](int32_t id) { return id < 0 ? Json(nullptr) : Json(id); };
-    if (code == wire::ErrorCode::kNone) {
-      table_.add({partition.first, std::to_string(partition.second), text(old), text(leader)});
-    } else {
-      report_.failure(name_of(partition), code, advice_on(code));
-    }
-    json_.push_back({{"topic", partition.first},
-                     {"partition", partition.second},
-                     {"old_leader", value(old)},
-                     {"new_leader", value(code == wire::ErrorCode::kNone ? leader : -1)},
-                     {"error", error_json(code)}});
+    const bool has_failed = code != wire::ErrorCode::kNone;
+    if (has_failed) report_.failure(name_of(partition), code, advice_on(code));
+    elections_.leaders.push_back(
+        {partition, known_broker(old), known_broker(has_failed ? -1 : leader), code});
   }
-  void show() { out_.show(table_, json_); }
+  Elections take() { return std::move(elections_); }
 
  private:
   static std::string_view advice_on(wire::ErrorCode code) {
@@ -114,14 +93,13 @@ class ElectionResults {
     return {};
   }
 
-  Output& out_;
   Report& report_;
   const Metadata& before_;
-  Table table_{{"TOPIC", "PARTITION", "OLD-LEADER", "NEW-LEADER"}};
-  Json json_ = Json::array();
+  Elections elections_;
 };
 
-void preview_preferred(Session& session, const Metadata& topics, const std::vector<PartitionId>& partitions) {
+Elections preview_preferred(Session& session, const Metadata& topics,
+                            const std::vector<PartitionId>& partitions) {
   ElectionResults results(session, topics);
   for (const PartitionId& id : partitions) {
     const PartitionInfo& partition = *topics.find(id.first)->find(id.second);
@@ -131,7 +109,7 @@ void preview_preferred(Session& session, const Metadata& topics, const std::vect
     results.add(id, first,
                 is_in_sync ? wire::ErrorCode::kNone : wire::ErrorCode::kPreferredLeaderNotAvailable);
   }
-  results.show();
+  return results.take();
 }
 
 // Returns the metadata when it shows the new leaders, or the last one before the time was up.
@@ -162,12 +140,12 @@ void await_candidates(Cluster& cluster, const Metadata& topics, const std::vecto
   }
 }
 
-Status hold_elections(Session& session, const Metadata& topics, int8_t type,
-                      const std::vector<PartitionId>& partitions) {
+Result<std::optional<Elections>> hold_elections(Session& session, const Metadata& topics, int8_t type,
+                                                const std::vector<PartitionId>& partitions) {
   TRIBUTARY_ASSIGN(const auto answer, elect_leaders(session.cluster(), type, partitions));
   if (answer->error_code != wire::ErrorCode::kNone) {
     session.report.failure("election", answer->error_code);
-    return {};
+    return std::nullopt;
   }
   ElectionResults results(session, topics);
   std::vector<PartitionId> elected;
@@ -186,13 +164,39 @@ Status hold_elections(Session& session, const Metadata& topics, int8_t type,
     const PartitionInfo* partition = topic != nullptr ? topic->find(id.second) : nullptr;
     results.add(id, partition != nullptr ? partition->leader : -1, wire::ErrorCode::kNone);
   }
-  results.show();
-  return {};
+  return results.take();
 }
 
 }  // namespace
 
-Status topic_elect(Session& session, const TopicElectOptions& options) {
+Json to_json(const ElectedLeader& leader) {
+  return {{"topic", leader.partition.first},
+          {"partition", leader.partition.second},
+          {"old_leader", or_null(leader.old_leader)},
+          {"new_leader", or_null(leader.new_leader)},
+          {"error", error_json(leader.error)}};
+}
+
+Json to_json(const ElectionCandidate& candidate) {
+  return {{"broker", candidate.broker},
+          {"log", candidate.log},
+          {"was_in_sync", candidate.was_in_sync},
+          {"last_epoch", or_null(candidate.last_epoch)},
+          {"start_offset", or_null(candidate.start_offset)},
+          {"end_offset", or_null(candidate.end_offset)}};
+}
+
+Json to_json(const UncleanPreview& preview) {
+  return {{"topic", preview.partition.first},  {"partition", preview.partition.second},
+          {"winner", or_null(preview.winner)}, {"may_lose_records", preview.may_lose_records},
+          {"waits_for", preview.waits_for},    {"replicas", to_json(preview.replicas)}};
+}
+
+Json to_json(const Elections& elections) {
+  return elections.previews.empty() ? to_json(elections.leaders) : to_json(elections.previews);
+}
+
+Result<std::optional<Elections>> topic_elect(Session& session, const TopicElectOptions& options) {
   if (options.all != options.topics.names.empty())
     return fail(Errc::kInvalidArgument, "give either topics or --all");
   TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
@@ -205,20 +209,15 @@ Status topic_elect(Session& session, const TopicElectOptions& options) {
     if (!session.report.failed())
       session.report.note(options.unclean ? "all these partitions have a leader"
                                           : "all these partitions are led by their first replica");
-    ElectionResults(session, topics).show();
-    return {};
+    return Elections{};
   }
   if (options.unclean) await_candidates(session.cluster(), topics, partitions);
   if (!options.dry_run)
     return hold_elections(session, topics, options.unclean ? kUncleanElection : kPreferredElection,
                           partitions);
-  if (!options.unclean) {
-    preview_preferred(session, topics, partitions);
-    return {};
-  }
-  TRIBUTARY_ASSIGN(const auto previews, preview_elections(session.cluster(), partitions));
-  show_previews(session.out, session.report, previews);
-  return {};
+  if (!options.unclean) return preview_preferred(session, topics, partitions);
+  TRIBUTARY_ASSIGN(Elections previews, preview_unclean(session, partitions));
+  return previews;
 }
 
 }  // namespace tributary::ops

@@ -1,44 +1,40 @@
 // Lists and cancels the moves of replicas that are under way.
-#include <fmt/format.h>
-
 #include "move_progress.h"
 #include "reassign.h"
-#include "tributary/base/text.h"
 #include "tributary/ops/move_verbs.h"
 
 namespace tributary::ops {
 
-Status topic_moves(Session& session, const TopicMovesOptions& options) {
+Json to_json(const RunningMove& running) {
+  return {{"topic", running.move.topic},
+          {"partition", running.move.partition},
+          {"from", running.move.from},
+          {"to", running.move.to},
+          {"copied_bytes", running.copied_bytes},
+          {"total_bytes", running.total_bytes},
+          {"state", running.state},
+          {"reason", running.reason.empty() ? Json(nullptr) : Json(running.reason)}};
+}
+
+Result<std::vector<RunningMove>> topic_moves(Session& session, const TopicMovesOptions& options) {
   TRIBUTARY_ASSIGN(const Metadata targets, read_targets(session.cluster()));
   TRIBUTARY_ASSIGN(const Metadata chosen, choose_topics(session, targets, options.topics));
   std::vector<MoveProgress> moves = moves_under_way(chosen);
   TRIBUTARY_TRY(measure_moves(session.cluster(), targets, moves));
-  Table table({"TOPIC", "PARTITION", "FROM", "TO", "COPIED-BYTES", "TOTAL-BYTES", "STATE", "REASON"});
-  Json json = Json::array();
-  std::vector<ReplicaMove> awaited;
+  std::vector<RunningMove> running;
+  running.reserve(moves.size());
   for (const MoveProgress& move : moves) {
-    const auto& [topic, index] = move.id;
-    const std::vector<int32_t> from = origin_of(move.partition), &to = move.partition.replicas;
-    const std::string state(name_of(move.state.kind)), &reason = move.state.reason;
-    table.add({topic, std::to_string(index), join(from, ","), join(to, ","),
-               std::to_string(move.copied_bytes), std::to_string(move.total_bytes), state,
-               reason.empty() ? "-" : reason});
-    json.push_back({{"topic", topic},
-                    {"partition", index},
-                    {"from", from},
-                    {"to", to},
-                    {"copied_bytes", move.copied_bytes},
-                    {"total_bytes", move.total_bytes},
-                    {"state", state},
-                    {"reason", reason.empty() ? Json(nullptr) : Json(reason)}});
-    awaited.push_back({topic, index, from, to});
+    running.push_back({{move.id.first, move.id.second, origin_of(move.partition), move.partition.replicas},
+                       move.copied_bytes,
+                       move.total_bytes,
+                       std::string(name_of(move.state.kind)),
+                       move.state.reason});
   }
-  session.out.show(table, json);
-  if (moves.empty()) session.report.note("no move is under way");
-  return options.wait ? wait_for_moves(session, awaited) : Status{};
+  if (moves.empty()) session.report.footnote("no move is under way");
+  return running;
 }
 
-Status topic_cancel_moves(Session& session, const TopicCancelMovesOptions& options) {
+Result<MoveChanges> topic_cancel_moves(Session& session, const TopicCancelMovesOptions& options) {
   if (options.all != options.topics.names.empty())
     return fail(Errc::kInvalidArgument, "give either topics or --all");
   TRIBUTARY_ASSIGN(const Metadata targets, read_targets(session.cluster()));

@@ -36,7 +36,7 @@ Metadata same_partitions(Metadata targets, const Metadata& chosen) {
 
 }  // namespace
 
-Status topic_reassign(Session& session, const TopicReassignOptions& options) {
+Result<MoveChanges> topic_reassign(Session& session, const TopicReassignOptions& options) {
   if (options.all != options.topics.names.empty())
     return fail(Errc::kInvalidArgument, "give either topics or --all");
   if (options.replicas < 0) return fail(Errc::kInvalidArgument, "replicas: expected at least 1");
@@ -53,7 +53,6 @@ Status topic_reassign(Session& session, const TopicReassignOptions& options) {
   };
   return reassign(session, all, plan,
                   {.dry_run = options.dry_run,
-                   .wait = options.wait,
                    .changes_factor = by_hand || factor > 0,
                    .is_by_hand = by_hand,
                    .goal = {.needs_topics = !options.all}});

@@ -1,19 +1,38 @@
 // `tributary archive ...` and `tributary restore`: records in an object store.
 #pragma once
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "tributary/ops/archives.h"
 #include "tributary/ops/group_verbs.h"
 #include "tributary/ops/session.h"
+#include "tributary/ops/topics.h"
+#include "tributary/wire/archive_notes.h"
 
 namespace tributary::ops {
 
 struct ArchiveStatusOptions {};
-Status archive_status(Session& session, const ArchiveStatusOptions& options);
+// If a broker cannot be reached, it ends early with what the others tell.
+Result<ArchiveStatus> archive_status(Session& session, const ArchiveStatusOptions& options);
 
 struct ArchiveCheckOptions {};
+struct StoreAbility {
+  std::string ability;
+  std::string fault;  // empty: it works
+};
+struct StoreCheck {
+  int32_t broker = -1;
+  std::string store, fault;
+  std::vector<StoreAbility> abilities;
+};
+Json to_json(const StoreAbility& ability);
+Json to_json(const StoreCheck& check);
 // Has each broker try whether the store can do what the archive needs.
-Status archive_check(Session& session, const ArchiveCheckOptions& options);
+Result<std::vector<StoreCheck>> archive_check(Session& session, const ArchiveCheckOptions& options);
 
 struct ArchiveVerifyOptions {
   std::vector<std::string> topics;  // empty: all
@@ -21,21 +40,52 @@ struct ArchiveVerifyOptions {
   bool deep = false;                // also reads every object
   bool accept_gaps = false;
 };
+struct ArchiveFinding {
+  std::string kind;
+  std::optional<int32_t> partition;
+  std::optional<Offset> start_offset, end_offset;
+  std::string message;
+};
+struct VerifiedTopic {
+  std::string name;
+  Uuid id;
+  uint64_t objects = 0, bytes = 0;
+  std::optional<int64_t> waiting;  // records; missing if the topic is not archived now
+  std::string status;
+  std::vector<ArchiveFinding> findings;
+};
+struct VerifiedArchive {
+  std::string cluster;
+  bool deep = false;
+  std::string settings_fault;
+  std::vector<VerifiedTopic> topics;
+};
+Json to_json(const ArchiveFinding& finding);
+Json to_json(const VerifiedTopic& topic);
+Json to_json(const VerifiedArchive& archive);
 // Compares the archive with the logs, and has the leaders upload again what it lacks.
-Status archive_verify(Session& session, const ArchiveVerifyOptions& options);
+Result<VerifiedArchive> archive_verify(Session& session, const ArchiveVerifyOptions& options);
 
 struct ArchiveListOptions {
   std::string cluster;  // empty: this one
   bool clusters = false;
 };
+struct ArchivedNames {
+  std::vector<std::string> names;
+};
+Json to_json(const ArchivedNames& list);
 // Lists the topics that a cluster has archived, or the clusters that share the bucket.
-Status archive_list(Session& session, const ArchiveListOptions& options);
+Result<ArchivedNames> archive_list(Session& session, const ArchiveListOptions& options);
 
 struct ArchiveSettingsOptions {
   std::string cluster;  // empty: this one
 };
-// Shows the settings, users, quotas and access rules that a cluster has archived.
-Status archive_settings(Session& session, const ArchiveSettingsOptions& options);
+struct ArchivedSettings {
+  Json items;  // as read_archived_settings() returns them
+};
+Json to_json(const ArchivedSettings& settings);
+// Returns the settings, users, quotas and access rules that a cluster has archived.
+Result<ArchivedSettings> archive_settings(Session& session, const ArchiveSettingsOptions& options);
 
 struct RestoreOptions {
   std::vector<std::string> topics;
@@ -45,21 +95,48 @@ struct RestoreOptions {
   std::string into;         // name here; empty: the same
   std::string from, until;  // span of time; empty: everything
   std::vector<std::string> configs;  // instead of those that the topic had
-  std::string acl_file;              // for the access rules; empty: they are not saved
   int16_t replicas = -1;             // -1: the cluster's default
   bool dry_run = false;
-  bool wait = false;
+  bool wait = false;  // until all records are here, which can take any time
+  // If this cluster enforces no access rules, `save_file` gets them for this file. Empty: they are not saved.
+  std::string acl_file;
+  std::function<Status(const std::string& path, const std::string& text)> save_file;
 };
+
+using PartitionGaps = std::map<int32_t, std::set<wire::ArchiveNotes::Gap>>;
+
+struct RestoredRecords {
+  int64_t count = 0;
+  bool is_exact = true;  // otherwise a leader has changed, and the offsets of its partition were counted
+};
+struct RestoredTopic {
+  std::string name;  // here
+  int32_t partitions = 0;
+  std::string cluster, source_topic, source_topic_id;
+  std::string records_until, deleted;  // times as in RFC 3339; empty: there is none
+  std::string status;                  // VALID, RESTORING or RESTORED
+  PartitionGaps gaps;
+  std::optional<RestoredRecords> records;  // only after a wait
+};
+Json to_json(const RestoredTopic& topic);
 // Creates topics with the records, offsets and settings that the archive has. They are read-only until all
 // records are here.
-Status restore(Session& session, const RestoreOptions& options);
+Result<std::vector<RestoredTopic>> restore(Session& session, const RestoreOptions& options);
 
 struct GroupRestoreOptions {
   GroupNames groups;          // regular expressions; if empty, all
   std::string cluster;        // that archived them; empty: this one
   std::string since = "-7d";  // older offsets have expired
 };
+struct RestoredOffset {
+  std::string group;
+  PartitionId partition;
+  Offset offset = 0;
+  wire::ErrorCode error{};
+};
+Json to_json(const RestoredOffset& restored);
 // Commits the offsets that the archive has, where groups have none.
-Status group_restore(Session& session, const GroupRestoreOptions& options);
+Result<std::optional<std::vector<RestoredOffset>>> group_restore(Session& session,
+                                                                 const GroupRestoreOptions& options);
 
 }  // namespace tributary::ops

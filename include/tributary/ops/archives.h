@@ -28,9 +28,13 @@ struct ArchiveStatus {
   int64_t last_uploads = 0;             // partitions of deleted topics whose archive is not finished
   std::vector<ArchiveTopicLag> topics;  // by name
 };
-Result<ArchiveStatus> read_archive_status(Session& session);
+Json to_json(const ArchiveTopicLag& topic);
+Json to_json(const ArchiveFault& fault);
+Json to_json(const ArchiveStatus& status);
+// For `unreached`, see read_links().
+Result<ArchiveStatus> read_archive_status(Session& session, std::optional<Error>* unreached = nullptr);
 // The same, with a fault for each topic that has partitions which no broker archives.
-Result<ArchiveStatus> read_whole_status(Session& session);
+Result<ArchiveStatus> read_whole_status(Session& session, std::optional<Error>* unreached = nullptr);
 
 // Takes the name of each broker's store. Returns a message if they differ.
 std::string compare_stores(const std::map<int32_t, std::string>& stores);

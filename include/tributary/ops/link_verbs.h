@@ -1,41 +1,67 @@
 // `tributary link ...`: mirror links, which bring topics of other clusters into this one. `tributary replay`.
 #pragma once
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "tributary/ops/links.h"
 #include "tributary/ops/session.h"
+#include "tributary/ops/topics.h"
+#include "tributary/wire/archive_notes.h"
 
 namespace tributary::ops {
 
 struct LinkListOptions {};
-Status link_list(Session& session, const LinkListOptions& options);
+struct LinkList {
+  std::vector<LinkStatus> links;
+};
+Json to_json(const LinkList& list);  // an array of summaries
+// If a broker cannot be reached, link_list and link_describe end early with what the others tell.
+Result<LinkList> link_list(Session& session, const LinkListOptions& options);
 
 struct LinkDescribeOptions {
   std::string name;
 };
-Status link_describe(Session& session, const LinkDescribeOptions& options);
+Result<LinkStatus> link_describe(Session& session, const LinkDescribeOptions& options);
+
+struct LinkOutcome {
+  std::string name;
+  wire::ErrorCode error{};
+  std::string message;
+};
+struct MirrorChange {
+  std::string topic, state;
+};
+// A verb changes either a link or some of its mirrors.
+struct LinkChanges {
+  std::vector<LinkOutcome> links = {};
+  std::vector<MirrorChange> mirrors = {};
+};
+Json to_json(const LinkOutcome& outcome);
+Json to_json(const MirrorChange& change);
+Json to_json(const LinkChanges& changes);
 
 struct LinkDefineOptions {
   std::string name;
-  std::string file;  // has a definition in JSON, or is -; if empty, the fields below define one flow
-  Json definition;   // the definition itself, if the caller has it
+  Json definition;  // if null, the fields below define one flow
   std::vector<std::string> source, topics, exclude, groups;
   std::string mode = "mirror", into, filter, start, credentials;
   bool dry_run = false;
 };
 // link_create adds a link, link_alter replaces its definition, and link_put does whichever applies.
-Status link_create(Session& session, const LinkDefineOptions& options);
-Status link_alter(Session& session, const LinkDefineOptions& options);
-Status link_put(Session& session, const LinkDefineOptions& options);
+Result<LinkChanges> link_create(Session& session, const LinkDefineOptions& options);
+Result<LinkChanges> link_alter(Session& session, const LinkDefineOptions& options);
+Result<LinkChanges> link_put(Session& session, const LinkDefineOptions& options);
 
 struct LinkNameOptions {
   std::string name;
   bool dry_run = false;
 };
-Status link_delete(Session& session, const LinkNameOptions& options);
+Result<LinkChanges> link_delete(Session& session, const LinkNameOptions& options);
 
 // Pauses or resumes the whole link.
-Status set_link_paused(Session& session, const std::string& name, bool paused);
+Result<LinkChanges> set_link_paused(Session& session, const LinkNameOptions& options, bool paused);
 
 struct LinkTopicsOptions {
   std::string name;
@@ -43,21 +69,31 @@ struct LinkTopicsOptions {
   bool dry_run = false;
 };
 // If no topics are given, these apply to the link itself.
-Status link_pause(Session& session, const LinkTopicsOptions& options);
-Status link_resume(Session& session, const LinkTopicsOptions& options);
+Result<std::optional<LinkChanges>> link_pause(Session& session, const LinkTopicsOptions& options);
+Result<std::optional<LinkChanges>> link_resume(Session& session, const LinkTopicsOptions& options);
 // Mirrors become normal topics: link_promote first copies all that the source has now, link_failover does
 // not. Both only start this; link_describe shows the progress.
-Status link_promote(Session& session, const LinkTopicsOptions& options);
-Status link_failover(Session& session, const LinkTopicsOptions& options);
+Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopicsOptions& options);
+Result<std::optional<LinkChanges>> link_failover(Session& session, const LinkTopicsOptions& options);
 
 struct LinkFailbackOptions {
   std::string name;
   std::vector<std::string> topics;  // if empty, all topics that can return
   bool dry_run = false;
 };
+// The offsets from `common` to `end`, which only this cluster has.
+struct FailbackCut {
+  std::string topic;
+  int32_t partition = 0;
+  int32_t leader = -1;
+  Offset common = 0, end = 0;
+  std::optional<int64_t> records;  // only a dry run counts them
+};
+Json to_json(const FailbackCut& cut);
 // Turns topics back into mirrors of the copies that the link's source has promoted. This deletes records that
 // the source never had; a dry run shows them.
-Status link_failback(Session& session, const LinkFailbackOptions& options);
+Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
+                                                              const LinkFailbackOptions& options);
 
 struct LinkRewindOptions {
   std::string name;
@@ -65,8 +101,12 @@ struct LinkRewindOptions {
   std::string time, offset;  // exactly one of them is set
   bool dry_run = false;
 };
+struct RewoundFlow {
+  std::string flow, place;
+};
+Json to_json(const RewoundFlow& rewound);  // an array with one element
 // A flow that gathers reads its sources again from this position.
-Status link_rewind(Session& session, const LinkRewindOptions& options);
+Result<std::optional<RewoundFlow>> link_rewind(Session& session, const LinkRewindOptions& options);
 
 struct ReplayOptions {
   std::string topic, into;
@@ -79,7 +119,26 @@ struct ReplayOptions {
   bool dry_run = false;
   bool counts_matches = true;  // a dry run with a filter reads all records, which can take long
 };
+struct ReplayPart {
+  int32_t partition = 0;
+  Offset start = 0, end = 0;
+  bool is_cut = false;  // the span may have earlier records, which the topic no longer keeps
+  std::set<wire::ArchiveNotes::Gap> gaps = {};  // in the archive, that may have had records of the span
+  std::optional<uint64_t> matching = {};        // records; only a dry run with a filter counts them
+};
+struct ReplayPlan {
+  std::string topic, into;
+  std::optional<std::string> link;  // a dry run has none
+  std::vector<ReplayPart> parts;
+  Metadata source;  // has only the partitions that are read
+  Reach reach = Reach::kTopic;
+};
+Json to_json(const ReplayPart& part);
+Json to_json(const ReplayPlan& plan);
 // Copies records into another topic of the same cluster, by a link that the brokers carry out.
-Status replay(Session& session, const ReplayOptions& options);
+Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& options);
+// With the option `wait`, this follows. It returns when all records are copied, which can take any time, and
+// deletes the link.
+Status await_replay(Session& session, ReplayPlan plan);
 
 }  // namespace tributary::ops

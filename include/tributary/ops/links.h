@@ -33,18 +33,26 @@ struct LinkStatus {
   std::string name;
   std::string state, reason;  // the worst that a broker reports
   std::string cluster_id;     // identifies the source; empty until it has answered
+  bool is_replay = false;     // the source is this cluster
   Json definition;
   std::vector<LinkPartition> partitions;  // by topic, partition and source
   std::vector<LinkTopic> topics;
   std::vector<LinkReturn> returns;
 
+  std::vector<std::string> source() const;  // the addresses in its definition
   size_t failed() const;
-  std::optional<int64_t> lag() const;         // adds up all partitions
+  size_t stalled() const;
+  // These three add up all partitions.
+  std::optional<int64_t> position() const;
+  std::optional<int64_t> kept() const;
+  std::optional<int64_t> lag() const;
   std::optional<double> lag_seconds() const;  // belongs to the partition that is furthest behind
 };
 
 // Returns the link as `link list` prints it.
 Json summary_json(const LinkStatus& link);
+Json to_json(const LinkPartition& partition);
+Json to_json(const LinkStatus& link);
 
 // Parses a JSON object. The error names line and column.
 Result<Json> parse_object(std::string_view text);
@@ -57,15 +65,19 @@ std::string rewind_key(std::string_view link, std::string_view flow);
 
 // Returns all brokers as resources whose configuration can be read.
 Result<std::vector<ConfigResource>> every_broker(Session& session);
-// Reads the links of all brokers, by name. If a broker cannot answer, that is reported.
-Result<std::vector<LinkStatus>> read_links(Session& session);
+// Reads the links of all brokers, by name. It fails if a broker cannot be reached, unless `unreached` is
+// given: that gets the first such error, and the broker's partitions are left out.
+Result<std::vector<LinkStatus>> read_links(Session& session, std::optional<Error>* unreached = nullptr);
+// Returns whether a reader with such a parameter goes on after this error.
+bool goes_on_without_broker(const Error& error, std::optional<Error>* unreached);
 // Fails with kNotFound if there is no such link, and suggests the most similar name.
-Result<LinkStatus> find_link(Session& session, const std::string& name);
+Result<LinkStatus> find_link(Session& session, const std::string& name,
+                             std::optional<Error>* unreached = nullptr);
 
 // Changes records of links among the defaults of all brokers. Returns false if a broker refused; `link` is
 // reported then.
 Result<bool> change_records(Session& session, const std::string& link,
-                            const std::vector<ConfigChange>& changes);
+                            const std::vector<ConfigChange>& changes, bool dry_run = false);
 
 // Returns the names of flows that gather. A flow without a name has its number.
 std::vector<std::string> gatherings_of(const LinkStatus& link);
