@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "tributary/admin/url.h"
 #include "tributary/base/bytes.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/parse_number.h"
@@ -19,6 +20,43 @@ namespace {
 constexpr std::string_view kViewers = "admin.users.view", kOperators = "admin.users.operate";
 constexpr std::string_view kProbes[] = {"/healthz", "/readyz", "/servingz"};
 constexpr size_t kLongestHost = 255;
+// They are POSTs only because filters and cursors can be too long for a URL.
+constexpr std::string_view kSearches[] = {"/v1/topics/*/search", "/v1/topics/*/export"};
+// Never add to this list.
+constexpr std::pair<std::string_view, std::string_view> kOlderRoutes[] = {
+    {"GET", "/metrics"},
+    {"GET", "/version"},
+    {"GET", "/loglevel"},
+    {"PUT", "/loglevel"},
+    {"GET", "/v1/cluster"},
+    {"GET", "/v1/health"},
+    {"GET", "/v1/brokers"},
+    {"GET", "/v1/brokers/*/can-stop"},
+    {"POST", "/v1/brokers/*/drain"},
+    {"POST", "/v1/brokers/*/undrain"},
+    {"POST", "/v1/brokers/*/decommission"},
+    {"POST", "/v1/brokers/*/replace"},
+    {"GET", "/v1/quorum"},
+    {"POST", "/v1/quorum/voters"},
+    {"DELETE", "/v1/quorum/voters/*"},
+    {"POST", "/v1/topics/reassign"},
+    {"GET", "/v1/topics/moves"},
+    {"POST", "/v1/topics/cancel-moves"},
+    {"POST", "/v1/topics/elect"},
+    {"GET", "/v1/archive"},
+    {"POST", "/v1/restore"},
+    {"POST", "/v1/replay"},
+    {"GET", "/v1/links"},
+    {"GET", "/v1/links/*"},
+    {"PUT", "/v1/links/*"},
+    {"DELETE", "/v1/links/*"},
+    {"POST", "/v1/links/*/pause"},
+    {"POST", "/v1/links/*/resume"},
+    {"POST", "/v1/links/*/promote"},
+    {"POST", "/v1/links/*/failover"},
+    {"POST", "/v1/links/*/failback"},
+    {"POST", "/v1/links/*/rewind"}};
+constexpr std::string_view kProxyHeaders[] = {"forwarded", "x-forwarded-for", "x-real-ip"};
 
 std::string in_lower_case(std::string_view text) {
   std::string lower(text);
@@ -44,22 +82,35 @@ bool is_address(const std::string& host) {
 }
 
 Role role_needed_by(const HttpRequest& request) {
-  if (request.method != "GET") return Role::kOperate;
+  if (is_change(request)) return Role::kOperate;
   return std::ranges::count(kProbes, request.path) > 0 ? Role::kNone : Role::kView;
 }
 
-// Browsers name the page in Origin when they ask for a change. Scripts send neither header. A proxy may have
-// taken TLS off.
-bool is_from_another_page(const HttpRequest& request) {
-  const auto origin = request.header("origin");
-  if (!origin && !request.header("sec-fetch-site")) return false;
-  const std::string page = in_lower_case(origin.value_or("")),
-                    host = in_lower_case(request.header("host").value_or(""));
-  const bool is_own = page == "https://" + host || (!request.by_tls && page == "http://" + host);
-  return !is_own || !request.header(kBrowserHeader);
+// A proxy on this machine may pass on the requests of any other.
+bool is_from_this_machine(const HttpRequest& request) {
+  std::string_view host = split_address(request.peer).host;
+  if (constexpr std::string_view kMapped = "::ffff:"; host.starts_with(kMapped))
+    host.remove_prefix(kMapped.size());
+  return is_loopback(host) &&
+         std::ranges::none_of(kProxyHeaders, [&](auto name) { return request.header(name).has_value(); });
 }
 
+std::string_view name_of(Role role) { return role == Role::kView ? "view" : "operate"; }
+
 }  // namespace
+
+bool is_change(const HttpRequest& request) {
+  if (request.method != "POST") return request.method != "GET";
+  return std::ranges::none_of(kSearches,
+                              [&](auto path) { return match_path(path, request.path).has_value(); });
+}
+
+bool predates_console(const HttpRequest& request) {
+  if (request.method == "GET" && request.path.starts_with("/v1/debug/partitions/")) return true;
+  return std::ranges::any_of(kOlderRoutes, [&](const auto& route) {
+    return route.first == request.method && match_path(route.second, request.path);
+  });
+}
 
 std::optional<std::string> basic_credentials(std::string_view header) {
   constexpr std::string_view kScheme = "basic ";
@@ -102,6 +153,12 @@ Result<Access> Access::from(const config::Values& values, std::vector<std::strin
   const std::string role = values.find("admin.anonymous.role").value_or(knows_logins ? "none" : "operate");
   if (role == "view") access.anonymous_ = Role::kView;
   if (role == "operate") access.anonymous_ = Role::kOperate;
+  access.trusts_remote_ = values.get_bool("admin.anonymous.remote");
+  access.exports_ = values.get_bool("admin.export.enable");
+  // Without access rules, nothing would keep the login of a scraper from reading all records.
+  const bool has_rules = !values.get_string("authorizer.class.name").empty();
+  const std::string reader = values.find("admin.records.role").value_or(has_rules ? "view" : "operate");
+  if (reader != "nobody") access.reads_records_ = reader == "view" ? Role::kView : Role::kOperate;
   std::ranges::copy(values.get_list("admin.hosts"), std::back_inserter(own_names));
   own_names.emplace_back("localhost");
   for (const std::string& name : own_names) access.hosts_.push_back(host_of(name).value_or(name));
@@ -150,35 +207,66 @@ bool Access::is_own_host(std::string_view header) const {
          (is_address(*host) || std::ranges::count(hosts_, *host) + std::ranges::count(hosts_, "*") > 0);
 }
 
+// Browsers name the page in Origin when they ask for a change. Scripts send neither header. A proxy may have
+// taken TLS off. If it has also replaced Host, the browser's word counts, for pages under a known name.
+bool Access::is_from_another_page(const HttpRequest& request) const {
+  const auto origin = request.header("origin"), site = request.header("sec-fetch-site");
+  if (!origin && !site) return false;
+  if (!request.header(kBrowserHeader)) return true;
+  const std::string page = in_lower_case(origin.value_or("")),
+                    host = in_lower_case(request.header("host").value_or(""));
+  if (page == "https://" + host || (!request.by_tls && page == "http://" + host)) return false;
+  const size_t scheme = page.find("://");
+  return site != "same-origin" || scheme == std::string::npos || !is_own_host(page.substr(scheme + 3));
+}
+
+Caller Access::caller_with(std::string user, Role role) const {
+  const bool reads = reads_records_ && role >= *reads_records_;
+  return {std::move(user), role == Role::kOperate, reads, reads && exports_, has_users()};
+}
+
+Verdict Access::judge_anonymous(const HttpRequest& request, Role needed) const {
+  using enum Refusal::Kind;
+  if (anonymous_ < needed)
+    return {{},
+            Refusal{kNoLogin, fmt::format("this needs a login with the role {0}; see admin.users.{0}",
+                                          name_of(needed))}};
+  if (trusts_remote_ || predates_console(request) || is_from_this_machine(request))
+    return {caller_with("", anonymous_), std::nullopt};
+  return {{},
+          Refusal{has_users() ? kNoLogin : kRemote,
+                  "without a login, this works only on the broker's own machine and without a proxy; set "
+                  "admin.users.operate, or admin.anonymous.remote=true to show records to everybody"}};
+}
+
 Verdict Access::judge(const HttpRequest& request) const {
   using enum Refusal::Kind;
   const Role needed = role_needed_by(request);
   if (needed == Role::kNone) return {};
   // A page whose name was made to point here passes for this site, but it still sends its own name.
   const auto host = request.header("host");
-  if ((needed == Role::kOperate || request.path.starts_with("/v1")) && host && !is_own_host(*host))
+  const bool is_scrape =
+      needed == Role::kView && !request.path.starts_with("/v1") && predates_console(request);
+  if (!is_scrape && host && !is_own_host(*host))
     return {
-        "",
+        {},
         Refusal{kHost, fmt::format(
                            "{:?} is not a name of this node; use its address, or add the name to admin.hosts",
                            host->substr(0, kLongestHost))}};
-  if (needed == Role::kOperate && is_from_another_page(request))
-    return {"", Refusal{kOrigin,
-                        "web pages may not change anything, unless they come from this address and send "
-                        "X-Tributary-Request"}};
+  if (request.method != "GET" && is_from_another_page(request))
+    return {{},
+            Refusal{kOrigin,
+                    "web pages may not change anything, unless they come from this address and send "
+                    "X-Tributary-Request; a proxy has to pass on the header Host"}};
   // A proxy may pass its own logins on to a port that has none.
   const auto authorization =
       has_users() || anonymous_ < needed ? request.header("authorization") : std::nullopt;
-  const std::string_view role = needed == Role::kView ? "view" : "operate";
-  if (!authorization) {
-    if (anonymous_ >= needed) return {};
-    return {"", Refusal{kNoLogin,
-                        fmt::format("this needs a login with the role {0}; see admin.users.{0}", role)}};
-  }
+  if (!authorization) return judge_anonymous(request, needed);
   const User* user = find_user(*authorization);
-  if (user == nullptr) return {"", Refusal{kWrongLogin, "the user name or the password is wrong"}};
-  if (std::max(user->role, anonymous_) >= needed) return {user->name, std::nullopt};
-  return {user->name, Refusal{kRole, fmt::format("{} lacks the role {}", user->name, role)}};
+  if (user == nullptr) return {{}, Refusal{kWrongLogin, "the user name or the password is wrong"}};
+  const Role role = std::max(user->role, anonymous_);
+  if (role >= needed) return {caller_with(user->name, role), std::nullopt};
+  return {{user->name}, Refusal{kRole, fmt::format("{} lacks the role {}", user->name, name_of(needed))}};
 }
 
 }  // namespace tributary::admin

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/thread_pool.hpp>
 #include <list>
 #include <ranges>
 #include <thread>
@@ -14,6 +14,8 @@
 #include "http_parts.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/endpoint.h"
+#include "tributary/base/json.h"
+#include "workers.h"
 
 namespace tributary::admin {
 namespace {
@@ -23,15 +25,26 @@ using boost::asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr size_t kMaxConnections = 256;  // that wait for their peers
-constexpr size_t kMaxSlowRequests = 64;
-constexpr size_t kMaxBody = 64 * 1024;
+constexpr size_t kMaxSlowRequests = 64;  // of a lane
+constexpr size_t kMaxHead = 64 * 1024;
+constexpr int kScanNiceness = 15;
 constexpr std::chrono::seconds kPatience{30};
+
+struct SlowRoute {
+  HttpServer::Handler handler;
+  HttpServer::Sorter sorter;
+};
+
+struct LaneState {
+  Workers workers;
+  size_t requests = 0;  // that run or wait there
+};
 
 struct Routes {
   std::map<std::pair<std::string, std::string>, HttpServer::Handler> whole;  // by method and path
-  std::map<std::string, HttpServer::Handler> below;                          // by how the path begins
-  boost::asio::thread_pool slow{1};                                          // for those
-  size_t slow_requests = 0;                                                  // that run or wait there
+  std::map<std::string, SlowRoute> below;                                    // by how the path begins
+  // By Lane. Most reads and tails only wait, so there are more threads than cores.
+  std::array<LaneState, 3> lanes{{{{1, 0}}, {{32, 0}}, {{16, kScanNiceness}}}};
   HttpServer::Guard guard = [](HttpRequest&) { return std::nullopt; };
   std::shared_ptr<const transport::TlsServer> tls;
   HttpServer::HandshakeFailed on_failed_handshake;
@@ -40,8 +53,8 @@ struct Routes {
 HttpRequest to_request(const http::request<http::string_body>& request) {
   const std::string target(request.target());
   const size_t mark = target.find('?');
-  HttpRequest asked{target.substr(0, mark), mark == std::string::npos ? "" : target.substr(mark + 1),
-                    request.body(), std::string(request.method_string())};
+  HttpRequest asked{target.substr(0, mark), mark == std::string::npos ? "" : target.substr(mark + 1), "",
+                    std::string(request.method_string())};
   if (asked.method == "HEAD") asked.method = "GET";
   for (const auto& field : request) {
     std::string name(field.name_string());
@@ -52,14 +65,23 @@ HttpRequest to_request(const http::request<http::string_body>& request) {
   return asked;
 }
 
-std::string head_of(const HttpResponse& response, bool keep_alive) {
-  return fmt::format(
-      "HTTP/1.1 {} {}\r\nContent-Type: {}\r\nContent-Length: {}\r\nConnection: {}\r\n{}"
-      "X-Content-Type-Options: nosniff\r\nCache-Control: no-store\r\n"
-      "Content-Security-Policy: default-src 'none'; frame-ancestors 'none'\r\n\r\n",
+std::string head_of(HttpResponse& response, const HttpRequest& request, bool keep_alive) {
+  auto& headers = response.headers;
+  headers.try_emplace("Cache-Control", "no-store");
+  headers.try_emplace("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'");
+  // The console asks for the login itself. With this header, the browser would do so.
+  if (response.status == 401 && !request.header(kBrowserHeader))
+    headers.try_emplace("WWW-Authenticate", "Basic realm=\"tributary\", charset=\"UTF-8\"");
+  std::string head = fmt::format(
+      "HTTP/1.1 {} {}\r\nContent-Type: {}\r\nContent-Length: {}\r\nConnection: {}\r\n"
+      "X-Content-Type-Options: nosniff\r\n",
       response.status, std::string_view(http::obsolete_reason(http::int_to_status(response.status))),
-      response.content_type, response.body.size(), keep_alive ? "keep-alive" : "close",
-      response.status == 401 ? "WWW-Authenticate: Basic realm=\"tributary\", charset=\"UTF-8\"\r\n" : "");
+      response.content_type, response.body.size(), keep_alive ? "keep-alive" : "close");
+  for (const auto& [name, value] : headers) {
+    TRIBUTARY_ASSERT(value.find_first_of("\r\n") == std::string::npos, "a header has a line break");
+    head += fmt::format("{}: {}\r\n", name, value);
+  }
+  return head + "\r\n";
 }
 
 // A connection, which handles one request after another. It is in `waiting` while it depends on its peer. The
@@ -132,55 +154,106 @@ class Session : public std::enable_shared_from_this<Session> {
 
   void read() {
     parser_.emplace();
-    parser_->eager(true);
-    parser_->body_limit(kMaxBody);
+    parser_->header_limit(kMaxHead);
+    parser_->body_limit(UINT64_MAX);  // the head decides it
+    asked_ = {};
     start_deadline();
-    read_more();
+    read_head();
   }
 
-  void read_more() {
-    if (parse(*parser_, received_)) return;  // this is not HTTP, or too long; the connection ends
-    if (parser_->is_done()) return answer();
-    if (received_.size() > kMaxBody) return;  // the parser puts no limit on the lines between chunks
-    std::array<char, 4096> bytes{};
+  // Runs `step` when more bytes have arrived.
+  void receive(Step step) {
+    std::array<char, 16 * 1024> bytes{};
     iovec piece{bytes.data(), bytes.size()};
     const auto size = transport_->receive({&piece, 1}).value_or(std::nullopt);
     if (!size) return;
     received_.append(bytes.data(), *size);
-    if (*size > 0 || transport_->has_input()) return soon(&Session::read_more);
-    when(tcp::socket::wait_read, &Session::read_more);
+    if (*size > 0 || transport_->has_input()) return soon(step);
+    when(tcp::socket::wait_read, step);
   }
 
-  void answer() {
-    HttpRequest asked = to_request(parser_->get());
-    asked.peer = peer_;
-    asked.by_tls = routes_.tls != nullptr;
-    if (const auto refusal = routes_.guard(asked)) return answer(*refusal);
+  void read_head() {
+    const error_code error = parse(*parser_, received_);
+    if (error == http::error::header_limit)
+      return answer(
+          error_response(431, fmt::format("the URL and the headers have more than {} bytes", kMaxHead)));
+    if (error) return;  // this is not HTTP; the connection ends
+    if (!parser_->is_header_done()) return receive(&Session::read_head);
+    asked_ = to_request(parser_->get());
+    asked_.peer = peer_;
+    asked_.by_tls = routes_.tls != nullptr;
+    if (auto refusal = routes_.guard(asked_)) return answer(std::move(*refusal));
+    find_route();
+    if (parser_->content_length().value_or(0) > treatment_.body_limit) return refuse_body();
+    parser_->body_limit(treatment_.body_limit);
+    parser_->eager(true);
+    if (parser_->is_done() || asked_.header("expect") != "100-continue") return read_body();
+    write("HTTP/1.1 100 Continue\r\n\r\n", &Session::read_body);
+  }
+
+  void find_route() {
     const auto below = std::views::reverse(routes_.below);  // the longest path first
-    const auto slow =
-        std::ranges::find_if(below, [&](const auto& route) { return asked.path.starts_with(route.first); });
-    if (slow == below.end()) return answer(respond_to(asked));
-    if (routes_.slow_requests == kMaxSlowRequests)
-      return answer({503, "application/json", "{\"error\":\"too many requests are waiting\"}\n"});
-    ++routes_.slow_requests;
+    const auto found =
+        std::ranges::find_if(below, [&](const auto& route) { return asked_.path.starts_with(route.first); });
+    slow_ = found == below.end() ? nullptr : &found->second;
+    treatment_ = slow_ != nullptr && slow_->sorter ? slow_->sorter(asked_) : Treatment{};
+  }
+
+  void read_body() {
+    const error_code error = parser_->is_done() ? error_code() : parse(*parser_, received_);
+    if (error == http::error::body_limit) return refuse_body();
+    if (error) return;
+    if (parser_->is_done()) return handle();
+    // The parser puts no limit on the lines between chunks.
+    if (received_.size() <= kMaxHead) receive(&Session::read_body);
+  }
+
+  void refuse_body() {
+    answer(error_response(413, fmt::format("the request is larger than the {} bytes that this route takes",
+                                           treatment_.body_limit)));
+  }
+
+  void handle() {
+    asked_.body = std::move(parser_->get().body());
+    if (slow_ == nullptr) return answer(respond_to(asked_));
+    LaneState& lane = routes_.lanes.at(static_cast<size_t>(treatment_.lane));
+    if (lane.requests == kMaxSlowRequests)
+      return answer(error_response(503, "too many requests are waiting"));
+    ++lane.requests;
     stop_deadline();
-    // A session may be used and destroyed only on the server's thread, so the response is passed back to it.
-    boost::asio::post(routes_.slow, [self = shared_from_this(), asked = std::move(asked),
-                                     &handler = slow->second]() mutable {
-      HttpResponse made = handler(asked);
-      const auto home = self->socket_.get_executor();
-      boost::asio::post(home, [self = std::move(self), made = std::move(made)] {
-        --self->routes_.slow_requests;
-        self->answer(made);
+    // A session may be changed and destroyed only on the server's thread, so the response is passed back to
+    // it.
+    lane.workers.post([self = shared_from_this(), home = socket_.get_executor(), &lane]() mutable {
+      HttpResponse made = self->slow_->handler(self->asked_);
+      boost::asio::post(home, [self = std::move(self), made = std::move(made), &lane]() mutable {
+        --lane.requests;
+        self->answer(std::move(made));
       });
     });
   }
 
-  void answer(const HttpResponse& made) {
+  void answer(HttpResponse made) {
     const auto& request = parser_->get();
-    response_ = head_of(made, request.keep_alive());
-    if (request.method() != http::verb::head) response_ += made.body;
+    const bool is_whole = parser_->is_done();
+    const bool keep_alive = is_whole && request.keep_alive();
+    std::string bytes = head_of(made, asked_, keep_alive);
+    if (request.method() != http::verb::head) bytes += made.body;
+    if (!is_whole) return write(std::move(bytes), &Session::discard);
+    write(std::move(bytes), keep_alive ? &Session::read : &Session::end);
+  }
+
+  // A socket that is closed with unread bytes is reset, and the peer might never see the response. So the
+  // rest of a refused request is read, until the peer closes or the deadline passes.
+  void discard() {
+    received_.clear();
+    if (!routes_.tls && !std::exchange(is_half_closed_, true)) ::shutdown(socket_.native_handle(), SHUT_WR);
+    receive(&Session::discard);
+  }
+
+  void write(std::string bytes, Step then) {
+    response_ = std::move(bytes);
     sent_ = 0;
+    after_write_ = then;
     start_deadline();
     write_more();
   }
@@ -193,8 +266,8 @@ class Session : public std::enable_shared_from_this<Session> {
       if (*size == 0) return when(tcp::socket::wait_write, &Session::write_more);
       sent_ += *size;
     }
-    response_ = std::string();
-    if (parser_->get().keep_alive()) soon(&Session::read);
+    std::string().swap(response_);
+    soon(after_write_);
   }
 
   HttpResponse respond_to(const HttpRequest& asked) const {
@@ -215,8 +288,13 @@ class Session : public std::enable_shared_from_this<Session> {
   std::string peer_;
   std::string received_;  // received, but not parsed yet
   std::optional<http::request_parser<http::string_body>> parser_;
+  HttpRequest asked_;
+  const SlowRoute* slow_ = nullptr;
+  Treatment treatment_;
   std::string response_;
   size_t sent_ = 0;
+  Step after_write_ = nullptr;
+  bool is_half_closed_ = false;
 };
 
 }  // namespace
@@ -245,6 +323,10 @@ std::optional<std::string_view> HttpRequest::header(std::string_view name) const
   return found->second;
 }
 
+HttpResponse error_response(unsigned status, std::string_view why) {
+  return {status, "application/json", json_text(nlohmann::json{{"error", why}}) + "\n"};
+}
+
 HttpServer::HttpServer() : impl_(std::make_unique<Impl>()) {}
 HttpServer::~HttpServer() { stop(); }
 
@@ -252,8 +334,8 @@ void HttpServer::route(const std::string& method, const std::string& path, Handl
   impl_->routes.whole[{method, path}] = std::move(handler);
 }
 
-void HttpServer::route_below(const std::string& path, Handler handler) {
-  impl_->routes.below[path] = std::move(handler);
+void HttpServer::route_below(const std::string& path, Handler handler, Sorter sorter) {
+  impl_->routes.below[path] = {std::move(handler), std::move(sorter)};
 }
 
 void HttpServer::guard(Guard guard) { impl_->routes.guard = std::move(guard); }
@@ -293,7 +375,7 @@ void HttpServer::stop() {
   if (!impl_->thread.joinable()) return;
   impl_->io.stop();
   impl_->thread.join();
-  impl_->routes.slow.join();
+  for (LaneState& lane : impl_->routes.lanes) lane.workers.stop();
 }
 
 }  // namespace tributary::admin

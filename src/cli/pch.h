@@ -4,4 +4,3 @@
 
 #include "session.h"
 #include "tributary/base/json.h"
-#include "tributary/ops/output.h"

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "login.h"
+#include "output.h"
 #include "tributary/ops/session.h"
 
 namespace tributary::cli {
@@ -26,6 +27,7 @@ class Session : public ops::Session {
   Session& operator=(const Session&) = delete;
 
   GlobalOptions options;
+  Output out;
   Login login;  // is set before open()
 
   // Checks the global options and prepares the cluster. It sends nothing yet.

@@ -10,16 +10,27 @@ using enum Scope;
 
 // clang-format off: one row of the table takes few lines
 constexpr Setting kRows[] = {
+    {.name = "admin.anonymous.remote", .type = kBoolean, .default_value = "false", .reloadable = true, .own = true,
+     .listed = false,
+     .doc = "Lets other machines use the console and its routes without a login, with the role in "
+            "`admin.anonymous.role`. This can show them all records."},
     {.name = "admin.anonymous.role", .type = kString, .allowed = "none|view|operate", .reloadable = true, .own = true,
      .listed = false,
      .doc = "What callers of the admin port may do without a login. The default is none if `admin.users.view` or "
             "`admin.users.operate` is set, even to nothing, and else operate."},
+    {.name = "admin.export.enable", .type = kBoolean, .default_value = "true", .reloadable = true, .own = true,
+     .listed = false,
+     .doc = "Lets the console and the HTTP API export and download records."},
     {.name = "admin.hosts", .type = kList, .default_value = "", .reloadable = true, .own = true, .listed = false,
      .doc = "Names under which the admin port takes commands, besides addresses, localhost and the node's own names. "
             "`*` allows all."},
     {.name = "admin.listen", .type = kString, .default_value = "127.0.0.1:9644", .own = true, .listed = false,
-     .doc = "Address of the HTTP server for health, metrics and the commands for operators, as host:port. An empty "
+     .doc = "Address of the HTTP server for the console, health, metrics and the HTTP API, as host:port. An empty "
             "value disables it."},
+    {.name = "admin.records.role", .type = kString, .allowed = "view|operate|nobody", .reloadable = true, .own = true,
+     .listed = false,
+     .doc = "The role that may read records on the admin port, as far as the access rules allow it. The default is "
+            "view if the node has an authorizer, and else operate."},
     {.name = "admin.ssl.cipher.suites", .type = kList, .default_value = "", .own = true, .listed = false,
      .doc = "Cipher suites of the admin port; empty means the library's default."},
     {.name = "admin.ssl.enabled.protocols", .type = kList, .default_value = "TLSv1.2,TLSv1.3", .own = true,

@@ -9,8 +9,8 @@
 
 #include "admin_routes.h"
 #include "tributary/admin/prometheus.h"
+#include "tributary/admin/url.h"
 #include "tributary/base/endpoint.h"
-#include "tributary/base/json.h"
 #include "tributary/config/resolve.h"
 #include "tributary/transport/tls_context.h"
 
@@ -18,7 +18,7 @@ namespace tributary {
 namespace {
 
 constexpr size_t kLongestLoggedPath = 200;
-constexpr std::string_view kRefusalNames[] = {"no_login", "wrong_login", "role", "host", "origin"};
+constexpr std::string_view kRefusalNames[] = {"no_login", "wrong_login", "role", "host", "origin", "remote"};
 
 // Returns null for plaintext.
 Result<std::shared_ptr<const transport::TlsServer>> tls_of_admin_port(const config::Values& values) {
@@ -76,18 +76,29 @@ std::vector<std::string> names_of_this_node(const config::Values& values) {
 }
 
 std::string caller_of(const admin::HttpRequest& request) {
-  return fmt::format("{} from {}", request.user.empty() ? "ANONYMOUS" : request.user, request.peer);
+  return fmt::format("{} from {}", request.caller.user.empty() ? "ANONYMOUS" : request.caller.user,
+                     request.peer);
+}
+
+// It stands for a - in the path. The rest of a query may have a secret by mistake.
+std::string name_in_query(const admin::HttpRequest& request) {
+  std::string shown;
+  for (const auto& [option, value] : admin::parse_query(request.query).value_or(admin::Query())) {
+    if (option == "name") shown = "?name=" + value;
+  }
+  return shown;
 }
 
 std::string summary_of(const admin::HttpRequest& request) {
-  return fmt::format("{:?}", (request.method + " " + request.path).substr(0, kLongestLoggedPath));
+  return fmt::format(
+      "{:?}", (request.method + " " + request.path + name_in_query(request)).substr(0, kLongestLoggedPath));
 }
 
 // No log level hides these lines, because a caller can change the level. The first is there even if the
 // change never ends. Bodies are left out: they may have a secret by mistake.
 admin::HttpResponse run_and_log(const admin::HttpServer::Handler& handler,
                                 const admin::HttpRequest& request) {
-  if (request.method == "GET") return handler(request);
+  if (!admin::is_change(request)) return handler(request);
   const auto log = spdlog::default_logger()->clone("admin");
   log->set_level(spdlog::level::info);
   log->info("audit: admin port: {} asks for {}", caller_of(request), summary_of(request));
@@ -111,13 +122,14 @@ void check_admin_port(config::LoadResult& loaded) {
     loaded.warnings.push_back(std::move(doubt));
 }
 
-AdminPort::AdminPort(broker::Broker& broker, const Clock& clock) : clock_(clock) {
-  for (AdminRoute& route : admin_routes(broker, [this] { return metrics(); })) {
+AdminPort::AdminPort(broker::Broker& broker, const Clock& clock, std::string region)
+    : clock_(clock), node_(broker, std::move(region)) {
+  for (AdminRoute& route : admin_routes(broker, api_, [this] { return metrics(); })) {
     auto logged = [handler = std::move(route.handler)](const auto& request) {
       return run_and_log(handler, request);
     };
     if (route.method.empty()) {
-      http_.route_below(route.path, std::move(logged));
+      http_.route_below(route.path, std::move(logged), std::move(route.sorter));
     } else {
       http_.route(route.method, route.path, std::move(logged));
     }
@@ -142,6 +154,9 @@ Status AdminPort::start(const config::Values& values) {
   TRIBUTARY_TRY(http_.start(address));
   spdlog::info("admin port: listening on {}{}", listening_address(split_address(address).host, http_.port()),
                tls ? " with TLS" : "");
+  const std::string_view host = split_address(address).host;
+  spdlog::info("console: {}://{}/", tls ? "https" : "http",
+               join_address(is_every_interface(host) ? "localhost" : host, http_.port()));
   return {};
 }
 
@@ -160,14 +175,13 @@ std::optional<admin::HttpResponse> AdminPort::guard(admin::HttpRequest& request)
     return access_;
   }();
   const admin::Verdict verdict = access->judge(request);
-  request.user = verdict.user;
+  request.caller = verdict.caller;
   if (!verdict.refusal) return std::nullopt;
   ++refused_.at(static_cast<size_t>(verdict.refusal->kind));
   log_refusal(caller_of(request), fmt::format("{}: {}", summary_of(request), verdict.refusal->why));
   admin::HttpResponse response = verdict.refusal->to_response();
   if (!request.path.starts_with("/v1/")) return response;
-  return {{response.status, "application/json",
-           json_text(nlohmann::json{{"error", verdict.refusal->why}}) + "\n"}};
+  return admin::error_response(response.status, verdict.refusal->why);
 }
 
 void AdminPort::log_refusal(std::string_view peer, std::string_view why) {

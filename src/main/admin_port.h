@@ -5,6 +5,7 @@
 #include <memory>
 #include <mutex>
 
+#include "own_node.h"
 #include "tributary/admin/access.h"
 #include "tributary/admin/http_server.h"
 #include "tributary/base/clock.h"
@@ -18,7 +19,7 @@ void check_admin_port(config::LoadResult& loaded);
 
 class AdminPort {
  public:
-  AdminPort(broker::Broker& broker, const Clock& clock);
+  AdminPort(broker::Broker& broker, const Clock& clock, std::string region);
 
   // Does nothing if admin.listen is empty. The values have passed check_admin_port().
   Status start(const config::Values& values);
@@ -33,10 +34,12 @@ class AdminPort {
   std::string metrics() const;
 
   const Clock& clock_;
+  const OwnNode node_;
+  const web::HttpApi api_{node_};
   std::vector<std::string> own_names_;
   std::mutex mutex_;  // for access_
   std::shared_ptr<const admin::Access> access_;
-  std::array<uint64_t, 5> refused_{};  // by Refusal::Kind
+  std::array<uint64_t, 6> refused_{};  // by Refusal::Kind
   uint64_t failed_handshakes_ = 0;
   int64_t quiet_until_ns_ = 0;
   admin::HttpServer http_;  // the last member, so that it stops first

@@ -3,7 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include "tributary/base/parse_number.h"
-#include "tributary/web/http_api.h"
+#include "tributary/web/console.h"
 
 namespace tributary {
 namespace {
@@ -39,20 +39,10 @@ admin::HttpResponse describe_partition(const broker::Broker& broker, const admin
           .body = "no answer: this broker has no replica of that partition, or is busy; see /healthz\n"};
 }
 
-// The commands run with the node's own login, so the port's roles alone decide what a caller may do.
-admin::HttpResponse run_command(const broker::Broker& broker, const admin::HttpRequest& request) {
-  if (broker.state() == broker::BrokerState::kServing && broker.bootstrap().empty())
-    return {503, "application/json", "{\"error\":\"this node is only a controller; ask a broker\"}\n"};
-  web::ApiCluster cluster;
-  if (broker.state() == broker::BrokerState::kServing)
-    cluster = {broker.bootstrap(), broker.own_security(), broker.own_controller_security()};
-  auto answer = web::call_api(cluster, {request.method, request.path, request.body});
-  return {answer.status, "application/json", std::move(answer.body)};
-}
-
 }  // namespace
 
-std::vector<AdminRoute> admin_routes(broker::Broker& broker, std::function<std::string()> own_metrics) {
+std::vector<AdminRoute> admin_routes(broker::Broker& broker, const web::HttpApi& api,
+                                     std::function<std::string()> own_metrics) {
   const auto metrics = [&broker, own_metrics = std::move(own_metrics)](const auto&) {
     return admin::HttpResponse{200, "text/plain; version=0.0.4; charset=utf-8",
                                broker.metrics() + own_metrics()};
@@ -72,16 +62,22 @@ std::vector<AdminRoute> admin_routes(broker::Broker& broker, std::function<std::
   const auto version = [](const auto&) {
     return admin::HttpResponse{200, "application/json", "{\"version\":\"" TRIBUTARY_VERSION "\"}\n"};
   };
-  return {{"GET", "/metrics", metrics},
-          {"GET", "/healthz", alive},
-          {"GET", "/readyz", ready},
-          {"GET", "/servingz", serving},
-          {"GET", "/version", version},
-          {"GET", "/loglevel", get_log_level},
-          {"PUT", "/loglevel", set_log_level},
-          {"", std::string(kPartitionsPath),
-           [&broker](const auto& request) { return describe_partition(broker, request); }},
-          {"", "/v1/", [&broker](const auto& request) { return run_command(broker, request); }}};
+  std::vector<AdminRoute> routes = {
+      {"GET", "/metrics", metrics},
+      {"GET", "/healthz", alive},
+      {"GET", "/readyz", ready},
+      {"GET", "/servingz", serving},
+      {"GET", "/version", version},
+      {"GET", "/loglevel", get_log_level},
+      {"PUT", "/loglevel", set_log_level},
+      {"", std::string(kPartitionsPath),
+       [&broker](const auto& request) { return describe_partition(broker, request); },
+       [](const auto&) { return admin::Treatment{admin::Lane::kReads}; }},
+      {"", "/v1/", [&api](const auto& request) { return api.answer(request); }, web::HttpApi::treatment_of}};
+  for (const web::ConsoleFile& file : web::console_files())
+    routes.push_back(
+        {"GET", std::string(file.path), [&file](const auto& request) { return web::serve(file, request); }});
+  return routes;
 }
 
 }  // namespace tributary

@@ -2,7 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "own_cluster.h"
+#include "own_node.h"
 #include "tributary/ops/stop_turn.h"
 
 namespace tributary {
@@ -32,13 +32,14 @@ void show_wait(broker::Broker& broker, const std::string& reason, std::chrono::s
 void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds patience,
                         const std::future<void>& failure) {
   using Step = ops::StopTurn::Step;
-  if (patience.count() == 0 || broker.bootstrap().empty()) return;
+  const auto cluster = own_cluster(broker);
+  if (patience.count() == 0 || !cluster) return;
   auto reached = std::chrono::steady_clock::now();
   const auto end = reached + patience;
   show_claim(broker);
   for (std::chrono::milliseconds pause{0}; failure.wait_for(pause) == std::future_status::timeout;
        pause = kBetweenSurveys) {
-    const ops::StopTurn turn = ops::ask_stop_turn(own_cluster(broker), raw(broker.node_id()));
+    const ops::StopTurn turn = ops::ask_stop_turn(*cluster, raw(broker.node_id()));
     if (turn.step == Step::kStop) return;
     const auto now = std::chrono::steady_clock::now();
     if (turn.reaches_itself) reached = now;

@@ -151,7 +151,7 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
   choose_stores(values, options);
   options.declarations = loaded.declarations;
   broker::Broker broker(options);
-  AdminPort admin_port(broker, clock);
+  AdminPort admin_port(broker, clock, values.find("region").value_or(""));
   if (Status bound = admin_port.start(values); !bound) {
     spdlog::critical("{}", bound.error().message);
     return exit_code_of(bound.error());

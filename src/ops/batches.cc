@@ -14,11 +14,11 @@ constexpr int16_t kFetchByName = 12;
 constexpr int32_t kBytesAtOnce = 4 << 20;
 constexpr int32_t kLongestWaitMs = 500;
 
-wire::FetchRequest fetch_for(const BatchRange& range) {
+wire::FetchRequest fetch_for(const BatchRange& range, int32_t max_bytes) {
   wire::FetchRequest request;
   request.max_wait_ms = kLongestWaitMs;
   request.min_bytes = 1;
-  request.max_bytes = kBytesAtOnce;
+  request.max_bytes = max_bytes;
   request.isolation_level = static_cast<int8_t>(range.isolation);
   if (!range.filter.empty()) request.unknown_tags.add(wire::kOwnTag, as_bytes(range.filter));
   if (range.reach == Reach::kWholeArchive) request.unknown_tags.add(wire::kWholeArchiveTag, {});
@@ -28,7 +28,7 @@ wire::FetchRequest fetch_for(const BatchRange& range) {
   auto& partition = topic.partitions.emplace_back();
   partition.partition = range.partition.second;
   partition.fetch_offset = range.from;
-  partition.partition_max_bytes = kBytesAtOnce;
+  partition.partition_max_bytes = max_bytes;
   return request;
 }
 
@@ -56,10 +56,7 @@ Result<int32_t> leader_of(Cluster& cluster, const PartitionId& id, int32_t known
 
 // Moves the range on by one response. kIo: there were no records, but a later attempt may get some.
 Status read_once(Cluster& cluster, BatchRange& range, const BatchVisitor& visit) {
-  TRIBUTARY_ASSIGN(const auto answer,
-                   cluster.ask<wire::FetchResponse>(range.leader, fetch_for(range), kFetchByName));
-  if (answer->responses.empty() || answer->responses.front().partitions.empty())
-    return fail(Errc::kUnsupported, describe(answer->error_code, ""));
+  TRIBUTARY_ASSIGN(const auto answer, fetch_once(cluster, range, kBytesAtOnce));
   const auto& data = answer->responses.front().partitions.front();
   const bool is_error = data.error_code != wire::ErrorCode::kNone;
   if (!is_error && range.isolation == Isolation::kReadCommitted)
@@ -73,6 +70,14 @@ Status read_once(Cluster& cluster, BatchRange& range, const BatchVisitor& visit)
 }
 
 }  // namespace
+
+Result<Answer<wire::FetchResponse>> fetch_once(Cluster& cluster, const BatchRange& range, int32_t max_bytes) {
+  TRIBUTARY_ASSIGN(auto answer,
+                   cluster.ask<wire::FetchResponse>(range.leader, fetch_for(range, max_bytes), kFetchByName));
+  if (answer->responses.empty() || answer->responses.front().partitions.empty())
+    return fail(Errc::kUnsupported, describe(answer->error_code, ""));
+  return answer;
+}
 
 Result<Offset> read_batches(Cluster& cluster, BatchRange range, const BatchVisitor& visit) {
   for (Deadline end = cluster.deadline(); range.from < range.until;) {

@@ -8,6 +8,7 @@
 #include "tributary/base/name_patterns.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
+#include "tributary/client/kafka_error.h"
 #include "tributary/wire/messages/list_offsets.h"
 #include "tributary/wire/own_tags.h"
 
@@ -103,6 +104,16 @@ Result<Metadata> find_topics(Session& session, const std::vector<std::string>& n
     return true;
   });
   return found;
+}
+
+Result<TopicInfo> find_topic(Session& session, const std::string& name) {
+  TRIBUTARY_ASSIGN(Metadata found, session.cluster().metadata(std::vector{name}));
+  const wire::ErrorCode code =
+      found.topics.empty() ? wire::ErrorCode::kUnknownTopicOrPartition : found.topics.front().error;
+  if (code == wire::ErrorCode::kNone) return std::move(found.topics.front());
+  if (code == wire::ErrorCode::kUnknownTopicOrPartition || code == wire::ErrorCode::kInvalidTopicException)
+    return fail(Errc::kNotFound, fmt::format("there is no topic '{}'", name));
+  return fail(Errc::kBusy, fmt::format("{}: {}", name, describe(code, "")));
 }
 
 Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,

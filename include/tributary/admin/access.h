@@ -14,11 +14,8 @@ namespace tributary::admin {
 // Each role includes those before it.
 enum class Role : uint8_t { kNone, kView, kOperate };
 
-// A browser sends it to another site only if that site agrees by CORS, which this one never does.
-inline constexpr std::string_view kBrowserHeader = "x-tributary-request";
-
 struct Refusal {
-  enum class Kind : uint8_t { kNoLogin, kWrongLogin, kRole, kHost, kOrigin };
+  enum class Kind : uint8_t { kNoLogin, kWrongLogin, kRole, kHost, kOrigin, kRemote };
   Kind kind;
   std::string why;  // for the caller and for the log; it has no secret
 
@@ -26,13 +23,13 @@ struct Refusal {
 };
 
 struct Verdict {
-  std::string user;  // empty without a login
+  Caller caller;
   std::optional<Refusal> refusal;
 };
 
 class Access {
  public:
-  // Reads admin.users.*, admin.anonymous.role and admin.hosts. `own_names` are the host names of this node.
+  // Reads the admin.* settings. `own_names` are the host names of this node.
   static Result<Access> from(const config::Values& values, std::vector<std::string> own_names);
 
   Verdict judge(const HttpRequest& request) const;
@@ -50,11 +47,23 @@ class Access {
   Status add_users(const config::Values& values, std::string_view setting, Role role);
   const User* find_user(std::string_view authorization) const;
   bool is_own_host(std::string_view header) const;
+  bool is_from_another_page(const HttpRequest& request) const;
+  Verdict judge_anonymous(const HttpRequest& request, Role needed) const;
+  Caller caller_with(std::string user, Role role) const;
 
   std::vector<User> users_;
   Role anonymous_ = Role::kNone;
+  bool trusts_remote_ = false;
+  std::optional<Role> reads_records_;  // the lowest role that does; null: none
+  bool exports_ = true;
   std::vector<std::string> hosts_;  // in lower case
 };
+
+// Returns false for requests that change nothing: each GET, and searches.
+bool is_change(const HttpRequest& request);
+// Returns true for the routes that are older than the console. They show no records, so other machines may
+// use them without a login if the anonymous role allows it.
+bool predates_console(const HttpRequest& request);
 
 // Returns name:password of an Authorization header with the scheme Basic, or null for all others.
 std::optional<std::string> basic_credentials(std::string_view header);

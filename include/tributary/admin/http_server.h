@@ -1,19 +1,31 @@
 // The operator's HTTP port. It has a thread of its own, so it answers while shards recover logs or are busy.
-// It has few routes, small bodies and a limited number of connections. It sends no CORS headers, so web
-// pages of other origins can read nothing from it. Set the routes, the guard and TLS before start().
-// Handlers run on the server's thread. Those of route_below() may take long, so they run one after the other
-// on a second thread.
+// It has limits for bodies and connections. It sends no CORS headers, so web pages of other origins can read
+// nothing from it. Set the routes, the guard and TLS before start().
+// Handlers run on the server's thread. Those of route_below() may take long, so they run on other threads.
 #pragma once
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "tributary/base/result.h"
 #include "tributary/transport/tls.h"
 
 namespace tributary::admin {
+
+// A browser sends it to another site only if that site agrees by CORS, which this one never does.
+inline constexpr std::string_view kBrowserHeader = "x-tributary-request";
+
+// Who has sent a request, and what the port's settings allow them.
+struct Caller {
+  std::string user = {};  // empty without a login
+  bool may_operate = false;
+  bool may_read_records = false;  // if the topic's access rules agree
+  bool may_export = false;
+  bool can_log_in = false;  // the port has users
+};
 
 struct HttpRequest {
   std::string path;   // without the query
@@ -24,7 +36,7 @@ struct HttpRequest {
   std::map<std::string, std::string, std::less<>> headers = {};
   std::string peer = {};  // host:port
   bool by_tls = false;
-  std::string user = {};  // the guard sets it
+  Caller caller = {};  // the guard sets it
 
   std::optional<std::string_view> header(std::string_view name) const;
 };
@@ -33,12 +45,31 @@ struct HttpResponse {
   unsigned status = 200;
   std::string content_type = "text/plain; charset=utf-8";
   std::string body;
+  // Cache-Control and Content-Security-Policy replace the defaults, which allow nothing.
+  std::map<std::string, std::string> headers = {};
+};
+
+// Returns {"error": why}.
+HttpResponse error_response(unsigned status, std::string_view why);
+
+// Each lane has threads of its own, so its requests wait for no other lane.
+enum class Lane : uint8_t {
+  kInOrder,  // one request after another
+  kReads,
+  kScans,  // with low priority
+};
+
+struct Treatment {
+  Lane lane = Lane::kInOrder;
+  size_t body_limit = 1 << 20;
 };
 
 class HttpServer {
  public:
   using Handler = std::function<HttpResponse(const HttpRequest&)>;
-  // Sees each request before its handler. If it returns a response, the handler does not run.
+  // These two see each request before its body has arrived.
+  using Sorter = std::function<Treatment(const HttpRequest&)>;
+  // If it returns a response, the handler does not run.
   using Guard = std::function<std::optional<HttpResponse>(HttpRequest&)>;
   using HandshakeFailed = std::function<void(const std::string& peer, const Error&)>;
 
@@ -49,7 +80,7 @@ class HttpServer {
   void route(const std::string& method, const std::string& path, Handler handler);
   // Handles all methods and all paths with this prefix, unless another route has a longer one. The handler
   // may take long.
-  void route_below(const std::string& path, Handler handler);
+  void route_below(const std::string& path, Handler handler, Sorter sorter = nullptr);
   void guard(Guard guard);
   // Null means plaintext.
   void use_tls(std::shared_ptr<const transport::TlsServer> tls, HandshakeFailed on_failure);

@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "tributary/ops/topics.h"
+#include "tributary/wire/messages/fetch.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::ops {
@@ -18,6 +19,9 @@ struct BatchRange {
   Reach reach = Reach::kTopic;
   std::string_view filter = {};  // the broker may leave out records that do not match it
 };
+
+// Sends one fetch. The answer has one topic with one partition.
+Result<Answer<wire::FetchResponse>> fetch_once(Cluster& cluster, const BatchRange& range, int32_t max_bytes);
 
 // The first and the last batch can have records outside the range. Returns where the range has ended.
 using BatchVisitor = std::function<Status(const wire::BatchView&)>;

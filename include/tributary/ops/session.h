@@ -9,7 +9,6 @@
 #include "tributary/base/ids.h"
 #include "tributary/ops/client_names.h"
 #include "tributary/ops/json.h"
-#include "tributary/ops/output.h"
 #include "tributary/ops/report.h"
 
 namespace tributary::ops {
@@ -17,7 +16,6 @@ namespace tributary::ops {
 class Session {
  public:
   Report report;
-  Output out;
 
   // Sends nothing yet.
   void open(ClusterOptions options) { cluster_.emplace(std::move(options)); }

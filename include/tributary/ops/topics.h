@@ -20,6 +20,9 @@ using Positions = std::map<PartitionId, Offset>;
 // out.
 Result<Metadata> find_topics(Session& session, const std::vector<std::string>& names, bool regex);
 
+// Fails with kNotFound if the topic does not exist.
+Result<TopicInfo> find_topic(Session& session, const std::string& name);
+
 struct ListedOffset {
   wire::ErrorCode error{};
   Offset offset = -1;      // -1: there is no record that late

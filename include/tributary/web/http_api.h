@@ -1,32 +1,48 @@
-// Runs commands of `tributary` for callers that have no command line: the daemon's HTTP port. They go to the
-// cluster as from any other client, with the same checks, and return the JSON that the program prints.
-// docs/admin-port.md lists the paths.
+// The HTTP API: it runs the operations of `ops` against the node's own cluster, as any other client would,
+// and returns their results as JSON. docs/openapi.yaml describes the routes. Any thread.
 #pragma once
-#include <string>
+#include <memory>
 
-#include "tributary/client/security.h"
+#include "tributary/admin/http_server.h"
+#include "tributary/client/cluster.h"
+#include "tributary/security/rule.h"
 
 namespace tributary::web {
 
-struct ApiCluster {
-  std::string brokers;  // empty if none serves yet
-  client::Security to_brokers = {}, to_controllers = {};
+struct NodeFacts {
+  int32_t id = -1;
+  std::string version, region;
+  bool has_access_rules = false;
 };
 
-struct ApiRequest {
-  std::string method;
-  std::string path;
-  // Options as a JSON object: names as on the command line with _ for -, and `topics` for --topic. For a link
-  // that is put, its definition.
-  std::string body;
+// The broker that serves the API. The other methods are called only after cluster() has succeeded.
+class Node {
+ public:
+  virtual ~Node() = default;
+
+  // Fails with the reason why there is no broker to ask.
+  virtual Result<client::ClusterOptions> cluster() const = 0;
+  virtual NodeFacts facts() const = 0;
+  // Decides as for a Kafka client with the caller's name and address.
+  virtual bool allows(const admin::HttpRequest& request, security::AclOperation operation,
+                      std::string_view topic) const = 0;
 };
 
-struct ApiResponse {
-  unsigned status = 200;
-  std::string body;  // JSON
-};
+class SharedAnswers;
 
-// Blocks for up to half a minute for each broker that does not answer.
-ApiResponse call_api(const ApiCluster& cluster, const ApiRequest& request);
+class HttpApi {
+ public:
+  explicit HttpApi(const Node& node);
+  ~HttpApi();
+
+  static admin::Treatment treatment_of(const admin::HttpRequest& request);
+  // The caller has the role that the request needs. Blocks for up to half a minute for each broker that does
+  // not answer.
+  admin::HttpResponse answer(const admin::HttpRequest& request) const;
+
+ private:
+  const Node& node_;
+  std::unique_ptr<SharedAnswers> shared_;
+};
 
 }  // namespace tributary::web

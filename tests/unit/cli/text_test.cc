@@ -1,10 +1,11 @@
 #include "tributary/base/text.h"
 
 #include "cli/offset_file.h"
+#include "cli/table.h"
+#include "tributary/ops/client_names.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/client/address.h"
-#include "tributary/ops/table.h"
 
 namespace tributary::cli {
 namespace {

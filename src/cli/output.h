@@ -5,9 +5,9 @@
 
 #include "tributary/base/result.h"
 #include "tributary/ops/json.h"
-#include "tributary/ops/table.h"
+#include "table.h"
 
-namespace tributary::ops {
+namespace tributary::cli {
 
 // These are the exit codes of the process.
 inline constexpr int kExitOk = 0;
@@ -27,9 +27,9 @@ class Output {
 
   void print(std::string_view text);
   void print(const Table& table) { print(table.to_string()); }
-  void print_json(const Json& json);
+  void print_json(const ops::Json& json);
   // Prints the table or the JSON, whichever was asked for. A table without rows is left out.
-  void show(const Table& table, const Json& json);
+  void show(const Table& table, const ops::Json& json);
   // Prints a heading, with an empty line before it unless it is the first.
   void section(std::string_view title);
 
@@ -46,4 +46,4 @@ class Output {
   bool in_sections_ = false;
 };
 
-}  // namespace tributary::ops
+}  // namespace tributary::cli

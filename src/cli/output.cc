@@ -1,4 +1,4 @@
-#include "tributary/ops/output.h"
+#include "output.h"
 
 #include <fmt/format.h>
 
@@ -9,9 +9,8 @@
 
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
-#include "tributary/ops/output_capture.h"
 
-namespace tributary::ops {
+namespace tributary::cli {
 
 int exit_code_of(const Error& error) {
   if (error.code == Errc::kInvalidArgument) return kExitUsage;
@@ -19,19 +18,15 @@ int exit_code_of(const Error& error) {
 }
 
 void Output::print(std::string_view text) {
-  if (OutputCapture* capture = OutputCapture::current()) {
-    capture->data.append(text);
-    return;
-  }
   if (std::fwrite(text.data(), 1, text.size(), stdout) != text.size()) flush();
 }
 
-void Output::print_json(const Json& json) {
-  print(json_text(json, 2));
+void Output::print_json(const ops::Json& json) {
+  print(ops::json_text(json, 2));
   print("\n");
 }
 
-void Output::show(const Table& table, const Json& json) {
+void Output::show(const Table& table, const ops::Json& json) {
   if (this->json()) {
     print_json(json);
   } else if (!table.empty()) {
@@ -52,4 +47,4 @@ void Output::flush() {
   fmt::print(stderr, "tributary: standard output: {}\n", std::strerror(errno));
 }
 
-}  // namespace tributary::ops
+}  // namespace tributary::cli

@@ -1,10 +1,10 @@
-#include "tributary/ops/table.h"
+#include "table.h"
 
 #include <algorithm>
 
 #include "tributary/base/text.h"
 
-namespace tributary::ops {
+namespace tributary::cli {
 namespace {
 
 // Cells are counted in code points, good enough for the names that Kafka allows.
@@ -68,4 +68,4 @@ std::string to_lines(const std::vector<std::pair<std::string, std::string>>& fac
   return out;
 }
 
-}  // namespace tributary::ops
+}  // namespace tributary::cli

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-namespace tributary::ops {
+namespace tributary::cli {
 
 class Table {
  public:
@@ -26,4 +26,4 @@ class Table {
 // Returns a line for each name and its value, with the values aligned.
 std::string to_lines(const std::vector<std::pair<std::string, std::string>>& facts);
 
-}  // namespace tributary::ops
+}  // namespace tributary::cli

@@ -1,0 +1,40 @@
+// A record that owns its bytes, or the first of them.
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tributary/ops/json.h"
+#include "tributary/wire/record_batch.h"
+
+namespace tributary::ops {
+
+struct Field {
+  std::string bytes;
+  size_t size = 0;  // of the whole field
+};
+
+struct Record {
+  int32_t partition = 0;
+  Offset offset = 0;
+  TimestampMs timestamp = 0;
+  std::optional<Field> key = {}, value = {};
+  std::vector<std::pair<Field, std::optional<Field>>> headers = {};
+  size_t header_count = 0;
+
+  size_t memory() const;
+};
+
+enum class Extent { kPreview, kWhole };
+
+// A preview has the first 16 KiB of the key, of the value and of all headers together, and 100 headers.
+Record copy_record(const wire::RecordView& view, Extent extent);
+// Returns at most `most` bytes, and does not end within a character of UTF-8.
+std::string_view beginning_of(std::string_view bytes, size_t most);
+
+// Each field is an object with its size, and with its text or base64.
+Json to_json(const Record& record);
+// Returns a line of JSON with a whole record, as `tributary consume` prints it and as exports have it.
+std::string to_json_line(std::string_view topic, const Record& record);
+
+}  // namespace tributary::ops

@@ -1,0 +1,52 @@
+#include "workers.h"
+
+#include <malloc.h>
+#include <sys/resource.h>
+
+#include <thread>
+
+namespace tributary::admin {
+namespace {
+
+constexpr std::chrono::seconds kLongestIdle{10};
+
+}  // namespace
+
+void Workers::post(std::function<void()> job) {
+  const std::lock_guard lock(mutex_);
+  jobs_.push_back(std::move(job));
+  if (jobs_.size() <= idle_ || threads_ == most_threads_) return has_work_.notify_one();
+  std::thread([this] { work(); }).detach();  // stop() waits for it
+  ++threads_;
+}
+
+void Workers::stop() {
+  std::unique_lock lock(mutex_);
+  is_stopped_ = true;
+  has_work_.notify_all();
+  has_ended_.wait(lock, [&] { return threads_ == 0; });
+  jobs_.clear();
+}
+
+void Workers::work() {
+  if (niceness_ != 0) ::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + niceness_);
+  std::unique_lock lock(mutex_);
+  for (;;) {
+    ++idle_;
+    has_work_.wait_for(lock, kLongestIdle, [&] { return is_stopped_ || !jobs_.empty(); });
+    --idle_;
+    if (is_stopped_ || jobs_.empty()) break;
+    std::function<void()> job = std::move(jobs_.front());
+    jobs_.pop_front();
+    lock.unlock();
+    std::exchange(job, nullptr)();
+    lock.lock();
+  }
+  --threads_;
+  has_ended_.notify_all();
+  if (threads_ > 0 || is_stopped_) return;
+  lock.unlock();
+  ::malloc_trim(0);  // lists and records are large, and the allocator would keep their memory
+}
+
+}  // namespace tributary::admin

@@ -1,0 +1,31 @@
+#include "own_node.h"
+
+#include "tributary/base/endpoint.h"
+#include "tributary/security/principal.h"
+
+namespace tributary {
+
+Result<client::ClusterOptions> own_cluster(const broker::Broker& broker) {
+  if (broker.state() != broker::BrokerState::kServing)
+    return fail(Errc::kBusy, "the broker is not ready yet");
+  if (broker.bootstrap().empty())
+    return fail(Errc::kUnsupported, "this node is only a controller; ask a broker");
+  TRIBUTARY_ASSIGN(auto bootstrap, client::parse_addresses(broker.bootstrap()));
+  return client::ClusterOptions{.bootstrap = std::move(bootstrap),
+                                .timeout = std::chrono::seconds(30),
+                                .security = broker.own_security(),
+                                .controller_security = broker.own_controller_security()};
+}
+
+web::NodeFacts OwnNode::facts() const {
+  return {raw(broker_.node_id()), TRIBUTARY_VERSION, region_, broker_.has_access_rules()};
+}
+
+bool OwnNode::allows(const admin::HttpRequest& request, security::AclOperation operation,
+                     std::string_view topic) const {
+  const std::string& user = request.caller.user;
+  return broker_.allows(user.empty() ? security::Principal() : security::Principal::of_user(user),
+                        split_address(request.peer).host, operation, topic);
+}
+
+}  // namespace tributary

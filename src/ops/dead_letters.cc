@@ -1,0 +1,117 @@
+#include "tributary/ops/dead_letters.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "tributary/base/text.h"
+
+namespace tributary::ops {
+namespace {
+
+constexpr size_t kLongestReason = 500;
+
+struct Convention {
+  std::string_view topic;
+  std::array<std::string_view, 3> reasons;  // messages often have ids in them, so classes come first
+};
+
+constexpr Convention kConventions[] = {
+    {"__connect.errors.topic",
+     {"__connect.errors.exception.class.name", "__connect.errors.exception.message"}},
+    {"__dlq.errors.topic", {"__dlq.errors.message"}},
+    {"__streams.errors.topic", {"__streams.errors.exception", "__streams.errors.message"}},
+    {"kafka_dlt-original-topic",
+     {"kafka_dlt-exception-cause-fqcn", "kafka_dlt-exception-fqcn", "kafka_dlt-exception-message"}},
+};
+
+std::string filter_text(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    quoted += c;
+  }
+  return quoted + '"';
+}
+
+// Looks at headers, and builds the filter that selects all records with the same findings.
+class HeaderProbe {
+ public:
+  explicit HeaderProbe(const wire::RecordView& record)
+      : headers_(wire::decode_headers(record).value_or(std::vector<wire::Header>())) {}
+
+  std::optional<std::string> look_for(std::string_view name) {
+    const auto last = std::ranges::find(headers_.rbegin(), headers_.rend(), name, &wire::Header::key);
+    if (last == headers_.rend() || !last->value) {
+      require(fmt::format(R"(not header("{}") exists)", name));
+      return std::nullopt;
+    }
+    const std::string_view whole = as_text(*last->value), text = beginning_of(whole, kLongestReason);
+    if (!is_utf8(text)) {
+      require(fmt::format(R"(header("{0}") exists and not header("{0}") =~ "(?s)^.*$")", name));
+      return "(not UTF-8)";
+    }
+    require(fmt::format(R"(header("{}") {} {})", name, whole.size() < kLongestReason ? "==" : "starts_with",
+                        filter_text(text)));
+    return std::string(text);
+  }
+
+  std::string filter;
+
+ private:
+  void require(const std::string& condition) { filter += (filter.empty() ? "" : " and ") + condition; }
+
+  std::vector<wire::Header> headers_;
+};
+
+DeadLetterGroup group_of(const wire::RecordView& record) {
+  HeaderProbe probe(record);
+  std::optional<std::string> topic, reason;
+  for (const Convention& convention : kConventions) {
+    topic = probe.look_for(convention.topic);
+    if (!topic) continue;
+    for (const std::string_view name : convention.reasons) {
+      if (!reason && !name.empty()) reason = probe.look_for(name);
+    }
+    break;
+  }
+  return {reason.value_or("No header gives a reason"), std::move(topic), std::move(probe.filter)};
+}
+
+}  // namespace
+
+bool DeadLetterGroups::add(const wire::RecordView& record, int32_t partition, Offset offset,
+                           TimestampMs timestamp) {
+  DeadLetterGroup found = group_of(record);
+  auto group = by_filter_.find(found.filter);
+  if (group == by_filter_.end()) {
+    if (by_filter_.size() == kMostGroups) return false;
+    found.first_time = found.last_time = timestamp;
+    found.example = copy_record(record, Extent::kPreview);
+    found.example.partition = partition;
+    found.example.offset = offset;
+    found.example.timestamp = timestamp;
+    std::string filter = found.filter;
+    group = by_filter_.emplace(std::move(filter), std::move(found)).first;
+  }
+  ++group->second.count;
+  group->second.first_time = std::min(group->second.first_time, timestamp);
+  group->second.last_time = std::max(group->second.last_time, timestamp);
+  return true;
+}
+
+std::vector<DeadLetterGroup> DeadLetterGroups::take() {
+  std::vector<DeadLetterGroup> groups;
+  for (auto& [filter, group] : std::exchange(by_filter_, {})) groups.push_back(std::move(group));
+  std::ranges::sort(groups, std::greater(), [](const auto& group) { return std::tie(group.count, group.filter); });
+  return groups;
+}
+
+Json to_json(const DeadLetterGroup& group) {
+  return {{"reason", group.reason},           {"topic", or_null(group.topic)}, {"count", group.count},
+          {"first_time", group.first_time},   {"last_time", group.last_time},  {"filter", group.filter},
+          {"example", to_json(group.example)}};
+}
+
+}  // namespace tributary::ops

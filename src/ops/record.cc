@@ -1,0 +1,106 @@
+#include "tributary/ops/record.h"
+
+#include "tributary/base/text.h"
+
+namespace tributary::ops {
+namespace {
+
+constexpr size_t kPreviewBytes = 16 << 10;
+constexpr size_t kPreviewHeaders = 100;
+
+Field copy_field(std::string_view bytes, size_t& room) {
+  Field field{std::string(beginning_of(bytes, room)), bytes.size()};
+  room -= field.bytes.size();
+  return field;
+}
+
+std::optional<Field> copy_field(const std::optional<ByteView>& bytes, size_t& room) {
+  if (!bytes) return std::nullopt;
+  return copy_field(as_text(*bytes), room);
+}
+
+Json field_json(const std::optional<Field>& field) {
+  if (!field) return nullptr;
+  Json json = {{"size", field->size}};
+  if (is_utf8(field->bytes)) {
+    json["text"] = field->bytes;
+  } else {
+    json["base64"] = to_base64(field->bytes);
+  }
+  if (field->bytes.size() < field->size) json["cut"] = true;
+  return json;
+}
+
+void put_whole_field(Json& json, const std::string& name, const Field* field) {
+  if (field == nullptr) {
+    json[name] = nullptr;
+  } else if (is_utf8(field->bytes)) {
+    json[name] = field->bytes;
+  } else {
+    json[name + "_base64"] = to_base64(field->bytes);
+  }
+}
+
+const Field* pointer_to(const std::optional<Field>& field) { return field ? &*field : nullptr; }
+
+}  // namespace
+
+size_t Record::memory() const {
+  const auto of = [](const std::optional<Field>& field) { return field ? field->bytes.size() : 0; };
+  size_t bytes = sizeof(Record) + of(key) + of(value) + headers.size() * sizeof(headers.front());
+  for (const auto& [name, content] : headers) bytes += name.bytes.size() + of(content);
+  return bytes;
+}
+
+std::string_view beginning_of(std::string_view bytes, size_t most) {
+  if (bytes.size() <= most) return bytes;
+  const auto continues = [&](size_t at) { return (static_cast<uint8_t>(bytes[at]) & 0xc0) == 0x80; };
+  for (int back = 0; back < 3 && most > 0 && continues(most); ++back) --most;
+  return bytes.substr(0, most);
+}
+
+Record copy_record(const wire::RecordView& view, Extent extent) {
+  const bool is_whole = extent == Extent::kWhole;
+  const size_t room = is_whole ? SIZE_MAX : kPreviewBytes;
+  size_t for_key = room, for_value = room, for_headers = room;
+  Record record{.key = copy_field(view.key, for_key), .value = copy_field(view.value, for_value)};
+  record.header_count = static_cast<size_t>(view.header_count);
+  for (const wire::Header& header : wire::decode_headers(view).value_or(std::vector<wire::Header>())) {
+    if (!is_whole && record.headers.size() == kPreviewHeaders) break;
+    // One long header, such as a stack trace, leaves room for the others.
+    const size_t share = is_whole ? room : for_headers / 2;
+    size_t left = share;
+    Field name = copy_field(header.key, left);
+    record.headers.emplace_back(std::move(name), copy_field(header.value, left));
+    for_headers -= share - left;
+  }
+  return record;
+}
+
+Json to_json(const Record& record) {
+  Json headers = Json::array();
+  for (const auto& [key, value] : record.headers)
+    headers.push_back({{"key", field_json(key)}, {"value", field_json(value)}});
+  return {{"partition", record.partition},      {"offset", record.offset},
+          {"timestamp", record.timestamp},      {"key", field_json(record.key)},
+          {"value", field_json(record.value)},  {"headers", std::move(headers)},
+          {"header_count", record.header_count}};
+}
+
+std::string to_json_line(std::string_view topic, const Record& record) {
+  Json json = {{"topic", topic},
+               {"partition", record.partition},
+               {"offset", record.offset},
+               {"timestamp", record.timestamp}};
+  put_whole_field(json, "key", pointer_to(record.key));
+  put_whole_field(json, "value", pointer_to(record.value));
+  json["headers"] = Json::array();
+  for (const auto& [name, value] : record.headers) {
+    Json& header = json["headers"].emplace_back();
+    put_whole_field(header, "name", &name);
+    put_whole_field(header, "value", pointer_to(value));
+  }
+  return json_text(json) + '\n';
+}
+
+}  // namespace tributary::ops

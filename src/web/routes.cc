@@ -1,0 +1,32 @@
+#include "routes.h"
+
+namespace tributary::web {
+
+const std::vector<Route>& all_routes() {
+  static const std::vector<Route> all = [] {
+    std::vector<Route> routes;
+    // /v1/topics/moves is among the first, so it is not taken for a topic.
+    for (const Routes subject : {cluster_routes(), link_routes(), topic_routes(), record_routes(),
+                                 group_routes(), security_routes()})
+      routes.insert(routes.end(), subject.begin(), subject.end());
+    return routes;
+  }();
+  return all;
+}
+
+Result<Json> only_item(const Call& call, Result<Json> list) {
+  if (!list) return list;
+  if (!list->empty()) return std::move(list->front());
+  const auto& remarks = call.session.report.remarks();
+  const std::string why =
+      remarks.empty() ? fmt::format("there is no '{}'", call.name()) : remarks.front().text;
+  const auto names = [&](wire::ErrorCode code) {
+    return why.find(wire::error_name(code)) != std::string::npos;
+  };
+  const bool is_missing = remarks.empty() || names(wire::ErrorCode::kUnknownTopicOrPartition) ||
+                          names(wire::ErrorCode::kInvalidTopicException) ||
+                          names(wire::ErrorCode::kGroupIdNotFound);
+  return fail(is_missing ? Errc::kNotFound : Errc::kBusy, why);
+}
+
+}  // namespace tributary::web

@@ -1,0 +1,109 @@
+#include "routes.h"
+#include "tributary/ops/config_verbs.h"
+#include "tributary/ops/topic_verbs.h"
+
+namespace tributary::web {
+namespace {
+
+Reply get_topics(Call& call) {
+  ops::TopicPageOptions options;
+  call.page(options, {"name", "partitions", "size"}).take("internal", options.internal);
+  return call.take("activity", options.activity, kNotInCommand).run(ops::topic_page, options);
+}
+
+Reply post_topic(Call& call) {
+  ops::TopicCreateOptions options;
+  call.need("name", options.topics.names.emplace_back(), kArgument).take("partitions", options.partitions);
+  call.take("replicas", options.replicas).take("configs", options.configs, "--config");
+  return call.dry_run(options.dry_run).run(ops::topic_create, options);
+}
+
+Reply get_topic(Call& call) {
+  ops::TopicDescribeOptions options;
+  return only_item(call, call.named(options.topics.names).run(ops::topic_describe, options));
+}
+
+// So that a topic which does not exist gives 404.
+Status check_topic(Call& call) {
+  TRIBUTARY_TRY(call.finish());
+  TRIBUTARY_TRY(ops::find_topic(call.session, call.name()));
+  return {};
+}
+
+Reply delete_topic(Call& call) {
+  ops::TopicDeleteOptions options;
+  TRIBUTARY_TRY(check_topic(call.named(options.topics.names).dry_run(options.dry_run)));
+  return call.run(ops::topic_delete, options);
+}
+
+Reply get_partitions(Call& call) {
+  ops::PartitionPageOptions options;
+  call.named(options.topic).page(options, {"partition"}).take("unhealthy", options.unhealthy, kNotInCommand);
+  return call.run(ops::partition_page, options);
+}
+
+Reply post_partitions(Call& call) {
+  ops::TopicAddPartitionsOptions options;
+  call.named(options.topics.names).need("total", options.total, "--partitions").dry_run(options.dry_run);
+  TRIBUTARY_TRY(check_topic(call.within("total", options.total, 1, INT32_MAX)));
+  return call.run(ops::topic_add_partitions, options);
+}
+
+Reply settings_of(Call& call, const ops::ConfigTarget& target) {
+  call.command.add_flag("--all");
+  const ops::ConfigListOptions options{target, {}, true};
+  TRIBUTARY_ASSIGN(Json resource, only_item(call, call.run(ops::config_list, options)));
+  return std::move(resource["configs"]);
+}
+
+Reply get_topic_settings(Call& call) {
+  ops::ConfigTarget target;
+  TRIBUTARY_TRY(check_topic(call.named(target.topics, "--topic")));
+  return settings_of(call, target);
+}
+
+Reply patch_topic_settings(Call& call) {
+  ops::TopicAlterOptions options;
+  call.named(options.topics.names).take("set", options.set).take("unset", options.remove, "--delete");
+  if (options.set.empty() && options.remove.empty()) call.blame("give set or unset");
+  TRIBUTARY_TRY(check_topic(call.dry_run(options.dry_run)));
+  return call.run(ops::topic_alter_config, options);
+}
+
+ops::ConfigTarget broker_target(Call& call) {
+  ops::ConfigTarget target;
+  target.defaults = call.name() == "defaults";
+  if (target.defaults) call.command.add_flag("--broker-defaults");
+  if (!target.defaults) call.node_id(target.brokers.emplace_back(), "--broker");
+  return target;
+}
+
+Reply get_broker_settings(Call& call) { return settings_of(call, broker_target(call)); }
+
+Reply patch_broker_settings(Call& call) {
+  std::vector<std::string> set, unset;
+  call.take("set", set, kArgument).take("unset", unset, kArgument);
+  if (set.empty() == unset.empty()) call.blame("give either set or unset");
+  ops::ConfigChangeOptions options{broker_target(call), set.empty() ? unset : set};
+  if (set.empty()) call.command.set_verb("config unset");
+  return call.dry_run(options.dry_run).run(set.empty() ? ops::config_unset : ops::config_set, options);
+}
+
+constexpr Route kTopicRoutes[] = {
+    {"GET", "/v1/topics", "topic list", get_topics},
+    {"POST", "/v1/topics", "topic create", post_topic},
+    {"GET", "/v1/topics/*", "topic describe", get_topic},
+    {"DELETE", "/v1/topics/*", "topic delete", delete_topic},
+    {"GET", "/v1/topics/*/partitions", "topic describe", get_partitions},
+    {"POST", "/v1/topics/*/partitions", "topic add-partitions", post_partitions},
+    {"GET", "/v1/topics/*/settings", "config list", get_topic_settings},
+    {"PATCH", "/v1/topics/*/settings", "topic alter-config", patch_topic_settings},
+    {"GET", "/v1/brokers/*/settings", "config list", get_broker_settings},
+    {"PATCH", "/v1/brokers/*/settings", "config set", patch_broker_settings},
+};
+
+}  // namespace
+
+Routes topic_routes() { return kTopicRoutes; }
+
+}  // namespace tributary::web
