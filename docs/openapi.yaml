@@ -1,0 +1,1954 @@
+openapi: 3.1.0
+info:
+  title: The HTTP API of Tributary
+  version: '1'
+  description: |
+    The admin port of every broker serves these routes. http-api.md explains the conventions, and admin-port.md the logins.
+    Each answer is described as it is without `?report=true`. With it, that answer is the `result` of a Report.
+    Later versions may add fields to answers. Integers have 64 bits, and times in answers are milliseconds since 1970.
+servers:
+  - {url: 'http://localhost:9644'}
+security: [{login: []}, {}]
+
+paths:
+  /v1/session:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: getSession
+      tags: [cluster]
+      summary: Who the caller is, and what this node offers
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Session'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/activity:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: getActivity
+      tags: [cluster]
+      summary: Traffic and latency over time
+      parameters:
+        - {name: minutes, in: query, schema: {type: integer, minimum: 1, maximum: 30, default: 15}}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Activity'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/cluster:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: getCluster
+      tags: [cluster]
+      summary: The brokers and features of the cluster
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Cluster'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/health:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: getHealth
+      tags: [cluster]
+      summary: What is wrong, and what to do
+      description: The status is 200 also if the cluster is not healthy.
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/quorum:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: getQuorum
+      tags: [cluster]
+      summary: The nodes that have a copy of the metadata log
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Quorum'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/quorum/voters:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: addVoter
+      tags: [cluster]
+      summary: Give a controller a vote
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              required: [node, address]
+              properties:
+                node: {type: integer}
+                address: {type: string, description: 'Of its controller listener, as host:port.'}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/VoterChange'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/quorum/voters/{node}:
+    parameters: [{$ref: '#/components/parameters/node'}, {$ref: '#/components/parameters/report'}]
+    delete:
+      operationId: removeVoter
+      tags: [cluster]
+      summary: Take the vote of a controller
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              properties:
+                directory_id: {type: string, description: If the node has several.}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/VoterChange'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/brokers:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listBrokers
+      tags: [brokers]
+      summary: List the brokers
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Broker'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/brokers/{node}/can-stop:
+    parameters: [{$ref: '#/components/parameters/node'}, {$ref: '#/components/parameters/report'}]
+    get:
+      operationId: canStop
+      tags: [brokers]
+      summary: Whether this node can stop without harm
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/StopVerdict'}}}}
+        '409': {description: It cannot., content: {application/json: {schema: {$ref: '#/components/schemas/StopVerdict'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/brokers/{node}/drain:
+    parameters: [{$ref: '#/components/parameters/node'}, {$ref: '#/components/parameters/report'}]
+    post:
+      operationId: drainBroker
+      tags: [brokers]
+      summary: Let other brokers lead, and keep new replicas away
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Move'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/brokers/{node}/undrain:
+    parameters: [{$ref: '#/components/parameters/node'}, {$ref: '#/components/parameters/report'}]
+    post:
+      operationId: undrainBroker
+      tags: [brokers]
+      summary: End a drain
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Move'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/brokers/{node}/decommission:
+    parameters: [{$ref: '#/components/parameters/node'}, {$ref: '#/components/parameters/report'}]
+    post:
+      operationId: decommissionBroker
+      tags: [brokers]
+      summary: Move all replicas to other brokers
+      description: When the moves have ended, stop the broker and send this again. That removes it.
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Move'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/brokers/{node}/replace:
+    parameters: [{$ref: '#/components/parameters/node'}, {$ref: '#/components/parameters/report'}]
+    post:
+      operationId: replaceBroker
+      tags: [brokers]
+      summary: Move all replicas to one other broker
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              required: [successor]
+              properties:
+                successor: {type: integer}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Move'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/brokers/{broker}/settings:
+    parameters: [{$ref: '#/components/parameters/broker'}, {$ref: '#/components/parameters/report'}]
+    get:
+      operationId: getBrokerSettings
+      tags: [brokers]
+      summary: The settings of a broker, or the defaults of all
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Setting'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+    patch:
+      operationId: changeBrokerSettings
+      tags: [brokers]
+      summary: Set or unset settings, but not both at once
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/SettingsChange'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/SettingsOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/reassign:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: reassign
+      tags: [brokers]
+      summary: Spread the replicas, or change their number
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/PartitionChoice'}]
+              type: object
+              properties:
+                replicas: {type: integer}
+                to: {type: string, description: 'The brokers, such as `1,2,4`.'}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Move'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/moves:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listMoves
+      tags: [brokers]
+      summary: The moves of replicas that are under way
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/RunningMove'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/cancel-moves:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: cancelMoves
+      tags: [brokers]
+      summary: Go back to the replicas from before a move
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/PartitionChoice'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Move'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/elect:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: elect
+      tags: [brokers]
+      summary: Move leaders back to their first replica
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/PartitionChoice'}]
+              type: object
+              properties:
+                unclean: {type: boolean, description: Gives partitions without a leader one that may lack records.}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: [array, 'null'], items: {$ref: '#/components/schemas/ElectionOrPreview'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listTopics
+      tags: [topics]
+      summary: List topics
+      parameters:
+        - {$ref: '#/components/parameters/q'}
+        - {$ref: '#/components/parameters/descending'}
+        - {$ref: '#/components/parameters/offset'}
+        - {$ref: '#/components/parameters/limit'}
+        - {name: sort, in: query, schema: {type: string, enum: [name, partitions, size]}}
+        - {name: internal, in: query, schema: {type: boolean}, description: Includes internal topics.}
+        - {name: activity, in: query, schema: {type: boolean}, description: Adds sizes and counters.}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/TopicPage'}}}}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: createTopic
+      tags: [topics]
+      summary: Create a topic
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              required: [name]
+              properties:
+                name: {type: string}
+                partitions: {type: integer}
+                replicas: {type: integer}
+                configs: {type: array, items: {type: string}, description: Each is `NAME=VALUE`.}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/CreatedTopic'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getTopic
+      tags: [topics]
+      summary: A topic with all its partitions and settings
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Topic'}}}}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: deleteTopic
+      tags: [topics]
+      summary: Delete a topic
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/NamedOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}/partitions:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: listPartitions
+      tags: [topics]
+      summary: List the partitions of a topic
+      parameters:
+        - {$ref: '#/components/parameters/q'}
+        - {$ref: '#/components/parameters/descending'}
+        - {$ref: '#/components/parameters/offset'}
+        - {$ref: '#/components/parameters/limit'}
+        - {name: sort, in: query, schema: {type: string, enum: [partition]}}
+        - {name: unhealthy, in: query, schema: {type: boolean}}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/PartitionPage'}}}}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: addPartitions
+      tags: [topics]
+      summary: Add partitions
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              required: [total]
+              properties:
+                total: {type: integer, minimum: 1, description: The number after the change.}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/NamedOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}/settings:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getTopicSettings
+      tags: [topics]
+      summary: The settings of a topic, with the defaults
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Setting'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+    patch:
+      operationId: changeTopicSettings
+      tags: [topics]
+      summary: Set and unset settings of a topic
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/SettingsChange'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/SettingsOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}/records:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getRecords
+      tags: [records]
+      summary: Search, with the options in the query
+      parameters:
+        - {name: order, in: query, schema: {$ref: '#/components/schemas/Selection/properties/order'}}
+        - {name: partitions, in: query, schema: {$ref: '#/components/schemas/Selection/properties/partitions'}}
+        - {name: offset, in: query, schema: {$ref: '#/components/schemas/Selection/properties/offset'}}
+        - {name: from, in: query, schema: {$ref: '#/components/schemas/Selection/properties/from'}}
+        - {name: to, in: query, schema: {$ref: '#/components/schemas/Selection/properties/to'}}
+        - {name: filter, in: query, schema: {$ref: '#/components/schemas/Selection/properties/filter'}}
+        - {name: read_committed, in: query, schema: {$ref: '#/components/schemas/Selection/properties/read_committed'}}
+        - {name: cursor, in: query, schema: {$ref: '#/components/schemas/Selection/properties/cursor'}}
+        - {name: mode, in: query, schema: {$ref: '#/components/schemas/Search/properties/mode'}}
+        - {name: tail, in: query, schema: {$ref: '#/components/schemas/Search/properties/tail'}}
+        - {name: limit, in: query, schema: {$ref: '#/components/schemas/Search/properties/limit'}}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/SearchResult'}}}}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: produce
+      tags: [records]
+      summary: Write one record
+      description: The user needs WRITE on the topic.
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/NewRecord'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/SentRecord'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}/search:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: search
+      tags: [records]
+      summary: Search for a bounded time
+      description: The user needs READ on the topic. See http-api.md#search.
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Search'}}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/SearchResult'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}/export:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: export
+      tags: [records]
+      summary: Export whole records
+      description: The user needs READ on the topic. `admin.export.enable=false` turns this off.
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Selection'}}
+      responses:
+        '200':
+          description: JSON lines, as from `tributary consume --output json`. They are never wrapped in a Report.
+          headers:
+            X-Tributary-Cursor: {schema: {type: string}, description: Absent at the end.}
+            X-Tributary-Records: {schema: {type: integer}, description: The lines of this answer.}
+            X-Tributary-Remaining: {schema: {type: integer}, description: Offsets that are still to scan.}
+            X-Tributary-Unscanned: {schema: {type: integer}, description: Offsets that were left out.}
+          content: {application/octet-stream: {}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}/field:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: downloadField
+      tags: [records]
+      summary: Download the key or the value of one record
+      description: It needs the same as an export.
+      parameters:
+        - {name: partition, in: query, required: true, schema: {type: integer}}
+        - {name: offset, in: query, required: true, schema: {$ref: '#/components/schemas/Int64'}}
+        - {name: field, in: query, schema: {type: string, enum: [key, value], default: value}}
+      responses:
+        '200': {description: The bytes., content: {application/octet-stream: {}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/groups:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listGroups
+      tags: [groups]
+      summary: List groups
+      parameters:
+        - {$ref: '#/components/parameters/q'}
+        - {$ref: '#/components/parameters/descending'}
+        - {$ref: '#/components/parameters/offset'}
+        - {$ref: '#/components/parameters/limit'}
+        - {name: sort, in: query, schema: {type: string, enum: [name, state]}}
+        - {name: state, in: query, schema: {type: string}, description: Such as `Stable`.}
+        - {name: activity, in: query, schema: {type: boolean}, description: Adds the lag.}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/GroupPage'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/groups/{group}:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getGroup
+      tags: [groups]
+      summary: A group with its members and offsets
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Group'}}}}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: deleteGroup
+      tags: [groups]
+      summary: Delete a group
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DeletedGroup'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/groups/{group}/lag:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getLag
+      tags: [groups]
+      summary: The lag of a group over time, or null if it was not measured
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {anyOf: [{$ref: '#/components/schemas/Lag'}, {type: 'null'}]}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/groups/{group}/seek:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: seek
+      tags: [groups]
+      summary: Move the offsets of a group without members
+      description: Give one of `to`, `to_offset` and `shift_by`.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              properties:
+                to: {type: string, description: '`start`, `end` or `@TIME`.'}
+                to_offset: {$ref: '#/components/schemas/Int64'}
+                shift_by: {type: string, description: Such as `-10`.}
+                topics: {type: array, items: {type: string}, description: 'Each is `TOPIC` or `TOPIC:0,1`.'}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MovedOffset'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/transactions:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listTransactions
+      tags: [groups]
+      summary: The transactions that are open or hang
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Transactions'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/transactions/abort:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: abortTransaction
+      tags: [groups]
+      summary: Abort a transaction
+      description: Give either `id`, or `topic` and `partition` for transactions that hang.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              properties:
+                id: {type: string}
+                fence: {type: boolean, description: Also if no transaction is open.}
+                topic: {type: string}
+                partition: {type: integer}
+                producer_id: {$ref: '#/components/schemas/Int64'}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Abort'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/links:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listLinks
+      tags: [links]
+      summary: List links
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/LinkRow'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/links/{link}:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getLink
+      tags: [links]
+      summary: A link with its definition and partitions
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Link'}}}}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: putLink
+      tags: [links]
+      summary: Create a link, or replace its definition
+      parameters:
+        - {name: dry_run, in: query, schema: {type: boolean}}
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/LinkDefinition'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/NamedOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: deleteLink
+      tags: [links]
+      summary: Delete a link
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/NamedOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/links/{link}/pause:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: pauseLink
+      tags: [links]
+      summary: Pause a link or some of its mirrors
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/LinkChange'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/links/{link}/resume:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: resumeLink
+      tags: [links]
+      summary: Resume a link or some of its mirrors
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/LinkChange'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/links/{link}/promote:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: promote
+      tags: [links]
+      summary: Copy what the source has, then make mirrors writable
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MirrorState'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/links/{link}/failover:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: failover
+      tags: [links]
+      summary: Make mirrors writable without the source
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MirrorState'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/links/{link}/failback:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: failback
+      tags: [links]
+      summary: Turn topics back into mirrors, and delete what only they have
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Cut'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/links/{link}/rewind:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: rewind
+      tags: [links]
+      summary: Let a flow that gathers read its sources again
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              properties:
+                flow: {type: string}
+                to_time: {$ref: '#/components/schemas/Time'}
+                to_offset: {type: string, description: Such as `earliest`. In place of `to_time`.}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Rewind'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/replay:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: replay
+      tags: [links]
+      summary: Copy records into another topic
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              required: [topic, into]
+              properties:
+                topic: {type: string}
+                into: {type: string}
+                name: {type: string, description: Of the link that copies.}
+                from: {$ref: '#/components/schemas/Time'}
+                to: {$ref: '#/components/schemas/Time'}
+                filter: {type: string}
+                partitions: {type: array, items: {type: integer}}
+                keep_timestamps: {type: boolean}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Replay'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/archive:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: getArchive
+      tags: [archive]
+      summary: How far the archive is behind, and its faults
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Archive'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/archive/topics:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listArchivedTopics
+      tags: [archive]
+      summary: The names of the topics in the archive
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {type: string}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}/timeline:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getTimeline
+      tags: [archive]
+      summary: Where the records of a topic are, over time
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Timeline'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/restore:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: restore
+      tags: [archive]
+      summary: Create topics again from the archive
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              properties:
+                topics: {type: array, items: {type: string}}
+                all: {type: boolean}
+                into: {type: string}
+                cluster: {type: string, description: The id of the cluster that archived them.}
+                topic_id: {type: string}
+                from: {$ref: '#/components/schemas/Time'}
+                to: {$ref: '#/components/schemas/Time'}
+                configs: {type: array, items: {type: string}}
+                replicas: {type: integer}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/RestoredTopic'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/users:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listUsers
+      tags: [security]
+      summary: List the users of SCRAM
+      parameters:
+        - {$ref: '#/components/parameters/q'}
+        - {$ref: '#/components/parameters/descending'}
+        - {$ref: '#/components/parameters/offset'}
+        - {$ref: '#/components/parameters/limit'}
+        - {name: sort, in: query, schema: {type: string, enum: [name]}}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/UserPage'}}}}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: createUser
+      tags: [security]
+      summary: Create a user
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Password'}]
+              type: object
+              required: [name]
+              properties:
+                name: {type: string}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/ChangedUser'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/users/{user}:
+    parameters:
+      - {$ref: '#/components/parameters/user'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    delete:
+      operationId: deleteUser
+      tags: [security]
+      summary: Delete a user
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DeletedUser'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/users/{user}/password:
+    parameters:
+      - {$ref: '#/components/parameters/user'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    put:
+      operationId: changePassword
+      tags: [security]
+      summary: Change a password
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Password'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/ChangedUser'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/acls:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listRules
+      tags: [security]
+      summary: List access rules
+      description: The status is 409 if the cluster has no access control.
+      parameters:
+        - {$ref: '#/components/parameters/q'}
+        - {$ref: '#/components/parameters/descending'}
+        - {$ref: '#/components/parameters/offset'}
+        - {$ref: '#/components/parameters/limit'}
+        - {name: sort, in: query, schema: {type: string, enum: [name]}}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/RulePage'}}}}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: addRules
+      tags: [security]
+      summary: Add access rules
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/RuleChoice'}, {$ref: '#/components/schemas/Change'}]
+              type: object
+              properties:
+                deny: {type: boolean}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Rule'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/acls/remove:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: removeRules
+      tags: [security]
+      summary: Remove access rules
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/RuleChoice'}, {$ref: '#/components/schemas/Change'}]
+              type: object
+              properties:
+                allow: {type: boolean, description: Only rules that allow.}
+                deny: {type: boolean, description: Only rules that deny.}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Rule'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/acls/check:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: checkRights
+      tags: [security]
+      summary: What the brokers would decide for one principal
+      parameters:
+        - {name: principals, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/principals'}}
+        - {name: operations, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/operations'}}
+        - {name: topics, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/topics'}}
+        - {name: groups, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/groups'}}
+        - {name: transactional_ids, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/transactional_ids'}}
+        - {name: delegation_tokens, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/delegation_tokens'}}
+        - {name: tokens_of, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/tokens_of'}}
+        - {name: cluster, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/cluster'}}
+        - {name: prefix, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/prefix'}}
+        - {name: hosts, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/hosts'}}
+        - {name: producer, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/producer'}}
+        - {name: consumer, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/consumer'}}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Verdict'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/quotas:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listQuotas
+      tags: [security]
+      summary: List quotas
+      parameters:
+        - {$ref: '#/components/parameters/q'}
+        - {$ref: '#/components/parameters/descending'}
+        - {$ref: '#/components/parameters/offset'}
+        - {$ref: '#/components/parameters/limit'}
+        - {name: sort, in: query, schema: {type: string, enum: [name]}}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/QuotaPage'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/quotas/set:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: setQuotas
+      tags: [security]
+      summary: Set quotas
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/QuotaChange'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/QuotaOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/quotas/unset:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    post:
+      operationId: unsetQuotas
+      tags: [security]
+      summary: Remove quotas
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/QuotaChange'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/QuotaOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+components:
+  securitySchemes:
+    login: {type: http, scheme: basic}
+  parameters:
+    report: {name: report, in: query, schema: {type: boolean}, description: Wraps the answer in a Report.}
+    name: {name: name, in: query, schema: {type: string}, description: 'The name, if the path has `-` in its place.'}
+    topic: {name: topic, in: path, required: true, schema: {type: string}}
+    group: {name: group, in: path, required: true, schema: {type: string}}
+    link: {name: link, in: path, required: true, schema: {type: string}}
+    user: {name: user, in: path, required: true, schema: {type: string}}
+    node: {name: node, in: path, required: true, schema: {type: integer}}
+    broker: {name: broker, in: path, required: true, schema: {type: string, pattern: '^([0-9]+|defaults)$'}}
+    q: {name: q, in: query, schema: {type: string}, description: 'Selects the items that contain this text, in any case.'}
+    descending: {name: descending, in: query, schema: {type: boolean}}
+    offset: {name: offset, in: query, schema: {type: integer, minimum: 0, default: 0}}
+    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
+  responses:
+    Error:
+      description: |
+        400: an option is wrong or unknown, or a part of a change has failed.
+        401: the login is missing or wrong.
+        403: a role or a right is missing, or the request comes from a foreign host name, page or machine.
+        404: there is no such route, broker, topic, group, link or record.
+        405: the route has other methods.
+        409: it is not possible in the present state of the cluster.
+        413: the body is too large.
+        503: a broker does not answer, or too many requests wait.
+        500: anything else.
+      content:
+        application/json: {schema: {$ref: '#/components/schemas/Error'}}
+  schemas:
+    Int64:
+      description: A number of 64 bits. Text keeps all its digits in any language.
+      type: [integer, string]
+      pattern: ^-?[0-9]+$
+    Time:
+      description: A time as in cli.md#times, such as `2026-12-26T09:00Z`, `-1h`, or milliseconds since 1970.
+      type: string
+    ErrorName:
+      description: Kafka's name of the error, or null if there is none.
+      type: [string, 'null']
+    Report:
+      description: The answer with `?report=true`.
+      type: object
+      required: [command, notes, failures]
+      properties:
+        result: {description: The answer that the operation describes.}
+        command: {type: [string, 'null'], description: 'The equal `tributary` command, without --dry-run.'}
+        notes: {type: array, items: {type: string}}
+        failures: {type: array, items: {type: string}, description: The parts that have failed.}
+    Error:
+      description: With `?report=true`, it may have the fields of a Report, too.
+      type: object
+      required: [error]
+      properties:
+        error: {type: string}
+        result: {description: What was done before a part failed.}
+        command: {type: [string, 'null']}
+        notes: {type: array, items: {type: string}}
+        failures: {type: array, items: {type: string}}
+    Outcome:
+      type: object
+      required: [error, message]
+      properties:
+        error: {$ref: '#/components/schemas/ErrorName'}
+        message: {type: [string, 'null']}
+    Page:
+      type: object
+      required: [total, offset]
+      properties:
+        total: {type: integer, description: 'The items that match, on all pages.'}
+        offset: {type: integer}
+    PartitionId:
+      type: object
+      required: [topic, partition]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+    OffsetRange:
+      type: object
+      required: [start_offset, end_offset]
+      properties:
+        start_offset: {type: integer}
+        end_offset: {type: integer, description: Exclusive.}
+    Change:
+      type: object
+      properties:
+        dry_run: {type: boolean, default: false, description: 'Changes nothing, and returns what would be done.'}
+    Session:
+      type: object
+      required: [user, role, has_logins, node, version, region, can_export, has_access_rules]
+      properties:
+        user: {type: [string, 'null']}
+        role: {type: string, enum: [view, operate]}
+        has_logins: {type: boolean}
+        node: {type: integer}
+        version: {type: string}
+        region: {type: [string, 'null']}
+        can_export: {type: boolean, description: Whether this caller may export and download records.}
+        has_access_rules: {type: boolean}
+    Rates:
+      description: Rates are per second.
+      type: object
+      required: [records_in, bytes_in, bytes_out, produce_p99_ms]
+      properties:
+        records_in: {type: number}
+        bytes_in: {type: number}
+        bytes_out: {type: number}
+        produce_p99_ms: {type: [number, 'null'], description: Null without produce requests.}
+    Sample:
+      description: Rates are summed over the brokers. Latencies are those of the slowest.
+      allOf: [{$ref: '#/components/schemas/Rates'}]
+      type: object
+      required: [time, requests, produce_p50_ms]
+      properties:
+        time: {type: integer}
+        requests: {type: number}
+        produce_p50_ms: {type: [number, 'null']}
+        missing_brokers: {type: array, items: {type: integer}, description: The sums lack them.}
+    BrokerActivity:
+      allOf: [{$ref: '#/components/schemas/Rates'}]
+      type: object
+      required: [id, connections, size_bytes]
+      properties:
+        id: {type: integer}
+        connections: {type: integer}
+        size_bytes: {type: [integer, 'null']}
+    Activity:
+      type: object
+      required: [interval_ms, samples, brokers]
+      properties:
+        interval_ms: {type: integer}
+        samples: {type: array, items: {$ref: '#/components/schemas/Sample'}, description: The oldest first.}
+        brokers: {type: array, items: {$ref: '#/components/schemas/BrokerActivity'}, description: As of the last sample.}
+    ClusterBroker:
+      type: object
+      required: [id, host, port, rack]
+      properties:
+        id: {type: integer}
+        host: {type: string}
+        port: {type: integer}
+        rack: {type: [string, 'null']}
+    Feature:
+      type: object
+      required: [name, finalized, supported_min, supported_max]
+      properties:
+        name: {type: string}
+        finalized: {type: integer}
+        supported_min: {type: integer}
+        supported_max: {type: integer}
+    Cluster:
+      type: object
+      required: [cluster_id, controller, topics, partitions, brokers, features]
+      properties:
+        cluster_id: {type: string}
+        controller: {type: [integer, 'null']}
+        topics: {type: integer}
+        partitions: {type: integer}
+        brokers: {type: array, items: {$ref: '#/components/schemas/ClusterBroker'}}
+        features: {type: array, items: {$ref: '#/components/schemas/Feature'}}
+    PartitionState:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [state]
+      properties:
+        state: {type: string}
+    LogDir:
+      type: object
+      required: [broker, path, state, total_bytes, usable_bytes]
+      properties:
+        broker: {type: integer}
+        path: {type: string}
+        state: {type: string}
+        total_bytes: {type: [integer, 'null']}
+        usable_bytes: {type: [integer, 'null']}
+    VoterHealth:
+      type: object
+      required: [id, working]
+      properties:
+        id: {type: integer}
+        working: {type: boolean}
+    Problem:
+      type: object
+      required: [node, kind, severity, subject, text]
+      properties:
+        node: {type: [integer, 'null']}
+        kind: {type: string}
+        severity: {type: string}
+        subject: {type: [string, 'null']}
+        text: {type: string}
+    Health:
+      description: See cli.md#cluster-health.
+      type: object
+      required: [healthy, brokers, controller, partitions, offline_brokers, failed_coordinators, lost_racks, spare_racks, log_dirs, voters, problems]
+      properties:
+        healthy: {type: boolean}
+        brokers: {type: integer}
+        controller: {type: [integer, 'null']}
+        partitions: {type: array, items: {$ref: '#/components/schemas/PartitionState'}, description: Those that are not healthy.}
+        offline_brokers: {type: array, items: {type: integer}}
+        failed_coordinators: {type: array, items: {type: integer}}
+        lost_racks: {type: array, items: {type: string}}
+        spare_racks: {type: [integer, 'null']}
+        log_dirs: {type: array, items: {$ref: '#/components/schemas/LogDir'}}
+        voters: {type: array, items: {$ref: '#/components/schemas/VoterHealth'}}
+        problems: {type: array, items: {$ref: '#/components/schemas/Problem'}}
+    Broker:
+      type: object
+      required: [id, host, port, rack, state, replicas, leaders]
+      properties:
+        id: {type: integer}
+        host: {type: [string, 'null']}
+        port: {type: [integer, 'null']}
+        rack: {type: [string, 'null']}
+        state: {type: string, enum: [RUNNING, DRAINED, OFFLINE]}
+        replicas: {type: integer}
+        leaders: {type: integer}
+    VoterFault:
+      type: object
+      required: [id, reason]
+      properties:
+        id: {type: integer}
+        reason: {type: string}
+    StopVerdict:
+      type: object
+      required: [broker, can_stop, reasons, partitions, voters]
+      properties:
+        broker: {type: integer}
+        can_stop: {type: boolean}
+        reasons: {type: array, items: {type: string}}
+        partitions: {type: array, items: {$ref: '#/components/schemas/PartitionState'}}
+        voters: {type: array, items: {$ref: '#/components/schemas/VoterFault'}}
+    Move:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}, {$ref: '#/components/schemas/Outcome'}]
+      type: object
+      required: [from, to]
+      properties:
+        from: {type: array, items: {type: integer}}
+        to: {type: array, items: {type: integer}}
+    RunningMove:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [from, to, copied_bytes, total_bytes, state, reason]
+      properties:
+        from: {type: array, items: {type: integer}}
+        to: {type: array, items: {type: integer}}
+        copied_bytes: {type: integer}
+        total_bytes: {type: integer}
+        state: {type: string}
+        reason: {type: [string, 'null'], description: What it waits for.}
+    QuorumNode:
+      type: object
+      required: [id, role, endpoints, directory_id, end_offset, silent_ms]
+      properties:
+        id: {type: integer}
+        role: {type: string, enum: [LEADER, VOTER, OBSERVER]}
+        endpoints: {type: [string, 'null']}
+        directory_id: {type: string}
+        end_offset: {type: [integer, 'null']}
+        silent_ms: {type: [integer, 'null']}
+    Quorum:
+      type: object
+      required: [leader, epoch, high_watermark, nodes]
+      properties:
+        leader: {type: [integer, 'null']}
+        epoch: {type: integer}
+        high_watermark: {type: integer}
+        nodes: {type: array, items: {$ref: '#/components/schemas/QuorumNode'}}
+    VoterChange:
+      allOf: [{$ref: '#/components/schemas/Outcome'}]
+      type: object
+      required: [id]
+      properties:
+        id: {type: integer}
+    PartitionChoice:
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      properties:
+        topics: {type: array, items: {type: string}}
+        regex: {type: boolean, description: The topics are regular expressions.}
+        all: {type: boolean, description: 'All topics, in place of `topics`.'}
+        partitions: {type: string, description: 'Such as `0,2`.'}
+    Election:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [old_leader, new_leader, error]
+      properties:
+        old_leader: {type: [integer, 'null']}
+        new_leader: {type: [integer, 'null']}
+        error: {$ref: '#/components/schemas/ErrorName'}
+    Candidate:
+      type: object
+      required: [broker, log, was_in_sync, last_epoch, start_offset, end_offset]
+      properties:
+        broker: {type: integer}
+        log: {type: string}
+        was_in_sync: {type: boolean}
+        last_epoch: {type: [integer, 'null']}
+        start_offset: {type: [integer, 'null']}
+        end_offset: {type: [integer, 'null']}
+    UncleanPreview:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [winner, may_lose_records, waits_for, replicas]
+      properties:
+        winner: {type: [integer, 'null']}
+        may_lose_records: {type: boolean}
+        waits_for: {type: array, items: {type: integer}}
+        replicas: {type: array, items: {$ref: '#/components/schemas/Candidate'}}
+    ElectionOrPreview:
+      anyOf: [{$ref: '#/components/schemas/Election'}, {$ref: '#/components/schemas/UncleanPreview'}]
+    TopicActivity:
+      description: The totals are counters, which fall when a broker starts again or loses a replica.
+      type: object
+      required: [time, size_bytes, records, records_in_total, bytes_in_total, bytes_out_total]
+      properties:
+        time: {type: integer}
+        size_bytes: {type: integer, description: Of the leaders' logs.}
+        records: {type: integer}
+        records_in_total: {type: integer}
+        bytes_in_total: {type: integer}
+        bytes_out_total: {type: integer}
+    TopicRow:
+      type: object
+      required: [name, topic_id, internal, partitions, replicas, under_replicated, leaderless, activity]
+      properties:
+        name: {type: string}
+        topic_id: {type: [string, 'null']}
+        internal: {type: boolean}
+        partitions: {type: integer}
+        replicas: {type: integer}
+        under_replicated: {type: integer}
+        leaderless: {type: integer}
+        activity: {anyOf: [{$ref: '#/components/schemas/TopicActivity'}, {type: 'null'}]}
+    TopicPage:
+      allOf: [{$ref: '#/components/schemas/Page'}]
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/TopicRow'}}
+    CreatedTopic:
+      allOf: [{$ref: '#/components/schemas/Outcome'}]
+      type: object
+      required: [name, topic_id, partitions, replicas]
+      properties:
+        name: {type: string}
+        topic_id: {type: [string, 'null']}
+        partitions: {type: [integer, 'null']}
+        replicas: {type: [integer, 'null']}
+    NamedOutcome:
+      allOf: [{$ref: '#/components/schemas/Outcome'}]
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+    Partition:
+      type: object
+      required: [partition, leader, epoch, replicas, isr, offline_replicas, start_offset, end_offset, error]
+      properties:
+        partition: {type: integer}
+        leader: {type: [integer, 'null']}
+        epoch: {type: [integer, 'null']}
+        replicas: {type: array, items: {type: integer}}
+        isr: {type: array, items: {type: integer}}
+        offline_replicas: {type: array, items: {type: integer}}
+        start_offset: {type: [integer, 'null']}
+        end_offset: {type: [integer, 'null']}
+        error: {$ref: '#/components/schemas/ErrorName'}
+    PartitionRow:
+      allOf: [{$ref: '#/components/schemas/Partition'}]
+      type: object
+      required: [size_bytes]
+      properties:
+        size_bytes: {type: [integer, 'null']}
+    PartitionPage:
+      allOf: [{$ref: '#/components/schemas/Page'}]
+      type: object
+      required: [topic, items]
+      properties:
+        topic: {$ref: '#/components/schemas/TopicRow'}
+        items: {type: array, items: {$ref: '#/components/schemas/PartitionRow'}}
+    Synonym:
+      type: object
+      required: [name, value, source]
+      properties:
+        name: {type: string}
+        value: {type: [string, 'null']}
+        source: {type: string}
+    Setting:
+      allOf: [{$ref: '#/components/schemas/Synonym'}]
+      type: object
+      required: [read_only, sensitive, synonyms]
+      properties:
+        read_only: {type: boolean}
+        sensitive: {type: boolean, description: Its value is then null.}
+        synonyms: {type: array, items: {$ref: '#/components/schemas/Synonym'}}
+    Topic:
+      type: object
+      required: [name, topic_id, internal, partitions, configs]
+      properties:
+        name: {type: string}
+        topic_id: {type: [string, 'null']}
+        internal: {type: boolean}
+        partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}}
+        configs: {type: array, items: {$ref: '#/components/schemas/Setting'}}
+    SettingsChange:
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      properties:
+        set: {type: array, items: {type: string}, description: Each is `NAME=VALUE`.}
+        unset: {type: array, items: {type: string}}
+    SettingsOutcome:
+      allOf: [{$ref: '#/components/schemas/Outcome'}]
+      type: object
+      required: [resource_type, resource_name]
+      properties:
+        resource_type: {type: string}
+        resource_name: {type: string}
+    Selection:
+      type: object
+      properties:
+        order: {type: string, enum: [newest, oldest], default: newest}
+        partitions: {type: array, items: {type: integer}}
+        offset: {$ref: '#/components/schemas/Int64', description: 'Where to begin in each partition, inclusive.'}
+        from: {$ref: '#/components/schemas/Time'}
+        to: {$ref: '#/components/schemas/Time'}
+        filter: {type: string, description: See links.md#filters.}
+        read_committed: {type: boolean, default: true}
+        cursor: {type: string, description: 'From the previous answer, which had the same other options.'}
+    Search:
+      allOf: [{$ref: '#/components/schemas/Selection'}]
+      type: object
+      properties:
+        mode: {type: string, enum: [records, count, dead_letters], default: records}
+        tail: {type: boolean, description: 'Begins at the end, and waits up to a second for new records.'}
+        limit: {type: integer, minimum: 1, maximum: 1000, default: 50}
+    Field:
+      type: object
+      required: [size]
+      properties:
+        size: {type: integer, description: 'Of the whole field, in bytes.'}
+        text: {type: string, description: If it is UTF-8.}
+        base64: {type: string, description: If it is not.}
+        cut: {type: boolean, description: Only its beginning is included.}
+    Header:
+      type: object
+      required: [key, value]
+      properties:
+        key: {$ref: '#/components/schemas/Field'}
+        value: {anyOf: [{$ref: '#/components/schemas/Field'}, {type: 'null'}]}
+    Record:
+      type: object
+      required: [partition, offset, timestamp, key, value, headers, header_count]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer}
+        timestamp: {type: integer}
+        key: {anyOf: [{$ref: '#/components/schemas/Field'}, {type: 'null'}]}
+        value: {anyOf: [{$ref: '#/components/schemas/Field'}, {type: 'null'}]}
+        headers: {type: array, items: {$ref: '#/components/schemas/Header'}, description: At most the first 100.}
+        header_count: {type: integer}
+    Unscanned:
+      type: object
+      required: [partition, start_offset, end_offset, reason, retried]
+      properties:
+        partition: {type: integer}
+        start_offset: {type: [integer, 'null']}
+        end_offset: {type: [integer, 'null']}
+        reason: {type: string}
+        retried: {type: boolean, description: The cursor tries it again.}
+    DeadLetters:
+      type: object
+      required: [reason, topic, count, first_time, last_time, filter, example]
+      properties:
+        reason: {type: string}
+        topic: {type: [string, 'null'], description: 'Where they came from, as their headers say.'}
+        count: {type: integer}
+        first_time: {type: integer}
+        last_time: {type: integer}
+        filter: {type: string, description: Selects this group.}
+        example: {$ref: '#/components/schemas/Record'}
+    SearchResult:
+      description: The counts are those of this call.
+      type: object
+      required: [records, matched, scanned_records, scanned_bytes, unparsable, remaining, stopped, cursor, unscanned, dead_letters]
+      properties:
+        records: {type: array, items: {$ref: '#/components/schemas/Record'}}
+        matched: {type: integer}
+        scanned_records: {type: integer}
+        scanned_bytes: {type: integer}
+        unparsable: {type: integer, description: 'Values that the filter needed as JSON, and that were not.'}
+        remaining: {type: integer, description: Offsets that are still to scan.}
+        stopped: {type: string, enum: [end, limit, time, error]}
+        cursor: {type: [string, 'null'], description: Null at the end.}
+        unscanned: {type: array, items: {$ref: '#/components/schemas/Unscanned'}}
+        dead_letters: {type: array, items: {$ref: '#/components/schemas/DeadLetters'}}
+    NewHeader:
+      type: object
+      required: [key]
+      properties:
+        key: {type: string}
+        value: {type: [string, 'null']}
+        value_base64: {type: [string, 'null']}
+    NewRecord:
+      description: Without a value, it is a tombstone.
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      properties:
+        key: {type: [string, 'null']}
+        key_base64: {type: [string, 'null']}
+        value: {type: [string, 'null']}
+        value_base64: {type: [string, 'null']}
+        headers: {type: array, items: {$ref: '#/components/schemas/NewHeader'}}
+        partition: {type: integer, description: By default the key chooses it.}
+    SentRecord:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [offset, timestamp, size]
+      properties:
+        offset: {type: [integer, 'null'], description: Null in a dry run.}
+        timestamp: {type: integer}
+        size: {type: integer}
+    Span:
+      description: Spans of different kinds overlap. A gap has the times of its neighbours.
+      allOf: [{$ref: '#/components/schemas/OffsetRange'}]
+      type: object
+      required: [kind, from_time, to_time]
+      properties:
+        kind: {type: string, enum: [archived, disk, waiting, gap]}
+        from_time: {type: integer}
+        to_time: {type: integer}
+    PartitionTimeline:
+      type: object
+      required: [partition, spans]
+      properties:
+        partition: {type: integer}
+        spans: {type: array, items: {$ref: '#/components/schemas/Span'}}
+    Bucket:
+      description: An estimate.
+      type: object
+      required: [from_time, to_time, records, bytes]
+      properties:
+        from_time: {type: integer}
+        to_time: {type: integer}
+        records: {type: integer}
+        bytes: {type: integer}
+    Timeline:
+      type: object
+      required: [topic, exists, is_archived, now, from_time, to_time, archived_bytes, hourly_files_until, buckets, partitions_total, partitions]
+      properties:
+        topic: {type: string}
+        exists: {type: boolean, description: 'If not, only the archive has it.'}
+        is_archived: {type: boolean}
+        now: {type: integer}
+        from_time: {type: [integer, 'null']}
+        to_time: {type: [integer, 'null']}
+        archived_bytes: {type: integer}
+        hourly_files_until: {type: [integer, 'null']}
+        buckets: {type: array, items: {$ref: '#/components/schemas/Bucket'}}
+        partitions_total: {type: integer}
+        partitions: {type: array, items: {$ref: '#/components/schemas/PartitionTimeline'}, description: At most the first 256.}
+    ArchivedTopic:
+      type: object
+      required: [topic, partitions, lag, lag_bytes, lag_seconds, hourly_files_until]
+      properties:
+        topic: {type: string}
+        partitions: {type: integer}
+        lag: {type: [integer, 'null']}
+        lag_bytes: {type: integer}
+        lag_seconds: {type: number}
+        hourly_files_until: {type: [string, 'null'], description: As in RFC 3339.}
+    ArchiveFault:
+      type: object
+      required: [broker, reason, kind]
+      properties:
+        broker: {type: integer, description: -1 for the whole cluster.}
+        reason: {type: string}
+        kind: {type: string}
+    Archive:
+      type: object
+      required: [cluster_id, topics, faults]
+      properties:
+        cluster_id: {type: string}
+        topics: {type: array, items: {$ref: '#/components/schemas/ArchivedTopic'}}
+        faults: {type: array, items: {$ref: '#/components/schemas/ArchiveFault'}}
+    ReplayPart:
+      allOf: [{$ref: '#/components/schemas/OffsetRange'}]
+      type: object
+      required: [partition, gaps]
+      properties:
+        partition: {type: integer}
+        gaps: {type: array, items: {$ref: '#/components/schemas/OffsetRange'}}
+    Replay:
+      type: object
+      required: [topic, into, link, partitions]
+      properties:
+        topic: {type: string}
+        into: {type: string}
+        link: {type: [string, 'null'], description: The link that copies. A dry run has none.}
+        partitions: {type: array, items: {$ref: '#/components/schemas/ReplayPart'}}
+    Gap:
+      allOf: [{$ref: '#/components/schemas/OffsetRange'}]
+      type: object
+      required: [partition]
+      properties:
+        partition: {type: integer}
+    RestoredTopic:
+      type: object
+      required: [topic, partitions, cluster_id, source_topic, source_topic_id, records_until, deleted, status, gaps]
+      properties:
+        topic: {type: string}
+        partitions: {type: integer}
+        cluster_id: {type: string}
+        source_topic: {type: string}
+        source_topic_id: {type: string}
+        records_until: {type: [string, 'null']}
+        deleted: {type: [string, 'null']}
+        status: {type: string}
+        gaps: {type: array, items: {$ref: '#/components/schemas/Gap'}}
+    LinkState:
+      type: object
+      required: [name, state, reason, cluster_id, failed, stalled, lag, lag_seconds, source, is_replay, position, kept]
+      properties:
+        name: {type: string}
+        state: {type: string, description: See links.md#monitor.}
+        reason: {type: string}
+        cluster_id: {type: [string, 'null']}
+        failed: {type: integer}
+        stalled: {type: integer}
+        lag: {type: [integer, 'null']}
+        lag_seconds: {type: [number, 'null']}
+        source: {type: array, items: {type: string}}
+        is_replay: {type: boolean, description: Its source is this cluster.}
+        position: {type: [integer, 'null'], description: The sum of its positions in the source.}
+        kept: {type: [integer, 'null']}
+    LinkRow:
+      allOf: [{$ref: '#/components/schemas/LinkState'}]
+      type: object
+      required: [partitions]
+      properties:
+        partitions: {type: integer}
+    LinkDefinition:
+      description: See links.md#define-a-link.
+      type: object
+      examples:
+        - {bootstrap: ['eu1:9092'], flows: [{topics: [orders.*]}]}
+    LinkPartition:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [flow, source_topic, source_partition, broker, state, reason, position, lag, lag_seconds, kept, dropped, lost_offsets]
+      properties:
+        flow: {type: string}
+        source_topic: {type: string}
+        source_partition: {type: integer}
+        broker: {type: integer}
+        state: {type: string}
+        reason: {type: string}
+        position: {type: [integer, 'null']}
+        lag: {type: [integer, 'null']}
+        lag_seconds: {type: [number, 'null']}
+        kept: {type: [integer, 'null']}
+        dropped: {type: [integer, 'null']}
+        lost_offsets: {type: integer}
+    RefusedTopic:
+      type: object
+      required: [topic, reason]
+      properties:
+        topic: {type: string}
+        reason: {type: string}
+    Link:
+      allOf: [{$ref: '#/components/schemas/LinkState'}]
+      type: object
+      required: [definition, partitions, refused_topics]
+      properties:
+        definition: {anyOf: [{$ref: '#/components/schemas/LinkDefinition'}, {type: 'null'}]}
+        partitions: {type: array, items: {$ref: '#/components/schemas/LinkPartition'}}
+        refused_topics: {type: array, items: {$ref: '#/components/schemas/RefusedTopic'}}
+    MirrorChoice:
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      properties:
+        topics: {type: array, items: {type: string}, description: Mirrors in this cluster. By default the whole link.}
+    MirrorState:
+      type: object
+      required: [topic, state]
+      properties:
+        topic: {type: string}
+        state: {type: string}
+    LinkChange:
+      anyOf: [{$ref: '#/components/schemas/NamedOutcome'}, {$ref: '#/components/schemas/MirrorState'}]
+    Cut:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [common_end, end, cut_offsets, cut_records]
+      properties:
+        common_end: {type: integer}
+        end: {type: integer}
+        cut_offsets: {type: integer}
+        cut_records: {type: [integer, 'null'], description: Only a dry run counts them.}
+    Rewind:
+      type: object
+      required: [flow, to]
+      properties:
+        flow: {type: string}
+        to: {type: string}
+    LagPoint:
+      type: object
+      required: [time, lag, lag_seconds]
+      properties:
+        time: {type: integer}
+        lag: {type: [integer, 'null']}
+        lag_seconds: {type: [number, 'null']}
+    Lag:
+      allOf: [{$ref: '#/components/schemas/LagPoint'}]
+      type: object
+      required: [history]
+      properties:
+        history: {type: array, items: {$ref: '#/components/schemas/LagPoint'}, description: The oldest first.}
+    GroupRow:
+      type: object
+      required: [group, coordinator, state, type, protocol_type, activity]
+      properties:
+        group: {type: string}
+        coordinator: {type: integer}
+        state: {type: string}
+        type: {type: string}
+        protocol_type: {type: string}
+        activity: {anyOf: [{$ref: '#/components/schemas/Lag'}, {type: 'null'}]}
+    GroupPage:
+      allOf: [{$ref: '#/components/schemas/Page'}]
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/GroupRow'}}
+    Assignment:
+      type: object
+      required: [topic, partitions]
+      properties:
+        topic: {type: string}
+        partitions: {type: array, items: {type: integer}}
+    Member:
+      type: object
+      required: [member_id, instance_id, client_id, host, topics, epoch, active_tasks, standby_tasks, assignment]
+      properties:
+        member_id: {type: string}
+        instance_id: {type: [string, 'null']}
+        client_id: {type: string}
+        host: {type: string}
+        topics: {type: array, items: {type: string}}
+        epoch: {type: [integer, 'null']}
+        active_tasks: {type: array, items: {type: string}}
+        standby_tasks: {type: array, items: {type: string}}
+        assignment: {type: array, items: {$ref: '#/components/schemas/Assignment'}}
+    GroupOffset:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [committed_offset, end_offset, lag, member_id, error]
+      properties:
+        committed_offset: {type: [integer, 'null']}
+        end_offset: {type: [integer, 'null']}
+        lag: {type: [integer, 'null']}
+        member_id: {type: [string, 'null']}
+        error: {$ref: '#/components/schemas/ErrorName'}
+    Group:
+      type: object
+      required: [group, coordinator, state, type, assignor, epoch, total_lag, members, offsets]
+      properties:
+        group: {type: string}
+        coordinator: {type: integer}
+        state: {type: string}
+        type: {type: string}
+        assignor: {type: string}
+        epoch: {type: [integer, 'null']}
+        total_lag: {type: integer}
+        members: {type: array, items: {$ref: '#/components/schemas/Member'}}
+        offsets: {type: array, items: {$ref: '#/components/schemas/GroupOffset'}}
+    MovedOffset:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [prior_offset, new_offset, error]
+      properties:
+        prior_offset: {type: [integer, 'null']}
+        new_offset: {type: integer}
+        error: {$ref: '#/components/schemas/ErrorName'}
+    DeletedGroup:
+      type: object
+      required: [group, error]
+      properties:
+        group: {type: string}
+        error: {$ref: '#/components/schemas/ErrorName'}
+    Transaction:
+      type: object
+      required: [transactional_id, coordinator, state, producer_id, producer_epoch, timeout_ms, start_time_ms, partitions]
+      properties:
+        transactional_id: {type: string}
+        coordinator: {type: integer}
+        state: {type: string}
+        producer_id: {type: integer}
+        producer_epoch: {type: integer}
+        timeout_ms: {type: integer}
+        start_time_ms: {type: [integer, 'null']}
+        partitions: {type: array, items: {$ref: '#/components/schemas/PartitionId'}}
+    HangingTransaction:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [first_offset, producer_id, producer_epoch, transactional_id]
+      properties:
+        first_offset: {type: integer}
+        producer_id: {type: integer}
+        producer_epoch: {type: integer}
+        transactional_id: {type: [string, 'null']}
+    Transactions:
+      type: object
+      required: [transactions, hanging]
+      properties:
+        transactions: {type: array, items: {$ref: '#/components/schemas/Transaction'}}
+        hanging: {type: [array, 'null'], items: {$ref: '#/components/schemas/HangingTransaction'}, description: Null if the search for them has failed.}
+    FencedProducer:
+      type: object
+      required: [transactional_id, producer_id, previous_state]
+      properties:
+        transactional_id: {type: string}
+        producer_id: {type: integer}
+        previous_state: {type: string}
+    AbortedTransaction:
+      type: object
+      required: [producer_id, first_offset]
+      properties:
+        producer_id: {type: integer}
+        first_offset: {type: integer}
+    Abort:
+      anyOf: [{$ref: '#/components/schemas/FencedProducer'}, {type: array, items: {$ref: '#/components/schemas/AbortedTransaction'}}]
+    User:
+      type: object
+      required: [name, mechanisms]
+      properties:
+        name: {type: string}
+        mechanisms: {type: array, items: {type: string}}
+    UserPage:
+      allOf: [{$ref: '#/components/schemas/Page'}]
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/User'}}
+    Password:
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      properties:
+        password: {type: string}
+        generate: {type: boolean, description: In place of `password`.}
+    ChangedUser:
+      allOf: [{$ref: '#/components/schemas/User'}]
+      type: object
+      required: [password]
+      properties:
+        password: {type: [string, 'null'], description: The generated one. A dry run generates none.}
+    DeletedUser:
+      type: object
+      required: [name, error]
+      properties:
+        name: {type: string}
+        error: {type: [string, 'null']}
+    RuleChoice:
+      description: Names rules by all combinations of its parts. See access-control.md.
+      type: object
+      properties:
+        principals: {type: array, items: {type: string}, description: '`anna` stands for `User:anna`.'}
+        operations: {type: array, items: {type: string}}
+        topics: {type: array, items: {type: string}}
+        groups: {type: array, items: {type: string}}
+        transactional_ids: {type: array, items: {type: string}}
+        delegation_tokens: {type: array, items: {type: string}}
+        tokens_of: {type: array, items: {type: string}}
+        cluster: {type: boolean}
+        prefix: {type: boolean, description: The names are prefixes.}
+        hosts: {type: array, items: {type: string}}
+        producer: {type: boolean, description: 'What a producer needs, in place of `operations`.'}
+        consumer: {type: boolean, description: What a consumer needs.}
+    Right:
+      type: object
+      required: [host, operation, resource_type, resource_name, pattern_type]
+      properties:
+        host: {type: string}
+        operation: {type: string}
+        resource_type: {type: string}
+        resource_name: {type: string}
+        pattern_type: {type: string}
+    Rule:
+      allOf: [{$ref: '#/components/schemas/Right'}]
+      type: object
+      required: [principal, permission]
+      properties:
+        principal: {type: string}
+        permission: {type: string}
+    RulePage:
+      allOf: [{$ref: '#/components/schemas/Page'}]
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Rule'}}
+    Verdict:
+      allOf: [{$ref: '#/components/schemas/Right'}]
+      type: object
+      required: [allowed, reason, rule]
+      properties:
+        allowed: {type: boolean}
+        reason: {type: string}
+        rule: {anyOf: [{$ref: '#/components/schemas/Rule'}, {type: 'null'}], description: The one that decides.}
+    Quota:
+      description: A null is not part of the entity, and an empty name stands for each.
+      type: object
+      required: [user, client_id, ip, quota, value]
+      properties:
+        user: {type: [string, 'null']}
+        client_id: {type: [string, 'null']}
+        ip: {type: [string, 'null']}
+        quota: {type: string}
+        value: {type: number}
+    QuotaPage:
+      allOf: [{$ref: '#/components/schemas/Page'}]
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Quota'}}
+    QuotaChange:
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      required: [quotas]
+      properties:
+        user: {type: string}
+        each_user: {type: boolean}
+        client_id: {type: string}
+        each_client_id: {type: boolean}
+        ip: {type: string}
+        each_ip: {type: boolean}
+        quotas: {type: array, items: {type: string}, description: 'Each is `NAME=VALUE` to set, or `NAME` to unset.'}
+    QuotaOutcome:
+      allOf: [{$ref: '#/components/schemas/Outcome'}]
+      type: object
+      required: [quota]
+      properties:
+        quota: {type: string}
