@@ -22,7 +22,7 @@ void Output::print(std::string_view text) {
 }
 
 void Output::print_json(const ops::Json& json) {
-  print(ops::json_text(json, 2));
+  print(json_text(json, 2));
   print("\n");
 }
 

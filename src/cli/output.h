@@ -3,9 +3,9 @@
 #pragma once
 #include <string_view>
 
+#include "table.h"
 #include "tributary/base/result.h"
 #include "tributary/ops/json.h"
-#include "table.h"
 
 namespace tributary::cli {
 

@@ -2,9 +2,9 @@
 
 #include "format.h"
 #include "tributary/base/hex.h"
-#include "tributary/base/json.h"
 #include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
+#include "tributary/ops/record.h"
 
 namespace tributary::cli {
 namespace {
@@ -83,14 +83,9 @@ void print_field(const FormatToken& token, const RecordView& record, std::string
   }
 }
 
-void put_bytes(nlohmann::ordered_json& json, const char* name, const std::optional<std::string_view>& bytes) {
-  if (!bytes) {
-    json[name] = nullptr;
-  } else if (is_utf8(*bytes)) {
-    json[name] = *bytes;
-  } else {
-    json[fmt::format("{}_base64", name)] = to_base64(*bytes);
-  }
+std::optional<ops::Field> whole_field(const std::optional<std::string_view>& bytes) {
+  if (!bytes) return std::nullopt;
+  return ops::Field{std::string(*bytes), bytes->size()};
 }
 
 }  // namespace
@@ -100,20 +95,11 @@ void print_record(const Format& format, const RecordView& record, std::string& o
 }
 
 void print_json_record(const RecordView& record, std::string& out) {
-  nlohmann::ordered_json json = {{"topic", record.topic},
-                                 {"partition", record.partition},
-                                 {"offset", record.offset},
-                                 {"timestamp", record.timestamp}};
-  put_bytes(json, "key", record.key);
-  put_bytes(json, "value", record.value);
-  json["headers"] = nlohmann::ordered_json::array();
-  for (const auto& [name, value] : record.headers) {
-    auto& header = json["headers"].emplace_back();
-    put_bytes(header, "name", name);
-    put_bytes(header, "value", value);
-  }
-  out += json_text(json);
-  out += '\n';
+  ops::Record whole{record.partition, record.offset, record.timestamp, whole_field(record.key),
+                    whole_field(record.value)};
+  for (const auto& [name, value] : record.headers)
+    whole.headers.emplace_back(ops::Field{std::string(name), name.size()}, whole_field(value));
+  out += to_json_line(record.topic, whole);
 }
 
 }  // namespace tributary::cli

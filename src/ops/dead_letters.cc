@@ -47,14 +47,22 @@ class HeaderProbe {
       require(fmt::format(R"(not header("{}") exists)", name));
       return std::nullopt;
     }
-    const std::string_view whole = as_text(*last->value), text = beginning_of(whole, kLongestReason);
-    if (!is_utf8(text)) {
-      require(fmt::format(R"(header("{0}") exists and not header("{0}") =~ "(?s)^.*$")", name));
+    const std::string_view whole = as_text(*last->value);
+    const std::string is_text = fmt::format(R"(header("{}") =~ "(?s)^.*$")", name);
+    if (!is_utf8(whole)) {
+      require(fmt::format(R"(header("{}") exists and not {})", name, is_text));
       return "(not UTF-8)";
     }
-    require(fmt::format(R"(header("{}") {} {})", name, whole.size() < kLongestReason ? "==" : "starts_with",
-                        filter_text(text)));
-    return std::string(text);
+    if (whole.size() < kLongestReason) {
+      require(fmt::format(R"(header("{}") == {})", name, filter_text(whole)));
+      return std::string(whole);
+    }
+    // The cut is never before kLongestReason, so that no shorter reason begins with the same text.
+    size_t cut = kLongestReason;
+    while (beginning_of(whole, cut).size() < kLongestReason) ++cut;
+    require(fmt::format(R"(header("{}") starts_with {} and {})", name, filter_text(whole.substr(0, cut)),
+                        is_text));
+    return std::string(whole.substr(0, cut));
   }
 
   std::string filter;
@@ -104,7 +112,8 @@ bool DeadLetterGroups::add(const wire::RecordView& record, int32_t partition, Of
 std::vector<DeadLetterGroup> DeadLetterGroups::take() {
   std::vector<DeadLetterGroup> groups;
   for (auto& [filter, group] : std::exchange(by_filter_, {})) groups.push_back(std::move(group));
-  std::ranges::sort(groups, std::greater(), [](const auto& group) { return std::tie(group.count, group.filter); });
+  std::ranges::sort(groups, std::greater(),
+                    [](const auto& group) { return std::tie(group.count, group.filter); });
   return groups;
 }
 

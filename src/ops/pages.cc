@@ -67,7 +67,7 @@ Result<Page<TopicRow>> topic_page(Session& session, const TopicPageOptions& opti
   for (const TopicInfo& topic : all.topics) {
     if ((options.internal || !topic.internal) && options.selects(topic.name)) rows.push_back(row_of(topic));
   }
-  if (options.sort == "partitions") 
+  if (options.sort == "partitions")
     std::ranges::sort(rows, {}, [](const TopicRow& row) { return std::tie(row.partitions, row.name); });
   if (options.sort == "size") {
     TRIBUTARY_TRY(add_activity(session, rows, {}));
@@ -115,7 +115,8 @@ Result<Page<GroupRow>> group_page(Session& session, const GroupPageOptions& opti
     if (options.selects(group.name)) rows.push_back({std::move(group)});
   }
   if (options.sort == "state")
-    std::ranges::sort(rows, {}, [](const GroupRow& row) { return std::tie(row.group.state, row.group.name); });
+    std::ranges::sort(rows, {},
+                      [](const GroupRow& row) { return std::tie(row.group.state, row.group.name); });
   Page<GroupRow> page = page_of(std::move(rows), options);
   if (!options.activity || page.items.empty()) return page;
   std::vector<std::string> names;

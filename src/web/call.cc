@@ -69,11 +69,16 @@ Call& Call::one_of(const char* option, std::string_view value,
   return blame(fmt::format("{}: expected {}", option, fmt::join(allowed, " or ")));
 }
 
-// The older routes have always ignored what they do not know in a query.
+// The older routes have always ignored what they do not know in a query. But a dry run that is misspelled
+// must not become a change.
 Status Call::finish() const {
   if (!fault_.empty()) return fail(Errc::kInvalidArgument, fault_);
-  if (body_.empty() && (query_.empty() || admin::predates_console(request))) return {};
-  const std::string unknown = body_.empty() ? query_.begin()->first : body_.begin().key();
+  const bool is_lenient = admin::predates_console(request);
+  const auto in_query = std::ranges::find_if(query_, [&](const auto& parameter) {
+    return !is_lenient || (admin::is_change(request) && parameter.first.starts_with("dry"));
+  });
+  if (body_.empty() && in_query == query_.end()) return {};
+  const std::string unknown = body_.empty() ? in_query->first : body_.begin().key();
   const auto similar = nearest(unknown, known_);
   return fail(Errc::kInvalidArgument,
               fmt::format("unknown option '{}'{}", unknown,

@@ -68,9 +68,9 @@ class Call {
   template <typename T, typename Options>
   Result<Json> run(Result<T> (*operation)(ops::Session&, const Options&), const Options& options) {
     TRIBUTARY_TRY(finish());
-      TRIBUTARY_ASSIGN(const T result, operation(session, options));
-      using ops::to_json;
-      return to_json(result);
+    TRIBUTARY_ASSIGN(const T result, operation(session, options));
+    using ops::to_json;
+    return to_json(result);
   }
 
  private:
