@@ -60,7 +60,8 @@ TEST(AdminAccess, Roles_DecideByMethodAndPath) {
 
 TEST(AdminAccess, Login_MustBeExact) {
   const Access access = access_with(kUsers).value();
-  EXPECT_EQ(access.judge({"/metrics", "", "", "GET", {{"authorization", basic("prom:next")}}}).user, "prom");
+  EXPECT_EQ(access.judge({"/metrics", "", "", "GET", {{"authorization", basic("prom:next")}}}).caller.user,
+            "prom");
   for (const std::string& header :
        {basic("prom:loo"), basic("prom:look "), basic("ops:look"), basic("Prom:look"), basic(":"),
         std::string("Bearer look"), std::string("Basic "), std::string()})
@@ -111,6 +112,67 @@ TEST(AdminAccess, ChangeByAWebPage_NeedsOurOriginAndOurHeader) {
   EXPECT_EQ(change({{"sec-fetch-site", "cross-site"}, {mark, "1"}}), 403u);
   for (const char* origin : {"http://localhost:9645", "http://other.example", "null", ""})
     EXPECT_EQ(change({{"origin", origin}, {mark, "1"}}), 403u) << origin;
+}
+
+Verdict judge_from(const Access& access, std::string peer, std::string method, std::string path,
+                   Texts headers = {}) {
+  return access.judge({std::move(path), "", "", std::move(method), std::move(headers), std::move(peer)});
+}
+
+TEST(AdminAccess, WithoutALogin_OtherMachinesGetOnlyTheOlderRoutes) {
+  const Access access = access_with({}).value();
+  for (const auto& [method, path] : {std::pair("GET", "/"),
+                                     {"GET", "/console.js"},
+                                     {"GET", "/v1/topics"},
+                                     {"GET", "/v1/topics/t/records"},
+                                     {"GET", "/v1/topics/moves/records"},
+                                     {"POST", "/v1/topics/t/search"},
+                                     {"DELETE", "/v1/topics/moves"},
+                                     {"GET", "/v1/archive/topics"},
+                                     {"POST", "/v1/users"}}) {
+    for (const char* peer : {"127.0.0.1:5", "[::1]:5", "[::ffff:127.0.0.1]:5"})
+      EXPECT_FALSE(judge_from(access, peer, method, path).refusal) << peer << path;
+    for (const char* peer : {"10.0.0.7:5", "[::ffff:10.0.0.7]:5", ""})
+      EXPECT_EQ(judge_from(access, peer, method, path).refusal.value().kind, Refusal::Kind::kRemote)
+          << peer << path;
+    EXPECT_TRUE(judge_from(access, "127.0.0.1:5", method, path, {{"x-forwarded-for", "10.0.0.7"}}).refusal)
+        << path;
+    EXPECT_FALSE(
+        judge_from(*access_with({{"admin.anonymous.remote", "true"}}), "10.0.0.7:5", method, path).refusal);
+  }
+  for (const char* path : {"/metrics", "/v1/health", "/v1/links/eu", "/v1/topics/moves"})
+    EXPECT_FALSE(judge_from(access, "10.0.0.7:5", "GET", path).refusal) << path;
+}
+
+TEST(AdminAccess, Viewer_ReadsRecordsOnlyWhereRulesOrASettingDecide) {
+  const auto viewer_with = [](Texts settings) {
+    settings.insert(kUsers.begin(), kUsers.end());
+    const Verdict verdict = judge_from(access_with(settings).value(), "10.0.0.7:5", "POST",
+                                       "/v1/topics/t/search", {{"authorization", basic("prom:look")}});
+    EXPECT_FALSE(verdict.refusal) << "a search changes nothing";
+    return std::pair(verdict.caller.may_read_records, verdict.caller.may_export);
+  };
+  const Texts::value_type rules{"authorizer.class.name",
+                                "org.apache.kafka.metadata.authorizer.StandardAuthorizer"};
+  EXPECT_EQ(viewer_with({}), std::pair(false, false));
+  EXPECT_EQ(viewer_with({rules}), std::pair(true, true));
+  EXPECT_EQ(viewer_with({{"admin.records.role", "view"}}), std::pair(true, true));
+  EXPECT_EQ(viewer_with({rules, {"admin.records.role", "nobody"}}), std::pair(false, false));
+  EXPECT_EQ(viewer_with({rules, {"admin.export.enable", "false"}}), std::pair(true, false));
+}
+
+TEST(AdminAccess, ChangeThroughAProxy_NeedsAKnownName) {
+  const auto is_refused = [](const Texts& settings, const char* site) {
+    return judge_from(access_with(settings).value(), "127.0.0.1:5", "POST", "/v1/topics/elect",
+                      {{"host", "127.0.0.1:9644"},
+                       {"origin", "https://ops.example"},
+                       {"sec-fetch-site", site},
+                       {std::string(kBrowserHeader), "1"}})
+        .refusal.has_value();
+  };
+  EXPECT_TRUE(is_refused({}, "same-origin"));
+  EXPECT_TRUE(is_refused({{"admin.hosts", "ops.example"}}, "same-site"));
+  EXPECT_FALSE(is_refused({{"admin.hosts", "ops.example"}}, "same-origin"));
 }
 
 TEST(AdminHeaders, RandomCredentials_ComeBack) {

@@ -28,6 +28,12 @@ class Peer {
   ~Peer() {
     if (socket_ >= 0) ::close(socket_);
   }
+  // The first bytes that come.
+  std::string begin(const std::string& request) {
+    ::send(socket_, request.data(), request.size(), MSG_NOSIGNAL);
+    char part[1024];
+    return {part, static_cast<size_t>(std::max<ssize_t>(::recv(socket_, part, sizeof part, 0), 0))};
+  }
   // All that comes until the server closes.
   std::string ask(const std::string& request) {
     EXPECT_EQ(::send(socket_, request.data(), request.size(), MSG_NOSIGNAL),
@@ -67,6 +73,9 @@ class HttpServerTest : public testing::Test {
     });
     server_.route_below("/slow/but/quick",
                         [](const HttpRequest&) { return HttpResponse{200, "text/plain", "quick\n"}; });
+    server_.route_below(
+        "/echo", [](const HttpRequest& request) { return HttpResponse{200, "text/plain", request.body}; },
+        [](const HttpRequest&) { return Treatment{Lane::kReads, 10}; });
     server_.guard([](const HttpRequest& request) -> std::optional<HttpResponse> {
       if (!request.header("x-refuse")) return std::nullopt;
       return {{401, "text/plain", std::string(*request.header("x-refuse")) + " from " + request.peer}};
@@ -106,6 +115,45 @@ TEST_F(HttpServerTest, RouteThatTakesLong_HoldsUpNobodyElse) {
   EXPECT_NE(get(server_.port(), "/healthz").find("ok\n"), std::string::npos);
   go_on_.set_value();
   EXPECT_NE(slow.get().find("DELETE /slow/x"), std::string::npos);
+}
+
+TEST_F(HttpServerTest, ChangeThatTakesLong_HoldsUpNoRead) {
+  auto slow = std::async(std::launch::async, [&] { return get(server_.port(), "/slow/x"); });
+  begun_.get_future().wait();
+  EXPECT_NE(get(server_.port(), "/echo").find("200 OK"), std::string::npos);
+  go_on_.set_value();
+}
+
+TEST_F(HttpServerTest, BodyAboveItsLimit_IsAnsweredWith413) {
+  const auto post = [&](const std::string& header, const std::string& body) {
+    return Peer(server_.port())
+        .ask("POST /echo HTTP/1.1\r\nConnection: close\r\n" + header + "\r\n\r\n" + body);
+  };
+  EXPECT_TRUE(post("Content-Length: 10", "0123456789").ends_with("\r\n0123456789"));
+  for (const std::string& answer :
+       {post("Content-Length: 11", "0123456789a"),
+        post("Content-Length: 20000000", std::string(20 * 1000UL * 1000, 'x')),
+        post("Expect: 100-continue\r\nContent-Length: 11", ""),
+        post("Transfer-Encoding: chunked", "6\r\n012345\r\n6\r\n012345\r\n0\r\n\r\n")}) {
+    EXPECT_TRUE(answer.starts_with("HTTP/1.1 413")) << answer;
+    EXPECT_NE(answer.find("larger than the 10 bytes"), std::string::npos) << answer;
+  }
+}
+
+TEST_F(HttpServerTest, PeerThatExpectsAWord_GetsItBeforeItsBody) {
+  Peer peer(server_.port());
+  EXPECT_EQ(
+      peer.begin(
+          "POST /echo HTTP/1.1\r\nConnection: close\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n"),
+      "HTTP/1.1 100 Continue\r\n\r\n");
+  EXPECT_TRUE(peer.ask("hi").ends_with("\r\nhi"));
+}
+
+TEST_F(HttpServerTest, RefusedConsole_OpensNoDialogOfTheBrowser) {
+  const std::string answer =
+      Peer(server_.port()).ask("GET /echo HTTP/1.0\r\nX-Refuse: a\r\nX-Tributary-Request: 1\r\n\r\n");
+  EXPECT_TRUE(answer.starts_with("HTTP/1.1 401")) << answer;
+  EXPECT_EQ(answer.find("WWW-Authenticate"), std::string::npos);
 }
 
 TEST_F(HttpServerTest, Guard_ComesBeforeEveryRoute) {

@@ -2,10 +2,10 @@
 
 #include "cli/offset_file.h"
 #include "cli/table.h"
-#include "tributary/ops/client_names.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/client/address.h"
+#include "tributary/ops/client_names.h"
 
 namespace tributary::cli {
 namespace {

@@ -29,11 +29,11 @@ TEST(BrokerDecommission, WithoutPlaceForItsReplicas_ChangesNothing) {
   open_session(session, broker);
   BrokerMoveOptions options;
   options.broker = 1;
-  const Status left = broker_decommission(session, options);
+  const auto left = broker_decommission(session, options);
   ASSERT_FALSE(left);
   EXPECT_TRUE(left.error().message.starts_with(
       "t-0 cannot do without broker 1: 1 replicas need 1 brokers, but only 0 can take them"));
-  EXPECT_EQ(exit_code_of(left.error()), kExitFailed);
+  EXPECT_EQ(left.error().code, Errc::kUnsupported);
 }
 
 TEST(BrokerDecommission, WhileABrokerListsTheReplicasOfAnEndedMove_PlansAgain) {
@@ -64,7 +64,7 @@ TEST(BrokerDrain, WhereControllersIgnoreIt_NamesTheCommandThatChangesThat) {
   broker.start();
   Session session;
   open_session(session, broker);
-  const Status drained = broker_drain(session, {1});
+  const auto drained = broker_drain(session, {1});
   ASSERT_FALSE(drained);
   EXPECT_EQ(
       drained.error().message,

@@ -1,7 +1,5 @@
 #include "fake_broker.h"
 #include "tributary/ops/cluster_verbs.h"
-#include "tributary/ops/output_capture.h"
-#include "tributary/web/http_api.h"
 #include "tributary/wire/messages/describe_cluster.h"
 #include "tributary/wire/messages/describe_configs.h"
 #include "tributary/wire/messages/describe_log_dirs.h"
@@ -80,12 +78,9 @@ class ClusterHealth : public testing::Test {
   Json run() {
     broker_.start();
     Session session;
-    session.out.set_form(Output::Form::kJson);
-    OutputCapture capture;
     open_session(session, broker_);
-    EXPECT_TRUE(cluster_health(session, {}));
-    remarks_ = remarks_of(session);
-    Json json = Json::parse(capture.data);
+    Json json = to_json(cluster_health(session, {}).value());
+    remarks_ = test::remarks_of(session);
     EXPECT_EQ(json["healthy"], !session.report.failed()) << "the exit code says the same";
     return json;
   }
@@ -142,9 +137,6 @@ TEST_F(ClusterHealth, FullDisk_IsNotHealthy) {
   EXPECT_EQ(json["healthy"], false);
   EXPECT_EQ(json["log_dirs"][0]["state"], "FULL");
   EXPECT_EQ(remarks_, "cluster: full log directories: 1\n");
-  const ApiResponse response = call_api({broker_.address().to_string()}, {"GET", "/v1/health", ""});
-  EXPECT_EQ(response.status, 200U) << "the admin port answers with what it found";
-  EXPECT_EQ(Json::parse(response.body), json);
 }
 
 TEST_F(ClusterHealth, TwoLostZones_MeanThatWritesFail) {

@@ -1,7 +1,6 @@
 // Groups get their archived offsets back, but none beyond the end of what was restored.
 #include "fake_broker.h"
 #include "tributary/ops/archive_verbs.h"
-#include "tributary/ops/output_capture.h"
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/all.h"
 #include "tributary/wire/record_batch.h"
@@ -128,13 +127,12 @@ class GroupRestore : public testing::Test {
 
 TEST_F(GroupRestore, OffsetBeyondTheRestoredEnd_BecomesTheEnd) {
   Session session;
-  OutputCapture capture;
   open_session(session, broker_);
   GroupRestoreOptions options;
   options.cluster = "lost";
-  const Status done = group_restore(session, options);
+  const auto done = group_restore(session, options);
   ASSERT_TRUE(done) << done.error().message;
-  EXPECT_FALSE(session.report.failed()) << remarks_of(session);
+  EXPECT_FALSE(session.report.failed()) << test::remarks_of(session);
   EXPECT_EQ(committed_[0], 30);
   EXPECT_EQ(committed_[1], 40);
 }

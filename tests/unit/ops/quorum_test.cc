@@ -1,7 +1,6 @@
 #include "tributary/ops/quorum_verbs.h"
 
 #include "fake_broker.h"
-#include "tributary/ops/output_capture.h"
 #include "tributary/wire/messages/describe_quorum.h"
 
 namespace tributary::ops {
@@ -28,19 +27,19 @@ class QuorumWithoutLeader : public testing::Test {
       return true;
     });
     broker_.start();
-    session_.out.set_form(Output::Form::kJson);
     open_session(session_, broker_);
   }
 
   test::FakeBroker broker_;
   Session session_;
-  OutputCapture capture_;
 };
 
 TEST_F(QuorumWithoutLeader, Describe_ShowsWhoIsMissing) {
-  ASSERT_TRUE(quorum_describe(session_, {}));
-  EXPECT_TRUE(remarks_of(session_).starts_with("there is no active controller")) << remarks_of(session_);
-  const Json quorum = Json::parse(capture_.data);
+  const auto described = quorum_describe(session_, {});
+  ASSERT_TRUE(described);
+  EXPECT_TRUE(test::remarks_of(session_).starts_with("there is no active controller"))
+      << test::remarks_of(session_);
+  const Json quorum = to_json(*described);
   EXPECT_EQ(quorum["leader"], nullptr);
   ASSERT_EQ(quorum["nodes"].size(), 3U);
   EXPECT_EQ(quorum["nodes"][0]["end_offset"], 7);
@@ -50,7 +49,7 @@ TEST_F(QuorumWithoutLeader, Describe_ShowsWhoIsMissing) {
 }
 
 TEST_F(QuorumWithoutLeader, Changes_AreNotTried) {
-  const Status removed = quorum_remove(session_, {.node = 3, .directory_id = ""});
+  const auto removed = quorum_remove(session_, {.node = 3, .directory_id = ""});
   ASSERT_FALSE(removed);
   EXPECT_EQ(removed.error().message, "there is no active controller; see: tributary quorum describe");
   EXPECT_FALSE(quorum_add(session_, {.node = 4, .address = "127.0.0.1:9093"}));

@@ -3,7 +3,6 @@
 
 #include "fake_broker.h"
 #include "tributary/ops/link_verbs.h"
-#include "tributary/ops/output_capture.h"
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/fetch.h"
 #include "tributary/wire/messages/list_offsets.h"
@@ -72,7 +71,6 @@ class Replay : public testing::Test {
   std::string remarks(const std::string& from, const std::string& filter = "") {
     broker_.start();
     Session session;
-    OutputCapture capture;
     open_session(session, broker_);
     ReplayOptions options;
     options.topic = "t";
@@ -80,19 +78,21 @@ class Replay : public testing::Test {
     options.from = from;
     options.filter = filter;
     options.dry_run = true;
-    const Status done = replay(session, options);
+    const auto done = replay(session, options);
     EXPECT_TRUE(done) << done.error().message;
-    shown_ = capture.data;
-    if (options.from.empty()) return remarks_of(session);
-    EXPECT_THAT(remarks_of(session),
+    for (const ReplayPart& part : done.value().value().parts)
+      parts_ += fmt::format("{} from {} to {}: {}", part.partition, part.start, part.end,
+                            part.matching.value_or(0));
+    if (options.from.empty()) return test::remarks_of(session);
+    EXPECT_THAT(test::remarks_of(session),
                 testing::StartsWith("the span is from 2026-12-20T10:00:00.000Z (UTC) to "));
-    return remarks_of(session).substr(remarks_of(session).find('\n') + 1);
+    return test::remarks_of(session).substr(test::remarks_of(session).find('\n') + 1);
   }
 
   std::map<Offset, std::vector<uint8_t>> batches_;  // by the offset behind them
   Offset last_stable_ = 101, readable_from_ = 0;
   wire::ErrorCode error_{};  // of the next fetch that is in range
-  std::string shown_;
+  std::string parts_;        // with their matching records
   test::FakeBroker broker_;
   Offset found_ = 20;  // the first record from kFrom on
   std::atomic<bool> has_asked_the_archive_ = false;
@@ -121,7 +121,7 @@ TEST_F(Replay, Filter_CountsCommittedRecordsOfTheSpan) {
   put(98, {R"({"a": 1})", R"({"a": 1})", R"({"a": 1})"});
   EXPECT_EQ(remarks("2026-12-20T10:00:00Z", R"(json("/a") == 1)"),
             "records that do not match because their value is not JSON: 1\n");
-  EXPECT_THAT(shown_, testing::ContainsRegex("MATCHING\n +0 +51 +100 +49 +3\n"));
+  EXPECT_EQ(parts_, "0 from 51 to 100: 3");
 }
 
 TEST_F(Replay, Filter_CountsOnBehindAGapAndAnErrorThatPasses) {
@@ -129,7 +129,7 @@ TEST_F(Replay, Filter_CountsOnBehindAGapAndAnErrorThatPasses) {
   readable_from_ = 98;
   error_ = wire::ErrorCode::kNotLeaderOrFollower;
   EXPECT_EQ(remarks("", R"(value == "a")"), "");
-  EXPECT_THAT(shown_, testing::ContainsRegex("MATCHING\n +0 +50 +100 +50 +1\n"));
+  EXPECT_EQ(parts_, "0 from 50 to 100: 1");
 }
 
 TEST_F(Replay, Filter_CountsUpToAnOpenTransaction) {
@@ -137,7 +137,7 @@ TEST_F(Replay, Filter_CountsUpToAnOpenTransaction) {
   last_stable_ = 52;
   EXPECT_EQ(remarks("", R"(value == "a")"),
             "partition 0 is counted up to offset 52, where an open transaction begins\n");
-  EXPECT_THAT(shown_, testing::ContainsRegex("MATCHING\n +0 +50 +100 +50 +1\n"));
+  EXPECT_EQ(parts_, "0 from 50 to 100: 1");
 }
 
 }  // namespace

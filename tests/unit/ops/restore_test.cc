@@ -1,7 +1,6 @@
 // A dry run tells what would come back, up to when, and what else has the name.
 #include "fake_broker.h"
 #include "tributary/ops/archive_verbs.h"
-#include "tributary/ops/output_capture.h"
 #include "tributary/wire/messages/create_topics.h"
 #include "tributary/wire/messages/describe_configs.h"
 #include "tributary/wire/messages/incremental_alter_configs.h"
@@ -66,15 +65,13 @@ class RestoreDryRun : public testing::Test {
   Json run(RestoreOptions options) {
     broker_.start();
     Session session;
-    session.out.set_form(Output::Form::kJson);
     options.cluster = "lost";
     options.dry_run = true;
-    OutputCapture capture;
     open_session(session, broker_);
-    const Status done = restore(session, options);
+    const auto done = restore(session, options);
     EXPECT_TRUE(done) << done.error().message;
-    remarks_ = remarks_of(session);
-    return Json::parse(capture.data).at(0);
+    remarks_ = test::remarks_of(session);
+    return to_json(done.value().at(0));
   }
 
   std::string_view topics_ = kTopics, topic_ = kTopic;

@@ -3,11 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include <filesystem>
-
 #include "fake_broker.h"
-#include "tributary/ops/output_capture.h"
-#include "tributary/ops/text_file.h"
 #include "tributary/wire/messages/alter_client_quotas.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/describe_client_quotas.h"
@@ -61,9 +57,12 @@ class RestoredUsers : public testing::Test {
       return response;
     });
     broker_.start();
-    options_.acl_file = fmt::format("{}/acls-{}.json", testing::TempDir(), ::getpid());
+    options_.acl_file = "acls.json";
+    options_.save_file = [this](const std::string& path, const std::string& text) -> Status {
+      if (files_.try_emplace(path, text).first->second != text) return fail(Errc::kIo, "File exists");
+      return {};
+    };
   }
-  void TearDown() override { std::filesystem::remove(options_.acl_file); }
 
   void note(std::string change) {
     const std::lock_guard lock(mutex_);
@@ -76,14 +75,14 @@ class RestoredUsers : public testing::Test {
   // Returns whether all of it has worked.
   bool run(const Json& items = read_json<Json>(kArchivedItems)) {
     Session session;
-    const OutputCapture capture;
     open_session(session, broker_);
     const Status done = restore_users(session, options_, "lost", items);
-    remarks_ = remarks_of(session);
+    remarks_ = test::remarks_of(session);
     return done && !session.report.failed();
   }
 
   RestoreOptions options_;
+  std::map<std::string, std::string> files_;
   std::string remarks_;
   std::mutex mutex_;
   std::vector<std::string> changes_;
@@ -93,7 +92,7 @@ class RestoredUsers : public testing::Test {
 TEST_F(RestoredUsers, WhatThisClusterLacks_IsAdded) {
   ASSERT_TRUE(run()) << remarks_;
   EXPECT_THAT(changes(), ElementsAre("anna 1", "anna 2", "default has 2 limits"));
-  EXPECT_THAT(read_text_file(options_.acl_file).value_or(""), HasSubstr("User:anna"));
+  EXPECT_THAT(files_["acls.json"], HasSubstr("User:anna"));
 }
 
 TEST_F(RestoredUsers, DryRun_ChangesNothing) {
@@ -101,7 +100,7 @@ TEST_F(RestoredUsers, DryRun_ChangesNothing) {
   ASSERT_TRUE(run()) << remarks_;
   EXPECT_THAT(remarks_, HasSubstr("would restore 2 credentials of users and 1 quotas"));
   EXPECT_TRUE(changes().empty());
-  EXPECT_FALSE(std::filesystem::exists(options_.acl_file));
+  EXPECT_TRUE(files_.empty());
 }
 
 TEST_F(RestoredUsers, DamagedQuota_IsReported) {
@@ -114,7 +113,7 @@ TEST_F(RestoredUsers, FileWithOtherRules_Stays) {
   EXPECT_TRUE(run()) << remarks_;
   EXPECT_FALSE(run(read_json<Json>(R"([{"type": "acl", "principal": "User:bert"}])")));
   EXPECT_THAT(remarks_, HasSubstr("cannot save the access rules: File exists"));
-  EXPECT_THAT(read_text_file(options_.acl_file).value_or(""), HasSubstr("User:anna"));
+  EXPECT_THAT(files_["acls.json"], HasSubstr("User:anna"));
 }
 
 }  // namespace

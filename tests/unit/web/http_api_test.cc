@@ -1,6 +1,6 @@
 #include "tributary/web/http_api.h"
 
-#include "tributary/ops/output.h"
+#include "fake_node.h"
 #include "tributary/wire/messages/describe_quorum.h"
 #include "tributary/wire/messages/remove_raft_voter.h"
 #include "unit/ops/fake_broker.h"
@@ -8,12 +8,13 @@
 namespace tributary::web {
 namespace {
 
+using ops::Json;
 using wire::ApiKey;
 
 // Broker 1 leads a quorum of two voters.
-class HttpApi : public testing::Test {
+class ApiOfQuorum : public testing::Test {
  protected:
-  HttpApi() {
+  ApiOfQuorum() {
     broker_.serve(ApiKey::kDescribeQuorum, 0, 2, [](int16_t version, wire::Reader&, wire::Writer& out) {
       wire::DescribeQuorumResponse response;
       auto& log = response.topics.emplace_back().partitions.emplace_back();
@@ -31,21 +32,29 @@ class HttpApi : public testing::Test {
       return true;
     });
     broker_.start();
+    node_.broker = broker_.address();
   }
 
   // Returns the status, and the body or its error.
   std::pair<unsigned, Json> call(const std::string& method, const std::string& path,
                                  const std::string& body = "") const {
-    const ApiResponse response = call_api({broker_.address().to_string()}, {method, path, body});
+    const size_t mark = std::min(path.find('?'), path.size());
+    admin::HttpRequest request{path.substr(0, mark), path.substr(std::min(mark + 1, path.size())), body,
+                               method};
+    request.caller = caller_;
+    const admin::HttpResponse response = api_.answer(request);
     Json json = Json::parse(response.body);
     return {response.status, json.is_object() && json.contains("error") ? json["error"] : json};
   }
 
   wire::ErrorCode removal_ = wire::ErrorCode::kNone;
-  test::FakeBroker broker_;
+  ops::test::FakeBroker broker_;
+  FakeNode node_;
+  HttpApi api_{node_};
+  admin::Caller caller_{"anna", true, true, true, true};
 };
 
-TEST_F(HttpApi, Command_ReturnsItsJson) {
+TEST_F(ApiOfQuorum, Command_ReturnsItsJson) {
   const auto [status, quorum] = call("GET", "/v1/quorum");
   EXPECT_EQ(status, 200U);
   EXPECT_EQ(quorum["leader"], 1);
@@ -54,14 +63,14 @@ TEST_F(HttpApi, Command_ReturnsItsJson) {
             std::pair(200U, Json::parse(R"([{"id": 2, "error": null, "message": null}])")));
 }
 
-TEST_F(HttpApi, Refusal_OfTheCluster_IsAnError) {
+TEST_F(ApiOfQuorum, Refusal_OfTheCluster_IsAnError) {
   removal_ = wire::ErrorCode::kVoterNotFound;
   const auto [status, error] = call("DELETE", "/v1/quorum/voters/2");
   EXPECT_EQ(status, 400U);
   EXPECT_TRUE(error.get<std::string>().starts_with("node 2: VOTER_NOT_FOUND")) << error;
 }
 
-TEST_F(HttpApi, WrongRequests_SayWhatIsWrong) {
+TEST_F(ApiOfQuorum, WrongRequests_SayWhatIsWrong) {
   struct Wrong {
     const char *method, *path, *body;
     unsigned status;
@@ -78,21 +87,75 @@ TEST_F(HttpApi, WrongRequests_SayWhatIsWrong) {
            {"POST", "/v1/brokers/3/replace", R"({"successor": 4294967300})", 400, "successor: wrong type"},
            {"POST", "/v1/brokers/3/drain", R"({"wait": true})", 400, "unknown option 'wait'"},
            {"POST", "/v1/topics/reassign", "[]", 400, "expected a JSON object"},
-           {"POST", "/v1/topics/reassign", R"({"all": "yes"})", 400, "all: wrong type"}}) {
+           {"POST", "/v1/topics/reassign", R"({"all": "yes"})", 400, "all: wrong type"},
+           {"GET", "/v1/topics?limit=1001", "", 400, "limit: expected a number from 1 to 1000"},
+           {"GET", "/v1/topics?limt=5", "", 400, "unknown option 'limt'; did you mean 'limit'?"},
+           {"GET", "/v1/topics?sort=age", "", 400, "sort: expected name or partitions or size"},
+           {"DELETE", "/v1/topics/t?dry_run=true", R"({"dry_run": false})", 400,
+            "dry_run is in the query and in the body"},
+           {"DELETE", "/v1/topics/t?dryrun=true", "", 400,
+            "unknown option 'dryrun'; did you mean 'dry_run'?"},
+           {"DELETE", "/v1/topics/t", R"({"dry_run": null})", 400, "dry_run: wrong type"},
+           {"DELETE", "/v1/quorum/voters/2?dryrun=true", "", 400,
+            "unknown option 'dryrun'; did you mean 'dry_run'?"},
+           {"POST", "/v1/topics/t/records", R"({"value_base64": "%"})", 400,
+            "value_base64 is not valid base64"}}) {
     EXPECT_EQ(call(wrong.method, wrong.path, wrong.body), std::pair(wrong.status, Json(wrong.error)));
   }
 }
 
+TEST_F(ApiOfQuorum, Report_NamesTheCommand) {
+  const auto [status, report] = call("DELETE", "/v1/quorum/voters/2?report=true");
+  EXPECT_EQ(status, 200U);
+  EXPECT_EQ(report["command"], "tributary quorum remove 2");
+  EXPECT_EQ(report["result"][0]["id"], 2);
+}
+
+TEST_F(ApiOfQuorum, DryRun_FailsAsTheChangeWouldAndSendsNothing) {
+  const auto [status, error] = call("DELETE", "/v1/quorum/voters/2", R"({"dry_run": true})");
+  EXPECT_EQ(status, 400U);
+  EXPECT_TRUE(error.get<std::string>().starts_with("node 2: UNSUPPORTED_VERSION")) << error;
+  EXPECT_EQ(broker_.requests(ApiKey::kRemoveRaftVoter), 0);
+}
+
+TEST_F(ApiOfQuorum, ClusterThatIsNotHealthy_IsAnAnswer) {
+  const auto [status, health] = call("GET", "/v1/health");
+  EXPECT_EQ(status, 200U) << health;
+  EXPECT_EQ(health["healthy"], false);
+}
+
+TEST_F(ApiOfQuorum, Records_NeedTheRoleAndTheCallersOwnRight) {
+  const auto statuses = [&] {
+    return std::vector{call("GET", "/v1/topics/t/records").first, call("POST", "/v1/topics/t/search").first,
+                       call("POST", "/v1/topics/t/export").first,
+                       call("GET", "/v1/topics/t/field?partition=0&offset=0").first,
+                       call("POST", "/v1/topics/t/records").first};
+  };
+  node_.rights = {"bert 3 t", "anna 3 other", "anna 4 other"};
+  EXPECT_EQ(statuses(), (std::vector{403U, 403U, 403U, 403U, 403U}));
+  EXPECT_EQ(call("GET", "/v1/topics/-/records?name=t").first, 403U);
+  EXPECT_EQ(broker_.requests(ApiKey::kMetadata), 0)
+      << "a stranger does not even learn whether the topic exists";
+  node_.rights = {"anna 3 t"};
+  EXPECT_EQ(statuses(), (std::vector{404U, 404U, 404U, 404U, 403U}));
+  caller_.may_export = false;
+  EXPECT_EQ(statuses(), (std::vector{404U, 404U, 403U, 403U, 403U}));
+  caller_.may_read_records = false;
+  node_.rights.insert("anna 4 t");
+  EXPECT_EQ(statuses(), (std::vector{403U, 403U, 403U, 403U, 404U}));
+}
+
 // The broker runs the command in its own process.
-TEST_F(HttpApi, NameThatNoRequestCanCarry_IsRefused) {
+TEST_F(ApiOfQuorum, NameThatNoRequestCanCarry_IsRefused) {
   const Json options{{"topics", {std::string(40'000, 'a')}}};
   EXPECT_EQ(call("POST", "/v1/topics/reassign", options.dump()),
             std::pair(400U, Json("a name or value has 40000 bytes, but Kafka's protocol allows 32767")));
 }
 
 TEST(HttpApiAlone, NoBroker_IsUnavailable) {
-  EXPECT_EQ(call_api({""}, {"GET", "/v1/quorum", ""}).status, 503U);
-  EXPECT_EQ(call_api({""}, {"GET", "/v1/nosuch", ""}).status, 404U);
+  const FakeNode node;
+  EXPECT_EQ(HttpApi(node).answer({"/v1/quorum", "", ""}).status, 503U);
+  EXPECT_EQ(HttpApi(node).answer({"/v1/nosuch", "", ""}).status, 404U);
 }
 
 }  // namespace

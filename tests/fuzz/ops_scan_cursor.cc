@@ -1,0 +1,14 @@
+// Any text is the cursor of a search or is refused, and a cursor has only ranges that a scan can read.
+#include "ops/scan_cursor.h"
+#include "tributary/base/assert.h"
+#include "tributary/base/bytes.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  using namespace tributary;
+  const auto cursor = ops::parse_cursor(as_text(ByteView{data, size}));
+  if (!cursor) return 0;
+  for (const ops::ScanRange& range : cursor->ranges)
+    TRIBUTARY_ASSERT(range.partition >= 0 && range.from <= range.until);
+  TRIBUTARY_ASSERT(ops::parse_cursor(to_text(*cursor)) == cursor);
+  return 0;
+}
