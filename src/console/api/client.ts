@@ -99,7 +99,9 @@ async function errorOf({ status, body }: Answer): Promise<ApiError> {
   return new ApiError(detail || `The broker, or a proxy before it, answered with status ${status}.`, status);
 }
 
-const needsLogin = ({ status, message }: ApiError) => status === 401 || (status === 403 && /\brole\b/.test(message));
+const LACKS_ROLE = /^(\S+ lacks the role|this role may not) /;
+
+const needsLogin = ({ status, message }: ApiError) => status === 401 || (status === 403 && LACKS_ROLE.test(message));
 
 /** Sends a request. If it needs a login, asks for one and sends it again. */
 export async function send(call: Call, options: CallOptions = {}): Promise<Answer> {

@@ -78,7 +78,7 @@ export function ElectLeaders({ topic }: { topic?: string }) {
 }
 
 export function CancelMoves({ topic, partition }: { topic?: string; partition?: number }) {
-  const body = { ...scopeOf(topic), partitions: partition === undefined ? undefined : [partition] };
+  const body = { ...scopeOf(topic), partitions: partition?.toString() };
   return (
     <ChangeDialog
       title={topic === undefined ? "Cancel all moves" : `Cancel the move of ${topic}-${partition ?? ""}`}

@@ -41,6 +41,23 @@ function Details({ outcome: { report, error }, isDryRun }: { outcome: Outcome; i
   );
 }
 
+function Done({ outcome, onClose, children }: { outcome: Outcome; onClose: () => void; children: ReactNode }) {
+  return (
+    <>
+      <div className="dialog-body">
+        <Notice tone="good" title="Done" />
+        <Details outcome={outcome} isDryRun={false} />
+        {children}
+      </div>
+      <footer>
+        <Button kind="primary" autoFocus onClick={onClose}>
+          Close
+        </Button>
+      </footer>
+    </>
+  );
+}
+
 interface Props {
   title: string;
   /** The name of the button that makes the change. */
@@ -77,16 +94,9 @@ export function ChangeDialog({ title, verb, call, about, confirm, allowsFailures
     };
     return (
       <Dialog title={title} onClose={finish}>
-        <div className="dialog-body">
-          <Notice tone="good" title="Done" />
-          <Details outcome={applied} isDryRun={false} />
+        <Done outcome={applied} onClose={finish}>
           {after?.(applied.report.result)}
-        </div>
-        <footer>
-          <Button kind="primary" autoFocus onClick={finish}>
-            Close
-          </Button>
-        </footer>
+        </Done>
       </Dialog>
     );
   }

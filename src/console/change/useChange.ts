@@ -24,13 +24,15 @@ export function useChange(call: Call | null) {
   const [busy, setBusy] = useState<"preview" | "apply" | null>(null);
   const [lastPreview, setPreview] = useState<Outcome | null>(null);
   const [applied, setApplied] = useState<Outcome | null>(null);
-  const isRunning = useRef(false);
+  const running = useRef<{ step: "preview" | "apply" } | null>(null);
 
   async function run(step: "preview" | "apply") {
-    if (!call || isRunning.current) return;
-    isRunning.current = true;
+    // A dry run replaces one that is under way, because the form may have changed since.
+    if (!call || (running.current && (step === "apply" || running.current.step === "apply"))) return;
+    const own = (running.current = { step });
     setBusy(step);
     const outcome = await attempt(call, step === "preview");
+    if (running.current !== own) return;
     setPreview(step === "preview" ? outcome : null);
     if (step === "apply") {
       setApplied(outcome);
@@ -39,7 +41,7 @@ export function useChange(call: Call | null) {
       setApplied((last) => (last?.error && isUnanswered(last.error) ? last : null));
     }
     setBusy(null);
-    isRunning.current = false;
+    running.current = null;
   }
 
   const preview = lastPreview?.call === JSON.stringify(call) ? lastPreview : null;

@@ -31,7 +31,7 @@ export function Welcome({ cluster }: { cluster: Cluster }) {
       {broker && (
         <>
           <p>Or connect any Kafka client. In a terminal:</p>
-          <Command>{`echo hello | tributary produce greetings -X ${broker.host}:${broker.port}`}</Command>
+          <Command>{`echo hello | tributary produce greetings --allow-auto-topic-creation -X ${broker.host}:${broker.port}`}</Command>
         </>
       )}
     </section>

@@ -49,6 +49,35 @@ function stepByArrows({ key, target }: KeyboardEvent) {
   return Boolean(next);
 }
 
+function RecordTable({ records, chosen }: { records: KafkaRecord[]; chosen: string }) {
+  return (
+    <table className="records" aria-label="Records">
+      <thead>
+        <tr>
+          <th scope="col" className="minor time">
+            Time (UTC)
+          </th>
+          <th scope="col" className="number minor partition">
+            Partition
+          </th>
+          <th scope="col" className="number offset">
+            Offset
+          </th>
+          <th scope="col" className="key">
+            Key
+          </th>
+          <th scope="col">Value</th>
+        </tr>
+      </thead>
+      <tbody onKeyDown={(event) => stepByArrows(event) && event.preventDefault()}>
+        {records.map((record) => (
+          <RecordRow key={idOf(record)} record={record} isChosen={idOf(record) === chosen} />
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
 function NoRecords({ topic, options, scan }: { topic: string; options: SearchOptions; scan: RunningScan }) {
   if (scan.error) return null;
   if (options.tail)
@@ -104,30 +133,7 @@ export function RecordsPanel({ topic }: { topic: string }) {
         {records.length === 0 ? (
           <NoRecords topic={topic} options={options} scan={scan} />
         ) : (
-          <table className="records" aria-label="Records">
-            <thead>
-              <tr>
-                <th scope="col" className="minor time">
-                  Time (UTC)
-                </th>
-                <th scope="col" className="number minor partition">
-                  Partition
-                </th>
-                <th scope="col" className="number offset">
-                  Offset
-                </th>
-                <th scope="col" className="key">
-                  Key
-                </th>
-                <th scope="col">Value</th>
-              </tr>
-            </thead>
-            <tbody onKeyDown={(event) => stepByArrows(event) && event.preventDefault()}>
-              {records.map((record) => (
-                <RecordRow key={idOf(record)} record={record} isChosen={idOf(record) === chosen} />
-              ))}
-            </tbody>
-          </table>
+          <RecordTable records={records} chosen={chosen} />
         )}
         {records.length > 0 && (
           <div className="pager">

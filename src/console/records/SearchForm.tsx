@@ -2,7 +2,7 @@ import { useState } from "react";
 import { setParams, useParam, useRoute } from "../app/route";
 import { splitList } from "../text/format";
 import { Button } from "../ui/Button";
-import { Check, Form, Segments, TextField } from "../ui/fields";
+import { Check, Choices, Form, Segments, TextField } from "../ui/fields";
 import { useDraft } from "../ui/hooks";
 import { Icon } from "../ui/Icon";
 import { Notice } from "../ui/Notice";
@@ -39,6 +39,47 @@ const RECIPES = [
   "sample(100)",
 ];
 
+const ORDERS: Choices<string> = [
+  ["newest", "Newest"],
+  ["oldest", "Oldest"],
+  ["live", "Live"],
+];
+
+interface FilterProps {
+  value: string;
+  onChange: (filter: string) => void;
+}
+
+function FilterBox({ value, onChange }: FilterProps) {
+  return (
+    <div className="search">
+      <Icon name="search" />
+      <input
+        className="mono"
+        aria-label="Filter"
+        placeholder={FILTER_EXAMPLE}
+        spellCheck={false}
+        autoComplete="off"
+        autoCapitalize="off"
+        value={value}
+        onChange={(event) => onChange(event.target.value)}
+      />
+    </div>
+  );
+}
+
+function Recipes({ value, onChange }: FilterProps) {
+  return (
+    <div className="recipes" role="group" aria-label="Examples of filters">
+      {RECIPES.map((recipe) => (
+        <button key={recipe} type="button" onClick={() => onChange(value ? `${value} and ${recipe}` : recipe)}>
+          {recipe}
+        </button>
+      ))}
+    </div>
+  );
+}
+
 export function SearchForm({ onSearch }: { onSearch: () => void }) {
   const order = useParam("order") || "newest";
   const isCommitted = !useParam("uncommitted");
@@ -62,30 +103,9 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
   return (
     <Form className="query" onSubmit={search}>
       <div className="query-line">
-        <div className="search">
-          <Icon name="search" />
-          <input
-            className="mono"
-            aria-label="Filter"
-            placeholder={FILTER_EXAMPLE}
-            spellCheck={false}
-            autoComplete="off"
-            autoCapitalize="off"
-            value={filter}
-            onChange={(event) => setFilter(event.target.value)}
-          />
-        </div>
+        <FilterBox value={filter} onChange={setFilter} />
         <Button type="submit">Search</Button>
-        <Segments
-          label="Order"
-          value={order}
-          onChange={search}
-          choices={[
-            ["newest", "Newest"],
-            ["oldest", "Oldest"],
-            ["live", "Live"],
-          ]}
-        />
+        <Segments label="Order" value={order} onChange={search} choices={ORDERS} />
         <Button kind="quiet" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           Options{narrowed > 0 && <span className="badge tone-info">{narrowed}</span>}
         </Button>
@@ -116,17 +136,7 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
               value={isCommitted}
               onChange={(checked) => setParams({ uncommitted: !checked })}
             />
-            <div className="recipes" role="group" aria-label="Examples of filters">
-              {RECIPES.map((recipe) => (
-                <button
-                  key={recipe}
-                  type="button"
-                  onClick={() => setFilter(filter ? `${filter} and ${recipe}` : recipe)}
-                >
-                  {recipe}
-                </button>
-              ))}
-            </div>
+            <Recipes value={filter} onChange={setFilter} />
           </div>
         </>
       )}

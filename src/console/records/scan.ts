@@ -32,6 +32,8 @@ export interface Unscanned {
   start_offset: Int | null;
   end_offset: Int | null;
   reason: string;
+  /** The next step tries it again, and reports it anew if that fails. */
+  retried: boolean;
 }
 
 interface Step {
@@ -96,7 +98,7 @@ function mergeGroups(known: LetterGroup[], more: LetterGroup[]): LetterGroup[] {
 
 function add(sum: Progress, step: Step, isTail: boolean): Progress {
   const unscanned = new Map(
-    [...sum.unscanned, ...step.unscanned].map((part) => [
+    [...sum.unscanned.filter(({ retried }) => !retried), ...step.unscanned].map((part) => [
       `${part.partition} ${part.start_offset ?? ""} ${part.reason}`,
       part,
     ]),
@@ -159,7 +161,7 @@ export class Scan {
 
   stop = (): void => {
     this.controller.abort();
-    this.update({ isRunning: false });
+    this.update({ isRunning: false, stopped: "time" });
   };
 
   private update(change: Partial<Progress>): void {

@@ -7,7 +7,7 @@ export function Command({ children }: { children: string }) {
   return (
     <div className="command">
       <code>
-        <Text>{children}</Text>
+        <Text multiline>{children}</Text>
       </code>
       <CopyButton text={children} label="Copy the command" />
     </div>
