@@ -74,7 +74,7 @@ clean:    ## remove the builds; data stays
 test: build    ## all tests
 	@JOBS=$(JOBS) .ci/unit build/release
 
-lint: tools    ## structure, format, new scripts and, for files that differ from main, clang-tidy
+lint: tools    ## structure, format, the console, new scripts and, for files that differ from main, clang-tidy
 	@.ci/lint
 
 format: tools    ## lay out all sources
@@ -116,6 +116,10 @@ fault: build java    ## faults of real processes and networks under load; SECOND
 	@tests/fault/run $(SECURE_OPTION) --seconds $(SECONDS_EACH) --controllers kafka
 
 ## Test with real processes
+
+console: programs    ## the web console in Chromium, against real brokers; TESTS: only those whose names contain this
+	@.ci/install console
+	@tests/console/run $(if $(TESTS),"$(TESTS)")
 
 year: programs java    ## availability under the events of a year, in half an hour; OPTIONS='--sample 1' or --kafka
 	@.ci/install year network
@@ -222,5 +226,5 @@ java:
 
 .PHONY: help run cluster demo platform secure-demo streams-demo archive-demo programs build install package clean test lint format races
 .PHONY: image kubernetes compose charts
-.PHONY: marathon salt asan tsan sim planted fuzz bad-days year
+.PHONY: marathon salt asan tsan sim planted fuzz bad-days console year
 .PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction checks tiered bench tools java

@@ -1,0 +1,92 @@
+import assert from "node:assert/strict";
+import { startCluster } from "../harness/cluster.mjs";
+import { createOrders, order, range, timeText } from "../harness/data.mjs";
+import { checkChange, dialog, field, fill, link, press, region, shows, table } from "../harness/page.mjs";
+import { becomes, eventually } from "../harness/wait.mjs";
+
+const COUNT = 200;
+
+async function createArchived(cluster, topic) {
+  const timeOf = await createOrders(cluster, topic, COUNT);
+  await becomes(async () => (await cluster.json("archive", "status")).topics.find((one) => one.topic === topic).lag, 0);
+  return timeOf;
+}
+
+export async function setUp(stage) {
+  const cluster = await startCluster(stage, await stage.store("orders|lost"));
+  return { cluster, timeOf: await createArchived(cluster, "orders") };
+}
+
+const valuesIfAny = async (cluster, topic) => ((await cluster.topics()).includes(topic) ? cluster.values(topic) : null);
+
+async function drag(page, fromShare, toShare) {
+  const chart = page.getByRole("img", { name: "Records over time" });
+  await eventually(async () => assert((await chart.boundingBox()).width > 0));
+  const { x, y, width } = await chart.boundingBox();
+  await page.mouse.move(x + fromShare * width, y + 50);
+  await page.mouse.down();
+  await page.mouse.move(x + toShare * width, y + 50, { steps: 4 });
+  await page.mouse.up();
+}
+
+async function spanOf(page) {
+  const texts = await Promise.all(["From (UTC)", "To (UTC)"].map((name) => field(page, name).inputValue()));
+  return texts.map((text) => Date.parse(`${text}Z`));
+}
+
+export const tests = {
+  async "drags a span, filters it, counts it and replays it"({ cluster, open, timeOf }) {
+    await cluster.createTopic("again");
+    const page = await open(cluster.url("archive"));
+    await link(table(page, "Archived topics"), "orders").click();
+    await shows(region(page, "Timeline"), "In the archive", "On disk");
+    await drag(page, 0.25, 0.75);
+    const [from, to] = await spanOf(page);
+    const inSpan = range(0, COUNT).filter((n) => timeOf(n) >= from && timeOf(n) < to);
+    assert(Math.abs(inSpan[0] - 50) < 5 && Math.abs(inSpan.length - 100) < 5, `the span has the orders ${inSpan}`);
+    await press(page, "Count");
+    await shows(region(page, "Chosen span"), "Done", `${inSpan.length} records match`);
+
+    const german = inSpan.filter((n) => n % 10 === 0);
+    await fill(page, { Filter: 'json("/country") == "DE"' });
+    await page.reload();
+    await press(page, "Count");
+    await shows(region(page, "Chosen span"), "Done", `${german.length} records match`);
+    await press(page, "Replay");
+    await fill(dialog(page), { "Into the topic": "again" });
+    await checkChange(page, cluster, {
+      verb: "Replay",
+      look: () => cluster.values("again"),
+      after: german.map(order),
+      async undo() {
+        await becomes(async () => (await cluster.json("link", "list")).map(({ lag }) => lag), [0]);
+        await cluster.deleteRecords("again");
+      },
+    });
+  },
+
+  async "moves the ends of the span by keys"({ cluster, open, timeOf }) {
+    const page = await open(cluster.url("topics/orders/timeline"));
+    await page.getByRole("slider", { name: "Start of the span" }).press("PageUp");
+    await page.getByRole("slider", { name: "End of the span" }).press("ArrowLeft");
+    const [from, to] = await spanOf(page);
+    assert(timeOf(15) < from && from < timeOf(25), timeText(from));
+    assert(timeOf(COUNT - 6) < to && to < timeOf(COUNT - 1), timeText(to));
+  },
+
+  async "restores a deleted topic"({ cluster, open }) {
+    await createArchived(cluster, "lost");
+    await cluster.tool("topic", "delete", "lost");
+    const page = await open(cluster.url("archive"));
+    await link(table(page, "Other topics in the store"), "lost").click();
+    await shows(region(page, "Chosen span"), "The topic is deleted");
+    await press(page, "Restore");
+    await fill(dialog(page), { "Name of the new topic": "found" });
+    await checkChange(page, cluster, {
+      verb: "Restore",
+      look: () => valuesIfAny(cluster, "found"),
+      after: range(0, COUNT).map(order),
+      undo: () => cluster.tool("topic", "delete", "found"),
+    });
+  },
+};

@@ -1,0 +1,98 @@
+import assert from "node:assert/strict";
+import { startCluster } from "../harness/cluster.mjs";
+import { range } from "../harness/data.mjs";
+import { checkChange, column, dialog, field, fill, link, press, region, row, shows, table } from "../harness/page.mjs";
+import { becomes, eventually } from "../harness/wait.mjs";
+
+export async function setUp(stage) {
+  const cluster = await startCluster(stage, {}, 3);
+  await cluster.createTopic("orders", "-p", 3);
+  return { cluster };
+}
+
+const brokerOf = async (cluster, id) => (await cluster.json("broker", "list")).find((one) => one.id === id);
+
+export const tests = {
+  async "the overview has health, load, racks and the quorum"({ cluster, open }) {
+    const page = await open(cluster.url());
+    await shows(region(page, "Health"), "The cluster is healthy", "All 3 brokers run");
+    await shows(page.getByRole("main"), "1 topic", "3 partitions");
+    await shows(region(page, "Racks"), /RACK1.*Broker 1.*RACK2.*Broker 2.*RACK3.*Broker 3/, "1 rack to spare");
+    const { leader } = await cluster.json("quorum", "describe");
+    await shows(row(table(page, "Nodes of the quorum"), "Leader"), new RegExp(`^${leader}`));
+    await eventually(async () => {
+      await cluster.produce("orders", range(0, 100));
+      assert.match(await region(page, "Throughput").textContent(), /In\s*[1-9][\d.]* k?B\/s/);
+      assert.match(await region(page, "Produce latency").textContent(), /p99\s*[\d.]+ m?s/);
+    });
+    await region(page, "Racks").getByRole("link", { name: "Broker 2" }).click();
+    await press(page, "Check now");
+    await shows(region(page, "Can it stop?"), "Yes, broker 2 can stop");
+  },
+
+  async "drains and undrains a broker"({ cluster, open }) {
+    const page = await open(cluster.url("brokers"));
+    await link(page, "Broker 3").click();
+    for (const [verb, after, opposite] of [
+      ["Drain", "DRAINED", "undrain"],
+      ["Undrain", "RUNNING", "drain"],
+    ]) {
+      await press(page, verb);
+      await checkChange(page, cluster, {
+        verb,
+        look: async () => (await brokerOf(cluster, 3)).state,
+        after,
+        then: () =>
+          page
+            .getByRole("main")
+            .getByText(new RegExp(`^${after}$`, "i"))
+            .waitFor(),
+        undo: () => cluster.tool("broker", opposite, 3),
+      });
+    }
+  },
+
+  async "changes a setting of all brokers"({ cluster, open }) {
+    const page = await open(cluster.url("brokers/defaults"));
+    await press(page, "Set a value");
+    await fill(dialog(page), { Name: "message.max.bytes", Value: 2_000_000 });
+    await checkChange(page, cluster, {
+      verb: "Change setting",
+      look: async () => (await cluster.json("config", "get", "--broker", 2, "message.max.bytes"))[0].configs[0].value,
+      after: "2000000",
+      then: () => shows(row(page, "message.max.bytes"), "2000000", "All brokers"),
+      undo: () => cluster.tool("config", "unset", "--broker-defaults", "message.max.bytes"),
+    });
+  },
+
+  async "moves replicas, shows their progress, and cancels the move"({ cluster, open }) {
+    const throttles = ["leader", "follower"].flatMap((side) => ["-c", `${side}.replication.throttled.replicas=*`]);
+    const rates = ["leader", "follower"].map((side) => `${side}.replication.throttled.rate=1000`);
+    await cluster.tool("config", "set", "--broker-defaults", ...rates);
+    await cluster.createTopic("heavy", "-p", 1, "-r", 1, "-c", "min.insync.replicas=1", ...throttles);
+    await cluster.produce("heavy", Array(100).fill("x".repeat(100_000)));
+    const look = async () => (await cluster.json("topic", "moves")).map(({ topic, to }) => [topic, to.length]);
+
+    const page = await open(cluster.url("topics/heavy/partitions"));
+    await press(page, "Reassign replicas");
+    await field(dialog(page), "Replicas").fill("2");
+    await checkChange(page, cluster, {
+      verb: "Reassign",
+      says: ["heavy"],
+      look,
+      after: [["heavy", 2]],
+      undo: () => cluster.tool("topic", "cancel-moves", "heavy"),
+    });
+    await link(page, "Brokers").click();
+    await page.getByRole("progressbar", { name: "Move of heavy-0" }).waitFor();
+    await becomes(async () => /of 10 MB$/.test(await column(table(page, "Moves"), "Progress")), true);
+    await press(page, "Cancel the move of heavy-0");
+    await checkChange(page, cluster, {
+      verb: "Cancel moves",
+      look,
+      after: [],
+      then: () => shows(region(page, "Moves"), "No replica is moving"),
+      undo: () => cluster.tool("topic", "reassign", "heavy", "--replicas", 2),
+    });
+  },
+};

@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import { startCluster } from "../harness/cluster.mjs";
+import { apply, dialog, field, fill, link, listed, press, preview, progress } from "../harness/page.mjs";
+import { region, row, shows } from "../harness/page.mjs";
+import { becomes } from "../harness/wait.mjs";
+
+export const setUp = async () => ({});
+
+export const tests = {
+  async "another broker dies under an open page"({ stage, open, allowStatus }) {
+    allowStatus(503, /\/v1\//);
+    const cluster = await startCluster(stage, {}, 3);
+    await cluster.createTopic("orders", "-p", 3);
+    await cluster.createTopic("single", "-p", 3, "-r", 1, "-c", "min.insync.replicas=1");
+    for (const partition of [0, 1, 2]) await cluster.produce("single", [`in ${partition}`], "-p", partition);
+    const lost = (await cluster.partitions("single")).find(({ leader }) => leader === 3).partition;
+    const page = await open(cluster.url());
+    await shows(region(page, "Health"), "The cluster is healthy");
+
+    cluster.kill(3);
+    await shows(region(page, "Health"), "The cluster is not healthy", "2 of 3 brokers run", "without a leader");
+    await shows(region(page, "Racks").getByRole("link", { name: "Broker 3" }), "Offline");
+    await link(region(page, "Health"), "single").click();
+    await shows(row(page, "Leaderless"), "3 offline");
+    await link(page, "Records").click();
+    await shows(region(page, "Records"), "Not scanned", `Partition ${lost}`);
+    await becomes(async () => (await listed(page, "Value")).length, 2);
+    await shows(progress(page), "The rest cannot be read now");
+
+    await cluster.resume(3);
+    await cluster.waitUntilHealthy();
+    await press(page, "Go on");
+    await becomes(async () => (await listed(page, "Value")).length, 3);
+    await progress(page).getByText("Done", { exact: true }).waitFor();
+  },
+
+  async "the serving broker dies under open pages"({ stage, open, allowStatus, allowLostConnections }) {
+    allowLostConnections();
+    allowStatus(503, /\/v1\//);
+    const cluster = await startCluster(stage);
+    await cluster.createTopic("orders");
+    const tail = await open(cluster.url("topics/orders/records?order=live"));
+    await shows(progress(tail), "Live", /just now|ago/);
+    const page = await open(cluster.url("topics"));
+    await shows(row(page, "orders"), "In sync");
+    await press(page, "Create topic");
+    await fill(dialog(page), { Name: "typed", Settings: "retention.ms=1000000" });
+    await preview(page);
+
+    cluster.kill(1);
+    await shows(region(page, "Topics"), "This is the last known state", "does not answer", "orders");
+    await shows(progress(tail), "Trying again");
+    await press(dialog(page), "Create topic");
+    await shows(dialog(page).getByRole("alert"), "The change may have taken effect");
+    assert.equal(await field(dialog(page), "Settings").inputValue(), "retention.ms=1000000");
+
+    await cluster.resume(1);
+    await cluster.waitUntilHealthy();
+    await preview(page);
+    await apply(page, "Create topic");
+    assert((await cluster.topics()).includes("typed"));
+    await cluster.produce("orders", ["after the crash"]);
+    await becomes(() => listed(tail, "Value"), ["after the crash"]);
+  },
+};

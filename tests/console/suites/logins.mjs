@@ -1,0 +1,101 @@
+import assert from "node:assert/strict";
+import { startCluster } from "../harness/cluster.mjs";
+import { RULES } from "../harness/data.mjs";
+import { apply, dialog, field, fill, finish, link, listed, press, preview, row, shows } from "../harness/page.mjs";
+import { becomes } from "../harness/wait.mjs";
+
+export async function setUp(stage) {
+  const users = { "admin.users.view": "vera:viewing", "admin.users.operate": "otto:operating" };
+  const cluster = await startCluster(stage, { ...RULES, ...users });
+  for (const topic of ["public", "secret"]) {
+    await cluster.createTopic(topic);
+    await cluster.produce(topic, [`a ${topic} value`]);
+  }
+  await cluster.tool("acl", "add", "vera", "--operation", "read", "--topic", "public");
+  await cluster.tool("acl", "add", "otto", "--operation", "all", "--topic", "*");
+  return { cluster };
+}
+
+// After one 401, the browser forgets the login that it has sent by itself.
+const AFTER_WRONG_LOGIN = /\/v1\/|icon\.svg/;
+
+const as = (username, password) => ({ httpCredentials: { username, password } });
+
+async function logIn(page, user, password) {
+  await fill(dialog(page, "Log in"), { User: user, Password: password });
+  await press(dialog(page, "Log in"), "Log in");
+}
+
+async function changePassword(cluster, password) {
+  cluster.reload({ "admin.users.operate": `otto:${password}` });
+  const headers = { Authorization: `Basic ${btoa(`otto:${password}`)}` };
+  await becomes(async () => (await fetch(`${cluster.url()}v1/session`, { headers })).status, 200);
+}
+
+export const tests = {
+  async "a viewer reads only the topics that a rule allows"({ cluster, open, allowStatus }) {
+    allowStatus(403, /topics\/secret\/search/);
+    const page = await open(cluster.url("topics/public"), as("vera", "viewing"));
+    await becomes(() => listed(page, "Value"), ["a public value"]);
+    await page.goto(cluster.url("topics/secret"));
+    await shows(page.getByRole("alert"), "User:vera lacks READ on the topic secret", "tributary acl add");
+    assert.doesNotMatch(await page.content(), /a secret value/);
+    assert.equal(await dialog(page).count(), 0);
+    await link(page, "Partitions").click();
+    await shows(row(page, "1 leads"), "In sync");
+  },
+
+  async "a missing right is no missing login, whatever the topic's name"({ cluster, open, allowStatus }) {
+    allowStatus(403, /topics\/role\/search/);
+    await cluster.createTopic("role");
+    const page = await open(cluster.url("topics/role"), as("vera", "viewing"));
+    await shows(page.getByRole("alert"), "User:vera lacks READ on the topic role");
+    assert.equal(await dialog(page).count(), 0);
+  },
+
+  async "a viewer's change asks for an operator"({ cluster, open, allowStatus }) {
+    allowStatus(403, /v1\/topics\?/);
+    allowStatus(401, AFTER_WRONG_LOGIN);
+    const page = await open(cluster.url("topics"), as("vera", "viewing"));
+    await press(page, "Create topic");
+    await fill(dialog(page), { Name: "wanted" });
+    await press(page, "Preview");
+    await shows(dialog(page, "Log in"), "vera lacks the role operate");
+    await press(dialog(page, "Log in"), "Cancel");
+    await shows(dialog(page).getByRole("alert"), "This is not allowed", "Nothing was changed");
+
+    await press(page, "Preview");
+    await logIn(page, "otto", "a guess");
+    await shows(dialog(page, "Log in").getByRole("alert"), "The user or the password is wrong");
+    await logIn(page, "otto", "operating");
+    await apply(page, "Create topic");
+    assert((await cluster.topics()).includes("wanted"));
+    await shows(page.getByRole("banner"), "otto");
+    const stored = await page.evaluate(() => JSON.stringify([localStorage, sessionStorage, document.cookie]));
+    assert.doesNotMatch(stored, new RegExp(`operating|${btoa("otto:operating")}`));
+  },
+
+  async "a login expires in the middle of a change"({ cluster, open, allowStatus }) {
+    allowStatus(401, AFTER_WRONG_LOGIN);
+    await cluster.createTopic("letters");
+    const page = await open(cluster.url("topics/letters"), as("otto", "operating"));
+    await press(page, "Produce");
+    const form = dialog(page, "Produce a record");
+    await fill(form, { Key: "draft", Value: "a long letter" });
+    await preview(page);
+    const expire = async (route) => {
+      await changePassword(cluster, "renewed");
+      await route.continue();
+    };
+    await page.route(/letters\/records/, expire, { times: 1 });
+    await Promise.all([page.waitForResponse(/letters\/records/), press(page, "Send record")]);
+    await dialog(page, "Log in").waitFor();
+    assert.equal(await field(form, "Value").inputValue(), "a long letter");
+    assert.deepEqual(await cluster.values("letters"), []);
+
+    await logIn(page, "otto", "renewed");
+    await finish(page);
+    assert.deepEqual(await cluster.values("letters"), ["a long letter"]);
+    await becomes(() => listed(page, "Key"), ["draft"]);
+  },
+};

@@ -1,0 +1,87 @@
+import assert from "node:assert/strict";
+import { startCluster } from "../harness/cluster.mjs";
+import { createOrders } from "../harness/data.mjs";
+import { checkChange, column, fill, link, press, region, row, shows, table } from "../harness/page.mjs";
+import { becomes } from "../harness/wait.mjs";
+
+const FILTER = 'json("/country") == "DE"';
+
+export async function setUp(stage) {
+  const [cluster, source] = await Promise.all([startCluster(stage, { region: "centre" }), startCluster(stage)]);
+  await createOrders(source, "orders", 100);
+  const flows = [
+    { name: "all", topics: ["orders"], mode: "mirror", into: "{link}.{topic}" },
+    { name: "german", topics: ["orders"], mode: "gather", into: "german", filter: FILTER },
+  ];
+  const definition = JSON.stringify({ bootstrap: [source.address], flows });
+  await cluster.shell(`printf %s '${definition}' | tributary link create eu --file -`);
+  await becomes(async () => (await cluster.values("german")).length, 10);
+  return { cluster, source };
+}
+
+const stateOf = async (cluster, name) => (await cluster.json("link", "list")).find((one) => one.name === name)?.state;
+const streamOf = (page, name) => region(page, "Sources").getByRole("link").filter({ hasText: name });
+
+export const tests = {
+  async "draws a link, and shows its flows after a click"({ cluster, source, open }) {
+    const page = await open(cluster.url("map"));
+    await shows(region(page, "Sources"), "centre");
+    await shows(streamOf(page, "eu"), "Running");
+    await streamOf(page, "eu").click();
+    await becomes(() => column(table(page, "Flows"), "Flow"), ["all", "german"]);
+    await shows(row(table(page, "Flows"), "german"), "Gather", FILTER);
+    const positions = () => column(table(page, "Partitions of the link"), "Position");
+    await becomes(positions, ["100", "100"]);
+    await source.produce("orders", ["{}"]);
+    await page.reload();
+    await becomes(positions, ["101", "101"]);
+    await link(page, "eu.orders").click();
+    await shows(table(page, "Records"), "key-99");
+  },
+
+  async "pauses and resumes a link"({ cluster, open }) {
+    const page = await open(cluster.url("map?link=eu"));
+    for (const [verb, after, opposite] of [
+      ["Pause", "paused", "resume"],
+      ["Resume", "running", "pause"],
+    ]) {
+      await press(page, verb);
+      await checkChange(page, cluster, {
+        verb,
+        look: () => stateOf(cluster, "eu"),
+        after,
+        then: () => shows(streamOf(page, "eu"), after),
+        undo: () => cluster.tool("link", opposite, "eu"),
+      });
+    }
+  },
+
+  async "deletes a link"({ cluster, source, open, allowStatus }) {
+    allowStatus(404, /v1\/links\/spare/);
+    const options = ["--source", source.address, "--topic", "orders", "--mode", "gather", "--into", "spare"];
+    const create = async () => {
+      await cluster.tool("link", "create", "spare", ...options);
+      await becomes(() => stateOf(cluster, "spare"), "running");
+    };
+    await create();
+    const page = await open(cluster.url("map?link=spare"));
+    await press(page, "Delete");
+    await fill(page, { "Type spare to confirm": "spare" });
+    await checkChange(page, cluster, {
+      verb: "Delete link",
+      look: () => stateOf(cluster, "spare"),
+      after: undefined,
+      then: () => becomes(() => column(table(page, "Links"), "Name"), ["eu"]),
+      undo: create,
+    });
+  },
+
+  async "says why a link is stuck"({ cluster, source, open }) {
+    const page = await open(cluster.url("map?link=eu"));
+    await shows(streamOf(page, "eu"), "Running");
+    source.kill(1);
+    await shows(streamOf(page, "eu"), "Unreachable");
+    await shows(region(page, "Link eu").getByRole("alert"), `127.0.0.1:${source.port}`);
+    assert.equal(await stateOf(cluster, "eu"), "unreachable");
+  },
+};

@@ -1,0 +1,218 @@
+import assert from "node:assert/strict";
+import { startCluster } from "../harness/cluster.mjs";
+import { createOrders, order, range, timeText } from "../harness/data.mjs";
+import { apply, button, checkChange, chosenRecord, dialog, download, field, fill, group } from "../harness/page.mjs";
+import { listed, press, preview, progress, region, shows, table } from "../harness/page.mjs";
+import { becomes } from "../harness/wait.mjs";
+
+export async function setUp(stage) {
+  const cluster = await startCluster(stage);
+  return { cluster, timeOf: await createOrders(cluster, "orders", 300) };
+}
+
+const listsOffsets = (page, offsets) => becomes(async () => (await listed(page, "Offset")).map(Number), offsets);
+
+async function search(page, values) {
+  await fill(page, values);
+  await press(page, "Search");
+}
+
+/** Opens the only record of a new topic. */
+async function openRecord({ cluster, open }, topic, bytes, ...options) {
+  await cluster.createTopic(topic, "-p", 1, "-c", "max.message.bytes=60000000");
+  await cluster.produce(topic, bytes, "-f", "%v", ...options);
+  const page = await open(cluster.url(`topics/${topic}`));
+  await press(page, "Show offset 0 of partition 0");
+  return page;
+}
+
+const contentsOf = async (cluster, topic) =>
+  (await cluster.records(topic)).map((one) => [one.partition, one.key, one.value ?? one.value_base64, one.headers]);
+
+export const tests = {
+  async "lists the newest first, loads more, and turns round"({ cluster, open }) {
+    const page = await open(cluster.url("topics/orders"));
+    await listsOffsets(page, range(250, 300).reverse());
+    assert.equal((await listed(page, "Key"))[0], "key-299");
+    await press(page, "Load more");
+    await listsOffsets(page, range(200, 300).reverse());
+    await press(page, "Oldest");
+    await listsOffsets(page, range(0, 50));
+  },
+
+  async "begins at an offset"({ cluster, open }) {
+    const page = await open(cluster.url("topics/orders"));
+    await press(page, "Options");
+    await search(page, { Partitions: 0, "Begin at offset": 7 });
+    await listsOffsets(page, range(0, 8).reverse());
+    await press(page, "Oldest");
+    await page.reload();
+    await listsOffsets(page, range(7, 57));
+  },
+
+  async "finds a span of time"({ cluster, open, timeOf }) {
+    const page = await open(cluster.url("topics/orders"));
+    await press(page, "Options");
+    await search(page, { "From (UTC)": timeText(timeOf(20)), "To (UTC)": timeText(timeOf(25)) });
+    await listsOffsets(page, range(20, 25).reverse());
+    assert.equal((await listed(page, "Time (UTC)"))[0], `${timeText(timeOf(24))}.000`);
+  },
+
+  async "opens a record by its address, also one that the list lacks"({ cluster, open }) {
+    const page = await open(cluster.url("topics/orders/records?record=0-3"));
+    await shows(group(chosenRecord(page), "Key"), /^key-3$/);
+  },
+
+  async "follows new records, pauses, and misses none"({ cluster, open }) {
+    await cluster.createTopic("live");
+    await cluster.produce("live", ["old"]);
+    const page = await open(cluster.url("topics/live"));
+    await listsOffsets(page, [0]);
+    const hasBegun = page.waitForResponse((answer) => answer.request().postData()?.includes('"tail":true') ?? false);
+    await press(page, "Live");
+    await hasBegun;
+    await shows(region(page, "Records"), "Waiting for records");
+    await cluster.produce("live", ["one", "two"]);
+    await becomes(() => listed(page, "Value"), ["two", "one"]);
+    await press(page, "Stop");
+    await shows(progress(page), "Paused");
+    await cluster.produce("live", ["three"]);
+    await press(page, "Go on");
+    await becomes(() => listed(page, "Value"), ["three", "two", "one"]);
+  },
+
+  async "shows the progress of a search, stops it, and goes on"({ cluster, open }) {
+    const page = await open(cluster.url("topics/orders"));
+    await listsOffsets(page, range(250, 300).reverse());
+    // This makes the search a long one on any machine: its first step ends early, and its second one never arrives.
+    await page.route(/\/search/, (route) => {
+      const body = route.request().postDataJSON();
+      if (!body.cursor) void route.continue({ postData: { ...body, limit: 3 } });
+    });
+    await search(page, { Filter: 'json("/country") == "DE"' });
+    await shows(progress(page), "Searching", "3 matched", /\d+ left/);
+    await progress(page).getByRole("progressbar").waitFor();
+    await Promise.all([page.waitForEvent("requestfailed"), press(page, "Stop")]);
+    await shows(progress(page), "Stopped", /\d+ left/);
+    await listsOffsets(page, [290, 280, 270]);
+    await page.unroute(/\/search/);
+    await press(page, "Go on");
+    await shows(progress(page), "Done", "30 matched", "300 scanned");
+    await listsOffsets(
+      page,
+      range(0, 30).map((n) => 290 - 10 * n),
+    );
+  },
+
+  async "keeps a filter that is wrong or too deep, and says why"({ cluster, open, allowStatus }) {
+    allowStatus(400, /\/search/);
+    const page = await open(cluster.url("topics/orders"));
+    const deep = `${"(".repeat(500)}key exists${")".repeat(500)}`;
+    await search(page, { Filter: deep });
+    await shows(page.getByRole("alert"), "nested too deeply", /column \d+/i);
+    assert.equal(await field(page, "Filter").inputValue(), deep);
+    await search(page, { Filter: 'key == "nobody"' });
+    await shows(region(page, "Records"), "No record matches");
+    assert.equal(await page.getByRole("alert").count(), 0);
+  },
+
+  async "exports all that a search finds"({ cluster, open }) {
+    const page = await open(cluster.url("topics/orders"));
+    await search(page, { Filter: 'json("/n") < 120' });
+    await press(page, "Oldest");
+    await press(page, "Export");
+    const { name, content } = await download(page, () => press(dialog(page), "Export"));
+    await shows(dialog(page), "Saved 120 records");
+    assert.equal(name, "orders.jsonl");
+    assert.equal(content.toString(), await cluster.tool("consume", "orders", "-n", 120, "--output", "json"));
+  },
+
+  async "produces a record"({ cluster, open }) {
+    const [key, value] = ["-it's $HOME", '{"text": "`a` \\ ü"}\nsecond line'];
+    await cluster.createTopic("typed", "-p", 2);
+    const page = await open(cluster.url("topics/typed"));
+    await press(page, "Produce");
+    await press(page, "Add a header");
+    await fill(dialog(page), { Partition: 1, Key: key, Value: value, "Header 1": "trace", "Content 1": "a=b, c" });
+    await checkChange(page, cluster, {
+      verb: "Send record",
+      look: () => contentsOf(cluster, "typed"),
+      after: [[1, key, value, [{ name: "trace", value: "a=b, c" }]]],
+      then: () => becomes(() => listed(page, "Key"), [key]),
+      undo: () => cluster.deleteRecords("typed"),
+    });
+  },
+
+  async "indents JSON, and keeps every digit"(given) {
+    const page = await openRecord(given, "exact", '{"id":9223372036854775807,"parts":[1.10,{}],"ok":true}');
+    assert.match((await listed(page, "Value"))[0], /9223372036854775807/);
+    assert.equal(
+      await group(chosenRecord(page), "Value").innerText(),
+      '{\n  "id": 9223372036854775807,\n  "parts": [\n    1.10,\n    {}\n  ],\n  "ok": true\n}',
+    );
+  },
+
+  async "keeps every digit of a timestamp of 2^63-1"({ cluster, open }) {
+    await cluster.createTopic("future", "-p", 1, "-c", "message.timestamp.after.max.ms=9223372036854775807");
+    await cluster.produce("future", ["9223372036854775807 late"], "-f", "%d %v\\n");
+    const page = await open(cluster.url("topics/future"));
+    await becomes(() => listed(page, "Time (UTC)"), ["9223372036854775807"]);
+  },
+
+  async "shows invalid UTF-8 as hex, and sends the same bytes again"(given) {
+    const { cluster } = given;
+    const bytes = Buffer.from([0xff, 0xfe, 0x00, 0x41, 0xc3, 0x28]);
+    const page = await openRecord(given, "binary", bytes, "-k", "k");
+    await shows(table(page, "Records"), "ff fe 00 41 c3 28");
+    await shows(group(chosenRecord(page), "Value"), "ff fe 00 41 c3 28", "...A.(");
+    await cluster.createTopic("again");
+    await press(page, "Send again");
+    await fill(dialog(page), { Topic: "again" });
+    await checkChange(page, cluster, {
+      verb: "Send record",
+      look: () => contentsOf(cluster, "again"),
+      after: [[0, "k", bytes.toString("base64"), []]],
+      undo: () => cluster.deleteRecords("again"),
+    });
+  },
+
+  async "shows the start of a record of 50 MB, and downloads all of it"(given) {
+    const bytes = Buffer.alloc(50_000_000, `${order(1)},`).fill("[", 0, 1);
+    const page = await openRecord(given, "huge", bytes);
+    await shows(chosenRecord(page), "50 MB", "Only the first");
+    assert((await page.content()).length < 1_000_000);
+    assert(bytes.equals((await download(page, () => press(page, "Download the value"))).content));
+    await press(page, "Send again");
+    await shows(dialog(page).getByRole("alert"), "too large for the console");
+    assert(await button(page, "Send record").isDisabled());
+  },
+
+  async "sends all of a record again whose start it shows"(given) {
+    const value = "long ".repeat(20_000);
+    const page = await openRecord(given, "long", value);
+    await press(page, "Send again");
+    await press(page, "Preview");
+    await apply(page, "Send record");
+    assert.deepEqual(await given.cluster.values("long"), [value, value]);
+  },
+
+  async "keeps what was typed if the body is above its limit"({ cluster, open, allowStatus }) {
+    allowStatus(413, /\/records|\/search/);
+    const page = await open(cluster.url("topics/orders"));
+    await press(page, "Produce");
+    // Each of these takes six bytes in JSON, so they make a body of 18 MB.
+    const value = "\x01".repeat(3_000_000);
+    await fill(dialog(page), { Key: "precious" });
+    await field(dialog(page), "Value").evaluate((area, text) => {
+      area.style.display = "none"; // Chromium needs many seconds to lay out so much text
+      Object.getOwnPropertyDescriptor(HTMLTextAreaElement.prototype, "value").set.call(area, text);
+      area.dispatchEvent(new Event("input", { bubbles: true }));
+    }, value);
+    await press(page, "Preview");
+    await shows(dialog(page).getByRole("alert"), "The request is too large", "Nothing was changed");
+    assert.equal(await field(dialog(page), "Key").inputValue(), "precious");
+    assert.equal(await field(dialog(page), "Value").evaluate((area) => area.value.length), value.length);
+    await field(dialog(page), "Value as").selectOption("Null");
+    await preview(page);
+  },
+};

@@ -1,0 +1,159 @@
+import assert from "node:assert/strict";
+import { startCluster } from "../harness/cluster.mjs";
+import { range } from "../harness/data.mjs";
+import { button, checkChange, column, dialog, field, fill, link, loaded } from "../harness/page.mjs";
+import { press, preview, region, row, shows, table } from "../harness/page.mjs";
+import { becomes } from "../harness/wait.mjs";
+
+export const setUp = async (stage) => ({ cluster: await startCluster(stage) });
+
+async function retentionOf(cluster, topic) {
+  const [{ configs }] = await cluster.json("config", "get", "--topic", topic, "retention.ms");
+  return configs[0].value;
+}
+
+export const tests = {
+  async "creates a topic"({ cluster, open }) {
+    const page = await open(cluster.url("topics"));
+    await press(page, "Create topic");
+    await fill(dialog(page), { Name: "orders", Partitions: 3, Settings: "retention.ms=86400000" });
+    await checkChange(page, cluster, {
+      verb: "Create topic",
+      says: ["orders"],
+      look: async () =>
+        (await cluster.topics()).includes("orders") && [
+          (await cluster.partitions("orders")).length,
+          await retentionOf(cluster, "orders"),
+        ],
+      after: [3, "86400000"],
+      async then() {
+        await shows(page.getByRole("main"), "3 partitions", "This topic has no records");
+        await link(page.getByRole("navigation", { name: "Views" }), "Topics").click();
+        await shows(row(page, "orders"), "In sync");
+      },
+      undo: () => cluster.tool("topic", "delete", "orders"),
+    });
+  },
+
+  async "allows a change only after a dry run of that very change"({ cluster, open, allowStatus }) {
+    allowStatus(400, /v1\/topics\?/);
+    const page = await open(cluster.url("topics"));
+    await press(page, "Create topic");
+    const create = button(dialog(page), "Create topic");
+    await fill(dialog(page), { Name: "fine" });
+    assert(await create.isDisabled());
+    await preview(page);
+    assert(await create.isEnabled());
+    await fill(dialog(page), { Replicas: 5 });
+    assert(await create.isDisabled());
+    await press(page, "Preview");
+    await shows(dialog(page).getByRole("alert"), "The dry run failed", "INVALID_REPLICATION_FACTOR");
+    assert(await create.isDisabled());
+    assert.equal(await field(dialog(page), "Name").inputValue(), "fine");
+  },
+
+  async "previews what is typed now, also while an earlier dry run is under way"({ cluster, open }) {
+    const page = await open(cluster.url("topics"));
+    await page.route(/v1\/topics\?report/, (route) => {
+      if (route.request().postDataJSON()?.name !== "early") void route.continue();
+    });
+    await press(page, "Create topic");
+    await fill(dialog(page), { Name: "early" });
+    await press(page, "Preview");
+    await fill(dialog(page), { Name: "late" });
+    assert.equal(await preview(page), "tributary topic create late");
+  },
+
+  async "sets a setting to 2^63-1, and resets it"({ cluster, open }) {
+    const largest = "9223372036854775807";
+    await cluster.createTopic("kept");
+    const look = () => retentionOf(cluster, "kept");
+    const usual = await look();
+    const page = await open(cluster.url("topics/kept/settings?q=retention.ms"));
+    await press(page, "Edit retention.ms");
+    await fill(dialog(page), { "retention.ms": largest });
+    await checkChange(page, cluster, {
+      verb: "Change setting",
+      look,
+      after: largest,
+      then: () => shows(row(page, largest), "This topic"),
+      undo: () => cluster.tool("config", "unset", "--topic", "kept", "retention.ms"),
+    });
+    await press(page, "Reset retention.ms");
+    await checkChange(page, cluster, {
+      verb: "Reset setting",
+      look,
+      after: usual,
+      undo: () => cluster.tool("config", "set", "--topic", "kept", `retention.ms=${largest}`),
+    });
+  },
+
+  async "adds partitions"({ cluster, open }) {
+    await cluster.createTopic("growing");
+    await cluster.produce("growing", ["a", "b"]);
+    const page = await open(cluster.url("topics/growing/partitions"));
+    await press(page, "Add partitions");
+    await fill(dialog(page), { "Partitions in total": 3 });
+    await checkChange(page, cluster, {
+      verb: "Add partitions",
+      look: async () => (await cluster.partitions("growing")).length,
+      after: 3,
+      async then() {
+        await becomes(() => column(table(page, "Partitions"), "End offset"), ["2", "0", "0"]);
+        await page.goto("about:blank");
+      },
+      async undo() {
+        await cluster.tool("topic", "delete", "growing");
+        await cluster.createTopic("growing");
+      },
+    });
+  },
+
+  async "deletes a topic when its name is typed"({ cluster, open, allowStatus }) {
+    allowStatus(404, /v1\/topics\/doomed/);
+    await cluster.createTopic("doomed");
+    const page = await open(cluster.url("topics/doomed"));
+    await press(page, "Delete");
+    await shows(region(page, "Dry run"), "Nothing has changed yet");
+    assert(await button(page, "Delete topic").isDisabled());
+    await fill(page, { "Type doomed to confirm": "doomed" });
+    await checkChange(page, cluster, {
+      verb: "Delete topic",
+      look: async () => (await cluster.topics()).includes("doomed"),
+      after: false,
+      then: () => loaded(page, "Topics"),
+      undo: () => cluster.createTopic("doomed"),
+    });
+  },
+
+  async "says that a topic does not exist"({ cluster, open, allowStatus }) {
+    allowStatus(404, /topics\/absent\//);
+    const page = await open(cluster.url("topics/absent"));
+    await shows(page.getByRole("main"), "There is no such topic");
+  },
+
+  async "opens a topic that has the name of a route"({ cluster, open }) {
+    await cluster.createTopic("moves");
+    await cluster.produce("moves", ["a step"]);
+    await shows(table(await open(cluster.url("topics/moves")), "Records"), "a step");
+  },
+
+  async "searches, sorts and pages the list, and keeps that in the address"({ cluster, open }) {
+    const names = range(100, 160).map((n) => `many-${n}`);
+    await cluster.tool("topic", "create", ...names, "-p", 1);
+    const page = await open(cluster.url("topics"));
+    const shown = () => column(table(page, "Topics"), "Name");
+    await fill(page, { "Search topics": "MANY" });
+    await becomes(shown, names.slice(0, 50));
+    await press(page, "Next page");
+    await becomes(shown, names.slice(50));
+    await page.reload();
+    await becomes(shown, names.slice(50));
+    await press(page, "Name");
+    await becomes(shown, names.slice(0, 50));
+    await press(page, "Name");
+    await becomes(shown, names.slice(10).reverse());
+    await fill(page, { "Search topics": "none of them" });
+    await shows(region(page, "Topics"), "Nothing matches");
+  },
+};
