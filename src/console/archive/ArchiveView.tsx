@@ -1,4 +1,3 @@
-import { Int } from "../api/json";
 import { useResource } from "../api/resource";
 import { href } from "../app/route";
 import { bytes, capital, integer, largest, seconds, sum, UNKNOWN } from "../text/format";
@@ -10,21 +9,8 @@ import { Panel } from "../ui/Panel";
 import { Stat, Stats } from "../ui/Stats";
 import { Column } from "../ui/Table";
 import { NameLink, View } from "../ui/View";
+import { ArchivedTopic, useArchive } from "./status";
 import { TimelinePanel } from "./TimelinePanel";
-
-interface ArchivedTopic {
-  topic: string;
-  partitions: number;
-  lag: Int | null;
-  lag_bytes: number;
-  lag_seconds: number;
-  hourly_files_until: string | null;
-}
-
-interface ArchiveStatus {
-  topics: ArchivedTopic[];
-  faults: { broker: number; reason: string }[];
-}
 
 const linkTo = (topic: string) => <NameLink to={href(["archive", topic])}>{topic}</NameLink>;
 
@@ -88,15 +74,12 @@ function FormerTopics({ current }: { current: ArchivedTopic[] }) {
   );
 }
 
-const lacksStore = (reason: string) => /no archive|not configured/.test(reason);
-
 export function ArchiveView() {
-  const status = useResource<ArchiveStatus>("v1/archive", 10_000);
+  const { status, lacksStore } = useArchive();
   const listing = useListing();
   const { topics = [], faults = [] } = status.data ?? {};
   const summary = "Records in an object store, beyond the retention and the loss of a cluster.";
-  const reasons = status.error ? [status.error.message] : faults.map(({ reason }) => reason);
-  if (topics.length === 0 && reasons.length > 0 && reasons.every(lacksStore)) {
+  if (lacksStore) {
     return (
       <View title="Archive" summary={summary}>
         <div className="card">

@@ -4,67 +4,119 @@ import { timeTicks } from "../text/time";
 import { useWidth } from "../ui/hooks";
 import { clamp, Range, Span, Timeline } from "./timeline";
 
-const BARS_HEIGHT = 140;
-const AXIS_HEIGHT = 30;
+const AXIS_HEIGHT = 24;
+const BARS_HEIGHT = 170;
+const BARS_END = AXIS_HEIGHT + BARS_HEIGHT;
+const FILES_PITCH = 18;
 const MOST_SPANS = 256;
+const WIDEST_LABEL = 70;
 
 // The upper half of a row is the disk, the lower half the archive. What waits for the archive has its place there.
 const LANES: Record<Span["kind"], number> = { disk: 0, archived: 1, waiting: 1, gap: 1 };
 
-/** Records over time, and below them a row for each partition. `children` lie over both. */
-export function TimelineChart({
-  timeline,
-  whole,
-  children,
-}: {
+interface Scale {
+  whole: Range;
+  width: number;
+  xOf: (time: number) => number;
+}
+
+function Axis({ scale: { whole, width, xOf } }: { scale: Scale }) {
+  return (
+    <>
+      {timeTicks(whole.from, whole.to, width / 90).map(({ value, label }) => (
+        <g key={value}>
+          <line x1={xOf(value)} x2={xOf(value)} y1={4} y2={BARS_END} />
+          {xOf(value) + WIDEST_LABEL < width && (
+            <text x={xOf(value) + 5} y={14} className={label.includes("-") ? "day" : undefined}>
+              {label}
+            </text>
+          )}
+        </g>
+      ))}
+      <line x2={width} y1={BARS_END} y2={BARS_END} />
+    </>
+  );
+}
+
+/** Buckets from before the oldest record on a disk have the colour of the archive. */
+function Buckets({ timeline, most, scale: { xOf } }: { timeline: Timeline; most: number; scale: Scale }) {
+  const onDisk = timeline.partitions.flatMap(({ spans }) => spans.filter(({ kind }) => kind === "disk"));
+  const diskStart = onDisk.reduce((first, { from_time }) => Math.min(first, from_time ?? -Infinity), Infinity);
+  return (
+    <g className="buckets">
+      {timeline.buckets.map(({ from_time, to_time, records }) => {
+        const size = records > 0 ? Math.max(1.5, (records / most) * (BARS_HEIGHT - 6)) : 0;
+        const length = xOf(to_time) - xOf(from_time);
+        return (
+          <rect
+            key={from_time}
+            className={to_time <= diskStart ? "archived" : "disk"}
+            x={xOf(from_time)}
+            y={BARS_END - size}
+            width={length > 3 ? length - 1 : length + 0.5}
+            height={size}
+            rx={length > 3 ? 1 : 0}
+          />
+        );
+      })}
+    </g>
+  );
+}
+
+function Row({ spans, top, lane, scale }: { spans: Span[]; top: number; lane: number; scale: Scale }) {
+  const { whole, width, xOf } = scale;
+  const gapsLast = [...spans].sort((a, b) => Number(a.kind === "gap") - Number(b.kind === "gap"));
+  return (
+    <g>
+      {gapsLast.slice(0, MOST_SPANS).map(({ kind, from_time, to_time }, key) => {
+        const length = Math.max(4, xOf(to_time ?? whole.to) - xOf(from_time ?? whole.from));
+        const x = Math.min(xOf(from_time ?? whole.from), width - length);
+        const y = top + LANES[kind] * (lane + (lane > 2 ? 1 : 0));
+        return <rect key={key} className={kind} x={x} y={y} width={length} height={lane} rx={lane / 2} />;
+      })}
+    </g>
+  );
+}
+
+const Label = ({ y, children }: { y: number; children: ReactNode }) => (
+  <text x="34" y={y} textAnchor="end">
+    {children}
+  </text>
+);
+
+interface Props {
   timeline: Timeline;
   whole: Range;
   children: ReactNode;
-}) {
+}
+
+/** Records over time, and below them a row for each partition. `children` lie over both. */
+export function TimelineChart({ timeline, whole, children }: Props) {
   const [ref, width] = useWidth();
   const { buckets, partitions, hourly_files_until } = timeline;
   const xOf = (time: number) => clamp((time - whole.from) / (whole.to - whole.from), 0, 1) * width;
+  const scale = { whole, width, xOf };
   const most = largest(buckets, ({ records }) => records) || 1;
-  const pitch = clamp(Math.floor(260 / partitions.length), 3, 24);
+  const pitch = clamp(Math.floor(260 / partitions.length), 3, 19);
   const lanes = partitions.some(({ spans }) => spans.some(({ kind }) => kind !== "disk")) ? 2 : 1;
-  const laneHeight = Math.min(8, (pitch * 0.66) / lanes);
-  const rowTop = (row: number) => BARS_HEIGHT + AXIS_HEIGHT + row * pitch;
-  const height = rowTop(partitions.length);
-
-  function bar({ kind, from_time, to_time }: Span, row: number, key: number) {
-    const length = Math.max(4, xOf(to_time ?? whole.to) - xOf(from_time ?? whole.from));
-    const x = Math.min(xOf(from_time ?? whole.from), width - length);
-    const y = rowTop(row) + LANES[kind] * (laneHeight + (pitch > 8 ? 1 : 0));
-    return (
-      <rect
-        key={key}
-        className={kind}
-        x={x}
-        y={y}
-        width={length}
-        height={laneHeight}
-        rx={Math.min(2, laneHeight / 2)}
-      />
-    );
-  }
-
+  const lane = Math.min(4, (pitch * 0.66) / lanes);
+  const rowTop = (row: number) => BARS_END + 16 + row * pitch;
+  const filesTop = rowTop(partitions.length) + 4;
+  const height = filesTop + (hourly_files_until === null ? 0 : FILES_PITCH);
   return (
     <div className="timeline">
       <svg width="44" height={height} aria-hidden="true">
-        <text x="34" y="14" textAnchor="end">
-          {compact(most)}
-        </text>
-        <text x="34" y={BARS_HEIGHT} textAnchor="end">
-          0
-        </text>
+        <Label y={AXIS_HEIGHT + 14}>{compact(most)}</Label>
+        <Label y={BARS_END}>0</Label>
         {partitions.map(
           ({ partition }, row) =>
             row % Math.ceil(14 / pitch) === 0 && (
-              <text key={partition} x="34" y={rowTop(row) + 4 + (laneHeight * lanes) / 2} textAnchor="end">
+              <Label key={partition} y={rowTop(row) + 4 + (lane * lanes) / 2}>
                 P{partition}
-              </text>
+              </Label>
             ),
         )}
+        {hourly_files_until !== null && <Label y={filesTop + 6}>Files</Label>}
       </svg>
       <div ref={ref}>
         <svg
@@ -73,42 +125,15 @@ export function TimelineChart({
           role="img"
           aria-label="Records over time, and where each partition keeps them"
         >
-          {timeTicks(whole.from, whole.to, width / 90).map(({ value, label }) => (
-            <g key={value}>
-              <line x1={xOf(value)} x2={xOf(value)} y2={BARS_HEIGHT + 4} />
-              <text x={xOf(value)} y={BARS_HEIGHT + 18} textAnchor="middle">
-                {label}
-              </text>
-            </g>
-          ))}
-          <line x2={width} y1={BARS_HEIGHT} y2={BARS_HEIGHT} />
-          {buckets.map(({ from_time, to_time, records }) => {
-            const size = records > 0 ? Math.max(1.5, (records / most) * (BARS_HEIGHT - 8)) : 0;
-            const length = Math.max(1, xOf(to_time) - xOf(from_time) - 1);
-            return (
-              <rect
-                key={from_time}
-                className="bucket"
-                x={xOf(from_time)}
-                y={BARS_HEIGHT - size}
-                width={length}
-                height={size}
-                rx="1"
-              />
-            );
-          })}
-          {hourly_files_until !== null && (
-            <rect className="hourly" y={BARS_HEIGHT + 1} width={xOf(hourly_files_until)} height="3" />
-          )}
+          <Axis scale={scale} />
+          <Buckets timeline={timeline} most={most} scale={scale} />
           {width > 0 &&
             partitions.map(({ partition, spans }, row) => (
-              <g key={partition}>
-                {[...spans]
-                  .sort((a, b) => Number(a.kind === "gap") - Number(b.kind === "gap"))
-                  .slice(0, MOST_SPANS)
-                  .map((span, key) => bar(span, row, key))}
-              </g>
+              <Row key={partition} spans={spans} top={rowTop(row)} lane={lane} scale={scale} />
             ))}
+          {hourly_files_until !== null && (
+            <rect className="hourly" y={filesTop} width={xOf(hourly_files_until)} height="4" rx="2" />
+          )}
         </svg>
         {children}
       </div>

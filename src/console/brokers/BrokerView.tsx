@@ -14,6 +14,7 @@ import { Card } from "../ui/Panel";
 import { Stat, Stats } from "../ui/Stats";
 import { View } from "../ui/View";
 import { ChangeBroker, ReplaceBroker } from "./dialogs";
+import { MovesPanel } from "./MovesPanel";
 import { addressOf, BrokerState } from "./parts";
 
 interface Verdict {
@@ -100,6 +101,7 @@ function OneBroker({ id }: { id: number }) {
         <Stat label="Connections" value={integer(load?.connections)} />
         <Stat label="Size" value={bytes(load?.size_bytes)} />
       </Stats>
+      <MovesPanel broker={id} />
       <CanStop id={id} />
       <SettingsPanel path={`v1/brokers/${id}/settings`} owner={`broker ${id}`} ownSource="DYNAMIC_BROKER_CONFIG" />
     </View>

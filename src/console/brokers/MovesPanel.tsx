@@ -53,22 +53,28 @@ const COLUMNS: Column<Move>[] = [
   },
 ];
 
-export function MovesPanel() {
+/** With a broker: only the moves to and from it, and no panel without such a move. */
+export function MovesPanel({ broker }: { broker?: number }) {
   const moves = useResource<Move[]>("v1/topics/moves", 3000);
   const listing = useListing("moves-");
-  const count = moves.data?.length ?? 0;
+  const isOwn = ({ from, to }: Move) => broker === undefined || from.includes(broker) !== to.includes(broker);
+  const count = moves.data?.filter(isOwn).length ?? 0;
+  if (broker !== undefined && count === 0) return null;
   return (
     <Panel
       title="Moves"
       of={moves}
       detail={count > 0 && plural(count, "partition")}
-      tools={count > 0 && <Button onClick={() => openDialog(<CancelMoves />)}>Cancel all moves</Button>}
+      tools={
+        count > 0 &&
+        broker === undefined && <Button onClick={() => openDialog(<CancelMoves />)}>Cancel all moves</Button>
+      }
     >
       {(rows) => (
         <LocalTable
           label="Moves"
           listing={listing}
-          rows={rows}
+          rows={rows.filter(isOwn)}
           columns={COLUMNS}
           empty={
             <p className="nothing">

@@ -12,6 +12,7 @@ import {
 import { useEffect, useRef } from "react";
 import { useStore } from "../api/store";
 import { isDark } from "../app/theme";
+import { seconds } from "../text/format";
 import { timeOfDay, timeTicks } from "../text/time";
 
 Chart.register(LineController, LineElement, PointElement, LinearScale, Filler, Tooltip);
@@ -38,6 +39,7 @@ function optionsOf(canvas: HTMLCanvasElement, format: Format, isFlat: boolean): 
   return {
     animation: false,
     maintainAspectRatio: false,
+    layout: { padding: { right: 8 } },
     interaction: { mode: "index", intersect: false },
     scales: {
       x: {
@@ -48,7 +50,6 @@ function optionsOf(canvas: HTMLCanvasElement, format: Format, isFlat: boolean): 
         ticks: {
           ...ticks,
           maxRotation: 0,
-          align: "inner",
           callback: (value, _, all) => {
             const time = timeOfDay(Number(value));
             return all.every((tick) => tick.value % 60_000 === 0) ? time.slice(0, 5) : time;
@@ -59,6 +60,11 @@ function optionsOf(canvas: HTMLCanvasElement, format: Format, isFlat: boolean): 
         beginAtZero: true,
         suggestedMax: isFlat ? 4 : undefined,
         grid: { color: colorOf(canvas, "line-soft"), drawBorder: false, tickLength: 0 },
+        afterBuildTicks: (axis) => {
+          // Round numbers of seconds are no round numbers of minutes.
+          if (format !== seconds || axis.max < 120) return;
+          axis.ticks = timeTicks(0, axis.max * 1000, 4).map(({ value }) => ({ value: value / 1000 }));
+        },
         ticks: { ...ticks, maxTicksLimit: 5, callback: (value) => format(Number(value)) },
       },
     },

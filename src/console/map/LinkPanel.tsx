@@ -32,7 +32,7 @@ const PARTITIONS: Column<LinkPartition>[] = [
   { title: "Lag in time", look: "number minor", cell: ({ lag_seconds }) => seconds(lag_seconds) },
 ];
 
-const REASON: Column<LinkPartition> = { title: "Reason", look: "prose", cell: ({ reason }) => reason ?? "" };
+const REASON: Column<LinkPartition> = { title: "Reason", look: "prose", cell: ({ reason }) => capital(reason ?? "") };
 
 function Flows({ link: { definition, partitions } }: { link: DescribedLink }) {
   const flows = definition?.flows ?? [];
@@ -154,7 +154,18 @@ export function LinkPanel({ name }: { name: string }) {
       <Panel
         title={`Link ${name}`}
         of={link}
-        detail={link.data && <LinkState state={link.data.state} />}
+        detail={
+          link.data && (
+            <>
+              <LinkState state={link.data.state} />
+              {!isLocal(link.data) && (
+                <code className="gloss">
+                  <Text>{link.data.source[0] ?? ""}</Text>
+                </code>
+              )}
+            </>
+          )
+        }
         tools={
           <>
             {link.data && <Actions link={link.data} />}

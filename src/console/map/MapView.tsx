@@ -1,8 +1,6 @@
-import { useRates } from "../api/rates";
-import { useResource } from "../api/resource";
 import { href, useParam } from "../app/route";
 import { Sparkline } from "../charts/Sparkline";
-import { compact, integer, largest, perSecond, seconds, sum } from "../text/format";
+import { capital, compact, integer, largest, perSecond, seconds, sum, UNKNOWN } from "../text/format";
 import { Status } from "../ui/Badge";
 import { Empty } from "../ui/Empty";
 import { LocalTable, useListing } from "../ui/lists";
@@ -13,13 +11,14 @@ import { NameLink, View } from "../ui/View";
 import { isLocal, Link, LinkState } from "./link";
 import { LinkPanel } from "./LinkPanel";
 import { River } from "./River";
+import { useLinks } from "./useLinks";
 
 function Figures({ links }: { links: Link[] }) {
-  const running = links.filter(({ state }) => state === "running").length;
+  const running = links.filter(({ state }) => state === "running" || state === "degraded").length;
   const stuck = sum(links, ({ failed, stalled }) => failed + stalled);
   return (
     <Stats>
-      <Stat label="Links that run" value={`${running} of ${links.length}`} />
+      <Stat label="Links that copy" value={`${running} of ${links.length}`} />
       <Stat label="Longest lag" value={seconds(largest(links, ({ lag_seconds }) => lag_seconds))} />
       <Stat label="Offsets to copy" value={compact(largest(links, ({ lag }) => lag) && sum(links, ({ lag }) => lag))} />
       <Stat
@@ -56,6 +55,7 @@ function LinkList({ title, prefix, links, ratesOf }: ListProps) {
       cell: (link) =>
         hasCaughtUp(link) ? <Status tone="good">Nothing left</Status> : <LinkState state={link.state} />,
     },
+    { title: "Source", look: "minor", cell: (link) => (isLocal(link) ? "This cluster" : (link.source[0] ?? UNKNOWN)) },
     { title: "Partitions", look: "number minor", cell: ({ partitions }) => integer(partitions) },
     {
       title: "Rate",
@@ -77,7 +77,7 @@ function LinkList({ title, prefix, links, ratesOf }: ListProps) {
     },
   ];
   if (links.some(({ reason }) => reason))
-    columns.push({ title: "Reason", look: "prose", cell: ({ reason }) => reason ?? "" });
+    columns.push({ title: "Reason", look: "prose", cell: ({ reason }) => capital(reason ?? "") });
   if (links.length === 0) return null;
   return (
     <Card title={title}>
@@ -94,14 +94,9 @@ function LinkList({ title, prefix, links, ratesOf }: ListProps) {
 }
 
 export function MapView() {
-  const links = useResource<Link[]>("v1/links", 3000);
+  const links = useLinks();
+  const { resource, remote, local, ratesOf } = links;
   const chosen = useParam("link");
-  const ratesOf = useRates(links.data, (all) =>
-    all.flatMap(({ name, position }) =>
-      position === null ? [] : [{ key: name, time: links.time ?? 0, total: Number(position) }],
-    ),
-  );
-  const remote = links.data?.filter((link) => !isLocal(link)) ?? [];
   const empty = (
     <Empty
       icon="map"
@@ -115,30 +110,17 @@ export function MapView() {
   return (
     <View title="Map" summary="The clusters that flow into this one.">
       {remote.length > 0 && <Figures links={remote} />}
-      <Panel title="Sources" of={links} detail={remote.length > 0 && "Rates count the records read at each source"}>
-        {() =>
-          remote.length === 0 ? (
-            empty
-          ) : (
-            <River
-              links={remote}
-              rateOf={({ name }) => (links.error ? undefined : ratesOf(name).at(-1))}
-              chosen={chosen}
-            />
-          )
-        }
-      </Panel>
+      {(remote.length > 0 || !chosen) && (
+        <Panel title="Sources" of={resource} detail={remote.length > 0 && "Choose one to see its flows and partitions"}>
+          {() => (remote.length === 0 ? empty : <River links={links} chosen={chosen} />)}
+        </Panel>
+      )}
       {chosen ? (
         <LinkPanel key={chosen} name={chosen} />
       ) : (
         <LinkList title="Links" prefix="links-" links={remote} ratesOf={ratesOf} />
       )}
-      <LinkList
-        title="Replays and restores"
-        prefix="replays-"
-        links={links.data?.filter(isLocal) ?? []}
-        ratesOf={ratesOf}
-      />
+      <LinkList title="Replays and restores" prefix="replays-" links={local} ratesOf={ratesOf} />
     </View>
   );
 }

@@ -1,44 +1,59 @@
 import { useId } from "react";
-import { useCluster, useSession } from "../api/cluster";
+import { useBrokers, useSession } from "../api/cluster";
 import { href } from "../app/route";
-import { perSecond, plural, seconds, UNKNOWN } from "../text/format";
+import { Sparkline } from "../charts/Sparkline";
+import { compact, perSecond, seconds, words } from "../text/format";
 import { Text } from "../text/Text";
 import { useWidth } from "../ui/hooks";
 import { Box, layOut, Stream } from "./layout";
 import { Link, LinkState, toneOf } from "./link";
+import { Links } from "./useLinks";
 
-function Water({
-  stream: { path, thickness, fromX, toX },
-  link,
-  rate,
-  isFaded,
-}: {
+const STRAND_GAP = 4.5;
+const MOST_LAMPS = 12;
+
+interface WaterProps {
   stream: Stream;
   link: Link;
-  rate?: number;
+  rates: number[];
   isFaded: boolean;
-}) {
+}
+
+/** A band as wide as the rate, with strands along which drops run. */
+function Water({ stream: { pathAt, thickness, fromX, toX }, link, rates, isFaded }: WaterProps) {
   const id = useId();
-  const isOpen = link.state === "running" || link.state === "degraded";
+  const className = `water tone-${link.state === "running" ? "info" : toneOf(link.state)} ${isFaded ? "faded" : ""}`;
+  if (link.state !== "running" && link.state !== "degraded")
+    return (
+      <g className={className}>
+        <path className="dry" d={pathAt(0)} />
+      </g>
+    );
+  const count = Math.max(1, Math.round(thickness / STRAND_GAP));
+  const strands = Array.from({ length: count }, (_, index) => pathAt(thickness * ((index + 0.5) / count - 0.5)));
   return (
-    <g className={`water tone-${link.state === "running" ? "info" : toneOf(link.state)} ${isFaded ? "faded" : ""}`}>
+    <g className={className}>
       <linearGradient id={id} gradientUnits="userSpaceOnUse" x1={fromX} x2={toX} y1={0} y2={0}>
-        <stop offset="0" stopOpacity="0.22" />
-        <stop offset="1" stopOpacity="0.8" />
+        <stop offset="0" stopOpacity="0.4" />
+        <stop offset="1" />
       </linearGradient>
-      {isOpen ? <path d={path} stroke={`url(#${id})`} strokeWidth={thickness} /> : <path className="dry" d={path} />}
-      {isOpen && Boolean(rate) && (
-        <path className="drops" d={path} strokeWidth={Math.min(3, Math.max(1.5, thickness / 3))} />
-      )}
+      <g stroke={`url(#${id})`}>
+        <path className="band" d={pathAt(0)} strokeWidth={thickness} />
+        {strands.map((path, index) => (
+          <path key={index} className="strand" d={path} />
+        ))}
+      </g>
+      <g className="drops">{Boolean(rates.at(-1)) && strands.map((path, index) => <path key={index} d={path} />)}</g>
     </g>
   );
 }
 
-function Source({ link, box, rate, isChosen }: { link: Link; box: Box; rate?: number; isChosen: boolean }) {
+function Source({ link, box, rates, isChosen }: { link: Link; box: Box; rates: number[]; isChosen: boolean }) {
   const stuck = link.failed + link.stalled;
+  const isIdle = link.partitions === 0 && link.lag_seconds === null;
   return (
     <a
-      className="source"
+      className={`source tone-${toneOf(link.state)}`}
       style={box}
       href={href(["map"], { link: isChosen ? null : link.name })}
       aria-current={isChosen || undefined}
@@ -49,55 +64,51 @@ function Source({ link, box, rate, isChosen }: { link: Link; box: Box; rate?: nu
         </strong>
         <LinkState state={link.state} />
       </div>
-      <div className="address">
-        <Text>{link.source[0] ?? UNKNOWN}</Text>
-      </div>
-      <div className="spread">
-        <div>{stuck > 0 ? <span className="toned tone-warn">{stuck} stuck</span> : perSecond(rate)}</div>
-        <div>
-          <span className="muted">lag</span> {seconds(link.lag_seconds)}
+      {isIdle ? (
+        <div className="muted">Copies nothing now</div>
+      ) : (
+        <div className="source-figures">
+          <b>{perSecond(rates.at(-1))}</b>
+          {stuck > 0 ? <span className="toned tone-warn">{stuck} stuck</span> : <Sparkline values={rates} />}
+          <span className="muted">lag {seconds(link.lag_seconds)}</span>
         </div>
-      </div>
+      )}
     </a>
   );
 }
 
 function Centre({ box, rate }: { box: Box; rate?: number }) {
   const region = useSession().data?.region;
-  const cluster = useCluster().data;
+  const brokers = useBrokers().data ?? [];
   return (
     <div className="centre" style={box}>
       <span>
         <Text>{region ?? "This cluster"}</Text>
       </span>
-      <strong>{perSecond(rate)}</strong>
-      <small>
-        {cluster ? `${plural(cluster.brokers.length, "broker")} · ${plural(cluster.topics, "topic")}` : "\u00a0"}
-      </small>
+      <strong>{compact(rate)}</strong>
+      <small>records a second</small>
+      <div className="lamps">
+        {brokers.length <= MOST_LAMPS &&
+          brokers.map(({ id, state }) => <i key={id} data-state={state} title={`Broker ${id}: ${words(state)}`} />)}
+        {brokers.length > MOST_LAMPS && <small>{brokers.length} brokers</small>}
+      </div>
     </div>
   );
 }
 
-interface Props {
-  links: Link[];
-  /** Offsets per second that the link reads at its source. */
-  rateOf: (link: Link) => number | undefined;
-  chosen?: string;
-}
-
-export function River({ links, rateOf, chosen }: Props) {
+export function River({ links: { remote, ratesOf }, chosen }: { links: Links; chosen?: string }) {
   const [ref, width] = useWidth();
-  const rates = links.map(rateOf);
+  const newest = remote.map(({ name }) => ratesOf(name).at(-1));
   const { height, centre, streams, isDense } = layOut(
     width,
-    rates.map((rate) => rate ?? 0),
+    newest.map((rate) => rate ?? 0),
   );
-  const total = rates.reduce((all, rate) => (rate === undefined ? all : (all ?? 0) + rate), undefined);
-  const drawn = links.flatMap((link, index) => {
+  const total = newest.reduce((all, rate) => (rate === undefined ? all : (all ?? 0) + rate), undefined);
+  const drawn = remote.flatMap((link, index) => {
     const stream = streams[index];
-    return stream && width > 0 ? [{ link, stream, rate: rates[index] }] : [];
+    return stream && width > 0 ? [{ link, stream, rates: ratesOf(link.name) }] : [];
   });
-  const hasChoice = links.some(({ name }) => name === chosen);
+  const hasChoice = remote.some(({ name }) => name === chosen);
   return (
     <div className={isDense ? "river dense" : "river"} ref={ref} style={{ height }}>
       <svg width={width} height={height} aria-hidden="true">
@@ -106,8 +117,8 @@ export function River({ links, rateOf, chosen }: Props) {
         ))}
       </svg>
       {width > 0 && <Centre box={centre} rate={total} />}
-      {drawn.map(({ link, stream, rate }) => (
-        <Source key={link.name} link={link} box={stream.node} rate={rate} isChosen={link.name === chosen} />
+      {drawn.map(({ link, stream, rates }) => (
+        <Source key={link.name} link={link} box={stream.node} rates={rates} isChosen={link.name === chosen} />
       ))}
     </div>
   );

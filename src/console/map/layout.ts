@@ -9,7 +9,8 @@ export interface Box {
 
 export interface Stream {
   node: Box;
-  path: string;
+  /** The line that runs this far beside the middle of the stream. */
+  pathAt: (shift: number) => string;
   thickness: number;
   /** Where the stream begins and ends, for its gradient. */
   fromX: number;
@@ -24,13 +25,13 @@ export interface Layout {
   streams: Stream[];
 }
 
-const MARGIN = 28;
-const CENTRE = { width: 184, height: 132 };
+const MARGIN = 20;
+const CENTRE = { width: 176, height: 148 };
 
 /** A stream's width grows with the root of its rate, so that small ones stay visible. */
 function thicknessesOf(rates: number[], widest: number): number[] {
   const most = Math.max(1, ...rates);
-  return rates.map((rate) => Math.max(2, widest * Math.sqrt(rate / most)));
+  return rates.map((rate) => Math.max(3, widest * Math.sqrt(rate / most)));
 }
 
 /** One column of sources. Their streams bend towards each other, and arrive side by side as one river. */
@@ -46,8 +47,13 @@ function bank(thicknesses: number[], first: Box, pitch: number, centre: Box): St
     const node = { ...first, top: top + index * pitch };
     const [fromY, toY] = [node.top + node.height / 2, edge + thickness / 2];
     edge += thickness + 1;
-    const path = `M${fromX} ${fromY}C${at(0.48)} ${fromY} ${at(0.38)} ${toY} ${at(0.92)} ${toY}H${toX}`;
-    return { node, path, thickness, fromX, toX };
+    // In the bend, a line beside the middle also lies before or behind it.
+    const lean = Math.atan((fromY - toY) / ((toX - fromX) * 0.6));
+    const pathAt = (shift: number) => {
+      const [from, to, aside] = [fromY + shift, toY + shift, shift * lean * 0.75];
+      return `M${fromX} ${from}C${at(0.52) + aside} ${from} ${at(0.4) + aside} ${to} ${at(0.96)} ${to}H${toX}`;
+    };
+    return { node, pathAt, thickness, fromX, toX };
   });
 }
 
@@ -55,13 +61,13 @@ function wide(width: number, rates: number[]): Layout {
   const isOneSided = rates.length === 1 || width < 860;
   const rows = isOneSided ? rates.length : Math.ceil(rates.length / 2);
   const isDense = rows > 5;
-  const [nodeHeight, pitch] = isDense ? [46, 52] : [76, 100];
+  const [nodeHeight, pitch] = isDense ? [46, 52] : [58, 72];
   const height = Math.max(280, (rows - 1) * pitch + nodeHeight + 2 * MARGIN);
   const margin = isOneSided ? Math.max(MARGIN, (width - 820) / 2) : MARGIN;
   const left = isOneSided ? width - margin - CENTRE.width : (width - CENTRE.width) / 2;
   const centre = { ...CENTRE, left, top: (height - CENTRE.height) / 2 };
-  const node = { left: margin, top: 0, width: 212, height: nodeHeight };
-  const thicknesses = thicknessesOf(rates, Math.min(26, (CENTRE.height - 36) / rows - 1));
+  const node = { left: margin, top: 0, width: 224, height: nodeHeight };
+  const thicknesses = thicknessesOf(rates, Math.min(34, (CENTRE.height - 40) / rows));
   const streams = [
     ...bank(thicknesses.slice(0, rows), node, pitch, centre),
     ...bank(thicknesses.slice(rows), { ...node, left: width - margin - node.width }, pitch, centre),
@@ -72,13 +78,15 @@ function wide(width: number, rates: number[]): Layout {
 /** The cluster stands on top, and the streams run up to it along the left edge. */
 function narrow(width: number, rates: number[]): Layout {
   const [margin, nodeLeft, pitch] = [14, 84, 56];
-  const centre = { left: margin, top: margin, width: width - 2 * margin, height: 112 };
+  const centre = { left: margin, top: margin, width: width - 2 * margin, height: 128 };
   const mouth = centre.top + centre.height;
-  const step = Math.min(7, 32 / rates.length);
+  const step = Math.min(7, 34 / rates.length);
   const streams = thicknessesOf(rates, step - 1).map((thickness, index) => {
     const node = { left: nodeLeft, top: mouth + 18 + index * pitch, width: width - nodeLeft - margin, height: 46 };
-    const [x, y] = [62 - index * step, node.top + node.height / 2];
-    return { node, thickness, path: `M${nodeLeft} ${y}Q${x} ${y} ${x} ${y - 30}V${mouth}`, fromX: nodeLeft, toX: x };
+    const [x, y] = [66 - index * step, node.top + node.height / 2];
+    const pathAt = (shift: number) =>
+      `M${nodeLeft} ${y - shift}Q${x + shift} ${y - shift} ${x + shift} ${y - 30}V${mouth}`;
+    return { node, thickness, pathAt, fromX: nodeLeft, toX: x };
   });
   return { height: mouth + 22 + rates.length * pitch, centre, isDense: true, streams };
 }

@@ -49,6 +49,8 @@ export const isLocal = ({ name, is_replay }: Pick<Link, "name" | "is_replay">) =
 const TONES: Record<string, Tone> = {
   running: "good",
   copying: "good",
+  mirroring: "good",
+  gathering: "good",
   done: "good",
   degraded: "warn",
   stalled: "warn",

@@ -1,4 +1,6 @@
 import { Health, useHealth } from "../api/cluster";
+import { href } from "../app/route";
+import { ArchiveFault, useArchive } from "../archive/status";
 import { capital, plural } from "../text/format";
 import { Text } from "../text/Text";
 import { Badge } from "../ui/Badge";
@@ -53,6 +55,21 @@ function findingsOf(health: Health, failures: string[]): Finding[] {
   return findings;
 }
 
+/** The archive is no part of the cluster's health, but it must not fail unseen. */
+function ArchiveFinding({ faults }: { faults: ArchiveFault[] }) {
+  return (
+    <li>
+      <Badge tone="warn">Warning</Badge>
+      <div>
+        <Text>{`The archive is held up: ${faults[0]?.reason ?? ""}`}</Text>
+        <div className="topics">
+          <a href={href(["archive"])}>Open the archive</a>
+        </div>
+      </div>
+    </li>
+  );
+}
+
 function sentenceOf({ brokers, offline_brokers, partitions, spare_racks }: Health): string {
   const all = brokers === 1 ? "Its broker runs" : `All ${brokers} brokers run`;
   const running = offline_brokers.length === 0 ? all : `${brokers} of ${brokers + offline_brokers.length} brokers run`;
@@ -80,12 +97,15 @@ function FindingItem({ finding: { isUnhealthy, text, topics = [] } }: { finding:
 
 export function HealthPanel() {
   const resource = useHealth();
+  const archive = useArchive();
+  const faults = archive.lacksStore ? [] : (archive.status.data?.faults ?? []);
   return (
     <section className="card health" aria-label="Health">
       <Loaded of={resource} showsFailures>
         {(health) => {
           const findings = findingsOf(health, resource.failures ?? []);
-          const tone = resource.error ? "plain" : !health.healthy ? "bad" : findings.length > 0 ? "warn" : "good";
+          const hasFindings = findings.length + faults.length > 0;
+          const tone = resource.error ? "plain" : !health.healthy ? "bad" : hasFindings ? "warn" : "good";
           return (
             <>
               <div className={`verdict tone-${tone}`}>
@@ -100,7 +120,7 @@ export function HealthPanel() {
                 </div>
                 <Age of={resource} />
               </div>
-              {findings.length > 0 && (
+              {hasFindings && (
                 <ul className="findings">
                   {findings.slice(0, MOST_FINDINGS).map((finding, index) => (
                     <FindingItem key={index} finding={finding} />
@@ -110,6 +130,7 @@ export function HealthPanel() {
                       {findings.length - MOST_FINDINGS} more; tributary cluster health lists them.
                     </li>
                   )}
+                  {faults.length > 0 && <ArchiveFinding faults={faults} />}
                 </ul>
               )}
             </>

@@ -1,7 +1,9 @@
-import { Activity, Sample, useActivity, useCluster, useSession } from "../api/cluster";
-import { Resource, useSteady } from "../api/resource";
+import { Activity, Page, Sample, useActivity, useCluster, useSession } from "../api/cluster";
+import { Resource, useResource, useSteady } from "../api/resource";
 import { setParams, useParam } from "../app/route";
 import { LineChart, Series } from "../charts/LineChart";
+import { River } from "../map/River";
+import { useLinks } from "../map/useLinks";
 import { bytes, bytesPerSecond, milliseconds, perSecond, plural, sum } from "../text/format";
 import { Text } from "../text/Text";
 import { Segments } from "../ui/fields";
@@ -45,15 +47,26 @@ function Figures({ activity }: { activity: Resource<Activity> }) {
   );
 }
 
+function Sources() {
+  const links = useLinks();
+  if (links.remote.length === 0) return null;
+  return (
+    <Panel title="Sources" of={links.resource} detail={`${plural(links.remote.length, "link")} into this cluster`}>
+      {() => <River links={links} />}
+    </Panel>
+  );
+}
+
 export function OverviewView() {
   const chosen = useParam("minutes");
   const minutes = SPANS.includes(chosen) ? chosen : "5";
   const activity = useSteady(useActivity(Number(minutes)));
   const cluster = useCluster().data;
   const region = useSession().data?.region;
+  // As in the list of topics, internal ones do not count.
+  const topics = useResource<Page<unknown>>("v1/topics?limit=1").data?.total;
   const summary =
-    cluster &&
-    `Cluster ${region ?? cluster.cluster_id} · ${plural(cluster.topics, "topic")} · ${plural(cluster.partitions, "partition")}`;
+    cluster && `Cluster ${region ?? cluster.cluster_id}${topics === undefined ? "" : ` · ${plural(topics, "topic")}`}`;
   return (
     <View
       title="Overview"
@@ -68,17 +81,18 @@ export function OverviewView() {
       }
     >
       <HealthPanel />
-      {cluster?.topics === 0 && <Welcome cluster={cluster} />}
+      {cluster && topics === 0 && <Welcome cluster={cluster} />}
       <Figures activity={activity} />
+      <Sources />
       <div className="halves">
         <Panel title="Throughput" of={activity}>
           {({ samples }) => (
             <LineChart
               label="Bytes in and out per second"
-              samples={samples}
+              samples={samples.some((one) => one.bytes_in + one.bytes_out > 0) ? samples : samples.slice(-1)}
               series={THROUGHPUT}
               format={bytesPerSecond}
-              blank="The first samples come in a few seconds."
+              blank="Nobody has written or read in this span."
             />
           )}
         </Panel>

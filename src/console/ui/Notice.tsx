@@ -1,4 +1,5 @@
 import { ReactNode } from "react";
+import { capital } from "../text/format";
 import { Text } from "../text/Text";
 import { Tone } from "./Badge";
 import { Icon } from "./Icon";
@@ -36,9 +37,14 @@ export function Notice({ tone, title, text, action, children }: Props) {
 
 const MOST_LINES = 8;
 
+/** The broker writes in lower case. A line may begin with a name, which must stay as it is. */
+const asSentence = (line: string) => line.replace(/^(the|these|this|an?|no|all|its?|broker) /, capital);
+
 /** One notice for the broker's notes or failures, however many there are. */
 export function Notices({ tone, title, lines = [] }: { tone: Tone; title?: string; lines?: string[] }) {
   if (lines.length === 0) return null;
   const more = lines.length > MOST_LINES ? [`and ${lines.length - MOST_LINES} more`] : [];
-  return <Notice tone={tone} title={title} text={[...lines.slice(0, MOST_LINES), ...more].join("\n")} />;
+  return (
+    <Notice tone={tone} title={title} text={[...lines.slice(0, MOST_LINES).map(asSentence), ...more].join("\n")} />
+  );
 }
