@@ -68,7 +68,7 @@ export function Table<T>({ label, columns, rows, rowKey, order }: TableProps<T> 
               {columns.map(({ title, look, cell }) => {
                 const content = cell(row);
                 return (
-                  <td key={title} className={look}>
+                  <td key={title} className={look} data-title={title}>
                     {typeof content === "string" ? <Text>{content}</Text> : content}
                   </td>
                 );
