@@ -27,6 +27,34 @@ const KEY_STEPS: Record<string, number> = {
 };
 
 const wholeSeconds = (time: number) => Math.round(time / 1000) * 1000;
+const percentOf = (time: number, whole: Range) => clamp((time - whole.from) / (whole.to - whole.from), 0, 1) * 100;
+
+function Handle({ grip, whole, span, onChange }: Props & { grip: keyof Range }) {
+  function press(event: KeyboardEvent) {
+    const share = KEY_STEPS[event.key];
+    if (share === undefined) return;
+    event.preventDefault();
+    const time =
+      span[grip] + Math.sign(share) * Math.max(1000, wholeSeconds(Math.abs(share) * (whole.to - whole.from)));
+    const [least, most] = grip === "from" ? [whole.from, span.to - 1000] : [span.from + 1000, whole.to];
+    onChange({ ...span, [grip]: clamp(time, least, most) });
+  }
+  return (
+    <div
+      className="handle"
+      data-grip={grip}
+      style={{ left: `${percentOf(span[grip], whole)}%` }}
+      role="slider"
+      tabIndex={0}
+      aria-label={grip === "from" ? "Start of the span" : "End of the span"}
+      aria-valuemin={whole.from}
+      aria-valuemax={whole.to}
+      aria-valuenow={span[grip]}
+      aria-valuetext={`${dateTime(span[grip])} UTC`}
+      onKeyDown={press}
+    />
+  );
+}
 
 /** Chooses a span: drag a new one, its ends or all of it, or move an end with the arrow keys. */
 export function Brush({ whole, span: chosen, onChange }: Props) {
@@ -34,7 +62,6 @@ export function Brush({ whole, span: chosen, onChange }: Props) {
   const span = drag?.span ?? chosen;
   const length = whole.to - whole.from;
   const isAll = span.from <= whole.from && span.to >= whole.to;
-  const percentOf = (time: number) => clamp((time - whole.from) / length, 0, 1) * 100;
 
   function timeAt({ currentTarget, clientX }: PointerEvent): number {
     const { left, width } = currentTarget.getBoundingClientRect();
@@ -66,31 +93,8 @@ export function Brush({ whole, span: chosen, onChange }: Props) {
     setDrag(null);
   }
 
-  function press(event: KeyboardEvent, grip: keyof Range) {
-    const share = KEY_STEPS[event.key];
-    if (share === undefined) return;
-    event.preventDefault();
-    const time = span[grip] + Math.sign(share) * Math.max(1000, wholeSeconds(Math.abs(share) * length));
-    const [least, most] = grip === "from" ? [whole.from, span.to - 1000] : [span.from + 1000, whole.to];
-    onChange({ ...span, [grip]: clamp(time, least, most) });
-  }
-
-  const handle = (grip: keyof Range, label: string) => (
-    <div
-      className="handle"
-      data-grip={grip}
-      style={{ left: `${percentOf(span[grip])}%` }}
-      role="slider"
-      tabIndex={0}
-      aria-label={label}
-      aria-valuemin={whole.from}
-      aria-valuemax={whole.to}
-      aria-valuenow={span[grip]}
-      aria-valuetext={`${dateTime(span[grip])} UTC`}
-      onKeyDown={(event) => press(event, grip)}
-    />
-  );
-  const [left, right] = [percentOf(span.from), percentOf(span.to)];
+  const handle = (grip: keyof Range) => <Handle grip={grip} whole={whole} span={span} onChange={onChange} />;
+  const [left, right] = [percentOf(span.from, whole), percentOf(span.to, whole)];
   return (
     <div
       className="brush"
@@ -102,8 +106,8 @@ export function Brush({ whole, span: chosen, onChange }: Props) {
       <div className="veil" style={{ left: 0, width: `${left}%` }} />
       <div className="veil" style={{ left: `${right}%`, right: 0 }} />
       {!isAll && <div className="window" data-grip="span" style={{ left: `${left}%`, width: `${right - left}%` }} />}
-      {handle("from", "Start of the span")}
-      {handle("to", "End of the span")}
+      {handle("from")}
+      {handle("to")}
       {drag && !isAll && (
         <output>
           {dateTime(span.from)} – {dateTime(span.to)}

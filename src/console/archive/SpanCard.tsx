@@ -43,10 +43,31 @@ interface Props {
   wholeStart: string;
 }
 
+function Copies({ topic, timeline, selection }: Pick<Props, "topic" | "timeline"> & { selection: Selection }) {
+  const { exists, archived_bytes } = timeline;
+  const from = useParam("from") || undefined;
+  const restore = () => openDialog(<RestoreDialog topic={topic} exists={exists} selection={{ ...selection, from }} />);
+  const replay = () => openDialog(<ReplayDialog topic={topic} selection={selection} />);
+  return (
+    <div className="tools">
+      {archived_bytes > 0 && (
+        <Button kind={exists ? undefined : "primary"} icon="archive" onClick={restore}>
+          Restore
+        </Button>
+      )}
+      {exists && (
+        <Button kind="primary" icon="replay" onClick={replay}>
+          Replay
+        </Button>
+      )}
+    </div>
+  );
+}
+
 export function SpanCard({ topic, timeline, span, wholeStart }: Props) {
   const [from, to, filter] = [useParam("from"), useParam("to"), useParam("filter")];
   const [counted, setCounted] = useState({ selection: "", round: 0 });
-  const { exists, archived_bytes } = timeline;
+  const { exists } = timeline;
   // Only a replay or search with a start also reads the archive.
   const selection = { from: from || wholeStart, to: to || undefined, filter: filter || undefined };
   const key = JSON.stringify([from, to, filter]);
@@ -94,34 +115,7 @@ export function SpanCard({ topic, timeline, span, wholeStart }: Props) {
             </a>
           )}
           {!exists && <span className="muted">The topic is deleted. Restore it to search or replay its records.</span>}
-          <div className="tools">
-            {archived_bytes > 0 && (
-              <Button
-                kind={exists ? undefined : "primary"}
-                icon="archive"
-                onClick={() =>
-                  openDialog(
-                    <RestoreDialog
-                      topic={topic}
-                      exists={exists}
-                      selection={{ ...selection, from: from || undefined }}
-                    />,
-                  )
-                }
-              >
-                Restore
-              </Button>
-            )}
-            {exists && (
-              <Button
-                kind="primary"
-                icon="replay"
-                onClick={() => openDialog(<ReplayDialog topic={topic} selection={selection} />)}
-              >
-                Replay
-              </Button>
-            )}
-          </div>
+          <Copies topic={topic} timeline={timeline} selection={selection} />
         </div>
       </Form>
       {counted.selection === key && <Count topic={topic} selection={selection} round={counted.round} />}

@@ -82,14 +82,7 @@ export function RestoreDialog({
       allowsFailures
       about="A new topic gets the archived records, at the same offsets and with the same settings."
       call={into ? { method: "POST", path: "v1/restore", body: { topics: [topic], into, from, to } } : null}
-      after={() => (
-        <p>
-          Clients can read it at once.{" "}
-          <a href={href(["topics", into])} onClick={closeDialog}>
-            Open the topic
-          </a>
-        </p>
-      )}
+      after={() => <Follow link="@archive" />}
     >
       <TextField label="Name of the new topic" value={into} onChange={setInto} />
       {filter && (

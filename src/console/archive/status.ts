@@ -18,7 +18,7 @@ export interface ArchiveFault {
 export function useArchive() {
   const status = useResource<{ topics: ArchivedTopic[]; faults: ArchiveFault[] }>("v1/archive", 10_000);
   const { topics = [], faults = [] } = status.data ?? {};
-  const reasons = status.error ? [status.error.message] : faults.map(({ reason }) => reason);
+  const reasons = status.error && !status.data ? [status.error.message] : faults.map(({ reason }) => reason);
   const lacksStore =
     topics.length === 0 && reasons.length > 0 && reasons.every((reason) => /no archive|not configured/.test(reason));
   return { status, lacksStore };

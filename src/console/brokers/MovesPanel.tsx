@@ -1,5 +1,5 @@
 import { useResource } from "../api/resource";
-import { bytes, capital, plural, words } from "../text/format";
+import { bytes, capital, plural, sum, words } from "../text/format";
 import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { LocalTable, useListing } from "../ui/lists";
@@ -58,23 +58,25 @@ export function MovesPanel({ broker }: { broker?: number }) {
   const moves = useResource<Move[]>("v1/topics/moves", 3000);
   const listing = useListing("moves-");
   const isOwn = ({ from, to }: Move) => broker === undefined || from.includes(broker) !== to.includes(broker);
-  const count = moves.data?.filter(isOwn).length ?? 0;
+  const own = moves.data?.filter(isOwn) ?? [];
+  const count = own.length;
+  const copied = `${bytes(sum(own, (one) => one.copied_bytes))} of ${bytes(sum(own, (one) => one.total_bytes))}`;
   if (broker !== undefined && count === 0) return null;
   return (
     <Panel
       title="Moves"
       of={moves}
-      detail={count > 0 && plural(count, "partition")}
+      detail={count > 0 && `${plural(count, "partition")} · ${copied} copied`}
       tools={
         count > 0 &&
         broker === undefined && <Button onClick={() => openDialog(<CancelMoves />)}>Cancel all moves</Button>
       }
     >
-      {(rows) => (
+      {() => (
         <LocalTable
           label="Moves"
           listing={listing}
-          rows={rows.filter(isOwn)}
+          rows={own}
           columns={COLUMNS}
           empty={
             <p className="nothing">

@@ -1,4 +1,5 @@
 import { Health, useHealth } from "../api/cluster";
+import { useResource } from "../api/resource";
 import { href } from "../app/route";
 import { ArchiveFault, useArchive } from "../archive/status";
 import { capital, plural } from "../text/format";
@@ -49,7 +50,7 @@ function findingsOf(health: Health, failures: string[]): Finding[] {
   for (const { node, severity, text } of health.problems) {
     findings.push({
       isUnhealthy: severity === "UNHEALTHY",
-      text: node === null ? capital(text) : `Node ${node}: ${text}`,
+      text: node === null || /^(broker|voter) \d/.test(text) ? capital(text) : `Node ${node}: ${text}`,
     });
   }
   return findings;
@@ -64,6 +65,23 @@ function ArchiveFinding({ faults }: { faults: ArchiveFault[] }) {
         <Text>{`The archive is held up: ${faults[0]?.reason ?? ""}`}</Text>
         <div className="topics">
           <a href={href(["archive"])}>Open the archive</a>
+        </div>
+      </div>
+    </li>
+  );
+}
+
+/** A new replica is not in sync until its move ends, which may be all that is wrong. */
+function MovesFinding() {
+  const count = useResource<unknown[]>("v1/topics/moves", 3000).data?.length;
+  if (!count) return null;
+  return (
+    <li>
+      <Badge tone="info">Moving</Badge>
+      <div>
+        {plural(count, "partition")} on the way to other brokers. New replicas are not in sync until their move ends.
+        <div className="topics">
+          <a href={href(["brokers"])}>Follow the moves</a>
         </div>
       </div>
     </li>
@@ -130,6 +148,7 @@ export function HealthPanel() {
                       {findings.length - MOST_FINDINGS} more; tributary cluster health lists them.
                     </li>
                   )}
+                  {health.partitions.length > 0 && <MovesFinding />}
                   {faults.length > 0 && <ArchiveFinding faults={faults} />}
                 </ul>
               )}

@@ -37,8 +37,8 @@ export function Notice({ tone, title, text, action, children }: Props) {
 
 const MOST_LINES = 8;
 
-/** The broker writes in lower case. A line may begin with a name, which must stay as it is. */
-const asSentence = (line: string) => line.replace(/^(the|these|this|an?|no|all|its?|broker) /, capital);
+/** The broker writes in lower case. A name at the start of a line has a colon after it, and stays as it is. */
+const asSentence = (line: string) => line.replace(/^[a-z]+ /, capital);
 
 /** One notice for the broker's notes or failures, however many there are. */
 export function Notices({ tone, title, lines = [] }: { tone: Tone; title?: string; lines?: string[] }) {
