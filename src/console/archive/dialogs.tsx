@@ -82,7 +82,19 @@ export function RestoreDialog({
       allowsFailures
       about="A new topic gets the archived records, at the same offsets and with the same settings."
       call={into ? { method: "POST", path: "v1/restore", body: { topics: [topic], into, from, to } } : null}
-      after={() => <Follow link="@archive" />}
+      after={() => (
+        <p>
+          Clients can read the records as they arrive.{" "}
+          <a href={href(["map"], { link: "@archive" })} onClick={closeDialog}>
+            Follow the progress
+          </a>
+          , or{" "}
+          <a href={href(["topics", into])} onClick={closeDialog}>
+            open the topic
+          </a>
+          .
+        </p>
+      )}
     >
       <TextField label="Name of the new topic" value={into} onChange={setInto} />
       {filter && (

@@ -103,7 +103,13 @@ function OneBroker({ id }: { id: number }) {
       </Stats>
       <MovesPanel broker={id} />
       <CanStop id={id} />
-      <SettingsPanel path={`v1/brokers/${id}/settings`} owner={`broker ${id}`} ownSource="DYNAMIC_BROKER_CONFIG" />
+      {broker?.state === "OFFLINE" ? (
+        <Card title="Settings">
+          <p className="nothing">Only a broker that runs can tell its settings.</p>
+        </Card>
+      ) : (
+        <SettingsPanel path={`v1/brokers/${id}/settings`} owner={`broker ${id}`} ownSource="DYNAMIC_BROKER_CONFIG" />
+      )}
     </View>
   );
 }

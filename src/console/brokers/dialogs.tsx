@@ -82,7 +82,7 @@ export function CancelMoves({ topic, partition }: { topic?: string; partition?: 
   return (
     <ChangeDialog
       title={topic === undefined ? "Cancel all moves" : `Cancel the move of ${topic}-${partition ?? ""}`}
-      verb="Move back"
+      verb="Cancel moves"
       about="The partitions go back to the replicas that they had."
       call={{ method: "POST", path: "v1/topics/cancel-moves", body }}
     />

@@ -10,7 +10,7 @@ import { openDialog } from "../ui/Dialog";
 import { Icon } from "../ui/Icon";
 import { LocalTable, SearchBox, useListing } from "../ui/lists";
 import { Notice, Notices } from "../ui/Notice";
-import { Panel } from "../ui/Panel";
+import { Card, Panel } from "../ui/Panel";
 import { Column, Table } from "../ui/Table";
 import { TopicLink } from "../ui/View";
 import { ChangeLink, DeleteLink, LinkAction } from "./dialogs";
@@ -149,6 +149,12 @@ export function LinkPanel({ name }: { name: string }) {
       <Icon name="close" />
     </a>
   );
+  if (name === "@archive" && link.error?.status === 404)
+    return (
+      <Card title="Restores" tools={close}>
+        <p className="nothing">No restore is running any more.</p>
+      </Card>
+    );
   return (
     <div ref={anchor} tabIndex={-1} className="link-details">
       <Panel
