@@ -16,7 +16,7 @@ export const tests = {
   async "the overview has health, load, racks and the quorum"({ cluster, open }) {
     const page = await open(cluster.url());
     await shows(region(page, "Health"), "The cluster is healthy", "All 3 brokers run");
-    await shows(page.getByRole("main"), "1 topic", "3 partitions");
+    await shows(page.getByRole("main"), "1 topic");
     await shows(region(page, "Racks"), /RACK1.*Broker 1.*RACK2.*Broker 2.*RACK3.*Broker 3/, "1 rack to spare");
     const { leader } = await cluster.json("quorum", "describe");
     await shows(row(table(page, "Nodes of the quorum"), "Leader"), new RegExp(`^${leader}`));

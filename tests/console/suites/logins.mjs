@@ -1,7 +1,20 @@
 import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { RULES } from "../harness/data.mjs";
-import { apply, dialog, field, fill, finish, link, listed, press, preview, row, shows } from "../harness/page.mjs";
+import {
+  apply,
+  chosenRecord,
+  dialog,
+  field,
+  fill,
+  finish,
+  link,
+  listed,
+  press,
+  preview,
+  row,
+  shows,
+} from "../harness/page.mjs";
 import { becomes } from "../harness/wait.mjs";
 
 export async function setUp(stage) {
@@ -43,6 +56,16 @@ export const tests = {
     assert.equal(await dialog(page).count(), 0);
     await link(page, "Partitions").click();
     await shows(row(page, "1 leads"), "In sync");
+  },
+
+  async "offers no export or download while they are turned off"({ stage, open }) {
+    const cluster = await startCluster(stage, { "admin.export.enable": false });
+    await cluster.createTopic("kept");
+    await cluster.produce("kept", ["x".repeat(100_000)]);
+    const page = await open(cluster.url("topics/kept/records?record=0-0"));
+    await shows(page.getByRole("banner"), "Node 1");
+    await shows(chosenRecord(page), "Downloads are turned off");
+    assert.equal(await page.getByRole("button", { name: /Export|Download/ }).count(), 0);
   },
 
   async "a missing right is no missing login, whatever the topic's name"({ cluster, open, allowStatus }) {

@@ -6,6 +6,11 @@ import { becomes } from "../harness/wait.mjs";
 
 const FILTER = 'json("/country") == "DE"';
 
+function createLink(cluster, source, name, flows) {
+  const definition = JSON.stringify({ bootstrap: [source.address], metadata_refresh_ms: 500, flows });
+  return cluster.shell(`printf %s '${definition}' | tributary link create ${name} --file -`);
+}
+
 export async function setUp(stage) {
   const [cluster, source] = await Promise.all([startCluster(stage, { region: "centre" }), startCluster(stage)]);
   await createOrders(source, "orders", 100);
@@ -13,14 +18,13 @@ export async function setUp(stage) {
     { name: "all", topics: ["orders"], mode: "mirror", into: "{link}.{topic}" },
     { name: "german", topics: ["orders"], mode: "gather", into: "german", filter: FILTER },
   ];
-  const definition = JSON.stringify({ bootstrap: [source.address], flows });
-  await cluster.shell(`printf %s '${definition}' | tributary link create eu --file -`);
+  await createLink(cluster, source, "eu", flows);
   await becomes(async () => (await cluster.values("german")).length, 10);
   return { cluster, source };
 }
 
 const stateOf = async (cluster, name) => (await cluster.json("link", "list")).find((one) => one.name === name)?.state;
-const streamOf = (page, name) => region(page, "Sources").getByRole("link").filter({ hasText: name });
+const streamOf = (page, name) => region(page, "Sources").getByRole("link", { name: new RegExp(`^${name} `) });
 
 export const tests = {
   async "draws a link, and shows its flows after a click"({ cluster, source, open }) {
@@ -58,9 +62,8 @@ export const tests = {
 
   async "deletes a link"({ cluster, source, open, allowStatus }) {
     allowStatus(404, /v1\/links\/spare/);
-    const options = ["--source", source.address, "--topic", "orders", "--mode", "gather", "--into", "spare"];
     const create = async () => {
-      await cluster.tool("link", "create", "spare", ...options);
+      await createLink(cluster, source, "spare", [{ topics: ["orders"], mode: "gather", into: "spare" }]);
       await becomes(() => stateOf(cluster, "spare"), "running");
     };
     await create();
@@ -74,6 +77,32 @@ export const tests = {
       then: () => becomes(() => column(table(page, "Links"), "Name"), ["eu"]),
       undo: create,
     });
+  },
+
+  async "promotes a mirror, and fails over to one"({ cluster, source, open }) {
+    const look = async () => (await cluster.json("link", "describe", "old")).partitions.map(({ state }) => state);
+    // A link never mirrors a topic again that it has promoted, so each round has a new one.
+    let round = 0;
+    const mirrorAnew = async () => {
+      if (round > 0) await cluster.tool("topic", "delete", `part-${round}`);
+      await source.createTopic(`part-${++round}`);
+      await becomes(look, ["mirroring"]);
+    };
+    await createLink(cluster, source, "old", [{ topics: ["part-.*"] }]);
+    const page = await open(cluster.url("map?link=old"));
+    for (const verb of ["Promote", "Fail over"]) {
+      await mirrorAnew();
+      await press(page, verb);
+      await fill(page, { "Type old to confirm": "old" });
+      await checkChange(page, cluster, {
+        verb,
+        says: [`part-${round}`],
+        look,
+        after: ["promoted"],
+        then: () => shows(table(page, "Partitions of the link"), "Promoted"),
+        undo: mirrorAnew,
+      });
+    }
   },
 
   async "says why a link is stuck"({ cluster, source, open }) {

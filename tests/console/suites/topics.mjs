@@ -100,7 +100,7 @@ export const tests = {
       after: 3,
       async then() {
         await becomes(() => column(table(page, "Partitions"), "End offset"), ["2", "0", "0"]);
-        await page.goto("about:blank");
+        await page.close();
       },
       async undo() {
         await cluster.tool("topic", "delete", "growing");

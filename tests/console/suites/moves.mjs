@@ -1,0 +1,59 @@
+import { startCluster } from "../harness/cluster.mjs";
+import { checkChange, field, fill, press } from "../harness/page.mjs";
+import { becomes } from "../harness/wait.mjs";
+
+export async function setUp(stage) {
+  const cluster = await startCluster(stage, {}, 2);
+  await cluster.createTopic("orders");
+  await cluster.produce("orders", ["an order"]);
+  return { cluster };
+}
+
+const partitionOf = async (cluster) => (await cluster.partitions("orders"))[0];
+
+async function place(cluster, replicas) {
+  await cluster.tool("broker", "undrain", 2);
+  await becomes(async () => (await cluster.json("broker", "list"))[1].state, "RUNNING");
+  await cluster.tool("topic", "reassign", "orders", "-p", 0, "--to", replicas, "--wait");
+  await becomes(async () => (await partitionOf(cluster)).replicas, replicas);
+}
+
+/** Opens the dialog `verb` of broker 2, which must move its replica to broker 1. */
+async function checkEmptying({ cluster, open }, verb, complete) {
+  await place(cluster, [2]);
+  const page = await open(cluster.url("brokers/2"));
+  await press(page, verb);
+  await complete?.(page);
+  await fill(page, { "Type 2 to confirm": 2 });
+  await checkChange(page, cluster, {
+    verb,
+    says: ["orders"],
+    look: async () => (await partitionOf(cluster)).replicas,
+    after: [1],
+    undo: () => place(cluster, [2]),
+  });
+}
+
+export const tests = {
+  async "elects the first replica"({ cluster, open }) {
+    const leadFromSecondPlace = async () => {
+      await place(cluster, [1]);
+      await place(cluster, [2, 1]);
+    };
+    await leadFromSecondPlace();
+    const page = await open(cluster.url("topics/orders/partitions"));
+    await press(page, "Elect leaders");
+    await checkChange(page, cluster, {
+      verb: "Elect",
+      says: ["orders"],
+      look: async () => (await partitionOf(cluster)).leader,
+      after: 2,
+      undo: leadFromSecondPlace,
+    });
+  },
+
+  "replaces a broker": (given) =>
+    checkEmptying(given, "Replace", (page) => field(page, "Successor").selectOption("Broker 1")),
+
+  "decommissions a broker": (given) => checkEmptying(given, "Decommission"),
+};
