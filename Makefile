@@ -18,14 +18,14 @@ help:
 ## Try it
 
 run: programs    ## build, start one broker with config/laptop.yaml and data in ./data; installs missing Debian packages first
-	@echo "The command-line tool is build/release/bin/tributary. Ctrl-C stops the broker."
+	@echo "The command-line tool is build/release/bin/tributary. The log line 'console:' has the address of the console. Ctrl-C stops the broker."
 	@exec build/release/bin/tributaryd --config $(CONFIG)
 
 cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
 	@tests/interop/three-brokers
 
-demo: programs    ## two regions and a centre on this machine, three brokers each: real records gathered while a broker dies, and counted
-	@tests/interop/demo
+demo: programs    ## two regions and a centre on this machine, three brokers each: real records gathered while a broker dies, and counted; OPTIONS=--stay
+	@tests/interop/demo $(OPTIONS)
 
 platform: programs    ## seven regions and a centre on this machine, closed and archived, under a billion bids a day; OPTIONS=--help
 	@.ci/install platform
@@ -33,7 +33,7 @@ platform: programs    ## seven regions and a centre on this machine, closed and 
 	@build/python/bin/python tests/platform/run $(OPTIONS)
 
 secure-demo: programs    ## the same with TLS, logins and rules everywhere; then a stranger is refused at each port
-	@tests/interop/secure-demo
+	@tests/interop/secure-demo $(OPTIONS)
 
 streams-demo: programs java    ## a Kafka Streams service counts real records exactly once, while it grows and a broker and an instance are killed
 	@tests/interop/streams-demo

@@ -5,6 +5,7 @@ what the centre says of its links while they work; at the end every record is re
 """
 import contextlib
 import fcntl
+import itertools
 import json
 import os
 import pathlib
@@ -85,6 +86,10 @@ class Setup:
     def kcat_options(self, user: str) -> list[str]:
         return []
 
+    def console(self, cluster: str) -> str:
+        """Its address, and what else a person needs to get in."""
+        return f"http://{admin_address(cluster)}/"
+
     def finale(self) -> bool:
         """Runs after the count. Returns whether all went well."""
         return True
@@ -125,6 +130,10 @@ def addresses(cluster: str) -> str:
     return ",".join(f"127.0.0.1:{PORTS[cluster]}{node}92" for node in NODES)
 
 
+def admin_address(cluster: str) -> str:
+    return f"127.0.0.1:{PORTS[cluster]}194"
+
+
 def split_flights() -> tuple[int, int]:
     """One file a region; how many flights these are, and how many of them are late."""
     late = total = 0
@@ -143,11 +152,15 @@ def split_flights() -> tuple[int, int]:
     return total, late
 
 
+def start_producer(setup: Setup, region: str) -> Process:
+    command = ["kcat", *setup.kcat_options("airport"), "-b", addresses(region), "-t", "flights", "-P", "-K\t"]
+    return subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL)
+
+
 def produce(setup: Setup, region: str) -> Process:
     """Writes a region's flights to the region in small parts, all within ten seconds."""
     flights, parts = (WORK / f"{region}.txt").read_bytes().splitlines(keepends=True), 200
-    command = ["kcat", *setup.kcat_options("airport"), "-b", addresses(region), "-t", "flights", "-P", "-K\t"]
-    process = subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL)
+    process = start_producer(setup, region)
 
     def feed(records: IO[bytes]) -> None:
         with contextlib.suppress(BrokenPipeError), records:
@@ -249,6 +262,29 @@ def verify(setup: Setup, late: int) -> bool:
     return all(equal.values())
 
 
+def stay(setup: Setup) -> None:
+    """Each region sends its flights again, 50 a second, and a group reads them in the centre. Only a signal ends this."""
+    print()
+    for cluster in PORTS:
+        print(f"{cluster:8} brokers: {addresses(cluster)}\n{'':8} console: {setup.console(cluster)}")
+    print("Flights keep coming until Ctrl-C ends all. Open the centre's console, or try in another terminal:\n"
+          f"  build/release/bin/tributary -X 127.0.0.1:{PORTS['centre']}192 link describe jfk", *setup.tool_options(), flush=True)
+    flights = [itertools.cycle((WORK / f"{region}.txt").read_bytes().splitlines(keepends=True)) for region in REGIONS]
+    producers = [start_producer(setup, region) for region in REGIONS]
+    reader = subprocess.Popen([BIN / "tributary", "-X", addresses("centre"), *setup.tool_options(), "consume", "flights", "-g", "board"],
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    with ending([*producers, reader]):
+        for producer, own in itertools.cycle(zip(producers, flights, strict=True)):
+            assert producer.stdin
+            try:
+                os.write(producer.stdin.fileno(), b"".join(itertools.islice(own, 10)))
+            except BrokenPipeError:
+                # The clusters stay, because their user may have deleted the topic to see what happens.
+                print("demo: a producer has failed, so no more flights come", flush=True)
+                signal.pause()
+            time.sleep(0.1)
+
+
 def show(setup: Setup) -> int:
     os.chdir(ROOT)
     for number in (signal.SIGTERM, signal.SIGHUP):
@@ -261,14 +297,11 @@ def show(setup: Setup) -> int:
             clusters.start([(cluster, node) for cluster in together for node in NODES])
             for cluster in together:
                 setup.admit(cluster)
+        print(f"The centre's console: {setup.console('centre')}", flush=True)
         gather(setup, clusters, total)
         good = verify(setup, late) and setup.finale()
         if "--stay" in sys.argv[1:]:
-            for cluster in PORTS:
-                print(f"{cluster:8} {addresses(cluster)}")
-            print("Try in another terminal, until Ctrl-C ends all:\n"
-                  f"  build/release/bin/tributary -X 127.0.0.1:{PORTS['centre']}192 link describe jfk", *setup.tool_options(), flush=True)
-            signal.pause()
+            stay(setup)
         return 0 if good else 1
 
 

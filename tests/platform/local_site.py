@@ -77,6 +77,9 @@ class Site:
         return ["-X", f"{self.brokers_of(cluster)[0].host}:9092", "--user", "admin",
                 "--password-file", str(self.secret(cluster, "admin-password")), "--tls-ca", str(self.secret(cluster, "truststore"))]
 
+    def console(self, cluster: str) -> str:
+        return f"https://{self.brokers_of(cluster)[0].host}:9644/"
+
     def ask(self, cluster: str, *words: str) -> Any:
         done = subprocess.run([BIN / "tributary", *self.login(cluster), *words, "--output", "json"], capture_output=True, text=True)
         assert done.returncode == 0, f"{cluster}: tributary {' '.join(words)}: {done.stderr}"
