@@ -74,8 +74,9 @@ Status refuse_active(Session& session, const std::string& group) {
     return fail(Errc::kNotFound, fmt::format("group '{}': {}", group, describe(info.error, info.message)));
   }
   if (info.members.empty()) return {};
-  return fail(Errc::kBusy, fmt::format("group '{}': NON_EMPTY_GROUP: it has {} members ({}); stop them first",
-                                       group, info.members.size(), info.state));
+  return fail(Errc::kUnsupported,
+              fmt::format("group '{}': NON_EMPTY_GROUP: it has {} members ({}); stop them first", group,
+                          info.members.size(), info.state));
 }
 
 // Returns the partitions to move: those of --topics, else of the file or other group, else all with offsets.

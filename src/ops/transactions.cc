@@ -200,9 +200,10 @@ Status check_no_transaction_is_lost(Cluster& cluster, const Metadata& deleted) {
   if (!has_coordinators) return {};
   TRIBUTARY_ASSIGN(const auto unfinished, list_transactions(cluster, unfinished_transactions()));
   if (unfinished.empty()) return {};
-  return fail(Errc::kBusy, fmt::format("without {}, the transaction of '{}' would hang; stop the producers, "
-                                       "and wait until tributary txn list shows nothing",
-                                       kTransactionState, unfinished.front().id));
+  return fail(Errc::kUnsupported,
+              fmt::format("without {}, the transaction of '{}' would hang; stop the producers, "
+                          "and wait until tributary txn list shows nothing",
+                          kTransactionState, unfinished.front().id));
 }
 
 Result<std::set<OpenTransaction>> find_open_transactions(Session& session, const Metadata& topics) {

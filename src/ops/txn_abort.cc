@@ -22,10 +22,10 @@ Status fence_producer(Cluster& cluster, const TransactionInfo& info) {
                      cluster.ask_txn_coordinator<wire::InitProducerIdResponse>(info.id, request, code_of));
     if (answer->error_code == wire::ErrorCode::kNone) return {};
     if (answer->error_code != wire::ErrorCode::kConcurrentTransactions)
-      return fail(Errc::kBusy,
+      return fail(Errc::kUnsupported,
                   fmt::format("transactional id '{}': {}", info.id, describe(answer->error_code, {})));
   } while (Cluster::pause(end));
-  return fail(Errc::kBusy,
+  return fail(Errc::kUnsupported,
               "the transaction has not ended yet; tributary txn describe shows the partitions that lack "
               "their marker");
 }
@@ -33,9 +33,10 @@ Status fence_producer(Cluster& cluster, const TransactionInfo& info) {
 Result<TxnAbortResult> abort_by_id(Session& session, const TxnAbortOptions& options) {
   TRIBUTARY_ASSIGN(const TransactionInfo info, describe_transaction(session.cluster(), options.id));
   if (info.state == "PrepareCommit")
-    return fail(Errc::kBusy, fmt::format("the transaction of '{}' is committed and cannot be aborted; "
-                                         "tributary txn describe shows the partitions that lack their marker",
-                                         info.id));
+    return fail(Errc::kUnsupported,
+                fmt::format("the transaction of '{}' is committed and cannot be aborted; "
+                            "tributary txn describe shows the partitions that lack their marker",
+                            info.id));
   const bool is_open = info.is_ongoing() || info.is_decided();
   if (!is_open && !options.fence)
     return fail(Errc::kNotFound,
@@ -51,19 +52,20 @@ Result<TxnAbortResult> abort_by_id(Session& session, const TxnAbortOptions& opti
 Status check_hanging(const JudgedTransaction& one) {
   switch (one.verdict) {
     case TxnVerdict::kCopied:
-      return fail(Errc::kBusy,
+      return fail(Errc::kUnsupported,
                   "the topic is a mirror or is being restored; end the transaction at the source, or promote "
                   "the mirror");
     case TxnVerdict::kCoordinated:
-      return fail(Errc::kBusy,
+      return fail(Errc::kUnsupported,
                   fmt::format("it does not hang: the coordinator of '{}' has it in state {}{}", one.owner->id,
                               one.owner->state,
                               one.owner->is_ongoing() ? ". To abort it as a whole: tributary txn abort ID"
                                                       : ", and will end it"));
     case TxnVerdict::kHangingUnfenced:
-      return fail(Errc::kBusy, fmt::format("the producer of '{}' can still write, so a marker could tear its "
-                                           "next transaction. First run: tributary txn abort ID --fence",
-                                           one.owner->id));
+      return fail(Errc::kUnsupported,
+                  fmt::format("the producer of '{}' can still write, so a marker could tear its "
+                              "next transaction. First run: tributary txn abort ID --fence",
+                              one.owner->id));
     case TxnVerdict::kHanging:
       break;
   }
