@@ -3,7 +3,7 @@
 #   docker run -p 9092:9092 -p 9644:9644 -v tributary:/var/lib/tributary tributary:0.2.0
 # The build compiles the sources. After `make programs` on Debian 12, --build-arg PROGRAMS=build/release/bin saves that time.
 # Mesos pulls only Docker's format: use `buildah bud --format docker`, or add --provenance=false --output type=image,oci-mediatypes=false.
-# Clients on other machines need its address: add -e HOST=ADDRESS. Metrics and commands on port 9644 need a login: add
+# Clients on other machines need its address: add -e HOST=ADDRESS. The console and metrics on port 9644 need a login: add
 # --env-file FILE, with ADMIN_VIEWERS=NAME:PASSWORD and ADMIN_OPERATORS=NAME:PASSWORD in it.
 FROM debian:bookworm-slim AS programs
 RUN apt-get update && apt-get install -y --no-install-recommends binutils
