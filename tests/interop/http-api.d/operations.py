@@ -54,7 +54,7 @@ def topics_and_settings(cluster: Cluster) -> None:
     api.refuses(400, "did you mean 'dry_run'", "DELETE topics/orders", dryrun=True)
     api.refuses(400, "dry_run", "DELETE topics/orders", dry_run=None)
     api.refuses(400, "from 1 to 1000", "GET topics", limit=1001)
-    api.refuses(409, "access", "GET acls")
+    api.refuses(409, "No authorizer", "GET acls")
     assert [api.send("PUT", path).status for path in ("/v1/topics", "/v1/nothing")] == [405, 404]
     assert names() == ["orders"]
 
