@@ -23,6 +23,7 @@ install(FILES ${made}/tributary.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-c
 install(FILES ${made}/_tributary DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/site-functions)
 install(FILES ${made}/tributary.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES packaging/debian/copyright DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY config/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(CODE "set(unit \"${CMAKE_SOURCE_DIR}/docker/tributaryd.service\")")
 install(CODE [[

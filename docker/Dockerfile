@@ -25,6 +25,7 @@ RUN apt-get update \
  && install -d -o tributary -g tributary /var/lib/tributary
 COPY --from=programs /programs/ /usr/local/bin/
 COPY config/one-node.yaml config/dcos.yaml config/closed.yaml /etc/tributary/
+COPY packaging/debian/copyright /usr/share/doc/tributary/
 # A number, so that Kubernetes can tell that it is not root.
 USER 900:900
 ENV HOST=localhost

@@ -2,6 +2,7 @@
 #   docker compose -f docker/compose.yaml up --wait
 #   docker compose -f docker/compose.yaml exec broker-1 tributary cluster health
 # Programs on this machine connect to 127.0.0.1:19192, and other containers to broker-1:9092. `down` keeps the data; `down -v` deletes it.
+# The console at http://127.0.0.1:19144/ needs a login: export ADMIN_OPERATORS=NAME:PASSWORD before `up`.
 # The first `up` compiles the image. After `make programs` on Debian 12, the variable PROGRAMS=build/release/bin saves that time.
 name: tributary
 
@@ -22,17 +23,17 @@ x-broker: &broker
 services:
   broker-1:
     <<: *broker
-    environment: {NODE: '1'}
+    environment: {NODE: '1', ADMIN_OPERATORS: '${ADMIN_OPERATORS:-}'}
     ports: ['127.0.0.1:19192:9095', '127.0.0.1:19144:9644']
     volumes: ['broker-1:/var/lib/tributary']
   broker-2:
     <<: *broker
-    environment: {NODE: '2'}
+    environment: {NODE: '2', ADMIN_OPERATORS: '${ADMIN_OPERATORS:-}'}
     ports: ['127.0.0.1:19292:9095', '127.0.0.1:19244:9644']
     volumes: ['broker-2:/var/lib/tributary']
   broker-3:
     <<: *broker
-    environment: {NODE: '3'}
+    environment: {NODE: '3', ADMIN_OPERATORS: '${ADMIN_OPERATORS:-}'}
     ports: ['127.0.0.1:19392:9095', '127.0.0.1:19344:9644']
     volumes: ['broker-3:/var/lib/tributary']
 
@@ -55,7 +56,7 @@ configs:
         - {name: CONTROLLER, host: 'broker-$${NODE}', port: 9093}
         - {name: OUTSIDE, host: 127.0.0.1, port: '19$${NODE}92'}
       inter.broker.listener.name: CLIENTS
-      admin: {listen: '0.0.0.0:9644', anonymous.role: view}
+      admin: {listen: '0.0.0.0:9644', anonymous.role: view, users.operate: '$${ADMIN_OPERATORS:-}'}
       broker.rack: rack-$${NODE}
       default.replication.factor: 3
       min.insync.replicas: 2
