@@ -273,7 +273,9 @@ def stay(setup: Setup) -> None:
     producers = [start_producer(setup, region) for region in REGIONS]
     reader = subprocess.Popen([BIN / "tributary", "-X", addresses("centre"), *setup.tool_options(), "consume", "flights", "-g", "board"],
                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    with ending([*producers, reader]):
+    with ending([*producers, reader]), contextlib.ExitStack() as stack:
+        for producer in producers:
+            stack.callback(producer.kill)  # kcat ignores other signals while it waits for input
         for producer, own in itertools.cycle(zip(producers, flights, strict=True)):
             assert producer.stdin
             try:
