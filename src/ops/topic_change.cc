@@ -47,6 +47,7 @@ std::string loss_of_topic(const TopicInfo& topic, std::optional<uint64_t> record
   if (records)
     held =
         *records == 0 ? "no records" : fmt::format("about {} record{}", *records, *records == 1 ? "" : "s");
+  if (topic.internal) held += "; the brokers keep the offsets of groups or the state of transactions there";
   return fmt::format("topic {} would be deleted, with {} partition{} and {}", topic.name, partitions,
                      partitions == 1 ? "" : "s", held);
 }
