@@ -24,7 +24,7 @@ const PARTITION_FAULTS = [
     "without a leader: clients can neither read nor write there. Start the brokers that have the replicas.",
   ],
   ["UNDER-MIN-ISR", "with too few replicas in sync: writes with acks=all fail. Start the missing brokers."],
-  ["UNDER-REPLICATED", "with a replica that is not in sync. Clients notice nothing yet; stop no other broker."],
+  ["UNDER-REPLICATED", "with a replica that is not in sync. Stop no other broker."],
 ] as const;
 
 function findingsOf(health: Health, failures: string[]): Finding[] {
@@ -88,7 +88,8 @@ function MovesFinding() {
   );
 }
 
-function sentenceOf({ brokers, offline_brokers, partitions, spare_racks }: Health): string {
+function sentenceOf({ controller, brokers, offline_brokers, partitions, spare_racks }: Health): string {
+  if (controller === null) return "Without a controller, brokers that have failed may still be shown as running.";
   const all = brokers === 1 ? "Its broker runs" : `All ${brokers} brokers run`;
   const running = offline_brokers.length === 0 ? all : `${brokers} of ${brokers + offline_brokers.length} brokers run`;
   const inSync = partitions.length === 0 ? " and every partition is in sync" : "";
