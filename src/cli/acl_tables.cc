@@ -1,5 +1,7 @@
 #include "acl_tables.h"
 
+#include "table_cells.h"
+
 #include <fmt/format.h>
 
 #include "tributary/security/rule_text.h"
@@ -13,7 +15,7 @@ void print_rules(Output& out, const std::vector<ListedRule>& rules, const AclOpt
                std::string(name_of(rule.operation)), std::string(name_of(rule.resource_type)),
                std::string(name_of(rule.pattern)), rule.resource_name});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 void print_acl_verdicts(Output& out, const std::vector<AclVerdict>& verdicts, const AclOptions&) {
@@ -26,7 +28,7 @@ void print_acl_verdicts(Output& out, const std::vector<AclVerdict>& verdicts, co
                std::string(name_of(right.operation)), verdict.allowed ? "ALLOWED" : "DENIED",
                verdict.reason});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace tributary::cli

@@ -1,5 +1,7 @@
 #include "config_tables.h"
 
+#include "table_cells.h"
+
 #include <fmt/format.h>
 
 namespace tributary::cli {
@@ -27,7 +29,7 @@ void print_config_rows(Output& out, const std::vector<ResourceConfigs>& listed, 
       table.add(std::move(row));
     }
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace
@@ -51,7 +53,7 @@ void print_config_outcomes(Output& out, const std::vector<ConfigOutcome>& outcom
     if (outcome.error == wire::ErrorCode::kNone)
       table.add({outcome.resource.to_string(), dry_run ? "VALID" : "OK"});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 void print_config_changes(Output& out, const std::vector<ConfigOutcome>& outcomes,

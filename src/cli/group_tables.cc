@@ -1,5 +1,7 @@
 #include "group_tables.h"
 
+#include "table_cells.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -52,7 +54,7 @@ void print_group_offsets(Output& out, const DescribedGroup& d) {
     table.add({row.id.first, std::to_string(row.id.second), offset_or_dash(row.committed),
                offset_or_dash(row.end), offset_or_dash(row.lag()), member.id, member.client_id, member.host});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace
@@ -63,7 +65,7 @@ void print_group_list(Output& out, const std::vector<ListedGroup>& groups, const
   for (const ListedGroup& group : groups)
     table.add({std::to_string(group.broker), group.name, cell(group.state), cell(group.type),
                cell(group.protocol_type)});
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 void print_described_groups(Output& out, const std::vector<DescribedGroup>& groups,
@@ -84,7 +86,7 @@ void print_deleted_groups(Output& out, const std::vector<DeletedGroup>& groups,
   for (const DeletedGroup& group : groups) {
     if (group.error == wire::ErrorCode::kNone) table.add({group.name, options.dry_run ? "VALID" : "OK"});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 void print_deleted_offsets(Output& out, const std::vector<DeletedOffset>& offsets,
@@ -93,7 +95,7 @@ void print_deleted_offsets(Output& out, const std::vector<DeletedOffset>& offset
   for (const auto& [id, error] : offsets) {
     if (error == wire::ErrorCode::kNone) table.add({id.first, std::to_string(id.second), "OK"});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 void print_moved_offsets(Output& out, const std::vector<MovedOffset>& moves, const GroupSeekOptions&) {
@@ -102,7 +104,7 @@ void print_moved_offsets(Output& out, const std::vector<MovedOffset>& moves, con
     if (error == wire::ErrorCode::kNone)
       table.add({id.first, std::to_string(id.second), offset_or_dash(prior), std::to_string(next)});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace tributary::cli

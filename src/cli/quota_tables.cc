@@ -1,5 +1,7 @@
 #include "quota_tables.h"
 
+#include "table_cells.h"
+
 #include <fmt/format.h>
 
 namespace tributary::cli {
@@ -12,7 +14,7 @@ void print_quota_rows(Output& out, const std::vector<ListedQuota>& quotas) {
   Table table({"USER", "CLIENT-ID", "IP", "QUOTA", "VALUE"});
   for (const ListedQuota& one : quotas)
     table.add({cell(one.user), cell(one.client_id), cell(one.ip), one.quota, fmt::format("{}", one.value)});
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace
@@ -31,7 +33,7 @@ void print_quota_changes(Output& out, const std::vector<QuotaOutcome>& outcomes,
   for (const QuotaOutcome& outcome : outcomes) {
     if (outcome.error == wire::ErrorCode::kNone) table.add({outcome.quota, options.dry_run ? "VALID" : "OK"});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace tributary::cli

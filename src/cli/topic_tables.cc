@@ -1,5 +1,7 @@
 #include "topic_tables.h"
 
+#include "table_cells.h"
+
 #include <fmt/format.h>
 
 #include "config_tables.h"
@@ -49,7 +51,7 @@ void print_topic_outcomes(Output& out, const std::vector<TopicOutcome>& outcomes
   for (const TopicOutcome& outcome : outcomes) {
     if (outcome.error == wire::ErrorCode::kNone) table.add({outcome.name, dry_run ? "VALID" : "OK"});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace
@@ -62,14 +64,14 @@ void print_created_topics(Output& out, const std::vector<CreatedTopic>& topics,
     if (topic.error == wire::ErrorCode::kTopicAlreadyExists && options.if_not_exists)
       table.add({topic.name, "EXISTS"});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 void print_topic_list(Output& out, const std::vector<ListedTopic>& topics, const TopicListOptions&) {
   Table table({"NAME", "PARTITIONS", "REPLICAS"});
   for (const ListedTopic& topic : topics)
     table.add({topic.name, std::to_string(topic.partitions), std::to_string(topic.replicas)});
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 void print_described_topics(Output& out, const std::vector<DescribedTopic>& topics,
@@ -104,7 +106,7 @@ void print_trimmed_partitions(Output& out, const std::vector<TrimmedPartition>& 
     if (error == wire::ErrorCode::kNone)
       table.add({id.first, std::to_string(id.second), std::to_string(start)});
   }
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace tributary::cli

@@ -1,5 +1,7 @@
 #include "txn_tables.h"
 
+#include "table_cells.h"
+
 #include <fmt/format.h>
 
 namespace tributary::cli {
@@ -53,7 +55,7 @@ void print_aborted_transactions(Output& out, const TxnAbortResult& result, const
   for (const AbortedTransaction& one : *result.hanging)
     table.add({std::to_string(one.producer_id), std::to_string(one.first_offset),
                options.dry_run ? "VALID" : "ABORTED"});
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace tributary::cli

@@ -1,5 +1,7 @@
 #include "user_tables.h"
 
+#include "table_cells.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -21,7 +23,7 @@ void print_user_list(Output& out, const std::vector<UserCredential>& credentials
   Table table({"USER", "MECHANISM", "ITERATIONS"});
   for (const auto& [name, mechanism, iterations] : credentials)
     table.add({name, mechanism, std::to_string(iterations)});
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 void print_deleted_users(Output& out, const std::vector<DeletedUser>& users,
@@ -29,7 +31,7 @@ void print_deleted_users(Output& out, const std::vector<DeletedUser>& users,
   const std::string done = options.dry_run ? "VALID" : "OK";
   Table table({"USER", "STATUS"});
   for (const DeletedUser& user : users) table.add({user.name, user.error ? "FAILED" : done});
-  if (!table.empty()) out.print(table);
+  print_rows(out, table);
 }
 
 }  // namespace tributary::cli

@@ -52,8 +52,6 @@ void add_offsets(Session& session, const std::string& topic, int32_t leader,
   }
 }
 
-Json unless_negative(int64_t number) { return number < 0 ? Json(nullptr) : Json(number); }
-
 }  // namespace
 
 bool PageOptions::selects(std::string_view name) const {
@@ -143,13 +141,13 @@ Json to_json(const TopicRow& row) {
 
 Json to_json(const PartitionRow& row) {
   return {{"partition", row.partition.index},
-          {"leader", unless_negative(row.partition.leader)},
-          {"epoch", unless_negative(row.partition.epoch)},
+          {"leader", null_if_negative(row.partition.leader)},
+          {"epoch", null_if_negative(row.partition.epoch)},
           {"replicas", row.partition.replicas},
           {"isr", row.partition.isr},
           {"offline_replicas", row.partition.offline},
-          {"start_offset", unless_negative(row.start.offset)},
-          {"end_offset", unless_negative(row.end.offset)},
+          {"start_offset", null_if_negative(row.start.offset)},
+          {"end_offset", null_if_negative(row.end.offset)},
           {"error", error_json(row.end.error == wire::ErrorCode::kNone ? row.start.error : row.end.error)},
           {"size_bytes", or_null(row.size_bytes)}};
 }
