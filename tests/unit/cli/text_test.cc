@@ -1,6 +1,7 @@
 #include "tributary/base/text.h"
 
 #include "cli/offset_file.h"
+#include "cli/output.h"
 #include "cli/table.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/name_patterns.h"
@@ -15,6 +16,10 @@ TEST(Address, Lists_AreReadWithDefaultPort) {
   ASSERT_TRUE(list);
   EXPECT_EQ(*list, (std::vector<Address>{{"one", 9093}, {"two", 9092}, {"::1", 9094}, {"three", 1}}));
   EXPECT_EQ(join(*list), "one:9093,two:9092,[::1]:9094,three:1");
+}
+
+TEST(ExitCode, RefusedOperation_IsAFailure) {
+  EXPECT_EQ(exit_code_of({Errc::kUnsupported, ""}), kExitFailed);
 }
 
 TEST(Address, RpksForm_IsTaken) {

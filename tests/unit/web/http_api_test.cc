@@ -1,6 +1,7 @@
 #include "tributary/web/http_api.h"
 
 #include "fake_node.h"
+#include "tributary/ops/cluster_verbs.h"
 #include "tributary/wire/messages/describe_quorum.h"
 #include "tributary/wire/messages/remove_raft_voter.h"
 #include "unit/ops/fake_broker.h"
@@ -122,6 +123,9 @@ TEST_F(ApiOfQuorum, ClusterThatIsNotHealthy_IsAnAnswer) {
   const auto [status, health] = call("GET", "/v1/health");
   EXPECT_EQ(status, 200U) << health;
   EXPECT_EQ(health["healthy"], false);
+  ops::Session session;
+  open_session(session, broker_);
+  EXPECT_EQ(health, to_json(ops::cluster_health(session, {}).value()));
 }
 
 TEST_F(ApiOfQuorum, Records_NeedTheRoleAndTheCallersOwnRight) {
