@@ -214,8 +214,8 @@ tiered: build    ## the scenario of every client family, with topics whose recor
 
 ## Measure
 
-bench: build java    ## this broker and Apache Kafka in turns; ROWS and PAIRS choose what and how often
-	@$(if $(filter security,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(PAIRS),--pairs $(PAIRS)))
+bench: build java    ## this broker and Apache Kafka in turns; ROWS, BROKERS and PAIRS choose what, who and how often
+	@$(if $(filter security,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out security,$(ROWS)),,tests/bench/security $(if $(PAIRS),--pairs $(PAIRS)))
 
 tools:

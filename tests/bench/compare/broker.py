@@ -1,12 +1,16 @@
 """A broker under measurement, started by a cluster program (tests/interop/cluster or the one of Apache Kafka)."""
+import contextlib
 import json
 import os
 import pathlib
 import shutil
+import socket
+import struct
 import subprocess
 import time
+from collections.abc import Iterator
 
-from compare import machine
+from compare import machine, subjects
 
 ID = "1"
 
@@ -14,34 +18,42 @@ ID = "1"
 class Broker:
     """One broker on its own fresh directory, pinned to one core; the load comes from the other."""
 
+    ids: tuple[str, ...] = (ID,)
+
     def __init__(self, kind, options, port, properties):
         self.kind, self.port = kind, port
-        self.adapter = options.adapters[kind]
+        build, shards = subjects.split(kind)
+        self.adapter = options.adapters[subjects.KAFKA if self.is_kafka else subjects.OURS]
+        self.variables = {"SHARDS": str(shards)} if shards else {}  # for the cluster program
+        if build in options.builds:
+            self.variables["TRIBUTARYD"] = str(options.builds[build])
         self.loadgen_program, self.pin = options.loadgen, options.pin
-        self.directory = pathlib.Path(options.data) / f"{kind}-{os.getpid()}"
+        self.directory = pathlib.Path(options.data).resolve() / f"{kind}-{os.getpid()}"
         self.properties = {"auto.create.topics.enable": "false", "log.retention.ms": "-1"} | properties
         self.quick = options.quick
         self.environment, self._start_words = None, ()
 
     @property
     def is_kafka(self):
-        return self.kind == "kafka"
+        return self.kind == subjects.KAFKA
 
     def _pinned(self, core, command):
         return ["taskset", "-c", str(core), *command] if self.pin else command
 
     def _adapter(self, verb, *words):
         command = self._pinned(0, [str(self.adapter), verb, str(self.directory), *words])
-        result = subprocess.run(command, capture_output=True, text=True, timeout=300, env=self.environment)
+        result = subprocess.run(command, capture_output=True, text=True, timeout=300, env=(self.environment or os.environ) | self.variables)
         if result.returncode:
             raise RuntimeError(f"{self.kind}: {verb} failed: {result.stderr.strip() or result.stdout.strip()}")
 
     def start(self):
         shutil.rmtree(self.directory, ignore_errors=True)
         self.directory.mkdir(parents=True)
-        file = self.directory / "bench.properties"
-        file.write_text("".join(f"{k}={v}\n" for k, v in self.properties.items()))
-        self._adapter("start", "--port", str(self.port), "--properties", str(file), *self._start_words)
+        self.write_files()
+        self._adapter("start", "--port", str(self.port), "--properties", str(self.directory / "bench.properties"), *self._start_words)
+
+    def write_files(self) -> None:
+        (self.directory / "bench.properties").write_text("".join(f"{k}={v}\n" for k, v in self.properties.items()))
 
     def stop(self):
         self._adapter("stop")
@@ -60,8 +72,35 @@ class Broker:
         finally:
             shutil.rmtree(self.directory, ignore_errors=True)
 
+    def discard(self) -> None:
+        """As remove(), but at once: nothing goes to the disk first."""
+        for file in self.directory.glob("*.pid"):
+            self._adapter("kill", file.stem)
+        self._adapter("stop")
+        shutil.rmtree(self.directory, ignore_errors=True)
+
     def cpu_seconds(self):
-        return machine.cpu_seconds(self.pid)
+        return sum(machine.cpu_seconds(pid) for pid in self.pids)
+
+    def compiler_seconds(self) -> float:
+        return sum(machine.compiler_seconds(pid) for pid in self.pids) if self.is_kafka else 0
+
+    def context_switches(self) -> int:
+        return sum(machine.context_switches(pid) for pid in self.pids)
+
+    @property
+    def pids(self) -> list[int]:
+        return [int((self.directory / f"{broker}.pid").read_text()) for broker in self.ids]
+
+    def create(self, topic: str, partitions: int) -> None:
+        self.loadgen("create", topic=topic, partitions=partitions)
+
+    def call(self, key: int, version: int, body: bytes) -> bytes:
+        """Returns what follows the correlation id."""
+        request = struct.pack(">hhih", key, version, 0, -1) + body
+        with socket.create_connection(("127.0.0.1", self.port), 60) as connection, connection.makefile("rb") as answer:
+            connection.sendall(struct.pack(">i", len(request)) + request)
+            return answer.read(struct.unpack(">i", answer.read(4))[0])[4:]
 
     @property
     def pid(self):
@@ -83,13 +122,21 @@ class Broker:
         """The load generator in the background, standard input and output piped."""
         return subprocess.Popen(self._command(mode, options), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
-    def measured(self, mode, **options):
-        """loadgen(), and what CPU the broker used meanwhile as `cpu_seconds`."""
+    @contextlib.contextmanager
+    def meter(self) -> Iterator[dict]:
+        """Afterwards the dictionary has the broker's `cpu_seconds` and `switches`. A JVM is not charged for its compilers."""
         machine.flush_disks()
-        before = self.cpu_seconds()
-        result = self.loadgen(mode, **options)
-        result["cpu_seconds"] = self.cpu_seconds() - before
-        return result
+        used: dict = {}
+        switches, compilers, cpu = self.context_switches(), self.compiler_seconds(), self.cpu_seconds()
+        yield used
+        used["cpu_seconds"] = self.cpu_seconds() - cpu - (self.compiler_seconds() - compilers)
+        used["switches"] = self.context_switches() - switches
+
+    def measured(self, mode, **options):
+        """loadgen(), and what meter() says of it."""
+        with self.meter() as used:
+            result = self.loadgen(mode, **options)
+        return result | used
 
     def measured_creation(self, topic, partitions):
         """Creates a topic; the CPU seconds that took the broker, background work of the next second included."""

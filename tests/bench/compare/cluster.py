@@ -14,20 +14,12 @@ LEVELS = " ".join(f"--feature {name}.version=0" for name in ("group", "transacti
 class Cluster(Broker):
     """Broker 1, which the load generator speaks to, leads all. Where cores are pinned, the brokers and the controller share one."""
 
+    ids = IDS
+
     def start(self):
         self.environment = dict(os.environ, KAFKA_FORMAT=LEVELS)
         self._start_words = ("--brokers", "3", "--controllers", "1")
         super().start()
-
-    def cpu_seconds(self):
-        return sum(machine.cpu_seconds(pid) for pid in self.pids)
-
-    def context_switches(self):
-        return sum(machine.context_switches(pid) for pid in self.pids)
-
-    @property
-    def pids(self):
-        return [int((self.directory / f"{broker}.pid").read_text()) for broker in IDS]
 
     def create(self, topic, partitions):
         """Returns when every partition has three replicas in sync and takes records."""

@@ -9,9 +9,16 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 from compare import machine
-from compare.bare_sendfile import receive
 
 PIECE = 256 << 10
+RESPONSE = 16 << 20  # the receiver fills as much memory as a consumer of 16 partitions does
+
+
+def receive(connection: socket.socket) -> None:
+    buffer = bytearray(RESPONSE)
+    with connection:
+        while connection.recv_into(buffer, RESPONSE, socket.MSG_WAITALL):
+            pass
 
 
 def _openssl(*words: str) -> str:

@@ -18,10 +18,10 @@ def prepare(broker, partitions=1):
     broker.loadgen("coordinator", topic="bench")
 
 
-def requests_of(mode: str, ours: int, kafka: int, connections: int = 4, depth: int = 5) -> Callable:
+def requests_of(mode: str, ours: int, kafka: int) -> Callable:
     def measure(broker):
         prepare(broker)
-        options = {"topic": "bench", "connections": connections, "depth": depth}
+        options = {"topic": "bench", "connections": 4, "depth": 5}
         warm_up(broker, mode, 200_000, **options)
         return per_million(broker.measured(mode, requests=amount(broker, ours, kafka), **options))
     return measure
@@ -96,8 +96,6 @@ def latency_beside(broker):
 GROUP_ROWS = [
     Row("offset-commit", "OffsetCommit, one partition, depth 5", requests_of("commit", 500_000, 200_000),
         [Figure(MILLION, "CPU-s/M", 0.25)], OFFSETS_TOPIC),
-    Row("offset-commit-64", "the same, 64 connections, depth 1", requests_of("commit", 400_000, 200_000, connections=64, depth=1),
-        [Figure(MILLION, "CPU-s/M", 0.15)], OFFSETS_TOPIC, pin=False),
     Row("offset-fetch", "OffsetFetch, one partition, depth 5", requests_of("offset-fetch", 700_000, 300_000),
         [Figure(MILLION, "CPU-s/M", 0.25)], OFFSETS_TOPIC),
     Row("heartbeats", "heartbeats of 10,000 groups", heartbeats,

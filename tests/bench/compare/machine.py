@@ -23,8 +23,19 @@ def context_switches(pid):
     """Of all threads that are there now, wanted and unwanted."""
     total = 0
     for status in pathlib.Path(f"/proc/{pid}/task").glob("*/status"):
-        total += sum(int(line.split()[1]) for line in status.read_text().splitlines() if "_ctxt_switches" in line)
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended
+            total += sum(int(line.split()[1]) for line in status.read_text().splitlines() if "_ctxt_switches" in line)
     return total
+
+
+def compiler_seconds(pid: int) -> float:
+    """The CPU time in which a JVM has compiled."""
+    total = 0
+    for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            if "CompilerThre" in (task / "comm").read_text():
+                total += int((task / "schedstat").read_text().split()[0])
+    return total / 1e9
 
 
 def threads(pid):
@@ -55,13 +66,13 @@ class StealMeter:
         return stolen / total if total else 0.0
 
 
-def touch_memory():
+def touch_memory(most: int | None = None) -> None:
     """Memory a virtual machine has never used is its host's until then, and whoever touches it first pays: with two thirds of the
     CPU time of a broker that fills the page cache, whichever broker that is."""
     available = next(int(line.split()[1]) for line in pathlib.Path("/proc/meminfo").read_text().splitlines()
                      if line.startswith("MemAvailable"))
     size = available * 1024 * 3 // 4
-    mmap.mmap(-1, size, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | mmap.MAP_POPULATE).close()
+    mmap.mmap(-1, min(size, most or size), flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | mmap.MAP_POPULATE).close()
 
 
 def forget_pages(directory, topic):

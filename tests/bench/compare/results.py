@@ -1,85 +1,66 @@
-"""Results add up: one JSON object a line, one line per broker and row of a pair; the table is drawn from all lines."""
+"""Results add up: one JSON object a line, one line per subject and row of a pair. A pair has one turn of each subject."""
 import json
+import pathlib
 import statistics
+from collections.abc import Iterable
+
+from compare.rows import Figure
 
 MAX_STEAL = 0.02
-OURS, KAFKA = "tributary", "kafka"
+ENOUGH = 5
+Pair = dict[str, dict]  # the entries by subject
 
 
-def append(path, entry):
+def append(path: pathlib.Path, entry: dict) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     with open(path, "a") as file:
         file.write(json.dumps(entry) + "\n")
 
 
-def load(path, quick):
+def load(path: pathlib.Path, quick: bool) -> list[dict]:
     if not path.exists():
         return []
     return [e for e in map(json.loads, path.read_text().splitlines()) if e["quick"] == quick]
 
 
-def pairs_of(entries, row):
-    """The pairs of a row, as (ours, Kafka's), and how many were dropped because the host took too much time away."""
-    pairs, dropped = {}, 0
+def is_quiet(pair: Pair) -> bool:
+    """The host of this virtual machine took little time away."""
+    return all(entry["steal"] <= MAX_STEAL for entry in pair.values())
+
+
+def pairs_of(entries: list[dict], row: str, last: int = 0) -> list[Pair]:
+    """The pairs of a row, or the `last` ones. Only the quiet ones count, if there are enough of them."""
+    by_id: dict[str, Pair] = {}
     for entry in entries:
         if entry["row"] == row:
-            pairs.setdefault(entry["pair"], {})[entry["broker"]] = entry
-    good = []
-    for sides in pairs.values():
-        if any(e["steal"] > MAX_STEAL for e in sides.values()):
-            dropped += 1
-        else:
-            good.append((sides.get(OURS), sides.get(KAFKA)))
-    return good, dropped
+            by_id.setdefault(entry["pair"], {})[entry["broker"]] = entry
+    pairs = list(by_id.values())[-last:]
+    quiet = [pair for pair in pairs if is_quiet(pair)]
+    return quiet if len(quiet) >= ENOUGH else pairs
 
 
-def values(pairs, side, figure):
-    return [p[side]["figures"][figure.name] * figure.shift for p in pairs if p[side] and figure.name in p[side]["figures"]]
+def value(pair: Pair, subject: str, name: str) -> float | None:
+    return pair[subject]["figures"].get(name) if subject in pair else None
 
 
-def number(value):
-    return "-" if value is None else f"{value:,.0f}" if abs(value) >= 1000 else f"{value:.3g}"
+def values(pairs: list[Pair], subject: str, figure: Figure) -> list[float]:
+    return [found * figure.shift for pair in pairs if (found := value(pair, subject, figure.name)) is not None]
 
 
-def median(found):
+def ratios(pairs: list[Pair], above: tuple[str, str], below: tuple[str, str]) -> list[float]:
+    """Within each pair; `above` and `below` are a subject and the name of a figure."""
+    both = [(value(pair, *above), value(pair, *below)) for pair in pairs]
+    return [top / bottom if bottom else float("inf") for top, bottom in both if top is not None and bottom is not None and (top or bottom)]
+
+
+def median(found: list[float]) -> float | None:
     return statistics.median(found) if found else None
 
 
-def ratios_of(pairs, figure):
-    both = [(o["figures"][figure.name], k["figures"].get(figure.name)) for o, k in pairs if o and k]
-    return [ours / kafka for ours, kafka in both if kafka]
+def cheapest(pairs: list[Pair], candidates: Iterable[str], figure: Figure) -> str | None:
+    medians = {subject: statistics.median(found) for subject in candidates if (found := values(pairs, subject, figure))}
+    return min(medians, key=medians.__getitem__, default=None)
 
 
-def limit_of(pairs, figure):
-    """(text of the target, whether it is met or None)."""
-    if figure.absolute is not None:
-        ours = median(values(pairs, 0, figure))
-        return f"<= {figure.absolute:g}", None if ours is None else ours <= figure.absolute
-    if figure.peer:
-        own = [o["figures"][figure.name] / o["figures"][figure.peer] for o, _ in pairs if o]
-        return f"<= {figure.ratio:g} x {figure.peer}", None if not own else median(own) <= figure.ratio
-    if figure.ratio is None:
-        return "", None
-    ratios = ratios_of(pairs, figure)
-    return f"<= {figure.ratio:g}", None if not ratios else median(ratios) <= figure.ratio
-
-
-def line_of(row, figure, pairs, dropped):
-    ratios = ratios_of(pairs, figure)
-    target, met = limit_of(pairs, figure)
-    spread = f"{min(ratios):.3g}-{max(ratios):.3g}" if ratios else "-"
-    verdict = {None: "", True: "yes", False: "NO"}[met]
-    complete = sum(1 for ours, kafka in pairs if ours and kafka)
-    return [row.title, figure.unit, number(median(values(pairs, 1, figure))), number(median(values(pairs, 0, figure))),
-            number(median(ratios)), spread, target, verdict, str(complete) + (f" (-{dropped})" if dropped else "")]
-
-
-def table(entries, rows):
-    """Markdown; rows without results are left out."""
-    lines = [["figure", "unit", "Apache Kafka", "Tributary", "ratio", "min-max", "target", "met", "pairs"]]
-    for row in rows:
-        pairs, dropped = pairs_of(entries, row.name)
-        lines += [line_of(row, figure, pairs, dropped) for figure in row.figures if pairs or dropped]
-    widths = [max(len(line[i]) for line in lines) for i in range(len(lines[0]))]
-    lines.insert(1, ["-" * w for w in widths])
-    return "\n".join("| " + " | ".join(cell.ljust(w) for cell, w in zip(line, widths)) + " |" for line in lines)
+def number(value: float | None) -> str:
+    return "-" if value is None else f"{value:,.0f}" if abs(value) >= 999.5 else f"{value:.3g}"

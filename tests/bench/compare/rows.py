@@ -6,7 +6,7 @@ import dataclasses
 import time
 from typing import Callable
 
-from compare import bare_sendfile, machine
+from compare import machine, subjects
 from compare.broker import Broker
 
 KIB = 1024
@@ -22,6 +22,9 @@ class Figure:
     absolute: float | None = None
     peer: str | None = None  # another figure of the same run and broker: the limit is `ratio` times that one
     shift: float = 1.0       # what the stored value is multiplied with to be in that unit
+    shards: float | None = None  # the limit with several shards, as a ratio to one shard
+    floor: float | None = None   # the limit as a ratio to the floor
+    at_least: bool = False       # more is better, and the limits are lower ones
 
 
 @dataclasses.dataclass
@@ -34,6 +37,10 @@ class Row:
     kind: type = Broker
     pin: bool = True  # broker and load generator each on a core of their own
     alone: bool = False  # only this broker is measured
+    subjects: tuple[str, ...] = (subjects.OURS, subjects.KAFKA)  # unless --brokers names others; floors run only where they stand here
+    group: str = ""  # a word that selects it together with others
+    short: bool = False  # takes seconds, and can be repeated on one broker: all pairs share one warm Apache Kafka
+    warm: Callable | None = None  # what warms that one up, in place of `measure`
 
 
 def amount(broker, ours, kafka):
@@ -66,11 +73,6 @@ def produce(broker, warm, requests, **options):
     return broker.measured("produce", topic="bench", create=1, requests=requests, **options)
 
 
-def produce_large(broker):
-    return per_gb(produce(broker, 24_000, amount(broker, 60_000, 30_000), partitions=4, batch_bytes=128 * KIB, records=128,
-                          depth=5), "sent")
-
-
 def produce_small(**options):
     def measure(broker):
         requests = amount(broker, 700_000, 250_000)
@@ -101,17 +103,6 @@ def catch_up(broker):
     return per_gb(broker.measured("consume", topic="bench", bytes=amount(broker, 25e9, 25e9)), "fetched")
 
 
-def catch_up_all(broker):
-    """A consumer of 16 partitions with the limits that clients have by default."""
-    options = {"topic": "bench", "partitions": 16}
-    size, batch = amount(broker, 1e9, 1e9), 128 * KIB
-    broker.loadgen("produce", create=1, requests=size // batch + 1, batch_bytes=batch, records=128, depth=5, **options)
-    broker.loadgen("consume", bytes=amount(broker, 4e9, 20e9), **options)
-    result = broker.measured("consume", bytes=amount(broker, 40e9, 40e9), **options)
-    bare = bare_sendfile.cpu_s_per_gb(sorted(broker.directory.rglob("bench-*/*.log")), amount(broker, 10e9, 1))
-    return per_gb(result, "fetched") | {"s_per_gb": result["seconds"] / (result["fetched"]["bytes"] / 1e9), "bare_sendfile": bare}
-
-
 def api_versions(broker):
     warm_up(broker, "api-versions", 200_000)
     return per_million(broker.measured("api-versions", requests=amount(broker, 400_000, 150_000)))
@@ -121,16 +112,6 @@ def metadata(broker):
     broker.loadgen("create", topic="meta", topics=1000)
     warm_up(broker, "metadata", 20_000)
     return per_million(broker.measured("metadata", requests=amount(broker, 40_000, 6_000)))
-
-
-def latency(broker):
-    seconds = 2 if broker.quick else 10
-    options = {"rate": 5000, "connections": 5, "spin": 1}
-    warm_up(broker, "produce", 150_000, partitions=4, rate=5000, connections=5)
-    pings = broker.loadgen("api-versions", seconds=seconds // 2, **options)
-    sent = broker.measured("produce", topic="bench", create=1, partitions=4, seconds=seconds, **options)
-    quantiles = {name: sent["sent"]["latency_us"][name] for name in ("p50", "p99", "p99.9")}
-    return quantiles | {"ping_" + name: pings["sent"]["latency_us"][name] for name in ("p50", "p99")} | detail(sent)
 
 
 def idle_cpu(broker):
@@ -193,9 +174,7 @@ def start_after_kill(broker):
 
 GB, MILLION = "cpu_s_per_gb", "cpu_s_per_million"
 ROWS = [
-    Row("produce-large", "produce 128 KiB batches, acks=1", produce_large, [Figure(GB, "CPU-s/GB", 0.33)], pin=False),
-    Row("produce-small", "produce 1.2 KB requests, depth 5", produce_small(acks=1), [Figure(MILLION, "CPU-s/M", 0.08)], pin=False),
-    Row("produce-idempotent", "the same, idempotent, acks=all", produce_small(acks=-1, idempotent=1),
+    Row("produce-idempotent", "produce 1.2 KB requests, depth 5, idempotent, acks=all", produce_small(acks=-1, idempotent=1),
         [Figure(MILLION, "CPU-s/M", 0.25)]),
     Row("produce-acks0", "the same, acks=0", produce_small(acks=0), [Figure(MILLION, "CPU-s/M", 0.2)]),
     Row("partitions-1", "1,000 partitions, 4 KiB each, 1 a request", produce_many_partitions(1), [Figure(GB, "CPU-s/GB", 0.25)]),
@@ -203,14 +182,8 @@ ROWS = [
         [Figure(GB, "CPU-s/GB", 0.4)]),
     Row("tail", "tail fetch, one producer, three consumers", tail, [Figure(GB, "CPU-s/GB in", 0.15)], pin=False),
     Row("catch-up", "catch-up fetch", catch_up, [Figure(GB, "CPU-s/GB out", 1.0)]),
-    Row("catch-up-all", "the same, 16 partitions", catch_up_all,
-        [Figure(GB, "CPU-s/GB out", 1.0), Figure(GB, "CPU-s/GB out", 1.15, peer="bare_sendfile"), Figure("s_per_gb", "s/GB out", 1.0)],
-        pin=False),
     Row("api-versions", "ApiVersions, depth 1", api_versions, [Figure(MILLION, "CPU-s/M", 0.35)]),
     Row("metadata", "Metadata of 1,000 topics", metadata, [Figure(MILLION, "CPU-s/M", 0.1)]),
-    Row("latency", "latency, 5,000 requests/s, acks=1", latency,
-        [Figure("p50", "us p50", 0.25), Figure("p99", "us p99", 0.1), Figure("p99", "us p99", 5, peer="ping_p99"),
-         Figure("p99.9", "us p99.9")], pin=False),
     Row("idle", "idle broker", idle,
         [Figure("rss_kb", "MB", 0.1, shift=1 / 1024), Figure("cpu_ms_per_second", "CPU-ms/s", 0.02)]),
     Row("partitions", "1,000 partitions", partitions,

@@ -3,7 +3,6 @@ import hashlib
 import hmac
 import os
 import pathlib
-import socket
 import statistics
 import struct
 import subprocess
@@ -57,20 +56,12 @@ def make_certificate(files: pathlib.Path) -> None:
     (files / "pem").write_text((files / "key").read_text() + (files / "crt").read_text())
 
 
-def call(broker: Broker, key: int, version: int, body: bytes) -> bytes:
-    """Returns what follows the correlation id."""
-    request = struct.pack(">hhih", key, version, 0, -1) + body
-    with socket.create_connection(("127.0.0.1", broker.port), 60) as connection, connection.makefile("rb") as answer:
-        connection.sendall(struct.pack(">i", len(request)) + request)
-        return answer.read(struct.unpack(">i", answer.read(4))[0])[4:]
-
-
 def add_scram_user(broker: Broker) -> None:
     def compact(data: bytes) -> bytes:
         return bytes([len(data) + 1]) + data
     salt = hmac.digest(b"", b"salt", "sha256")
     user = compact(b"bench") + struct.pack(">bi", 1, 4096) + compact(salt) + compact(hashlib.pbkdf2_hmac("sha256", b"bench", salt, 4096))
-    if compact(b"bench") + b"\0\0" not in call(broker, 51, 0, b"\0\1\2" + user + b"\0\0"):
+    if compact(b"bench") + b"\0\0" not in broker.call(51, 0, b"\0\1\2" + user + b"\0\0"):
         raise RuntimeError(f"{broker.kind}: the SCRAM user is refused")
     time.sleep(1)  # until the broker has it from the controller
 
@@ -83,7 +74,7 @@ def add_rules(broker: Broker) -> None:
     names = ["rules", "rul", "rules-{}", "rules{}.", "orders-{}"]
     rules = [rule(names[n % 5].format(n), 3 + n % 2, f"user{n}", 4) for n in range(RULES - 1)] + [rule("rules", 3, "ANONYMOUS", 2)]
     for first in range(0, RULES, 1000):
-        answer = call(broker, 30, 1, struct.pack(">i", 1000) + b"".join(rules[first:first + 1000]))
+        answer = broker.call(30, 1, struct.pack(">i", 1000) + b"".join(rules[first:first + 1000]))
         if answer[8:].strip(b"\0\xff"):
             raise RuntimeError(f"{broker.kind}: rules are refused: {answer[:200]!r}")
 

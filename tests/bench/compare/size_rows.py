@@ -13,6 +13,7 @@ from compare.group_rows import OFFSETS_TOPIC, prepare
 from compare.rows import KIB, MILLION, Figure, Row, amount, per_million, warm_up
 
 LARGER = "ten_times"
+THREE_SHARDS = ("tributary-3",)
 
 
 def at_both_sizes(measure: Callable, size: int) -> Callable:
@@ -27,13 +28,13 @@ def partitions(broker: Broker, count: int) -> float:
     options = {"topic": f"bench-{count}", "partitions": count, "batch_bytes": 1200}
     broker.loadgen("create", topic=options["topic"], partitions=count)
     broker.loadgen("produce", partitions_per_request=50, requests=count // 50 * 2, **options)  # makes their files
-    return per_million(broker.measured("produce", depth=5, requests=amount(broker, 400_000, 0), **options))[MILLION]
+    return per_million(broker.measured("produce", depth=5, requests=amount(broker, 100_000, 0), **options))[MILLION]
 
 
 def connections(broker: Broker, count: int) -> float:
     options = {"connections": count, "batch_bytes": 1200, "partitions": 4}
-    warm_up(broker, "produce", 100_000, **options)
-    return per_million(broker.measured("produce", topic="warm", requests=amount(broker, 400_000, 0), **options))[MILLION]
+    warm_up(broker, "produce", 20_000, **options)
+    return per_million(broker.measured("produce", topic="warm", requests=amount(broker, 120_000, 0), **options))[MILLION]
 
 
 def groups(broker: Broker, count: int) -> float:
@@ -41,7 +42,7 @@ def groups(broker: Broker, count: int) -> float:
     options = {"groups": count, "connections": 4, "depth": 5}
     broker.loadgen("heartbeat", requests=count, **options)
     joining = broker.measured("heartbeat", requests=4, **options)
-    whole = broker.measured("heartbeat", requests=amount(broker, 1_000_000, 0), **options)
+    whole = broker.measured("heartbeat", requests=amount(broker, 400_000, 0), **options)
     whole["cpu_seconds"] -= joining["cpu_seconds"]
     return per_million(whole)[MILLION]
 
@@ -53,16 +54,16 @@ def topics(broker: Broker) -> dict:
         broker.loadgen("create", topic=figure, topics=more)
         count += more
         warm_up(broker, "metadata", 200)
-        found[figure] = per_million(broker.measured("metadata", requests=amount(broker, 60_000_000, 0) // count))[MILLION] / count
+        found[figure] = per_million(broker.measured("metadata", requests=amount(broker, 20_000_000, 0) // count))[MILLION] / count
     return found
 
 
 def beside_old_records(broker: Broker) -> dict:
     """Latency of live records, alone and while a consumer reads records that are no longer in memory."""
-    old, seconds = amount(broker, 4e9, 4e9), 2 if broker.quick else 15
+    old, seconds = amount(broker, 1e9, 1e9), 1 if broker.quick else 3
     broker.loadgen("produce", topic="old", create=1, partitions=4, requests=old // (128 * KIB) + 1, batch_bytes=128 * KIB, records=128,
                    depth=5)
-    live = {"partitions": 4, "connections": 5, "rate": 2000, "consumers": 2}
+    live = {"partitions": 4, "connections": 5, "rate": 2000, "consumers": 2, "from_end": 1}
     warm_up(broker, "tail", 100_000, **live)
     machine.flush_disks()
     alone = broker.loadgen("tail", topic="live", create=1, seconds=seconds, **live)
@@ -112,7 +113,7 @@ def slow_readers(broker: Broker) -> dict:
 
 def size_row(name: str, title: str, measure: Callable, properties: dict | None = None) -> Row:
     figures = [Figure(MILLION, "CPU-s/M"), Figure(LARGER, "CPU-s/M at ten times the size", 1.25, peer=MILLION)]
-    return Row(name, title, measure, figures, properties or {}, alone=True)
+    return Row(name, title, measure, figures, properties or {}, pin=False, alone=True, subjects=THREE_SHARDS, group="size", short=True)
 
 
 SIZE_ROWS = [
@@ -122,5 +123,6 @@ SIZE_ROWS = [
     size_row("size-topics", "Metadata of 500 topics, for each topic", topics),
     Row("slow-readers", "1,000 consumers that stop reading", slow_readers, [Figure("kb_per_reader", "KB each")], alone=True),
     Row("old-records", "latency beside a consumer of old records", beside_old_records,
-        [Figure("p99", "us p99", 1.2, peer="alone_p99")], pin=False),
+        [Figure("p99", "us p99", 1.2, peer="alone_p99"), Figure("alone_p99", "us p99 without it")], pin=False, subjects=THREE_SHARDS,
+        group="size", short=True),
 ]

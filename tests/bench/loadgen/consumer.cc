@@ -3,9 +3,16 @@
 namespace tributary::bench {
 
 Consumer::Consumer(Loop& loop, const Address& address, ConsumeOptions options, Totals& totals)
-    : connection_(loop, address, 2 << 20), options_(std::move(options)), totals_(totals) {
-  for (const TopicPartition& partition : options_.partitions) targets_.push_back({partition, 0});
+    : connection_(loop, address, 2 << 20),
+      options_(std::move(options)),
+      totals_(totals),
+      targets_(options_.targets) {
   connection_.on_frame([this](int32_t, ByteView body) { answer(body); });
+}
+
+bool Consumer::done() const {
+  return finished_ ||
+         (options_.sent != nullptr && records_ >= options_.sent->records && options_.ends_at_end());
 }
 
 void Consumer::fetch(uint64_t now) {
@@ -49,6 +56,7 @@ void Consumer::take(const FetchedPartition& fetched, bool verify) {
     mine.offset = span.next_offset;
   }
   totals_.records += uint64_t(span.records);
+  records_ += uint64_t(span.records);
   totals_.bytes += fetched.records.size();
   bytes_ += fetched.records.size();
   at_end_ = at_end_ && mine.offset >= fetched.high_watermark;

@@ -10,10 +10,12 @@
 namespace tributary::bench {
 
 struct ConsumeOptions {
-  std::vector<TopicPartition> partitions;
+  std::vector<FetchTarget> targets;  // where it begins
   FetchLimits limits;
   uint64_t bytes = UINT64_MAX;  // to read in all; at the end of the partitions it begins anew at offset 0
   std::function<bool()> ends_at_end;  // whether to stop once everything there is has been read
+  // If set, the consumer is at the end when it has as many records, and waits for no empty answer.
+  const Totals* sent = nullptr;
 };
 
 class Consumer : public Actor {
@@ -21,7 +23,7 @@ class Consumer : public Actor {
   Consumer(Loop& loop, const Address& address, ConsumeOptions options, Totals& totals);
 
   void begin(uint64_t now) override { fetch(now); }
-  bool done() const override { return finished_; }
+  bool done() const override;
 
  private:
   void fetch(uint64_t now);
@@ -36,6 +38,7 @@ class Consumer : public Actor {
   uint64_t asked_ = 0;
   int32_t fetches_ = 0;
   uint64_t bytes_ = 0;
+  uint64_t records_ = 0;
   bool at_end_ = false;
   bool last_round_ = false;
   bool finished_ = false;

@@ -98,12 +98,13 @@ void Rotate::answered(ByteView body, Totals& totals) {
 
 std::string group_name(int index) { return "group-" + std::to_string(index); }
 
-void await_coordinator(const Address& address) {
+void await_coordinator(const Address& address, int groups) {
   while (read_coordinator_error(call(address, find_coordinator_request(group_name(0)))) != 0) pause();
-  // Its partition may still be on its way.
-  while (read_commit_error(call(address, offset_commit_request({group_name(0), "", -1}, "bench", 0, 1, 0))) !=
-         0)
-    pause();
+  // Their partitions may still be on their way.
+  for (int i = 0; i < groups; ++i)
+    while (read_commit_error(
+               call(address, offset_commit_request({group_name(i), "", -1}, "bench", 0, 1, 0))) != 0)
+      pause();
 }
 
 std::unique_ptr<Traffic> commits(const std::string& topic, int32_t partitions, int index) {

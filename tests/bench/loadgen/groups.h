@@ -23,8 +23,8 @@ class Rotate : public Traffic {
 
 // "group-7"
 std::string group_name(int index);
-// Returns once the broker has a coordinator for groups.
-void await_coordinator(const Address& address);
+// Returns once the broker has a coordinator for each of the first `groups` groups.
+void await_coordinator(const Address& address, int groups);
 
 // Commits of connection `index`, for a group of its own.
 std::unique_ptr<Traffic> commits(const std::string& topic, int32_t partitions, int index);

@@ -62,7 +62,7 @@ void Loop::wait(uint64_t until) {
 void Loop::run() {
   prctl(PR_SET_TIMERSLACK, 1UL, 0UL, 0UL, 0UL);
   for (Actor* actor : actors_) actor->begin(now_ns());
-  while (!all_done()) wait(tick_all());
+  for (uint64_t next = tick_all(); !all_done(); next = tick_all()) wait(next);
 }
 
 Descriptor connect_to(const Address& address) {

@@ -30,8 +30,9 @@ Pace share_of(const Options& options, int index) {
   uint64_t count = uint64_t(options.connections), i = uint64_t(index);
   if (pace.requests != UINT64_MAX)
     pace.requests = pace.requests / count + (i < pace.requests % count ? 1 : 0);
+  if (pace.rate > 0) pace.delay = uint64_t(1e9 / pace.rate * index);
   pace.rate /= options.connections;
-  if (options.seconds > 0) pace.deadline = now_ns() + uint64_t(options.seconds * 1e9);
+  pace.duration = uint64_t(options.seconds * 1e9);
   return pace;
 }
 
@@ -88,11 +89,16 @@ void add_groups(const Options& options, Loop& loop, Totals& totals, Actors& acto
   }
 }
 
-void add_consumers(const Options& options, const std::function<bool()>& ends_at_end, Loop& loop,
-                   Totals& totals, Actors& actors) {
+void add_consumers(const Options& options, const std::function<bool()>& ends_at_end, const Totals& sent,
+                   Loop& loop, Totals& totals, Actors& actors) {
+  const std::vector<TopicPartition> partitions = all_partitions(options);
+  const std::vector<FetchTarget> targets =
+      options.from_end ? await_ends(options.broker, partitions) : beginnings(partitions);
   for (int i = 0; i < std::max(1, options.consumers); ++i) {
-    ConsumeOptions consume{
-        .partitions = all_partitions(options), .limits = options.fetch, .ends_at_end = ends_at_end};
+    ConsumeOptions consume{.targets = targets,
+                           .limits = options.fetch,
+                           .ends_at_end = ends_at_end,
+                           .sent = options.from_end ? &sent : nullptr};
     if (options.bytes > 0) consume.bytes = options.bytes;
     actors.push_back(std::make_unique<Consumer>(loop, options.broker, std::move(consume), totals));
   }
@@ -125,9 +131,9 @@ int load(const Options& options) {
   if (options.mode == "api-versions") add_repeaters(options, api_versions_request(), loop, sent, senders);
   if (options.mode == "metadata") add_repeaters(options, metadata_request(), loop, sent, senders);
   add_groups(options, loop, sent, senders);
-  if (options.mode == "tail") add_consumers(options, senders_done, loop, fetched, consumers);
+  if (options.mode == "tail") add_consumers(options, senders_done, sent, loop, fetched, consumers);
   if (options.mode == "consume")
-    add_consumers(options, [&] { return options.bytes == 0; }, loop, fetched, consumers);
+    add_consumers(options, [&] { return options.bytes == 0; }, sent, loop, fetched, consumers);
   if (senders.empty() && consumers.empty()) die("unknown mode " + options.mode + "\n" + Options::usage());
   for (auto& actor : consumers) loop.add(*actor);
   for (auto& actor : senders) loop.add(*actor);
@@ -209,7 +215,7 @@ int main_of(const Options& options) {
                double(at - options.since) / 1e9);
     return 0;
   }
-  if (options.mode == "coordinator") return await_coordinator(options.broker), 0;
+  if (options.mode == "coordinator") return await_coordinator(options.broker, options.groups), 0;
   if (options.mode == "reconnect") {
     fmt::print("{{\"mode\": \"reconnect\", \"connections\": {}}}\n", reconnect(options));
     return 0;

@@ -28,6 +28,7 @@ struct Options {
   int16_t acks = 1;
   bool idempotent = false;
   bool create = false;
+  bool from_end = false;
   bool json = false;
   bool spin = false;
   FetchLimits fetch;

@@ -5,11 +5,16 @@ namespace {
 
 constexpr int16_t kProduce = 0, kFetch = 1, kMetadata = 3, kApiVersions = 18, kCreateTopics = 19,
                   kInitProducerId = 22, kIncrementalAlterConfigs = 44;
+
+const std::string& topic_of(const TopicPartition& target) { return target.topic; }
+const std::string& topic_of(const FetchTarget& target) { return target.partition.topic; }
+
 // Positions at which a topic other than the one before begins, and the end.
-std::vector<size_t> topic_runs(const std::vector<TopicPartition>& targets) {
+template <typename Target>
+std::vector<size_t> topic_runs(const std::vector<Target>& targets) {
   std::vector<size_t> starts;
   for (size_t i = 0; i < targets.size(); ++i)
-    if (i == 0 || targets[i].topic != targets[i - 1].topic) starts.push_back(i);
+    if (i == 0 || topic_of(targets[i]) != topic_of(targets[i - 1])) starts.push_back(i);
   starts.push_back(targets.size());
   return starts;
 }
@@ -114,13 +119,25 @@ ProduceFrame produce_request(const std::vector<TopicPartition>& targets, ByteVie
   return frame;
 }
 
+std::vector<FetchTarget> beginnings(const std::vector<TopicPartition>& partitions) {
+  std::vector<FetchTarget> targets;
+  for (const TopicPartition& partition : partitions) targets.push_back({partition, 0});
+  return targets;
+}
+
 Buffer fetch_request(const std::vector<FetchTarget>& targets, const FetchLimits& limits) {
   Encoder out = begin_request(kFetch, 11);
   out.i32(-1).i32(limits.max_wait_ms).i32(limits.min_bytes).i32(limits.max_bytes).i8(0).i32(0).i32(-1);
-  out.i32(int32_t(targets.size()));
-  for (const FetchTarget& target : targets) {
-    out.string(target.partition.topic).i32(1).i32(target.partition.partition).i32(-1);
-    out.i64(target.offset).i64(-1).i32(limits.partition_max_bytes);
+  const std::vector<size_t> runs = topic_runs(targets);
+  out.i32(int32_t(runs.size()) - 1);
+  for (size_t run = 0; run + 1 < runs.size(); ++run) {
+    out.string(topic_of(targets[runs[run]])).i32(int32_t(runs[run + 1] - runs[run]));
+    for (size_t i = runs[run]; i < runs[run + 1]; ++i)
+      out.i32(targets[i].partition.partition)
+          .i32(-1)
+          .i64(targets[i].offset)
+          .i64(-1)
+          .i32(limits.partition_max_bytes);
   }
   out.i32(0).string("");
   return finish_request(out);

@@ -49,6 +49,7 @@ struct FetchTarget {
   TopicPartition partition;
   int64_t offset = 0;
 };
+std::vector<FetchTarget> beginnings(const std::vector<TopicPartition>& partitions);
 struct FetchLimits {
   int32_t max_wait_ms = 500;
   int32_t min_bytes = 1;

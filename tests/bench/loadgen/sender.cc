@@ -11,7 +11,8 @@ Sender::Sender(Loop& loop, const Address& address, std::unique_ptr<Traffic> traf
 }
 
 void Sender::begin(uint64_t now) {
-  due_ = now;
+  if (pace_.duration > 0) deadline_ = now + pace_.duration;
+  due_ = now + pace_.delay;
   if (pace_.rate > 0 || pace_.one_way) return;
   for (int i = 0; i < pace_.depth && may_send(now); ++i) send(now);
 }

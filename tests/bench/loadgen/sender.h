@@ -31,9 +31,10 @@ class Traffic {
 
 struct Pace {
   uint64_t requests = UINT64_MAX;  // to send in all
-  uint64_t deadline = UINT64_MAX;  // none is sent after that
+  uint64_t duration = 0;           // ns from the beginning, after which none is sent; 0 for no limit
   int depth = 1;
   double rate = 0;       // per second; 0 is a closed loop
+  uint64_t delay = 0;    // ns before the first request of an open loop, so that connections take turns
   bool one_way = false;  // no answers (acks=0); a last request that has one shows that all were taken
 };
 
@@ -47,7 +48,7 @@ class Sender : public Actor {
   bool done() const override { return finished_; }
 
  private:
-  bool may_send(uint64_t now) const { return sent_ < pace_.requests && now < pace_.deadline; }
+  bool may_send(uint64_t now) const { return sent_ < pace_.requests && now < deadline_; }
   void send(uint64_t due);
   void answer(int32_t correlation_id, ByteView body);
   void tick_one_way(uint64_t now);
@@ -58,6 +59,7 @@ class Sender : public Actor {
   Pace pace_;
   Totals& totals_;
   uint64_t sent_ = 0;
+  uint64_t deadline_ = UINT64_MAX;
   uint64_t due_ = 0;  // open loop: of the next request
   std::deque<uint64_t> in_flight_;
   int32_t expected_id_ = 0;

@@ -10,17 +10,6 @@ namespace {
 
 void pause() { std::this_thread::sleep_for(std::chrono::milliseconds(1)); }
 
-bool serves_fetch(const Address& address, std::span<const std::string> topics, int32_t partitions) {
-  std::vector<FetchTarget> targets;
-  for (const std::string& topic : topics)
-    for (int32_t p = 0; p < partitions; ++p) targets.push_back({{topic, p}, 0});
-  FetchLimits limits{.max_wait_ms = 0, .min_bytes = 0, .max_bytes = 1, .partition_max_bytes = 1};
-  bool all = true;
-  Buffer body = call(address, fetch_request(targets, limits));
-  read_fetch_answer(body, [&](const FetchedPartition& fetched) { all = all && fetched.error == 0; });
-  return all;
-}
-
 }  // namespace
 
 std::optional<Buffer> try_call(const Address& address, ByteView frame) {
@@ -43,9 +32,25 @@ void create_topics(const Address& address, std::span<const std::string> topics, 
     Buffer body = call(address, create_topics_request(some, partitions, replicas));
     if (int16_t error = read_create_topics_error(body)) die("CreateTopics: error " + std::to_string(error));
   }
-  for (size_t i = 0; i < topics.size(); i += kAtATime)
-    while (!serves_fetch(address, topics.subspan(i, std::min(kAtATime, topics.size() - i)), partitions))
-      pause();
+  for (size_t i = 0; i < topics.size(); i += kAtATime) {
+    std::vector<TopicPartition> some;
+    for (const std::string& topic : topics.subspan(i, std::min(kAtATime, topics.size() - i)))
+      for (int32_t p = 0; p < partitions; ++p) some.push_back({topic, p});
+    await_ends(address, some);
+  }
+}
+
+std::vector<FetchTarget> await_ends(const Address& address, const std::vector<TopicPartition>& partitions) {
+  const Buffer request = fetch_request(
+      beginnings(partitions), {.max_wait_ms = 0, .min_bytes = 0, .max_bytes = 1, .partition_max_bytes = 1});
+  for (;; pause()) {
+    std::vector<FetchTarget> ends;
+    read_fetch_answer(call(address, request), [&](const FetchedPartition& fetched) {
+      if (fetched.error == 0)
+        ends.push_back({{std::string(fetched.topic), fetched.partition}, fetched.high_watermark});
+    });
+    if (ends.size() == partitions.size()) return ends;
+  }
 }
 
 Producer init_producer_id(const Address& address) {

@@ -14,6 +14,8 @@ Buffer call(const Address& address, ByteView frame);
 // Creates topics that are not there yet, and returns when each of their partitions serves a fetch.
 void create_topics(const Address& address, std::span<const std::string> topics, int32_t partitions,
                    std::span<const int32_t> replicas);
+// The high watermarks, once the broker serves a fetch of all these partitions.
+std::vector<FetchTarget> await_ends(const Address& address, const std::vector<TopicPartition>& partitions);
 Producer init_producer_id(const Address& address);
 // Tries every millisecond until a produce is acknowledged, first creating the topic if `create`; when that
 // was.
