@@ -214,12 +214,15 @@ tiered: build    ## the scenario of every client family, with topics whose recor
 
 ## Measure
 
-bench: build java    ## this broker and Apache Kafka in turns; ROWS, BROKERS and PAIRS choose what, who and how often
+bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS, BROKERS and PAIRS choose what, who and how often
 	@$(if $(filter security,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out security,$(ROWS)),,tests/bench/security $(if $(PAIRS),--pairs $(PAIRS)))
 
 tools:
 	@.ci/install
+
+bench-tools:
+	@.ci/install bench
 
 java:
 	@.ci/install java
@@ -227,4 +230,4 @@ java:
 .PHONY: help run cluster demo platform secure-demo streams-demo archive-demo programs build install package clean test lint format races
 .PHONY: image kubernetes compose charts
 .PHONY: marathon salt asan tsan sim planted fuzz bad-days console year
-.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction checks tiered bench tools java
+.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction checks tiered bench bench-tools tools java

@@ -9,7 +9,7 @@ from compare.quorum_rows import Quorum
 from compare.rows import GB, KIB, MILLION, Figure, Row, amount, per_gb, per_million
 from compare.warm_kafka import free_space
 
-SUBJECTS = ("tributary-1", "tributary-3", "tributary-8", subjects.KAFKA)
+SUBJECTS = ("tributary-1", "tributary-3", "tributary-8", subjects.KAFKA, *subjects.FLOORS)
 SMALL = {"partitions": 4, "batch_bytes": 1200, "depth": 5}
 LARGE = {"partitions": 4, "batch_bytes": 128 * KIB, "records": 128, "depth": 5}
 RUN_UP = 0.3  # seconds of the same work before the measurement

@@ -1,12 +1,13 @@
 #include "encode.h"
 
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 
 namespace tributary::bench {
 
 void die(std::string_view why) {
-  std::fprintf(stderr, "loadgen: %.*s\n", int(why.size()), why.data());
+  std::fprintf(stderr, "%s: %.*s\n", program_invocation_short_name, int(why.size()), why.data());
   std::exit(1);
 }
 

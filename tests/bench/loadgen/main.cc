@@ -9,6 +9,7 @@
 #include "ledger.h"
 #include "options.h"
 #include "reconnect.h"
+#include "region.h"
 #include "sync.h"
 #include "traffic.h"
 
@@ -120,6 +121,31 @@ double cpu_seconds() {
   return seconds(usage.ru_utime) + seconds(usage.ru_stime);
 }
 
+struct Began {
+  uint64_t ns = now_ns();
+  double cpu = cpu_seconds();
+};
+
+void report(const Options& options, const Began& began, const Totals& sent, const Totals& fetched) {
+  fmt::print(R"({{"mode": "{}", "seconds": {:.3f}, "client_cpu_seconds": {:.3f}, "sent": {}, "fetched": {}}})"
+             "\n",
+             options.mode, double(now_ns() - began.ns) / 1e9, cpu_seconds() - began.cpu, describe(sent),
+             describe(fetched));
+  std::fflush(stdout);
+}
+
+// Each line of standard input is a step: requests a second, and seconds.
+int load_region(const Options& options) {
+  Region region(options);
+  for (double rate = 0, seconds = 0; std::scanf("%lf %lf", &rate, &seconds) == 2;) {
+    if (rate <= 0 || seconds <= 0) die("a step needs a rate and seconds above 0");
+    const Began began;
+    const Region::Step step = region.run(rate, seconds);
+    report(options, began, step.sent, step.fetched);
+  }
+  return 0;
+}
+
 int load(const Options& options) {
   Loop loop(options.spin);
   Totals sent, fetched;
@@ -137,12 +163,9 @@ int load(const Options& options) {
   if (senders.empty() && consumers.empty()) die("unknown mode " + options.mode + "\n" + Options::usage());
   for (auto& actor : consumers) loop.add(*actor);
   for (auto& actor : senders) loop.add(*actor);
-  uint64_t begin = now_ns();
+  const Began began;
   loop.run();
-  double seconds = double(now_ns() - begin) / 1e9;
-  fmt::print(R"({{"mode": "{}", "seconds": {:.3f}, "client_cpu_seconds": {:.3f}, "sent": {}, "fetched": {}}})"
-             "\n",
-             options.mode, seconds, cpu_seconds(), describe(sent), describe(fetched));
+  report(options, began, sent, fetched);
   return sent.errors == 0 ? 0 : 1;
 }
 
@@ -221,6 +244,7 @@ int main_of(const Options& options) {
     return 0;
   }
   if (options.mode == "rebalance") return gather(options);
+  if (options.mode == "region") return load_region(options);
   if (options.mode == "ledger") return keep_ledger(options);
   return options.mode == "hold" ? hold(options) : load(options);
 }

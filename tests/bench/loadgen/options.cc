@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
+#include <sstream>
 
 #include "tributary/config/properties.h"
 
@@ -27,6 +28,13 @@ std::vector<int32_t> numbers(const char* text) {
   return found;
 }
 
+std::vector<Address> addresses(const char* text) {
+  std::vector<Address> found;
+  std::istringstream list(text);
+  for (std::string one; std::getline(list, one, ',');) found.push_back(Address::parse(one));
+  return found;
+}
+
 client::Security security_in(const char* path) {
   std::ifstream file(path);
   if (!file) die(std::string("cannot read ") + path);
@@ -40,8 +48,10 @@ client::Security security_in(const char* path) {
 
 constexpr Flag kFlags[] = {
     {"broker", "HOST:PORT", [](Options& o, const char* v) { o.broker = Address::parse(v); }},
-    {"client-config", "Kafka's client properties, after --broker; not for creating topics",
+    {"client-config", "Kafka's client properties, after --broker",
      [](Options& o, const char* v) { o.broker.security = security_in(v); }},
+    {"others", "HOST:PORT,HOST:PORT of the other brokers (region)",
+     [](Options& o, const char* v) { o.others = addresses(v); }},
     {"topic", "name, or the prefix of several [bench]", [](Options& o, const char* v) { o.topic = v; }},
     {"topics", "how many [1]", [](Options& o, const char* v) { o.topics = whole(v); }},
     {"partitions", "of each topic [1]", [](Options& o, const char* v) { o.partitions = whole(v); }},
@@ -98,7 +108,8 @@ std::string Options::usage() {
   std::string text =
       "tributary_loadgen "
       "create|alter-topic|produce|tail|consume|api-versions|metadata|hold|reconnect|first-produce|ledger|"
-      "coordinator|commit|offset-fetch|fill-offsets|heartbeat|rebalance|first-offset-fetch --key value...\n";
+      "region|coordinator|commit|offset-fetch|fill-offsets|heartbeat|rebalance|first-offset-fetch --key "
+      "value...\n";
   for (const Flag& flag : kFlags) text += "  --" + std::string(flag.name) + ": " + flag.help + "\n";
   return text;
 }

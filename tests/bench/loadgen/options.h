@@ -13,6 +13,7 @@ namespace tributary::bench {
 struct Options {
   std::string mode;
   Address broker;
+  std::vector<Address> others;  // brokers of a region
   std::string topic = "bench";
   int32_t topics = 1;
   int32_t partitions = 1;

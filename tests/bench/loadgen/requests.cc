@@ -73,7 +73,7 @@ std::vector<std::string> topic_names(std::string_view prefix, int32_t count) {
 }
 
 Buffer create_topics_request(std::span<const std::string> topics, int32_t partitions,
-                             std::span<const int32_t> replicas) {
+                             std::span<const int32_t> replicas, Leaders leaders) {
   Encoder out = begin_request(kCreateTopics, 4);
   out.i32(int32_t(topics.size()));
   for (const std::string& topic : topics) {
@@ -84,7 +84,8 @@ Buffer create_topics_request(std::span<const std::string> topics, int32_t partit
       out.i32(-1).i16(-1).i32(partitions);
       for (int32_t i = 0; i < partitions; ++i) {
         out.i32(i).i32(int32_t(replicas.size()));
-        for (const int32_t replica : replicas) out.i32(replica);
+        const size_t first = leaders == Leaders::kInTurns ? size_t(i) : 0;
+        for (size_t r = 0; r < replicas.size(); ++r) out.i32(replicas[(first + r) % replicas.size()]);
       }
     }
     out.i32(0);

@@ -32,9 +32,10 @@ Buffer init_producer_id_request();
 std::vector<std::string> topic_names(std::string_view prefix, int32_t count);
 // Sets one configuration of a topic.
 Buffer alter_topic_request(std::string_view topic, std::string_view name, std::string_view value);
-// With one replica each, wherever; or all on `replicas`, the first of them the leader.
+// With one replica each, wherever; or all on `replicas`.
+enum class Leaders { kFirst, kInTurns };
 Buffer create_topics_request(std::span<const std::string> topics, int32_t partitions,
-                             std::span<const int32_t> replicas = {});
+                             std::span<const int32_t> replicas = {}, Leaders leaders = Leaders::kFirst);
 
 // The batch once for each partition; positions of the copies come back, for patching. Partitions of one topic
 // adjoin.

@@ -10,6 +10,30 @@ namespace {
 
 void pause() { std::this_thread::sleep_for(std::chrono::milliseconds(1)); }
 
+// One request over a Connection, which has TLS.
+class Exchange : public Actor {
+ public:
+  Exchange(Loop& loop, const Address& address, ByteView frame) : connection_(loop, address), frame_(frame) {
+    connection_.on_frame([this](int32_t, ByteView body) { answer.emplace(body.begin(), body.end()); });
+  }
+  void begin(uint64_t) override { connection_.send(frame_); }
+  bool done() const override { return answer.has_value(); }
+
+  std::optional<Buffer> answer;
+
+ private:
+  Connection connection_;
+  ByteView frame_;
+};
+
+std::optional<Buffer> call_with_tls(const Address& address, ByteView frame) {
+  Loop loop(false);
+  Exchange exchange(loop, address, frame);
+  loop.add(exchange);
+  loop.run();
+  return std::move(exchange.answer);
+}
+
 }  // namespace
 
 std::optional<Buffer> try_call(const Address& address, ByteView frame) {
@@ -19,7 +43,8 @@ std::optional<Buffer> try_call(const Address& address, ByteView frame) {
 }
 
 Buffer call(const Address& address, ByteView frame) {
-  std::optional<Buffer> body = try_call(address, frame);
+  std::optional<Buffer> body =
+      address.security.tls ? call_with_tls(address, frame) : try_call(address, frame);
   if (!body) die("the broker cannot be reached or hung up");
   return std::move(*body);
 }
