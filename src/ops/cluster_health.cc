@@ -49,7 +49,7 @@ std::string faults_of(const Health& health) {
 }
 
 Result<Health> check(Session& session) {
-  TRIBUTARY_ASSIGN(Survey survey, take_survey(session.cluster()));
+  TRIBUTARY_ASSIGN(Survey survey, take_survey(session.cluster(), VoterProof::kAnswer));
   Health health{std::move(survey)};
   health.partitions = check_partitions(health.metadata, health.needed);
   health.racks = check_racks(health.metadata, health.brokers, health.needed);

@@ -28,6 +28,7 @@ constexpr std::chrono::seconds kNodesPatience{5};
 constexpr std::chrono::milliseconds kShortestSurvey{3000};
 // Voters fetch twice a second, also if there is nothing new.
 constexpr std::chrono::milliseconds kVoterPatience{2000};
+constexpr int64_t kFetchIsDueMs = 600;
 
 Result<MinInsyncReplicas> min_insync_replicas(Cluster& cluster, const Metadata& metadata) {
   MinInsyncReplicas needed;
@@ -188,12 +189,21 @@ int64_t time_of(const QuorumLog& log) {
   return now;
 }
 
+// Only Tributary's nodes tell the size of the quorum, and only they look for cuts.
+bool answers_and_is_connected(int32_t voter, const Survey& survey) {
+  const NodeReport& report = survey.report_of(voter);
+  return report.is_controller.value_or(false) && report.quorum_size &&
+         !survey.silent_brokers.contains(voter) && !survey.silent_controllers.contains(voter) &&
+         std::ranges::none_of(survey.cuts,
+                              [&](const NetworkCut& cut) { return cut.from == voter || cut.to == voter; });
+}
+
 // Compares two descriptions of the quorum. One alone cannot tell a voter that has just died from one that
 // waits for news.
 Voter::State state_of(const QuorumReplica& voter, const QuorumLog& first, const QuorumLog& last,
-                      const NodeReport& report) {
+                      const Survey& survey, VoterProof proof) {
   if (voter.replica_id == last.leader_id) return Voter::State::kWorking;
-  if (!report.is_controller.value_or(true)) return Voter::State::kNoRole;
+  if (!survey.report_of(voter.replica_id).is_controller.value_or(true)) return Voter::State::kNoRole;
   const int64_t began = time_of(first);
   // Old servers tell no times.
   if (began < 0 || voter.last_fetch_timestamp > began)
@@ -202,11 +212,16 @@ Voter::State state_of(const QuorumReplica& voter, const QuorumLog& first, const 
     return observer.replica_id == voter.replica_id && observer.last_fetch_timestamp > began &&
            observer.replica_directory_id != voter.replica_directory_id;
   });
-  return has_new_disk ? Voter::State::kNewDisk : Voter::State::kSilent;
+  if (has_new_disk) return Voter::State::kNewDisk;
+  const bool waits_for_news = voter.last_fetch_timestamp > time_of(last) - kFetchIsDueMs &&
+                              voter.log_end_offset >= first.high_watermark;
+  return proof == VoterProof::kAnswer && waits_for_news && answers_and_is_connected(voter.replica_id, survey)
+             ? Voter::State::kWorking
+             : Voter::State::kSilent;
 }
 
 // Asks again until all voters have shown that they work, or have had time to.
-Status watch_voters(Cluster& cluster, const Quorum& first, Deadline end, Survey& survey) {
+Status watch_voters(Cluster& cluster, const Quorum& first, Deadline end, VoterProof proof, Survey& survey) {
   const auto works = [](const Voter& voter) { return voter.state == Voter::State::kWorking; };
   do {
     TRIBUTARY_ASSIGN(const Quorum last, ask_quorum(cluster));
@@ -215,20 +230,21 @@ Status watch_voters(Cluster& cluster, const Quorum& first, Deadline end, Survey&
     survey.voters.clear();
     for (const QuorumReplica& voter : last.log().current_voters) {
       const int32_t id = voter.replica_id;
-      survey.voters.push_back({id, state_of(voter, first.log(), last.log(), survey.report_of(id)),
+      survey.voters.push_back({id, state_of(voter, first.log(), last.log(), survey, proof),
                                voter.replica_directory_id == Uuid{}});
     }
   } while (!std::ranges::all_of(survey.voters, works) && Cluster::pause(end));
   return {};
 }
 
-Status add_controllers(Cluster& cluster, NodeQuestions& nodes, Deadline end, Survey& survey) {
+Status add_controllers(Cluster& cluster, NodeQuestions& nodes, Deadline end, VoterProof proof,
+                       Survey& survey) {
   Cluster impatient = cluster.with_timeout(kControllerPatience);
   TRIBUTARY_ASSIGN(const Quorum first, ask_quorum(impatient));
   const Deadline fetched = std::chrono::steady_clock::now() + kVoterPatience;
   nodes.ask_controllers(first, survey);
   nodes.collect(survey);
-  return watch_voters(impatient, first, std::min(fetched, end_of_step(kVoterPatience, end)), survey);
+  return watch_voters(impatient, first, std::min(fetched, end_of_step(kVoterPatience, end)), proof, survey);
 }
 
 // Nobody can connect to a node that is down, but the network is not the cause.
@@ -254,7 +270,7 @@ const NodeReport& Survey::report_of(int32_t node) const {
   return found == reports.end() ? kNone : found->second;
 }
 
-Result<Survey> take_survey(const Cluster& asked) {
+Result<Survey> take_survey(const Cluster& asked, VoterProof proof) {
   const Deadline end =
       std::max<Deadline>(asked.deadline(), std::chrono::steady_clock::now() + kShortestSurvey);
   Cluster cluster = asked.until(end);
@@ -265,7 +281,7 @@ Result<Survey> take_survey(const Cluster& asked) {
   TRIBUTARY_ASSIGN(const bool has_quorum, cluster.serves(wire::ApiKey::kDescribeQuorum));
   NodeQuestions nodes(cluster, end);
   nodes.ask_brokers(survey);
-  const Status told = has_quorum ? add_controllers(cluster, nodes, end, survey) : Status{};
+  const Status told = has_quorum ? add_controllers(cluster, nodes, end, proof, survey) : Status{};
   nodes.collect(survey);
   if (survey.denial) return tl::unexpected(*survey.denial);
   if (!told) {

@@ -14,7 +14,7 @@ namespace tributary::ops {
 
 struct Voter {
   enum class State {
-    kWorking,  // has fetched since the survey began, and has all that was committed before
+    kWorking,  // see VoterProof
     kBehind,
     kSilent,
     kNewDisk,  // the node runs with another directory, which has no vote
@@ -46,8 +46,14 @@ struct Survey {
   const NodeReport& report_of(int32_t node) const;        // an empty one if the node has not answered
 };
 
+// What shows that a voter works. It must also have all that was committed before the survey.
+enum class VoterProof {
+  kNextFetch,  // it fetches after the survey has begun; an idle one takes half a second for that
+  kAnswer,     // the same; or its next fetch is not due yet, it answers, and it reaches the other nodes
+};
+
 // Asks all nodes at the same time, and ends within the cluster's timeout, or three seconds if that is less.
-Result<Survey> take_survey(const Cluster& asked);
+Result<Survey> take_survey(const Cluster& asked, VoterProof proof = VoterProof::kNextFetch);
 
 // Returns whether a voter reaches so many that work, apart from `node`, that they are a majority of `of`
 // voters.

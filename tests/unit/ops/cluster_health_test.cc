@@ -36,6 +36,8 @@ class ClusterHealth : public testing::Test {
       auto& config = result.configs.emplace_back();
       config.name = "min.insync.replicas";
       config.value = "2";
+      result.configs.push_back({.name = "process.roles", .value = "broker,controller"});
+      result.configs.push_back({.name = "tributary.health", .value = R"({"quorum_size": 2})"});
       response.encode(out, version);
       return true;
     });
@@ -75,6 +77,20 @@ class ClusterHealth : public testing::Test {
     serve_disk(int64_t{1} << 39);
   }
 
+  // Node 7 leads. The other voter has last fetched that long ago, and never does so again.
+  void serve_quorum(int32_t voter, int64_t silent_ms) {
+    broker_.serve<wire::DescribeQuorumRequest>([=](const auto&) {
+      wire::DescribeQuorumResponse response;
+      auto& log = response.topics.emplace_back().partitions.emplace_back();
+      log.leader_id = 7;
+      for (const int32_t id : {7, voter}) {
+        log.current_voters.emplace_back().replica_id = id;
+        log.current_voters.back().last_fetch_timestamp = id == 7 ? 10'000 : 10'000 - silent_ms;
+      }
+      return response;
+    });
+  }
+
   Json run() {
     broker_.start();
     Session session;
@@ -103,6 +119,25 @@ TEST_F(ClusterHealth, AllIsWell) {
   EXPECT_EQ(json["spare_racks"], 1);
   EXPECT_EQ(json["log_dirs"][0]["state"], "ONLINE");
   EXPECT_EQ(remarks_, "");
+}
+
+TEST_F(ClusterHealth, VoterThatAnswersAndWaitsForNews_WorksWithoutAnotherFetch) {
+  serve_all_well();
+  serve_quorum(1, 400);
+  EXPECT_EQ(run()["voters"][1]["working"], true);
+  EXPECT_EQ(broker_.requests(ApiKey::kDescribeQuorum), 2);
+}
+
+TEST_F(ClusterHealth, VoterThatAnswersButIsOverdue_DoesNotWork) {
+  serve_all_well();
+  serve_quorum(1, 900);
+  EXPECT_EQ(run()["voters"][1]["working"], false);
+}
+
+TEST_F(ClusterHealth, VoterThatHasJustDied_DoesNotWork) {
+  serve_all_well();
+  serve_quorum(2, 10);
+  EXPECT_EQ(run()["voters"][1]["working"], false);
 }
 
 // Brokers go on without one, but no other can lead when one of them fails.
