@@ -105,13 +105,13 @@ Result<int16_t> BrokerConnection::negotiate(wire::ApiKey key, VersionRange ours)
   return version;
 }
 
-Result<std::vector<uint8_t>> BrokerConnection::exchange(wire::ApiKey key, int16_t version, wire::Writer& body,
-                                                        Deadline deadline) {
+Result<ByteView> BrokerConnection::exchange(wire::ApiKey key, int16_t version, wire::Writer& body,
+                                            Deadline deadline) {
   if (trace_) fmt::print(stderr, "{}: {} v{}\n", address().to_string(), wire::api_name(key), version);
   channel_->send(wire::frame_request(key, version, ++correlation_, kClientId,
                                      [&](wire::Writer& out) { out.write_raw(body.to_vector()); }));
   Status answered = advance(deadline);
-  if (answered) return std::vector(channel_->answer().begin(), channel_->answer().end());
+  if (answered) return channel_->answer();
   Error error = std::move(answered.error());
   if (error.code == Errc::kCorruption) error.code = Errc::kIo;  // the connection is of no further use
   if (channel_->was_closed() || error.message.ends_with("reset by peer"))

@@ -4,6 +4,7 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "filter_parser.h"
 
@@ -147,7 +148,7 @@ class Evaluation {
       case Source::kHeader:
         return last_header(*record_.record, operand.name);
       case Source::kJson:
-        return json(operand.name);
+        return json(operand);
       case Source::kTimestamp:
         return record_.timestamp;
       case Source::kPartition:
@@ -156,12 +157,15 @@ class Evaluation {
     return {};
   }
 
-  FilterValue json(std::string_view pointer) {
+  FilterValue json(const Operand& operand) {
+    const std::string_view pointer = operand.name;
     if (parsed_ == Parsed::kNotYet) parse();
     if (parsed_ != Parsed::kGood) return {};
     simdjson::dom::element found;
-    if (root_.at_pointer(pointer).get(found) != simdjson::SUCCESS) return {};
-    return value_of(found);
+    const auto error = operand.is_plain_member && root_.is_object()
+                           ? root_.at_key(pointer.substr(1)).get(found)
+                           : root_.at_pointer(pointer).get(found);
+    return error == simdjson::SUCCESS ? value_of(found) : FilterValue();
   }
 
   // A tombstone has no value, so it is not unparsable. All its JSON fields are missing.
@@ -171,11 +175,20 @@ class Evaluation {
       parsed_ = Parsed::kNothing;
       return;
     }
-    const size_t needed = value->size() + simdjson::SIMDJSON_PADDING;
-    if (padded_.size() < needed) padded_.resize(needed);
-    std::copy(value->begin(), value->end(), padded_.begin());
-    const bool good = parser_.parse(padded_.data(), value->size(), false).get(root_) == simdjson::SUCCESS;
+    const bool good =
+        parser_.parse(with_padding(*value), value->size(), false).get(root_) == simdjson::SUCCESS;
     parsed_ = good ? Parsed::kGood : Parsed::kBad;
+  }
+
+  // The parser reads beyond the end of a value. What it finds there does not count.
+  const uint8_t* with_padding(ByteView value) {
+    const size_t needed = value.size() + simdjson::SIMDJSON_PADDING;
+    const ByteView around = record_.surroundings;
+    if (!around.empty() && std::cmp_greater_equal(around.data() + around.size() - value.data(), needed))
+      return value.data();
+    if (padded_.size() < needed) padded_.resize(needed);
+    std::ranges::copy(value, padded_.begin());
+    return padded_.data();
   }
 
   uint64_t sampled() const {

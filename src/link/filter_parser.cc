@@ -256,6 +256,8 @@ Result<Operand> FilterParser::named(Source source) {
   Operand found;
   found.source = source;
   found.name = token_.text;
+  found.is_plain_member =
+      found.name.starts_with('/') && found.name.find_first_of("/~", 1) == std::string::npos;
   TRIBUTARY_TRY(advance());
   TRIBUTARY_TRY(expect(")"));
   return found;
@@ -266,9 +268,13 @@ Result<Operand> FilterParser::number() {
   const char* end = begin + token_.text.size();
   Operand found;
   int64_t whole = 0;
+  uint64_t large = 0;
   double real = 0;
   if (const auto read = std::from_chars(begin, end, whole); read.ec == std::errc() && read.ptr == end) {
     found.constant = whole;
+  } else if (const auto wide = std::from_chars(begin, end, large);
+             wide.ec == std::errc() && wide.ptr == end) {
+    found.constant = large;
   } else if (const auto other = std::from_chars(begin, end, real);
              other.ec == std::errc() && other.ptr == end) {
     found.constant = real;

@@ -56,7 +56,7 @@ Result<int32_t> leader_of(Cluster& cluster, const PartitionId& id, int32_t known
 
 // Moves the range on by one response. kIo: there were no records, but a later attempt may get some.
 Status read_once(Cluster& cluster, BatchRange& range, const BatchVisitor& visit) {
-  TRIBUTARY_ASSIGN(const auto answer, fetch_once(cluster, range, kBytesAtOnce));
+  TRIBUTARY_ASSIGN(const auto answer, fetch_once(cluster, range, kBytesAtOnce, client::Views::kOwned));
   const auto& data = answer->responses.front().partitions.front();
   const bool is_error = data.error_code != wire::ErrorCode::kNone;
   if (!is_error && range.isolation == Isolation::kReadCommitted)
@@ -71,9 +71,10 @@ Status read_once(Cluster& cluster, BatchRange& range, const BatchVisitor& visit)
 
 }  // namespace
 
-Result<Answer<wire::FetchResponse>> fetch_once(Cluster& cluster, const BatchRange& range, int32_t max_bytes) {
-  TRIBUTARY_ASSIGN(auto answer,
-                   cluster.ask<wire::FetchResponse>(range.leader, fetch_for(range, max_bytes), kFetchByName));
+Result<Answer<wire::FetchResponse>> fetch_once(Cluster& cluster, const BatchRange& range, int32_t max_bytes,
+                                               client::Views views) {
+  TRIBUTARY_ASSIGN(auto answer, cluster.ask<wire::FetchResponse>(range.leader, fetch_for(range, max_bytes),
+                                                                 kFetchByName, views));
   if (answer->responses.empty() || answer->responses.front().partitions.empty())
     return fail(Errc::kUnsupported, describe(answer->error_code, ""));
   return answer;

@@ -154,8 +154,9 @@ Status RecordScan::scan_batch(Part& part, const wire::BatchView& batch, Offset f
     const Offset offset = batch.base_offset() + view.offset_delta;
     const TimestampMs timestamp = wire::timestamp_of(batch, view);
     const link::Verdict verdict =
-        filter_ == nullptr ? link::Verdict::kKeep
-                           : filter_->evaluate({&view, timestamp, part.range.partition, offset}, scratch_);
+        filter_ == nullptr
+            ? link::Verdict::kKeep
+            : filter_->evaluate({&view, timestamp, part.range.partition, offset, plain}, scratch_);
     if (verdict == link::Verdict::kKeep && !take(part, view, offset, timestamp)) {
       stand_at(part, offset, timestamp);
       return {};

@@ -77,11 +77,10 @@ ScanLeaders::Offsets ScanLeaders::offsets_at(const std::vector<int32_t>& partiti
 Result<Chunk> ScanLeaders::fetch(int32_t partition, Offset from, int32_t max_bytes) {
   TRIBUTARY_ASSIGN(const int32_t leader, leader_of(partition));
   const BatchRange range{{topic_.name, partition}, leader, from, INT64_MAX, isolation(), options_.reach};
-  auto answer = fetch_once(cluster_, range, max_bytes);
+  const auto answer = fetch_once(cluster_, range, max_bytes, client::Views::kUntilNextRequest);
   if (!answer && answer.error().code == Errc::kIo) failed_.emplace(leader, answer.error());
   if (!answer) return tl::unexpected(answer.error());
-  fetched_ = std::move(*answer);
-  return to_chunk(fetched_->responses.front().partitions.front(), from, isolation());
+  return to_chunk((*answer)->responses.front().partitions.front(), from, isolation());
 }
 
 }  // namespace tributary::ops

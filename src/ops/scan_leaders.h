@@ -2,7 +2,6 @@
 // and does not keep the others from being read.
 #pragma once
 #include "record_scan.h"
-#include "tributary/wire/messages/fetch.h"
 
 namespace tributary::ops {
 
@@ -14,6 +13,7 @@ class ScanLeaders {
   // Returns, for each of these partitions, its offset at this time; that is -1 if no record is that late.
   using Offsets = std::map<int32_t, Result<Offset>>;
   Offsets offsets_at(const std::vector<int32_t>& partitions, TimestampMs time, Isolation isolation);
+  // The chunk is valid until the cluster's next request.
   Result<Chunk> fetch(int32_t partition, Offset from, int32_t max_bytes);
 
   Isolation isolation() const {
@@ -27,7 +27,6 @@ class ScanLeaders {
   const TopicInfo& topic_;
   const SearchOptions& options_;
   std::map<int32_t, Error> failed_;  // by broker
-  Answer<wire::FetchResponse> fetched_;
 };
 
 }  // namespace tributary::ops

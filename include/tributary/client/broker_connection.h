@@ -33,6 +33,12 @@ struct Answer {
   int16_t version = 0;
 };
 
+// For how long the views of an Answer are valid.
+enum class Views {
+  kOwned,
+  kUntilNextRequest,  // they point into the connection, which saves a copy of the response
+};
+
 using client::Feature;
 using client::VersionRange;
 
@@ -52,9 +58,9 @@ class BrokerConnection {
 
   template <typename Response, typename Request>
   Result<Answer<Response>> call(const Request& request, Deadline deadline,
-                                int16_t max_version = Request::kMaxVersion) {
+                                int16_t max_version = Request::kMaxVersion, Views views = Views::kOwned) {
     TRIBUTARY_ASSIGN(const int16_t version, negotiate(Request::kKey, {Request::kMinVersion, max_version}));
-    return call_at<Response>(request, version, deadline);
+    return call_at<Response>(request, version, deadline, views);
   }
 
   bool serves(wire::ApiKey key) const {
@@ -67,15 +73,16 @@ class BrokerConnection {
   BrokerConnection(Descriptor socket, Address address, const ConnectionOptions& options);
 
   template <typename Response, typename Request>
-  Result<Answer<Response>> call_at(const Request& request, int16_t version, Deadline deadline) {
+  Result<Answer<Response>> call_at(const Request& request, int16_t version, Deadline deadline, Views views) {
     wire::Writer body;
     wire::LongStringWatch strings;
     request.encode(body, version);
     if (strings.too_long() > 0) return too_long(strings.too_long());
     Answer<Response> answer;
     answer.version = version;
-    TRIBUTARY_ASSIGN(answer.bytes, exchange(Request::kKey, version, body, deadline));
-    wire::Reader in(answer.bytes);
+    TRIBUTARY_ASSIGN(const ByteView received, exchange(Request::kKey, version, body, deadline));
+    if (views == Views::kOwned) answer.bytes.assign(received.begin(), received.end());
+    wire::Reader in(views == Views::kOwned ? ByteView(answer.bytes) : received);
     if (!decode_header(in, Request::kKey, version) || !answer.message.decode(in, version)) {
       return undecodable(Request::kKey, version);
     }
@@ -85,9 +92,8 @@ class BrokerConnection {
   Status advance(Deadline deadline);
   Error explain_failed_greeting(Error error, const ConnectionOptions& options) const;
   Result<int16_t> negotiate(wire::ApiKey key, VersionRange ours) const;
-  // Sends the frame and returns what follows the size of its answer.
-  Result<std::vector<uint8_t>> exchange(wire::ApiKey key, int16_t version, wire::Writer& body,
-                                        Deadline deadline);
+  // Sends the frame and returns what follows the size of its answer, which is valid until the next one.
+  Result<ByteView> exchange(wire::ApiKey key, int16_t version, wire::Writer& body, Deadline deadline);
   bool decode_header(wire::Reader& in, wire::ApiKey key, int16_t version) const;
   tl::unexpected<Error> undecodable(wire::ApiKey key, int16_t version) const;
   static tl::unexpected<Error> too_long(size_t bytes);

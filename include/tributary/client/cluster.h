@@ -55,9 +55,9 @@ class Cluster {
   // Asks broker `node`, or any broker. If a request to any broker fails on the way, the next one gets it.
   template <typename Response, typename Request>
   Result<Answer<Response>> ask(int32_t node, const Request& request,
-                               int16_t max_version = Request::kMaxVersion) {
+                               int16_t max_version = Request::kMaxVersion, Views views = Views::kOwned) {
     return on_connection<Response>(node, [&](BrokerConnection& connection) {
-      return connection.call<Response>(request, deadline(), max_version);
+      return connection.call<Response>(request, deadline(), max_version, views);
     });
   }
 

@@ -35,6 +35,8 @@ struct FilteredRecord {
   TimestampMs timestamp = kNoTimestamp;
   int32_t partition = 0;
   Offset offset = 0;
+  // Optional: memory that contains the record. A value with enough of it behind is parsed without a copy.
+  ByteView surroundings = {};
 };
 
 enum class Verdict {

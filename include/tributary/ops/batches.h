@@ -21,7 +21,8 @@ struct BatchRange {
 };
 
 // Sends one fetch. The answer has one topic with one partition.
-Result<Answer<wire::FetchResponse>> fetch_once(Cluster& cluster, const BatchRange& range, int32_t max_bytes);
+Result<Answer<wire::FetchResponse>> fetch_once(Cluster& cluster, const BatchRange& range, int32_t max_bytes,
+                                               client::Views views);
 
 // The first and the last batch can have records outside the range. Returns where the range has ended.
 using BatchVisitor = std::function<Status(const wire::BatchView&)>;

@@ -51,6 +51,37 @@ std::string filter_error(std::string_view expression) {
   return filter ? "" : filter.error().message;
 }
 
+TEST_F(FilterTest, NumbersAboveInt64_StayExact) {
+  EXPECT_TRUE(keeps(R"(json("/big") == 18446744073709551615)"));
+  EXPECT_TRUE(keeps(R"(json("/big") > 18446744073709551614)"));
+  EXPECT_TRUE(keeps(R"(json("/big") < 18446744073709551616)"));
+}
+
+TEST_F(FilterTest, PointerOfOneStep_FindsMembersAndElements) {
+  EXPECT_TRUE(keeps(R"(json("/0") == 5)", {.value = "[5]"}));
+  EXPECT_TRUE(keeps(R"(json("/0") == 5 and json("/") == 6)", {.value = R"({"0": 5, "": 6})"}));
+  EXPECT_TRUE(keeps(R"(json("/a~1b") == 5)", {.value = R"({"a~1b": 4, "a/b": 5})"}));
+  EXPECT_TRUE(keeps(R"(json("/a") == 1)", {.value = R"({"a": 1, "a": 2})"}));
+}
+
+TEST_F(FilterTest, BytesBehindAValue_DoNotChangeItsVerdict) {
+  constexpr std::string_view kFilter =
+      R"(json("") in (12, true, "ab") or json("/a") == 12 or json("/0") == 12)";
+  const auto filter = Filter::compile(kFilter);
+  for (const std::string whole : {"123", "12.5e3", "true", "null", R"("ab")", R"({"a":123})", "[12,true]"}) {
+    for (const char filling : std::string(R"( 3"}]e\)")) {
+      const std::string memory = whole + std::string(100, filling);
+      for (size_t size = 0; size <= whole.size(); ++size) {
+        wire::RecordView record;
+        record.value = bytes_of(memory).first(size);
+        EXPECT_EQ(filter->evaluate({.record = &record, .surroundings = bytes_of(memory)}, scratch_),
+                  verdict(kFilter, {.value = whole.substr(0, size)}))
+            << whole.substr(0, size);
+      }
+    }
+  }
+}
+
 TEST_F(FilterTest, JsonFields_AreFoundByPointer) {
   EXPECT_TRUE(keeps(R"(json("/event") == "win")"));
   EXPECT_TRUE(keeps(R"(json("/geo/country") == "US")"));
