@@ -12,6 +12,7 @@ PartitionInfo to_partition(const wire::MetadataResponse::MetadataResponsePartiti
 
 TopicInfo to_topic(const wire::MetadataResponse::MetadataResponseTopic& from) {
   TopicInfo topic{from.error_code, std::string(from.name.value_or("")), from.topic_id, from.is_internal, {}};
+  topic.partitions.reserve(from.partitions.size());
   for (const auto& partition : from.partitions) topic.partitions.push_back(to_partition(partition));
   std::ranges::sort(topic.partitions, {}, &PartitionInfo::index);
   return topic;
@@ -29,6 +30,7 @@ Metadata to_metadata(const wire::MetadataResponse& response) {
     info.address = {std::string(broker.host), static_cast<uint16_t>(broker.port)};
     if (broker.rack) info.rack = std::string(*broker.rack);
   }
+  metadata.topics.reserve(response.topics.size());
   for (const auto& topic : response.topics) metadata.topics.push_back(to_topic(topic));
   std::ranges::sort(metadata.brokers, {}, &BrokerInfo::id);
   std::ranges::sort(metadata.topics, {}, &TopicInfo::name);

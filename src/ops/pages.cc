@@ -1,6 +1,7 @@
 #include "tributary/ops/pages.h"
 
 #include <algorithm>
+#include <future>
 
 #include "tributary/base/text.h"
 
@@ -22,14 +23,40 @@ TopicRow row_of(const TopicInfo& topic) {
   return row;
 }
 
-// No names: it asks for all topics.
-Status add_activity(Session& session, std::vector<TopicRow>& rows, const std::vector<std::string>& names) {
-  if (rows.empty()) return {};
-  TRIBUTARY_ASSIGN(const auto activity, read_topic_activity(session, names));
+void put_activity(std::vector<TopicRow>& rows, const std::map<std::string, TopicActivity>& activity) {
   for (TopicRow& row : rows) {
     if (const auto found = activity.find(row.name); found != activity.end()) row.activity = found->second;
   }
+}
+
+Status add_activity(Session& session, std::vector<TopicRow>& rows, const std::vector<std::string>& names) {
+  if (rows.empty()) return {};
+  TRIBUTARY_ASSIGN(const auto activity, read_topic_activity(session, names));
+  put_activity(rows, activity);
   return {};
+}
+
+Result<std::vector<TopicRow>> topic_rows(Cluster& cluster, const TopicPageOptions& options) {
+  TRIBUTARY_ASSIGN(const Metadata all, cluster.metadata(std::nullopt));
+  std::vector<TopicRow> rows;
+  rows.reserve(all.topics.size());
+  for (const TopicInfo& topic : all.topics) {
+    if ((options.internal || !topic.internal) && options.selects(topic.name)) rows.push_back(row_of(topic));
+  }
+  return rows;
+}
+
+// With many partitions each of the two questions takes long, so they are asked at the same time.
+Result<std::vector<TopicRow>> topic_rows_by_size(Session& session, const TopicPageOptions& options) {
+  Cluster other = session.cluster().until(Deadline::max());
+  auto listed = std::async(std::launch::async, [&] { return topic_rows(other, options); });
+  TRIBUTARY_ASSIGN(const auto activity, read_topic_activity(session, {}));
+  TRIBUTARY_ASSIGN(std::vector<TopicRow> rows, listed.get());
+  put_activity(rows, activity);
+  std::ranges::sort(rows, {}, [](const TopicRow& row) {
+    return std::pair(row.activity ? row.activity->size_bytes : -1, std::string_view(row.name));
+  });
+  return rows;
 }
 
 // Each leader is asked by itself, so that a silent one leaves only its own partitions without offsets.
@@ -60,19 +87,11 @@ bool PageOptions::selects(std::string_view name) const {
 }
 
 Result<Page<TopicRow>> topic_page(Session& session, const TopicPageOptions& options) {
-  TRIBUTARY_ASSIGN(const Metadata all, session.cluster().metadata(std::nullopt));
-  std::vector<TopicRow> rows;
-  for (const TopicInfo& topic : all.topics) {
-    if ((options.internal || !topic.internal) && options.selects(topic.name)) rows.push_back(row_of(topic));
-  }
+  TRIBUTARY_ASSIGN(std::vector<TopicRow> rows, options.sort == "size"
+                                                   ? topic_rows_by_size(session, options)
+                                                   : topic_rows(session.cluster(), options));
   if (options.sort == "partitions")
     std::ranges::sort(rows, {}, [](const TopicRow& row) { return std::tie(row.partitions, row.name); });
-  if (options.sort == "size") {
-    TRIBUTARY_TRY(add_activity(session, rows, {}));
-    std::ranges::sort(rows, {}, [](const TopicRow& row) {
-      return std::pair(row.activity ? row.activity->size_bytes : -1, std::string_view(row.name));
-    });
-  }
   Page<TopicRow> page = page_of(std::move(rows), options);
   if (!options.activity || options.sort == "size") return page;
   std::vector<std::string> names;
