@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tributary/ops/archives.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
 
@@ -24,12 +25,14 @@ Result<LinkChanges> alter_link(Session& session, const std::string& link,
   return done;
 }
 
-// Stores the definition. Null deletes it.
+// Null deletes the definition.
+ConfigChange change_to(const std::string& link, const Json& definition) {
+  if (definition.is_null()) return {ConfigOperation::kDelete, link_key(link), {}};
+  return {ConfigOperation::kSet, link_key(link), json_text(definition)};
+}
+
 Result<LinkChanges> store(Session& session, const std::string& link, const Json& definition, bool dry_run) {
-  const ConfigChange one = definition.is_null()
-                               ? ConfigChange{ConfigOperation::kDelete, link_key(link), {}}
-                               : ConfigChange{ConfigOperation::kSet, link_key(link), json_text(definition)};
-  return alter_link(session, link, {one}, dry_run);
+  return alter_link(session, link, {change_to(link, definition)}, dry_run);
 }
 
 Result<Json> definition_of(const LinkDefineOptions& options) {
@@ -70,6 +73,44 @@ Result<Json> definitions_in_files(Session& session, const std::string& link) {
 bool is_defined(const std::vector<LinkStatus>& links, const std::string& name) {
   const auto link = std::ranges::find(links, name, &LinkStatus::name);
   return link != links.end() && link->state != "deleted";
+}
+
+// A link ignores a topic that it has promoted, also after the topic is deleted. Once the link is deleted too,
+// the record of that would only keep a new link from copying the topic.
+Result<std::vector<ConfigChange>> removal_of_spent_records(Session& session) {
+  constexpr size_t kMostAtOnce = 5000;  // a controller accepts 10,000 changes at once
+  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, {{ConfigResource::Type::kBroker, ""}}, {}));
+  const std::string prefix = mirror_key("");
+  std::vector<std::string> topics;
+  std::map<std::string, std::string> link_of;
+  for (const ConfigEntry& entry : lists.front()) {
+    const Json record = entry.name.starts_with(prefix) ? read_json<Json>(entry.value.value_or("")) : Json();
+    if (!record.is_object() || text_in(record, "state") != "promoted" ||
+        text_in(record, "link").starts_with('@'))
+      continue;
+    link_of[topics.emplace_back(entry.name.substr(prefix.size()))] = text_in(record, "link");
+  }
+  std::vector<ConfigChange> changes;
+  if (topics.empty()) return changes;
+  TRIBUTARY_ASSIGN(Metadata gone, session.cluster().metadata(topics));
+  std::erase_if(gone.topics, [](const TopicInfo& topic) {
+    return topic.error != wire::ErrorCode::kUnknownTopicOrPartition;
+  });
+  if (gone.topics.empty()) return changes;
+  std::optional<Error> unreached;
+  TRIBUTARY_ASSIGN(const auto links, read_links(session, &unreached));
+  for (const TopicInfo& topic : gone.topics) {
+    if (!is_defined(links, link_of[topic.name]) && changes.size() < kMostAtOnce)
+      changes.push_back({ConfigOperation::kDelete, mirror_key(topic.name), {}});
+  }
+  return changes;
+}
+
+// Stores the definition of a link that may be new.
+Result<LinkChanges> store_anew(Session& session, const LinkDefineOptions& options, const Json& definition) {
+  TRIBUTARY_ASSIGN(auto changes, removal_of_spent_records(session));
+  changes.push_back(change_to(options.name, definition));
+  return alter_link(session, options.name, changes, options.dry_run);
 }
 
 // Tells whether only the name is given.
@@ -121,10 +162,10 @@ Result<LinkChanges> link_create(Session& session, const LinkDefineOptions& optio
                 fmt::format("link {} exists already; change it with 'link alter'", options.name));
   if (names_only(options)) {  // restores what a configuration file defines
     TRIBUTARY_ASSIGN(const Json in_files, definitions_in_files(session, options.name));
-    if (!in_files.empty()) return store(session, options.name, nullptr, options.dry_run);
+    if (!in_files.empty()) return store_anew(session, options, nullptr);
   }
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
-  return store(session, options.name, definition, options.dry_run);
+  return store_anew(session, options, definition);
 }
 
 Result<LinkChanges> link_alter(Session& session, const LinkDefineOptions& options) {
@@ -135,7 +176,7 @@ Result<LinkChanges> link_alter(Session& session, const LinkDefineOptions& option
 
 Result<LinkChanges> link_put(Session& session, const LinkDefineOptions& options) {
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
-  return store(session, options.name, definition, options.dry_run);
+  return store_anew(session, options, definition);
 }
 
 Result<LinkChanges> set_link_paused(Session& session, const LinkNameOptions& options, bool paused) {

@@ -105,6 +105,36 @@ export const tests = {
     }
   },
 
+  async "a new link copies a topic again that was promoted and deleted"({ cluster, source }) {
+    await createOrders(source, "second-life", 5);
+    const mirror = async () => {
+      await createLink(cluster, source, "twice", [{ topics: ["second-life"] }]);
+      await becomes(async () => (await cluster.values("second-life")).length, 5);
+    };
+    await mirror();
+    await cluster.tool("link", "promote", "twice");
+    await becomes(async () => (await cluster.json("link", "describe", "twice")).partitions[0].state, "promoted");
+    await cluster.tool("link", "delete", "twice");
+    await cluster.tool("topic", "delete", "second-life");
+    await mirror();
+  },
+
+  async "puts a stuck partition first, with its reason"({ cluster, source, open }) {
+    await source.createTopic("clicks", "-p", 2);
+    await createLink(cluster, source, "late", [{ topics: ["clicks"], lost: "stop" }]);
+    await source.produce("clicks", ["copied"], "-p", 1);
+    await becomes(() => cluster.values("clicks"), ["copied"]);
+    await cluster.tool("link", "pause", "late");
+    await becomes(() => stateOf(cluster, "late"), "paused");
+    await source.produce("clicks", ["lost"], "-p", 1);
+    await source.deleteRecords("clicks");
+    await cluster.tool("link", "resume", "late");
+    const page = await open(cluster.url("map?link=late"));
+    await shows(region(page, "Link late"), "1 stuck");
+    await becomes(() => column(table(page, "Partitions of the link"), "Partition"), ["1", "0"]);
+    await shows(row(page, "clicks-1"), "Failed", /deleted/);
+  },
+
   async "says why a link is stuck"({ cluster, source, open }) {
     const page = await open(cluster.url("map?link=eu"));
     await shows(streamOf(page, "eu"), "Running");
