@@ -1,3 +1,4 @@
+import { firstAnswers } from "./app/firstAnswers";
 import { createRoot } from "react-dom/client";
 import { App } from "./app/App";
 import { startTheme } from "./app/theme";
@@ -13,6 +14,10 @@ import "./records/records.css";
 import "./map/map.css";
 import "./archive/timeline.css";
 
+// To draw the page once costs far less than to draw it again for each answer.
+const PATIENCE_MS = 100;
+
 startTheme();
 const root = document.getElementById("root");
-if (root) createRoot(root).render(<App />);
+const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
+void Promise.race([firstAnswers, patience]).then(() => root && createRoot(root).render(<App />));

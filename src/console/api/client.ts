@@ -54,7 +54,7 @@ export function pathOf(kind: "topics" | "groups" | "users" | "links", name: stri
 export interface Answer {
   status: number;
   headers: Headers;
-  body: Blob;
+  body: ArrayBuffer;
 }
 
 async function exchange({ method, path, body }: Call, options: CallOptions): Promise<Answer> {
@@ -76,7 +76,7 @@ async function exchange({ method, path, body }: Call, options: CallOptions): Pro
       body: body && JSON.stringify(body),
       signal: controller.signal,
     });
-    return { status: response.status, headers: response.headers, body: await response.blob() };
+    return { status: response.status, headers: response.headers, body: await response.arrayBuffer() };
   } catch {
     if (controller.signal.aborted) throw new ApiError(`The broker did not answer within ${timeoutMs / 1000} s.`, null);
     throw new ApiError("The broker does not answer. Check that it runs, or open the console of another broker.", null);
@@ -86,8 +86,10 @@ async function exchange({ method, path, body }: Call, options: CallOptions): Pro
   }
 }
 
-async function errorOf({ status, body }: Answer): Promise<ApiError> {
-  const text = await body.text();
+const textOf = (body: ArrayBuffer) => new TextDecoder().decode(body);
+
+function errorOf({ status, body }: Answer): ApiError {
+  const text = textOf(body);
   try {
     const json = parseExact(text);
     if (isObject(json))
@@ -109,7 +111,7 @@ export async function send(call: Call, options: CallOptions = {}): Promise<Answe
     const used = currentAuthorization();
     const answer = await exchange(call, options);
     if (answer.status < 300) return answer;
-    const error = await errorOf(answer);
+    const error = errorOf(answer);
     if (!needsLogin(error) || options.authorization || (options.isPoll && error.status === 403)) throw error;
     if (used !== currentAuthorization()) continue;
     if (!(await askForLogin(error.message, isFirst && Boolean(options.isPoll)))) throw error;
@@ -118,7 +120,7 @@ export async function send(call: Call, options: CallOptions = {}): Promise<Answe
 
 export async function request<T>(call: Call, options: CallOptions = {}): Promise<Report<T>> {
   const answer = await send({ ...call, path: withQuery(call.path, { report: true }) }, options);
-  const text = await answer.body.text();
+  const text = textOf(answer.body);
   try {
     return parseExact(text) as Report<T>;
   } catch {

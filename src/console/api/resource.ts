@@ -19,15 +19,14 @@ class Poller {
   watchers = 0;
   private timer?: number;
   private running?: AbortController;
+  private intervalMs = Infinity;
   private lastTry = 0;
   private isOutdated = false;
 
-  constructor(
-    private readonly path: string,
-    private readonly intervalMs: number,
-  ) {}
+  constructor(private readonly path: string) {}
 
-  watch(listener: () => void): () => void {
+  watch(listener: () => void, intervalMs: number): () => void {
+    this.intervalMs = Math.min(this.intervalMs, intervalMs);
     const unsubscribe = this.store.subscribe(listener);
     this.watchers++;
     this.schedule();
@@ -54,7 +53,7 @@ class Poller {
     this.running?.abort();
   }
 
-  private async load(): Promise<void> {
+  async load(): Promise<void> {
     this.running = new AbortController();
     this.isOutdated = false;
     try {
@@ -73,8 +72,8 @@ class Poller {
 // In the order of their last use.
 const pollers = new Map<string, Poller>();
 
-function pollerOf(path: string, intervalMs: number): Poller {
-  const poller = pollers.get(path) ?? new Poller(path, intervalMs);
+function pollerOf(path: string): Poller {
+  const poller = pollers.get(path) ?? new Poller(path);
   pollers.delete(path);
   const idle = [...pollers].filter(([, other]) => other.watchers === 0);
   for (const [oldPath, old] of idle.slice(0, -MOST_IDLE_POLLERS)) {
@@ -87,13 +86,16 @@ function pollerOf(path: string, intervalMs: number): Poller {
 
 document.addEventListener("visibilitychange", () => pollers.forEach((poller) => poller.schedule()));
 
+/** Asks before anybody watches. */
+export const loadEarly = (path: string) => pollerOf(path).load();
+
 export function refreshAll(): void {
   pollers.forEach((poller) => poller.refresh());
 }
 
 export function useResource<T>(path: string | null, intervalMs = 5000): Resource<T> {
   const subscribe = useCallback(
-    (listener: () => void) => (path === null ? () => undefined : pollerOf(path, intervalMs).watch(listener)),
+    (listener: () => void) => (path === null ? () => undefined : pollerOf(path).watch(listener, intervalMs)),
     [path, intervalMs],
   );
   const read = () => (path === null ? undefined : pollers.get(path))?.store.get() ?? NOTHING;

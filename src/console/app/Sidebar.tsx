@@ -41,6 +41,20 @@ const THEMES: [Theme, string, IconName][] = [
   ["dark", "Dark theme", "moon"],
 ];
 
+/** As in icon.svg. An image would cost a request and a document of its own. */
+const Logo = () => (
+  <svg viewBox="0 0 32 32" width="26" height="26" aria-hidden="true">
+    <rect width="32" height="32" rx="8" fill="#0b8494" />
+    <path
+      d="M6 9c8 0 6 7 14 7M6 23c8 0 6-7 14-7M6 16h20"
+      fill="none"
+      stroke="#fff"
+      strokeWidth="2.4"
+      strokeLinecap="round"
+    />
+  </svg>
+);
+
 function ThemeSwitch() {
   const chosen = useStore(theme);
   return (
@@ -96,7 +110,7 @@ export function Sidebar({ view }: { view: string }) {
     <header className="sidebar" data-open={isOpen}>
       <div className="brand">
         <a href={href([])}>
-          <img src="icon.svg" alt="" width="26" height="26" />
+          <Logo />
           Tributary
         </a>
         {region && (

@@ -23,6 +23,7 @@ function read(): Route {
 const route = new Store(read());
 window.addEventListener("hashchange", () => route.set(read()));
 
+export const currentRoute = route.get;
 export const useRoute = () => useStore(route);
 export const useParam = (name: string) => useRoute().query.get(name) ?? "";
 

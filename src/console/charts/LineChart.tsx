@@ -99,7 +99,7 @@ function datasetOf<T extends { time: number }>(
   samples: T[],
 ): ChartDataset<"line"> {
   const color = colorOf(canvas, series.color);
-  const wash = canvas.getContext("2d")?.createLinearGradient(0, 0, 0, canvas.clientHeight);
+  const wash = canvas.getContext("2d")?.createLinearGradient(0, 0, 0, canvas.parentElement?.clientHeight ?? 0);
   wash?.addColorStop(0, colorOf(canvas, series.color, 0.24));
   wash?.addColorStop(0.9, colorOf(canvas, series.color, 0));
   const data = samples.map((sample) => ({ x: sample.time, y: series.valueOf(sample) ?? NaN }));
@@ -136,24 +136,27 @@ export function LineChart<T extends { time: number }>({ label, samples, series, 
   const isBlank = samples.length < 2 || values.every((value) => value === null);
   const isFlat = !values.some(Boolean);
 
-  useEffect(() => {
-    const element = canvas.current;
-    if (!element) return;
-    const created = new Chart(element, {
-      type: "line",
-      data: { datasets: [] },
-      options: optionsOf(element, format, isFlat),
-    });
-    chart.current = created;
-    return () => created.destroy();
-  }, [dark, format, isFlat]);
+  // Other options need a new chart.
+  useEffect(
+    () => () => {
+      chart.current?.destroy();
+      chart.current = undefined;
+    },
+    [dark, format, isBlank, isFlat],
+  );
 
   useEffect(() => {
     const element = canvas.current;
-    if (!element || !chart.current) return;
-    chart.current.data.datasets = series.map((one) => datasetOf(element, one, samples));
-    chart.current.update();
-  }, [dark, format, isFlat, samples, series]);
+    if (!element || isBlank) return;
+    const datasets = series.map((one) => datasetOf(element, one, samples));
+    if (chart.current) {
+      chart.current.data.datasets = datasets;
+      chart.current.update();
+    } else {
+      const options = optionsOf(element, format, isFlat);
+      chart.current = new Chart(element, { type: "line", data: { datasets }, options });
+    }
+  }, [dark, format, isBlank, isFlat, samples, series]);
 
   const last = samples.at(-1);
   return (

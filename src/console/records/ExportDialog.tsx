@@ -43,17 +43,17 @@ async function exportFile(
       const { headers, body } = await send(call, { signal, timeoutMs: 120_000 });
       const count = (name: string) => Number(headers.get(`X-Tributary-${name}`));
       const cursor = headers.get("X-Tributary-Cursor") ?? undefined;
-      if (cursor !== undefined && cursor === now.cursor && body.size === 0) {
+      if (cursor !== undefined && cursor === now.cursor && body.byteLength === 0) {
         now = { ...now, fault: "The partitions that are left cannot be read now. Go on when they have a leader." };
         break;
       }
-      parts.push(body);
+      parts.push(new Blob([body]));
       now = {
         ...now,
         state: cursor === undefined ? "done" : "running",
         cursor,
         records: now.records + count("Records"),
-        size: now.size + body.size,
+        size: now.size + body.byteLength,
         total: now.total ?? count("Remaining") + count("Records"),
         remaining: count("Remaining"),
         unscanned: now.unscanned + count("Unscanned"),

@@ -66,12 +66,10 @@ function usePart(topic: string, record: KafkaRecord | undefined, name: "key" | "
     if (!record || !field?.cut) return;
     if (field.size > LARGEST_ORIGINAL)
       return setWhole({ fault: "It is too large for the console. Replay it from the timeline." });
-    readWhole(topic, record, name)
-      .then((blob) => blob.arrayBuffer())
-      .then(
-        (buffer) => setWhole({ base64: toBase64(new Uint8Array(buffer)) }),
-        (error) => setWhole({ fault: asApiError(error).message }),
-      );
+    readWhole(topic, record, name).then(
+      (buffer) => setWhole({ base64: toBase64(new Uint8Array(buffer)) }),
+      (error) => setWhole({ fault: asApiError(error).message }),
+    );
   }, [topic, record, field, name]);
   const isOriginal = draft.encoding === "original";
   return {

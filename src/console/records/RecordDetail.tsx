@@ -37,7 +37,7 @@ function Part({ topic, record, name }: Props & { name: "key" | "value" }) {
   const download = () => {
     setFault("");
     readWhole(topic, record, name).then(
-      (blob) => save([blob], `${topic}-${idOf(record)}.${name}`),
+      (whole) => save([whole], `${topic}-${idOf(record)}.${name}`),
       (error) => setFault(asApiError(error).message),
     );
   };

@@ -28,7 +28,7 @@ export async function readWhole(
   topic: string,
   { partition, offset }: KafkaRecord,
   field: "key" | "value",
-): Promise<Blob> {
+): Promise<ArrayBuffer> {
   const call: Call = {
     method: "GET",
     path: withQuery(pathOf("topics", topic, "/field"), { partition, offset, field }),
@@ -37,7 +37,7 @@ export async function readWhole(
 }
 
 /** Hands the browser a file. Its type keeps the browser from showing it as a page. */
-export function save(parts: Blob[], name: string): void {
+export function save(parts: BlobPart[], name: string): void {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob(parts, { type: "application/octet-stream" }));
   link.download = name;

@@ -94,7 +94,10 @@ export function PagedTable<T>({ page, listing, empty, ...table }: ListProps<T> &
   );
 }
 
-const collator = new Intl.Collator("en", { numeric: true });
+// It is made when it is first needed, because that takes the browser some time.
+let collator: Intl.Collator | undefined;
+const compareTexts = (one: string, other: string) =>
+  (collator ??= new Intl.Collator("en", { numeric: true })).compare(one, other);
 
 /** Searches, orders and cuts a list that has come whole. `textOf` is what the search looks at. */
 export function LocalTable<T>({ rows, textOf, ...list }: ListProps<T> & { rows: T[]; textOf?: (row: T) => string }) {
@@ -104,7 +107,7 @@ export function LocalTable<T>({ rows, textOf, ...list }: ListProps<T> & { rows: 
   if (by) {
     found.sort((one, other) => {
       const [a, b] = [by(one) ?? -1, by(other) ?? -1];
-      const difference = typeof a === "number" && typeof b === "number" ? a - b : collator.compare(`${a}`, `${b}`);
+      const difference = typeof a === "number" && typeof b === "number" ? a - b : compareTexts(`${a}`, `${b}`);
       return descending ? -difference : difference;
     });
   }

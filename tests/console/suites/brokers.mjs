@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { range } from "../harness/data.mjs";
-import { checkChange, column, dialog, field, fill, link, press, region, row, shows, table } from "../harness/page.mjs";
+import { checkChange, column, dialog, field, fill, link, loaded } from "../harness/page.mjs";
+import { press, region, row, shows, table } from "../harness/page.mjs";
 import { becomes, eventually } from "../harness/wait.mjs";
 
 export async function setUp(stage) {
@@ -13,6 +14,25 @@ export async function setUp(stage) {
 const brokerOf = async (cluster, id) => (await cluster.json("broker", "list")).find((one) => one.id === id);
 
 export const tests = {
+  async "the overview asks for all its data before it is drawn"({ cluster, open }) {
+    const page = await open(cluster.url());
+    await page.addInitScript(() => {
+      const [send, isEarly] = [fetch, (window.isEarly = {})];
+      window.fetch = (url, options) => {
+        isEarly[url.pathname + url.search] ??= !document.querySelector("main");
+        return send(url, options);
+      };
+    });
+    await page.reload();
+    await loaded(page, "Overview");
+    const asked = Object.entries(await page.evaluate(() => window.isEarly));
+    assert(asked.length > 0);
+    assert.deepEqual(
+      asked.filter(([, isEarly]) => !isEarly),
+      [],
+    );
+  },
+
   async "the overview has health, load, racks and the quorum"({ cluster, open }) {
     const page = await open(cluster.url());
     await shows(region(page, "Health"), "The cluster is healthy", "All 3 brokers run");
