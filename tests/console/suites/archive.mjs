@@ -13,8 +13,10 @@ async function createArchived(cluster, topic) {
 }
 
 export async function setUp(stage) {
-  const cluster = await startCluster(stage, await stage.store("orders|lost"));
-  return { cluster, timeOf: await createArchived(cluster, "orders") };
+  const store = await stage.store("orders|lost|torn");
+  const cluster = await startCluster(stage, store);
+  const bucket = `${store["tributary.archive.s3.endpoint"]}/${store["tributary.archive.s3.bucket"]}`;
+  return { cluster, bucket, timeOf: await createArchived(cluster, "orders") };
 }
 
 const valuesIfAny = async (cluster, topic) => ((await cluster.topics()).includes(topic) ? cluster.values(topic) : null);
@@ -72,6 +74,20 @@ export const tests = {
     const [from, to] = await spanOf(page);
     assert(timeOf(15) < from && from < timeOf(25), timeText(from));
     assert(timeOf(COUNT - 6) < to && to < timeOf(COUNT - 1), timeText(to));
+  },
+
+  async "names a gap in the archive"({ cluster, bucket, open }) {
+    await cluster.createTopic("torn");
+    const objects = async () => (await (await fetch(bucket)).text()).match(/[^>]*\/torn\/[^<]*\.log(?=<)/g) ?? [];
+    for (const count of [1, 2, 3]) {
+      await cluster.produce("torn", [order(count)]);
+      await becomes(async () => (await objects()).length, count);
+    }
+    // As long as a log has the records, its leader fills the gap.
+    await cluster.tool("topic", "delete", "torn");
+    await fetch(`${bucket}/${(await objects())[1]}`, { method: "DELETE" });
+    const page = await open(cluster.url("archive/torn"));
+    await shows(region(page, "Timeline"), "Gap", "The archive lacks these records", "offsets from 1 and before 2");
   },
 
   async "restores a deleted topic"({ cluster, open }) {

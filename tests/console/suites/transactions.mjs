@@ -1,8 +1,23 @@
+import { once } from "node:events";
+import { connect } from "node:net";
 import { startCluster } from "../harness/cluster.mjs";
-import { checkChange, field, fill, listed, press, region, row, shows } from "../harness/page.mjs";
+import { apply, checkChange, field, fill, listed, press, region, row, shows } from "../harness/page.mjs";
 import { becomes } from "../harness/wait.mjs";
 
 export const setUp = async (stage) => ({ cluster: await startCluster(stage) });
+
+/** Sends DeleteTopics v1, because the command refuses this while a transaction is open. */
+async function deleteTransactionLog({ port }) {
+  const name = "__transaction_state";
+  const int32 = (value) => value.toString(16).padStart(8, "0");
+  const header = `00140001${int32(1)}0000`;
+  const topics = `${int32(1)}${int32(name.length).slice(4)}${Buffer.from(name).toString("hex")}`;
+  const request = header + topics + int32(30_000);
+  const socket = connect(port, "127.0.0.1");
+  socket.write(int32(request.length / 2) + request, "hex");
+  await once(socket, "data");
+  socket.destroy();
+}
 
 export const tests = {
   async "shows an open transaction, and aborts it"({ cluster, open }) {
@@ -32,5 +47,20 @@ export const tests = {
     await press(page, "Options");
     await field(page, "Only committed records").uncheck();
     await becomes(() => listed(page, "Value"), ["uncommitted", "before"]);
+  },
+
+  async "shows a transaction that hangs, and aborts it"({ stage, open }) {
+    const cluster = await startCluster(stage);
+    await cluster.createTopic("blocked");
+    await cluster.openTransaction("forgotten", "blocked");
+    await cluster.produce("blocked", ["behind it"]);
+    await deleteTransactionLog(cluster);
+    const page = await open(cluster.url("transactions"));
+    await shows(row(region(page, "Hanging"), "blocked"));
+    await press(page, "Abort the transaction of blocked-0");
+    await fill(page, { "Type blocked-0 to confirm": "blocked-0" });
+    await apply(page, "Abort transaction");
+    await shows(region(page, "Hanging"), "No transaction hangs");
+    await becomes(() => cluster.values("blocked", "--read-committed"), ["behind it"]);
   },
 };
