@@ -320,9 +320,9 @@ paths:
       summary: Delete a topic
       requestBody:
         content:
-          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+          application/json: {schema: {$ref: '#/components/schemas/TopicDeletion'}}
       responses:
-        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/NamedOutcome'}}}}}
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DeletedTopic'}}}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/topics/{topic}/partitions:
@@ -458,6 +458,9 @@ paths:
             X-Tributary-Cursor: {schema: {type: string}, description: Absent at the end.}
             X-Tributary-Records: {schema: {type: integer}, description: The lines of this answer.}
             X-Tributary-Remaining: {schema: {type: integer}, description: Offsets that are still to scan.}
+            X-Tributary-Uncounted-Partitions:
+              schema: {type: string}
+              description: 'Partitions that are still to scan, too, but whose leader could not be asked for offsets, such as `2,4`. Absent if there are none.'
             X-Tributary-Unscanned: {schema: {type: integer}, description: Offsets that were left out.}
           content: {application/octet-stream: {}}
         default: {$ref: '#/components/responses/Error'}
@@ -1218,13 +1221,14 @@ components:
         problems: {type: array, items: {$ref: '#/components/schemas/Problem'}}
     Broker:
       type: object
-      required: [id, host, port, rack, state, replicas, leaders]
+      required: [id, host, port, rack, state, silent, replicas, leaders]
       properties:
         id: {type: integer}
         host: {type: [string, 'null']}
         port: {type: [integer, 'null']}
         rack: {type: [string, 'null']}
         state: {type: string, enum: [RUNNING, DRAINED, OFFLINE]}
+        silent: {type: boolean, description: 'It does not answer. Without an active controller, a dead broker keeps its state.'}
         replicas: {type: integer}
         leaders: {type: integer}
     VoterFault:
@@ -1365,6 +1369,16 @@ components:
       required: [name]
       properties:
         name: {type: string}
+    TopicDeletion:
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      properties:
+        topic_id: {type: string, description: 'As a dry run returns it. If the topic has another id by now, it stays, and the status is 409.'}
+    DeletedTopic:
+      allOf: [{$ref: '#/components/schemas/NamedOutcome'}]
+      type: object
+      properties:
+        topic_id: {type: string}
     Partition:
       type: object
       required: [partition, leader, epoch, replicas, isr, offline_replicas, start_offset, end_offset, error]
@@ -1494,7 +1508,7 @@ components:
     SearchResult:
       description: The counts are those of this call.
       type: object
-      required: [records, matched, scanned_records, scanned_bytes, unparsable, remaining, stopped, cursor, unscanned, dead_letters]
+      required: [records, matched, scanned_records, scanned_bytes, unparsable, remaining, uncounted_partitions, stopped, cursor, unscanned, dead_letters]
       properties:
         records: {type: array, items: {$ref: '#/components/schemas/Record'}}
         matched: {type: integer}
@@ -1502,6 +1516,7 @@ components:
         scanned_bytes: {type: integer}
         unparsable: {type: integer, description: 'Values that the filter needed as JSON, and that were not.'}
         remaining: {type: integer, description: Offsets that are still to scan.}
+        uncounted_partitions: {type: array, items: {type: integer}, description: 'They are still to scan, too, but their leader could not be asked for offsets.'}
         stopped: {type: string, enum: [end, limit, time, error]}
         cursor: {type: [string, 'null'], description: Null at the end.}
         unscanned: {type: array, items: {$ref: '#/components/schemas/Unscanned'}}

@@ -61,6 +61,8 @@ void add_delete(CLI::App& topic, Session& session) {
   auto& options = bind(command, session, topic_delete, print_deleted_topics);
   add_names_or_regex(command, options.topics);
   command.add_flag("--if-exists", options.if_exists, "Do not fail if a topic does not exist");
+  command.add_option("--topic-id", options.topic_id, "Delete the topic only if it still has this id")
+      ->type_name("ID");
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would be lost");
 }
 

@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "brokers.h"
@@ -33,20 +35,27 @@ Json to_json(const ListedBroker& listed) {
           {"rack", broker.rack.empty() ? Json(nullptr) : Json(broker.rack)},
           {"state", listed.state()},
           {"replicas", listed.replicas},
-          {"leaders", listed.leaders}};
+          {"leaders", listed.leaders},
+          {"silent", listed.is_silent}};
 }
 
 Result<std::vector<ListedBroker>> broker_list(Session& session, const BrokerListOptions&) {
   Cluster& cluster = session.cluster();
   TRIBUTARY_ASSIGN(const Metadata metadata, cluster.whole_metadata());
   TRIBUTARY_ASSIGN(const auto brokers, registered_brokers(cluster, metadata));
-  TRIBUTARY_ASSIGN(const auto drained, drained_brokers(cluster, metadata));
+  std::map<int32_t, std::string> silent;
+  TRIBUTARY_ASSIGN(const auto drained, drained_brokers(cluster, metadata, &silent));
+  for (const auto& [broker, reason] : silent)
+    session.report.footnote(fmt::format(
+        "broker {} does not answer; it counts as running until an active controller misses it ({})", broker,
+        reason));
   auto loads = loads_of(metadata);
   std::vector<ListedBroker> list;
   list.reserve(brokers.size());
   for (const RegisteredBroker& broker : brokers) {
     const auto [replicas, leaders] = loads[broker.id];
-    list.push_back({broker, std::ranges::count(drained, broker.id) > 0, replicas, leaders});
+    list.push_back(
+        {broker, std::ranges::count(drained, broker.id) > 0, replicas, leaders, silent.contains(broker.id)});
   }
   return list;
 }

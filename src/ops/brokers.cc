@@ -84,11 +84,14 @@ Status set_cordon(Cluster& cluster, const RegisteredBroker& broker, ConfigOperat
 
 bool is_drained(Cluster& cluster, int32_t broker) { return cordoned_dirs_of(cluster, broker) == "*"; }
 
-Result<std::vector<int32_t>> drained_brokers(Cluster& cluster, const Metadata& metadata) {
+Result<std::vector<int32_t>> drained_brokers(Cluster& cluster, const Metadata& metadata,
+                                             std::map<int32_t, std::string>* silent) {
   std::vector<int32_t> drained;
   for (const BrokerInfo& broker : metadata.brokers) {
     const auto cordoned = cordoned_dirs_of(cluster, broker.id);
     if (!cordoned && lacks_a_right(cordoned.error())) return tl::unexpected(cordoned.error());
+    if (!cordoned && cordoned.error().code == Errc::kIo && silent != nullptr)
+      (*silent)[broker.id] = cordoned.error().message;
     if (cordoned == "*") drained.push_back(broker.id);
   }
   return drained;

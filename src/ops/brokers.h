@@ -22,6 +22,8 @@ Status set_cordon(Cluster& cluster, const RegisteredBroker& broker, ConfigOperat
                   Commitment commitment = Commitment::kReally);
 bool is_drained(Cluster& cluster, int32_t broker);
 // Returns those that `broker drain` has drained.
-Result<std::vector<int32_t>> drained_brokers(Cluster& cluster, const Metadata& metadata);
+// `silent` gets those that have not answered, and why.
+Result<std::vector<int32_t>> drained_brokers(Cluster& cluster, const Metadata& metadata,
+                                             std::map<int32_t, std::string>* silent = nullptr);
 
 }  // namespace tributary::ops

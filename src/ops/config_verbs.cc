@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "brokers.h"
+#include "tributary/base/parse_number.h"
+
 namespace tributary::ops {
 namespace {
 
@@ -36,6 +39,29 @@ Result<std::vector<ConfigResource>> resources_of(const ConfigTarget& target) {
   return resources;
 }
 
+// The metadata has no address of a broker that is down, as if there were no such broker.
+Error explain_absent_broker(Cluster& cluster, const std::vector<ConfigResource>& resources, Error error) {
+  if (error.code != Errc::kNotFound) return error;
+  const auto metadata = cluster.metadata(std::vector<std::string>{});
+  for (const ConfigResource& resource : resources) {
+    const auto id = parse_number<int32_t>(resource.name);
+    if (!metadata || !id || resource.type != ConfigResource::Type::kBroker) continue;
+    if (const auto broker = find_broker(cluster, *metadata, *id); broker && !broker->alive)
+      return {
+          Errc::kUnsupported,
+          fmt::format("broker {} does not run, and only it can tell or check its settings; start it", *id)};
+  }
+  return error;
+}
+
+Result<std::vector<ConfigEntries>> read_settings(Session& session,
+                                                 const std::vector<ConfigResource>& resources,
+                                                 const std::vector<std::string>& keys) {
+  auto lists = describe_configs(session, resources, keys);
+  if (!lists) return tl::unexpected(explain_absent_broker(session.cluster(), resources, lists.error()));
+  return lists;
+}
+
 std::vector<ResourceConfigs> by_resource(const std::vector<ConfigResource>& resources,
                                          std::vector<ConfigEntries> lists) {
   std::vector<ResourceConfigs> listed;
@@ -48,8 +74,10 @@ Result<std::vector<ConfigOutcome>> change(Session& session, const ConfigChangeOp
                                           const std::vector<ConfigChange>& changes) {
   TRIBUTARY_ASSIGN(const auto resources, resources_of(options.target));
   if (changes.empty()) return fail(Errc::kInvalidArgument, "nothing to change; name a setting");
-  return alter_configs(session, resources, changes,
-                       options.dry_run ? Commitment::kDryRun : Commitment::kReally);
+  auto outcomes =
+      alter_configs(session, resources, changes, options.dry_run ? Commitment::kDryRun : Commitment::kReally);
+  if (!outcomes) return tl::unexpected(explain_absent_broker(session.cluster(), resources, outcomes.error()));
+  return outcomes;
 }
 
 }  // namespace
@@ -62,7 +90,7 @@ Json to_json(const ResourceConfigs& listed) {
 
 Result<std::vector<ResourceConfigs>> config_list(Session& session, const ConfigListOptions& options) {
   TRIBUTARY_ASSIGN(const auto resources, resources_of(options.target));
-  TRIBUTARY_ASSIGN(auto lists, describe_configs(session, resources, {}));
+  TRIBUTARY_ASSIGN(auto lists, read_settings(session, resources, {}));
   if (!options.all) {
     for (auto& list : lists) std::erase_if(list, [](const ConfigEntry& entry) { return entry.is_default(); });
   }
@@ -71,7 +99,7 @@ Result<std::vector<ResourceConfigs>> config_list(Session& session, const ConfigL
 
 Result<std::vector<ResourceConfigs>> config_get(Session& session, const ConfigListOptions& options) {
   TRIBUTARY_ASSIGN(const auto resources, resources_of(options.target));
-  TRIBUTARY_ASSIGN(auto lists, describe_configs(session, resources, options.keys));
+  TRIBUTARY_ASSIGN(auto lists, read_settings(session, resources, options.keys));
   const bool failed = session.report.failed();  // then the failure explains why settings are missing
   for (size_t i = 0; i < resources.size() && !failed; ++i) {
     for (const std::string& key : options.keys) {

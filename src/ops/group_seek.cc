@@ -74,9 +74,10 @@ Status refuse_active(Session& session, const std::string& group) {
     return fail(Errc::kNotFound, fmt::format("group '{}': {}", group, describe(info.error, info.message)));
   }
   if (info.members.empty()) return {};
+  const bool is_one = info.members.size() == 1;
   return fail(Errc::kUnsupported,
-              fmt::format("group '{}': NON_EMPTY_GROUP: it has {} members ({}); stop them first", group,
-                          info.members.size(), info.state));
+              fmt::format("group '{}': NON_EMPTY_GROUP: it has {} member{} ({}); stop {} first", group,
+                          info.members.size(), is_one ? "" : "s", info.state, is_one ? "it" : "them"));
 }
 
 // Returns the partitions to move: those of --topics, else of the file or other group, else all with offsets.

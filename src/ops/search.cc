@@ -107,7 +107,10 @@ class Search {
     const std::vector<ScanRange> left = scan.ranges();
     auto next = left.begin();
     for (ScanRange& range : cursor_.ranges) {
-      if (!range.is_known()) continue;
+      if (!range.is_known()) {
+        result.uncounted.push_back(range.partition);
+        continue;
+      }
       range = options_.tail ? after_tail(range, *next++, result) : *next++;
       result.remaining += static_cast<uint64_t>(range.until - range.from);
     }
@@ -212,6 +215,7 @@ Json to_json(const SearchResult& result) {
           {"scanned_bytes", result.counts.bytes},
           {"unparsable", result.counts.unparsable},
           {"remaining", result.remaining},
+          {"uncounted_partitions", result.uncounted},
           {"stopped", kStops[static_cast<size_t>(result.stopped)]},
           {"cursor", result.cursor.empty() ? Json(nullptr) : Json(result.cursor)},
           {"unscanned", std::move(unscanned)},

@@ -18,11 +18,28 @@ TopicOutcome reported_outcome(Report& report, std::string_view topic, wire::Erro
   return {std::string(topic), code, std::string(message)};
 }
 
-wire::DeleteTopicsRequest delete_request(const Metadata& topics, int32_t timeout_ms) {
+Status check_topic_id(const TopicDeleteOptions& options, const Metadata& found) {
+  if (options.topic_id.empty()) return {};
+  if (options.topics.regex || options.topics.names.size() != 1)
+    return fail(Errc::kInvalidArgument, "a topic id belongs to one topic; give only its name");
+  const auto id = Uuid::parse(options.topic_id);
+  if (!id || id->is_zero())
+    return fail(Errc::kInvalidArgument,
+                fmt::format("'{}' is not a topic id; tributary topic describe shows it", options.topic_id));
+  if (found.topics.empty() || found.topics.front().id == *id) return {};
+  return fail(Errc::kExists,
+              fmt::format("topic {} has the id {}, not {}: it may have been created anew, so it stays",
+                          found.topics.front().name, found.topics.front().id.to_string(), options.topic_id));
+}
+
+// With ids, the controller refuses a topic that is created anew while the request is on its way.
+wire::DeleteTopicsRequest delete_request(const Metadata& topics, bool by_id, int32_t timeout_ms) {
   wire::DeleteTopicsRequest request;
   request.timeout_ms = timeout_ms;
   for (const TopicInfo& topic : topics.topics) {
-    request.topics.emplace_back().name = topic.name;
+    auto& asked = request.topics.emplace_back();
+    asked.name = by_id ? std::nullopt : std::optional<std::string_view>(topic.name);
+    if (by_id) asked.topic_id = topic.id;
     request.topic_names.push_back(topic.name);
   }
   return request;
@@ -65,6 +82,7 @@ Result<std::vector<TopicOutcome>> preview_topic_deletion(Session& session, const
     const wire::ErrorCode code = is_disabled ? wire::ErrorCode::kTopicDeletionDisabled : topic.error;
     outcomes.push_back(reported_outcome(session.report, topic.name, code,
                                         is_disabled ? "delete.topic.enable is false" : ""));
+    outcomes.back().id = topic.id;
     if (code == wire::ErrorCode::kNone)
       session.report.footnote(loss_of_topic(topic, count_offsets(topic, spans)));
   }
@@ -87,6 +105,7 @@ Result<std::vector<ConfigChange>> changes_of(const TopicAlterOptions& options) {
 
 Json to_json(const TopicOutcome& outcome) {
   Json json = {{"name", outcome.name}};
+  if (!outcome.id.is_zero()) json["topic_id"] = outcome.id.to_string();
   put_error(json, outcome.error, outcome.message);
   return json;
 }
@@ -100,19 +119,24 @@ Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDele
   } else {
     TRIBUTARY_ASSIGN(found, find_topics(session, options.topics.names, options.topics.regex));
   }
+  TRIBUTARY_TRY(check_topic_id(options, found));
   TRIBUTARY_TRY(check_no_transaction_is_lost(session.cluster(), found));
   std::vector<TopicOutcome> outcomes;
   if (found.topics.empty()) return outcomes;
   if (options.dry_run) return preview_topic_deletion(session, found);
-  const auto request = delete_request(found, session.cluster().timeout_ms());
+  const auto request = delete_request(found, !options.topic_id.empty(), session.cluster().timeout_ms());
   const auto code_of = [](const auto& response) {
     return response.responses.empty() ? wire::ErrorCode::kNone : response.responses.front().error_code;
   };
   TRIBUTARY_ASSIGN(const auto answer,
                    session.cluster().ask_controller<wire::DeleteTopicsResponse>(request, code_of));
-  for (const auto& topic : answer->responses)
-    outcomes.push_back(reported_outcome(session.report, topic.name.value_or(""), topic.error_code,
-                                        topic.error_message.value_or("")));
+  for (const auto& topic : answer->responses) {
+    // Only the answer for an id can lack the name.
+    const std::string_view name = topic.name.value_or(found.topics.front().name);
+    outcomes.push_back(
+        reported_outcome(session.report, name, topic.error_code, topic.error_message.value_or("")));
+    if (const TopicInfo* known = found.find(name)) outcomes.back().id = known->id;
+  }
   return outcomes;
 }
 

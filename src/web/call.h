@@ -37,9 +37,10 @@ class Call {
   // Leaves `into` alone if the option is absent. The flag is --like-this for an option like_this.
   template <typename T>
   Call& take(const char* option, T& into, std::string_view flag = {}) {
-    const auto given = find(option);
-    if (given && !convert(*given, into)) return blame(fmt::format("{}: wrong type", option));
-    return given ? add_to_command(option, flag, Json(into)) : *this;
+    return take_as(shape_of(into), option, into, flag);
+  }
+  Call& assignments(const char* option, std::vector<std::string>& into, std::string_view flag = {}) {
+    return take_as(R"(a list such as ["KEY=VALUE"])", option, into, flag);
   }
   template <typename T>
   Call& take(const char* option, std::optional<T>& into, std::string_view flag = {}) {
@@ -78,6 +79,23 @@ class Call {
     Json value;
     bool is_text;  // it comes from the query, and is the list of its values there
   };
+
+  template <typename T>
+  Call& take_as(std::string_view shape, const char* option, T& into, std::string_view flag) {
+    const auto given = find(option);
+    if (given && !convert(*given, into))
+      return blame(fmt::format("{}: wrong type; expected {}", option, shape));
+    return given ? add_to_command(option, flag, Json(into)) : *this;
+  }
+
+  static std::string_view shape_of(const bool&) { return "true or false"; }
+  static std::string_view shape_of(const std::string&) { return "a string"; }
+  static std::string_view shape_of(const int64_t&) { return "an integer of 64 bits"; }
+  static std::string_view shape_of(const int32_t&) { return "an integer of 32 bits"; }
+  static std::string_view shape_of(const int16_t&) { return "an integer of 16 bits"; }
+  static std::string_view shape_of(const std::vector<std::string>&) { return "a list of strings"; }
+  static std::string_view shape_of(const std::vector<int32_t>&) { return "a list of integers"; }
+  static std::string_view shape_of(const Json&) { return "JSON in the body"; }
 
   bool has(const char* option) const;
   std::optional<Given> find(const char* option);

@@ -1,5 +1,7 @@
 #include "command_line.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace tributary::web {
@@ -30,12 +32,26 @@ void CommandLine::add_option(std::string_view flag, std::string_view value) {
   options_ += (value.starts_with('-') ? "=" : " ") + shell_word(value);
 }
 
-// No command line can carry a zero byte.
-std::string CommandLine::text() const {
-  const std::string line =
-      input_ + "tributary " + verb_ +
-      (has_argument_like_option_ ? options_ + " --" + arguments_ : arguments_ + options_);
-  return verb_.empty() || line.size() > kLongestCommand || line.find('\0') != std::string::npos ? "" : line;
+// The shell refuses the command if the variable is not set.
+void CommandLine::add_secret(std::string_view key) {
+  const std::string variable = ++secrets_ == 1 ? "SECRET" : fmt::format("SECRET_{}", secrets_);
+  add_argument(std::string(key) + "=");
+  arguments_ += fmt::format(R"("${{{}?}}")", variable);
 }
+
+std::string CommandLine::line() const {
+  return input_ + "tributary " + verb_ +
+         (has_argument_like_option_ ? options_ + " --" + arguments_ : arguments_ + options_);
+}
+
+std::string CommandLine::obstacle() const {
+  if (verb_.empty() || !obstacle_.empty()) return obstacle_;
+  const std::string whole = line();
+  if (whole.size() > kLongestCommand)
+    return fmt::format("it would have more than {} KiB", kLongestCommand >> 10);
+  return whole.find('\0') == std::string::npos ? "" : "no command line can carry a zero byte";
+}
+
+std::string CommandLine::text() const { return verb_.empty() || !obstacle().empty() ? "" : line(); }
 
 }  // namespace tributary::web

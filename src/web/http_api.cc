@@ -81,6 +81,8 @@ HttpResponse reported_response(const Call& call, Result<Json> result) {
                {"failures", Json::array()}};
   for (const ops::Remark& remark : report.remarks())
     json[remark.is_failure ? "failures" : "notes"].push_back(remark.text);
+  if (const std::string obstacle = call.command.obstacle(); !obstacle.empty())
+    json["notes"].push_back("there is no equal command: " + obstacle);
   std::optional<Error> error = result ? std::nullopt : std::optional(result.error());
   if (result && report.failed() && admin::is_change(call.request))
     error =

@@ -49,7 +49,9 @@ Reply post_restore(Call& call) {
   ops::RestoreOptions options;
   call.take("topics", options.topics, kArgument).take("all", options.all).take("into", options.into);
   call.take("cluster", options.cluster).take("topic_id", options.topic_id);
-  call.take("from", options.from).take("to", options.until).take("configs", options.configs, "--config");
+  call.take("from", options.from)
+      .take("to", options.until)
+      .assignments("configs", options.configs, "--config");
   return call.take("replicas", options.replicas).dry_run(options.dry_run).run(ops::restore, options);
 }
 

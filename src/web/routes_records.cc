@@ -83,6 +83,23 @@ admin::HttpResponse attachment(std::string bytes) {
   return {200, "application/octet-stream", std::move(bytes), {{"Content-Disposition", "attachment"}}};
 }
 
+// Names the partitions that have failed, with the reason of the last one.
+std::string fault_of_export(const std::vector<ops::Unscanned>& parts) {
+  constexpr size_t kMostNamed = 20;
+  std::vector<int32_t> failed;
+  std::string reason;
+  for (const ops::Unscanned& part : parts) {
+    if (!part.is_retried) continue;
+    failed.push_back(part.partition);
+    reason = part.reason;
+  }
+  std::ranges::sort(failed);
+  const size_t count = failed.size();
+  failed.resize(std::min(count, kMostNamed));
+  return fmt::format("partition{} {}{} cannot be read: {}", count == 1 ? "" : "s", join(failed, ", "),
+                     count > kMostNamed ? fmt::format(" and {} more", count - kMostNamed) : "", reason);
+}
+
 Reply post_export(Call& call) {
   ops::SearchOptions options = take_search(call);
   options.mode = ops::SearchMode::kWhole;
@@ -90,8 +107,7 @@ Reply post_export(Call& call) {
   TRIBUTARY_TRY(check_export(call));
   TRIBUTARY_ASSIGN(const ops::SearchResult result, run_search(call, options));
   if (result.stopped == ops::ScanStop::kError && result.counts.records == 0 && !result.unscanned.empty())
-    return fail(Errc::kBusy, fmt::format("partition {} cannot be read: {}", result.unscanned.back().partition,
-                                         result.unscanned.back().reason));
+    return fail(Errc::kBusy, fault_of_export(result.unscanned));
   admin::HttpResponse response = attachment("");
   for (const ops::Record& record : result.records) response.body += to_json_line(options.topic, record);
   uint64_t left_out = 0;
@@ -100,6 +116,8 @@ Reply post_export(Call& call) {
   response.headers["X-Tributary-Records"] = std::to_string(result.records.size());
   response.headers["X-Tributary-Remaining"] = std::to_string(result.remaining);
   response.headers["X-Tributary-Unscanned"] = std::to_string(left_out);
+  if (!result.uncounted.empty())
+    response.headers["X-Tributary-Uncounted-Partitions"] = join(result.uncounted, ",");
   if (!result.cursor.empty()) response.headers["X-Tributary-Cursor"] = result.cursor;
   return response;
 }
@@ -171,7 +189,7 @@ void describe_sending(CommandLine& command, const ops::SendOptions& options) {
   if (has_plain_key && options.key) command.add_option("--key", *options.key);
   for (const auto& [name, content] : options.headers) {
     if (!content || name.find('=') != std::string::npos || !fits_command_line(name + *content))
-      return command.set_verb("");
+      return command.rule_out("--header takes only text, and no = in a name");
     command.add_option("--header", name + "=" + *content);
   }
   if (!options.value) command.add_flag("--tombstone");

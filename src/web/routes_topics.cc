@@ -1,4 +1,5 @@
 #include "routes.h"
+#include "tributary/config/setting.h"
 #include "tributary/ops/config_verbs.h"
 #include "tributary/ops/topic_verbs.h"
 
@@ -14,7 +15,7 @@ Reply get_topics(Call& call) {
 Reply post_topic(Call& call) {
   ops::TopicCreateOptions options;
   call.need("name", options.topics.names.emplace_back(), kArgument).take("partitions", options.partitions);
-  call.take("replicas", options.replicas).take("configs", options.configs, "--config");
+  call.take("replicas", options.replicas).assignments("configs", options.configs, "--config");
   return call.dry_run(options.dry_run).run(ops::topic_create, options);
 }
 
@@ -32,7 +33,8 @@ Status check_topic(Call& call) {
 
 Reply delete_topic(Call& call) {
   ops::TopicDeleteOptions options;
-  TRIBUTARY_TRY(check_topic(call.named(options.topics.names).dry_run(options.dry_run)));
+  call.named(options.topics.names).take("topic_id", options.topic_id);
+  TRIBUTARY_TRY(check_topic(call.dry_run(options.dry_run)));
   return call.run(ops::topic_delete, options);
 }
 
@@ -64,7 +66,7 @@ Reply get_topic_settings(Call& call) {
 
 Reply patch_topic_settings(Call& call) {
   ops::TopicAlterOptions options;
-  call.named(options.topics.names).take("set", options.set).take("unset", options.remove, "--delete");
+  call.named(options.topics.names).assignments("set", options.set).take("unset", options.remove, "--delete");
   if (options.set.empty() && options.remove.empty()) call.blame("give set or unset");
   TRIBUTARY_TRY(check_topic(call.dry_run(options.dry_run)));
   return call.run(ops::topic_alter_config, options);
@@ -80,9 +82,30 @@ ops::ConfigTarget broker_target(Call& call) {
 
 Reply get_broker_settings(Call& call) { return settings_of(call, broker_target(call)); }
 
+// A setting that this version does not know may be the password of a plug-in.
+bool may_be_secret(std::string_view key) {
+  const std::string_view base = config::listener_override_base(key);
+  const config::Setting* setting = config::find_setting(base.empty() ? key : base);
+  return setting == nullptr || setting->secret();
+}
+
+// People show, paste and log the command, so it has no secret.
+void describe_assignments(Call& call, std::vector<std::string> items) {
+  if (items.size() == 2 && items[0].find('=') == std::string::npos) items = {items[0] + "=" + items[1]};
+  for (const std::string& item : items) {
+    const std::string key = item.substr(0, item.find('='));
+    if (key == item || !may_be_secret(key)) {
+      call.command.add_argument(item);
+    } else {
+      call.command.add_secret(key);
+    }
+  }
+}
+
 Reply patch_broker_settings(Call& call) {
   std::vector<std::string> set, unset;
-  call.take("set", set, kArgument).take("unset", unset, kArgument);
+  call.assignments("set", set, kNotInCommand).take("unset", unset, kArgument);
+  describe_assignments(call, set);
   if (set.empty() == unset.empty()) call.blame("give either set or unset");
   ops::ConfigChangeOptions options{broker_target(call), set.empty() ? unset : set};
   if (set.empty()) call.command.set_verb("config unset");

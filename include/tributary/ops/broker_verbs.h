@@ -15,6 +15,7 @@ struct ListedBroker {
   RegisteredBroker broker;
   bool is_drained = false;
   int64_t replicas = 0, leaders = 0;
+  bool is_silent = false;  // it counts as running, but does not answer
 
   std::string_view state() const { return !broker.alive ? "OFFLINE" : is_drained ? "DRAINED" : "RUNNING"; }
 };

@@ -43,13 +43,14 @@ struct ScanCounts {
 
 enum class ScanStop { kEnd, kLimit, kTime, kError };
 
-// All is of this call, except `remaining`.
+// All is of this call, except `remaining` and `uncounted`.
 struct SearchResult {
   std::vector<Record> records;
   std::vector<DeadLetterGroup> dead_letters;
   ScanCounts counts;
   std::vector<Unscanned> unscanned;
-  uint64_t remaining = 0;  // offsets
+  uint64_t remaining = 0;          // offsets
+  std::vector<int32_t> uncounted;  // partitions that are left, too, but whose offsets are not known
   ScanStop stopped = ScanStop::kEnd;
   std::string cursor;  // empty at the end
 };

@@ -70,6 +70,7 @@ struct TopicOutcome {
   std::string name;
   wire::ErrorCode error{};
   std::string message;
+  Uuid id = {};  // only for a deletion; zero if the broker does not say
 };
 Json to_json(const TopicOutcome& outcome);
 
@@ -77,6 +78,7 @@ struct TopicDeleteOptions {
   TopicNames topics;
   bool if_exists = false;
   bool dry_run = false;
+  std::string topic_id = {};  // of the one topic; another one that has taken its name is not deleted
 };
 Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDeleteOptions& options);
 

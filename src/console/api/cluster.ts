@@ -56,6 +56,8 @@ export interface Broker {
   state: "RUNNING" | "DRAINED" | "OFFLINE";
   replicas: number;
   leaders: number;
+  /** It counts as running, but does not answer. */
+  silent: boolean;
 }
 
 export interface QuorumNode {

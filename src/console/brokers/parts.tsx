@@ -3,12 +3,14 @@ import { bytes, sum, UNKNOWN, words } from "../text/format";
 import { Status } from "../ui/Badge";
 import { Meter } from "../ui/Stats";
 
-const TONES = { RUNNING: "good", DRAINED: "warn", OFFLINE: "bad" } as const;
+const TONES = { RUNNING: "good", DRAINED: "warn", SILENT: "bad", OFFLINE: "bad" } as const;
 
 export const addressOf = ({ host, port }: Broker) => (host === null ? UNKNOWN : `${host}:${port ?? ""}`);
 
-export const BrokerState = ({ broker: { state } }: { broker: Broker }) => (
-  <Status tone={TONES[state]}>{words(state)}</Status>
+export const stateOf = ({ state, silent }: Broker) => (silent ? "SILENT" : state);
+
+export const BrokerState = ({ broker }: { broker: Broker }) => (
+  <Status tone={TONES[stateOf(broker)]}>{words(stateOf(broker))}</Status>
 );
 
 export function DiskMeter({ broker }: { broker: number }) {

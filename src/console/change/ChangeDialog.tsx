@@ -2,13 +2,13 @@ import { ReactNode, useEffect, useRef, useState } from "react";
 import { ApiError, Call } from "../api/client";
 import { capital } from "../text/format";
 import { visible } from "../text/Text";
-import { Button } from "../ui/Button";
+import { Button, CopyButton } from "../ui/Button";
 import { closeDialog, Dialog } from "../ui/Dialog";
 import { Command } from "../ui/Empty";
 import { Form, TextField } from "../ui/fields";
 import { Notice, Notices } from "../ui/Notice";
 import { ResultTable } from "./ResultTable";
-import { isUnanswered, Outcome, useChange } from "./useChange";
+import { isUnanswered, Outcome, Pin, useChange } from "./useChange";
 
 const LONGEST_COMMAND = 20_000;
 
@@ -28,6 +28,12 @@ function Failure({ error, isDryRun }: { error: ApiError; isDryRun: boolean }) {
   return <Notice tone="bad" title={title} text={`${capital(error.message)}\n${advice}`.trim()} />;
 }
 
+function EqualCommand({ command }: { command: string }) {
+  if (command.length <= LONGEST_COMMAND) return <Command>{command}</Command>;
+  const copy = <CopyButton text={command} label="Copy the command" />;
+  return <Notice tone="info" text="The equal command is too long to show." action={copy} />;
+}
+
 function Details({ outcome: { report, error }, isDryRun }: { outcome: Outcome; isDryRun: boolean }) {
   const { result, notes, failures, command } = report;
   return (
@@ -36,7 +42,7 @@ function Details({ outcome: { report, error }, isDryRun }: { outcome: Outcome; i
       <Notices tone="bad" lines={failures?.filter((line) => !error?.message.includes(line))} />
       <ResultTable result={result} />
       <Notices tone="info" lines={notes} />
-      {command && command.length <= LONGEST_COMMAND && <Command>{command}</Command>}
+      {command && <EqualCommand command={command} />}
     </>
   );
 }
@@ -69,6 +75,7 @@ interface Props {
   confirm?: string;
   /** The change is of use even if its dry run fails in part. */
   allowsFailures?: boolean;
+  pin?: Pin;
   /** Adds to what is shown after the change. */
   after?: (result: unknown) => ReactNode;
   /** Runs when the dialog closes after the change. */
@@ -77,8 +84,9 @@ interface Props {
 }
 
 /** Every change goes through this dialog: first its dry run, then the change itself. */
-export function ChangeDialog({ title, verb, call, about, confirm, allowsFailures, after, onDone, children }: Props) {
-  const { busy, preview, applied, run } = useChange(call);
+export function ChangeDialog(props: Props) {
+  const { title, verb, call, about, confirm, allowsFailures, pin, after, onDone, children } = props;
+  const { busy, preview, applied, run } = useChange(call, pin);
   const [typed, setTyped] = useState("");
   const firstRun = useRef(run);
   const end = useRef<HTMLDivElement>(null);

@@ -9,8 +9,11 @@ export interface Outcome {
   error?: ApiError;
 }
 
-async function attempt(call: Call, isDryRun: boolean): Promise<Outcome> {
-  const body = isDryRun ? { ...call.body, dry_run: true } : (call.body ?? {});
+/** Makes options from the result of a dry run, which bind the change to what that has seen. */
+export type Pin = (result: unknown) => Call["body"];
+
+async function attempt(call: Call, more: Call["body"]): Promise<Outcome> {
+  const body = { ...call.body, ...more };
   try {
     return { call: JSON.stringify(call), report: await request({ ...call, body }, { timeoutMs: 60_000 }) };
   } catch (thrown) {
@@ -20,7 +23,7 @@ async function attempt(call: Call, isDryRun: boolean): Promise<Outcome> {
 }
 
 /** The two steps of a change. A dry run counts only for the very request that it has tried, and only once. */
-export function useChange(call: Call | null) {
+export function useChange(call: Call | null, pin?: Pin) {
   const [busy, setBusy] = useState<"preview" | "apply" | null>(null);
   const [lastPreview, setPreview] = useState<Outcome | null>(null);
   const [applied, setApplied] = useState<Outcome | null>(null);
@@ -31,7 +34,7 @@ export function useChange(call: Call | null) {
     if (!call || (running.current && (step === "apply" || running.current.step === "apply"))) return;
     const own = (running.current = { step });
     setBusy(step);
-    const outcome = await attempt(call, step === "preview");
+    const outcome = await attempt(call, step === "preview" ? { dry_run: true } : pin?.(lastPreview?.report.result));
     if (running.current !== own) return;
     setPreview(step === "preview" ? outcome : null);
     if (step === "apply") {

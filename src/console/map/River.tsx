@@ -1,6 +1,7 @@
 import { useId } from "react";
 import { useBrokers, useSession } from "../api/cluster";
 import { href } from "../app/route";
+import { stateOf } from "../brokers/parts";
 import { Sparkline } from "../charts/Sparkline";
 import { compact, perSecond, seconds, words } from "../text/format";
 import { Text } from "../text/Text";
@@ -89,7 +90,9 @@ function Centre({ box, rate }: { box: Box; rate?: number }) {
       <small>records a second</small>
       <div className="lamps">
         {brokers.length <= MOST_LAMPS &&
-          brokers.map(({ id, state }) => <i key={id} data-state={state} title={`Broker ${id}: ${words(state)}`} />)}
+          brokers.map((one) => (
+            <i key={one.id} data-state={stateOf(one)} title={`Broker ${one.id}: ${words(stateOf(one))}`} />
+          ))}
         {brokers.length > MOST_LAMPS && <small>{brokers.length} brokers</small>}
       </div>
     </div>

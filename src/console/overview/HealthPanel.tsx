@@ -89,7 +89,7 @@ function MovesFinding() {
 }
 
 function sentenceOf({ controller, brokers, offline_brokers, partitions, spare_racks }: Health): string {
-  if (controller === null) return "Without a controller, brokers that have failed may still be shown as running.";
+  if (controller === null) return "Without a controller, no broker takes over from one that has failed.";
   const all = brokers === 1 ? "Its broker runs" : `All ${brokers} brokers run`;
   const running = offline_brokers.length === 0 ? all : `${brokers} of ${brokers + offline_brokers.length} brokers run`;
   const inSync = partitions.length === 0 ? " and every partition is in sync" : "";

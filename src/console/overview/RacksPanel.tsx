@@ -1,6 +1,6 @@
 import { Activity, Broker, useBrokers, useHealth } from "../api/cluster";
 import { href } from "../app/route";
-import { BrokerState, DiskMeter } from "../brokers/parts";
+import { BrokerState, DiskMeter, stateOf } from "../brokers/parts";
 import { bytesPerSecond, integer, plural } from "../text/format";
 import { Text } from "../text/Text";
 import { Badge } from "../ui/Badge";
@@ -9,7 +9,7 @@ import { Panel } from "../ui/Panel";
 function BrokerTile({ broker, activity }: { broker: Broker; activity?: Activity }) {
   const load = activity?.brokers.find(({ id }) => id === broker.id);
   return (
-    <a className="tile" href={href(["brokers", broker.id])} data-state={broker.state}>
+    <a className="tile" href={href(["brokers", broker.id])} data-state={stateOf(broker)}>
       <div className="spread">
         <strong>Broker {broker.id}</strong>
         <BrokerState broker={broker} />

@@ -12,7 +12,7 @@ import { ExportDialog } from "./ExportDialog";
 import { FieldLine } from "./FieldView";
 import { produced, ProduceDialog } from "./ProduceDialog";
 import { idOf, KafkaRecord } from "./record";
-import { isComplete, SearchOptions } from "./scan";
+import { hasLostItsPlace, isComplete, SearchOptions } from "./scan";
 import { ScanStatus } from "./ScanStatus";
 import { SearchForm, useSearchOptions } from "./SearchForm";
 import { RunningScan, useScan } from "./useScan";
@@ -142,7 +142,7 @@ export function RecordsPanel({ topic }: { topic: string }) {
                 ? `The last ${records.length} of ${integer(matched)} that were found`
                 : `${records.length} shown`}
             </span>
-            {!options.tail && !isComplete(scan) && (
+            {!options.tail && !isComplete(scan) && !hasLostItsPlace(scan) && (
               <Button onClick={scan.isRunning ? undefined : scan.start}>
                 {scan.isRunning ? "Searching…" : "Load more"}
               </Button>

@@ -5,7 +5,7 @@ import { Button } from "../ui/Button";
 import { Notice, Notices } from "../ui/Notice";
 import { Age } from "../ui/Panel";
 import { Meter } from "../ui/Stats";
-import { isComplete, Unscanned } from "./scan";
+import { hasLostItsPlace, isComplete, Unscanned } from "./scan";
 import { RunningScan } from "./useScan";
 
 function State({ scan, isTail }: { scan: RunningScan; isTail: boolean }) {
@@ -35,8 +35,10 @@ export function ScanStatus({
 }) {
   const { matched, scanned_records, scanned_bytes, unparsable, skipped, error, isRunning } = scan;
   const remaining = isTail ? 0 : Number(scan.remaining);
+  const uncounted = isTail ? 0 : scan.uncounted_partitions.length;
   const facts = [`${integer(matched)} matched`, `${integer(scanned_records)} scanned (${bytes(scanned_bytes)})`];
   if (remaining > 0) facts.push(`${integer(scan.remaining)} left`);
+  if (uncounted > 0) facts.push(`${plural(uncounted, "partition")} not counted`);
   if (unparsable > 0) facts.push(`${integer(unparsable)} not JSON`);
   if (skipped > 0) facts.push(`${plural(skipped, "offset")} skipped to stay live`);
   return (
@@ -53,7 +55,7 @@ export function ScanStatus({
           <Age of={scan} />
           {(isTail || !isComplete(scan)) && (
             <Button kind="quiet" icon={isRunning ? "pause" : "play"} onClick={isRunning ? scan.stop : scan.start}>
-              {isRunning ? "Stop" : "Go on"}
+              {isRunning ? "Stop" : hasLostItsPlace(scan) ? "Search again" : "Go on"}
             </Button>
           )}
           {children}

@@ -43,6 +43,7 @@ interface Step {
   scanned_bytes: number;
   unparsable: number;
   remaining: Int;
+  uncounted_partitions: number[];
   stopped: "end" | "limit" | "time" | "error";
   cursor: string | null;
   unscanned: Unscanned[];
@@ -70,6 +71,7 @@ const START: Progress = {
   scanned_bytes: 0,
   unparsable: 0,
   remaining: 0,
+  uncounted_partitions: [],
   stopped: "time",
   cursor: null,
   unscanned: [],
@@ -80,6 +82,9 @@ const START: Progress = {
 
 export const isComplete = ({ time, cursor, isRunning }: Progress) =>
   time !== undefined && cursor === null && !isRunning;
+
+/** The topic was created anew, so the search can only begin again. */
+export const hasLostItsPlace = ({ error }: Progress) => error?.status === 400 && error.message.startsWith("cursor:");
 
 function mergeGroups(known: LetterGroup[], more: LetterGroup[]): LetterGroup[] {
   const groups = new Map(known.map((group) => [group.filter, group]));
@@ -152,6 +157,7 @@ export class Scan {
   start = (): void => {
     this.controller.abort();
     const { signal } = (this.controller = new AbortController());
+    if (hasLostItsPlace(this.progress.get())) this.progress.set(START);
     this.update({ isRunning: true, error: undefined });
     (this.options.tail ? this.follow(signal) : this.search(signal)).then(
       () => signal.aborted || this.update({ isRunning: false }),

@@ -57,6 +57,7 @@ export function DeleteTopic({ topic }: { topic: string }) {
       title={`Delete ${topic}`}
       verb="Delete topic"
       confirm={topic}
+      pin={(result) => ({ topic_id: (result as { topic_id?: string }[])[0]?.topic_id })}
       call={{ method: "DELETE", path: pathOf("topics", topic) }}
       onDone={() => navigate(href(["topics"]))}
     />

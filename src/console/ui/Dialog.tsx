@@ -9,6 +9,11 @@ const current = new Store<{ number: number; content: ReactNode }>({ number: 0, c
 export const openDialog = (content: ReactNode) => current.set({ number: current.get().number + 1, content });
 export const closeDialog = () => openDialog(null);
 
+// It belongs to the address at which it was opened. Only the answer to a change is worth staying for.
+window.addEventListener("hashchange", () => {
+  if (!document.querySelector("dialog[data-busy=true]")) closeDialog();
+});
+
 export function DialogHost() {
   const { number, content } = useStore(current);
   return <Fragment key={number}>{content}</Fragment>;
@@ -37,6 +42,7 @@ export function Dialog({ title, onClose, small, isBusy, children }: Props) {
       ref={ref}
       className={small ? "small" : undefined}
       aria-labelledby={id}
+      data-busy={isBusy}
       onCancel={(event) => isBusy && event.preventDefault()}
       onClose={onClose}
     >

@@ -34,6 +34,44 @@ export const tests = {
     await progress(page).getByText("Done", { exact: true }).waitFor();
   },
 
+  async "names the brokers that have died, although no controller is left"({ stage, open, allowStatus }) {
+    allowStatus(503, /\/v1\//);
+    allowStatus(409, /\/v1\/quorum/);
+    const cluster = await startCluster(stage, {}, 3);
+    cluster.kill(2);
+    cluster.kill(3);
+    const racks = region(await open(cluster.url()), "Racks");
+    await shows(racks.getByRole("link", { name: "Broker 1" }), "Running");
+    for (const name of ["Broker 2", "Broker 3"]) await shows(racks.getByRole("link", { name }), /Silent|Offline/);
+  },
+
+  async "an export names all partitions without a leader"({ stage, open, allowStatus }) {
+    allowStatus(503, /\/v1\//);
+    const cluster = await startCluster(stage, {}, 3);
+    await cluster.createTopic("single", "-p", 6, "-r", 1, "-c", "min.insync.replicas=1");
+    const partitions = await cluster.partitions("single");
+    for (const { partition } of partitions) await cluster.produce("single", [`in ${partition}`], "-p", partition);
+    const lost = partitions.filter(({ leader }) => leader === 3).map(({ partition }) => partition);
+    assert.equal(lost.length, 2);
+    cluster.kill(3);
+    await becomes(async () => (await cluster.json("broker", "list")).at(-1).state, "OFFLINE");
+    const { headers } = await fetch(`${cluster.url()}v1/topics/single/export`, { method: "POST" });
+    assert.equal(headers.get("X-Tributary-Uncounted-Partitions"), lost.join(","));
+    const page = await open(cluster.url("topics/single"));
+    await shows(progress(page), "2 partitions not counted");
+    await press(page, "Export");
+    await press(dialog(page), "Export");
+    await shows(
+      dialog(page),
+      "The export is not complete",
+      "4 records",
+      `partitions ${lost.join(", ")} cannot be read`,
+    );
+    const settings = await fetch(`${cluster.url()}v1/brokers/3/settings`);
+    assert.equal(settings.status, 409);
+    assert.match((await settings.json()).error, /^broker 3 does not run/);
+  },
+
   async "the serving broker dies under open pages"({ stage, open, allowStatus, allowLostConnections }) {
     allowLostConnections();
     allowStatus(503, /\/v1\//);

@@ -192,8 +192,36 @@ export const tests = {
     const page = await openRecord(given, "long", value);
     await press(page, "Send again");
     await press(page, "Preview");
+    await shows(region(page, "Dry run"), /no equal command: it would have more than/i);
     await apply(page, "Send record");
     assert.deepEqual(await given.cluster.values("long"), [value, value]);
+  },
+
+  async "offers to copy an equal command that is too long to show"(given) {
+    const page = await openRecord(given, "longish", "long ".repeat(6000));
+    await press(page, "Send again");
+    await press(page, "Preview");
+    await shows(region(page, "Dry run"), "too long to show");
+    await button(region(page, "Dry run"), "Copy the command").waitFor();
+  },
+
+  async "begins a live search again if its topic was created anew"({ cluster, open, allowStatus }) {
+    allowStatus(400, /topics\/reborn\/search/);
+    await cluster.createTopic("reborn");
+    const page = await open(cluster.url("topics/reborn/records?order=live"));
+    await shows(progress(page), "Live", /just now|ago/);
+    // The page must not see the time without the topic.
+    const held = [];
+    await page.route(/v1\/topics\/reborn/, (route) => held.push(route));
+    await becomes(() => new Set(held.map((route) => route.request().method())), new Set(["GET", "POST"]));
+    await cluster.tool("topic", "delete", "reborn");
+    await cluster.createTopic("reborn");
+    await page.route(/v1\/topics\/reborn/, (route) => route.continue());
+    await Promise.all(held.map((route) => route.continue()));
+    await press(progress(page), "Search again");
+    await shows(progress(page), "Live", /just now|ago/);
+    await cluster.produce("reborn", ["new life"]);
+    await becomes(() => listed(page, "Value"), ["new life"]);
   },
 
   async "keeps what was typed if the body is above its limit"({ cluster, open, allowStatus }) {

@@ -126,6 +126,31 @@ export const tests = {
     });
   },
 
+  async "does not delete a topic that was created anew after the dry run"({ cluster, open, allowStatus }) {
+    allowStatus(404, /v1\/topics\/reborn/);
+    allowStatus(409, /v1\/topics\/reborn/);
+    await cluster.createTopic("reborn");
+    const page = await open(cluster.url("topics/reborn"));
+    await press(page, "Delete");
+    await shows(region(page, "Dry run"), "Nothing has changed yet");
+    await cluster.tool("topic", "delete", "reborn");
+    await cluster.createTopic("reborn");
+    await fill(page, { "Type reborn to confirm": "reborn" });
+    await press(dialog(page), "Delete topic");
+    await shows(dialog(page).getByRole("alert"), "The change failed", "created anew");
+    assert((await cluster.topics()).includes("reborn"));
+  },
+
+  async "closes a dialog when the browser goes back"({ cluster, open }) {
+    const page = await open(cluster.url("groups"));
+    await link(page, "Topics").click();
+    await press(page, "Create topic");
+    await dialog(page).waitFor();
+    await page.goBack();
+    await dialog(page).waitFor({ state: "detached" });
+    await loaded(page, "Groups");
+  },
+
   async "says that a topic does not exist"({ cluster, open, allowStatus }) {
     allowStatus(404, /topics\/absent\//);
     const page = await open(cluster.url("topics/absent"));

@@ -150,6 +150,15 @@ TEST_F(DryRun, FailsIfTheClusterDeletesNoTopics) {
   EXPECT_FALSE(has_remark("would be deleted"));
 }
 
+TEST_F(DryRun, MovesNoOffsetsOfAGroupWithAMember) {
+  GroupSeekOptions options;
+  options.group = "busy";
+  options.to = "start";
+  options.dry_run = true;
+  EXPECT_EQ(group_seek(session_, options).error().message,
+            "group 'busy': NON_EMPTY_GROUP: it has 1 member (Stable); stop it first");
+}
+
 TEST_F(DryRun, DeletesOnlyAGroupThatExistsAndIsEmpty) {
   EXPECT_EQ(text_of(group_delete(session_, {.groups = {{"idle", "busy", "gone"}}, .dry_run = true})),
             R"([{"group":"idle","error":null},{"group":"busy","error":"NON_EMPTY_GROUP"},)"

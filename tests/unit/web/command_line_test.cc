@@ -41,6 +41,7 @@ TEST(CommandLine, WhatNoShellCanCarry_HasNoCommand) {
     command.set_verb("group delete");
     command.add_argument(name);
     EXPECT_EQ(command.text(), "");
+    EXPECT_NE(command.obstacle(), "");
   }
 }
 

@@ -85,10 +85,14 @@ TEST_F(ApiOfQuorum, WrongRequests_SayWhatIsWrong) {
            {"DELETE", "/v1/quorum/voters/7", "", 404, "node 7 is not a voter"},
            {"POST", "/v1/brokers/x/drain", "", 400, "'x' is not a node id"},
            {"POST", "/v1/brokers/3/replace", "", 400, "successor is missing"},
-           {"POST", "/v1/brokers/3/replace", R"({"successor": 4294967300})", 400, "successor: wrong type"},
+           {"POST", "/v1/brokers/3/replace", R"({"successor": 4294967300})", 400,
+            "successor: wrong type; expected an integer of 32 bits"},
            {"POST", "/v1/brokers/3/drain", R"({"wait": true})", 400, "unknown option 'wait'"},
            {"POST", "/v1/topics/reassign", "[]", 400, "expected a JSON object"},
-           {"POST", "/v1/topics/reassign", R"({"all": "yes"})", 400, "all: wrong type"},
+           {"POST", "/v1/topics/reassign", R"({"all": "yes"})", 400,
+            "all: wrong type; expected true or false"},
+           {"PATCH", "/v1/topics/t/settings", R"({"set": {"a": "b"}})", 400,
+            R"(set: wrong type; expected a list such as ["KEY=VALUE"])"},
            {"GET", "/v1/topics?limit=1001", "", 400, "limit: expected a number from 1 to 1000"},
            {"GET", "/v1/topics?limt=5", "", 400, "unknown option 'limt'; did you mean 'limit'?"},
            {"GET", "/v1/topics?sort=age", "", 400, "sort: expected name or partitions or size"},
@@ -96,7 +100,8 @@ TEST_F(ApiOfQuorum, WrongRequests_SayWhatIsWrong) {
             "dry_run is in the query and in the body"},
            {"DELETE", "/v1/topics/t?dryrun=true", "", 400,
             "unknown option 'dryrun'; did you mean 'dry_run'?"},
-           {"DELETE", "/v1/topics/t", R"({"dry_run": null})", 400, "dry_run: wrong type"},
+           {"DELETE", "/v1/topics/t", R"({"dry_run": null})", 400,
+            "dry_run: wrong type; expected true or false"},
            {"DELETE", "/v1/quorum/voters/2?dryrun=true", "", 400,
             "unknown option 'dryrun'; did you mean 'dry_run'?"},
            {"POST", "/v1/topics/t/records", R"({"value_base64": "%"})", 400,
@@ -110,6 +115,31 @@ TEST_F(ApiOfQuorum, Report_NamesTheCommand) {
   EXPECT_EQ(status, 200U);
   EXPECT_EQ(report["command"], "tributary quorum remove 2");
   EXPECT_EQ(report["result"][0]["id"], 2);
+}
+
+TEST_F(ApiOfQuorum, Command_HasNoSecret) {
+  const auto command_for = [&](const std::string& set) {
+    const auto answer =
+        api_.answer({"/v1/brokers/1/settings", "report=true", R"({"set": )" + set + "}", "PATCH"});
+    EXPECT_EQ(answer.body.find("hush"), std::string::npos) << answer.body;
+    return Json::parse(answer.body)["command"];
+  };
+  EXPECT_EQ(command_for(R"(["listener.name.a.ssl.key.password=hush", "log.retention.ms=5", "plug.in=hush"])"),
+            R"(tributary config set listener.name.a.ssl.key.password="${SECRET?}" log.retention.ms=5 )"
+            R"(plug.in="${SECRET_2?}" --broker 1)");
+  EXPECT_EQ(command_for(R"(["ssl.key.password", "hush"])"),
+            R"(tributary config set ssl.key.password="${SECRET?}" --broker 1)");
+}
+
+TEST_F(ApiOfQuorum, RecordWithBinaryHeader_SaysWhyItHasNoCommand) {
+  node_.rights = {" 4 t"};
+  const Json report =
+      Json::parse(api_.answer({"/v1/topics/t/records", "report=true",
+                               R"({"headers": [{"key": "h", "value_base64": "/w=="}]})", "POST"})
+                      .body);
+  EXPECT_EQ(report["command"], nullptr);
+  EXPECT_EQ(report["notes"],
+            Json({"there is no equal command: --header takes only text, and no = in a name"}));
 }
 
 TEST_F(ApiOfQuorum, DryRun_FailsAsTheChangeWouldAndSendsNothing) {
