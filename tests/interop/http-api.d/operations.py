@@ -211,6 +211,8 @@ def archive(cluster: Cluster) -> None:
         cluster.expect_records("again", range(100, 200))
         api.ask("DELETE topics/orders")
         eventually("only the archive has it", lambda: not api.ask("GET topics/orders/timeline")["exists"])
+        eventually("the archive knows of the deletion",
+                   lambda: api.ask("POST restore", topics=["orders"], into="old", dry_run=True)[0]["deleted"])
         api.change("POST restore", api.watch("topics", "name"), topics=["orders"], into="old", to=str(hour(1)))
         cluster.expect_records("old", range(100))
 
