@@ -1,4 +1,5 @@
 """All rows of tests/bench/run, in the order in which they run."""
+from compare.broker import Broker
 from compare.cluster_rows import CLUSTER_ROWS
 from compare.core_rows import CORE_ROWS
 from compare.group_rows import GROUP_ROWS
@@ -11,5 +12,6 @@ from compare.size_rows import SIZE_ROWS
 from compare.tool_rows import TOOL_ROWS
 from compare.transaction_rows import TRANSACTION_ROWS
 
-ROWS = [*HOT_ROWS, *CORE_ROWS, *TOOL_ROWS, *REGION_ROWS, *SIZE_ROWS,
-        *LOG_ROWS, *GROUP_ROWS, *CLUSTER_ROWS, *QUORUM_ROWS, *LINK_ROWS, *TRANSACTION_ROWS]
+# The rows of one plain broker adjoin, so that they share an Apache Kafka.
+SHORT_ROWS = sorted([*HOT_ROWS, *CORE_ROWS, *TOOL_ROWS, *REGION_ROWS], key=lambda row: row.kind is not Broker)
+ROWS = [*SHORT_ROWS, *SIZE_ROWS, *LOG_ROWS, *GROUP_ROWS, *CLUSTER_ROWS, *QUORUM_ROWS, *LINK_ROWS, *TRANSACTION_ROWS]

@@ -5,6 +5,7 @@ import subprocess
 
 from compare import subjects
 from compare.broker import Broker
+from compare.group_rows import OFFSETS_TOPIC
 from compare.hot_rows import LARGE, RUN_UP, timed, window
 from compare.rows import KIB, Figure, Row
 from compare.tls import TlsBroker
@@ -72,8 +73,8 @@ CORE_ROWS = [
     Row("recompress", "the broker compresses with gzip, 8 connections", recompress, THROUGHPUT, pin=False, subjects=ONE_AND_TWO,
         group="cores", short=True),
     Row("beside-hot", "a light producer beside a partition that compresses at full speed", beside_hot_partition,
-        [Figure("p99", "us p99"), Figure("alone_p99", "us p99 without it"), Figure("mb_per_s", "MB/s of the hot partition")], pin=False,
-        subjects=("tributary-1", "tributary-3", subjects.KAFKA), group="cores", short=True),
+        [Figure("p99", "us p99"), Figure("alone_p99", "us p99 without it"), Figure("mb_per_s", "MB/s of the hot partition")], OFFSETS_TOPIC,
+        pin=False, subjects=("tributary-1", "tributary-3", subjects.KAFKA), group="cores", short=True),
     Row("tls-throughput", "128 KiB batches over TLS, 8 connections", tls, THROUGHPUT, kind=TlsBroker, pin=False, subjects=ONE_AND_TWO,
         group="cores", short=True),
 ]

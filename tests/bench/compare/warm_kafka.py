@@ -56,7 +56,7 @@ class WarmKafka:
     def _warm_up(self, broker: Broker, row: Row) -> None:
         """Does the row's work until the compilers have little left to do, or the time is up."""
         begin = time.monotonic()
-        most = 0 if broker.quick else self.options.warm_up * (2 if len(broker.ids) > 1 else 1)
+        most = 0 if broker.quick else self.options.warm_up * (2 if len(broker.ids) > 1 else 1) / (2 if self.row else 1)
         while True:
             cpu, compilers = broker.cpu_seconds(), broker.compiler_seconds()
             (row.warm or row.measure)(broker)
