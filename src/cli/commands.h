@@ -38,7 +38,7 @@ void add_completion_commands(CLI::App& program, Session& session);
 // Returns options that live as long as the command. `verb` runs with them if the command line chooses it.
 template <typename Options>
 Options& bind_verb(CLI::App& command, Session& session,
-                   std::function<Status(Session&, const Options&)> verb) {
+                   const std::function<Status(Session&, const Options&)>& verb) {
   auto options = std::make_shared<Options>();
   command.callback([&session, options, verb] {
     session.verb = [options, verb](Session& running) { return verb(running, *options); };

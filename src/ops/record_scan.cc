@@ -18,7 +18,7 @@ constexpr Offset kLongestStride = Offset{1} << 50;
 }  // namespace
 
 RecordScan::RecordScan(const SearchOptions& options, const link::Filter* filter,
-                       std::vector<ScanRange> ranges)
+                       const std::vector<ScanRange>& ranges)
     : options_(options), filter_(filter) {
   for (const ScanRange& range : ranges) {
     TRIBUTARY_ASSERT(range.is_known() && range.from <= range.until, "a range of a scan is not valid");

@@ -30,7 +30,7 @@ struct ScanSource {
 class RecordScan {
  public:
   // `filter` may be null. The ranges must be known.
-  RecordScan(const SearchOptions& options, const link::Filter* filter, std::vector<ScanRange> ranges);
+  RecordScan(const SearchOptions& options, const link::Filter* filter, const std::vector<ScanRange>& ranges);
 
   // Fills all but `remaining` and the cursor. Runs once.
   SearchResult run(const ScanSource& source);

@@ -81,6 +81,7 @@ class Search {
   // Lets the ranges end where their partitions end now, and waits a while for that to be further.
   void wait_for_records() {
     std::vector<int32_t> all;
+    all.reserve(cursor_.ranges.size());
     for (const ScanRange& range : cursor_.ranges) all.push_back(range.partition);
     const Deadline end = std::chrono::steady_clock::now() + kTailWait;
     for (bool is_done = false; !is_done;) {
@@ -99,7 +100,7 @@ class Search {
   SearchResult scan(const link::Filter* filter) {
     std::vector<ScanRange> known;
     std::ranges::copy_if(cursor_.ranges, std::back_inserter(known), &ScanRange::is_known);
-    RecordScan scan(options_, filter, std::move(known));
+    RecordScan scan(options_, filter, known);
     const Deadline end = std::chrono::steady_clock::now() + kScanTime;
     SearchResult result = scan.run({[&](auto... arguments) { return leaders_.fetch(arguments...); },
                                     [&] { return std::chrono::steady_clock::now() < end; }});

@@ -131,6 +131,7 @@ class BucketSums {
 
   std::vector<TimelineBucket> buckets() const {
     std::vector<TimelineBucket> buckets;
+    buckets.reserve(grid_.size());
     double records = 0, bytes = 0;
     for (size_t i = 0; i < grid_.size(); ++i)
       buckets.push_back({grid_.begin_of(i), grid_.begin_of(i + 1), take_whole(records += records_[i]),
@@ -244,6 +245,7 @@ bool lay_out_timeline(const TopicRecords& records, TopicTimeline& timeline) {
     timeline.archived_bytes =
         capped_sum(timeline.archived_bytes, static_cast<int64_t>(partition.archived_bytes));
     std::vector<Stretch> gaps;
+    gaps.reserve(partition.gaps.size());
     for (const OffsetRange& gap : partition.gaps)
       gaps.push_back(between_neighbours(gap, partition, timeline.from_time.value_or(timeline.now)));
     auto& spans = timeline.partitions.emplace_back(PartitionTimeline{index, {}}).spans;

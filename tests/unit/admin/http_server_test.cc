@@ -122,6 +122,7 @@ TEST_F(HttpServerTest, ChangeThatTakesLong_HoldsUpNoRead) {
   begun_.get_future().wait();
   EXPECT_NE(get(server_.port(), "/echo").find("200 OK"), std::string::npos);
   go_on_.set_value();
+  EXPECT_NE(slow.get().find("/slow/x"), std::string::npos);
 }
 
 TEST_F(HttpServerTest, BodyAboveItsLimit_IsAnsweredWith413) {

@@ -9,6 +9,8 @@
 namespace tributary::cli {
 namespace {
 
+using namespace client;
+
 // Signals are counted for the whole process, so each test has one of its own.
 template <typename Body>
 void expect_in_a_process(Body body) {

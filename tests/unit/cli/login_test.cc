@@ -105,7 +105,7 @@ TEST(KafkaSecurity, Librdkafka_GetsTheSameLogin) {
 
 class ProfilesTest : public testing::Test {
  protected:
-  ~ProfilesTest() override { std::filesystem::remove_all(directory_); }
+  void TearDown() override { std::filesystem::remove_all(directory_); }
   const std::filesystem::path directory_ = testing::TempDir() + "profiles-" + std::to_string(getpid());
   const Profiles profiles_{directory_};
 };
@@ -139,7 +139,7 @@ TEST_F(ProfilesTest, CurrentOne_CountsUnlessAnotherIsNamed) {
 }
 
 TEST(MissingRights, NameOnlyWhatWasRefused) {
-  MissingRights rights;
+  ops::MissingRights rights;
   EXPECT_EQ(rights.explain("consume"), "");
   rights.notice("consume: GROUP_AUTHORIZATION_FAILED: no");
   EXPECT_THAT(rights.explain("consume"), HasSubstr("'consume' needs READ on the group."));

@@ -7,6 +7,10 @@
 namespace tributary::cli {
 namespace {
 
+using ops::decode_assignment;
+using ops::decode_subscription;
+using ops::TopicPartitions;
+
 void write_partitions(wire::Writer& out, const std::vector<TopicPartitions>& list) {
   out.write_array_size(list.size(), false);
   for (const TopicPartitions& topic : list) {

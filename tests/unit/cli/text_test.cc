@@ -6,10 +6,12 @@
 #include "tributary/base/hex.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/client/address.h"
-#include "tributary/ops/client_names.h"
 
 namespace tributary::cli {
 namespace {
+
+using client::Address;
+using client::parse_addresses;
 
 TEST(Address, Lists_AreReadWithDefaultPort) {
   const auto list = parse_addresses("one:9093,two,[::1]:9094,PLAINTEXT://three:1");
