@@ -180,7 +180,7 @@ void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchA
   if (action.kind == Kind::kStartAt) beginnings_.erase(key);
   FetchProbe& probe = shard_.replicas().fetches();
   (action.kind == Kind::kTruncate ? probe.truncations : probe.started_anew).add_unshared();
-  if (shard_.replicas().truncations().may_remove_committed(partition, action)) {
+  if (shard_.replicas().truncations().needs_disk_pool(partition, action)) {
     const auto refused = [this, key, &partition](const Status& why) {
       call_off_truncation(key, partition, why);
     };

@@ -19,6 +19,7 @@ struct Truncation {
   Offset log_end;            // when it did so
   replica::FetchAction action;
   TimestampMs now;
+  bool may_lose_records;  // that were committed, and that the leader lacks
   bool keeps_records;
   std::optional<Status> outcome = {};  // null if it was not tried
 
@@ -39,7 +40,7 @@ struct Truncation {
       return spdlog::error("cannot truncate {}-{} to {}, will retry: {}", topic, index, action.offset,
                            outcome->error().message);
     }
-    if (action.refetches)
+    if (!may_lose_records)
       return spdlog::info("truncated {}-{} from {} to {}: {}", topic, index, log_end, log.end_offset(),
                           action.why);
     spdlog::warn(
@@ -73,6 +74,15 @@ void TruncationQueue::run_next_after(std::chrono::nanoseconds pause) {
   });
 }
 
+bool TruncationQueue::needs_disk_pool(const replica::Partition& partition,
+                                      const replica::FetchAction& action) const {
+  const bool cuts =
+      action.kind == replica::FetchAction::Kind::kTruncate && action.offset < partition.log().end_offset();
+  return cuts || may_remove_committed(partition, action);
+}
+
+// A follower's high watermark lags, most of all after a crash, so after an unclean election all records from
+// before it count.
 bool TruncationQueue::may_remove_committed(const replica::Partition& partition,
                                            const replica::FetchAction& action) const {
   const storage::Log& log = partition.log();
@@ -123,13 +133,15 @@ void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,
                                             const replica::FetchAction& action,
                                             std::function<void(const Status&)> refused) {
   next_.cancel();
-  const bool keeps_records = !action.refetches && shard_.values().get_long("log.truncated.retention.ms") != 0;
+  const bool may_lose_records = !action.refetches && may_remove_committed(partition, action);
+  const bool keeps_records = may_lose_records && shard_.values().get_long("log.truncated.retention.ms") != 0;
   const auto truncation =
       std::make_shared<Truncation>(Truncation{{partition.topic_id(), partition.name().partition},
                                               partition.leader_epoch(),
                                               partition.log().end_offset(),
                                               action,
                                               shard_.context().clock.wall_ms(),
+                                              may_lose_records,
                                               keeps_records});
   auto done = [this, truncation, refused = std::move(refused)] {
     shard_.post([this, outcome = truncation->outcome, refused] {

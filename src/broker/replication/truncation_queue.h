@@ -18,11 +18,10 @@ class TruncationQueue {
   void add(std::function<void()> truncation);
   void stop();
 
-  // Returns true if the truncation may remove acknowledged records. A follower's high watermark lags, most of
-  // all after a crash, so after an unclean election all records from before it count.
-  bool may_remove_committed(const replica::Partition& partition, const replica::FetchAction& action) const;
-  // For a truncation of this queue that may remove committed records. They are kept in a folder beside the
-  // log, and the log may have to copy a whole segment. The partition leaves the shard meanwhile, and returns
+  // Returns true if the truncation cuts records off, which needs a sync, or may remove committed ones. Those
+  // are kept in a folder beside the log, and the log may have to copy a whole segment.
+  bool needs_disk_pool(const replica::Partition& partition, const replica::FetchAction& action) const;
+  // For such a truncation of this queue. The partition leaves the shard meanwhile, and returns
   // as a new follower. `refused` runs instead if the partition cannot leave now.
   void continue_on_disk_pool(const replica::Partition& partition, const replica::FetchAction& action,
                              std::function<void(const Status&)> refused);
@@ -37,6 +36,7 @@ class TruncationQueue {
   void keep_beginning(const replica::Partition& partition, const Beginning& before);
 
  private:
+  bool may_remove_committed(const replica::Partition& partition, const replica::FetchAction& action) const;
   bool was_elected_uncleanly(const replica::Partition& partition, LeaderEpoch after) const;
   void link_beginning(const storage::Log& log, Offset from);
   void run_next_after(std::chrono::nanoseconds pause);
