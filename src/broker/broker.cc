@@ -106,7 +106,7 @@ struct Broker::Impl {
     context.fetch_sessions = std::make_unique<FetchSessionCache>(
         static_cast<size_t>(values.get_long("max.incremental.fetch.session.cache.slots")),
         context.request_memory.limit() / kBytesOfSessionPartition, kSessionEvictionMs, random.next());
-    for (size_t i = 0; i < shards; ++i) context.shards.push_back(make_shard(context, i));
+    make_shards(context, shards);
     context.refused_batches.resize(shards);
     context.traffic.resize(shards);
     context.group_lag = &group_lag;
@@ -134,7 +134,6 @@ struct Broker::Impl {
   Status start_acceptors(bool for_controllers);
   Status begin_serving();
   void hand_over_quorum();
-  void run_threads();
   void run_control();
   bool was_clean() const;
   void log_recovery() const;
@@ -165,7 +164,6 @@ struct Broker::Impl {
   config::Listeners listeners;
   NodeDirectories directories;
   std::vector<std::unique_ptr<net::Acceptor>> acceptors;
-  std::vector<std::thread> threads;
   std::thread control_thread;
   ClusterMembership membership{context, on_fault};
   std::vector<std::shared_ptr<boost::asio::steady_timer>> timers;
@@ -421,10 +419,6 @@ Status Broker::Impl::begin_serving() {
   return membership.wait_until_running();
 }
 
-void Broker::Impl::run_threads() {
-  for (auto& shard : context.shards) threads.emplace_back([&shard = *shard] { shard.run(); });
-}
-
 bool Broker::Impl::was_clean() const {
   return std::ranges::all_of(context.partitions->directories(),
                              [](const auto& directory) { return directory->was_clean(); });
@@ -512,7 +506,7 @@ Broker::~Broker() { stop(); }
 
 Status Broker::start() {
   Impl& impl = *impl_;
-  for (auto& shard : impl.context.shards) TRIBUTARY_TRY(shard->open());
+  TRIBUTARY_TRY(impl.context.shard_threads->open());
   TRIBUTARY_ASSIGN(impl.context.limits.max_connections_of, net::connection_overrides_of(impl.values));
   TRIBUTARY_TRY(impl.resolve_listeners());
   TRIBUTARY_TRY(impl.open_directories());
@@ -540,7 +534,7 @@ Status Broker::start() {
   impl.context.replica_moves = std::make_unique<ReplicaMoves>(impl.context);
   impl.context.links = std::make_unique<Links>(impl.context);
   TRIBUTARY_TRY(impl.archive_services.open(options_, state_directory(impl.values) + "/archive"));
-  impl.run_threads();
+  impl.context.shard_threads->start();
   impl.run_control();
   TRIBUTARY_TRY(impl.start_acceptors(true));
   TRIBUTARY_ASSIGN(const control::ImagePtr image, impl.membership.join());
@@ -596,12 +590,13 @@ Status Broker::stop() {
   impl.context.links.reset();
   impl.group_lag.stop();
   for (auto& shard : impl.context.shards) shard->stop();
-  for (auto& thread : impl.threads) thread.join();
+  impl.context.shard_threads->join();
   for (auto& listener : impl.context.listeners) {
     if (listener.workers) listener.workers->drop_handlers();
   }
   if (impl.context.cleaner) impl.context.cleaner->stop();
   Status closed = impl.close_logs();
+  impl.context.read_pool.join();
   impl.context.disk_pool.join();
   // A start that failed half-way leaves no marker: the next one checks the logs.
   if (closed && served) closed = impl.mark_clean();

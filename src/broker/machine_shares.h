@@ -7,11 +7,9 @@
 
 namespace tributary::broker {
 
-// One CPU is left to the disk pool, the system and whoever else is there.
 inline size_t shard_count_of(const config::Values& values, const config::Machine& machine) {
   const int64_t configured = values.get_long("network.threads");
-  return configured > 0 ? static_cast<size_t>(configured)
-                        : static_cast<size_t>(std::max(1, machine.cpus - 1));
+  return static_cast<size_t>(configured > 0 ? configured : machine.cpus);
 }
 
 inline size_t disk_threads_of(const config::Values& values, const config::Machine& machine) {

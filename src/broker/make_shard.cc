@@ -9,6 +9,8 @@
 
 namespace tributary::broker {
 
+namespace {
+
 std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
   auto shard = std::make_unique<Shard>(context, index);
   auto groups = std::make_unique<ShardGroups>(*shard);
@@ -30,6 +32,22 @@ std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
   parts.all.push_back(std::move(replicas));
   shard->set_parts(std::move(parts));
   return shard;
+}
+
+net::Sharing sharing_of(const config::Values& values) {
+  const std::string name = values.get_string("network.threads.sharing");
+  if (name == "adaptive") return net::Sharing::kAdaptive;
+  return name == "never" ? net::Sharing::kNever : net::Sharing::kRandom;
+}
+
+}  // namespace
+
+void make_shards(BrokerContext& context, size_t count) {
+  std::vector<net::ShardLoop*> loops;
+  loops.reserve(count);
+  for (size_t i = 0; i < count; ++i)
+    loops.push_back(&context.shards.emplace_back(make_shard(context, i))->loop());
+  context.shard_threads = std::make_unique<net::ShardThreads>(std::move(loops), sharing_of(*context.values));
 }
 
 }  // namespace tributary::broker

@@ -1,9 +1,9 @@
-// Creates a shard with the parts of all folders.
+// Creates the shards with the parts of all folders, and their threads.
 #pragma once
 #include "api/broker_context.h"
 
 namespace tributary::broker {
 
-std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index);
+void make_shards(BrokerContext& context, size_t count);
 
 }  // namespace tributary::broker

@@ -191,6 +191,11 @@ void show_network(MetricSink& sink, const BrokerContext& context) {
   count("tributary_network_idle_closed_total",
         "Connections closed because they were idle for connections.max.idle.ms.",
         [](Shard& shard) { return shard.net_probe().idle_closed.value(); });
+  sink.gauge("tributary_network_active_threads",
+             "Threads that run shards. The others sleep until these are busy.", {},
+             static_cast<double>(context.shard_threads->active()));
+  sink.counter("tributary_network_shard_moves_total", "Times that shards have moved to another thread.", {},
+               static_cast<double>(context.shard_threads->moves()));
   sink.gauge("tributary_request_memory_bytes", "Memory held by requests in progress.", {},
              static_cast<double>(context.request_memory.used()));
   sink.gauge("tributary_request_memory_limit_bytes", "Limit on the memory held by requests in progress.", {},

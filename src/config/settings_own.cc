@@ -126,7 +126,12 @@ constexpr Setting kRows[] = {
      .doc = "Maximum number of requests of one connection that are processed at a time."},
     {.name = "network.threads", .type = kInt, .default_value = "0", .allowed = "[0,1024]", .own = true,
      .listed = false,
-     .doc = "Threads that serve connections and partitions; 0 uses all CPUs but one."},
+     .doc = "Number of shards, which divide connections and partitions among them, and so the most threads that "
+            "serve these. 0 is one for each CPU."},
+    {.name = "network.threads.sharing", .type = kString, .default_value = "adaptive",
+     .allowed = "adaptive|never|random", .own = true, .listed = false,
+     .doc = "When shards share a thread. `adaptive`: while it is not busy, which saves CPU time. `never`: each has "
+            "its own. `random` moves them all the time, and is for tests."},
     {.name = "rack.discovery", .type = kString, .default_value = "never", .allowed = "never|try|require",
      .own = true, .listed = false,
      .doc = "How to set `broker.rack` if it is not configured: `try` asks the environment, Mesos and the cloud; "

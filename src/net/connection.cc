@@ -85,7 +85,7 @@ void Connection::close(std::string_view why) {
   if (closed_) return;
   closed_ = true;
   spdlog::debug("connection {} closed: {}", peer_, why);
-  if (transport_) thread_.loop().forget(socket_);
+  thread_.loop().forget(*this);
   transport_.reset();
   counted_as_anonymous.reset();
   login_deadline_.cancel();
@@ -161,7 +161,7 @@ void Connection::on_ready(uint32_t events) {
 void Connection::want(uint32_t events) {
   if (closed_ || events == wanted_) return;
   wanted_ = events;
-  thread_.loop().change(socket_, events, *this);
+  thread_.loop().change(*this, events);
 }
 
 // What TLS has decrypted already does not make the socket readable, so flush() reads it.
@@ -493,7 +493,7 @@ Result<size_t> Connection::send_copy(const FilePart& part, size_t size) {
 void Connection::read_ahead(const FilePart& part, size_t size) {
   reading_ahead_ = true;
   thread_.net_probe().readahead_bytes.add_unshared(size);
-  post(thread_.net_context().disk_pool, [self = shared_from_this(), part, size]() mutable {
+  post_at_low_priority(thread_.net_context().read_pool, [self = shared_from_this(), part, size]() mutable {
     std::vector<uint8_t> bytes(size);
     auto read = part.file->read_at(part.position, bytes, storage::ReadMode::kBlocking);
     self->thread_.post([self = std::move(self), read = std::move(read)] {

@@ -1,6 +1,4 @@
 // The part of a connection before its first request: the TLS handshake and the login, and later logins.
-#include <sys/resource.h>
-
 #include "tributary/net/connection.h"
 #include "tributary/net/io_thread.h"
 
@@ -14,13 +12,6 @@ constexpr auto kLoginTime = std::chrono::seconds(30);
 // still more it closes the oldest in any case.
 constexpr size_t kManyStrangers = 1024, kMostStrangers = 4096;
 constexpr int64_t kStrangerSilenceNs = 1'000'000'000;
-constexpr int kWorkerNiceness = 5;
-
-// On Linux this affects the calling thread only.
-void yield_to_shards() {
-  [[maybe_unused]] static thread_local const int result =
-      ::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + kWorkerNiceness);
-}
 
 }  // namespace
 
@@ -41,25 +32,24 @@ void Connection::begin_login() {
 template <typename Compute, typename Then>
 void Connection::compute(Compute work, Then then) {
   stop_waiting_for_stranger();
-  post(*listener_.workers,
-       [self = shared_from_this(), work = std::move(work), then = std::move(then)]() mutable {
-         yield_to_shards();
-         auto result = self->closed_ ? std::nullopt : std::optional(work());
-         IoThread& thread = self->thread_;
-         thread.post([self = std::move(self), result = std::move(result), then = std::move(then)]() mutable {
-           if (self->closed_) return;
-           self->last_active_ns_ = self->thread_.now_ns();
-           self->thread_.touch(*self);
-           then(std::move(*result));
-           if (!self->closed_ && self->stage_ != Stage::kOpen) self->wait_for_stranger();
-         });
-       });
+  post_at_low_priority(*listener_.workers, [self = shared_from_this(), work = std::move(work),
+                                            then = std::move(then)]() mutable {
+    auto result = self->closed_ ? std::nullopt : std::optional(work());
+    IoThread& thread = self->thread_;
+    thread.post([self = std::move(self), result = std::move(result), then = std::move(then)]() mutable {
+      if (self->closed_) return;
+      self->last_active_ns_ = self->thread_.now_ns();
+      self->thread_.touch(*self);
+      then(std::move(*result));
+      if (!self->closed_ && self->stage_ != Stage::kOpen) self->wait_for_stranger();
+    });
+  });
 }
 
 // ---- TLS
 
 void Connection::shake_hands() {
-  thread_.loop().forget(socket_);
+  thread_.loop().forget(*this);
   compute(
       [transport = std::move(transport_)]() mutable {
         auto wait = transport->handshake();

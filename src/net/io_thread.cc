@@ -2,7 +2,7 @@
 
 namespace tributary::net {
 
-IoThread::IoThread(NetContext& context) : context_(context), loop_([this] { end_turn(); }) {}
+IoThread::IoThread(NetContext& context) : context_(context), loop_(*this) {}
 
 IoThread::~IoThread() = default;
 
@@ -22,7 +22,7 @@ MutableBytes IoThread::file_window() {
 
 void IoThread::retire(std::shared_ptr<Connection> connection) {
   retired_.push_back(std::move(connection));
-  loop_.begin_turn();
+  loop_.need_flush();
 }
 
 void IoThread::close_connections() {
@@ -60,7 +60,7 @@ void IoThread::memory_released() {
 
 void IoThread::schedule_flush(std::shared_ptr<Connection> connection) {
   to_flush_.add(std::move(connection));
-  loop_.begin_turn();
+  loop_.need_flush();
 }
 
 void IoThread::flush_connections() {

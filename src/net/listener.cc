@@ -58,7 +58,7 @@ Status Acceptor::start() {
 void Acceptor::stop() {
   thread_.post([this] {
     retry_.cancel();
-    thread_.loop().forget(socket_.get());
+    thread_.loop().forget(*this);
     socket_.close();
   });
 }
@@ -93,8 +93,8 @@ bool Acceptor::accept_one() {
 }
 
 void Acceptor::pause_for(std::chrono::nanoseconds delay) {
-  thread_.loop().change(socket_.get(), 0, *this);
-  retry_ = thread_.timers().after(delay, [this] { thread_.loop().change(socket_.get(), EPOLLIN, *this); });
+  thread_.loop().change(*this, 0);
+  retry_ = thread_.timers().after(delay, [this] { thread_.loop().change(*this, EPOLLIN); });
 }
 
 void Acceptor::hand_over(Descriptor socket, const Endpoint& peer, const ConnectionLimits& limits) {

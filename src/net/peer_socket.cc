@@ -89,7 +89,7 @@ Status PeerSocket::try_connect(const addrinfo& address) {
 }
 
 void PeerSocket::want(uint32_t events) {
-  if (events != std::exchange(wanted_, events)) thread_.loop().change(channel_->descriptor(), events, *this);
+  if (events != std::exchange(wanted_, events)) thread_.loop().change(*this, events);
 }
 
 void PeerSocket::on_ready(uint32_t) {
@@ -133,7 +133,7 @@ void PeerSocket::finish(Result<ByteView> outcome) {
 }
 
 void PeerSocket::drop_connection() {
-  if (connecting_ || channel_) thread_.loop().forget(channel_ ? channel_->descriptor() : connecting_.get());
+  thread_.loop().forget(*this);
   connecting_.close();
   channel_.reset();
 }

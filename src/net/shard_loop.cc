@@ -1,49 +1,29 @@
 #include "tributary/net/shard_loop.h"
 
-#include <sys/eventfd.h>
-
-#include <array>
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 
+#include "loop_thread.h"
+
 namespace tributary::net {
 
-ShardLoop::ShardLoop(std::function<void()> end_turn) : end_turn_(std::move(end_turn)) {}
+constinit thread_local LoopThread* ShardLoop::current_ = nullptr;
 
-Status ShardLoop::open() {
-  epoll_ = Descriptor(::epoll_create1(EPOLL_CLOEXEC));
-  wake_ = Descriptor(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
-  epoll_event event{};
-  event.events = EPOLLIN;
-  if (!epoll_ || !wake_ || ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, wake_.get(), &event) < 0)
-    return fail(Errc::kIo, fmt::format("epoll: {}", std::strerror(errno)));
-  return {};
-}
-
-void ShardLoop::run() {
-  thread_.store(std::this_thread::get_id());
-  while (!stopped_) {
-    wait();
-    timers_.fire(TimerQueue::Clock::now());
-    if (any_posted_.load(std::memory_order_relaxed) && any_posted_.exchange(false)) do_posted();
-    // Responses that are made here ask for another turn. That is cheaper than to sleep until the next
-    // request.
-    if (!stopped_ && std::exchange(turn_due_, false)) end_turn_();
-  }
-  thread_.store(std::thread::id());
-}
-
+// A thread says that it sleeps, or takes the loop, before it looks at any_posted_. So either it sees this
+// work, or it is woken here.
 void ShardLoop::post(Work work) {
   {
     const std::lock_guard lock(mutex_);
     posted_.push_back(std::move(work));
   }
-  // The loop sets asleep_ and then looks at any_posted_. So either it sees this work, or it is woken here.
-  if (!any_posted_.exchange(true) && asleep_.load()) wake();
+  if (any_posted_.exchange(true)) return;
+  if (LoopThread* thread = thread_.load()) thread->wake_if_asleep();
 }
 
-// Work that is posted in the meantime waits for the next round, so that descriptors and timers get a turn.
+// Work that is posted in the meantime waits for the next turn, so that descriptors and timers get theirs.
 void ShardLoop::do_posted() {
+  if (!any_posted_.load(std::memory_order_relaxed) || !any_posted_.exchange(false)) return;
   {
     const std::lock_guard lock(mutex_);
     running_.swap(posted_);
@@ -55,8 +35,6 @@ void ShardLoop::do_posted() {
   running_.clear();
 }
 
-void ShardLoop::stop() { stopped_ = true; }
-
 void ShardLoop::drop_handlers() {
   timers_.stop();
   running_.clear();
@@ -64,51 +42,61 @@ void ShardLoop::drop_handlers() {
   for (std::vector<Work> left; left.swap(posted_), !left.empty();) left.clear();
 }
 
+ShardLoop::Owner& ShardLoop::first_of_thread() const {
+  if (!runs_here() || stopped_) return owner_;
+  return (*std::ranges::find(current_->loops(), false, &ShardLoop::stopped_))->owner_;
+}
+
+// Returns errno. A loop without a thread only remembers its watchers.
+int ShardLoop::control(int operation, Watcher& watcher) const {
+  const LoopThread* thread = thread_.load(std::memory_order_relaxed);
+  epoll_event event{.events = watcher.events_, .data = {.ptr = &watcher}};
+  return thread == nullptr || ::epoll_ctl(thread->epoll(), operation, watcher.watched_, &event) == 0 ? 0
+                                                                                                     : errno;
+}
+
 Status ShardLoop::watch(int descriptor, uint32_t events, Watcher& watcher) {
-  epoll_event event{};
-  event.events = events;
-  event.data.ptr = &watcher;
-  if (::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, descriptor, &event) == 0) return {};
-  return fail(Errc::kIo, fmt::format("epoll: {}", std::strerror(errno)));
+  TRIBUTARY_ASSERT(!watcher.in_loop_.is_linked(), "a watcher has one descriptor at a time");
+  watcher.watched_ = descriptor;
+  watcher.events_ = events;
+  if (const int error = control(EPOLL_CTL_ADD, watcher))
+    return fail(Errc::kIo, fmt::format("epoll: {}", std::strerror(error)));
+  watchers_.push_back(watcher);
+  return {};
 }
 
-void ShardLoop::change(int descriptor, uint32_t events, Watcher& watcher) {
-  epoll_event event{};
-  event.events = events;
-  event.data.ptr = &watcher;
-  ::epoll_ctl(epoll_.get(), EPOLL_CTL_MOD, descriptor, &event);
+void ShardLoop::change(Watcher& watcher, uint32_t events) {
+  watcher.events_ = events;
+  if (watcher.in_loop_.is_linked()) control(EPOLL_CTL_MOD, watcher);
 }
 
-void ShardLoop::forget(int descriptor) { ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, descriptor, nullptr); }
-
-void ShardLoop::wake() const {
-  // If the write fails, the counter is full, so the loop is about to wake up anyway.
-  const uint64_t one = 1;
-  [[maybe_unused]] const ssize_t written = ::write(wake_.get(), &one, sizeof one);
+void ShardLoop::forget(Watcher& watcher) {
+  if (!watcher.in_loop_.is_linked()) return;
+  control(EPOLL_CTL_DEL, watcher);
+  watcher.in_loop_.unlink();
 }
 
-void ShardLoop::wait() {
-  std::array<epoll_event, 128> events;
-  asleep_.store(true);
-  const int count = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), timeout_ms());
-  asleep_.store(false);
-  for (int i = 0; i < count; ++i) {
-    const epoll_event& event = events[static_cast<size_t>(i)];
-    if (event.data.ptr != nullptr) {
-      static_cast<Watcher*>(event.data.ptr)->on_ready(event.events);
-      continue;
-    }
-    uint64_t wakes = 0;
-    [[maybe_unused]] const ssize_t received = ::read(wake_.get(), &wakes, sizeof wakes);
+void ShardLoop::join(LoopThread& thread) {
+  thread_.store(&thread);
+  watch_all();
+}
+
+// The kernel may lack memory, or others may have used up fs.epoll.max_user_watches during the move.
+void ShardLoop::watch_all() {
+  int failure = 0;
+  for (Watcher& watcher : watchers_) {
+    if (const int error = control(EPOLL_CTL_ADD, watcher); error != 0 && error != EEXIST) failure = error;
   }
+  if (failure == 0) return;
+  spdlog::error("some connections wait, because epoll does not take them: {}; will retry",
+                std::strerror(failure));
+  watch_again_ = timers_.after(std::chrono::seconds(1), [this] { watch_all(); });
 }
 
-int ShardLoop::timeout_ms() const {
-  if (turn_due_ || any_posted_.load()) return 0;
-  const auto next = timers_.next();
-  if (!next) return -1;
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(*next - TimerQueue::Clock::now()).count();
-  return static_cast<int>(std::clamp<int64_t>(left, 0, INT32_MAX));
+void ShardLoop::leave() {
+  watch_again_.cancel();
+  for (Watcher& watcher : watchers_) control(EPOLL_CTL_DEL, watcher);
+  thread_.store(nullptr);
 }
 
 }  // namespace tributary::net

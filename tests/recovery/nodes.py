@@ -155,7 +155,9 @@ class Cluster:
         self.options: list[str] = []  # of the tool, for every command
         self.settings: Settings = {
             "controller.listener.names": "CONTROLLER", "listener.security.protocol.map": "CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT",
-            "default.replication.factor": 3, "min.insync.replicas": 2, "network.threads": 3}
+            "default.replication.factor": 3, "min.insync.replicas": 2, "network.threads": int(os.environ.get("SHARDS", "3"))}
+        if "SHARING" in os.environ:
+            self.settings["network.threads.sharing"] = os.environ["SHARING"]
         self.list_controllers(1, 2, 3)
 
     def __getitem__(self, number: int) -> Node:

@@ -33,5 +33,7 @@ class WorkerPool : public boost::asio::thread_pool {
 // May be called from any thread.
 void post(EventLoop& loop, Work work);
 void post(WorkerPool& pool, Work work);
+// The pool's thread yields to the shards from then on, so all its work should come this way.
+void post_at_low_priority(WorkerPool& pool, Work work);
 
 }  // namespace tributary::net

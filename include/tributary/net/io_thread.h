@@ -1,5 +1,5 @@
-// A thread that serves sockets, with its event loop, its buffers and its connections. broker::Shard derives
-// from it and handles the content of the frames. Only post() may be called from other threads.
+// Serves sockets: an event loop, its buffers and its connections, on one thread at a time. broker::Shard
+// derives from it and handles the content of the frames. Only post() may be called from other threads.
 //
 // Work is done in turns. Handlers may answer requests at any time. At the end of the turn, each connection
 // with responses sends them in one go.
@@ -35,12 +35,10 @@ struct NetProbe {
   Counter refused_logins;  // including TLS handshakes
 };
 
-class IoThread {
+class IoThread : public ShardLoop::Owner {
  public:
   explicit IoThread(NetContext& context);
-  virtual ~IoThread();
-
-  Status open() { return loop_.open(); }  // before any thread runs
+  ~IoThread() override;
 
   NetContext& net_context() { return context_; }
   ShardLoop& loop() { return loop_; }
@@ -82,9 +80,7 @@ class IoThread {
   void schedule_flush(std::shared_ptr<Connection> connection);
 
  protected:
-  // To be called last in a turn.
-  void flush_connections();
-  virtual void end_turn() = 0;
+  void flush_connections() final;
   void reap_idle();
   // Drops the remaining work. To be called when the threads of all shards have ended.
   void release_connections();

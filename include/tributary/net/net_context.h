@@ -28,8 +28,11 @@ struct NetContext {
   ConnectionRate connection_rate;  // used by the first shard
   // Resolves the names of other nodes. Without a working name server, each look-up takes half a minute.
   WorkerPool name_pool{4};
-  // For blocking work: syncs, cold reads, opening and closing logs.
+  // For blocking work: syncs, opening and closing logs.
   WorkerPool disk_pool;
+  // For fetches that miss the page cache or have a filter. It has a low priority, and no sync waits behind
+  // it.
+  WorkerPool read_pool;
   RateLimit reject_log;
   RateLimit login_log;
 
@@ -39,7 +42,8 @@ struct NetContext {
         request_memory(memory_limit),
         partial_frame_memory(memory_limit / 2),
         response_memory(memory_limit / 2),
-        disk_pool(disk_threads) {}
+        disk_pool(disk_threads),
+        read_pool(disk_threads) {}
 };
 
 }  // namespace tributary::net

@@ -1,82 +1,117 @@
-// The event loop of a shard: it handles ready descriptors, posted work and expired timers, and then ends the
-// turn.
+// What a shard waits for: descriptors, posted work and timers. One thread at a time runs the loop, perhaps
+// together with others (shard_threads.h). "The shard's thread" is the one that runs it now.
 //
-// Descriptors are registered with epoll once, level-triggered. Asio's reactor would arm a descriptor for
-// every wait, and poll again for work that a handler posts. These are two of the six system calls of a small
-// request.
+// Work is done in turns. A turn handles all that is ready, and then ends in the steps of Owner.
 #pragma once
 #include <sys/epoll.h>
 
 #include <atomic>
-#include <functional>
+#include <boost/intrusive/list.hpp>
 #include <mutex>
-#include <thread>
 #include <vector>
 
 #include "tributary/base/assert.h"
-#include "tributary/base/descriptor.h"
 #include "tributary/base/result.h"
 #include "tributary/net/timer_queue.h"
 #include "tributary/net/work.h"
 
 namespace tributary::net {
 
+class LoopThread;
+
 class ShardLoop {
  public:
-  // Called on the shard's thread. It must live until the end of the turn, because it may still be called for
-  // an event that was found before the descriptor was closed.
+  // Watches one descriptor at a time, on the shard's thread. It must live until the end of the turn, because
+  // it may still be called for an event that was found before the descriptor was closed.
   class Watcher {
    public:
     virtual ~Watcher() = default;
     virtual void on_ready(uint32_t events) = 0;
+
+   private:
+    friend ShardLoop;
+    using Hook =
+        boost::intrusive::list_member_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
+    Hook in_loop_;
+    int watched_ = -1;
+    uint32_t events_ = 0;
   };
 
-  explicit ShardLoop(std::function<void()> end_turn);
+  // All loops of a thread take one step before any takes the next. So they share the sends of a turn.
+  class Owner {
+   public:
+    virtual ~Owner() = default;
+    // These two follow a call of need_work(). They are repeated a few times if they call it themselves.
+    virtual void write_staged() {}
+    virtual void run_scheduled() {}
+    // The last step, after need_work() or need_flush().
+    virtual void flush_connections() = 0;
+    // The loop changes its thread, between two turns.
+    virtual void before_move() {}
+    virtual void after_move() {}
+  };
 
-  Status open();  // must be called first
-  // Runs the loop on the calling thread until stop().
-  void run();
-  void stop();  // from its thread; the remaining work is not done
-  // Drops posted work and timers. To be called after run() has returned.
+  explicit ShardLoop(Owner& owner) : owner_(owner) {}
+
+  void stop() { stopped_ = true; }  // from its thread; the remaining work is not done
+  // Drops posted work and timers. To be called after the threads have ended.
   void drop_handlers();
 
   // May be called from any thread.
   void post(Work work);
+  // True if the caller is on this loop's thread, and would pass no posted work by doing its own at once.
+  bool can_enter() const { return runs_here() && !stopped_ && running_.empty() && !any_posted_.load(); }
+
+  // Returns the owner of the first loop of this one's thread. It stays the same until this loop moves, or one
+  // of the two stops.
+  Owner& first_of_thread() const;
 
   // The caller must be on the loop's thread, unless the loop is not running.
   void assert_owner() const {
-    const std::thread::id owner = thread_.load(std::memory_order_relaxed);
-    TRIBUTARY_ASSERT(owner == std::thread::id() || owner == std::this_thread::get_id(),
+    TRIBUTARY_ASSERT(runs_here() || thread_.load(std::memory_order_relaxed) == nullptr,
                      "called from another thread than the shard's");
   }
 
-  // `events` are those of epoll. Call forget() before closing the descriptor: closing it ends the watch only
-  // if no process has a copy, and a process that is being forked has one for a moment.
+  // `events` are those of epoll, level-triggered. Call forget() before closing the descriptor: closing it
+  // ends the watch only if no process has a copy, and a process that is being forked has one for a moment.
   Status watch(int descriptor, uint32_t events, Watcher& watcher);
-  void forget(int descriptor);
-  void change(int descriptor, uint32_t events, Watcher& watcher);
+  void change(Watcher& watcher, uint32_t events);
+  void forget(Watcher& watcher);
   TimerQueue& timers() { return timers_; }
-  // Requests a call of end_turn when everything that is ready now has been handled.
-  void begin_turn() { turn_due_ = true; }
+  void need_work() { work_due_ = flush_due_ = true; }
+  void need_flush() { flush_due_ = true; }
 
  private:
-  void wake() const;
-  void wait();
-  void do_posted();
-  int timeout_ms() const;
+  friend LoopThread;
+  using Watchers =
+      boost::intrusive::list<Watcher,
+                             boost::intrusive::member_hook<Watcher, Watcher::Hook, &Watcher::in_loop_>,
+                             boost::intrusive::constant_time_size<false>>;
 
-  const std::function<void()> end_turn_;
-  Descriptor epoll_;
-  Descriptor wake_;
+  bool runs_here() const {
+    return current_ != nullptr && thread_.load(std::memory_order_relaxed) == current_;
+  }
+  bool has_work() const { return flush_due_ || any_posted_.load(); }
+  int control(int operation, Watcher& watcher) const;
+  void join(LoopThread& thread);
+  void watch_all();
+  void leave();
+  void do_posted();
+
+  static constinit thread_local LoopThread* current_;
+
+  Owner& owner_;
+  std::atomic<LoopThread*> thread_{nullptr};  // null before the start, during a move, and after the stop
+  std::atomic<bool> any_posted_{false};
+  bool work_due_ = false;
+  bool flush_due_ = false;
+  bool stopped_ = false;
+  Watchers watchers_;
+  TimerQueue timers_;
+  TimerQueue::Handle watch_again_;
+  std::vector<Work> running_;
   std::mutex mutex_;
   std::vector<Work> posted_;  // under mutex_
-  std::atomic<bool> any_posted_{false};
-  std::atomic<bool> asleep_{false};  // or about to fall asleep
-  std::vector<Work> running_;
-  std::atomic<std::thread::id> thread_;
-  TimerQueue timers_;
-  bool turn_due_ = false;
-  bool stopped_ = false;
 };
 
 }  // namespace tributary::net

@@ -15,7 +15,13 @@ class TurnList {
   // Calls `act` for each. What is added meanwhile waits for the next call.
   template <typename Act>
   void take(Act act) {
-    taken_.swap(waiting_);
+    seal();
+    take_sealed(act);
+  }
+  // The same in two steps. What is added after the first one waits, too.
+  void seal() { taken_.swap(waiting_); }
+  template <typename Act>
+  void take_sealed(Act act) {
     for (T& one : taken_) act(one);
     taken_.clear();
   }

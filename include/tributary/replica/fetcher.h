@@ -27,6 +27,7 @@ struct FetcherOptions {
   int64_t first_backoff_ms = 1000;        // doubles up to backoff_ms until a fetch succeeds
   int8_t isolation_level = 0;             // for clients; 1: read_committed
   std::string rack = {};                  // for clients
+  int32_t old_session = 0;                // of an earlier fetcher; the first fetch closes it
 };
 
 class Fetcher {
@@ -44,13 +45,14 @@ class Fetcher {
   // `held_back` is called for each partition whose backoff is over. While it returns true, the backoff
   // continues.
   explicit Fetcher(FetcherOptions options, std::function<bool(const Key&)> held_back = {})
-      : options_(std::move(options)), held_back_(std::move(held_back)) {}
+      : options_(std::move(options)), held_back_(std::move(held_back)), session_id_(options_.old_session) {}
 
   // `target` must outlive its entry here. Returns its first task. Unless that is kFetch, call resume() when
   // it is done.
   FetchAction add(const Key& key, FetchTarget& target);
   void remove(const Key& key);
   size_t size() const { return partitions_.size(); }
+  int32_t session_id() const { return session_id_; }
   void set_broker_epoch(int64_t epoch) { options_.broker_epoch = epoch; }
 
   // Returns tasks of partitions whose rest is over, but which need something before they can fetch. Handle
@@ -113,7 +115,7 @@ class Fetcher {
   size_t ready_ = 0;
   size_t at_tasks_ = 0;
   int64_t task_wait_ms_ = 0;
-  int32_t session_id_ = 0;
+  int32_t session_id_;
   int32_t session_epoch_ = 0;  // 0: the next fetch begins a session
   bool awaiting_ = false;
   bool added_since_ = false;

@@ -29,6 +29,7 @@ BrokerContext::~BrokerContext() {
   member.reset();
   metadata_source.reset();
   if (archive_cache) archive_cache->drop_handlers();
+  read_pool.drop_handlers();
   disk_pool.drop_handlers();
   name_pool.drop_handlers();
   control.drop_handlers();

@@ -1,4 +1,4 @@
-// Passes a request to the coordinator of its group, and the response back. If both are on the same shard,
+// Passes a request to the coordinator of its group, and the response back. If both are on the same thread,
 // nothing is posted or copied.
 #pragma once
 #include <memory>
@@ -29,7 +29,7 @@ void at_coordinator(Shard& home, std::string_view group, Ask ask) {
 template <typename Response>
 void answer_from(Shard& here, const RequestPtr& request, const Response& response) {
   Shard& home = request->shard();
-  if (&home == &here) return request->respond(response);
+  if (&home == &here || home.loop().can_enter()) return request->respond(response);
   auto encoded = std::make_shared<wire::Writer>();
   response.encode(*encoded, request->version());
   home.post([request, encoded] { request->respond_encoded(encoded->buffer(), encoded); });

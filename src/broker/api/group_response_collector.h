@@ -28,7 +28,7 @@ class GroupResponseCollector : public std::enable_shared_from_this<GroupResponse
     answer.encode(encoded, request_->version());
     parts_[part] = std::move(encoded.buffer());
     Shard& home = request_->shard();
-    if (&home == &here) return one_done();
+    if (&home == &here || home.loop().can_enter()) return one_done();
     home.post([self = this->shared_from_this()] { self->one_done(); });
   }
   // To be called on the request's shard, after all coordinators have been asked.

@@ -59,27 +59,23 @@ FoundingListener::FoundingListener(net::NetContext& context, const config::Value
                  }}) {}
 
 FoundingListener::~FoundingListener() {
-  if (thread_.joinable()) {
-    acceptor_.stop();
-    post([this] {
-      end_turn();
-      close_connections();
-      loop().stop();
-    });
-    thread_.join();
-  }
+  acceptor_.stop();
+  post([this] {
+    flush_connections();
+    close_connections();
+    loop().stop();
+  });
+  thread_.join();
   if (listener_.workers) listener_.workers->drop_handlers();
   release_connections();
 }
 
 Status FoundingListener::start() {
-  TRIBUTARY_TRY(open());
+  TRIBUTARY_TRY(thread_.open());
   TRIBUTARY_TRY(acceptor_.bind(listener_.host, listener_.port));
   TRIBUTARY_TRY(acceptor_.start());
-  thread_ = std::thread([this] {
-    reap_idle();
-    loop().run();
-  });
+  post([this] { reap_idle(); });
+  thread_.start();
   return {};
 }
 

@@ -2,9 +2,9 @@
 // with TLS and logins. With access control, only super users are answered, because no rules exist yet.
 #pragma once
 #include <functional>
-#include <thread>
 
 #include "tributary/net/listener.h"
+#include "tributary/net/shard_threads.h"
 #include "tributary/wire/messages/find_founders.h"
 
 namespace tributary::broker {
@@ -28,7 +28,6 @@ class FoundingListener final : private net::IoThread {
                 const net::BufferPtr& owner, net::MemoryShare memory) override;
   void refuse(std::shared_ptr<net::Connection> connection, uint64_t sequence, ByteView frame,
               wire::ErrorCode error) override;
-  void end_turn() override { flush_connections(); }
   bool may_found(const security::Principal& principal) const;
 
   const config::Values& values_;
@@ -36,7 +35,7 @@ class FoundingListener final : private net::IoThread {
   boost::asio::io_context& host_loop_;
   const Serve serve_;
   net::Acceptor acceptor_;
-  std::thread thread_;
+  net::ShardThreads thread_{{&loop()}, net::Sharing::kNever};
 };
 
 }  // namespace tributary::broker

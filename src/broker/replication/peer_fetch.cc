@@ -51,7 +51,8 @@ PeerFetch::~PeerFetch() {
 int64_t PeerFetch::now_ms() const { return shard_.now_ns() / 1'000'000; }
 
 Result<Endpoint> PeerFetch::address_of_broker(NodeId id) const {
-  const auto broker = shard_.image()->find_broker(id);
+  // Another shard of this thread may get its first partition before this one gets its first image.
+  const auto broker = shard_.image() ? shard_.image()->find_broker(id) : nullptr;
   const auto* found = broker ? endpoint_on(*broker, shard_.context().inter_broker_listener) : nullptr;
   if (found == nullptr) return fail(Errc::kNotFound, "the metadata has no address for this broker");
   return Endpoint{found->listener, found->host, found->port};

@@ -53,6 +53,7 @@ class PeerFetch {
   PeerFetch(const PeerFetch&) = delete;
   PeerFetch& operator=(const PeerFetch&) = delete;
   bool empty() const { return members_.empty(); }
+  int32_t session_id() const { return fetcher_.session_id(); }
   int handle() const { return socket_->handle(); }  // of the connection; -1: there is none
   // Returns since when all requests to the peer have failed, or null if the last one succeeded.
   std::optional<int64_t> failing_since_ms() const { return failing_since_ms_; }

@@ -30,7 +30,7 @@ int16_t version_at(int16_t level, std::span<const Since> versions) {
   return std::ranges::find_if(versions, [&](const Since& one) { return level >= one.first; })->second;
 }
 
-PeerFetchOptions options_of(Shard& shard, NodeId leader) {
+PeerFetchOptions options_of(Shard& shard, const control::Image& image, NodeId leader, int32_t old_session) {
   const config::Values& values = shard.values();
   PeerFetchOptions options;
   options.role = fmt::format("fetching from broker {}", raw(leader));
@@ -43,8 +43,9 @@ PeerFetchOptions options_of(Shard& shard, NodeId leader) {
   options.fetcher.partition_max_bytes = values.get_int("replica.fetch.max.bytes");
   options.fetcher.backoff_ms = values.get_int("replica.fetch.backoff.ms");
   options.fetcher.first_backoff_ms = kFirstBackoffMs;
+  options.fetcher.old_session = old_session;
   options.gives_up = true;
-  const int16_t level = control::metadata_version(*shard.image());
+  const int16_t level = control::metadata_version(image);
   options.newest_fetch = version_at(level, kFetch);
   options.newest_list_offsets = version_at(level, kListOffsets);
   return options;
@@ -56,8 +57,13 @@ replica::Fetcher::Key key_of(const Partition& partition) {
 
 }  // namespace
 
-ReplicaFetcher::ReplicaFetcher(Shard& shard, NodeId leader)
-    : PeerFetch(shard, options_of(shard, leader), shard.replicas().fetches()), leader_(leader) {}
+ReplicaFetcher::ReplicaFetcher(Shard& shard, const control::Image& image, NodeId leader, int32_t old_session)
+    : PeerFetch(shard, options_of(shard, image, leader, old_session), shard.replicas().fetches()),
+      leader_(leader) {}
+
+Shard& ReplicaFetcher::owner_of(const Key& key) const {
+  return *shard_.context().shards[shard_.context().shard_of(key.topic_id, key.partition)];
+}
 
 void ReplicaFetcher::add(Partition& partition) {
   const storage::Log& log = partition.log();
@@ -92,9 +98,10 @@ void ReplicaFetcher::fetched(const Key& key, Partition& partition,
   partition.on_followed(bytes);
   throttled_.erase(key);
   if (part.error_code != wire::ErrorCode::kNone) return;
+  Shard& owner = owner_of(key);
   if (const auto before = beginnings_.find(key);
       before != beginnings_.end() && part.diverging_epoch.end_offset < 0) {
-    shard_.replicas().truncations().keep_beginning(partition, before->second);
+    owner.replicas().truncations().keep_beginning(partition, before->second);
     beginnings_.erase(before);
   }
   const Offset lag = part.high_watermark - partition.log().end_offset();
@@ -104,9 +111,9 @@ void ReplicaFetcher::fetched(const Key& key, Partition& partition,
     lags_.erase(key);
   }
   if (bytes == 0) return;
-  shard_.appended(partition);
-  shard_.replicas().note_fetched(partition, bytes);
-  if (lag <= 0 || !shard_.replicas().holds_back(partition)) return;
+  owner.appended(partition);
+  owner.replicas().note_fetched(partition, bytes);
+  if (lag <= 0 || !owner.replicas().holds_back(partition)) return;
   throttled_.insert(key);
   back_off(key);
 }
@@ -118,15 +125,16 @@ int64_t ReplicaFetcher::max_lag() const {
 }
 
 bool ReplicaFetcher::held_back(const Key& key, const Partition& partition) const {
-  return throttled_.contains(key) && shard_.replicas().holds_back(partition);
+  return throttled_.contains(key) && owner_of(key).replicas().holds_back(partition);
 }
 
 void ReplicaFetcher::act(const Key& key, Partition& partition, const FetchAction& action) {
   switch (action.kind) {
     case Kind::kSync:
-      return shard_.sync_up_to(
+      // The partition may be on another thread when its sync ends.
+      return owner_of(key).sync_up_to(
           partition, action.offset,
-          if_still_here(key, [this, key](const Status& synced) { finish(key, synced); }));
+          on_own_shard(key, [this, key](const Status& synced) { finish(key, synced); }));
     case Kind::kAskOffsets:
       return ask_offsets(key);
     case Kind::kTruncate:
@@ -138,14 +146,19 @@ void ReplicaFetcher::act(const Key& key, Partition& partition, const FetchAction
   }
 }
 
+// Like if_still_here(), for a function that any thread may call.
+std::function<void(const Status&)> ReplicaFetcher::on_own_shard(const Key& key,
+                                                                std::function<void(const Status&)> then) {
+  return [&shard = shard_, then = if_still_here(key, std::move(then))](const Status& outcome) {
+    shard.post([then, outcome] { then(outcome); });
+  };
+}
+
 // Writes the checkpoint of the partition, and calls `then` on this shard.
 void ReplicaFetcher::checkpoint(const Key& key, const Partition& partition,
                                 std::function<void(const Status&)> then) {
-  shard_.context<PartitionsContext>().partitions->checkpoint(
-      [&shard = shard_, then = if_still_here(key, std::move(then))](const Status& written) {
-        shard.post([then, written] { then(written); });
-      },
-      partition.name());
+  shard_.context<PartitionsContext>().partitions->checkpoint(on_own_shard(key, std::move(then)),
+                                                             partition.name());
 }
 
 // A log that starts again at its own end keeps its producers.
@@ -198,7 +211,7 @@ void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchA
 }
 
 void ReplicaFetcher::take_offsets(const Key& key, Partition& partition, const Offsets& offsets) {
-  const auto action = shard_.replicas().repairs().approve(
+  const auto action = owner_of(key).replicas().repairs().approve(
       partition, partition.follower()->on_leader_offsets(offsets.start, offsets.end),
       {offsets.start, offsets.end});
   action && action->kind != Kind::kFetch ? act(key, partition, *action) : back_off(key);

@@ -1,10 +1,12 @@
-// Fetches from one leader for the partitions of one shard that follow it. Appends the records, and handles
-// the other needs of a replica: truncations, syncs and the leader's offsets. Runs on its shard.
+// Fetches from one leader for the partitions that follow it, of all shards of one thread. Appends the
+// records, and handles the other needs of a replica: truncations, syncs and the leader's offsets. Runs on the
+// thread's first shard. The others remove their partitions before they move.
 #pragma once
 #include <set>
 
 #include "replication/peer_fetch.h"
 #include "replication/truncation_queue.h"
+#include "tributary/control/image.h"
 
 namespace tributary::broker {
 
@@ -12,7 +14,7 @@ class Shard;
 
 class ReplicaFetcher final : public PeerFetch {
  public:
-  ReplicaFetcher(Shard& shard, NodeId leader);
+  ReplicaFetcher(Shard& shard, const control::Image& image, NodeId leader, int32_t old_session);
 
   // Fetches for a partition that follows this leader, until it is removed.
   void add(replica::Partition& partition);
@@ -28,6 +30,7 @@ class ReplicaFetcher final : public PeerFetch {
   void act(const Key& key, replica::Partition& partition, const replica::FetchAction& action) override;
   void take_offsets(const Key& key, replica::Partition& partition, const Offsets& offsets) override;
 
+  Shard& owner_of(const Key& key) const;
   using Producers = std::vector<uint8_t>;  // a snapshot of those that the log has to know afterwards
   void start_at(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
   void announce_truncation(const Key& key, replica::Partition& partition, const replica::FetchAction& action,
@@ -35,6 +38,7 @@ class ReplicaFetcher final : public PeerFetch {
   void call_off_truncation(const Key& key, replica::Partition& partition, const Status& why);
   void truncate(const Key& key, replica::Partition& partition, const replica::FetchAction& action,
                 const Producers& producers);
+  std::function<void(const Status&)> on_own_shard(const Key& key, std::function<void(const Status&)> then);
   void checkpoint(const Key& key, const replica::Partition& partition,
                   std::function<void(const Status&)> then);
 

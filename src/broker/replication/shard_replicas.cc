@@ -55,6 +55,7 @@ void ShardReplicas::stop() {
   followers_.stop();
   damage_.stop();
   repairs_.stop();
+  before_move();
   links_.clear();
 }
 
@@ -91,9 +92,7 @@ void ShardReplicas::set_role(replica::Partition& partition, const ReplicaRole& r
   say_role(partition);
   repairs_.on_role(partition);
   if (partition.follower() != nullptr) {
-    auto& link = links_[role.leader];
-    if (!link) link = std::make_unique<ReplicaFetcher>(shard_, role.leader);
-    link->add(partition);
+    follow(partition);
   } else if (partition.is_leader()) {
     shard_.appended(partition);
     for (const NodeId replica : role.state.replicas) {
@@ -116,11 +115,39 @@ void ShardReplicas::say_role(const replica::Partition& partition) {
               partition.name().topic, partition.name().partition, describe_role(partition));
 }
 
+// The shards of a thread share their fetches: more of them would carry the same records in smaller pieces.
+ShardReplicas& ShardReplicas::fetching() { return shard_.first_of_thread().replicas(); }
+
+void ShardReplicas::follow(replica::Partition& partition) {
+  ShardReplicas& first = fetching();
+  const NodeId leader = partition.leader();
+  auto& link = first.links_[leader];
+  if (!link)
+    link =
+        std::make_unique<ReplicaFetcher>(first.shard_, *shard_.image(), leader, first.old_sessions_[leader]);
+  link->add(partition);
+}
+
 void ShardReplicas::leave(replica::Partition& partition) {
-  const auto link = links_.find(partition.leader());
-  if (link == links_.end()) return;
+  ShardReplicas& first = fetching();
+  const auto link = first.links_.find(partition.leader());
+  if (link == first.links_.end()) return;
   link->second->remove(partition);
-  if (link->second->empty()) links_.erase(link);
+  if (!link->second->empty()) return;
+  first.old_sessions_[link->first] = link->second->session_id();
+  first.links_.erase(link);
+}
+
+void ShardReplicas::before_move() {
+  shard_.for_each_partition([this](replica::Partition& partition) {
+    if (partition.follower() != nullptr) leave(partition);
+  });
+}
+
+void ShardReplicas::after_move() {
+  shard_.for_each_partition([this](replica::Partition& partition) {
+    if (partition.follower() != nullptr) follow(partition);
+  });
 }
 
 void ShardReplicas::on_removing(replica::Partition& partition) {
@@ -229,7 +256,7 @@ void ShardReplicas::note_fetched(const replica::Partition& partition, size_t byt
 // A client whose connection to a leader has broken asks for metadata at once. The system may still be closing
 // the other connections of the dead process, so this waits a moment before it looks at them.
 void ShardReplicas::when_leaders_are_known(std::function<void()> then) {
-  if (links_.empty()) return then();
+  if (fetching().links_.empty()) return then();
   asking_for_leaders_.push_back(std::move(then));
   if (!next_look_.armed()) next_look_ = shard_.timers().after(kClosing, [this] { look_at_leaders(); });
 }
@@ -244,7 +271,7 @@ void ShardReplicas::look_at_leaders() {
 // Skips brokers that have ended according to the metadata: they lead nothing any more.
 bool ShardReplicas::has_just_lost_a_leader(const control::Image& image) {
   sockets_.clear();
-  for (const auto& [leader, link] : links_) {
+  for (const auto& [leader, link] : fetching().links_) {
     if (const auto broker = image.find_broker(leader); !broker || !broker->active()) continue;
     const auto since = link->failing_since_ms();
     if (since && std::chrono::milliseconds(now_ms() - *since) < kElection) return true;

@@ -45,6 +45,8 @@ class ShardReplicas final : public ReplicaRoles {
   void on_image(const control::ImagePtr& before, const control::ImagePtr& now) override;
   void on_added(replica::Partition& partition) override { repairs_.on_added(partition); }
   void on_removing(replica::Partition& partition) override;
+  void before_move() override;
+  void after_move() override;
   void stop() override;  // ends all fetching
 
   void set_throttles(const Uuid& topic, TopicThrottles throttles) override;
@@ -89,6 +91,8 @@ class ShardReplicas final : public ReplicaRoles {
   int64_t max_lag() const;
 
  private:
+  ShardReplicas& fetching();
+  void follow(replica::Partition& partition);
   void leave(replica::Partition& partition);
   const TopicThrottles* throttles(const replica::Partition& partition) const;
   net::IoThrottle* follower_throttle(const replica::Partition& partition) const;  // null: it has none
@@ -103,7 +107,9 @@ class ShardReplicas final : public ReplicaRoles {
   const int64_t max_lag_ms_;
   ReplicaProbe probe_;
   net::RateLimit refusals_log_;
-  std::map<NodeId, std::unique_ptr<ReplicaFetcher>> links_;       // by leader
+  // By leader. Only the first shard of a thread has them.
+  std::map<NodeId, std::unique_ptr<ReplicaFetcher>> links_;
+  std::map<NodeId, int32_t> old_sessions_;  // of links that have ended; the leader keeps them until told
   std::unordered_map<Uuid, TopicThrottles, UuidHash> throttles_;  // topics that have any
   net::TimerQueue::Handle isr_check_;
   TruncationQueue truncations_{shard_};

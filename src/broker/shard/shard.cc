@@ -16,15 +16,19 @@ Shard::Shard(ShardContext& context, size_t index)
 
 Shard::~Shard() = default;
 
-void Shard::run() {
-  reap_idle();
-  for_each_part([](ShardPart& part) { part.start(); });
-  loop().run();
+void Shard::set_parts(ShardParts parts) {
+  parts_ = std::move(parts);
+  post([this] {
+    reap_idle();
+    for_each_part([](ShardPart& part) { part.start(); });
+  });
 }
 
 void Shard::stop() {
   post([this] {
-    end_turn();
+    write_staged();
+    run_scheduled();
+    flush_connections();
     for_each_part([](ShardPart& part) { part.stop(); });
     close_connections();
     // When responses are sent, new requests may stage batches. A log with staged batches cannot be closed.
@@ -266,18 +270,29 @@ void Shard::for_each_partition(const std::function<void(replica::Partition&)>& v
 void Shard::schedule_write(replica::Partition& partition) {
   if (std::exchange(partition.write_scheduled, true)) return;
   to_write_.add(&partition);
-  loop().begin_turn();
+  loop().need_work();
 }
 
 void Shard::schedule(std::function<void()> work) {
   ready_.add(std::move(work));
-  loop().begin_turn();
+  loop().need_work();
 }
 
-void Shard::end_turn() {
+void Shard::write_staged() {
+  ready_.seal();
   write_partitions();
-  ready_.take([](const auto& work) { work(); });
-  flush_connections();
+}
+
+void Shard::run_scheduled() {
+  ready_.take_sealed([](const auto& work) { work(); });
+}
+
+void Shard::before_move() {
+  for_each_part([](ShardPart& part) { part.before_move(); });
+}
+
+void Shard::after_move() {
+  for_each_part([](ShardPart& part) { part.after_move(); });
 }
 
 void Shard::write_partitions() {

@@ -1,5 +1,5 @@
-// A thread of the broker, with its event loop, its connections and its partitions. Other threads may only
-// call post().
+// A part of the broker, with its event loop, its connections and its partitions. One thread at a time runs it
+// (net/shard_threads.h). Other threads may only call post().
 //
 // Work is done in turns. Handlers stage appends and note who has to be notified. At the end of the turn, each
 // changed partition is written once, then everything continues whose wait is over, and then each connection
@@ -79,10 +79,10 @@ class Shard final : public net::IoThread {
  public:
   Shard(ShardContext& context, size_t index);
   ~Shard() override;
-  void set_parts(ShardParts parts) { parts_ = std::move(parts); }  // before any thread runs
+  // The parts start when a thread runs the loop. Nothing may have been posted yet.
+  void set_parts(ShardParts parts);
 
-  void run();  // on its thread, until stop
-  // Writes what is staged, sends what fits into the sockets, closes the connections and ends run(). Any
+  // Writes what is staged, sends what fits into the sockets, closes the connections and stops the loop. Any
   // thread.
   void stop();
   // Drops the remaining work and the partitions, while all shards still exist. To be called when the threads
@@ -112,16 +112,19 @@ class Shard final : public net::IoThread {
     controller_apis_ = std::move(apis);
   }
 
-  // Runs `work` on that shard: at once if it is this one, otherwise later.
+  // Runs `work` on that shard: at once if it is this one or shares its thread, otherwise later. The work of
+  // two calls runs in their order.
   template <typename Work>
   void submit(size_t shard, Work&& work) {
-    if (shard == index_) {
-      work(*this);
+    Shard& other = *context_.shards[shard];
+    if (shard == index_ || other.loop().can_enter()) {
+      work(other);
       return;
     }
-    Shard& other = *context_.shards[shard];
     other.post([&other, work = std::forward<Work>(work)]() mutable { work(other); });
   }
+
+  Shard& first_of_thread() { return static_cast<Shard&>(loop().first_of_thread()); }
 
   int lane_of(ByteView frame) const override;
   void dispatch(std::shared_ptr<net::Connection> connection, uint64_t sequence, ByteView frame,
@@ -174,7 +177,7 @@ class Shard final : public net::IoThread {
   // Calls `done` when the log is synced up to `end` (exclusive), or if that is impossible.
   void sync_up_to(replica::Partition& partition, Offset end, replica::Partition::SyncDone done);
 
-  // Done at the end of the turn.
+  // Done at the end of the turn. `work` runs when all that was staged before it is written.
   void schedule_write(replica::Partition& partition);
   void schedule(std::function<void()> work);
 
@@ -194,7 +197,10 @@ class Shard final : public net::IoThread {
   };
 
   PartitionLocation locate_from_image(const control::TopicPtr& topic, int32_t index) const;
-  void end_turn() override;
+  void write_staged() override;
+  void run_scheduled() override;
+  void before_move() override;
+  void after_move() override;
   void write_partitions();
   void write_back_if_due(replica::Partition& partition);
   void check_syncs_soon();

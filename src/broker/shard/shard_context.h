@@ -14,6 +14,7 @@
 #include "tributary/config/values.h"
 #include "tributary/net/net_context.h"
 #include "tributary/net/peer_channel.h"
+#include "tributary/net/shard_threads.h"
 
 namespace tributary::broker {
 
@@ -54,6 +55,7 @@ struct ShardContext : net::NetContext {
   // Forwards a request to the cluster's active controller.
   std::function<void(std::shared_ptr<Request>, ByteView frame)> forward_to_controller;
   std::vector<std::unique_ptr<Shard>> shards;
+  std::unique_ptr<net::ShardThreads> shard_threads;
   // The control thread, which runs the controller and may block on its disk.
   net::EventLoop control;
   const std::unique_ptr<AccessControl> access_control;

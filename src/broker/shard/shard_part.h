@@ -21,6 +21,9 @@ class ShardPart {
   virtual void on_role(replica::Partition& /*partition*/) {}   // the leader or the leader epoch has changed
   virtual void on_config(replica::Partition& /*partition*/) {}
   virtual void on_removing(replica::Partition& /*partition*/) {}
+  // The shard changes its thread. Shards that move together all get the first call before any leaves.
+  virtual void before_move() {}
+  virtual void after_move() {}
   virtual void stop() {}  // no shard accepts requests any more
   // The threads of all shards have ended. The partitions are destroyed after this.
   virtual void release() { stop(); }

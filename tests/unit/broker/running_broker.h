@@ -74,6 +74,8 @@ class RunningBroker {
     config::Sources sources;
     sources.overrides = {"log.dirs=" + directory_.path() + "/data", "listeners=PLAINTEXT://127.0.0.1:0",
                          "io.threads=2"};
+    if (const char* sharing = std::getenv("SHARING"))
+      sources.overrides.push_back(std::string("network.threads.sharing=") + sharing);
     sources.overrides.insert(sources.overrides.end(), overrides_.begin(), overrides_.end());
     loaded_ = config::load(sources, config::real_surroundings());
     ASSERT_TRUE(loaded_.errors.empty()) << config::describe(loaded_.errors);

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "tributary/net/io_thread.h"
+#include "tributary/net/shard_threads.h"
 
 namespace tributary::net {
 namespace {
@@ -34,8 +35,6 @@ class FileServer final : public IoThread {
   void refuse(std::shared_ptr<Connection>, uint64_t, ByteView, wire::ErrorCode) override { FAIL(); }
 
  private:
-  void end_turn() override { flush_connections(); }
-
   std::shared_ptr<const storage::File> file_;
 };
 
@@ -79,10 +78,12 @@ class ConnectionTest : public testing::Test {
   ssize_t ask_for(std::shared_ptr<const storage::File> file) {
     server_.emplace(context_, std::move(file));
     int ends[2];
-    if (!server_->open() || ::socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0) return -1;
+    thread_.emplace(std::vector{&server_->loop()}, Sharing::kNever);
+    if (!thread_->open() || ::socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0) return -1;
     const Descriptor client(ends[1]);
     server_->adopt(Descriptor(ends[0]), {}, listener_, std::move(*context_.connection_counts.take({}, 1, 1)));
-    running_ = std::thread([this] { server_->loop().run(); });
+    server_->post([this] { sender_ = std::this_thread::get_id(); });
+    thread_->start();
     const uint8_t request[8] = {0, 0, 0, 4};
     EXPECT_EQ(::send(client.get(), request, sizeof request, 0), 8);
     uint8_t bytes[4 + kPartSize];
@@ -90,7 +91,7 @@ class ConnectionTest : public testing::Test {
   }
   void TearDown() override {
     server_->post([this] { server_->loop().stop(); });
-    running_.join();
+    thread_->join();
     context_.disk_pool.drop_handlers();
   }
 
@@ -99,7 +100,8 @@ class ConnectionTest : public testing::Test {
   NetContext context_{clock_, {}, 1 << 20, 1};
   const BoundListener listener_{};
   std::optional<FileServer> server_;
-  std::thread running_;
+  std::optional<ShardThreads> thread_;
+  std::atomic<std::thread::id> sender_;
 };
 
 TEST_F(ConnectionTest, FileThatCannotBeRead_ClosesItWithoutSending) {
@@ -108,7 +110,7 @@ TEST_F(ConnectionTest, FileThatCannotBeRead_ClosesItWithoutSending) {
 
 TEST_F(ConnectionTest, FileThatIsSlow_CountsAsAStallAndIsClosedByAnotherThread) {
   EXPECT_EQ(ask_for(std::make_shared<SlowFile>(clock_, closer_)), 4 + kPartSize);
-  EXPECT_NE(closer_.get_future().get(), running_.get_id());
+  EXPECT_NE(closer_.get_future().get(), sender_);
   EXPECT_EQ(server_->net_probe().sendfile_stalls.value(), 1u);
 }
 

@@ -5,6 +5,10 @@
 #include <sys/socket.h>
 
 #include <array>
+#include <thread>
+
+#include "tributary/base/descriptor.h"
+#include "tributary/net/shard_threads.h"
 
 namespace tributary::net {
 namespace {
@@ -14,10 +18,10 @@ using std::chrono::milliseconds;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-class ShardLoopTest : public testing::Test, public ShardLoop::Watcher {
+class ShardLoopTest : public testing::Test, public ShardLoop::Watcher, public ShardLoop::Owner {
  protected:
   ShardLoopTest() {
-    EXPECT_TRUE(loop_.open());
+    EXPECT_TRUE(thread_.open());
     std::array<int, 2> ends{};
     EXPECT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends.data()), 0);
     near_ = Descriptor(ends[0]);
@@ -27,12 +31,24 @@ class ShardLoopTest : public testing::Test, public ShardLoop::Watcher {
     note("ready");
     if (on_ready_) on_ready_(events);
   }
+  void write_staged() override { note("write"); }
+  void run_scheduled() override {
+    note("scheduled");
+    if (on_scheduled_) on_scheduled_();
+  }
+  void flush_connections() override { note("flush"); }
+  void run() {
+    thread_.start();
+    thread_.join();
+  }
   void note(const std::string& what) { seen_.push_back(what); }
   void send_byte() { ASSERT_EQ(::write(far_.get(), "x", 1), 1); }
 
   std::vector<std::string> seen_;
   std::function<void(uint32_t)> on_ready_;
-  ShardLoop loop_{[this] { note("end of turn"); }};
+  std::function<void()> on_scheduled_;
+  ShardLoop loop_{*this};
+  ShardThreads thread_{{&loop_}, Sharing::kAdaptive};
   Descriptor near_, far_;
 };
 
@@ -41,7 +57,7 @@ TEST_F(ShardLoopTest, Post_FromAnotherThread_WakesTheLoop) {
     for (int i = 0; i < 1000; ++i) loop_.post([this] { note("posted"); });
     loop_.post([this] { loop_.stop(); });
   });
-  loop_.run();
+  run();
   other.join();
   EXPECT_EQ(seen_.size(), 1000u);
 }
@@ -50,24 +66,34 @@ TEST_F(ShardLoopTest, Turn_EndsAfterAllThatIsReady) {
   ASSERT_TRUE(loop_.watch(near_.get(), EPOLLIN, *this));
   const auto due = loop_.timers().after(milliseconds(0), [this] { note("timer"); });
   on_ready_ = [this](uint32_t) {
-    loop_.begin_turn();
-    loop_.change(near_.get(), 0, *this);
+    loop_.need_work();
+    loop_.change(*this, 0);
     loop_.post([this] { note("posted"); });
   };
   send_byte();
   const auto end = loop_.timers().after(milliseconds(20), [this] { loop_.stop(); });
-  loop_.run();
-  EXPECT_THAT(seen_, ElementsAre("ready", "timer", "posted", "end of turn"));
+  run();
+  EXPECT_THAT(seen_, ElementsAre("ready", "timer", "posted", "write", "scheduled", "flush"));
+}
+
+TEST_F(ShardLoopTest, ScheduledWork_WithoutEnd_KeepsNoResponseWaiting) {
+  on_scheduled_ = [this] {
+    loop_.need_work();
+    loop_.post([this] { loop_.stop(); });
+  };
+  loop_.need_work();
+  run();
+  EXPECT_THAT(seen_, ElementsAre("write", "scheduled", "write", "scheduled", "write", "scheduled", "flush"));
 }
 
 TEST_F(ShardLoopTest, Descriptor_NotRead_IsReadyAgainUntilItIsNoMoreWanted) {
   ASSERT_TRUE(loop_.watch(near_.get(), EPOLLIN, *this));
   on_ready_ = [this](uint32_t) {
-    if (seen_.size() == 3) loop_.change(near_.get(), 0, *this);
+    if (seen_.size() == 3) loop_.change(*this, 0);
   };
   send_byte();
   const auto end = loop_.timers().after(milliseconds(20), [this] { loop_.stop(); });
-  loop_.run();
+  run();
   EXPECT_THAT(seen_, ElementsAre("ready", "ready", "ready"));
 }
 
@@ -78,7 +104,7 @@ TEST_F(ShardLoopTest, Descriptor_WantedForNothing_StillTellsThatThePeerIsGone) {
     loop_.stop();
   };
   far_.close();
-  loop_.run();
+  run();
   EXPECT_THAT(seen_, ElementsAre("ready"));
 }
 
@@ -86,11 +112,14 @@ TEST_F(ShardLoopTest, Descriptor_WantedForNothing_StillTellsThatThePeerIsGone) {
 TEST_F(ShardLoopTest, Descriptor_ClosedWhileAnotherHasACopy_IsNotHeardOfAgain) {
   ASSERT_TRUE(loop_.watch(near_.get(), EPOLLIN, *this));
   const Descriptor copy(::dup(near_.get()));
-  loop_.forget(near_.get());
-  near_.close();
-  send_byte();
-  const auto end = loop_.timers().after(milliseconds(5), [this] { loop_.stop(); });
-  loop_.run();
+  TimerQueue::Handle end;
+  loop_.post([&] {
+    loop_.forget(*this);
+    near_.close();
+    send_byte();
+    end = loop_.timers().after(milliseconds(5), [this] { loop_.stop(); });
+  });
+  run();
   EXPECT_THAT(seen_, IsEmpty());
 }
 
@@ -98,7 +127,7 @@ TEST_F(ShardLoopTest, Post_WithoutEnd_KeepsNothingElseWaiting) {
   std::function<void()> again = [&] { loop_.post(again); };
   loop_.post(again);
   const auto due = loop_.timers().after(milliseconds(2), [this] { loop_.stop(); });
-  loop_.run();
+  run();
   loop_.drop_handlers();
 }
 
@@ -117,7 +146,7 @@ TEST_F(ShardLoopTest, Timer_Alone_WakesTheLoop) {
     note("timer");
     loop_.stop();
   });
-  loop_.run();
+  run();
   EXPECT_THAT(seen_, ElementsAre("timer"));
 }
 
@@ -127,7 +156,7 @@ TEST_F(ShardLoopTest, Stop_LeavesTheRestUndoneAndDropsIt) {
   loop_.post([this, held] { note("posted"); });
   auto later = std::make_shared<TimerQueue::Handle>();
   *later = loop_.timers().after(hours(1), [held, later] {});
-  loop_.run();
+  run();
   EXPECT_THAT(seen_, IsEmpty());
   loop_.drop_handlers();
   EXPECT_EQ(held.use_count(), 1);

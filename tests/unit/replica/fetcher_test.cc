@@ -605,5 +605,16 @@ TEST_F(FetcherTest, RandomHistories_WhoeverFollowsEndsWithTheLeadersLog) {
   }
 }
 
+TEST(FetcherSession, OfAnEarlierFetcher_IsClosedByTheFirstFetch) {
+  const Replica replica("follower");
+  FollowerState state(*replica.log, LeaderEpoch{0}, 0);
+  Fetcher fetcher({.self = NodeId{2}, .old_session = 77});
+  fetcher.add({topic_id(), 0}, state);
+  const auto request = fetcher.next(0);
+  ASSERT_TRUE(request);
+  EXPECT_EQ(request->session_id, 77);
+  EXPECT_EQ(request->session_epoch, 0);
+}
+
 }  // namespace
 }  // namespace tributary::replica
