@@ -45,10 +45,10 @@ replica::FetchTerms terms_of(const wire::FetchRequest& message, int16_t version)
   return terms;
 }
 
-class FetchOperation final : public std::enable_shared_from_this<FetchOperation> {
+class FetchOperation final : public FetchPart::Reader, public std::enable_shared_from_this<FetchOperation> {
  public:
   FetchOperation(RequestPtr request, const wire::FetchRequest& message);
-  ~FetchOperation();
+  ~FetchOperation() override;
 
   void start(const wire::FetchRequest& message);
 
@@ -59,15 +59,15 @@ class FetchOperation final : public std::enable_shared_from_this<FetchOperation>
   void divide_into_parts(const wire::FetchRequest& message);
   FetchPart& part_on(size_t shard);
   FetchPart::Watch make_watch(size_t shard) const;
-  size_t shard_of(const wire::FetchRequest::FetchTopic& topic, int32_t partition) const;
+  std::optional<Uuid> id_of(const wire::FetchRequest::FetchTopic& topic) const;
   void read_all();
-  void read_part(size_t index);
-  void one_part_read(size_t index);
+  void read_next_part();
+  void on_read(const FetchPart& part) override;
   void all_parts_read();
   void keep_within_limits();
   void keep_within_quota();
   void wait();
-  void on_gain();
+  void on_gain() override;
   void wait_no_longer();
   void respond();
   void give_up();
@@ -87,9 +87,11 @@ class FetchOperation final : public std::enable_shared_from_this<FetchOperation>
   bool full_ = true;                           // the answer names every partition
   std::vector<std::shared_ptr<FetchPart>> parts_;
   bool in_turn_ = false;  // reads the parts one after another, because they compete for max_bytes
+  size_t next_part_ = 0;
   Countdown parts_reading_;
   size_t bytes_ = 0;
   bool waiting_ = false;
+  bool has_waited_ = false;
   bool answered_ = false;
   net::TimerQueue::Handle timer_;
 };
@@ -209,11 +211,10 @@ void FetchOperation::deny(const wire::FetchRequest& message) {
 }
 
 // The shard of a partition follows from the topic's id. A topic's name has to be looked up first.
-size_t FetchOperation::shard_of(const wire::FetchRequest::FetchTopic& topic, int32_t partition) const {
-  const ShardContext& context = request_->context();
-  if (context.shards.size() == 1) return 0;
-  return terms_.by_id ? context.shard_of(topic.topic_id, partition)
-                      : request_->shard().locate(topic.topic, partition).shard;
+std::optional<Uuid> FetchOperation::id_of(const wire::FetchRequest::FetchTopic& topic) const {
+  if (terms_.by_id) return topic.topic_id;
+  const control::TopicPtr known = request_->shard().image()->find_topic(topic.topic);
+  return known ? std::optional(known->id) : std::nullopt;
 }
 
 // A session's watch must be destroyed on the shard that uses it, whichever thread releases the session.
@@ -242,13 +243,15 @@ void FetchOperation::take_parts_of_session() {
 }
 
 void FetchOperation::divide_into_parts(const wire::FetchRequest& message) {
+  parts_.reserve(request_->context().shards.size());
   if (session_) take_parts_of_session();
   size_t wanted = session_ ? session_->wanted_bytes : 0;
   for (const auto& topic : message.topics) {
+    const std::optional<Uuid> id = id_of(topic);
     for (const auto& asked : topic.partitions) {
       const auto most = static_cast<size_t>(std::max(0, asked.partition_max_bytes));
       wanted += most;
-      part_on(shard_of(topic, asked.partition))
+      part_on(id ? request_->context().shard_of(*id, asked.partition) : request_->shard().index())
           .ask({std::string(topic.topic), topic.topic_id, asked.partition},
                {asked.fetch_offset, asked.current_leader_epoch, asked.last_fetched_epoch,
                 asked.log_start_offset, most,
@@ -270,31 +273,32 @@ void FetchOperation::start(const wire::FetchRequest& message) {
   if (!resolve_session(message) || !resolve_filter(message)) return;
   divide_into_parts(message);
   if (parts_.empty()) return respond();
-  read_all();
+  if (!terms_.from_follower()) return read_all();
+  // Producers wait for the follower, so its response should have the records of this turn, too.
+  request_->shard().schedule([self = shared_from_this()] { self->read_all(); });
 }
 
 void FetchOperation::read_all() {
   waiting_ = false;
   bytes_ = 0;
   parts_reading_ = Countdown(parts_.size());
-  if (in_turn_) return read_part(0);
-  for (size_t i = 0; i < parts_.size(); ++i) read_part(i);
+  next_part_ = 0;
+  for (size_t left = in_turn_ ? 1 : parts_.size(); left > 0; --left) read_next_part();
 }
 
-void FetchOperation::read_part(size_t index) {
+// A wait ends with news from few shards, and the others are left alone.
+void FetchOperation::read_next_part() {
+  FetchPart& part = *parts_[next_part_++];
+  if (has_waited_ && part.is_at_rest()) return on_read(part);
   const size_t left = in_turn_ ? max_bytes_ - std::min(max_bytes_, bytes_) : max_bytes_;
-  parts_[index]->read(
-      left, !in_turn_ || bytes_ == 0, [self = shared_from_this(), index] { self->one_part_read(index); },
-      [weak = weak_from_this()] {
-        if (auto self = weak.lock()) self->on_gain();
-      });
+  part.read(left, !in_turn_ || bytes_ == 0, shared_from_this());
 }
 
-void FetchOperation::one_part_read(size_t index) {
+void FetchOperation::on_read(const FetchPart& part) {
   if (answered_) return;
-  bytes_ += parts_[index]->bytes_read();
+  bytes_ += part.bytes_read();
   if (parts_reading_.finish_one()) return all_parts_read();
-  if (in_turn_) read_part(index + 1);
+  if (in_turn_) read_next_part();
 }
 
 void FetchOperation::all_parts_read() {
@@ -345,7 +349,7 @@ void FetchOperation::keep_within_quota() {
 void FetchOperation::wait() {
   if (request_->connection().closed()) return give_up();
   if (request_->connection().input_ended()) return respond();  // the client has stopped sending: do not wait
-  waiting_ = true;
+  waiting_ = has_waited_ = true;
   if (!timer_.armed()) {
     timer_ = request_->shard().timers().after(deadline_ - std::chrono::steady_clock::now(),
                                               [self = shared_from_this()] {
@@ -373,6 +377,7 @@ void FetchOperation::wait_no_longer() {
 }
 
 void FetchOperation::give_up() {
+  if (session_ && full_) request_->context<BrokerContext>().fetch_sessions->close(session_->id());
   answered_ = true;
   waiting_ = false;
   timer_.cancel();
@@ -380,7 +385,8 @@ void FetchOperation::give_up() {
 }
 
 // Returns false if the session ends, because it is empty, has too many partitions, or has a partition that
-// now belongs to another shard. The response then has the session id 0, which tells the client.
+// now belongs to another shard, or because the client has gone before it has learnt the id. The response then
+// has the session id 0, which tells the client.
 bool FetchOperation::keep_session() {
   size_t partitions = 0;
   bool all_found = true;
@@ -391,7 +397,8 @@ bool FetchOperation::keep_session() {
     session_->wanted_bytes += part->wanted_bytes();
   }
   FetchSessionCache& cache = *request_->context<BrokerContext>().fetch_sessions;
-  if (partitions > 0 && all_found && cache.has_room(*session_, partitions)) return true;
+  const bool is_abandoned = full_ && request_->connection().input_ended();
+  if (partitions > 0 && all_found && !is_abandoned && cache.has_room(*session_, partitions)) return true;
   cache.close(session_->id());
   return false;
 }

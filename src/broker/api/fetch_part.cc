@@ -26,9 +26,11 @@ ErrorCode code_of(const Error& error) {
 }
 }  // namespace
 
-MutableBytes FetchBuffers::allocate(size_t bytes, size_t slab_hint) {
+// Slabs grow with the response, because most fetches of a live consumer carry few bytes.
+MutableBytes FetchBuffers::allocate(size_t bytes) {
   if (slabs.empty() || slabs.back()->size() - used_of_last < bytes) {
-    slabs.push_back(net::make_buffer(std::max(bytes, slab_hint)));
+    slabs.push_back(net::make_buffer(std::max(bytes, std::min(2 * held, kSlabSize))));
+    held += slabs.back()->size();
     used_of_last = 0;
   }
   const MutableBytes part = slabs.back()->bytes().subspan(used_of_last, bytes);
@@ -37,7 +39,7 @@ MutableBytes FetchBuffers::allocate(size_t bytes, size_t slab_hint) {
 }
 
 MutableBytes FetchBuffers::copy(ByteView bytes) {
-  const MutableBytes to = allocate(bytes.size(), 0);
+  const MutableBytes to = allocate(bytes.size());
   std::ranges::copy(bytes, to.begin());
   return to;
 }
@@ -54,15 +56,15 @@ ErrorCode reading_error(const Access& access, const replica::FetchTerms& terms, 
              : error;
 }
 
-void FetchPart::read(size_t max_bytes, bool min_one_batch, Done done, Done on_gain) {
+void FetchPart::read(size_t max_bytes, bool min_one_batch, std::shared_ptr<Reader> reader) {
   gained_told_ = 0;
-  home_.submit(shard_, [self = shared_from_this(), max_bytes, min_one_batch, done = std::move(done),
-                        on_gain = std::move(on_gain)](Shard& here) mutable {
+  home_.submit(shard_, [self = shared_from_this(), max_bytes, min_one_batch,
+                        reader = std::move(reader)](Shard& here) mutable {
     self->memory_left_ = here.context().response_memory.available();
     self->bytes_left_ = self->filter_ ? std::min(max_bytes, self->memory_left_) : max_bytes;
     self->nothing_yet_ = min_one_batch;
-    self->done_ = std::move(done);
-    self->on_gain_ = std::move(on_gain);
+    self->waiting_ = reader;
+    self->reading_ = std::move(reader);
     self->read_here(here);
   });
 }
@@ -71,7 +73,7 @@ void FetchPart::release() {
   home_.submit(shard_, [self = shared_from_this()](Shard&) {
     self->watch_->wait(nullptr);
     self->watch_.reset();
-    self->on_gain_ = nullptr;
+    self->waiting_.reset();
   });
 }
 
@@ -89,7 +91,7 @@ void FetchPart::read_here(Shard& here) {
   // A fetch that has waited goes by the rules of this moment. A follower has been checked as a whole.
   const Access access = terms_.from_follower() ? Access() : request_.access_on(here);
   if (!read_before_) begin(here, access);
-  buffers_ = std::make_shared<FetchBuffers>();
+  buffers_ = nullptr;
   items_.clear();
   items_.reserve(watch_->awake().size());
   bytes_read_ = bytes_there_ = 0;
@@ -239,7 +241,7 @@ std::optional<storage::ReadPlan> FetchPart::plan_old_read(Shard& here, const rep
   } else {  // no records follow, so a batch without records takes the consumer to the end
     std::vector<uint8_t> batch;
     wire::write_gap(from, std::min(until - 1, from + INT32_MAX), kNoLeaderEpoch, batch);
-    item.answer.records = buffers_->copy(batch);
+    item.answer.records = memory().copy(batch);
   }
   return std::nullopt;
 }
@@ -252,7 +254,7 @@ void FetchPart::refuse(FetchItem& item, const Error& error) {
 
 void FetchPart::add_notes(FetchItem& item, const wire::ArchiveNotes& notes) {
   if (terms_.wants_archive_notes)
-    item.answer.unknown_tags.add(wire::kArchiveNotesTag, buffers_->copy(wire::encode_archive_notes(notes)));
+    item.answer.unknown_tags.add(wire::kArchiveNotesTag, memory().copy(wire::encode_archive_notes(notes)));
 }
 
 void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchItem& item) {
@@ -261,7 +263,7 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
   Offset from = ask.offset;
   if (const auto passed = passed_.find(item.of); passed != passed_.end()) {
     from = passed->second.next;
-    item.answer.records = buffers_->copy(passed->second.gap);
+    item.answer.records = memory().copy(passed->second.gap);
   }
   if (from >= item.bound || (bytes_left_ == 0 && !nothing_yet_)) return;
   item.limit = std::min(ask.max_bytes, bytes_left_);
@@ -302,7 +304,7 @@ Result<size_t> FetchPart::take_records(FetchItem& item, storage::ReadPlan& plan,
   plan.lower_max_bytes(memory_left_);
   TRIBUTARY_ASSIGN(size, plan.size(mode));
   memory_left_ -= std::min(memory_left_, size);
-  const MutableBytes buffer = buffers_->allocate(size, items_.size() == 1 ? 0 : kSlabSize);
+  const MutableBytes buffer = memory().allocate(size);
   TRIBUTARY_ASSIGN(const auto outcome, plan.execute(buffer, mode));
   take_result(item, outcome, buffer.first(outcome.bytes), size, outcome.bytes);
   return outcome.bytes;
@@ -337,7 +339,7 @@ void FetchPart::take_result(FetchItem& item, const storage::ReadPlan::Outcome& o
 }
 
 void FetchPart::read_later(Shard& here) {
-  net::post(here.context().disk_pool, [self = shared_from_this(), &here] {
+  net::post_at_low_priority(here.context().read_pool, [self = shared_from_this(), &here] {
     for (FetchItem& item : self->items_) {
       if (item.later) self->read_blocking(here, item);
     }
@@ -381,7 +383,7 @@ Result<size_t> FetchPart::take_filtered(Shard& here, FetchItem& item, size_t siz
   scan_.bytes += outcome.bytes;
   scan_.ns += here.now_ns() - begun_ns;
   outcome.bytes = left.batches.size();
-  take_result(item, outcome, buffers_->copy(left.batches), left.batches.size(), left.kept);
+  take_result(item, outcome, memory().copy(left.batches), left.batches.size(), left.kept);
   if (left.kept == 0) {
     passed_[item.of] = {outcome.next_offset,
                         {left.batches.end() - wire::kBatchHeaderSize, left.batches.end()}};
@@ -406,36 +408,31 @@ void FetchPart::finish(Shard& here) {
   for (FetchItem& item : items_) {
     if (item.has_old_records) item.answer.log_start_offset = -1;
   }
-  size_t held = 0;
-  for (const auto& slab : buffers_->slabs) held += slab->size();
-  if (held > 0) {
-    here.context().response_memory.take_anyway(held);
-    buffers_->share = net::MemoryShare(here.context().response_memory, held);
+  if (buffers_) {
+    here.context().response_memory.take_anyway(buffers_->held);
+    buffers_->share = net::MemoryShare(here.context().response_memory, buffers_->held);
   }
-  Done done = std::exchange(done_, nullptr);  // `done` holds the fetch, which holds this part
-  if (&here == &home_) return done();
-  home_.post(std::move(done));
+  // The reader holds this part.
+  here.submit(home_.index(), [this, reader = std::move(reading_)](Shard&) { reader->on_read(*this); });
 }
 
-// On the home shard, `on_gain` runs at the end of the turn. So the fetch wakes only once if many partitions
-// get records together.
+FetchBuffers& FetchPart::memory() {
+  if (!buffers_) buffers_ = std::make_shared<FetchBuffers>();
+  return *buffers_;
+}
+
+// It waits for the end of the turn, so the fetch wakes only once if many partitions get records together.
 void FetchPart::tell_gain() {
-  if (gain_told_ || !on_gain_) return;
+  if (gain_told_ || waiting_.expired()) return;
   gain_told_ = true;
-  const auto tell = [self = shared_from_this()] {
+  Shard& here = *home_.context().shards[shard_];
+  here.schedule([self = shared_from_this(), &here] {
     self->gain_told_ = false;
-    self->gained_told_ = self->gained_;
-    if (const Done on_gain = self->on_gain_) on_gain();  // a copy, because the call may replace on_gain_
-  };
-  if (shard_ == home_.index()) {
-    home_.schedule(tell);
-  } else {
-    home_.post([self = shared_from_this(), gained = gained_, on_gain = on_gain_] {
+    here.submit(self->home_.index(), [self, gained = self->gained_, waiting = self->waiting_](Shard&) {
       self->gained_told_ = gained;
-      on_gain();
+      if (const auto reader = waiting.lock()) reader->on_gain();
     });
-    gain_told_ = false;
-  }
+  });
 }
 
 }  // namespace tributary::broker

@@ -2,7 +2,6 @@
 // waits. Created by the fetch's own shard, and then used only on the partitions' shard.
 #pragma once
 #include <atomic>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <unordered_map>
@@ -33,9 +32,10 @@ struct FetchItem {
 struct FetchBuffers {
   std::vector<net::BufferPtr> slabs;
   size_t used_of_last = 0;
+  size_t held = 0;
   net::MemoryShare share;
 
-  MutableBytes allocate(size_t bytes, size_t slab_hint);
+  MutableBytes allocate(size_t bytes);
   MutableBytes copy(ByteView bytes);
 };
 
@@ -46,7 +46,13 @@ wire::ErrorCode reading_error(const Access& access, const replica::FetchTerms& t
 
 class FetchPart final : public std::enable_shared_from_this<FetchPart> {
  public:
-  using Done = std::function<void()>;  // called on the home shard
+  // The fetch, which is called on the home shard.
+  class Reader {
+   public:
+    virtual ~Reader() = default;
+    virtual void on_read(const FetchPart& part) = 0;
+    virtual void on_gain() = 0;  // more data has become visible since the read
+  };
   using Watch = std::shared_ptr<replica::FetchWatch>;
   using Filter = std::shared_ptr<const FetchFilter>;
 
@@ -64,6 +70,7 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   size_t shard() const { return shard_; }
   // To be called before the first read, with the partitions that this fetch adds, changes or removes.
   void ask(replica::FetchKey key, const replica::FetchedPartition::Ask& ask) {
+    if (changes_.empty()) changes_.reserve(kUsualChanges);
     changes_.emplace_back(std::move(key), ask);
   }
   void forget(replica::FetchKey key) { changes_.emplace_back(std::move(key), std::nullopt); }
@@ -86,20 +93,23 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   };
   const Scan& scan() const { return scan_; }
   size_t wanted_bytes() const { return wanted_bytes_; }
-  std::shared_ptr<FetchBuffers> buffers() const { return buffers_; }
+  const std::shared_ptr<FetchBuffers>& buffers() const { return buffers_; }  // null: it needs none
 
-  // Reads on the partitions' shard, which watches them from then on, and then calls `done` on the home shard.
-  // `on_gain` is called there once when more data has become visible. Reads at most `max_bytes`; with
+  // Reads on the partitions' shard, which watches them from then on. Reads at most `max_bytes`; with
   // `min_one_batch` the first batch may be larger.
-  void read(size_t max_bytes, bool min_one_batch, Done done, Done on_gain);
+  void read(size_t max_bytes, bool min_one_batch, std::shared_ptr<Reader> reader);
   // The bytes that have become visible since the last read, as far as the home shard knows.
   uint64_t gained() const { return gained_told_; }
   // Returns whether another read would give a different result.
   bool has_news() const { return has_news_; }
+  // True if the last read has found nothing, and nothing has happened since.
+  bool is_at_rest() const { return items_.empty() && gained_told_ == 0 && !has_news_; }
   // Ends the wait. To be called on the home shard, before the last pointer there is released.
   void release();
 
  private:
+  static constexpr size_t kUsualChanges = 4;
+
   void begin(Shard& here, const Access& access);
   void read_here(Shard& here);
   PartitionLocation place_of(Shard& here, const FetchItem& item) const;
@@ -122,11 +132,12 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   void take_result(FetchItem& item, const storage::ReadPlan::Outcome& outcome, ByteView records, size_t asked,
                    size_t worth);
   void tell_gain();
+  FetchBuffers& memory();
 
   const Request& request_;
   Shard& home_;
   const size_t shard_;
-  const std::string listener_;
+  const std::string& listener_;
   replica::FetchTerms terms_;
   Watch watch_;
   const Filter filter_;
@@ -156,8 +167,8 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   uint64_t gained_ = 0;
   uint64_t gained_told_ = 0;
   std::atomic<bool> has_news_ = false;  // read on the home shard
-  Done done_;
-  Done on_gain_;
+  std::shared_ptr<Reader> reading_;     // until the read is done
+  std::weak_ptr<Reader> waiting_;
 };
 
 }  // namespace tributary::broker

@@ -32,6 +32,21 @@ class Sessions : public BrokerTest {
 };
 TRIBUTARY_ON_SHARDS(Sessions);
 
+TEST_P(Sessions, Client_ThatLeavesBeforeTheFirstResponse_LeavesNoSession) {
+  RunningBroker broker(with());
+  const auto sessions = [&] {
+    return broker.metric("kafka_server_fetchsessioncache_numincrementalfetchsessions");
+  };
+  {
+    Client client = broker.client();
+    auto request = opening(create_topic(client, "t", 4), 4);
+    request.max_wait_ms = 600'000;
+    client.send(request, 12);
+    ASSERT_TRUE(eventually([&] { return sessions() == 1; }));
+  }
+  EXPECT_TRUE(eventually([&] { return sessions() == 0; }));
+}
+
 TEST_P(Sessions, Incremental_OnlyWhatIsNew_IsNamed) {
   RunningBroker broker(with());
   Client client = broker.client();
