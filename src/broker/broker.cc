@@ -135,6 +135,7 @@ struct Broker::Impl {
   Status begin_serving();
   void hand_over_quorum();
   void run_control();
+  void stop_control(bool served);
   bool was_clean() const;
   void log_recovery() const;
   void checkpoint_now();
@@ -584,8 +585,7 @@ Status Broker::stop() {
   for (auto& acceptor : impl.acceptors) acceptor->stop();
   if (impl.context.scrubber) impl.context.scrubber->stop();
   impl.archive_services.stop();
-  impl.context.control.stop();
-  if (impl.control_thread.joinable()) impl.control_thread.join();
+  impl.stop_control(served);
   impl.declarations.stop();
   impl.context.links.reset();
   impl.group_lag.stop();
@@ -605,6 +605,17 @@ Status Broker::stop() {
     spdlog::critical("unclean shutdown, the next start recovers the logs: {}", closed.error().message);
   state_ = BrokerState::kStopped;
   return closed;
+}
+
+// A log that is being truncated or moved must return to its shard first, or it could not be closed.
+void Broker::Impl::stop_control(bool served) {
+  if (served) {
+    net::post(context.control,
+              [this] { context.partitions->when_current([this] { context.control.stop(); }); });
+  } else {
+    context.control.stop();
+  }
+  if (control_thread.joinable()) control_thread.join();
 }
 
 // The other controllers elect a new leader before this one goes.

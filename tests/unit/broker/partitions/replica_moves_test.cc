@@ -1,5 +1,6 @@
 // Replicas that move from one log directory to another.
 #include <filesystem>
+#include <future>
 
 #include "failing_file_system.h"
 #include "replica_move.h"
@@ -253,6 +254,19 @@ TEST_F(FailingMoves, TheDiskBeforeDiesOnTheWay_TheCopyTakesItsPlace) {
   broker_->restart();
   EXPECT_EQ(write({.producer_id = 7, .sequence = 2}).base_offset, 2) << "a duplicate";
   EXPECT_EQ(write({.producer_id = 7, .sequence = 3}).base_offset, 3);
+}
+
+// A follower's truncation takes the log from its shard in the same way.
+TEST_F(FailingMoves, Stop_WhileTheLogIsAwayFromItsShard_IsClean) {
+  start("network.threads=3");
+  disk_.holds_syncs(to_ + "/cleaner-offset-checkpoint");
+  EXPECT_EQ(move_replica(*broker_, to_, "moved"), ErrorCode::kNone);
+  disk_.await_sync();
+  auto stopped = std::async(std::launch::async, [&] { return broker_->broker().stop(); });
+  EXPECT_EQ(stopped.wait_for(std::chrono::milliseconds(300)), std::future_status::timeout);
+  disk_.let_go();
+  const Status outcome = stopped.get();
+  EXPECT_TRUE(outcome) << outcome.error().message;
 }
 
 // Producers go on while the log is taken away for the last step, and comes back.
