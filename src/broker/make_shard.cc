@@ -43,6 +43,8 @@ net::Sharing sharing_of(const config::Values& values) {
 }  // namespace
 
 void make_shards(BrokerContext& context, size_t count) {
+  spdlog::info("shards: {} (network.threads); sharing of threads: {}", count,
+               context.values->get_string("network.threads.sharing"));
   std::vector<net::ShardLoop*> loops;
   loops.reserve(count);
   for (size_t i = 0; i < count; ++i)

@@ -1,5 +1,6 @@
 #include "loop_thread.h"
 
+#include <pthread.h>
 #include <sys/eventfd.h>
 
 #include <array>
@@ -19,13 +20,18 @@ Status LoopThread::open() {
   // Edge-triggered, so each write is an event and nobody has to read the counter.
   epoll_event event{.events = EPOLLIN | EPOLLET, .data = {}};
   if (!epoll_ || !wake_ || ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, wake_.get(), &event) < 0)
-    return fail(Errc::kIo, fmt::format("epoll: {}", std::strerror(errno)));
+    return fail(
+        Errc::kIo,
+        fmt::format(
+            "cannot start a network thread: {}; lower network.threads, or raise the limit on open files",
+            std::strerror(errno)));
   return {};
 }
 
-void LoopThread::start(Loops loops) {
+void LoopThread::start(std::string name, Loops loops) {
   loop_count_ = loops.size();
-  thread_ = std::thread([this, loops = std::move(loops)] {
+  thread_ = std::thread([this, name = std::move(name), loops = std::move(loops)] {
+    ::pthread_setname_np(::pthread_self(), name.c_str());
     ShardLoop::current_ = this;
     take(loops);
     run();

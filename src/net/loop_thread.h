@@ -4,6 +4,7 @@
 // poll again for work that a handler posts. These are two of the six system calls of a small request.
 #pragma once
 #include <atomic>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -30,7 +31,7 @@ class LoopThread {
   explicit LoopThread(Host& host) : host_(host) {}
 
   Status open();
-  void start(Loops loops);
+  void start(std::string name, Loops loops);
   void finish();  // any thread; to be called when no thread has a loop any more
   void join();
 

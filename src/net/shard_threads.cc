@@ -73,11 +73,9 @@ class ShardThreads::Impl final : public LoopThread::Host {
 void ShardThreads::Impl::start() {
   const std::lock_guard lock(reviewing_);
   for (size_t i = 0; i < threads.size(); ++i) {
-    if (sharing_ == Sharing::kAdaptive) {
-      threads[i]->start(i == 0 ? loops_ : LoopThread::Loops{});
-    } else {
-      threads[i]->start({loops_[i]});
-    }
+    LoopThread::Loops own{loops_[i]};
+    if (sharing_ == Sharing::kAdaptive) own = i == 0 ? loops_ : LoopThread::Loops{};
+    threads[i]->start(fmt::format("network-{}", i), std::move(own));
   }
   reviewed_ = TimerQueue::Clock::now();
   if (sharing_ != Sharing::kNever) next_review_ = reviewed_ + ThreadBalance::kPeriod;
@@ -133,9 +131,10 @@ std::optional<double> ShardThreads::Impl::idle_cpus(std::span<const ThreadLoad> 
 }
 
 void ShardThreads::Impl::carry_out(const ShardMove& move, std::span<const ThreadLoad> loads) {
-  spdlog::debug("moving {} of {} shards from thread {} ({:.0f} % busy, {} us a turn) to thread {}",
-                move.shards, loads[move.from].shards, move.from, 100 * loads[move.from].busy,
-                loads[move.from].turn / std::chrono::microseconds(1), move.to);
+  spdlog::log(sharing_ == Sharing::kRandom ? spdlog::level::debug : spdlog::level::info,
+              "moving {} of {} shards from thread network-{} ({:.0f} % busy, {} us a turn) to network-{}",
+              move.shards, loads[move.from].shards, move.from, 100 * loads[move.from].busy,
+              loads[move.from].turn / std::chrono::microseconds(1), move.to);
   ++moving_;
   moves.add();
   threads[move.from]->give(move.shards, *threads[move.to]);
