@@ -22,9 +22,9 @@ def await_end(pid):
 def context_switches(pid):
     """Of all threads that are there now, wanted and unwanted."""
     total = 0
-    for status in pathlib.Path(f"/proc/{pid}/task").glob("*/status"):
+    for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended
-            total += sum(int(line.split()[1]) for line in status.read_text().splitlines() if "_ctxt_switches" in line)
+            total += sum(int(line.split()[1]) for line in (task / "status").read_text().splitlines() if "_ctxt_switches" in line)
     return total
 
 
