@@ -53,7 +53,7 @@ TEST(Interrupt, EachSignal_EndsOneWaitOfAWakeup) {
 
 TEST(Interrupt, RequestThatWaits_IsCancelled) {
   expect_in_a_process([] {
-    test::FakeBroker broker;
+    ops::test::FakeBroker broker;
     broker.start();
     std::raise(SIGINT);
     Cluster cluster({{broker.address()}, std::chrono::hours(1), false});
