@@ -20,7 +20,6 @@ ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(os.environ.get("BIN", ROOT / "build/release/bin")).resolve()
 VERSION = re.findall(r"project\(tributary VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[0]
 DOCKERFILE = ROOT / "docker/Dockerfile"
-CONFIGS = ("one-node", "dcos", "closed")  # those that it copies
 BASE = re.findall(r"^FROM (\S+)", DOCKERFILE.read_text(), re.MULTILINE)[0]
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 STORE = cache.CACHE / "buildah"
@@ -83,7 +82,8 @@ def build(name: str, dockerfile: Path, context: Mapping[str, Path], arguments: M
 
 def tributary() -> Image:
     """docker/Dockerfile with the programs in BIN."""
-    context = {path: ROOT / path for path in (".dockerignore", ".ci/install", *(f"config/{name}.yaml" for name in CONFIGS))}
+    copied = " ".join(re.findall(r"^COPY (?!--from|\. )(.+) \S+$", DOCKERFILE.read_text(), re.MULTILINE)).split()
+    context = {path: ROOT / path for path in (".dockerignore", *copied)}
     context |= {f"build/release/bin/{program}": BIN / program for program in ("tributary", "tributaryd")}
     return build(f"localhost/tributary:{VERSION}", DOCKERFILE, context, {"PROGRAMS": "build/release/bin"})
 
