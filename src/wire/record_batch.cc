@@ -97,22 +97,37 @@ void put_headers(std::vector<uint8_t>& out, std::span<const Header> headers) {
   }
 }
 
+size_t size_of(std::optional<ByteView> value) {
+  return value ? varint_size(zigzag32(static_cast<int32_t>(value->size()))) + value->size() : 1;
+}
+
+size_t size_of(std::span<const Header> headers) {
+  size_t size = varint_size(zigzag32(static_cast<int32_t>(headers.size())));
+  for (const Header& header : headers) size += size_of(as_bytes(header.key)) + size_of(header.value);
+  return size;
+}
+
 }  // namespace
 
 void BatchBuilder::append(TimestampMs timestamp, std::optional<ByteView> key, std::optional<ByteView> value,
                           std::span<const Header> headers, std::optional<Offset> offset) {
-  std::vector<uint8_t> body;
-  body.reserve(3 * kMaxVarint32 + (key ? key->size() : 0) + (value ? value->size() : 0));
-  put_bytes(body, key);
-  put_bytes(body, value);
-  put_headers(body, headers);
-  append_body(timestamp, offset ? *offset - options_.base_offset : last_offset_delta_ + 1, body);
+  begin(timestamp, offset ? *offset - options_.base_offset : last_offset_delta_ + 1,
+        size_of(key) + size_of(value) + size_of(headers));
+  put_bytes(records_, key);
+  put_bytes(records_, value);
+  put_headers(records_, headers);
 }
 
-void BatchBuilder::append_body(TimestampMs timestamp, Offset delta, ByteView body) {
+void BatchBuilder::append(TimestampMs timestamp, const RecordView& record) {
+  const ByteView body = record.body();
+  begin(timestamp, last_offset_delta_ + 1, body.size());
+  records_.insert(records_.end(), body.begin(), body.end());
+}
+
+void BatchBuilder::begin(TimestampMs timestamp, Offset delta, size_t body_size) {
   TRIBUTARY_ASSERT(delta > last_offset_delta_ && delta <= INT32_MAX);
   if (count_ == 0) base_timestamp_ = timestamp;
-  write_record(records_, timestamp - base_timestamp_, static_cast<int32_t>(delta), body);
+  begin_record(records_, timestamp - base_timestamp_, static_cast<int32_t>(delta), body_size);
   ++count_;
   last_offset_delta_ = static_cast<int32_t>(delta);
   max_timestamp_ = std::max(max_timestamp_, timestamp);

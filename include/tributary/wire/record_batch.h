@@ -156,9 +156,7 @@ class BatchBuilder {
   void append(TimestampMs timestamp, std::optional<ByteView> key, std::optional<ByteView> value,
               std::span<const Header> headers = {}, std::optional<Offset> offset = std::nullopt);
   // Appends a copy of a record of another batch at the next offset.
-  void append(TimestampMs timestamp, const RecordView& record) {
-    append_body(timestamp, last_offset_delta_ + 1, record.body());
-  }
+  void append(TimestampMs timestamp, const RecordView& record);
   bool empty() const { return count_ == 0; }
   // Returns the size of the batch before compression.
   size_t size_so_far() const { return kBatchHeaderSize + records_.size(); }
@@ -166,7 +164,7 @@ class BatchBuilder {
   std::vector<uint8_t> build();
 
  private:
-  void append_body(TimestampMs timestamp, Offset delta, ByteView body);
+  void begin(TimestampMs timestamp, Offset delta, size_t body_size);
 
   BatchOptions options_;
   std::vector<uint8_t> records_;
