@@ -107,7 +107,7 @@ struct Broker::Impl {
         static_cast<size_t>(values.get_long("max.incremental.fetch.session.cache.slots")),
         context.request_memory.limit() / kBytesOfSessionPartition, kSessionEvictionMs, random.next());
     make_shards(context, shards);
-    context.refused_batches.resize(shards);
+    context.prepare_for_produces();
     context.traffic.resize(shards);
     context.group_lag = &group_lag;
   }

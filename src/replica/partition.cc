@@ -32,7 +32,8 @@ ErrorCode Partition::check_epoch(int32_t current_leader_epoch) const {
 
 tl::expected<void, storage::AppendError> Partition::append(MutableBytes batch, Acks acks, TimestampMs now,
                                                            std::shared_ptr<AppendObserver> observer,
-                                                           uint32_t slot, storage::AppendOrigin origin) {
+                                                           uint32_t slot, storage::AppendOrigin origin,
+                                                           std::optional<storage::Validation> validated) {
   TRIBUTARY_ASSERT(!abandoned_, "append to {}-{} after it was given up", name().topic, name().partition);
   if (!isr_) return tl::unexpected(storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}});
   // The next leader will only have what all in-sync replicas have.
@@ -41,7 +42,7 @@ tl::expected<void, storage::AppendError> Partition::append(MutableBytes batch, A
     const ErrorCode enough = isr_->check_before_append(log_->config().min_insync_replicas);
     if (enough != ErrorCode::kNone) return tl::unexpected(storage::AppendError{enough, {}, {}});
   }
-  auto info = log_->append(batch, leader_epoch_, origin, now);
+  auto info = log_->append(batch, leader_epoch_, origin, now, std::move(validated));
   if (!info) {
     if (!hides_log_start(info.error().code)) info.error().log_start_offset = log_->start_offset();
     return tl::unexpected(std::move(info.error()));

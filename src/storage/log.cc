@@ -111,8 +111,9 @@ Status Log::begin_epoch(LeaderEpoch epoch) {
 }
 
 tl::expected<AppendInfo, AppendError> Log::append(MutableBytes batch, LeaderEpoch epoch, AppendOrigin origin,
-                                                  TimestampMs now) {
-  return impl_->append(batch, epoch, origin, now);
+                                                  TimestampMs now, std::optional<Validation> validated) {
+  return impl_->append(validated ? std::move(*validated) : validate(batch, impl_->config, origin, now), epoch,
+                       origin, now);
 }
 Status Log::append_as_follower(ByteView batches, LeaderEpoch newest) {
   return impl_->append_as_follower(batches, newest);

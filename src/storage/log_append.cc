@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
 #include "log_impl.h"
-#include "log_validator.h"
 #include "producer_snapshot.h"
+#include "refuse_append.h"
 
 namespace tributary::storage {
 
@@ -16,19 +16,12 @@ std::optional<EndMarker> marker_of(const wire::BatchView& batch) {
 
 }  // namespace
 
-tl::expected<AppendInfo, AppendError> Log::Impl::append(MutableBytes batch, LeaderEpoch epoch,
+tl::expected<AppendInfo, AppendError> Log::Impl::append(Validation batch, LeaderEpoch epoch,
                                                         AppendOrigin origin, TimestampMs now) {
   if (const Status open = check_open(); !open)
     return refuse(ErrorCode::kKafkaStorageError, open.error().message);
-  const ValidationRules rules{config, origin, now};
-  const auto parsed = parse_appended(batch, rules);
-  if (!parsed) return tl::unexpected<AppendError>(parsed.error());
-  batch = batch.first(parsed->size());
-  std::vector<uint8_t> rebuilt;
-  if (auto verdict = validate_batch(batch, rules, rebuilt); !verdict) {
-    return tl::unexpected<AppendError>(std::move(verdict).error());
-  }
-  const MutableBytes bytes = rebuilt.empty() ? batch : MutableBytes(rebuilt);
+  if (!batch) return tl::unexpected<AppendError>(std::move(batch).error());
+  const MutableBytes bytes = batch->rebuilt.empty() ? batch->original : MutableBytes(batch->rebuilt);
   if (static_cast<int64_t>(bytes.size()) > config.segment_bytes) {
     return refuse(
         ErrorCode::kRecordListTooLarge,
@@ -37,7 +30,7 @@ tl::expected<AppendInfo, AppendError> Log::Impl::append(MutableBytes batch, Lead
   BatchHeader header = *BatchHeader::decode(bytes);
   std::optional<EndMarker> marker;
   if (header.has_producer()) {
-    marker = marker_of(*parsed);
+    marker = marker_of(*wire::BatchView::parse(bytes));
     if (origin == AppendOrigin::kClient) {
       if (auto known = producers.find_duplicate(header)) {
         known->log_start_offset = start_offset;
@@ -58,10 +51,9 @@ tl::expected<AppendInfo, AppendError> Log::Impl::append(MutableBytes batch, Lead
   header.leader_epoch = epoch;
   wire::stamp_base_offset(bytes, base);
   wire::stamp_leader_epoch(bytes, epoch);
-  if (!rebuilt.empty()) staged_copies.push_back(std::move(rebuilt));
+  if (!batch->rebuilt.empty()) staged_copies.push_back(std::move(batch->rebuilt));
   stage(bytes, header, marker, now);
-  const bool append_time = config.timestamp_type == wire::TimestampType::kLogAppendTime;
-  return AppendInfo{base, header.last_offset, append_time ? now : kNoTimestamp, start_offset, false};
+  return AppendInfo{base, header.last_offset, batch->log_append_time, start_offset, false};
 }
 
 void Log::Impl::stage(ByteView bytes, const BatchHeader& header, const std::optional<EndMarker>& marker,

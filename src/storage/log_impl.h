@@ -29,7 +29,7 @@ struct Log::Impl {
   explicit Impl(LogOptions options);
 
   // log_append.cc
-  tl::expected<AppendInfo, AppendError> append(MutableBytes batch, LeaderEpoch epoch, AppendOrigin origin,
+  tl::expected<AppendInfo, AppendError> append(Validation batch, LeaderEpoch epoch, AppendOrigin origin,
                                                TimestampMs now);
   Status append_as_follower(ByteView batches, LeaderEpoch newest);
   Offset next_offset() const { return staged.empty() ? end_offset : staged.back().header.last_offset + 1; }

@@ -1,8 +1,9 @@
-#include "log_validator.h"
-
+// Checks and adapts a batch that a leader appends, as Kafka's produce path does for magic 2: validation,
+// timestamps, recompression.
 #include <fmt/format.h>
 
 #include "batch_rebuild.h"
+#include "refuse_append.h"
 
 namespace tributary::storage {
 
@@ -11,6 +12,12 @@ namespace {
 using wire::BatchView;
 using wire::ErrorCode;
 using Verdict = tl::expected<void, AppendError>;
+
+struct ValidationRules {
+  const LogConfig& config;
+  AppendOrigin origin;
+  TimestampMs now;
+};
 
 Verdict check_client_header(const BatchView& batch) {
   const int64_t from_offsets = int64_t{batch.last_offset_delta()} + 1;
@@ -173,8 +180,7 @@ tl::expected<void, AppendError> check_rest(ByteView rest) {
   return refuse(ErrorCode::kCorruptMessage, "what follows the record batch is none");
 }
 
-}  // namespace
-
+// Returns the batch in `bytes`. It must be exactly one whole batch with an allowed size and a matching CRC.
 tl::expected<BatchView, AppendError> parse_appended(ByteView bytes, const ValidationRules& rules) {
   const auto batch = BatchView::parse(bytes);
   if (!batch) {
@@ -200,10 +206,8 @@ tl::expected<BatchView, AppendError> parse_appended(ByteView bytes, const Valida
   return *batch;
 }
 
-tl::expected<void, AppendError> validate_batch(MutableBytes bytes, const ValidationRules& rules,
-                                               std::vector<uint8_t>& rebuilt) {
-  const auto parsed = BatchView::parse(bytes);
-  const BatchView& batch = *parsed;
+Verdict check_and_adapt(const BatchView& batch, const ValidationRules& rules, ValidBatch& valid) {
+  std::vector<uint8_t>& rebuilt = valid.rebuilt;
   if (rules.origin == AppendOrigin::kClient) {
     if (auto verdict = check_client_header(batch); !verdict) return verdict;
   }
@@ -215,7 +219,7 @@ tl::expected<void, AppendError> validate_batch(MutableBytes bytes, const Validat
 
   const int target =
       rules.config.codec && !batch.is_control() ? static_cast<int>(*rules.config.codec) : batch.codec_id();
-  MutableBytes final_bytes = bytes;
+  MutableBytes final_bytes = valid.original;
   if (target != batch.codec_id() || !check.contiguous()) {
     const RebuildPlan plan{static_cast<wire::Codec>(target), rules.config.compression_level,
                            check.contiguous()};
@@ -232,6 +236,19 @@ tl::expected<void, AppendError> validate_batch(MutableBytes bytes, const Validat
   }
   stamp_timestamps(final_bytes, rules.config.timestamp_type, check.max_timestamp(), rules.now);
   return {};
+}
+
+}  // namespace
+
+Validation validate(MutableBytes batch, const LogConfig& config, AppendOrigin origin, TimestampMs now) {
+  const ValidationRules rules{config, origin, now};
+  const auto parsed = parse_appended(batch, rules);
+  if (!parsed) return tl::unexpected<AppendError>(parsed.error());
+  const bool has_append_time = config.timestamp_type == wire::TimestampType::kLogAppendTime;
+  ValidBatch valid{batch.first(parsed->size()), {}, has_append_time ? now : kNoTimestamp};
+  if (auto verdict = check_and_adapt(*parsed, rules, valid); !verdict)
+    return tl::unexpected<AppendError>(std::move(verdict).error());
+  return valid;
 }
 
 }  // namespace tributary::storage

@@ -121,10 +121,12 @@ class Partition {
   bool high_watermark_below_epoch_start() const { return isr_ && high_watermark_ < isr_->epoch_start(); }
 
   // Stages one batch. An error returns at once, and the observer is not called; otherwise it is called
-  // exactly once, by flush() or later. `batch` must stay alive until flush().
+  // exactly once, by flush() or later. `batch` must stay alive until flush(). For `validated`, see
+  // Log::append.
   tl::expected<void, storage::AppendError> append(
       MutableBytes batch, Acks acks, TimestampMs now, std::shared_ptr<AppendObserver> observer, uint32_t slot,
-      storage::AppendOrigin origin = storage::AppendOrigin::kClient);
+      storage::AppendOrigin origin = storage::AppendOrigin::kClient,
+      std::optional<storage::Validation> validated = {});
   // Appends whole batches from another cluster's log and writes them with everything staged. Only the leader
   // epoch is stamped into them; offsets may leave gaps. Errors, none of which leaves anything in the log:
   // kBusy if this replica does not lead, kOutOfRange if the batches begin below the log end, kCorruption if

@@ -79,6 +79,17 @@ enum class AppendOrigin {
   kCoordinator,  // the broker's own records and markers; control batches are allowed
 };
 
+// A batch that has passed the checks which need nothing but the topic's settings.
+struct ValidBatch {
+  MutableBytes original;
+  std::vector<uint8_t> rebuilt;  // replaces it unless empty: the topic has another codec, or offsets had gaps
+  TimestampMs log_append_time = kNoTimestamp;
+};
+using Validation = tl::expected<ValidBatch, AppendError>;
+
+// Checks a batch as Kafka's produce path does, and corrects its timestamps in place. Any thread may call it.
+Validation validate(MutableBytes batch, const LogConfig& config, AppendOrigin origin, TimestampMs now);
+
 // How far a read can see.
 enum class Isolation {
   kLogEnd,         // followers
@@ -288,8 +299,9 @@ class Log {
 
   // Appends exactly one batch as the leader. `batch` must stay alive and unmoved until write_staged(). If the
   // topic's config asks for another codec, or the batch must be rebuilt, the log stages its own copy instead.
+  // `validated` is what validate() has returned for it, if the caller has done that step.
   tl::expected<AppendInfo, AppendError> append(MutableBytes batch, LeaderEpoch epoch, AppendOrigin origin,
-                                               TimestampMs now);
+                                               TimestampMs now, std::optional<Validation> validated = {});
   // Appends whole batches as they are, with their offsets and epochs. Followers use it, and so do copies of
   // logs. Size limits do not apply (KAFKA-9617). It stops before a damaged batch, and returns an error only
   // if that is the first one. It also stops before the first batch with an epoch above `newest`: that batch

@@ -18,6 +18,15 @@ namespace tributary::broker {
 BrokerContext::BrokerContext(const ContextOptions& options)
     : ArchiveContext(options), auto_create_topics(options.values.get_bool("auto.create.topics.enable")) {}
 
+void BrokerContext::prepare_for_produces() {
+  validation_pool.emplace(shards.size());
+  produce_states.reserve(shards.size());
+  for (const auto& shard : shards) {
+    const auto post = [&there = *shard](net::Work work) { there.post(std::move(work)); };
+    produce_states.push_back({{}, {}, ValidationQueue(*validation_pool, post)});
+  }
+}
+
 // Unfinished work may hold connections, partitions and requests of any shard. So all of it is destroyed
 // before the first shard is.
 BrokerContext::~BrokerContext() {
@@ -29,6 +38,8 @@ BrokerContext::~BrokerContext() {
   member.reset();
   metadata_source.reset();
   if (archive_cache) archive_cache->drop_handlers();
+  if (validation_pool) validation_pool->drop_handlers();
+  produce_states.clear();
   read_pool.drop_handlers();
   disk_pool.drop_handlers();
   name_pool.drop_handlers();

@@ -96,20 +96,26 @@ std::optional<storage::AppendError> refuse_append(Shard& owner, const replica::P
 // Stages the batch on the shard that owns the partition.
 RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition, MutableBytes batch,
                                     int16_t acks, bool may_write_internal,
-                                    std::shared_ptr<replica::AppendObserver> observer, uint32_t slot) {
+                                    std::shared_ptr<replica::AppendObserver> observer, uint32_t slot,
+                                    std::optional<storage::Validation> validated = {}) {
   if (auto fault = refuse_append(owner, partition, may_write_internal)) return fault;
   Intake intake(partition);
-  auto accepted = partition.append(batch, replica::Acks{acks}, owner.context().clock.wall_ms(),
-                                   std::move(observer), slot);
+  auto accepted =
+      partition.append(batch, replica::Acks{acks}, owner.context().clock.wall_ms(), std::move(observer), slot,
+                       storage::AppendOrigin::kClient, std::move(validated));
   if (!accepted) return std::move(accepted.error());
   intake.add_to(traffic_of(owner));
   owner.schedule_write(partition);
   return std::nullopt;
 }
 
-// A batch can be refused on the connection's shard and on the partition's. Each sees them in order.
-RefusedBatches& refused_on(Shard& shard) {
-  return shard.context<BrokerContext>().refused_batches[shard.index()];
+ProduceState& produce_state(Shard& shard) {
+  return shard.context<BrokerContext>().produce_states[shard.index()];
+}
+
+bool needs_validation_pool(Shard& owner, const replica::Partition& partition, ByteView batch) {
+  return produce_state(owner).validations.has({partition.topic_id(), partition.name().partition}) ||
+         (partition.is_leader() && ValidationQueue::is_costly(batch, partition.log().config()));
 }
 
 // A broker that is cut off from the controllers may not be the leader any more. Its successor has a record
@@ -180,8 +186,9 @@ class ProduceOperation final : public replica::AppendObserver,
   net::TimerQueue::Handle timeout_;
 };
 
-// A batch for another shard, or one that may have to wait for its transaction's coordinator. Holds the batch
-// until it is written, and carries the outcome home. Runs on the partition's shard.
+// A batch for another shard, or one that may have to wait for its validation or for its transaction's
+// coordinator. Holds the batch until it is written, and carries the outcome home. Runs on the partition's
+// shard.
 class LaterAppend final : public replica::AppendObserver, public std::enable_shared_from_this<LaterAppend> {
  public:
   struct Order {
@@ -192,50 +199,72 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
     uint32_t slot;
     int16_t acks;
     bool may_write_internal;
+    int16_t version;
+    std::string transactional_id;  // of a transactional batch
   };
-  LaterAppend(Request& request, Shard& owner, std::shared_ptr<ProduceOperation> operation, const Order& order)
+  LaterAppend(Request& request, Shard& owner, std::shared_ptr<ProduceOperation> operation, Order order)
       : home_(request.shard()),
         owner_(owner),
         operation_(std::move(operation)),
-        order_(order),
-        frame_(request.hold(order.batch)) {}
+        order_(std::move(order)),
+        frame_(request.hold(order_.batch)) {}
 
+  // The validation comes first: a transaction must not end between its verification and the append.
+  void begin() {
+    ValidationQueue& queue = produce_state(owner_).validations;
+    const ValidationQueue::Key key{order_.topic, order_.index};
+    const replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
+    if (partition == nullptr ? !queue.has(key) : !needs_validation_pool(owner_, *partition, order_.batch))
+      return verify_and_stage();
+    auto go_on = [self = shared_from_this()](storage::Validation result) {
+      self->validated_ = std::move(result);
+      self->verify_and_stage();
+    };
+    if (partition == nullptr)
+      return queue.add_refused(key, {owner_.why_absent(order_.topic, order_.index), {}, {}},
+                               std::move(go_on));
+    queue.add(key, order_.batch, partition->log().config(), owner_.context().clock.wall_ms(),
+              std::move(go_on));
+  }
+
+ private:
   void stage(const RefusedBatches::Refusal& verdict = {}) {
-    auto refusal = refused_on(owner_).keep_order(order_.range, [&]() -> RefusedBatches::Refusal {
-      if (verdict) return verdict;
-      replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
-      if (partition == nullptr)
-        return storage::AppendError{owner_.why_absent(order_.topic, order_.index), {}, {}};
-      return stage_batch(owner_, *partition, order_.batch, order_.acks, order_.may_write_internal,
-                         shared_from_this(), order_.slot);
-    });
+    auto refusal =
+        produce_state(owner_).refused_at_partition.keep_order(order_.range, [&]() -> RefusedBatches::Refusal {
+          if (verdict) return verdict;
+          replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
+          if (partition == nullptr)
+            return storage::AppendError{owner_.why_absent(order_.topic, order_.index), {}, {}};
+          return stage_batch(owner_, *partition, order_.batch, order_.acks, order_.may_write_internal,
+                             shared_from_this(), order_.slot, std::move(validated_));
+        });
     if (!refusal) return owner_.schedule([self = shared_from_this()] { self->frame_ = {}; });
     owner_.submit(home_.index(), [operation = operation_, slot = order_.slot,
                                   error = std::move(*refusal)](Shard&) { operation->refuse(slot, error); });
   }
 
-  void verify_and_stage(std::string transactional_id, int16_t version) {
+  void verify_and_stage() {
+    if (!order_.range || !order_.range->is_transactional) return stage();
     const replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
     if (partition == nullptr || refuse_topic(*partition, order_.may_write_internal))
       return stage();  // it refuses
     const SequenceRange& range = *order_.range;
-    txn::Append append{std::move(transactional_id),
+    txn::Append append{order_.transactional_id,
                        {ProducerId{range.stream.producer}, range.stream.epoch},
                        {partition->name().topic, order_.index},
-                       version >= kProduceAddsSince,
+                       order_.version >= kProduceAddsSince,
                        range.first};
-    owner_.transactions().admit(std::move(append), [self = shared_from_this(), version](ErrorCode error) {
+    owner_.transactions().admit(std::move(append), [self = shared_from_this()](ErrorCode error) {
       if (error == ErrorCode::kNone) return self->stage();
       self->stage(storage::AppendError{
           verification_error_for_client(error, ErrorCode::kNotEnoughReplicas,
-                                        version >= kProduceAbortableSince),
+                                        self->order_.version >= kProduceAbortableSince),
           fmt::format("Cannot verify that the partition is in the producer's transaction: {}",
                       wire::error_name(error)),
           {}});
     });
   }
 
- private:
   void on_append_done(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) override {
     owner_.submit(home_.index(), [operation = operation_, slot, error, info](Shard&) {
       operation->on_append_done(slot, error, info);
@@ -247,6 +276,7 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
   const std::shared_ptr<ProduceOperation> operation_;
   const Order order_;
   Request::HeldFrame frame_;
+  std::optional<storage::Validation> validated_;
 };
 
 void ProduceOperation::lay_out(const wire::ProduceRequest& message) {
@@ -290,7 +320,8 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
       by_id ? shard.locate(topic.topic_id, data.index) : shard.locate(topic.name, data.index);
   const size_t topic_hash = by_id ? UuidHash{}(topic.topic_id) : std::hash<std::string_view>{}(topic.name);
   const auto range = data.records ? SequenceRange::of(topic_hash, data.index, *data.records) : std::nullopt;
-  const auto refusal = refused_on(shard).keep_order(range, [&]() -> RefusedBatches::Refusal {
+  ProduceState& state = produce_state(shard);
+  const auto refusal = state.refused_at_connection.keep_order(range, [&]() -> RefusedBatches::Refusal {
     if (place.error != ErrorCode::kNone) return storage::AppendError{place.error, {}, {}};
     if (auto fault = fault_of(data.records, request_->version())) return fault;
     if (request_->connection().leader_notice && acks_ != 0 && !range &&
@@ -303,11 +334,15 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
     if (is_transactional && !transactional_id_)
       return storage::AppendError{
           ErrorCode::kTransactionalIdAuthorizationFailed, "The request has no transactional id", {}};
-    if (place.partition != nullptr && !is_transactional)
+    if (place.partition == nullptr || is_transactional ||
+        needs_validation_pool(shard, *place.partition, batch)) {
+      append_later(place, data.index, batch, range, slot);
+      return std::nullopt;
+    }
+    return state.refused_at_partition.keep_order(range, [&] {
       return stage_batch(shard, *place.partition, batch, acks_, may_write_internal(), shared_from_this(),
                          slot);
-    append_later(place, data.index, batch, range, slot);
-    return std::nullopt;
+    });
   });
   if (refusal) refuse(slot, *refusal);
 }
@@ -315,15 +350,12 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
 void ProduceOperation::append_later(const PartitionLocation& place, int32_t index, MutableBytes batch,
                                     std::optional<SequenceRange> range, uint32_t slot) {
   Shard& home = request_->shard();
-  auto append = std::make_shared<LaterAppend>(
-      *request_, *home.context().shards[place.shard], shared_from_this(),
-      LaterAppend::Order{place.topic_id, index, batch, range, slot, acks_, may_write_internal()});
-  if (!range || !range->is_transactional)
-    return home.submit(place.shard, [append = std::move(append)](Shard&) { append->stage(); });
-  home.submit(place.shard, [append = std::move(append), id = std::string(*transactional_id_),
-                            version = request_->version()](Shard&) mutable {
-    append->verify_and_stage(std::move(id), version);
-  });
+  LaterAppend::Order order{place.topic_id,      index, batch, range, slot, acks_, may_write_internal(),
+                           request_->version(), {}};
+  if (range && range->is_transactional) order.transactional_id = *transactional_id_;
+  auto append = std::make_shared<LaterAppend>(*request_, *home.context().shards[place.shard],
+                                              shared_from_this(), std::move(order));
+  home.submit(place.shard, [append = std::move(append)](Shard&) { append->begin(); });
 }
 
 void ProduceOperation::on_append_done(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) {

@@ -1,0 +1,46 @@
+// Validates the batches that would hold a shard for long, because they have to be decompressed or compressed.
+// A pool works on them side by side, and each partition gets its batches back in their order. Runs on the
+// partitions' shard.
+#pragma once
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+
+#include "tributary/net/executors.h"
+#include "tributary/storage/log.h"
+
+namespace tributary::broker {
+
+class ValidationQueue {
+ public:
+  using Key = std::pair<Uuid, int32_t>;  // a topic and a partition
+  using Done = std::function<void(storage::Validation)>;
+  using PostToShard = std::function<void(net::Work)>;
+
+  ValidationQueue(net::WorkerPool& pool, PostToShard post) : pool_(pool), post_(std::move(post)) {}
+
+  // True if the validation takes much longer than the way to the pool and back.
+  static bool is_costly(ByteView batch, const storage::LogConfig& config);
+  // While a partition has batches here, all its further ones must come here as well.
+  bool has(const Key& key) const { return waiting_.contains(key); }
+
+  // `done` runs on the shard, and keeps `batch` alive.
+  void add(const Key& key, MutableBytes batch, const storage::LogConfig& config, TimestampMs now, Done done);
+  // For a batch that is refused unread, behind others of its partition.
+  void add_refused(const Key& key, storage::AppendError error, Done done);
+
+ private:
+  struct Entry {
+    Done done;
+    std::optional<storage::Validation> result;
+  };
+
+  void hand_back(const Key& key);
+
+  net::WorkerPool& pool_;
+  const PostToShard post_;
+  std::map<Key, std::deque<Entry>> waiting_;  // the memory budget of requests bounds it
+};
+
+}  // namespace tributary::broker
