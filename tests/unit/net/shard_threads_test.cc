@@ -81,6 +81,17 @@ TEST_F(ShardThreadsTest, WithoutLoad_OneThreadRunsAll) {
   EXPECT_EQ(threads_->active(), 1u);
 }
 
+TEST_F(ShardThreadsTest, LongTurns_BringASecondThreadUntilTheyEnd) {
+  start(Sharing::kAdaptive);
+  const auto long_turn = [] { std::this_thread::sleep_for(std::chrono::milliseconds(20)); };
+  while (threads_->active() == 1) loops_[0].ask(long_turn);
+  while (threads_->active() > 1) {
+    for (EchoLoop& one : loops_) ASSERT_TRUE(one.echoes());
+    long_turn();
+  }
+  for (EchoLoop& one : loops_) EXPECT_EQ(one.thread(), loops_[0].thread());
+}
+
 TEST_F(ShardThreadsTest, WithoutSharing_EachHasItsThread) {
   start(Sharing::kNever);
   EXPECT_NE(loops_[0].thread(), loops_[1].thread());
