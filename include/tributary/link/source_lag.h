@@ -13,6 +13,8 @@ class SourceLag {
  public:
   // The source has reported its end. `next` is where the copy continues. `now_ms` is from a monotonic clock.
   void note(Offset source_end, Offset next, int64_t now_ms);
+  // The copy has moved on between two answers of the source, and no further answer may come.
+  void note_progress(Offset next);
   // The source has refused a fetch. Until the next note(), any record since then may be missing.
   void note_refusal(int64_t now_ms) { refused_ms_ = std::min(refused_ms_, now_ms); }
   int64_t milliseconds(int64_t now_ms) const {

@@ -210,7 +210,9 @@ void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& a
 }
 
 void SourceFetch::go_on(const Key& key, Partition& partition, const FetchAction& action) {
-  if (copies_.at(key).gathering != nullptr) copies_.at(key).gathering->flush_soon();
+  Copy& copy = copies_.at(key);
+  copy.lag.note_progress(copy.target->next());
+  if (copy.gathering != nullptr) copy.gathering->flush_soon();
   if (action.kind == Kind::kFetch || action.kind == Kind::kDone) return finish(key, {});
   if (action.kind == Kind::kBackOff) return finish(key, fail(Errc::kBusy, action.why));
   act(key, partition, action);

@@ -557,6 +557,7 @@ TEST_P(LinksTest, DeadLettersThatCouldNotBeWritten_StallTheirSourceNoLonger) {
   set("message.max.bytes", std::nullopt);
   ASSERT_TRUE(eventually([&] { return here(0, "dead") == std::vector<int64_t>{0}; }));
   EXPECT_TRUE(eventually([&] { return told().first == "gathering"; })) << told().second;
+  EXPECT_TRUE(eventually([&] { return here_.metric("tributary_link_lag_seconds") == 0; }));
 }
 
 TEST_P(LinksTest, DeletedWhileAFileDefinesIt_ComesBackWithAnotherDefinition) {
