@@ -37,6 +37,12 @@ bool is_internal_topic(std::string_view name) {
   return name == "__consumer_offsets" || name == kTransactionStateTopic || name == "__share_group_state";
 }
 
+std::optional<std::string> target_name_fault(std::string_view name) {
+  if (is_internal_topic(name))
+    return fmt::format("{} is an internal topic; only the brokers write to it", name);
+  return topic_name_fault(name);
+}
+
 bool has_collision_characters(std::string_view name) {
   return name.find_first_of("._") != std::string_view::npos;
 }

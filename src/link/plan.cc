@@ -150,7 +150,7 @@ class Planner {
       plan_.returns.emplace(chosen.into, way_back(chosen, there, *topic));
     std::string refused = record != nullptr ? fault_of(*record, chosen, there, topic != nullptr)
                           : topic           ? "a topic of this name exists here and is not a mirror"
-                                            : control::topic_name_fault(chosen.into).value_or("");
+                                            : control::target_name_fault(chosen.into).value_or("");
     if (!refused.empty()) {
       plan_.refused.emplace(chosen.into, std::move(refused));
       return;
@@ -284,8 +284,10 @@ class Planner {
       plan_.refused.emplace(chosen.into, "a topic cannot be copied into itself");
       return;
     }
+    if (refuses_name(chosen.into)) return;
     const control::TopicPtr topic = here_.image.find_topic(chosen.into);
-    if (!flow.dead_letter.empty() && !here_.image.find_topic(flow.dead_letter))
+    if (!flow.dead_letter.empty() && !refuses_name(flow.dead_letter) &&
+        !here_.image.find_topic(flow.dead_letter))
       want_topic(flow.dead_letter, 1);
     if (!topic) return want_topic(chosen.into, there.partitions.size());
     refuse_leaderless(*topic);
@@ -301,12 +303,14 @@ class Planner {
     }
   }
 
+  bool refuses_name(const std::string& name) {
+    const auto fault = control::target_name_fault(name);
+    if (fault) plan_.refused.emplace(name, *fault);
+    return fault.has_value();
+  }
+
   // The new topic gets as many partitions as the largest of the topics that are copied into it.
   void want_topic(const std::string& name, size_t partitions) {
-    if (auto fault = control::topic_name_fault(name)) {
-      plan_.refused.emplace(name, std::move(*fault));
-      return;
-    }
     const auto wanted = std::ranges::find(plan_.topics, name, &Plan::NewTopic::name);
     const auto count = static_cast<int32_t>(partitions);
     if (wanted == plan_.topics.end()) {

@@ -6,6 +6,7 @@
 #include "filter_count.h"
 #include "peer_json.h"
 #include "tributary/base/time_text.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/link_verbs.h"
@@ -135,6 +136,13 @@ void comment_on_parts(Session& session, const ReplayOptions& options, const std:
     for (const Gap& gap : part.gaps) report_gap(session.report, {options.topic, part.partition}, gap);
   if (!options.filter.empty() && !is_counted)
     session.report.note("these offsets are counted before the filter; fewer records may be copied");
+}
+
+Status note_new_target(Session& session, const std::string& into) {
+  TRIBUTARY_ASSIGN(const Metadata found, session.cluster().metadata(std::vector{into}));
+  if (std::ranges::count(found.topics, wire::ErrorCode::kUnknownTopicOrPartition, &TopicInfo::error) > 0)
+    session.report.note(fmt::format("there is no topic {} yet; the replay creates it", into));
+  return {};
 }
 
 std::string name_for(const Session& session, const ReplayOptions& options) {
@@ -327,6 +335,8 @@ Json to_json(const ReplayPlan& plan) {
 
 Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& options) {
   if (options.topic == options.into) return fail(Errc::kInvalidArgument, "--into must be another topic");
+  if (const auto fault = control::target_name_fault(options.into))
+    return fail(Errc::kInvalidArgument, "--into: " + *fault);
   TRIBUTARY_ASSIGN(ReplaySpan span, span_of(session, options));
   TRIBUTARY_ASSIGN(const Metadata metadata, find_topics(session, {options.topic}, false));
   Metadata chosen = metadata;
@@ -338,6 +348,7 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
     TRIBUTARY_ASSIGN(parts, add_archived(session, chosen, span, parts));
   }
   if (session.report.failed()) return std::nullopt;
+  TRIBUTARY_TRY(note_new_target(session, options.into));
   const std::string name = name_for(session, options);
   if (!options.dry_run) {
     TRIBUTARY_ASSIGN(const bool begun,

@@ -8,6 +8,7 @@
 #include "restores.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/topics.h"
 #include "tributary/ops/wait_notes.h"
@@ -254,6 +255,8 @@ Result<std::vector<RestoredTopic>> restore(Session& session, const RestoreOption
     return fail(Errc::kInvalidArgument, "name topics, or give --all");
   if (!options.into.empty() && options.topics.size() != 1)
     return fail(Errc::kInvalidArgument, "--into needs exactly one topic");
+  if (const auto fault = control::target_name_fault(options.into); fault && !options.into.empty())
+    return fail(Errc::kInvalidArgument, "--into: " + *fault);
   if (std::set(options.topics.begin(), options.topics.end()).size() < options.topics.size())
     return fail(Errc::kInvalidArgument, "name each topic only once");
   return reading_peer_json([&] { return restore_topics(session, options); });

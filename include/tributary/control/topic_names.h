@@ -11,5 +11,7 @@ std::optional<std::string> topic_name_fault(std::string_view name);
 // Returns true for the topics that brokers use themselves. Clients may read them but not write to them, and
 // they are never auto-created.
 bool is_internal_topic(std::string_view name);
+// Returns why records cannot be copied into a topic of this name, or null if they can.
+std::optional<std::string> target_name_fault(std::string_view name);
 
 }  // namespace tributary::control

@@ -41,7 +41,7 @@ export function ReplayDialog({ topic, selection, origin }: ReplayProps) {
       title={isLetters ? "Send dead letters back" : `Replay from ${topic}`}
       verb={isLetters ? "Send back" : "Replay"}
       allowsFailures
-      about={`The brokers copy each chosen record once. The originals stay in ${topic}.`}
+      about={`The brokers copy each chosen record once. The originals stay in ${topic}, so doing this again copies them again.`}
       call={
         into
           ? { method: "POST", path: "v1/replay", body: { topic, into, ...selection, keep_timestamps: keepsTimes } }

@@ -35,7 +35,9 @@ export const seconds = orUnknown((value: number) => (value === 0 ? "0 s" : milli
 
 export const plural = (count: Int, noun: string) => `${integer(count)} ${noun}${count === 1 ? "" : "s"}`;
 
-export const capital = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+/** A first word such as `retention.ms` or `producer_byte_rate` is a name, and keeps its case. */
+export const capital = (text: string) =>
+  /^\w+[._]\w/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 
 /** UNDER-MIN-ISR and prior_offset become "Under min isr" and "Prior offset". */
 export const words = (name: string) => capital(name.toLowerCase().replace(/[_-]/g, " "));

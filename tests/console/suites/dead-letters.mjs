@@ -36,6 +36,7 @@ export const tests = {
     const page = await open(cluster.url("dead-letters/dead.letters"));
     await press(page, `Send back: ${QUOTED}`);
     assert.equal(await field(dialog(page), "Into the topic").inputValue(), "orders");
+    await shows(dialog(page), "doing this again copies them again");
     await checkChange(page, cluster, {
       verb: "Send back",
       look: () => cluster.values("orders"),
@@ -45,6 +46,15 @@ export const tests = {
         await cluster.deleteRecords("orders");
       },
     });
+  },
+
+  async "refuses an internal topic as the target"({ cluster, open, allowStatus }) {
+    allowStatus(400, /v1\/replay/);
+    const page = await open(cluster.url("dead-letters/dead.letters"));
+    await press(page, `Send back: ${QUOTED}`);
+    await field(dialog(page), "Into the topic").fill("__consumer_offsets");
+    await press(dialog(page), "Preview");
+    await shows(dialog(page), "only the brokers write to it");
   },
 
   async "sends all of one origin back"({ cluster, open }) {

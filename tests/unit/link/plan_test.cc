@@ -316,6 +316,24 @@ TEST_F(PlanTest, ThisCluster_IsASourceOnlyForWhatEnds) {
   EXPECT_THAT(step.refused, ElementsAre(Pair("all", "a topic cannot be copied into itself")));
 }
 
+TEST_F(PlanTest, InternalTopic_IsNeitherCreatedNorWritten) {
+  definition_ =
+      R"({"bootstrap": "a:9092", "flows": [{"topics": "t", "mode": "gather", "into": "__consumer_offsets"}]})";
+  EXPECT_THAT(plan().topics, IsEmpty());
+  make_here("__consumer_offsets", {1});
+  EXPECT_THAT(plan().feeds, IsEmpty());
+  EXPECT_THAT(plan().refused, ElementsAre(Pair("__consumer_offsets", testing::HasSubstr("internal topic"))));
+
+  definition_ =
+      R"({"bootstrap": "a:9092", "flows": [{"topics": "t", "mode": "gather", "into": "all", "filter": "key exists",
+                    "unparsable": "dead-letter", "dead_letter": "__transaction_state"}]})";
+  EXPECT_THAT(plan().topics, ElementsAre(testing::Field(&Plan::NewTopic::name, "all")));
+
+  source_.topics["transaction_state"] = topic(2, 1);
+  definition_ = R"({"bootstrap": "a:9092", "flows": [{"topics": "transaction_state", "into": "__{topic}"}]})";
+  EXPECT_THAT(plan().refused, ElementsAre(Pair("__transaction_state", testing::HasSubstr("internal topic"))));
+}
+
 TEST_F(PlanTest, WhatCameFromHere_DoesNotComeBackUnderAnotherName) {
   definition_ =
       R"({"bootstrap": "a:1", "flows": [{"name": "all", "topics": ".*", "into": "{link}.{topic}"}]})";
