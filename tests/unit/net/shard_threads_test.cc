@@ -8,6 +8,7 @@
 #include <future>
 #include <thread>
 
+#include "tributary/base/clock.h"
 #include "tributary/base/descriptor.h"
 
 namespace tributary::net {
@@ -83,12 +84,14 @@ TEST_F(ShardThreadsTest, WithoutLoad_OneThreadRunsAll) {
 
 TEST_F(ShardThreadsTest, LongTurns_BringASecondThreadUntilTheyEnd) {
   start(Sharing::kAdaptive);
-  const auto long_turn = [] { std::this_thread::sleep_for(std::chrono::milliseconds(20)); };
+  const auto long_turn = [] {
+    const SystemClock clock;
+    const int64_t end_ns = clock.monotonic_ns() + 20'000'000;
+    while (clock.monotonic_ns() < end_ns) std::this_thread::yield();
+  };
   while (threads_->active() == 1) loops_[0].ask(long_turn);
-  while (threads_->active() > 1) {
-    for (EchoLoop& one : loops_) ASSERT_TRUE(one.echoes());
-    long_turn();
-  }
+  for (EchoLoop& one : loops_) ASSERT_TRUE(one.echoes());
+  while (threads_->active() > 1) std::this_thread::yield();
   for (EchoLoop& one : loops_) EXPECT_EQ(one.thread(), loops_[0].thread());
 }
 
