@@ -59,6 +59,12 @@ Status finish_leader_moves(Session& session, const Metadata& metadata, const Bro
     note_planned_leaders(session.report, metadata, options.broker, drains, leaders);
   } else {
     TRIBUTARY_TRY(elect_preferred_leaders(session, leaders.moves));
+    if (session.report.failed()) {
+      const std::string_view verb = drains ? "drain" : "undrain";
+      session.report.note(fmt::format(
+          "broker {0} is {1}ed, but these partitions have kept their leaders; to move them, {1} it again",
+          options.broker, verb));
+    }
   }
   if (!drains) return {};
   if (leaders.alone > 0) {
