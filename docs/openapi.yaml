@@ -1674,7 +1674,7 @@ components:
     LinkPartition:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
-      required: [flow, source_topic, source_partition, broker, state, reason, position, lag, lag_seconds, kept, dropped, lost_offsets]
+      required: [flow, source_topic, source_partition, broker, state, reason, is_promoting, position, lag, lag_seconds, kept, dropped, lost_offsets]
       properties:
         flow: {type: string}
         source_topic: {type: string}
@@ -1682,6 +1682,7 @@ components:
         broker: {type: integer}
         state: {type: string}
         reason: {type: string}
+        is_promoting: {type: boolean}
         position: {type: [integer, 'null']}
         lag: {type: [integer, 'null']}
         lag_seconds: {type: [number, 'null']}

@@ -12,6 +12,7 @@ Json to_json(const LinkPartition& partition) {
           {"broker", partition.broker},
           {"state", partition.state},
           {"reason", partition.reason},
+          {"is_promoting", partition.is_promoting},
           {"position", or_null(partition.position)},
           {"lag", or_null(partition.lag)},
           {"lag_seconds", or_null(partition.lag_seconds)},

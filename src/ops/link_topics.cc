@@ -61,12 +61,17 @@ Result<std::vector<Mirror>> read_mirrors(Session& session, const LinkTopicsOptio
 Status resume_topics(Session& session, const LinkTopicsOptions& options) {
   TRIBUTARY_ASSIGN(auto mirrors, read_mirrors(session, options));
   std::vector<ConfigChange> changes;
+  std::vector<std::string> topics;
   for (Mirror& mirror : mirrors) {
     if (mirror.state() != "paused") continue;
+    topics.push_back(mirror.topic);
     mirror.record["state"] = "mirror";
     changes.push_back({ConfigOperation::kSet, mirror.key, json_text(mirror.record)});
   }
-  if (!changes.empty()) TRIBUTARY_TRY(change_records(session, options.name, changes, options.dry_run));
+  if (changes.empty()) return {};
+  TRIBUTARY_TRY(change_records(session, options.name, changes, options.dry_run));
+  session.report.footnote(fmt::format("these topics were paused by themselves, and {} on, too: {}",
+                                      options.dry_run ? "would go" : "go", fmt::join(topics, " ")));
   return {};
 }
 

@@ -36,6 +36,7 @@ LinkPartition read_partition(int32_t broker, const Json& from) {
   partition.source_partition = from.value("source_partition", 0);
   partition.state = from.value("state", "");
   partition.reason = from.value("reason", "");
+  partition.is_promoting = from.value("is_promoting", false);
   partition.position = number<int64_t>(from, "position");
   partition.lag = number<int64_t>(from, "lag");
   partition.kept = number<int64_t>(from, "kept");

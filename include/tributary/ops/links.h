@@ -14,6 +14,7 @@ struct LinkPartition {
   std::string flow, topic, source_topic;
   int32_t partition = 0, source_partition = 0;
   std::string state, reason;
+  bool is_promoting = false;
   std::optional<int64_t> position, lag;  // of the source; missing while unknown
   std::optional<int64_t> kept, dropped;  // count records since this broker leads the partition
   std::optional<double> lag_seconds;

@@ -88,6 +88,7 @@ void LinksReport::conclude() {
     if (copy.state == kStalled || copy.state == "failed")
       gaps[copy.link].stopped.emplace(copy.topic, copy.reason);
     if (copy.state == kPaused) gaps[copy.link].paused.insert(copy.topic);
+    if (copy.is_promoting && !copy.reason.empty()) copy.reason.insert(0, "the promotion waits: ");
   }
   for (LinkReport& link : links) {
     if (link.state != "running") continue;
@@ -114,6 +115,7 @@ json to_json(const CopyReport& copy) {
       {"source_topic", copy.source_topic},
       {"source_partition", copy.source_partition},
       {"state", copy.state},
+      {"is_promoting", copy.is_promoting},
       {"reason", copy.reason.empty() ? copy.last_gap : copy.reason},
       {"position", known(copy.position)},
       {"source_end", known(copy.source_end)},

@@ -29,6 +29,7 @@ struct CopyReport {
   std::string topic, source_topic;
   int32_t partition = 0, source_partition = 0;
   std::string state, reason;
+  bool is_promoting = false;              // also while the copy is stalled or stopped
   std::string last_gap;                   // as in link::SourceTarget
   Offset position = -1, source_end = -1;  // at the source; -1: unknown
   int64_t lag_ms = 0;

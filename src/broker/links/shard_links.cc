@@ -223,6 +223,7 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
   report.source_topic = copy.feed.topic;
   report.source_partition = copy.feed.partition;
   report.gathers = !copy.mirror;
+  report.is_promoting = copy.feed.promoting;
   report.scanned = (copy.mirror ? copy.mirrored.records : copy.gathered.scanned).value();
   report.kept = (copy.mirror ? copy.mirrored.records : copy.gathered.kept).value();
   report.bytes = (copy.mirror ? copy.mirrored.bytes : copy.gathered.bytes).value();
@@ -344,6 +345,7 @@ void ShardLinks::report_rest(const replica::Partition& partition, std::vector<Co
   } else if (is_copied(mirror->state) || mirror->state == link::MirrorTopicState::kPaused) {
     report.state = is_copied(mirror->state) ? kStopped : kPaused;
     report.reason = mirror->reason;
+    report.is_promoting = mirror->state == link::MirrorTopicState::kPromoting;
     report.position = partition.log().end_offset();
   } else {
     say_step(partition, *mirror, report);

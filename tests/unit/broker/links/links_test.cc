@@ -521,6 +521,21 @@ TEST_P(LinksTest, TopicThatCannotBeMade_IsToldAndMadeOnceItCan) {
   EXPECT_EQ(here_.metric("tributary_link_up"), 1);
 }
 
+TEST_P(LinksTest, PromotionWithoutSource_SaysThatItWaits) {
+  produce(source_client_, events_);
+  link("");
+  ASSERT_TRUE(comes({0}));
+  source_.kill();
+  move_mirror("mirror", "promoting");
+  const auto waits = [&] {
+    const auto told = state_in(value_in(here_, "tributary.links", "1"), "events");
+    return told.second.starts_with("the promotion waits: ");
+  };
+  EXPECT_TRUE(eventually(waits));
+  here_.restart();
+  EXPECT_TRUE(eventually(waits));
+}
+
 TEST_P(LinksTest, MirrorThatIsNotCopied_IsToldWithItsReason) {
   produce(source_client_, events_);
   link("");
