@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { asApiError, request, withQuery } from "../api/client";
 import { ChangeDialog } from "../change/ChangeDialog";
-import { capital, words } from "../text/format";
+import { sentence, words } from "../text/format";
 import { Button } from "../ui/Button";
 import { closeDialog, Dialog } from "../ui/Dialog";
 import { Check, Form } from "../ui/fields";
@@ -82,7 +82,7 @@ export function CheckAccess() {
                 key={index}
                 tone={allowed ? "good" : "warn"}
                 title={`${words(operation)} on ${resource_name} is ${allowed ? "allowed" : "denied"}`}
-                text={capital(reason)}
+                text={sentence(reason)}
               />
             ))
           )}

@@ -101,7 +101,7 @@ function errorOf({ status, body }: Answer): ApiError {
   return new ApiError(detail || `The broker, or a proxy before it, answered with status ${status}.`, status);
 }
 
-const LACKS_ROLE = /^(\S+ lacks the role|this role may not) /;
+const LACKS_ROLE = /^\S+ lacks the role /;
 
 const needsLogin = ({ status, message }: ApiError) => status === 401 || (status === 403 && LACKS_ROLE.test(message));
 
@@ -114,7 +114,9 @@ export async function send(call: Call, options: CallOptions = {}): Promise<Answe
     const error = errorOf(answer);
     if (!needsLogin(error) || options.authorization || (options.isPoll && error.status === 403)) throw error;
     if (used !== currentAuthorization()) continue;
-    if (!(await askForLogin(error.message, isFirst && Boolean(options.isPoll)))) throw error;
+    const reason =
+      error.status === 401 ? "The broker needs a login. If you had one, it is no longer valid." : error.message;
+    if (!(await askForLogin(reason, isFirst && Boolean(options.isPoll)))) throw error;
   }
 }
 

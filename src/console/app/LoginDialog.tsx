@@ -37,7 +37,7 @@ export function LoginDialog({ prompt }: { prompt: LoginPrompt }) {
             onChange={setPassword}
             type="password"
             autoComplete="current-password"
-            hint="The page forgets it when you close or reload it."
+            hint="The page forgets it when you reload. Then a login that you gave the browser itself counts again, until you quit the browser."
           />
           {error && <Notice tone="bad" text={error} />}
         </div>

@@ -1,5 +1,5 @@
 import { useState } from "react";
-import { useHealth, useSession } from "../api/cluster";
+import { Session, useHealth, useSession } from "../api/cluster";
 import { askForLogin } from "../api/login";
 import { useStore } from "../api/store";
 import { Text } from "../text/Text";
@@ -81,6 +81,20 @@ function HealthWord() {
   return <Status tone={data.healthy ? "good" : "bad"}>{data.healthy ? "Healthy" : "Not healthy"}</Status>;
 }
 
+function Login({ session: { user, role } }: { session: Session }) {
+  const isRefused = useHealth().error?.status === 401;
+  return (
+    <>
+      <span>{isRefused ? "Your login has ended" : <Text>{`${user ?? "Anonymous"} may ${role}`}</Text>}</span>
+      <span>
+        <button className="link" onClick={() => void askForLogin("Log in as a user of the admin port.", false)}>
+          {user && !isRefused ? "Switch user" : "Log in"}
+        </button>
+      </span>
+    </>
+  );
+}
+
 function Whereabouts() {
   const session = useSession().data;
   return (
@@ -91,14 +105,7 @@ function Whereabouts() {
           Node {session.node} · version <Text>{session.version}</Text>
         </span>
       )}
-      {session?.has_logins && (
-        <span>
-          <Text>{session.user ?? "Anonymous"}</Text> may {session.role} ·{" "}
-          <button className="link" onClick={() => void askForLogin("Log in as a user of the admin port.", false)}>
-            {session.user ? "Switch user" : "Log in"}
-          </button>
-        </span>
-      )}
+      {session?.has_logins && <Login session={session} />}
     </div>
   );
 }

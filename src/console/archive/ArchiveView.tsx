@@ -1,6 +1,6 @@
 import { useResource } from "../api/resource";
 import { href } from "../app/route";
-import { bytes, capital, integer, largest, seconds, sum, UNKNOWN } from "../text/format";
+import { bytes, integer, largest, seconds, sentence, sum, UNKNOWN } from "../text/format";
 import { dateTime } from "../text/time";
 import { Empty } from "../ui/Empty";
 import { LocalTable, SearchBox, useListing } from "../ui/lists";
@@ -125,7 +125,9 @@ export function ArchiveView() {
             <Notices
               tone="bad"
               title="The archive is held up"
-              lines={faults.map(({ broker, reason }) => (broker < 0 ? capital(reason) : `Broker ${broker}: ${reason}`))}
+              lines={faults.map(({ broker, reason }) =>
+                broker < 0 ? sentence(reason) : `Broker ${broker}: ${reason}`,
+              )}
             />
             <LocalTable
               label="Archived topics"

@@ -35,7 +35,7 @@ function Legend({ timeline: { partitions, partitions_total, hourly_files_until }
           The first {partitions.length} of {integer(partitions_total)} partitions
         </span>
       )}
-      <span className="tools">Drag to choose a span. Times are in UTC.</span>
+      <span className="tools">Bars count records. Drag to choose a span. Times are in UTC.</span>
     </div>
   );
 }
@@ -49,6 +49,12 @@ function gapsOf({ partitions }: Timeline): string[] {
           `Partition ${partition}: offsets from ${integer(gap.start_offset)} and before ${integer(gap.end_offset)}`,
       ),
   );
+}
+
+function archivedSize({ is_archived, archived_bytes }: Timeline, failures: string[] = []): string {
+  if (archived_bytes > 0) return `${bytes(archived_bytes)} in the archive`;
+  if (!is_archived) return "This topic is not archived";
+  return failures.length > 0 ? "What the archive has is unknown" : "Nothing in the archive yet";
 }
 
 export function TimelinePanel({ topic }: { topic: string }) {
@@ -74,13 +80,9 @@ export function TimelinePanel({ topic }: { topic: string }) {
       from: chosen.from > whole.from && dateTime(chosen.from),
       to: chosen.to < whole.to && dateTime(chosen.to),
     });
-  const detail =
-    timeline.is_archived || timeline.archived_bytes > 0
-      ? `${bytes(timeline.archived_bytes)} in the archive`
-      : "This topic is not archived";
   return (
     <>
-      <Panel title="Timeline" detail={detail} of={resource}>
+      <Panel title="Timeline" detail={archivedSize(timeline, resource.failures)} of={resource}>
         {() => (
           <>
             <TimelineChart timeline={timeline} whole={whole}>

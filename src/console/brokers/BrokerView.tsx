@@ -3,7 +3,7 @@ import { asApiError, request } from "../api/client";
 import { Broker, useActivity, useBrokers } from "../api/cluster";
 import { isObject } from "../api/json";
 import { SettingsPanel } from "../settings/SettingsPanel";
-import { bytes, bytesPerSecond, capital, integer } from "../text/format";
+import { bytes, bytesPerSecond, integer, sentence } from "../text/format";
 import { Text } from "../text/Text";
 import { timeOfDay } from "../text/time";
 import { Tone } from "../ui/Badge";
@@ -41,7 +41,7 @@ async function askCanStop(id: number): Promise<Verdict> {
       title: `Yes, broker ${id} can stop`,
       lines: [`${when()} The answer reserves nothing, so stop one node at a time.`],
     };
-  const lines = Array.isArray(reasons) ? reasons.map((reason) => capital(String(reason))) : [];
+  const lines = Array.isArray(reasons) ? reasons.map((reason) => sentence(String(reason))) : [];
   return { tone: "warn", title: `No, broker ${id} cannot stop`, lines: [...lines, when()] };
 }
 

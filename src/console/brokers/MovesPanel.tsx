@@ -1,5 +1,5 @@
 import { useResource } from "../api/resource";
-import { bytes, capital, plural, sum, words } from "../text/format";
+import { bytes, plural, sentence, sum, words } from "../text/format";
 import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { LocalTable, useListing } from "../ui/lists";
@@ -36,7 +36,7 @@ const COLUMNS: Column<Move>[] = [
   {
     title: "State",
     look: "prose",
-    cell: ({ state, reason }) => (reason ? `${words(state)}. ${capital(reason)}` : words(state)),
+    cell: ({ state, reason }) => (reason ? `${words(state)}. ${sentence(reason)}` : words(state)),
   },
   {
     title: "Actions",

@@ -1,6 +1,6 @@
 import { ReactNode, useEffect, useRef, useState } from "react";
 import { ApiError, Call } from "../api/client";
-import { capital } from "../text/format";
+import { sentence } from "../text/format";
 import { visible } from "../text/Text";
 import { Button, CopyButton } from "../ui/Button";
 import { closeDialog, Dialog } from "../ui/Dialog";
@@ -24,8 +24,10 @@ function Failure({ error, isDryRun }: { error: ApiError; isDryRun: boolean }) {
       "The change may have taken effect",
       "No answer confirms or denies it. Check before you repeat it.",
     ];
+  } else if (!isDryRun && error.report.result) {
+    title = "The change failed, in whole or in part";
   }
-  return <Notice tone="bad" title={title} text={`${capital(error.message)}\n${advice}`.trim()} />;
+  return <Notice tone="bad" title={title} text={`${sentence(error.message)}\n${advice}`.trim()} />;
 }
 
 function EqualCommand({ command }: { command: string }) {
@@ -41,7 +43,7 @@ function Details({ outcome: { report, error }, isDryRun }: { outcome: Outcome; i
       {error && <Failure error={error} isDryRun={isDryRun} />}
       <Notices tone="bad" lines={failures?.filter((line) => !error?.message.includes(line))} />
       <ResultTable result={result} />
-      <Notices tone="info" lines={notes} />
+      <Notices tone="info" lines={notes?.map(sentence)} />
       {command && <EqualCommand command={command} />}
     </>
   );

@@ -2,7 +2,7 @@ import { useEffect, useRef } from "react";
 import { pathOf } from "../api/client";
 import { useResource } from "../api/resource";
 import { href } from "../app/route";
-import { capital, integer, largest, seconds, sum, UNKNOWN } from "../text/format";
+import { capital, integer, largest, seconds, sentence, sum, UNKNOWN } from "../text/format";
 import { Text } from "../text/Text";
 import { Badge } from "../ui/Badge";
 import { Button } from "../ui/Button";
@@ -13,10 +13,11 @@ import { Notice, Notices } from "../ui/Notice";
 import { Card, Panel } from "../ui/Panel";
 import { Column, Table } from "../ui/Table";
 import { TopicLink } from "../ui/View";
-import { ChangeLink, DeleteLink, LinkAction } from "./dialogs";
+import { CancelPromotion, ChangeLink, DeleteLink, LinkAction } from "./dialogs";
 import { DescribedLink, Flow, isLocal, LinkPartition, LinkState, toneOf } from "./link";
 
-const isStuck = ({ state }: LinkPartition) => toneOf(state) === "bad" || toneOf(state) === "warn";
+const isStuck = ({ state }: LinkPartition) => state === "failed" || state === "stalled";
+const standsStill = (one: LinkPartition) => isStuck(one) || one.state === "stopped";
 
 const PARTITIONS: Column<LinkPartition>[] = [
   { title: "Topic", sort: "topic", by: ({ topic }) => topic, cell: ({ topic }) => <TopicLink topic={topic} /> },
@@ -32,7 +33,7 @@ const PARTITIONS: Column<LinkPartition>[] = [
   { title: "Lag in time", look: "number minor", cell: ({ lag_seconds }) => seconds(lag_seconds) },
 ];
 
-const REASON: Column<LinkPartition> = { title: "Reason", look: "prose", cell: ({ reason }) => capital(reason ?? "") };
+const REASON: Column<LinkPartition> = { title: "Reason", look: "prose", cell: ({ reason }) => sentence(reason ?? "") };
 
 function Flows({ link: { definition, partitions } }: { link: DescribedLink }) {
   const flows = definition?.flows ?? [];
@@ -88,12 +89,16 @@ function Actions({ link }: { link: DescribedLink }) {
     <Button onClick={() => openDialog(<ChangeLink name={name} action={action} />)}>{text}</Button>
   );
   const hasMirrors = state === "deleted" || definition?.flows?.some(({ mode }) => mode !== "gather");
-  const isHeld = state === "paused" || partitions.some((one) => one.state === "paused" || one.state === "promoting");
+  const isHeld = state === "paused" || partitions.some((one) => one.state === "paused");
+  const promoting = [...new Set(partitions.filter((one) => one.is_promoting).map(({ topic }) => topic))];
   if (name.startsWith("@")) return null;
   return (
     <>
       {state !== "paused" && state !== "deleted" && button("pause", "Pause")}
       {isHeld && button("resume", "Resume")}
+      {promoting.length > 0 && (
+        <Button onClick={() => openDialog(<CancelPromotion name={name} topics={promoting} />)}>Cancel promotion</Button>
+      )}
       {hasMirrors && state !== "deleted" && button("promote", "Promote")}
       {hasMirrors && button("failover", "Fail over")}
       {state !== "deleted" && <Button onClick={() => openDialog(<DeleteLink name={name} />)}>Delete</Button>}
@@ -108,7 +113,7 @@ function Details({ link }: { link: DescribedLink }) {
   const done = partitions.filter((one) => one.state === "done").length;
   return (
     <>
-      {reason && <Notice tone={toneOf(state)} text={capital(reason)} />}
+      {reason && <Notice tone={toneOf(state)} text={sentence(reason)} />}
       {isLocal(link) && done > 0 && done === partitions.length && (
         <Notice tone="good" text="All records are copied. You can delete this link." />
       )}
@@ -128,7 +133,7 @@ function Details({ link }: { link: DescribedLink }) {
       <LocalTable
         label="Partitions of the link"
         listing={listing}
-        rows={stuck.concat(partitions.filter((one) => !isStuck(one)))}
+        rows={partitions.filter(standsStill).concat(partitions.filter((one) => !standsStill(one)))}
         textOf={(one) => `${one.topic} ${one.source_topic} ${one.state}`}
         columns={partitions.some((one) => one.reason) ? [...PARTITIONS, REASON] : PARTITIONS}
         empty={<p className="nothing">The link copies no partition now.</p>}
@@ -153,6 +158,12 @@ export function LinkPanel({ name }: { name: string }) {
     return (
       <Card title="Restores" tools={close}>
         <p className="nothing">No restore is running any more.</p>
+      </Card>
+    );
+  if (link.data && link.error?.status === 404)
+    return (
+      <Card title={`Link ${name}`} tools={close}>
+        <p className="nothing">The link is gone, and has left no read-only mirror behind.</p>
       </Card>
     );
   return (

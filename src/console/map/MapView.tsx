@@ -1,6 +1,6 @@
 import { href, useParam } from "../app/route";
 import { Sparkline } from "../charts/Sparkline";
-import { capital, compact, integer, largest, perSecond, seconds, sum, UNKNOWN } from "../text/format";
+import { compact, integer, largest, perSecond, seconds, sentence, sum, UNKNOWN } from "../text/format";
 import { Status } from "../ui/Badge";
 import { Empty } from "../ui/Empty";
 import { LocalTable, useListing } from "../ui/lists";
@@ -77,7 +77,7 @@ function LinkList({ title, prefix, links, ratesOf }: ListProps) {
     },
   ];
   if (links.some(({ reason }) => reason))
-    columns.push({ title: "Reason", look: "prose", cell: ({ reason }) => capital(reason ?? "") });
+    columns.push({ title: "Reason", look: "prose", cell: ({ reason }) => sentence(reason ?? "") });
   if (links.length === 0) return null;
   return (
     <Card title={title}>

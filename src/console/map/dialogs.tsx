@@ -37,6 +37,17 @@ export function ChangeLink({ name, action }: { name: string; action: LinkAction 
   );
 }
 
+export function CancelPromotion({ name, topics }: { name: string; topics: string[] }) {
+  return (
+    <ChangeDialog
+      title={`Cancel the promotion of ${name}`}
+      verb="Keep mirroring"
+      about="These topics stay read-only mirrors, and the link goes on copying them."
+      call={{ method: "POST", path: pathOf("links", name, "/resume"), body: { topics } }}
+    />
+  );
+}
+
 export function DeleteLink({ name }: { name: string }) {
   return (
     <ChangeDialog

@@ -24,6 +24,7 @@ export interface LinkPartition {
   source_partition: number;
   state: string;
   reason: string | null;
+  is_promoting: boolean;
   position: Int | null;
   lag: Int | null;
   lag_seconds: number | null;

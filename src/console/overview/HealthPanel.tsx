@@ -2,7 +2,9 @@ import { Health, useHealth } from "../api/cluster";
 import { useResource } from "../api/resource";
 import { href } from "../app/route";
 import { ArchiveFault, useArchive } from "../archive/status";
-import { capital, plural } from "../text/format";
+import { Link, toneOf } from "../map/link";
+import { useLinks } from "../map/useLinks";
+import { plural, sentence } from "../text/format";
 import { Text } from "../text/Text";
 import { Badge } from "../ui/Badge";
 import { Icon } from "../ui/Icon";
@@ -46,11 +48,11 @@ function findingsOf(health: Health, failures: string[]): Finding[] {
   for (const broker of health.failed_coordinators)
     add(`Broker ${broker} cannot serve its groups or transactions. /readyz on its admin port tells why.`);
   // The failure of the whole cluster only sums up the rest.
-  failures.filter((line) => !line.startsWith("cluster:")).forEach((line) => add(capital(line)));
+  failures.filter((line) => !line.startsWith("cluster:")).forEach((line) => add(sentence(line)));
   for (const { node, severity, text } of health.problems) {
     findings.push({
       isUnhealthy: severity === "UNHEALTHY",
-      text: node === null || /^(broker|voter) \d/.test(text) ? capital(text) : `Node ${node}: ${text}`,
+      text: node === null || /^(broker|voter) \d/.test(text) ? sentence(text) : `Node ${node}: ${text}`,
     });
   }
   return findings;
@@ -65,6 +67,21 @@ function ArchiveFinding({ faults }: { faults: ArchiveFault[] }) {
         <Text>{`The archive is held up: ${faults[0]?.reason ?? ""}`}</Text>
         <div className="topics">
           <a href={href(["archive"])}>Open the archive</a>
+        </div>
+      </div>
+    </li>
+  );
+}
+
+/** Neither are links. */
+function LinkFinding({ link: { name, state, reason } }: { link: Link }) {
+  return (
+    <li>
+      <Badge tone="warn">Warning</Badge>
+      <div>
+        <Text>{`Link ${name} is ${state}: ${reason ?? ""}`}</Text>
+        <div className="topics">
+          <a href={href(["map"], { link: name })}>Open the link</a>
         </div>
       </div>
     </li>
@@ -118,12 +135,13 @@ export function HealthPanel() {
   const resource = useHealth();
   const archive = useArchive();
   const faults = archive.lacksStore ? [] : (archive.status.data?.faults ?? []);
+  const stuckLinks = useLinks().remote.filter(({ state }) => ["warn", "bad"].includes(toneOf(state)));
   return (
     <section className="card health" aria-label="Health">
       <Loaded of={resource} showsFailures>
         {(health) => {
           const findings = findingsOf(health, resource.failures ?? []);
-          const hasFindings = findings.length + faults.length > 0;
+          const hasFindings = findings.length + faults.length + stuckLinks.length > 0;
           const tone = resource.error ? "plain" : !health.healthy ? "bad" : hasFindings ? "warn" : "good";
           return (
             <>
@@ -151,6 +169,9 @@ export function HealthPanel() {
                   )}
                   {health.partitions.length > 0 && <MovesFinding />}
                   {faults.length > 0 && <ArchiveFinding faults={faults} />}
+                  {stuckLinks.slice(0, MOST_FINDINGS).map((link) => (
+                    <LinkFinding key={link.name} link={link} />
+                  ))}
                 </ul>
               )}
             </>

@@ -1,5 +1,5 @@
 import { ReactNode } from "react";
-import { bytes, capital, integer, plural } from "../text/format";
+import { bytes, integer, plural, sentence } from "../text/format";
 import { Status } from "../ui/Badge";
 import { Button } from "../ui/Button";
 import { Notice, Notices } from "../ui/Notice";
@@ -61,7 +61,7 @@ export function ScanStatus({
           {children}
         </div>
       </div>
-      {error && <Notice tone="bad" text={capital(error.message)} />}
+      {error && <Notice tone="bad" text={sentence(error.message)} />}
       <Notices tone="warn" title="Not scanned" lines={scan.unscanned.map(lineOf)} />
     </>
   );

@@ -129,7 +129,9 @@ function columnsOf(target: Target): Column<Setting>[] {
 export function SettingsPanel(target: Target) {
   const listing = useListing();
   const onlyChanged = Boolean(useParam("changed"));
-  const rank = ({ source }: Setting) => (source === target.ownSource ? 0 : source === "DEFAULT_CONFIG" ? 2 : 1);
+  // Links keep a record for each mirror among the settings. These come last.
+  const rank = ({ name, source }: Setting) =>
+    name.startsWith("tributary.mirror.") ? 3 : source === target.ownSource ? 0 : source === "DEFAULT_CONFIG" ? 2 : 1;
   const lead = (
     <>
       <SearchBox label="Search settings" listing={listing} />
@@ -155,7 +157,7 @@ export function SettingsPanel(target: Target) {
           rowKey={({ name }) => name}
           textOf={({ name, value }) => `${name} ${value ?? ""}`}
           rows={settings
-            .filter((one) => !onlyChanged || rank(one) < 2)
+            .filter((one) => !onlyChanged || one.source !== "DEFAULT_CONFIG")
             .sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name))}
           empty={<p className="nothing">Every setting has its default.</p>}
         />

@@ -35,9 +35,13 @@ export const seconds = orUnknown((value: number) => (value === 0 ? "0 s" : milli
 
 export const plural = (count: Int, noun: string) => `${integer(count)} ${noun}${count === 1 ? "" : "s"}`;
 
-/** A first word such as `retention.ms` or `producer_byte_rate` is a name, and keeps its case. */
-export const capital = (text: string) =>
-  /^\w+[._]\w/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+export const capital = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+
+const COMMON_START =
+  /^(an?|all|brokers?|cannot|each|expected|it|link|no|nodes?|only|other|partitions?|the|there|these|this|topics?|unknown|voters?|waiting|warning:) /;
+
+/** A message of the broker may begin with the name of a topic, user or setting, which must keep its case. */
+export const sentence = (text: string) => (COMMON_START.test(text) ? capital(text) : text);
 
 /** UNDER-MIN-ISR and prior_offset become "Under min isr" and "Prior offset". */
 export const words = (name: string) => capital(name.toLowerCase().replace(/[_-]/g, " "));

@@ -1,6 +1,6 @@
 import { ReactNode } from "react";
 import { refreshAll, Resource } from "../api/resource";
-import { capital, milliseconds } from "../text/format";
+import { milliseconds, sentence } from "../text/format";
 import { Text, visible } from "../text/Text";
 import { Boundary } from "./Boundary";
 import { Button } from "./Button";
@@ -36,7 +36,12 @@ export function Loaded<T>({ of: { data, error, failures }, showsFailures, childr
   return (
     <>
       {error && (
-        <Notice tone={data === undefined ? "bad" : "warn"} title={title} text={capital(error.message)} action={retry} />
+        <Notice
+          tone={data === undefined ? "bad" : "warn"}
+          title={title}
+          text={sentence(error.message)}
+          action={retry}
+        />
       )}
       {!error && !showsFailures && <Notices tone="warn" title="A part is missing" lines={failures} />}
       {data !== undefined && (

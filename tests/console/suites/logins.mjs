@@ -98,6 +98,26 @@ export const tests = {
     assert.doesNotMatch(stored, new RegExp(`operating|${btoa("otto:operating")}`));
   },
 
+  async "a role that may not read records is told so in place"({ stage, open, allowStatus }) {
+    allowStatus(403, /topics\/closed\/search/);
+    const cluster = await startCluster(stage, { "admin.users.view": "vera:viewing" });
+    await cluster.createTopic("closed");
+    const page = await open(cluster.url("topics/closed"), as("vera", "viewing"));
+    await shows(page.getByRole("alert"), "This role may not read records");
+    assert.equal(await dialog(page).count(), 0);
+  },
+
+  async "says that the login of a deleted user has ended"({ stage, open, allowStatus }) {
+    allowStatus(401, AFTER_WRONG_LOGIN);
+    const cluster = await startCluster(stage, { "admin.users.operate": "otto:operating" });
+    const page = await open(cluster.url("topics"), as("otto", "operating"));
+    await shows(page.getByRole("banner"), "otto may operate");
+    cluster.reload({ "admin.users.operate": "olga:operating" });
+    await shows(dialog(page, "Log in"), "no longer valid");
+    await press(dialog(page, "Log in"), "Cancel");
+    await shows(page.getByRole("banner"), "Your login has ended");
+  },
+
   async "a login expires in the middle of a change"({ cluster, open, allowStatus }) {
     allowStatus(401, AFTER_WRONG_LOGIN);
     await cluster.createTopic("letters");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { createOrders } from "../harness/data.mjs";
-import { checkChange, column, fill, link, press, region, row, shows, table } from "../harness/page.mjs";
+import { apply, checkChange, column, dialog, fill, link, press, region, row, shows, table } from "../harness/page.mjs";
 import { becomes } from "../harness/wait.mjs";
 
 const FILTER = 'json("/country") == "DE"';
@@ -9,6 +9,12 @@ const FILTER = 'json("/country") == "DE"';
 function createLink(cluster, source, name, flows) {
   const definition = JSON.stringify({ bootstrap: [source.address], metadata_refresh_ms: 500, flows });
   return cluster.shell(`printf %s '${definition}' | tributary link create ${name} --file -`);
+}
+
+/** The link creates the topic a moment after it was defined. */
+async function arrives(cluster, topic, count) {
+  await becomes(async () => (await cluster.topics()).includes(topic), true);
+  await becomes(async () => (await cluster.values(topic)).length, count);
 }
 
 export async function setUp(stage) {
@@ -19,7 +25,7 @@ export async function setUp(stage) {
     { name: "german", topics: ["orders"], mode: "gather", into: "german", filter: FILTER },
   ];
   await createLink(cluster, source, "eu", flows);
-  await becomes(async () => (await cluster.values("german")).length, 10);
+  await arrives(cluster, "german", 10);
   return { cluster, source };
 }
 
@@ -109,7 +115,7 @@ export const tests = {
     await createOrders(source, "second-life", 5);
     const mirror = async () => {
       await createLink(cluster, source, "twice", [{ topics: ["second-life"] }]);
-      await becomes(async () => (await cluster.values("second-life")).length, 5);
+      await arrives(cluster, "second-life", 5);
     };
     await mirror();
     await cluster.tool("link", "promote", "twice");
@@ -123,7 +129,7 @@ export const tests = {
     await source.createTopic("clicks", "-p", 2);
     await createLink(cluster, source, "late", [{ topics: ["clicks"], lost: "stop" }]);
     await source.produce("clicks", ["copied"], "-p", 1);
-    await becomes(() => cluster.values("clicks"), ["copied"]);
+    await arrives(cluster, "clicks", 1);
     await cluster.tool("link", "pause", "late");
     await becomes(() => stateOf(cluster, "late"), "paused");
     await source.produce("clicks", ["lost"], "-p", 1);
@@ -142,5 +148,45 @@ export const tests = {
     await shows(streamOf(page, "eu"), "Unreachable");
     await shows(region(page, "Link eu").getByRole("alert"), `127.0.0.1:${source.port}`);
     assert.equal(await stateOf(cluster, "eu"), "unreachable");
+    await link(page, "Overview").click();
+    await shows(region(page, "Health"), "Link eu is unreachable");
+  },
+
+  async "shows and cancels a promotion that waits for its source"({ stage, cluster, open }) {
+    const source = await startCluster(stage);
+    await createOrders(source, "waiting", 5);
+    await createLink(cluster, source, "far", [{ topics: ["waiting"] }]);
+    await arrives(cluster, "waiting", 5);
+    source.kill(1);
+    await cluster.tool("link", "promote", "far");
+    const page = await open(cluster.url("map?link=far"));
+    await shows(row(page, "waiting-0"), "The promotion waits");
+    await press(page, "Cancel promotion");
+    await apply(page, "Keep mirroring");
+    await becomes(async () => (await cluster.json("link", "describe", "far")).partitions[0].is_promoting, false);
+  },
+
+  async "names the paused topics that go on with their link"({ stage, cluster, open }) {
+    const source = await startCluster(stage);
+    await createOrders(source, "held", 5);
+    await createLink(cluster, source, "near", [{ topics: ["held"] }]);
+    await arrives(cluster, "held", 5);
+    await cluster.tool("link", "pause", "near", "--topic", "held");
+    const page = await open(cluster.url("map?link=near"));
+    await press(page, "Resume");
+    await shows(dialog(page), "would go on, too: held");
+  },
+
+  async "says that a deleted link is gone after its failover"({ stage, cluster, open, allowStatus }) {
+    allowStatus(404, /v1\/links\/left/);
+    const source = await startCluster(stage);
+    await createOrders(source, "left-over", 5);
+    await createLink(cluster, source, "left", [{ topics: ["left-over"] }]);
+    await arrives(cluster, "left-over", 5);
+    await cluster.tool("link", "delete", "left");
+    const page = await open(cluster.url("map?link=left"));
+    await shows(region(page, "Link left"), "Deleted");
+    await cluster.tool("link", "failover", "left");
+    await shows(region(page, "Link left"), "The link is gone");
   },
 };
