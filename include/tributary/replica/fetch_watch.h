@@ -4,6 +4,7 @@
 // also says that the follower is alive; for resting partitions that is reported when the rest ends. Lives on
 // the partitions' shard.
 #pragma once
+#include <memory_resource>
 #include <string>
 #include <unordered_map>
 
@@ -75,6 +76,7 @@ class FetchWatch final : public ProgressObserver {
   using OnGain = std::function<void(uint64_t bytes)>;
 
   FetchWatch() = default;
+  FetchWatch(size_t partitions, std::pmr::memory_resource& memory) : partitions_(partitions, &memory) {}
   FetchWatch(const FetchWatch&) = delete;
   FetchWatch& operator=(const FetchWatch&) = delete;
   ~FetchWatch() override;
@@ -116,7 +118,7 @@ class FetchWatch final : public ProgressObserver {
 
   FetchTerms terms_;
   int64_t fetched_ms_ = 0;  // when the last fetch began
-  std::unordered_map<FetchKey, FetchedPartition, KeyHash> partitions_;
+  std::pmr::unordered_map<FetchKey, FetchedPartition, KeyHash> partitions_;
   Awake awake_;
   size_t wanted_bytes_ = 0;
   OnGain on_gain_;

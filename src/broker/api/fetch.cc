@@ -2,6 +2,7 @@
 // partitions report new data. It never polls.
 #include <algorithm>
 #include <map>
+#include <memory_resource>
 
 #include "api/broker_context.h"
 #include "api/cut_off.h"
@@ -45,6 +46,18 @@ replica::FetchTerms terms_of(const wire::FetchRequest& message, int16_t version)
   return terms;
 }
 
+// The watch of a fetch without a session. It only grows, so its partitions need no allocations of their own.
+struct WatchOfOneFetch {
+  static constexpr size_t kBytesPerPartition =
+      sizeof(replica::FetchKey) + sizeof(replica::FetchedPartition) + 4 * sizeof(void*);
+
+  explicit WatchOfOneFetch(size_t partitions)
+      : memory(partitions * kBytesPerPartition), watch(partitions, memory) {}
+
+  std::pmr::monotonic_buffer_resource memory;
+  replica::FetchWatch watch;
+};
+
 class FetchOperation final : public FetchPart::Reader, public std::enable_shared_from_this<FetchOperation> {
  public:
   FetchOperation(RequestPtr request, const wire::FetchRequest& message);
@@ -86,7 +99,8 @@ class FetchOperation final : public FetchPart::Reader, public std::enable_shared
   std::shared_ptr<const FetchFilter> filter_;  // null: the client wants all records
   bool full_ = true;                           // the answer names every partition
   std::vector<std::shared_ptr<FetchPart>> parts_;
-  bool in_turn_ = false;  // reads the parts one after another, because they compete for max_bytes
+  size_t usual_part_ = 1;  // few parts have more of the request's partitions
+  bool in_turn_ = false;   // reads the parts one after another, because they compete for max_bytes
   size_t next_part_ = 0;
   Countdown parts_reading_;
   size_t bytes_ = 0;
@@ -102,7 +116,8 @@ bool is_news(const FetchItem& item) {
          item.answer.preferred_read_replica >= 0;
 }
 
-void add_to(wire::FetchResponse& response, FetchItem& item) {
+// `expected` is the number of partitions that the first topic may get.
+void add_to(wire::FetchResponse& response, FetchItem& item, size_t expected) {
   const replica::FetchKey& key = *item.of->key;
   const bool same_topic = !response.responses.empty() && response.responses.back().topic == key.topic &&
                           response.responses.back().topic_id == key.topic_id;
@@ -110,6 +125,7 @@ void add_to(wire::FetchResponse& response, FetchItem& item) {
     auto& topic = response.responses.emplace_back();
     topic.topic = key.topic;
     topic.topic_id = key.topic_id;
+    if (response.responses.size() == 1) topic.partitions.reserve(expected);
   }
   response.responses.back().partitions.push_back(std::move(item.answer));
 }
@@ -219,7 +235,10 @@ std::optional<Uuid> FetchOperation::id_of(const wire::FetchRequest::FetchTopic& 
 
 // A session's watch must be destroyed on the shard that uses it, whichever thread releases the session.
 FetchPart::Watch FetchOperation::make_watch(size_t shard) const {
-  if (!session_) return std::make_shared<replica::FetchWatch>();
+  if (!session_) {
+    const auto own = std::make_shared<WatchOfOneFetch>(usual_part_);
+    return {own, &own->watch};
+  }
   return {new replica::FetchWatch, [&there = *request_->context().shards[shard]](replica::FetchWatch* watch) {
             there.post([gone = std::unique_ptr<replica::FetchWatch>(watch)] {});
           }};
@@ -230,8 +249,10 @@ FetchPart& FetchOperation::part_on(size_t shard) {
   if (known != parts_.end()) return **known;
   auto watch = make_watch(shard);
   if (session_) session_->watches.emplace(shard, watch);
-  return *parts_.emplace_back(
-      std::make_shared<FetchPart>(*request_, shard, terms_, std::move(watch), filter_));
+  FetchPart& part =
+      *parts_.emplace_back(std::make_shared<FetchPart>(*request_, shard, terms_, std::move(watch), filter_));
+  part.expect_changes(usual_part_);
+  return part;
 }
 
 // Each fetch of a session begins with another part, so that every part is the first one at times.
@@ -243,7 +264,11 @@ void FetchOperation::take_parts_of_session() {
 }
 
 void FetchOperation::divide_into_parts(const wire::FetchRequest& message) {
-  parts_.reserve(request_->context().shards.size());
+  const size_t shards = request_->context().shards.size();
+  size_t asked_for = 0;
+  for (const auto& topic : message.topics) asked_for += topic.partitions.size();
+  usual_part_ = std::min(asked_for, asked_for / shards + 2);
+  parts_.reserve(shards);
   if (session_) take_parts_of_session();
   size_t wanted = session_ ? session_->wanted_bytes : 0;
   for (const auto& topic : message.topics) {
@@ -424,12 +449,14 @@ void FetchOperation::respond() {
   response.session_id = session_ && keep_session() ? session_->id() : 0;
   bool failed = false;
   std::vector<net::FilePart> files;
+  size_t items = 0;
+  for (const auto& part : parts_) items += part->items().size();
   for (const auto& part : parts_) {
     for (FetchItem& item : part->items()) {
       failed |= item.answer.error_code != ErrorCode::kNone;
       if (!full_ && !is_news(item)) continue;
       if (wire::are_to_add(*item.answer.records)) files.push_back(std::move(item.file));
-      add_to(response, item);
+      add_to(response, item, items);
     }
   }
   if (failed) request_->count_error();

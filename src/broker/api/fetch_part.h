@@ -68,6 +68,7 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
         filter_(std::move(filter)) {}
 
   size_t shard() const { return shard_; }
+  void expect_changes(size_t count) { changes_.reserve(count); }
   // To be called before the first read, with the partitions that this fetch adds, changes or removes.
   void ask(replica::FetchKey key, const replica::FetchedPartition::Ask& ask) {
     if (changes_.empty()) changes_.reserve(kUsualChanges);
