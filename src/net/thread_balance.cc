@@ -8,15 +8,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// With shorter turns, two threads would spend most of what they gain on waking each other. If only a part of
-// a CPU is idle, they gain only that part.
-constexpr auto kTurnWorthSharing = 250us;
+// With shorter turns, two threads would spend most of what they gain on waking each other.
+constexpr auto kTurnWorthSharing = 300us;
 // With longer turns requests queue up. Then the broker competes for CPUs, even if none is idle.
 constexpr auto kOverloadedTurn = 2ms;
+// With less, the new thread would take the CPU from others, such as clients on the same machine.
+constexpr double kIdleWorthTaking = 0.75;
 
 bool needs_help(const ThreadLoad& thread, double idle_cpus) {
   if (thread.shards < 2 || !thread.is_busy()) return false;
-  return thread.turn >= kOverloadedTurn || thread.turn * std::min(idle_cpus, 1.0) >= kTurnWorthSharing;
+  return thread.turn >= kOverloadedTurn ||
+         (thread.turn >= kTurnWorthSharing && idle_cpus >= kIdleWorthTaking);
 }
 
 // A thread gives away half of its shards. So a hot shard is alone after a few periods, and the threads of the

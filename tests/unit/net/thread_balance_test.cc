@@ -42,13 +42,8 @@ TEST_F(ThreadBalanceTest, BusyThreads_EachGiveHalfToAnUnusedOne) {
 
 TEST_F(ThreadBalanceTest, BusyThreads_TakeOnlyTheIdleCpus) {
   EXPECT_EQ(review_twice({{4, 0.9, 1ms}, {}, {3, 0.9, 1ms}, {}}, 1), (Moves{{0, 1, 2}}));
-  EXPECT_EQ(review_twice({{4, 0.9, 1ms}, {}}, 0.1), Moves{});
+  EXPECT_EQ(review_twice({{4, 0.9, 1ms}, {}}, 0.5), Moves{});
   EXPECT_EQ(review_twice({{4, 0.9, 1ms}, {}}, std::nullopt), Moves{});
-}
-
-TEST_F(ThreadBalanceTest, PartOfACpu_IsWorthTakingOnlyWithLongerTurns) {
-  EXPECT_EQ(review_twice({{2, 1, 300us}, {}}, 0.4), Moves{});
-  EXPECT_EQ(review_twice({{2, 1, 800us}, {}}, 0.4), (Moves{{0, 1, 1}}));
 }
 
 TEST_F(ThreadBalanceTest, BusyThread_WithShortTurns_KeepsItsShards) {
