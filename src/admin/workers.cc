@@ -1,9 +1,10 @@
 #include "workers.h"
 
 #include <malloc.h>
-#include <sys/resource.h>
 
 #include <thread>
+
+#include "tributary/base/thread_priority.h"
 
 namespace tributary::admin {
 namespace {
@@ -29,7 +30,7 @@ void Workers::stop() {
 }
 
 void Workers::work() {
-  if (niceness_ != 0) ::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + niceness_);
+  if (niceness_ != 0) lower_thread_priority(niceness_);
   std::unique_lock lock(mutex_);
   for (;;) {
     ++idle_;

@@ -1,8 +1,8 @@
 #include "archive/archive_pool.h"
 
-#include <sys/resource.h>
-
 #include <algorithm>
+
+#include "tributary/base/thread_priority.h"
 
 namespace tributary::broker {
 
@@ -51,7 +51,7 @@ ArchivePool::Job* ArchivePool::next_job() const {
 
 void ArchivePool::run() {
   constexpr int kNiceness = 5;  // clients come first
-  ::setpriority(PRIO_PROCESS, 0, kNiceness);
+  lower_thread_priority(kNiceness);
   std::unique_lock lock(mutex_);
   while (!is_stopped_) {
     Job* job = next_job();

@@ -1,7 +1,5 @@
 #include "partitions/log_cleaner.h"
 
-#include <sys/resource.h>
-
 #include <algorithm>
 #include <mutex>
 
@@ -10,6 +8,7 @@
 #include "partitions/replica_moves.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
+#include "tributary/base/thread_priority.h"
 #include "tributary/control/current_settings.h"
 
 namespace tributary::broker {
@@ -182,7 +181,7 @@ LogCleaner::Worker* LogCleaner::idle_worker() {
                                  [](const auto& worker) { return worker->pass == nullptr; });
   if (idle != workers_.end()) return idle->get();
   workers_.push_back(std::make_unique<Worker>());
-  net::post(workers_.back()->pool, [] { ::setpriority(PRIO_PROCESS, 0, kNiceness); });
+  net::post(workers_.back()->pool, [] { lower_thread_priority(kNiceness); });
   return workers_.back().get();
 }
 

@@ -1,13 +1,12 @@
 #include "partitions/log_scrubber.h"
 
-#include <sys/resource.h>
-
 #include <algorithm>
 #include <random>
 
 #include "partitions/partition_manager.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/random.h"
+#include "tributary/base/thread_priority.h"
 #include "tributary/storage/segment_files.h"
 
 namespace tributary::broker {
@@ -33,7 +32,7 @@ void LogScrubber::set_rate(int64_t bytes_per_second) {
 }
 
 void LogScrubber::run(const std::stop_token& stop) {
-  ::setpriority(PRIO_PROCESS, 0, kScrubberNiceness);
+  lower_thread_priority(kScrubberNiceness);
   while (!stop.stop_requested()) {
     for (const Place& place : partitions()) {
       check_urgent(stop);
