@@ -1,9 +1,11 @@
 """What the kernel says about a process and the machine."""
 import contextlib
+import ctypes
 import mmap
 import os
 import pathlib
 import select
+import struct
 import time
 
 
@@ -84,7 +86,12 @@ def forget_pages(directory, topic):
 
 def yield_cpu() -> None:
     """Others need not wait for this thread and the processes that it starts, as if those ran on another machine."""
-    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+    # SCHED_IDLE is not enough: such a thread finishes its time slice, which adds milliseconds to the p99 of others. Since Linux 6.12, one
+    # with a long slice gives way at once.
+    sched_setattr = {"x86_64": 314, "aarch64": 274}[os.uname().machine]
+    attributes = struct.pack("IIQiIQQQ", 48, os.SCHED_OTHER, 0, 19, 0, 100_000_000, 0, 0)
+    if ctypes.CDLL(None, use_errno=True).syscall(sched_setattr, 0, attributes, 0):
+        raise OSError(ctypes.get_errno(), "sched_setattr")
 
 
 def flush_disks():

@@ -173,6 +173,7 @@ def start_after_kill(broker):
 
 
 GB, MILLION = "cpu_s_per_gb", "cpu_s_per_million"
+THREE_AND_KAFKA = (subjects.join(subjects.OURS, 3), subjects.KAFKA)
 ROWS = [
     Row("produce-idempotent", "produce 1.2 KB requests, depth 5, idempotent, acks=all", produce_small(acks=-1, idempotent=1),
         [Figure(MILLION, "CPU-s/M", 0.25)]),
@@ -185,12 +186,12 @@ ROWS = [
     Row("api-versions", "ApiVersions, depth 1", api_versions, [Figure(MILLION, "CPU-s/M", 0.35)]),
     Row("metadata", "Metadata of 1,000 topics", metadata, [Figure(MILLION, "CPU-s/M", 0.1)]),
     Row("idle", "idle broker", idle,
-        [Figure("rss_kb", "MB", 0.1, shift=1 / 1024), Figure("cpu_ms_per_second", "CPU-ms/s", 0.02)]),
+        [Figure("rss_kb", "MB", 0.1, shift=1 / 1024), Figure("cpu_ms_per_second", "CPU-ms/s", 0.02)], subjects=THREE_AND_KAFKA),
     Row("partitions", "1,000 partitions", partitions,
         [Figure("creation_cpu_ms", "CPU-ms to create one", 0.05), Figure("kb_per_partition", "KB each", 0.3),
-         Figure("rss_kb", "MB", shift=1 / 1024)]),
+         Figure("rss_kb", "MB", shift=1 / 1024)], subjects=THREE_AND_KAFKA),
     Row("connections", "5,000 idle connections", connections,
-        [Figure("kb_per_connection", "KB each", 1.5), Figure("rss_kb", "MB", shift=1 / 1024)]),
+        [Figure("kb_per_connection", "KB each", 1.5), Figure("rss_kb", "MB", shift=1 / 1024)], subjects=THREE_AND_KAFKA),
     Row("start-empty", "start to first acknowledged produce: empty", start_empty, [Figure("seconds", "s", absolute=0.2)]),
     Row("start-partitions", "the same with 1,000 partitions", start_with_partitions, [Figure("seconds", "s", absolute=1)]),
     Row("start-killed", "the same after SIGKILL with 4 GB of log", start_after_kill, [Figure("seconds", "s", absolute=2)]),

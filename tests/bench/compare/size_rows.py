@@ -3,6 +3,7 @@ from a consumer that reads old ones from the disk."""
 import contextlib
 import socket
 import struct
+import subprocess
 import threading
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -58,34 +59,37 @@ def topics(broker: Broker) -> dict:
     return found
 
 
-def beside_old_records(broker: Broker) -> dict:
-    """Latency of live records, alone and while a consumer reads records that are no longer in memory."""
-    old, seconds = amount(broker, 1e9, 1e9), 1 if broker.quick else 3
-    broker.loadgen("produce", topic="old", create=1, partitions=4, requests=old // (128 * KIB) + 1, batch_bytes=128 * KIB, records=128,
-                   depth=5)
-    live = {"partitions": 4, "connections": 5, "rate": 2000, "consumers": 2, "from_end": 1}
-    warm_up(broker, "tail", 100_000, **live)
-    machine.flush_disks()
-    alone = broker.loadgen("tail", topic="live", create=1, seconds=seconds, **live)
+def p99_beside(broker: Broker, live: dict, read_once: Callable[[], object]) -> float:
     over = threading.Event()
 
-    def read_again_and_again() -> int:
+    def read_again_and_again() -> None:
         machine.yield_cpu()
-        rounds = 0
         while not over.is_set():
             machine.forget_pages(broker.directory, "old")
-            broker.loadgen("consume", topic="old", partitions=4)
-            rounds += 1
-        return rounds
+            read_once()
 
     with ThreadPoolExecutor(1) as pool:
         reader = pool.submit(read_again_and_again)
         try:
-            beside = broker.loadgen("tail", topic="live", seconds=seconds, **live)
+            beside = broker.loadgen("tail", **live)
         finally:
             over.set()
-        rounds = reader.result()
-    return {"p99": beside["sent"]["latency_us"]["p99"], "alone_p99": alone["sent"]["latency_us"]["p99"], "old_gb": rounds * old / 1e9}
+        reader.result()
+    return beside["sent"]["latency_us"]["p99"]
+
+
+def beside_old_records(broker: Broker) -> dict:
+    """Latency of live records: alone, while a consumer reads records that are no longer in memory, and while cat reads their files."""
+    broker.loadgen("produce", topic="old", create=1, partitions=4, requests=amount(broker, 1e9, 1e9) // (128 * KIB) + 1,
+                   batch_bytes=128 * KIB, records=128, depth=5)
+    live = {"partitions": 4, "connections": 5, "rate": 2000, "consumers": 2, "from_end": 1}
+    warm_up(broker, "tail", 100_000, **live)
+    machine.flush_disks()
+    live |= {"topic": "live", "seconds": 1 if broker.quick else 3}
+    files = list(broker.directory.rglob("old-*/*.log"))
+    return {"alone_p99": broker.loadgen("tail", create=1, **live)["sent"]["latency_us"]["p99"],
+            "p99": p99_beside(broker, live, lambda: broker.loadgen("consume", topic="old", partitions=4)),
+            "cat_p99": p99_beside(broker, live, lambda: subprocess.run(["cat", *files], stdout=subprocess.DEVNULL, check=True))}
 
 
 def fetch_request(topic: str, partitions: int) -> bytes:
@@ -123,6 +127,6 @@ SIZE_ROWS = [
     size_row("size-topics", "Metadata of 500 topics, for each topic", topics),
     Row("slow-readers", "1,000 consumers that stop reading", slow_readers, [Figure("kb_per_reader", "KB each")], alone=True),
     Row("old-records", "latency beside a consumer of old records", beside_old_records,
-        [Figure("p99", "us p99", 1.2, peer="alone_p99"), Figure("alone_p99", "us p99 without it")], pin=False, subjects=THREE_SHARDS,
-        group="size", short=True),
+        [Figure("p99", "us p99", 1.2, peer="alone_p99"), Figure("alone_p99", "us p99 without it"), Figure("cat_p99", "us p99 beside cat")],
+        pin=False, subjects=THREE_SHARDS, group="size", short=True),
 ]
