@@ -377,9 +377,12 @@ TEST_P(OldRecordsTest, ManyPartitions_AreListedOnce) {
   };
   ASSERT_TRUE(eventually([&] { return starts_at(kEarliestLocal, 1); }));
   ASSERT_TRUE(starts_at(kEarliest, 0));
-  const int lists = store_.lists();
-  EXPECT_TRUE(starts_at(kEarliest, 0));
-  EXPECT_EQ(store_.lists(), lists);
+  // Jobs of the archive list, too, but not during every request.
+  EXPECT_TRUE(eventually([&] {
+    const int lists = store_.lists();
+    EXPECT_TRUE(starts_at(kEarliest, 0));
+    return store_.lists() == lists;
+  }));
 }
 
 TEST_P(OldRecordsTest, WithoutAnArchive_TopicIsRefused) {
