@@ -85,9 +85,9 @@ Result<std::vector<ConfigChange>> removal_of_spent_records(Session& session) {
   std::map<std::string, std::string> link_of;
   for (const ConfigEntry& entry : lists.front()) {
     const Json record = entry.name.starts_with(prefix) ? read_json<Json>(entry.value.value_or("")) : Json();
-    if (!record.is_object() || text_in(record, "state") != "promoted" ||
-        text_in(record, "link").starts_with('@'))
-      continue;
+    if (!record.is_object() || text_in(record, "link").starts_with('@')) continue;
+    // If the topic is deleted during the last step of its promotion, the record stays at that step.
+    if (const auto state = text_in(record, "state"); state != "promoted" && state != "detaching") continue;
     link_of[topics.emplace_back(entry.name.substr(prefix.size()))] = text_in(record, "link");
   }
   std::vector<ConfigChange> changes;
