@@ -71,7 +71,6 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   void expect_changes(size_t count) { changes_.reserve(count); }
   // To be called before the first read, with the partitions that this fetch adds, changes or removes.
   void ask(replica::FetchKey key, const replica::FetchedPartition::Ask& ask) {
-    if (changes_.empty()) changes_.reserve(kUsualChanges);
     changes_.emplace_back(std::move(key), ask);
   }
   void forget(replica::FetchKey key) { changes_.emplace_back(std::move(key), std::nullopt); }
@@ -109,8 +108,6 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   void release();
 
  private:
-  static constexpr size_t kUsualChanges = 4;
-
   void begin(Shard& here, const Access& access);
   void read_here(Shard& here);
   PartitionLocation place_of(Shard& here, const FetchItem& item) const;
