@@ -61,9 +61,9 @@ Status finish_leader_moves(Session& session, const Metadata& metadata, const Bro
     TRIBUTARY_TRY(elect_preferred_leaders(session, leaders.moves));
     if (session.report.failed()) {
       const std::string_view verb = drains ? "drain" : "undrain";
-      session.report.note(fmt::format(
-          "broker {0} is {1}ed, but these partitions have kept their leaders; to move them, {1} it again",
-          options.broker, verb));
+      session.report.note(
+          fmt::format("broker {0} is {1}ed, but some leaders did not move; {1} it again to move them",
+                      options.broker, verb));
     }
   }
   if (!drains) return {};

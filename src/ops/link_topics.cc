@@ -70,7 +70,7 @@ Status resume_topics(Session& session, const LinkTopicsOptions& options) {
   }
   if (changes.empty()) return {};
   TRIBUTARY_TRY(change_records(session, options.name, changes, options.dry_run));
-  session.report.footnote(fmt::format("these topics were paused by themselves, and {} on, too: {}",
+  session.report.footnote(fmt::format("these topics were paused individually, and {} on, too: {}",
                                       options.dry_run ? "would go" : "go", fmt::join(topics, " ")));
   return {};
 }

@@ -37,7 +37,7 @@ export function LoginDialog({ prompt }: { prompt: LoginPrompt }) {
             onChange={setPassword}
             type="password"
             autoComplete="current-password"
-            hint="The page forgets it when you reload. Then a login that you gave the browser itself counts again, until you quit the browser."
+            hint="This login lasts until you reload the page. After that, the browser uses the login from its own prompt again."
           />
           {error && <Notice tone="bad" text={error} />}
         </div>

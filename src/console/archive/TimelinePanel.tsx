@@ -54,7 +54,7 @@ function gapsOf({ partitions }: Timeline): string[] {
 function archivedSize({ is_archived, archived_bytes }: Timeline, failures: string[] = []): string {
   if (archived_bytes > 0) return `${bytes(archived_bytes)} in the archive`;
   if (!is_archived) return "This topic is not archived";
-  return failures.length > 0 ? "What the archive has is unknown" : "Nothing in the archive yet";
+  return failures.length > 0 ? "Archived size unknown" : "Nothing in the archive yet";
 }
 
 export function TimelinePanel({ topic }: { topic: string }) {

@@ -163,7 +163,7 @@ export function LinkPanel({ name }: { name: string }) {
   if (link.data && link.error?.status === 404)
     return (
       <Card title={`Link ${name}`} tools={close}>
-        <p className="nothing">The link is gone, and has left no read-only mirror behind.</p>
+        <p className="nothing">The link is gone.</p>
       </Card>
     );
   return (

@@ -73,7 +73,7 @@ function ArchiveFinding({ faults }: { faults: ArchiveFault[] }) {
   );
 }
 
-/** Neither are links. */
+/** Links are not part of the cluster's health either. */
 function LinkFinding({ link: { name, state, reason } }: { link: Link }) {
   return (
     <li>
