@@ -11,7 +11,8 @@ namespace tributary::broker {
 class FetchSessionCache;
 
 // What produce requests keep on a shard. A batch can be refused on the connection's shard and, later, on the
-// partition's. Each of the two places sees the batches in order.
+// partition's. Each of the two places sees the batches in order. Only the place that refused a batch
+// remembers it: the other would hold the next batch back a second time.
 struct ProduceState {
   RefusedBatches refused_at_connection;
   RefusedBatches refused_at_partition;

@@ -164,6 +164,9 @@ class ProduceOperation final : public replica::AppendObserver,
   void lay_out(const wire::ProduceRequest& message);
   void append_one(const wire::ProduceRequest::TopicProduceData& topic,
                   const wire::ProduceRequest::PartitionProduceData& data, uint32_t slot);
+  RefusedBatches::Refusal check(const PartitionLocation& place,
+                                const wire::ProduceRequest::PartitionProduceData& data,
+                                const std::optional<SequenceRange>& range);
   void append_later(const PartitionLocation& place, int32_t index, MutableBytes batch,
                     std::optional<SequenceRange> range, uint32_t slot);
   bool may_write_internal() const { return request_->client_id() == "__admin_client"; }
@@ -321,30 +324,33 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
   const size_t topic_hash = by_id ? UuidHash{}(topic.topic_id) : std::hash<std::string_view>{}(topic.name);
   const auto range = data.records ? SequenceRange::of(topic_hash, data.index, *data.records) : std::nullopt;
   ProduceState& state = produce_state(shard);
-  const auto refusal = state.refused_at_connection.keep_order(range, [&]() -> RefusedBatches::Refusal {
-    if (place.error != ErrorCode::kNone) return storage::AppendError{place.error, {}, {}};
-    if (auto fault = fault_of(data.records, request_->version())) return fault;
-    if (request_->connection().leader_notice && acks_ != 0 && !range &&
-        take_leader_notice(*request_, place.topic_id)) {
-      gives_hints_ = false;  // with a hint, the producer would not ask
-      return storage::AppendError{ErrorCode::kNotLeaderOrFollower, "Leaders of this topic have changed", {}};
-    }
-    const MutableBytes batch = mutable_bytes(*data.records);
-    const bool is_transactional = range && range->is_transactional;
-    if (is_transactional && !transactional_id_)
-      return storage::AppendError{
-          ErrorCode::kTransactionalIdAuthorizationFailed, "The request has no transactional id", {}};
-    if (place.partition == nullptr || is_transactional ||
-        needs_validation_pool(shard, *place.partition, batch)) {
-      append_later(place, data.index, batch, range, slot);
-      return std::nullopt;
-    }
-    return state.refused_at_partition.keep_order(range, [&] {
-      return stage_batch(shard, *place.partition, batch, acks_, may_write_internal(), shared_from_this(),
-                         slot);
-    });
+  auto refusal = state.refused_at_connection.keep_order(range, [&] { return check(place, data, range); });
+  if (refusal) return refuse(slot, *refusal);
+  const MutableBytes batch = mutable_bytes(*data.records);
+  if (place.partition == nullptr || (range && range->is_transactional) ||
+      needs_validation_pool(shard, *place.partition, batch))
+    return append_later(place, data.index, batch, range, slot);
+  refusal = state.refused_at_partition.keep_order(range, [&] {
+    return stage_batch(shard, *place.partition, batch, acks_, may_write_internal(), shared_from_this(), slot);
   });
   if (refusal) refuse(slot, *refusal);
+}
+
+// What the connection's shard can tell without the partition.
+RefusedBatches::Refusal ProduceOperation::check(const PartitionLocation& place,
+                                                const wire::ProduceRequest::PartitionProduceData& data,
+                                                const std::optional<SequenceRange>& range) {
+  if (place.error != ErrorCode::kNone) return storage::AppendError{place.error, {}, {}};
+  if (auto fault = fault_of(data.records, request_->version())) return fault;
+  if (request_->connection().leader_notice && acks_ != 0 && !range &&
+      take_leader_notice(*request_, place.topic_id)) {
+    gives_hints_ = false;  // with a hint, the producer would not ask
+    return storage::AppendError{ErrorCode::kNotLeaderOrFollower, "Leaders of this topic have changed", {}};
+  }
+  if (range && range->is_transactional && !transactional_id_)
+    return storage::AppendError{
+        ErrorCode::kTransactionalIdAuthorizationFailed, "The request has no transactional id", {}};
+  return std::nullopt;
 }
 
 void ProduceOperation::append_later(const PartitionLocation& place, int32_t index, MutableBytes batch,
