@@ -190,6 +190,11 @@ class Planner {
   std::string fault_of(const MirrorTopic& record, const ChosenTopic& chosen, const SourceTopic& there,
                        bool exists) const {
     if (record.link.empty()) return record.reason;
+    if (record.link != link_.name && record.state == MirrorTopicState::kPromoted && !exists)
+      return fmt::format(
+          "link {} once promoted a topic of this name; to copy it again, run: tributary config unset "
+          "--broker-defaults {}{}",
+          record.link, kMirrorConfigPrefix, chosen.into);
     if (record.link != link_.name || record.topic != chosen.topic)
       return fmt::format("it is a mirror of {} and belongs to link {}", record.topic, record.link);
     if (has_left_its_source(record.state)) return {};

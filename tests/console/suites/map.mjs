@@ -125,6 +125,21 @@ export const tests = {
     await mirror();
   },
 
+  async "another link names the command that lets it copy a promoted and deleted topic"({ cluster, source, open }) {
+    await createOrders(source, "handed-on", 5);
+    await createLink(cluster, source, "former", [{ topics: ["handed-on"] }]);
+    await arrives(cluster, "handed-on", 5);
+    await cluster.tool("link", "promote", "former");
+    await becomes(async () => (await cluster.json("link", "describe", "former")).partitions[0].state, "promoted");
+    await cluster.tool("topic", "delete", "handed-on");
+    await createLink(cluster, source, "latter", [{ topics: ["handed-on"] }]);
+    await cluster.tool("link", "delete", "former");
+    const command = "config unset --broker-defaults tributary.mirror.handed-on";
+    await shows((await open(cluster.url("map?link=latter"))).getByRole("main"), command);
+    await cluster.tool(...command.split(" "));
+    await arrives(cluster, "handed-on", 5);
+  },
+
   async "puts a stuck partition first, with its reason"({ cluster, source, open }) {
     await source.createTopic("clicks", "-p", 2);
     await createLink(cluster, source, "late", [{ topics: ["clicks"], lost: "stop" }]);

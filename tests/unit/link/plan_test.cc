@@ -108,6 +108,17 @@ TEST_F(PlanTest, TopicOfAnotherLink_IsLeftAlone) {
   EXPECT_THAT(plan().refused, ElementsAre(Pair("t", "it is a mirror of t and belongs to link us")));
 }
 
+TEST_F(PlanTest, DeletedTopicThatAnotherLinkHasPromoted_IsRefusedWithTheWayOut) {
+  MirrorTopic other = mirror_;
+  other.link = "us";
+  other.state = MirrorTopicState::kPromoted;
+  record("t", other);
+  EXPECT_THAT(plan().refused,
+              ElementsAre(Pair("t",
+                               "link us once promoted a topic of this name; to copy it again, run: tributary "
+                               "config unset --broker-defaults tributary.mirror.t")));
+}
+
 TEST_F(PlanTest, UnreadableRecord_IsToldAndNotReplaced) {
   configure(ResourceType::kBroker, "", "tributary.mirror.t", "{}");
   const Plan step = plan();
