@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { createOrders, order, range, timeText } from "../harness/data.mjs";
 import { checkChange, dialog, field, fill, link, press, region, shows, table } from "../harness/page.mjs";
+import { freePorts } from "../harness/stage.mjs";
 import { becomes, eventually } from "../harness/wait.mjs";
 
 const COUNT = 200;
@@ -16,7 +17,7 @@ export async function setUp(stage) {
   const store = await stage.store("orders|lost|torn");
   const cluster = await startCluster(stage, store);
   const bucket = `${store["tributary.archive.s3.endpoint"]}/${store["tributary.archive.s3.bucket"]}`;
-  return { cluster, bucket, timeOf: await createArchived(cluster, "orders") };
+  return { cluster, store, bucket, timeOf: await createArchived(cluster, "orders") };
 }
 
 const valuesIfAny = async (cluster, topic) => ((await cluster.topics()).includes(topic) ? cluster.values(topic) : null);
@@ -88,6 +89,14 @@ export const tests = {
     await fetch(`${bucket}/${(await objects())[1]}`, { method: "DELETE" });
     const page = await open(cluster.url("archive/torn"));
     await shows(region(page, "Timeline"), "Gap", "The archive lacks these records", "offsets from 1 and before 2");
+  },
+
+  async "does not call the archive empty while the store is down"({ stage, store, open }) {
+    const endpoint = `http://127.0.0.1:${await freePorts(1)}`;
+    const cluster = await startCluster(stage, { ...store, "tributary.archive.s3.endpoint": endpoint });
+    await createOrders(cluster, "orders", 5);
+    const page = await open(cluster.url("topics/orders/timeline"));
+    await shows(region(page, "Timeline"), "Archived size unknown");
   },
 
   async "restores a deleted topic"({ cluster, open }) {
