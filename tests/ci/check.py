@@ -129,6 +129,19 @@ class Verdicts(unittest.TestCase):
         done = subprocess.run([ROOT / ".ci/checks", "--all"], env=os.environ | {"CHECKS": "/nonexistent"}, capture_output=True)
         self.assertEqual(done.returncode, 1)
 
+    def test_verdict_counts_behind_output_without_a_line_end(self) -> None:
+        for printed, code in ("No moves.PASS SomeTest one", 0), ("No moves.FAIL SomeTest one (PASS SomeTest one )", 1):
+            with tempfile.TemporaryDirectory() as folder:
+                (pathlib.Path(folder) / "kafka-suite").mkdir()
+                for name, text in {"kafka-suite/run": f"#!/bin/sh\necho '{printed}'", "java": "", "mvn": "",
+                                   "kafka-suite-tools.txt": "SomeTest one"}.items():
+                    pathlib.Path(folder, name).write_text(text)
+                    pathlib.Path(folder, name).chmod(0o755)
+                stubs = {"CHECKS": folder, "ALLOW": folder, "PATH": f"{os.environ['PATH']}:{folder}"}
+                done = subprocess.run([ROOT / ".ci/checks", "--all", "--report", f"{folder}/report", "kafka-suite-tools"],
+                                      env=os.environ | stubs, capture_output=True, text=True)
+            self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()
