@@ -124,7 +124,8 @@ void run(const Fixture& fixture, uint8_t seed, ByteView input) {
 }  // namespace tributary::broker
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  static const tributary::broker::Fixture fixture;
+  // It ends before all statics, among them those that RocksDB creates when the first group is used.
+  thread_local const tributary::broker::Fixture fixture;
   if (size > 0) tributary::broker::run(fixture, data[0], tributary::ByteView(data + 1, size - 1));
   return 0;
 }

@@ -9,6 +9,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (!cursor) return 0;
   for (const ops::ScanRange& range : cursor->ranges)
     TRIBUTARY_ASSERT(range.partition >= 0 && range.from <= range.until);
-  TRIBUTARY_ASSERT(ops::parse_cursor(to_text(*cursor)) == cursor);
+  const auto again = ops::parse_cursor(to_text(*cursor));
+  TRIBUTARY_ASSERT(again && *again == *cursor);
   return 0;
 }
