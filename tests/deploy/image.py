@@ -4,11 +4,13 @@ stands in for the base image. Build before machines.enter_sandbox(), which has n
     python3 image.py      builds docker/Dockerfile from the files that git tracks, compiling everything, and runs its programs
 """
 import dataclasses
+import io
 import json
 import os
 import re
 import shutil
 import subprocess
+import tarfile
 import tempfile
 from collections.abc import Mapping
 from pathlib import Path
@@ -33,6 +35,16 @@ class Image:
     root: Path  # its files; do not write to them
     config: dict[str, Any]  # Entrypoint, Cmd, Env, User and so on
     media_type: str  # of its manifest
+
+    def save(self, archive: Path, names: list[str]) -> None:
+        """Writes the image under these names. An import completes a short name as a pull would; `ctr images tag` does not."""
+        with tarfile.open(self.archive) as source, tarfile.open(archive, "w") as copy:
+            for member in source:
+                content = source.extractfile(member) if member.isfile() else None
+                if content and member.name == "manifest.json":
+                    text = json.dumps([one | {"RepoTags": names} for one in json.load(content)]).encode()
+                    member.size, content = len(text), io.BytesIO(text)
+                copy.addfile(member, content)
 
 
 def _buildah(*arguments: object) -> str:

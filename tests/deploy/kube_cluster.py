@@ -108,12 +108,14 @@ class Kubernetes:
 
     def load(self, built: image.Image) -> None:
         """Gives the nodes the image localhost/X, also as X and as registry.example/X, which the shipped files name."""
+        short = built.name.removeprefix("localhost/")
+        archive = self.folder / "image.tar"
+        built.save(archive, [built.name, short, f"registry.example/{short}"])
+
         def give(node: Machine) -> None:
-            images = [*node.enter(), "ctr", "--namespace=k8s.io", "images"]
-            with built.archive.open() as content:
-                subprocess.run([*images, "import", "-"], stdin=content, stdout=subprocess.DEVNULL, check=True)
-            places = (image.BASE.rpartition("/")[0], "registry.example")
-            run(*images, "tag", "--force", built.name, *(built.name.replace("localhost", place) for place in places))
+            with archive.open() as content:
+                subprocess.run([*node.enter(), "ctr", "--namespace=k8s.io", "images", "import", "-"], stdin=content,
+                               stdout=subprocess.DEVNULL, check=True)
         with concurrent.futures.ThreadPoolExecutor() as pool:
             list(pool.map(give, self.nodes.values()))
 
