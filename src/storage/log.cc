@@ -161,6 +161,8 @@ void Log::sync_failed(const SyncTicket& ticket) {
 bool Log::sync_due(TimestampMs now) const { return impl_->sync_due(now); }
 bool Log::awaits_sync() const { return impl_->awaits_sync(); }
 
+void Log::set_copied_end(Offset offset) { impl_->copied_end = offset; }
+
 Offset Log::first_dirty_offset() const { return impl_->first_dirty_offset(); }
 void Log::set_first_dirty_offset(Offset offset) { impl_->first_dirty = std::min(offset, impl_->end_offset); }
 void Log::note_checkpointed(Offset recovery_point) {

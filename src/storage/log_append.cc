@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "log_impl.h"
 #include "producer_snapshot.h"
 #include "refuse_append.h"
@@ -14,7 +16,32 @@ std::optional<EndMarker> marker_of(const wire::BatchView& batch) {
   return batch.is_control() ? read_end_marker(batch) : std::nullopt;
 }
 
+Result<bool> have_same_records(ByteView one, ByteView other, size_t inflated_limit) {
+  TRIBUTARY_ASSIGN(const auto first, wire::BatchView::parse(one));
+  TRIBUTARY_ASSIGN(const auto second, wire::BatchView::parse(other));
+  if (first.base_timestamp() != second.base_timestamp()) return false;
+  std::vector<uint8_t> first_inflated, second_inflated;
+  TRIBUTARY_ASSIGN(const ByteView first_plain, wire::plain_records(first, first_inflated, inflated_limit));
+  TRIBUTARY_ASSIGN(const ByteView second_plain, wire::plain_records(second, second_inflated, inflated_limit));
+  return std::ranges::equal(first_plain, second_plain);
+}
+
 }  // namespace
+
+// Returns null unless the batch repeats one of its producer's last five. To compare it with a copied batch
+// may wait for the disk, which happens only while a producer moves to this topic.
+Result<const ProducerBatch*> Log::Impl::find_repeated(const BatchHeader& header, ByteView bytes) {
+  const ProducerBatch* known = producers.find_duplicate(header);
+  if (known == nullptr || known->first_offset() >= std::min(copied_end, end_offset)) return known;
+  if (known->first_offset() < start_offset) return nullptr;
+  TRIBUTARY_ASSIGN(auto plan, plan_read({known->first_offset(), 1, Isolation::kLogEnd, true}, end_offset));
+  TRIBUTARY_ASSIGN(const size_t size, plan.size(ReadMode::kBlocking));
+  std::vector<uint8_t> stored(size);
+  TRIBUTARY_ASSIGN(const auto read, plan.execute(stored, ReadMode::kBlocking));
+  if (read.next_offset != known->last_offset + 1) return nullptr;  // compaction has removed it
+  TRIBUTARY_ASSIGN(const bool is_same, have_same_records(stored, bytes, config.inflated_limit));
+  return is_same ? known : nullptr;
+}
 
 tl::expected<AppendInfo, AppendError> Log::Impl::append(Validation batch, LeaderEpoch epoch,
                                                         AppendOrigin origin, TimestampMs now) {
@@ -32,10 +59,10 @@ tl::expected<AppendInfo, AppendError> Log::Impl::append(Validation batch, Leader
   if (header.has_producer()) {
     marker = marker_of(*wire::BatchView::parse(bytes));
     if (origin == AppendOrigin::kClient) {
-      if (auto known = producers.find_duplicate(header)) {
-        known->log_start_offset = start_offset;
-        return *known;
-      }
+      const auto repeated = find_repeated(header, bytes);
+      if (!repeated) return refuse(ErrorCode::kKafkaStorageError, repeated.error().message);
+      if (const ProducerBatch* known = *repeated)
+        return AppendInfo{known->first_offset(), known->last_offset, known->timestamp, start_offset, true};
     }
     if (auto error = producers.check(header, marker, origin)) return tl::unexpected<AppendError>(*error);
     if (producers.size() >= config.max_producers && producers.find(header.producer_id) == nullptr) {

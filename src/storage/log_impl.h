@@ -31,6 +31,7 @@ struct Log::Impl {
   // log_append.cc
   tl::expected<AppendInfo, AppendError> append(Validation batch, LeaderEpoch epoch, AppendOrigin origin,
                                                TimestampMs now);
+  Result<const ProducerBatch*> find_repeated(const BatchHeader& header, ByteView bytes);
   Status append_as_follower(ByteView batches, LeaderEpoch newest);
   Offset next_offset() const { return staged.empty() ? end_offset : staged.back().header.last_offset + 1; }
   void stage(ByteView bytes, const BatchHeader& header, const std::optional<EndMarker>& marker,
@@ -154,6 +155,7 @@ struct Log::Impl {
   LeaderEpochCache epochs;
   ProducerState producers;
   std::vector<Offset> snapshots;  // ascending
+  Offset copied_end = 0;
 
   std::vector<StagedBatch> staged;
   std::vector<ProducerState::Undo> undo;            // of the staged batches that have producers, in order

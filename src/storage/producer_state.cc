@@ -4,18 +4,6 @@
 
 namespace tributary::storage {
 
-namespace {
-
-// Beyond that, sequence numbers that wrap around could not be told from those ahead.
-constexpr uint32_t kMostGapless = 1u << 30;
-
-// How far `sequence` lies before `last`. They count from 0 to 2^31-1 and begin again.
-uint32_t distance(int32_t sequence, int32_t last) {
-  return (static_cast<uint32_t>(last) - static_cast<uint32_t>(sequence)) & INT32_MAX;
-}
-
-}  // namespace
-
 int32_t ProducerBatch::first_sequence() const {
   if (last_sequence == wire::kNoSequence) return wire::kNoSequence;
   if (last_sequence >= offset_delta) return last_sequence - offset_delta;
@@ -26,24 +14,14 @@ void ProducerEntry::set_epoch(int16_t to) {
   if (epoch == to) return;
   epoch = to;
   batch_count = 0;
-  gapless = 0;
 }
 
 void ProducerEntry::add_batch(const ProducerBatch& batch) {
-  if (distance(last_sequence(), batch.first_sequence()) != 1) gapless = 0;
-  gapless = std::min(gapless + static_cast<uint32_t>(batch.offset_delta) + 1, kMostGapless);
   if (batch_count == kRemembered) {
     std::move(batches.begin() + 1, batches.end(), batches.begin());
     --batch_count;
   }
   batches[batch_count++] = batch;
-}
-
-bool ProducerEntry::has_older(const BatchHeader& batch) const {
-  if (batch_count == 0) return false;
-  const uint32_t first = distance(batch.base_sequence, last_sequence());
-  const uint32_t last = distance(batch.last_sequence(), last_sequence());
-  return first < gapless && last <= first && last > distance(batches[0].first_sequence(), last_sequence());
 }
 
 std::optional<EndMarker> read_end_marker(const wire::BatchView& batch) {
@@ -62,17 +40,16 @@ const ProducerEntry* ProducerState::find(int64_t producer_id) const {
   return found == producers_.end() ? nullptr : &found->second.entry;
 }
 
-std::optional<AppendInfo> ProducerState::find_duplicate(const BatchHeader& batch) const {
+const ProducerBatch* ProducerState::find_duplicate(const BatchHeader& batch) const {
   const ProducerEntry* entry = find(batch.producer_id);
-  if (entry == nullptr || entry->epoch != batch.producer_epoch) return std::nullopt;
+  if (entry == nullptr || entry->epoch != batch.producer_epoch) return nullptr;
   for (size_t i = 0; i < entry->batch_count; ++i) {
     const ProducerBatch& known = entry->batches[i];
     if (known.last_sequence == batch.last_sequence() && known.first_sequence() == batch.base_sequence) {
-      return AppendInfo{known.first_offset(), known.last_offset, known.timestamp, 0, true};
+      return &known;
     }
   }
-  if (!entry->has_older(batch)) return std::nullopt;
-  return AppendInfo{-1, entry->batches[0].first_offset() - 1, kNoTimestamp, 0, true};
+  return nullptr;
 }
 
 ProducerEntry& ProducerState::touch(int64_t producer_id) {

@@ -35,16 +35,11 @@ struct ProducerEntry {
   TimestampMs last_timestamp = kNoTimestamp;
   Offset txn_first_offset = -1;                    // -1: no transaction open
   std::array<ProducerBatch, kRemembered> batches;  // oldest first
-  // How many records up to the last one came here without a gap in their sequence numbers, as far as is
-  // known.
-  uint32_t gapless = 0;
 
   const ProducerBatch* last_batch() const { return batch_count == 0 ? nullptr : &batches[batch_count - 1u]; }
   int32_t last_sequence() const { return batch_count == 0 ? wire::kNoSequence : last_batch()->last_sequence; }
   void set_epoch(int16_t to);
   void add_batch(const ProducerBatch& batch);
-  // True if the log got all records of `batch` before those of `batches`.
-  bool has_older(const BatchHeader& batch) const;
 };
 
 // The content of a transaction marker.
@@ -69,9 +64,8 @@ class ProducerState {
   const ProducerEntry* find(int64_t producer_id) const;
   size_t size() const { return producers_.size(); }
 
-  // Returns the result of the first attempt if the producer repeats one of its last five batches, or records
-  // from before them.
-  std::optional<AppendInfo> find_duplicate(const BatchHeader& batch) const;
+  // Returns the one of the last five batches that `batch` repeats exactly, or null.
+  const ProducerBatch* find_duplicate(const BatchHeader& batch) const;
   // Checks epoch, sequence number and transaction state of a batch from a client or a coordinator. Returns
   // null if it may be appended.
   std::optional<AppendError> check(const BatchHeader& batch, const std::optional<EndMarker>& marker,

@@ -59,7 +59,8 @@ struct AppendError {
   std::string message;
   std::vector<Record> records;   // the rejected records, if the error names any (KIP-467)
   Offset log_start_offset = -1;  // set if the log rejected the batch's content
-  // A batch that the log has already is no error: see AppendInfo::duplicate.
+  // An exact repeat of one of the producer's last five batches is no error to the client, not even
+  // DUPLICATE_SEQUENCE_NUMBER: see AppendInfo::duplicate.
 };
 
 struct AppendInfo {
@@ -67,10 +68,9 @@ struct AppendInfo {
   Offset last_offset = -1;
   TimestampMs log_append_time = kNoTimestamp;  // -1 unless the topic uses LogAppendTime
   Offset log_start_offset = 0;
-  // True if the log has the batch already. Nothing was staged, and the client gets the result of the first
-  // attempt. That one may still be staged, so the result holds only once end_offset() is above last_offset.
-  // Only the offsets of a producer's last five batches are known: for an older one, first_offset is -1, and
-  // last_offset an upper bound.
+  // True if the batch exactly repeats one of the producer's last five. Nothing was staged, and the client
+  // gets the result of the first attempt. That one may still be staged, so the result holds only once
+  // end_offset() is above last_offset.
   bool duplicate = false;
 };
 
@@ -307,6 +307,9 @@ class Log {
   // if that is the first one. It also stops before the first batch with an epoch above `newest`: that batch
   // comes from a newer leader, whose log may differ from ours before it (KAFKA-18723).
   Status append_as_follower(ByteView batches, LeaderEpoch newest = LeaderEpoch{INT32_MAX});
+  // The records below `offset` were written to another topic, and then mirrored or restored. Their producers
+  // may count from 0 again in this one. So a batch repeats one of them only if it has the same records.
+  void set_copied_end(Offset offset);
   bool has_staged() const;
   Status write_staged();  // does nothing if nothing is staged
 

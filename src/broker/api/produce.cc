@@ -368,8 +368,6 @@ void ProduceOperation::on_append_done(uint32_t slot, ErrorCode error, const stor
   if (error != ErrorCode::kNone) return refuse(slot, {error, {}, {}});
   Answer* const answer = std::exchange(answers_[slot], nullptr);
   if (answer == nullptr) return;  // timed out before
-  // Clients take this error for success without an offset.
-  if (info.first_offset < 0) answer->error_code = ErrorCode::kDuplicateSequenceNumber;
   answer->base_offset = info.first_offset;
   answer->log_append_time_ms = info.log_append_time;
   answer->log_start_offset = info.log_start_offset;

@@ -23,6 +23,12 @@ Offset common_end(const link::MirrorTopic& mirror, int32_t partition) {
   const auto index = static_cast<size_t>(partition);
   return index < mirror.ends.size() ? std::max<Offset>(mirror.ends[index], 0) : 0;
 }
+
+// Where that offset is not known, any record may be a copy.
+Offset copied_end(const link::MirrorTopic* mirror, int32_t partition) {
+  if (mirror == nullptr) return 0;
+  return mirror->ends.empty() || mirror->ends.front() < 0 ? INT64_MAX : common_end(*mirror, partition);
+}
 }  // namespace
 
 Gathering& Gatherings::of(replica::Partition& partition) {
@@ -399,8 +405,12 @@ void ShardLinks::say_step(const replica::Partition& partition, const link::Mirro
   }
 }
 
-void ShardLinks::on_added(replica::Partition& partition) {
-  partition.is_mirror = is_mirror(partition.name().topic);
+void ShardLinks::on_added(replica::Partition& partition) { note_origin(partition); }
+
+void ShardLinks::note_origin(replica::Partition& partition) const {
+  const auto& [topic, index] = partition.name();
+  partition.is_mirror = is_mirror(topic);
+  partition.log().set_copied_end(copied_end(mirror_of(topic), index));
 }
 
 void ShardLinks::on_image(const control::ImagePtr& before, const control::ImagePtr& image) {
@@ -411,7 +421,7 @@ void ShardLinks::on_image(const control::ImagePtr& before, const control::ImageP
   if (defaults_of(before) == defaults_of(image)) return;
   mirrors_ = link::MirrorTopics::read(defaults_of(image), *mirrors_);
   shard_.for_each_partition([this](replica::Partition& partition) {
-    partition.is_mirror = is_mirror(partition.name().topic);
+    note_origin(partition);
     if (partition.is_leader()) take_step(partition);
     keep_positions(partition);
   });

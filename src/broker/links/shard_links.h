@@ -150,6 +150,7 @@ class ShardLinks final : public ShardPart {
   const link::MirrorTopic* mirror_of(std::string_view topic) const { return mirrors_->find(topic); }
 
  private:
+  void note_origin(replica::Partition& partition) const;
   void end_copies(replica::Partition& partition);
   void take_step(replica::Partition& partition);
   void keep_positions(replica::Partition& partition);

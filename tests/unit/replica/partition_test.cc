@@ -180,16 +180,6 @@ TEST_F(PartitionTest, Duplicate_OfABatchNotYetSynced_WaitsForTheSyncToo) {
   EXPECT_THAT(answers(), ElementsAre(Answer{0, ErrorCode::kNone, 0}, Answer{1, ErrorCode::kNone, 0}));
 }
 
-TEST_F(PartitionTest, Duplicate_OfABatchWhoseOffsetIsForgotten_WaitsForTheSyncToo) {
-  open_synced();
-  for (int i = 0; i < 7; ++i) append(0, Acks::kAll, {.producer_id = 7, .sequence = i});
-  append(1, Acks::kAll, {.producer_id = 7, .sequence = 0});
-  ASSERT_TRUE(partition_->flush());
-  EXPECT_THAT(answers(), IsEmpty());
-  sync();
-  EXPECT_EQ(answers().back(), (Answer{1, ErrorCode::kNone, -1}));
-}
-
 TEST_F(PartitionTest, Duplicate_OfASyncedBatch_IsAnsweredWithoutAnotherSync) {
   open_synced();
   const BatchSpec spec{.producer_id = 7, .sequence = 0};

@@ -210,6 +210,37 @@ TEST_F(LogAppendTest, Staged_BeforeWrite_IsNotVisible) {
   EXPECT_EQ(log_->latest_epoch(), LeaderEpoch{3});
 }
 
+TEST_F(LogAppendTest, Producer_CountsFromZeroAgain_IsRefused) {
+  open();
+  for (int i = 0; i < 20; ++i) ASSERT_TRUE(append(*log_, make_batch({.producer_id = 1, .sequence = i})));
+  for (int i = 0; i < 15; ++i)
+    EXPECT_EQ(code_of(make_batch({.producer_id = 1, .sequence = i})), ErrorCode::kOutOfOrderSequenceNumber);
+}
+
+TEST_F(LogAppendTest, Producer_MeetsItsCopiedBatch_RepeatsItOnlyWithTheSameRecords) {
+  open();
+  const BatchSpec copied{.records = 2, .producer_id = 1, .sequence = 0};
+  ASSERT_TRUE(append(*log_, make_batch(copied)));
+  log_->set_copied_end(2);
+  BatchSpec other_values = copied, other_times = copied, compressed = copied;
+  ++other_values.value_size;
+  ++other_times.timestamp;
+  compressed.codec = wire::Codec::kLz4;
+  EXPECT_EQ(code_of(make_batch(other_values)), ErrorCode::kOutOfOrderSequenceNumber);
+  EXPECT_EQ(code_of(make_batch(other_times)), ErrorCode::kOutOfOrderSequenceNumber);
+  for (const BatchSpec& same : {copied, compressed}) {
+    const auto again = append(*log_, make_batch(same));
+    ASSERT_TRUE(again);
+    EXPECT_TRUE(again->duplicate);
+    EXPECT_EQ(again->first_offset, 0);
+  }
+  ASSERT_TRUE(log_->advance_start_offset(2, 2));
+  EXPECT_EQ(code_of(make_batch(copied)), ErrorCode::kOutOfOrderSequenceNumber) << "nothing to compare with";
+  // For the batches that it has written here, the sequence numbers decide, as in Kafka.
+  ASSERT_TRUE(append(*log_, make_batch({.producer_id = 1, .sequence = 2})));
+  EXPECT_TRUE(append(*log_, make_batch({.value_size = 3, .producer_id = 1, .sequence = 2}))->duplicate);
+}
+
 TEST_F(LogAppendTest, Producer_RepeatsBatch_GetsFirstAnswerWithoutSecondCopy) {
   open();
   for (int i = 0; i < 5; ++i)
@@ -219,44 +250,9 @@ TEST_F(LogAppendTest, Producer_RepeatsBatch_GetsFirstAnswerWithoutSecondCopy) {
   EXPECT_TRUE(again->duplicate);
   EXPECT_EQ(again->first_offset, 0);
   EXPECT_EQ(log_->end_offset(), 10);
-}
-
-TEST_F(LogAppendTest, Producer_RepeatsOldBatch_IsToldThatTheLogHasIt) {
-  open();
-  for (int i = 0; i < 7; ++i)
-    ASSERT_TRUE(append(*log_, make_batch({.records = 2, .producer_id = 1, .sequence = 2 * i})));
-  for (const int sequence : {0, 2}) {
-    const auto again = append(*log_, make_batch({.records = 2, .producer_id = 1, .sequence = sequence}));
-    ASSERT_TRUE(again) << sequence;
-    EXPECT_TRUE(again->duplicate);
-    EXPECT_EQ(again->first_offset, -1);
-    EXPECT_EQ(again->last_offset, 3);  // the five known batches begin at 4
-  }
-  // Other batches of the same records would have other boundaries.
-  EXPECT_EQ(code_of(make_batch({.records = 2, .producer_id = 1, .sequence = 3})),
-            ErrorCode::kOutOfOrderSequenceNumber);
-  EXPECT_EQ(log_->end_offset(), 14);
-}
-
-// If the log does not know a producer, it takes any sequence number. Those before it may never have come.
-TEST_F(LogAppendTest, Producer_SendsWhatWasSkipped_IsRefused) {
-  open();
-  for (int i = 5; i < 12; ++i) ASSERT_TRUE(append(*log_, make_batch({.producer_id = 1, .sequence = i})));
-  EXPECT_EQ(code_of(make_batch({.producer_id = 1, .sequence = 4})), ErrorCode::kOutOfOrderSequenceNumber);
-  EXPECT_EQ(append(*log_, make_batch({.producer_id = 1, .sequence = 5}))->first_offset, -1);
-}
-
-TEST_F(LogAppendTest, Producer_RepeatsOldBatchAcrossWrap_IsToldThatTheLogHasIt) {
-  open();
-  int32_t sequence = INT32_MAX - 3;
-  for (int i = 0; i < 8; ++i) {
-    ASSERT_TRUE(append(*log_, make_batch({.records = 2, .producer_id = 1, .sequence = sequence})));
-    sequence = static_cast<int32_t>((int64_t{sequence} + 2) & INT32_MAX);
-  }
-  EXPECT_EQ(
-      append(*log_, make_batch({.records = 2, .producer_id = 1, .sequence = INT32_MAX - 1}))->first_offset,
-      -1);
-  EXPECT_EQ(code_of(make_batch({.records = 2, .producer_id = 1, .sequence = sequence + 2})),
+  // The sixth batch pushes the first out of memory: its repeat is out of order then.
+  ASSERT_TRUE(append(*log_, make_batch({.records = 2, .producer_id = 1, .sequence = 10})));
+  EXPECT_EQ(code_of(make_batch({.records = 2, .producer_id = 1, .sequence = 0})),
             ErrorCode::kOutOfOrderSequenceNumber);
 }
 

@@ -79,7 +79,7 @@ TEST(ProducerSnapshotTest, RoundTrip_KeepsLastBatchAndTransaction) {
   ASSERT_NE(again.find(5), nullptr);
   EXPECT_EQ(again.find(5)->last_sequence(), 11);
   EXPECT_EQ(again.find(5)->txn_first_offset, 10);
-  EXPECT_TRUE(again.find_duplicate(header));
+  EXPECT_NE(again.find_duplicate(header), nullptr);
 }
 
 TEST(ProducerSnapshotTest, EveryFlippedBit_IsNoticed) {

@@ -303,18 +303,6 @@ TEST_P(ProduceFetch, Idempotence_RepeatAndGap_AreToldApart) {
             ErrorCode::kInvalidProducerEpoch);
 }
 
-// A response can be lost and the batch sent again when many others have followed.
-TEST_P(ProduceFetch, Idempotence_RepeatOfAnOldBatch_IsCalledADuplicate) {
-  RunningBroker broker(with());
-  Client client = broker.client();
-  const Topic topic = create_topic(client, "t");
-  for (int i = 0; i < 8; ++i) produce(client, topic, {.producer_id = 5, .sequence = i});
-  const auto again = produce(client, topic, {.producer_id = 5, .sequence = 1});
-  EXPECT_EQ(again.error, ErrorCode::kDuplicateSequenceNumber);
-  EXPECT_EQ(again.base_offset, -1);
-  EXPECT_EQ(produce(client, topic, {.producer_id = 5, .sequence = 8}).base_offset, 8);
-}
-
 TEST_P(ProduceFetch, DeleteTopic_WhileAFetchWaits_TheFetchIsTold) {
   RunningBroker broker(with());
   Client client = broker.client();
