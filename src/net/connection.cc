@@ -23,6 +23,7 @@ constexpr size_t kMaxPieces = 64;
 constexpr size_t kFileWindow = 256 * 1024;
 constexpr size_t kBytesPerTurn = kFileWindow;  // other connections wait while these are sent
 constexpr int64_t kStallNs = 10'000'000;       // sending from the page cache takes far less
+constexpr std::chrono::seconds kTimeToReadLastResponses{60};
 
 // What the first four bytes look like when the peer does not speak Kafka at all.
 std::string_view guess_protocol(ByteView bytes, bool has_logged_in) {
@@ -137,6 +138,14 @@ void Connection::close_after(std::chrono::nanoseconds time, std::string why) {
   pause_ = thread_.timers().after(time, [this, why = std::move(why)] { close_loudly(why); });
 }
 
+void Connection::drain() {
+  if (closed_) return;
+  draining_ = muted_ = true;
+  muted_until_ = TimerQueue::TimePoint::max();
+  pause_.cancel();
+  schedule_flush();
+}
+
 bool Connection::can_read() const {
   return !closed_ && !input_ended_ && !paused() && !backlog_ && !partial_is_full();
 }
@@ -215,7 +224,12 @@ void Connection::on_end_of_input() {
 }
 
 void Connection::close_if_finished() {
-  if (input_ended_ && slots_.empty() && outbox_.empty()) close("the client has disconnected");
+  if (closed_ || !slots_.empty() || !outbox_.empty()) return;
+  if (input_ended_) return close("the client has disconnected");
+  if (!std::exchange(draining_, false)) return;
+  // To close a socket with unread requests would reset it, and the client could lose the responses.
+  ::shutdown(socket_, SHUT_WR);
+  close_after(kTimeToReadLastResponses, "the client has not closed its end");
 }
 
 void Connection::take_input(size_t to_partial, const BufferPtr& chunk, ByteView bytes) {

@@ -67,6 +67,9 @@ class Connection final
   void mute_for(std::chrono::nanoseconds time);
   // Takes no request any more, and closes the connection after that time.
   void close_after(std::chrono::nanoseconds time, std::string why);
+  // Takes no request any more, and ends the connection when all requests in progress are answered. So every
+  // request that gets no response has had no effect, and the client can repeat it.
+  void drain();
   // Closes a connection that has not logged in, counts it, and logs it at most once a second.
   void refuse_login(std::string_view why);
 
@@ -199,6 +202,7 @@ class Connection final
   std::vector<Unsent> outbox_;
   size_t unsent_bytes_ = 0;   // of all finished responses, also those that wait for their turn
   bool input_ended_ = false;  // requests in progress are answered, then the connection closes
+  bool draining_ = false;     // until the last response is sent
   bool flush_scheduled_ = false;
   bool reading_ahead_ = false;  // nothing can be sent until the next part of a file is in the page cache
   bool read_ahead_ = false;     // it is there now

@@ -154,7 +154,8 @@ class ProduceOperation final : public replica::AppendObserver,
         acks_(acks_to_wait_for(*request_, message.acks)),
         timeout_ms_(message.timeout_ms),
         began_ns_(request_->shard().now_ns()),
-        transactional_id_(message.transactional_id) {}
+        transactional_id_(message.transactional_id),
+        is_notice_(request_->connection().leader_notice && take_leader_notice(*request_, message)) {}
 
   void start(const wire::ProduceRequest& message, const Access& access);
   void on_append_done(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) override;
@@ -180,11 +181,11 @@ class ProduceOperation final : public replica::AppendObserver,
   const int32_t timeout_ms_;
   const int64_t began_ns_;
   const std::optional<std::string_view> transactional_id_;  // valid during start()
+  const bool is_notice_;  // of a silent leader: all batches are refused
   wire::ProduceResponse response_;
   std::vector<Answer*> answers_;  // by slot, into response_; null when it is final
   Countdown pending_;
   bool failed_ = false;
-  bool gives_hints_ = true;
   bool misdirected_ = false;  // this broker does not lead one of the partitions
   net::TimerQueue::Handle timeout_;
 };
@@ -342,11 +343,7 @@ RefusedBatches::Refusal ProduceOperation::check(const PartitionLocation& place,
                                                 const std::optional<SequenceRange>& range) {
   if (place.error != ErrorCode::kNone) return storage::AppendError{place.error, {}, {}};
   if (auto fault = fault_of(data.records, request_->version())) return fault;
-  if (request_->connection().leader_notice && acks_ != 0 && !range &&
-      take_leader_notice(*request_, place.topic_id)) {
-    gives_hints_ = false;  // with a hint, the producer would not ask
-    return storage::AppendError{ErrorCode::kNotLeaderOrFollower, "Leaders of this topic have changed", {}};
-  }
+  if (is_notice_) return storage::AppendError{ErrorCode::kNotLeaderOrFollower, "Leaders have changed", {}};
   if (range && range->is_transactional && !transactional_id_)
     return storage::AppendError{
         ErrorCode::kTransactionalIdAuthorizationFailed, "The request has no transactional id", {}};
@@ -402,7 +399,8 @@ void ProduceOperation::finish() {
   traffic_of(home).produce_us->record_unshared(static_cast<uint64_t>(home.now_ns() - began_ns_) / 1000);
   if (failed_) request_->count_error();
   const control::ImagePtr image = request_->shard().image();  // what hints point into
-  if (failed_ && gives_hints_ && request_->version() >= kProduceHintsSince &&
+  // With a hint, the producer that gets a notice would not ask for the leaders.
+  if (failed_ && !is_notice_ && request_->version() >= kProduceHintsSince &&
       can_give_hints(request_->shard()))
     add_leader_hints(*image);
   if (misdirected_ && request_->shard().replicas().is_cut_off()) send_away(*request_);

@@ -2,18 +2,28 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <set>
 
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/net/reachability.h"
+#include "tributary/wire/record_batch.h"
 
 namespace tributary::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kSilenceOfLeader{300};
-constexpr std::chrono::milliseconds kTimeForLastResponses{100};
 constexpr int64_t kNoticeLifeNs = 60'000'000'000;  // by then the producers' requests have timed out
+
+bool is_idempotent(const wire::ProduceRequest& message) {
+  return std::ranges::any_of(message.topic_data, [](const auto& topic) {
+    return std::ranges::any_of(topic.partition_data, [](const auto& data) {
+      const auto batch = wire::BatchView::parse(data.records.value_or(ByteView{}));
+      return batch && batch->has_producer();
+    });
+  });
+}
 
 }  // namespace
 
@@ -63,15 +73,20 @@ void SilentLeaders::announce(NodeId lost, const control::Image& before) {
   }
 }
 
-bool take_leader_notice(Request& request, const Uuid& topic) {
+bool take_leader_notice(Request& request, const wire::ProduceRequest& message) {
   net::Connection& connection = request.connection();
   const auto notice = std::static_pointer_cast<const SilentLeaders::Notice>(connection.leader_notice);
-  const bool is_over = request.shard().now_ns() > notice->until_ns;
-  if (!is_over && !notice->topics.contains(topic)) return false;
+  const auto is_concerned = [&](const wire::ProduceRequest::TopicProduceData& topic) {
+    const control::TopicPtr named = request.shard().image()->find_topic(topic.name);
+    return notice->topics.contains(named ? named->id : topic.topic_id);
+  };
+  const bool is_over =
+      request.shard().now_ns() > notice->until_ns || message.acks == 0 || is_idempotent(message);
+  if (!is_over && std::ranges::none_of(message.topic_data, is_concerned)) return false;
   connection.leader_notice.reset();
   if (is_over) return false;
   // Without sequence numbers, batches that are under way would overtake the refused one.
-  connection.close_after(kTimeForLastResponses, "its producer has to ask for new leaders");
+  connection.drain();
   return true;
 }
 

@@ -6,6 +6,7 @@
 #pragma once
 #include "cluster/cluster_context.h"
 #include "shard/request.h"
+#include "tributary/wire/messages/produce.h"
 
 namespace tributary::broker {
 
@@ -18,7 +19,7 @@ class SilentLeaders {
 
  private:
   struct Notice;
-  friend bool take_leader_notice(Request& request, const Uuid& topic);
+  friend bool take_leader_notice(Request& request, const wire::ProduceRequest& message);
 
   void announce(NodeId lost, const control::Image& before);
 
@@ -27,7 +28,8 @@ class SilentLeaders {
   std::shared_ptr<const Notice> notice_;
 };
 
-// For a connection with a notice. Returns true, once, if its batch for this topic has to be refused.
-bool take_leader_notice(Request& request, const Uuid& topic);
+// For a connection with a notice. Returns true, once, if all batches of this request have to be refused.
+// Some producers repeat the whole request if one of its batches fails, so none may be written.
+bool take_leader_notice(Request& request, const wire::ProduceRequest& message);
 
 }  // namespace tributary::broker
