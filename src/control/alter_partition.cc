@@ -114,6 +114,11 @@ AlterPartitionResponse::PartitionData alter(const OperationContext& context, Par
   if (result.error_code == ErrorCode::kIneligibleReplica)
     changes.raise_epoch(*topic, static_cast<size_t>(asked.partition_index));
   if (result.error_code != ErrorCode::kNone) return result;
+  if (wire::find_own_tag(asked.unknown_tags, wire::kNewEpochTag)) {
+    changes.raise_leader_epoch(*topic, static_cast<size_t>(asked.partition_index));
+    result.error_code = ErrorCode::kNewLeaderElected;
+    return result;
+  }
   PartitionImage wanted = *partition;
   if (takes_hand_over(asked, *partition, is_running)) {
     std::erase(wanted.isr, sender);

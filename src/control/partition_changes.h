@@ -67,6 +67,10 @@ class PartitionChanges {
   void raise_epoch(const TopicImage& topic, size_t index) {
     add_record(topic, index, topic.partitions[index], false);
   }
+  // The same, and the leader begins a new epoch.
+  void raise_leader_epoch(const TopicImage& topic, size_t index) {
+    add_record(topic, index, topic.partitions[index], true);
+  }
 
   RecordList take_records() { return std::move(records_); }
 

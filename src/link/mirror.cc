@@ -34,7 +34,12 @@ std::string_view name_of(MirrorState state) {
 
 MirrorPartition::MirrorPartition(replica::Partition& partition, const StartAt& start, Lost lost,
                                  LeaderEpoch leader, MirrorCounters& counters)
-    : partition_(partition), start_(start), lost_(lost), leader_(leader), counters_(counters) {}
+    : partition_(partition),
+      start_(start),
+      lost_(lost),
+      leader_(leader),
+      counters_(counters),
+      guard_(partition.log()) {}
 
 // The states follow each other in the order of their declaration, but any can be skipped. So a failed mirror
 // never copies again, and a log is never compared after records were appended to it.
@@ -182,6 +187,23 @@ FetchAction MirrorPartition::check(const Answer& answer) {
 
 FetchAction MirrorPartition::take(const Answer& answer) {
   TRIBUTARY_ASSERT(state_ == MirrorState::kMirroring, "a mirror that is {} must not append", name_of(state_));
+  if (partition_.log().emptied_in() == partition_.leader_epoch()) {
+    partition_.ask_for_new_epoch();
+    return {
+        Kind::kBackOff, -1,
+        "the mirror begins anew and waits for a new leader epoch; if the controllers are of an older version "
+        "or Apache Kafka's, restart the partition's leader"};
+  }
+  if (auto why = guard_.check(answer, next())) {
+    partition_.log().note_removed_tombstones(answer.high_watermark);  // for mirrors of this mirror
+    return {Kind::kTruncate, partition_.log().start_offset(), std::move(*why)};
+  }
+  FetchAction action = append(answer);
+  if (action.kind == Kind::kFetch) guard_.on_appended(answer, next());
+  return action;
+}
+
+FetchAction MirrorPartition::append(const Answer& answer) {
   const Offset end = partition_.log().end_offset();
   const ByteView all = answer.records.value_or(ByteView{});
   size_t known = 0, whole = 0;  // bytes: of the batches that are here already, and of all complete batches

@@ -15,6 +15,7 @@ constexpr int64_t kTaskMs = 2;  // first max_wait while a task (sync, truncation
 constexpr int64_t kLongestTaskWaitMs = 500;
 constexpr int64_t kHeldBackMs = 10;  // a fetch without a response after this time counts as held back
 constexpr int64_t kHasteMs = 1000;
+constexpr int64_t kNoNewsEveryMs = 60'000;
 
 }  // namespace
 
@@ -169,6 +170,7 @@ std::optional<wire::FetchRequest> Fetcher::next(int64_t now_ms) {
   for (const Key& key : std::exchange(moved_, {})) ask(request, key, partitions_.at(key));
   forget(request);
   awaiting_ = true;
+  times_.asked_ms = wall_ms();
   held_back_at_ = request.max_wait_ms > kHeldBackMs ? now_ms + kHeldBackMs : INT64_MAX;
   added_since_ = false;
   return request;
@@ -223,15 +225,25 @@ std::vector<Fetcher::Task> Fetcher::on_answer(const wire::FetchResponse& answer,
     return {};
   }
   backoff_ms_ = 0;
+  times_.answered_ms = wall_ms();
   std::vector<Task> tasks;
   bool all_taken = true;
   for (const auto& topic : answer.responses) {
     for (const auto& part : topic.partitions)
       all_taken &= take_partition({topic.topic_id, part.partition_index}, part, now_ms, tasks);
   }
+  tell_of_no_news(now_ms);
   take_session(answer);
   if (!all_taken) begin_session();
   return tasks;
+}
+
+// A response in a session leaves out the partitions that have not changed.
+void Fetcher::tell_of_no_news(int64_t now_ms) {
+  if (session_epoch_ == 0 || now_ms - told_no_news_ms_ < kNoNewsEveryMs) return;
+  told_no_news_ms_ = now_ms;
+  for (const auto& [key, place] : partitions_)
+    if (place.asked && !moved_.contains(key)) place.target->on_no_news(times_.asked_ms);
 }
 
 // False if the leader assumes that this broker knows its high watermark and log start, but it does not. The
@@ -245,6 +257,7 @@ bool Fetcher::take_partition(const Key& key, const wire::FetchResponse::Partitio
     return true;
   }
   if (!at->second.asked) return false;
+  at->second.target->on_response(times_);
   FetchAction action = at->second.target->on_answer(answer);
   if (action.kind == Kind::kFetch || action.kind == Kind::kSync) at->second.backoff_ms = 0;
   if (action.kind == Kind::kFetch) {

@@ -11,6 +11,7 @@ using Kind = FetchAction::Kind;
 
 FollowerState::FollowerState(storage::Log& log, LeaderEpoch leader_epoch, Offset high_watermark)
     : log_(log),
+      guard_(log),
       leader_epoch_(leader_epoch),
       high_watermark_(std::clamp(high_watermark, log.start_offset(), log.end_offset())) {}
 
@@ -81,18 +82,31 @@ FetchAction FollowerState::diverged(const wire::FetchResponse::EpochEndOffset& l
                       leader.end_offset, raw(own.epoch), own.end_offset)};
 }
 
-FetchAction FollowerState::take(const wire::FetchResponse::PartitionData& answer) {
-  // Delete the records if the leader has none of them: they may be uncommitted, or a crash here brought them
-  // back. The leader's log may also start within a batch, which only an empty log can take.
-  compared_ |= log_.start_offset() == log_.end_offset() || answer.log_start_offset < log_.end_offset();
-  if (!compared_)
-    return {Kind::kStartAt, log_.end_offset(), "the leader has deleted all records that are here"};
+// If this replica leads later, it has to tell its own followers what the present leader has removed.
+Status FollowerState::append(const wire::FetchResponse::PartitionData& answer) {
+  const bool is_behind = log_.end_offset() < answer.high_watermark;
   Status stored;
   if (answer.records && !answer.records->empty()) {
     stored = log_.append_as_follower(*answer.records, leader_epoch_);
     if (stored) stored = log_.write_staged();
     if (!stored) truncated();  // an empty log may start at a lower offset now
   }
+  const auto note = TombstoneNote::find(answer);
+  if (note) tombstones_kept_from_ = note->kept_from;
+  if (is_behind) log_.note_removed_tombstones(note ? note->removed.below : log_.end_offset());
+  guard_.on_appended(answer, log_.end_offset());
+  return stored;
+}
+
+FetchAction FollowerState::take(const wire::FetchResponse::PartitionData& answer) {
+  // Delete the records if the leader has none of them: they may be uncommitted, or a crash here brought them
+  // back. The leader's log may also start within a batch, which only an empty log can take.
+  compared_ |= log_.start_offset() == log_.end_offset() || answer.log_start_offset < log_.end_offset();
+  if (!compared_)
+    return {Kind::kStartAt, log_.end_offset(), "the leader has deleted all records that are here"};
+  if (auto why = guard_.check(answer, log_.end_offset()))
+    return {Kind::kStartAt, answer.log_start_offset, *why + ", so the leader's log is copied again", true};
+  const Status stored = append(answer);
   // A replica on a full disk still has to learn which records it may delete.
   lacks_space_ = !stored && stored.error().code == Errc::kNoSpace;
   if (!stored && !lacks_space_) return {Kind::kBackOff, -1, stored.error().message};

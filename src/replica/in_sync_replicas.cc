@@ -142,6 +142,13 @@ std::optional<IsrProposal> InSyncReplicas::propose_without(const std::vector<Nod
   return pending_;
 }
 
+std::optional<IsrProposal> InSyncReplicas::propose_new_epoch() {
+  if (pending_) return std::nullopt;
+  pending_ = propose(state_.isr);
+  pending_->wants_new_epoch = true;
+  return pending_;
+}
+
 IsrProposal InSyncReplicas::propose(const std::vector<NodeId>& isr) const {
   IsrProposal made{state_.leader_epoch, state_.partition_epoch, {}};
   for (const NodeId id : isr) {

@@ -9,6 +9,8 @@ namespace tributary::replica {
 using wire::ErrorCode;
 
 namespace {
+constexpr int64_t kWaitForCopyMs = 60'000;  // after its last fetch
+
 // When Kafka rejects a batch, its response contains the log start, except with these errors.
 bool hides_log_start(ErrorCode code) {
   return code == ErrorCode::kMessageTooLarge || code == ErrorCode::kRecordListTooLarge ||
@@ -85,6 +87,26 @@ Status Partition::begin_copies_at(Offset offset) {
   publish_high_watermark(offset, appended_bytes_);
   check_invariants();
   return {};
+}
+
+void Partition::ask_for_new_epoch() {
+  if (const auto proposal = isr_ ? isr_->propose_new_epoch() : std::nullopt)
+    environment_.propose_isr(*this, *proposal);
+}
+
+Offset Partition::tombstones_kept_from() const {
+  if (environment_.now_ms() < keeps_tombstones_until_ms_) return 0;
+  if (!archive_needs_from_) return INT64_MAX;
+  return follower_ ? follower_->tombstones_kept_from() : *archive_needs_from_;
+}
+
+// The cleaner waits for a copy that it has overtaken, or that copy might begin anew again and again.
+std::optional<TombstoneNote> Partition::on_fetch_of_copy(Offset offset) {
+  if (!log_->config().compact_policy) return std::nullopt;
+  if (offset < log_->first_dirty_offset())
+    keeps_tombstones_until_ms_ = environment_.now_ms() + kWaitForCopyMs;
+  if (offset >= high_watermark_ && !archive_needs_from_) return std::nullopt;
+  return TombstoneNote{log_->removed_tombstones(), archive_needs_from_.value_or(0)};
 }
 
 Status Partition::flush() {

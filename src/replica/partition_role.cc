@@ -23,6 +23,7 @@ Status Partition::lead(const PartitionRegistration& state) {
       (void)flush();
     } else {
       leave_role();
+      log_->set_complete_at(std::nullopt);  // it says nothing about the source of a mirror
     }
     leader_ = environment_.self();
     leader_epoch_ = state.leader_epoch;

@@ -24,7 +24,7 @@ bool LastBatches::has_marker(const BatchHeader& batch) const {
 // A batch with a delete horizon stores it as its base timestamp.
 bool BatchFilter::horizon_is_over(const wire::BatchView& batch) const {
   return batch.has_delete_horizon() && batch.base_timestamp() <= rules_.now &&
-         batch.last_offset() < rules_.first_dirty;
+         batch.last_offset() < rules_.tombstones_kept_from;
 }
 
 BatchFilter::Verdict BatchFilter::judge_control(const BatchHeader& header, const wire::BatchView& batch,
@@ -38,6 +38,7 @@ BatchFilter::Verdict BatchFilter::judge_control(const BatchHeader& header, const
                                         wire::records_of_position(batch).has_value());
   Verdict verdict;
   verdict.records_go = can_go && !tells_epoch && horizon_is_over(batch);
+  outcome.has_expired = verdict.records_go && header.record_count > 0;
   verdict.keep_if_empty = position == BatchPosition::kLastOfGroup;
   verdict.sets_horizon = can_go;
   return verdict;
@@ -59,7 +60,10 @@ bool BatchFilter::stays(const wire::BatchView& batch, const Candidate& candidate
     ++outcome.keyless;
     return false;
   }
-  if (!record.value && horizon_is_over(batch)) return false;
+  if (!record.value && horizon_is_over(batch)) {
+    outcome.has_expired = true;
+    return false;
+  }
   return batch.base_offset() + record.offset_delta >= map_.get(candidate.key);
 }
 
@@ -75,6 +79,7 @@ Result<BatchFilter::Outcome> BatchFilter::filter(const BatchHeader& header, Byte
   if (!verdict.records_go) TRIBUTARY_TRY(filter_records(batch, verdict, outcome, out));
   if (outcome.records_kept == 0 && verdict.keep_if_empty) wire::write_empty_batch(batch, out);
   outcome.size = out.size() - before;
+  if (outcome.has_expired) removed_below_ = batch.next_offset();
   return outcome;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 #include <optional>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "cleaner_map.h"
@@ -31,8 +32,8 @@ class LastBatches {
 struct FilterRules {
   TimestampMs now = 0;
   int64_t delete_retention_ms = 0;
-  Offset first_dirty = 0;          // tombstones and markers are removed only below it
-  Offset positions_named_at = -1;  // positions of links below this offset are obsolete
+  Offset tombstones_kept_from = 0;  // and markers
+  Offset positions_named_at = -1;   // positions of links below this offset are obsolete
   size_t inflated_limit = 0;
 };
 
@@ -48,11 +49,14 @@ class BatchFilter {
     uint64_t records_read = 0;
     uint64_t records_kept = 0;
     uint64_t keyless = 0;
+    bool has_expired = false;             // a tombstone or a marker
     std::optional<AbortedEntry> aborted;  // for the transaction index, if an abort marker needs an entry
   };
   // `bytes` must be a whole batch with a valid CRC. Returns kCorruption if its records cannot be read.
   Result<Outcome> filter(const BatchHeader& header, ByteView bytes, BatchPosition position,
                          CleanedTransactions& transactions, std::vector<uint8_t>& out);
+  // Returns the end of the last batch from which a tombstone or marker has expired since the last call, or 0.
+  Offset take_removed_below() { return std::exchange(removed_below_, 0); }
 
  private:
   // What is decided about a batch before its records are read.
@@ -82,6 +86,7 @@ class BatchFilter {
   const LastBatches& now_;
   const LastBatches& at_bound_;
   FilterRules rules_;
+  Offset removed_below_ = 0;
   std::vector<uint8_t> plain_;
   std::vector<Candidate> candidates_;  // the records of one batch
   std::vector<wire::RecordView> kept_;

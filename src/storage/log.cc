@@ -161,10 +161,21 @@ void Log::sync_failed(const SyncTicket& ticket) {
 bool Log::sync_due(TimestampMs now) const { return impl_->sync_due(now); }
 bool Log::awaits_sync() const { return impl_->awaits_sync(); }
 
+Status Log::begin_copy_anew() {
+  const LeaderEpoch epoch = latest_epoch();
+  Status emptied = truncate_fully_and_start_at(start_offset());
+  if (start_offset() == end_offset()) impl_->emptied_in = epoch;
+  return emptied;
+}
+LeaderEpoch Log::emptied_in() const { return impl_->emptied_in; }
 void Log::set_copied_end(Offset offset) { impl_->copied_end = offset; }
 
 Offset Log::first_dirty_offset() const { return impl_->first_dirty_offset(); }
 void Log::set_first_dirty_offset(Offset offset) { impl_->first_dirty = std::min(offset, impl_->end_offset); }
+const RemovedTombstones& Log::removed_tombstones() const { return impl_->removed_tombstones; }
+void Log::note_removed_tombstones(Offset below) { impl_->note_removed_tombstones(below); }
+std::optional<TimestampMs> Log::complete_at() const { return impl_->complete_at; }
+void Log::set_complete_at(std::optional<TimestampMs> time) { impl_->complete_at = time; }
 void Log::note_checkpointed(Offset recovery_point) {
   impl_->checkpointed_recovery = std::min(recovery_point, impl_->recovery_point);
 }

@@ -178,6 +178,10 @@ Result<SegmentRemoval> Log::Impl::swap_cleaned(Cleaning& pass) {
       std::erase(snapshots, source.segment->base);
   }
   note_directory_change();
+  if (const Offset below = pass.state().filter->take_removed_below(); below > 0) {
+    note_removed_tombstones(below);
+    ++removed_tombstones.times;
+  }
   pass.state().group_swapped();
   return SegmentRemoval(fs, std::move(swap).removed());
 }

@@ -117,6 +117,9 @@ struct Log::Impl {
   Result<SegmentRemoval> swap_cleaned(Cleaning& cleaning);
   void end_cleaning(Cleaning& cleaning);
   void cancel_cleaning();
+  void note_removed_tombstones(Offset below) {
+    removed_tombstones.below = std::max(removed_tombstones.below, below);
+  }
   Offset cleaning_bound(TimestampMs now, Offset high_watermark) const;
 
   // log_sync.cc
@@ -173,6 +176,9 @@ struct Log::Impl {
   TimestampMs last_now = 0;
 
   Offset first_dirty = 0;
+  RemovedTombstones removed_tombstones;
+  std::optional<TimestampMs> complete_at;
+  LeaderEpoch emptied_in = kNoLeaderEpoch;
   Offset checkpointed_recovery = 0;
   Offset opened_end = 0;                   // the log end when it was opened
   std::shared_ptr<CleaningBond> cleaning;  // null: no pass under way

@@ -59,6 +59,7 @@ void Log::Impl::lower_recovery_point(Offset offset) {
   recovery_point = std::min(recovery_point, offset);
   checkpointed_recovery = std::min(checkpointed_recovery, offset);
   first_dirty = std::min(first_dirty, offset);
+  complete_at.reset();
   cancel_cleaning();
   ++generation;
   touched = true;

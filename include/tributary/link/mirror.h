@@ -7,6 +7,9 @@
 // source's leader epoch, which reveals a truncation (KIP-320). So there is no other state that could be lost
 // or contradict the log, and sources only need the Fetch API of Apache Kafka 2.1.
 //
+// If the source's cleaner has outrun the copy (replica/compaction_guard.h), the log is emptied. It is filled
+// again in a new leader epoch, so that followers, consumers and the archive all leave the old records behind.
+//
 // Sans-IO; runs on the partition's shard.
 #pragma once
 #include <optional>
@@ -58,6 +61,9 @@ class MirrorPartition final : public SourceTarget {
 
   replica::FetchAction begin() const override;
   replica::FetchPosition position() const override;
+  void on_response(const replica::ResponseTimes& times) override { guard_.on_response(times); }
+  void on_no_news(TimestampMs asked_ms) override { guard_.on_no_news(asked_ms); }
+  // After kTruncate, call Log::begin_copy_anew() and replace this object.
   replica::FetchAction on_answer(const wire::FetchResponse::PartitionData& answer) override;
 
   replica::FetchAction on_source_offsets(Offset start, Offset end, Offset at_time) override;
@@ -76,6 +82,7 @@ class MirrorPartition final : public SourceTarget {
   void note_source(Offset start, Offset end);
   replica::FetchAction check(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction take(const wire::FetchResponse::PartitionData& answer);
+  replica::FetchAction append(const wire::FetchResponse::PartitionData& answer);
   void follow_log_start(Offset source_start);
 
   replica::Partition& partition_;
@@ -83,6 +90,7 @@ class MirrorPartition final : public SourceTarget {
   const Lost lost_;
   const LeaderEpoch leader_;
   MirrorCounters& counters_;
+  replica::CompactionGuard guard_;
   MirrorState state_ = MirrorState::kInit;
   std::string reason_;
   std::optional<std::vector<uint8_t>> own_batch_;

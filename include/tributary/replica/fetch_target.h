@@ -38,12 +38,21 @@ struct FetchPosition {
   bool operator==(const FetchPosition&) const = default;
 };
 
+// By the wall clock. A response may have waited long, so it holds only for the time of its request.
+struct ResponseTimes {
+  TimestampMs asked_ms = 0;
+  TimestampMs answered_ms = 0;
+};
+
 class FetchTarget {
  public:
   virtual ~FetchTarget() = default;
   // Called before the first fetch, and before each fetch that follows another action.
   virtual FetchAction begin() const = 0;
   virtual FetchPosition position() const = 0;
+  virtual void on_response(const ResponseTimes& /*times*/) {}  // on_answer() follows
+  // Called now and then if the other log has not changed between the last answer and this time.
+  virtual void on_no_news(TimestampMs /*asked_ms*/) {}
   // The target may change the records' bytes in place until it returns.
   virtual FetchAction on_answer(const wire::FetchResponse::PartitionData& answer) = 0;
 };

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "tributary/base/clock.h"
 #include "tributary/replica/fetch_target.h"
 
 namespace tributary::replica {
@@ -28,6 +29,7 @@ struct FetcherOptions {
   int8_t isolation_level = 0;             // for clients; 1: read_committed
   std::string rack = {};                  // for clients
   int32_t old_session = 0;                // of an earlier fetcher; the first fetch closes it
+  const Clock* clock = nullptr;           // for ResponseTimes; null: they are 0
 };
 
 class Fetcher {
@@ -101,6 +103,8 @@ class Fetcher {
   void ask(wire::FetchRequest& request, const Key& key, Place& place);
   void forget(wire::FetchRequest& request);
   void take_session(const wire::FetchResponse& answer);
+  void tell_of_no_news(int64_t now_ms);
+  TimestampMs wall_ms() const { return options_.clock == nullptr ? 0 : options_.clock->wall_ms(); }
   bool take_partition(const Key& key, const wire::FetchResponse::PartitionData& answer, int64_t now_ms,
                       std::vector<Task>& tasks);
 
@@ -117,6 +121,8 @@ class Fetcher {
   int64_t task_wait_ms_ = 0;
   int32_t session_id_;
   int32_t session_epoch_ = 0;  // 0: the next fetch begins a session
+  ResponseTimes times_;        // of the last fetch
+  int64_t told_no_news_ms_ = 0;
   bool awaiting_ = false;
   bool added_since_ = false;
   int64_t held_back_at_ = INT64_MAX;  // from then on the leader counts as holding back the outstanding fetch

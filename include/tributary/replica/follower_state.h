@@ -2,6 +2,7 @@
 // log. It truncates by leader epoch only (KIP-101, KIP-279, KIP-320, KIP-595's diverging epoch in Fetch). It
 // lives on the partition's shard and never waits for a disk: it returns a FetchAction instead.
 #pragma once
+#include "tributary/replica/compaction_guard.h"
 #include "tributary/replica/fetch_target.h"
 #include "tributary/storage/log.h"
 
@@ -14,6 +15,8 @@ class FollowerState final : public FetchTarget {
 
   FetchAction begin() const override;
   FetchPosition position() const override;
+  void on_response(const ResponseTimes& times) override { guard_.on_response(times); }
+  void on_no_news(TimestampMs asked_ms) override { guard_.on_no_news(asked_ms); }
   FetchAction on_answer(const wire::FetchResponse::PartitionData& answer) override;
   FetchAction on_leader_offsets(Offset start, Offset end);
   void truncated();  // call it after kTruncate and kStartAt
@@ -23,6 +26,8 @@ class FollowerState final : public FetchTarget {
   // below it.
   Offset high_watermark() const { return high_watermark_; }
   storage::Log& log() { return log_; }
+  // The leader's archive lacks the records from here on. 0 until the leader has said it.
+  Offset tombstones_kept_from() const { return tombstones_kept_from_; }
 
  private:
   FetchAction sync_action() const;
@@ -31,8 +36,11 @@ class FollowerState final : public FetchTarget {
   FetchAction refused(wire::ErrorCode code) const;
   FetchAction diverged(const wire::FetchResponse::EpochEndOffset& leader) const;
   FetchAction take(const wire::FetchResponse::PartitionData& answer);
+  Status append(const wire::FetchResponse::PartitionData& answer);
 
   storage::Log& log_;
+  CompactionGuard guard_;
+  Offset tombstones_kept_from_ = 0;
   LeaderEpoch leader_epoch_;
   Offset high_watermark_;
   bool compared_ = false;  // the leader's log was compared and does not diverge

@@ -34,6 +34,7 @@ struct IsrProposal {
   std::vector<IsrMember> isr;
   // `isr` is too small for writes, so the controller should rather remove the leader and keep the others.
   bool hands_over = false;
+  bool wants_new_epoch = false;  // instead of another ISR
   bool operator==(const IsrProposal&) const = default;
 };
 
@@ -81,6 +82,7 @@ class InSyncReplicas {
   // replicas for writes and the others are enough, and `may_hand_over`, it offers the leadership instead.
   std::optional<IsrProposal> propose_without(const std::vector<NodeId>& stuck, int min_isr,
                                              bool may_hand_over);
+  std::optional<IsrProposal> propose_new_epoch();
   // Takes the controller's response to `asked`, and ignores it if that is no longer the pending proposal.
   // Returns true if the proposal should be sent again.
   bool on_answer(const IsrProposal& asked, wire::ErrorCode error, const PartitionRegistration& now_valid,

@@ -107,6 +107,13 @@ class Partition {
   }
   uint64_t visible_bytes() const { return visible_bytes_; }
 
+  // The cleaner must keep the tombstones and transaction markers from this offset on, for copies of the log.
+  Offset tombstones_kept_from() const;
+  // The archive lacks the records from `offset` on, as far as this replica knows. Null: it needs none.
+  void keep_tombstones_for_archive(std::optional<Offset> offset) { archive_needs_from_ = offset; }
+  // A follower or a link fetches from `offset`. Returns what it has to know, if anything.
+  std::optional<TombstoneNote> on_fetch_of_copy(Offset offset);
+
   // Fails all waits with `error` and drops the hooks. Nothing may be appended afterwards, and the partition
   // may move to another thread.
   void abandon(wire::ErrorCode error);
@@ -135,6 +142,8 @@ class Partition {
   // Deletes all such copies; the next ones begin at `offset`. Followers find their offsets out of range and
   // begin there as well.
   Status begin_copies_at(Offset offset);
+  // Asks the controller to raise the leader epoch. To be repeated until that has happened.
+  void ask_for_new_epoch();
 
   // A follower asks for what follows point.offset.
   wire::ErrorCode on_follower_fetch(InSyncReplicas::FetchPoint point);
@@ -245,6 +254,8 @@ class Partition {
   Offset kept_from_ = INT64_MAX;
   Offset archived_end_ = 0;
   Offset retention_hold_ = INT64_MAX;
+  std::optional<Offset> archive_needs_from_;
+  int64_t keeps_tombstones_until_ms_ = INT64_MIN;
   Offset asked_start_ = 0;
   Offset acknowledged_alone_ = 0;  // the end of what was appended with acks=1
   uint64_t visible_bytes_ = 0;

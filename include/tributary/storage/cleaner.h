@@ -31,6 +31,7 @@ class Segment;
 
 struct CleaningOptions {
   TimestampMs now = 0;
+  Offset tombstones_kept_from = INT64_MAX;  // a copy still needs those, and the markers, from here on
   size_t map_bytes = 128 << 20;
   double map_load_factor = 0.9;
   size_t io_buffer_bytes = 256 << 10;  // read and written in one step; larger batches are read whole

@@ -233,6 +233,14 @@ struct ActiveProducer {  // for DescribeProducers
   Offset current_transaction_start;  // -1 if none
 };
 
+// The tombstones and transaction markers that a cleaner may have removed from a log, here or before it was
+// copied. After a start that is unknown, so all offsets count.
+struct RemovedTombstones {
+  Offset below = 0;
+  int64_t times = 0;  // grows whenever the log's own cleaner removes some
+  bool operator==(const RemovedTombstones&) const = default;
+};
+
 struct CleanableLog;  // cleaner.h
 struct CleaningOptions;
 class Cleaning;
@@ -335,6 +343,9 @@ class Log {
   // Removes all records, so that the log starts at `offset`. Producers are still known afterwards if `offset`
   // is the current log end.
   Status truncate_fully_and_start_at(Offset offset, const std::string& keep_in = {});
+  // Removes all records of a mirror, which is going to copy them again from its start.
+  Status begin_copy_anew();
+  LeaderEpoch emptied_in() const;  // the leader epoch of that call, if there was one since the log was opened
   // From now on nothing above `offset` counts as synced, and no sync begins, until one of the two functions
   // above or call_off_cut() is called.
   void announce_truncation(Offset offset);
@@ -371,6 +382,11 @@ class Log {
   // the caller writes the offset to the cleaner's checkpoint before setting it here.
   Offset first_dirty_offset() const;
   void set_first_dirty_offset(Offset offset);
+  const RemovedTombstones& removed_tombstones() const;
+  void note_removed_tombstones(Offset below);  // by the cleaner of the log that this one copies
+  // Of a copy: it has all that its source had at this time. This is not stored, and a truncation resets it.
+  std::optional<TimestampMs> complete_at() const;
+  void set_complete_at(std::optional<TimestampMs> time);
   // Call this after writing `recovery_point` to its checkpoint. Recovery would read from there, so nothing
   // above it is cleaned.
   void note_checkpointed(Offset recovery_point);

@@ -57,6 +57,10 @@ inline constexpr uint32_t kArchiveNotesTag = 10'090;
 inline constexpr uint32_t kAllRecordsLocalTag = 10'091;
 // In responses that deny CLUSTER_ACTION, a text: the principal that the server has seen.
 inline constexpr uint32_t kRefusalTag = 10'100;
+// For a compacted partition in a response to the Fetch of a follower or a link: replica::TombstoneNote.
+inline constexpr uint32_t kTombstonesTag = 10'110;
+// For a partition in AlterPartition, without a value: the leader has emptied its log, and needs a new epoch.
+inline constexpr uint32_t kNewEpochTag = 10'111;
 
 inline std::optional<ByteView> find_own_tag(const UnknownTags& tags, uint32_t tag = kOwnTag) {
   const auto all = tags.view();

@@ -176,8 +176,14 @@ void FetchPart::read_item(Shard& here, const Access& access, FetchItem& item) {
   } else {
     item.has_old_records =
         !terms_.from_follower() && here.archive().old_records().has_some(*place.partition, terms_.reach);
+    if (terms_.from_follower() || terms_.wants_archive_notes) add_tombstone_note(*place.partition, item);
     read_records(here, *place.partition, item);
   }
+}
+
+void FetchPart::add_tombstone_note(replica::Partition& partition, FetchItem& item) {
+  if (const auto note = partition.on_fetch_of_copy(item.of->ask.offset))
+    item.answer.unknown_tags.add(wire::kTombstonesTag, memory().copy(note->encode()));
 }
 
 // Sends a consumer to a replica in its own rack (KIP-392). That replica must have the requested offset, and

@@ -181,7 +181,7 @@ class ProduceOperation final : public replica::AppendObserver,
   const int32_t timeout_ms_;
   const int64_t began_ns_;
   const std::optional<std::string_view> transactional_id_;  // valid during start()
-  const bool is_notice_;  // of a silent leader: all batches are refused
+  const bool is_notice_;                                    // of a silent leader: all batches are refused
   wire::ProduceResponse response_;
   std::vector<Answer*> answers_;  // by slot, into response_; null when it is final
   Countdown pending_;

@@ -88,6 +88,7 @@ void LedPartition::allow_deletion() {
   const Offset end = upload_.deletable_end(shard_.context<ArchiveContext>().store_watch->is_trusted());
   const Offset given_up = is_over_limit_ ? log().begin_of_newest(shard_.archive().most_waiting_bytes()) : 0;
   partition_.set_archived_end(std::max(end, given_up));
+  partition_.keep_tombstones_for_archive(upload_.deletable_end(true));
   partition_.hold_retention_at(upload_.retention_hold());
 }
 

@@ -155,6 +155,7 @@ void ShardArchive::update_upload(replica::Partition& partition) {
   const bool is_archived = is_uploaded(topic, partition.log().config());
   if (!partition.is_leader() || !is_archived) {
     end_upload(partition);
+    partition.keep_tombstones_for_archive(is_archived ? std::optional<Offset>(0) : std::nullopt);
     // A follower may have to upload what its leader has not. So it deletes only what the leader has deleted.
     return partition.hold_retention_at(is_archived ? 0 : INT64_MAX);
   }
@@ -167,6 +168,7 @@ void ShardArchive::update_upload(replica::Partition& partition) {
     if (before.is_tiered == options.is_tiered && before.is_hourly == options.is_hourly) return;
     end_upload(partition);
   }
+  partition.keep_tombstones_for_archive(0);
   auto led = std::make_unique<LedPartition>(shard_, partition, ++terms_, options);
   if (!led->upload().next()) find_age_later(led->place());
   partitions_[key_of(partition)] = std::move(led);

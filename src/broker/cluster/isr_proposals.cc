@@ -44,6 +44,7 @@ wire::AlterPartitionRequest IsrProposals::request_of_sent() const {
     partition.leader_epoch = raw(proposal.isr.leader_epoch);
     partition.partition_epoch = proposal.isr.partition_epoch;
     if (proposal.isr.hands_over) partition.unknown_tags.add(wire::kHandOverTag, {});
+    if (proposal.isr.wants_new_epoch) partition.unknown_tags.add(wire::kNewEpochTag, {});
     for (const auto& member : proposal.isr.isr) {
       partition.new_isr.push_back(raw(member.id));
       auto& state = partition.new_isr_with_epochs.emplace_back();

@@ -136,6 +136,12 @@ void CoordinatorHost::bring_up(Offset applied) {
 }
 
 void CoordinatorHost::came_up(const Status& status) {
+  // A follower copies what its leader has compacted, and the checkpoint of its own cleaner does not show
+  // that.
+  if (!status && status.error().code == Errc::kOutOfRange) {
+    rebuilt_because_ = status.error().message;
+    return make_anew(partition_->log().start_offset() - 1);
+  }
   if (!status) return fail(status.error());
   log_->read<coordinator::View>([](coordinator::View& view, int32_t index) { return view.active_ids(index); },
                                 [this](const auto& active_ids) { start(active_ids); });

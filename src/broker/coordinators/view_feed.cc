@@ -20,6 +20,7 @@ ViewFeed::ViewFeed(Shard& shard, replica::Partition& partition, SharedView& view
 
 void ViewFeed::start(Offset applied, std::function<void(const Status&)> done) {
   applied_ = applied;
+  is_continued_ = applied >= partition_->log().start_offset();
   on_started_ = std::move(done);
   begun_ = true;
   waiting_ = false;
@@ -98,6 +99,7 @@ Status ViewFeed::plan_read(ViewPiece& piece) const {
                                      .min_one_batch = true};
   TRIBUTARY_ASSIGN(piece.read, log.plan_read(request, end));
   piece.range = {request.offset, end, log.epoch_for_offset(end - 1)};
+  piece.needs_all_records = is_continued_ && on_started_ != nullptr;
   return {};
 }
 

@@ -24,7 +24,7 @@ class ViewFeed : public std::enable_shared_from_this<ViewFeed> {
   ViewFeed(Shard& shard, replica::Partition& partition, SharedView& view);
 
   // The view has the log up to `applied`. Continues from there, and calls `done` once, when the view is up to
-  // date or cannot be brought there.
+  // date or cannot be brought there. kOutOfRange: the view has to be rebuilt.
   void start(Offset applied, std::function<void(const Status&)> done);
   // A batch of the coordinator has become visible. Call this in the order of the log.
   void add(std::vector<coordinator::Record> records, Offset first, Offset last);
@@ -75,6 +75,7 @@ class ViewFeed : public std::enable_shared_from_this<ViewFeed> {
   std::vector<ViewQuestion> questions_;
   std::shared_ptr<ViewPiece> working_;  // on the pool
   bool begun_ = false;                  // if false, the view's state is not known yet, and it may be dropped
+  bool is_continued_ = false;           // the view had records at the start
   bool held_ = false;
   bool waiting_ = false;  // after a failure: for a flush, or for some time
   std::function<void()> on_idle_;

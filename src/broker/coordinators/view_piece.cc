@@ -1,5 +1,7 @@
 #include "coordinators/view_piece.h"
 
+#include "tributary/replica/compaction_guard.h"
+
 namespace tributary::broker {
 
 void FreshRecords::add(coordinator::Record record, Offset offset) {
@@ -48,6 +50,8 @@ Status ViewPiece::apply_read(SharedView& keeper, coordinator::View& view, const 
   TRIBUTARY_ASSIGN(const size_t size, read->size(storage::ReadMode::kBlocking));
   const std::unique_ptr<uint8_t[]> buffer(new uint8_t[size]);
   TRIBUTARY_ASSIGN(const auto outcome, read->execute({buffer.get(), size}, storage::ReadMode::kBlocking));
+  if (needs_all_records && replica::first_missing_offset({buffer.get(), outcome.bytes}, range.from))
+    return fail(Errc::kOutOfRange, "compaction has removed records that it lacks");
   const auto changes = view.begin(place.partition);
   ReplayCount replayed;
   TRIBUTARY_ASSIGN(auto position, replay({buffer.get(), outcome.bytes}, range, *changes, replayed));

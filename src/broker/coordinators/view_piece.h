@@ -53,6 +53,7 @@ struct ViewPiece {
   coordinator::ViewPosition fresh_position;
   std::optional<storage::ReadPlan> read;
   ReplayRange range;
+  bool needs_all_records = false;  // fails with kOutOfRange if compaction has removed one
 
   std::vector<ViewQuestion> questions;
 

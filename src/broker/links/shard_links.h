@@ -136,6 +136,8 @@ class ShardLinks final : public ShardPart {
   // Finds out which topics are mirrors, since only their links may write to them.
   void on_image(const control::ImagePtr& before, const control::ImagePtr& now) override;
   bool is_mirror(std::string_view topic) const;
+  // Empties a mirrored partition. Its copy ends, and another one begins.
+  void begin_anew(replica::Partition& partition) { cuts_.begin_anew(partition); }
   // A partition that is restored from the archive: how far that has come. Forgotten when its role changes.
   struct Restored {
     Offset end = -1;  // where the copy will end; -1: not known yet

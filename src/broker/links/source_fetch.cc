@@ -198,6 +198,10 @@ void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& a
       return read_own(key, partition, action.offset);
     case Kind::kStartAt:
       return start_at(key, partition, action);
+    case Kind::kTruncate:
+      spdlog::warn("link {}: the mirror {}-{} deletes its records and copies them again: at the source, {}",
+                   link_.work().link->name, partition.name().topic, partition.name().partition, action.why);
+      return shard_.links().begin_anew(partition);
     case Kind::kDeadLetter:
       return write_dead_letters(key, partition);
     case Kind::kDone:

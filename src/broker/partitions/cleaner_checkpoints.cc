@@ -50,6 +50,16 @@ Status CleanerCheckpoints::set(const std::string& directory, const TopicPartitio
   return {};
 }
 
+void CleanerCheckpoints::lower(const TopicPartition& name, Offset first_dirty) {
+  const std::lock_guard lock(mutex_);
+  for (size_t i = 0; i < directories_.size(); ++i) {
+    const auto kept = kept_[i].find(name);
+    if (kept == kept_[i].end() || kept->second <= first_dirty) continue;
+    kept->second = first_dirty;
+    forgotten_[i] = true;
+  }
+}
+
 void CleanerCheckpoints::forget(const TopicPartition& name) {
   const std::lock_guard lock(mutex_);
   for (size_t i = 0; i < directories_.size(); ++i) {

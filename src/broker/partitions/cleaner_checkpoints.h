@@ -1,6 +1,6 @@
 // The first dirty offset of every log that was ever cleaned, for each log directory, as stored in
-// `cleaner-offset-checkpoint`. Filled while the logs are opened. After that, set() and forget() may be called
-// from any thread.
+// `cleaner-offset-checkpoint`. Filled while the logs are opened. After that, set(), lower() and forget() may
+// be called from any thread.
 #pragma once
 #include <memory>
 #include <mutex>
@@ -31,7 +31,8 @@ class CleanerCheckpoints {
 
   // The value is on disk when this returns. `directory` is the log's own.
   Status set(const std::string& directory, const storage::TopicPartition& name, Offset first_dirty);
-  // May be called for any number of logs; write_forgotten() then writes all changes at once.
+  // These may be called for any number of logs; write_forgotten() then writes all changes at once.
+  void lower(const storage::TopicPartition& name, Offset first_dirty);
   void forget(const storage::TopicPartition& name);
   Status write_forgotten(size_t directory);
 
@@ -42,7 +43,7 @@ class CleanerCheckpoints {
   std::vector<Read> read_;
   std::mutex mutex_;
   std::vector<storage::LogDirectory::OffsetCheckpoint> kept_;
-  std::vector<bool> forgotten_;  // some entries were removed, but that is not written yet
+  std::vector<bool> forgotten_;  // some entries were lowered or removed, but that is not written yet
 };
 
 }  // namespace tributary::broker

@@ -195,10 +195,11 @@ void LogCleaner::begin(const CleanerCandidate& candidate) {
       static_cast<size_t>(std::max(settings_.io_buffer_bytes / threads / 2, kLeastIoBuffer));
   options.hash_secret = {random_.next(), random_.next()};
   Shard& shard = *context_.shards[candidate.shard];
-  shard.post([this, &shard, candidate, options] {
+  shard.post([this, &shard, candidate, options]() mutable {
     Result<std::unique_ptr<Cleaning>> cleaning =
         fail(Errc::kNotFound, "this broker no longer has the partition");
     if (auto* partition = shard.find_partition(candidate.topic_id, candidate.name.partition)) {
+      options.tombstones_kept_from = partition->tombstones_kept_from();
       cleaning = partition->log().begin_cleaning(options, partition->high_watermark());
     }
     net::post(context_.control, [this, candidate, cleaning = std::move(cleaning)]() mutable {

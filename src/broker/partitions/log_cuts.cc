@@ -10,17 +10,6 @@ namespace {
 
 constexpr std::chrono::seconds kRest{1};
 
-// Returns whether the topic is still becoming a mirror again. An operator may have cancelled this.
-bool is_returning(const control::Image& image, const Uuid& topic) {
-  const control::TopicPtr known = image.find_topic(topic);
-  const control::ConfigMap* defaults = image.find_config(control::ResourceType::kBroker, "");
-  if (!known || defaults == nullptr) return false;
-  const auto record = defaults->find(std::string(link::kMirrorConfigPrefix) + known->name);
-  const auto mirror = record == defaults->end() ? Result<link::MirrorTopic>(fail(Errc::kNotFound, ""))
-                                                : link::parse_mirror_topic(record->second);
-  return mirror && mirror->state == link::MirrorTopicState::kReturning;
-}
-
 Status cut_back(storage::Log& log, Offset end) {
   const Offset before = log.end_offset();
   Status done = end > log.start_offset() ? log.truncate_to(end) : log.truncate_fully_and_start_at(end);
@@ -38,6 +27,26 @@ void LogCuts::begin(replica::Partition& partition, Offset end) {
   if (partition.log().end_offset() <= end) return;
   const Cut cut{partition.topic_id(), partition.name().partition, end};
   if (under_way_.try_emplace(cut).second) expect(cut);
+}
+
+void LogCuts::begin_anew(replica::Partition& partition) {
+  const Cut cut{partition.topic_id(), partition.name().partition, partition.log().start_offset(),
+                partition.leader_epoch()};
+  if (under_way_.try_emplace(cut).second) expect(cut);
+}
+
+// An operator may have cancelled the failback, or begun a failover.
+bool LogCuts::is_wanted(const control::Image& image, const Cut& cut) {
+  const control::TopicPtr known = image.find_topic(cut.topic);
+  const control::ConfigMap* defaults = image.find_config(control::ResourceType::kBroker, "");
+  if (!known || defaults == nullptr) return false;
+  const auto record = defaults->find(std::string(link::kMirrorConfigPrefix) + known->name);
+  const auto mirror = record == defaults->end() ? Result<link::MirrorTopic>(fail(Errc::kNotFound, ""))
+                                                : link::parse_mirror_topic(record->second);
+  if (!mirror) return false;
+  if (cut.anew_in == kNoLeaderEpoch) return mirror->state == link::MirrorTopicState::kReturning;
+  return link::is_copied(mirror->state) &&
+         known->partitions[static_cast<size_t>(cut.partition)].leader_epoch == cut.anew_in;
 }
 
 // Returns a callback for other threads. It runs `work` on the shard.
@@ -73,9 +82,12 @@ void LogCuts::carry_out(const Cut& cut) {
   const auto done = on_shard([this, cut](const Status& status) { finish(cut, status); });
   // The control thread sees new metadata first. The mirror's next state has to wait for this shard's report.
   net::post(shard_.context().control, [&context = shard_.context<PartitionsContext>(), cut, outcome, done] {
-    if (!is_returning(*context.partitions->image(), cut.topic)) return done({});
+    if (!is_wanted(*context.partitions->image(), cut)) return done({});
     context.partitions->borrow_log(
-        {cut.topic, cut.partition}, [cut, outcome](storage::Log& log) { *outcome = cut_back(log, cut.end); },
+        {cut.topic, cut.partition},
+        [cut, outcome](storage::Log& log) {
+          *outcome = cut.anew_in == kNoLeaderEpoch ? cut_back(log, cut.end) : log.begin_copy_anew();
+        },
         [outcome, done] { done(*outcome); });
   });
 }

@@ -1,9 +1,11 @@
-// Truncates logs that are led here to the part that another cluster has too, for topics that become mirrors
-// of that cluster (link::MirrorTopicState::kReturning). Runs on its shard.
+// Truncates the logs of mirrors that are led here: to the part that another cluster has too, for topics that
+// become mirrors of that cluster (link::MirrorTopicState::kReturning), or to nothing, for copies that begin
+// anew. Runs on its shard.
 #pragma once
 #include <map>
 
 #include "tributary/base/uuid.h"
+#include "tributary/control/image.h"
 #include "tributary/net/timer_queue.h"
 #include "tributary/net/while_alive.h"
 #include "tributary/replica/partition.h"
@@ -20,6 +22,7 @@ class LogCuts {
   // progress. The partition is removed from the shard during the truncation and added again afterwards, so
   // the ends of its followers' logs are unknown at first. Retries after a failure.
   void begin(replica::Partition& partition, Offset end);
+  void begin_anew(replica::Partition& partition);  // the same for all its records
   void stop() { under_way_.clear(); }
 
   // Returns true when the truncation is done here and on every replica, in sync or not. Nothing may be
@@ -31,9 +34,11 @@ class LogCuts {
     Uuid topic;
     int32_t partition;
     Offset end;
+    LeaderEpoch anew_in = kNoLeaderEpoch;  // set by begin_anew()
     auto operator<=>(const Cut&) const = default;
   };
 
+  static bool is_wanted(const control::Image& image, const Cut& cut);
   void expect(const Cut& cut);
   void carry_out(const Cut& cut);
   void finish(const Cut& cut, const Status& done);

@@ -1,6 +1,7 @@
 // The part of PartitionManager for moves between log directories. It knows the directory of each replica, and
 // replaces one log by another.
 #include "partitions/directory_cordons.h"
+#include "partitions/log_cleaner.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
@@ -114,8 +115,12 @@ void PartitionManager::replace_log(const Key& key, size_t directory, Swap swap,
 
 void PartitionManager::borrow_log(const Key& key, std::function<void(Log&)> work,
                                   std::function<void()> done) {
-  auto in_place = [work = std::move(work)](Log& log) {
+  auto in_place = [this, work = std::move(work)](Log& log) {
+    const Offset first_dirty = log.first_dirty_offset();
     work(log);
+    // After a restart, the cleaner would take what is appended behind a truncation for compacted.
+    if (log.first_dirty_offset() < first_dirty)
+      context_.cleaner->checkpoints().lower(log.name(), log.first_dirty_offset());
     return storage::FutureLog::Promoted{fail(Errc::kCancelled, "the log stays in its directory"), {}, true};
   };
   replace_log(key, 0, std::move(in_place), [done = std::move(done)](const Status&) { done(); });

@@ -25,13 +25,18 @@ constexpr size_t kMostAnswerBytes = 512 << 20;
 constexpr int64_t kEarliest = -2, kLatest = -1;
 constexpr int16_t kLastFetchByName = 12;
 
+replica::FetcherOptions with_clock(replica::FetcherOptions options, const Clock& clock) {
+  options.clock = &clock;
+  return options;
+}
+
 }  // namespace
 
 PeerFetch::PeerFetch(Shard& shard, PeerFetchOptions options, FetchProbe& probe)
     : shard_(shard),
       options_(std::move(options)),
       probe_(probe),
-      fetcher_(options_.fetcher,
+      fetcher_(with_clock(options_.fetcher, shard.context().clock),
                [this](const Key& key) {
                  const auto at = members_.find(key);
                  return at != members_.end() && held_back(key, *at->second.partition);

@@ -158,6 +158,9 @@ void ShardReplicas::on_removing(replica::Partition& partition) {
 }
 
 void ShardReplicas::propose_isr(replica::Partition& partition, const replica::IsrProposal& proposal) {
+  shard_.context<ClusterContext>().isr_proposals->propose(shard_.index(), partition.topic_id(),
+                                                          partition.name().partition, proposal);
+  if (proposal.wants_new_epoch) return;
   const bool grows = proposal.isr.size() > partition.state().isr.size();
   (grows ? probe_.isr_expands : probe_.isr_shrinks).add_unshared();
   std::vector<int32_t> wanted;
@@ -168,8 +171,6 @@ void ShardReplicas::propose_isr(replica::Partition& partition, const replica::Is
                fmt::join(raw_ids(partition.state().isr), ","), fmt::join(wanted, ","),
                proposal.hands_over ? " unless the others take over" : "", partition.high_watermark(),
                partition.log().end_offset());
-  shard_.context<ClusterContext>().isr_proposals->propose(shard_.index(), partition.topic_id(),
-                                                          partition.name().partition, proposal);
 }
 
 // Coordinators end their own waits.

@@ -133,7 +133,10 @@ void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,
                                             const replica::FetchAction& action,
                                             std::function<void(const Status&)> refused) {
   next_.cancel();
-  const bool may_lose_records = !action.refetches && may_remove_committed(partition, action);
+  // The leader of a mirror has removed them on purpose, unless it has never had them.
+  const bool is_meant =
+      partition.is_mirror && !was_elected_uncleanly(partition, partition.log().latest_epoch());
+  const bool may_lose_records = !action.refetches && !is_meant && may_remove_committed(partition, action);
   const bool keeps_records = may_lose_records && shard_.values().get_long("log.truncated.retention.ms") != 0;
   const auto truncation =
       std::make_shared<Truncation>(Truncation{{partition.topic_id(), partition.name().partition},

@@ -67,6 +67,16 @@ TEST_F(HandOverTest, LeaderThatOffersIt_LeavesTheIsr) {
   EXPECT_EQ(partition("t").isr, nodes({2, 3}));
 }
 
+TEST_F(HandOverTest, LeaderThatAsksForANewEpoch_StaysWithItsIsr) {
+  auto request = alter(1, "t", {1, 2, 3});
+  request.topics[0].partitions[0].unknown_tags.add(wire::kNewEpochTag, {});
+  EXPECT_EQ(altered(request).error_code, wire::ErrorCode::kNewLeaderElected);
+  EXPECT_EQ(altered(request).error_code, wire::ErrorCode::kFencedLeaderEpoch);
+  EXPECT_EQ(partition("t").leader, NodeId{1});
+  EXPECT_EQ(partition("t").leader_epoch, LeaderEpoch{1});
+  EXPECT_EQ(partition("t").isr, nodes({1, 2, 3}));
+}
+
 TEST_F(HandOverTest, DamagedReplicas_LeaveInANewEpochButForTheLast) {
   EXPECT_EQ(offer(3, {1, 2}), wire::ErrorCode::kNewLeaderElected);
   EXPECT_EQ(partition("t").leader, NodeId{1});

@@ -230,6 +230,36 @@ TEST_F(MirrorTest, SourceCompactedMeanwhile_IsStillTheSame) {
   EXPECT_EQ(end(), 8);
 }
 
+TEST_F(MirrorTest, SourceCompactedWhileItWasAway_BeginsAnewInAnotherEpoch) {
+  Source source;
+  source.append();
+  catch_up(source);
+  const auto late = make_batch({}, 7, LeaderEpoch{5});
+  ASSERT_TRUE(source.log().append_as_follower(late));
+  ASSERT_TRUE(source.log().write_staged());
+  const TimestampMs later = partition_->log().config().delete_retention_ms;
+  mirror_->on_response({later, later});
+  EXPECT_EQ(fetch(source).kind, Kind::kTruncate);
+  EXPECT_EQ(end(), 1);
+
+  auto log = partition_->take_log();
+  ASSERT_TRUE(log->begin_copy_anew());
+  partition_ = std::make_unique<replica::Partition>(Uuid{}, std::move(log), 0, environment_);
+  const std::vector<NodeId> alone{replica::test::kSelf};
+  ASSERT_TRUE(partition_->lead({alone, alone, LeaderEpoch{9}, 0}));
+  restart();
+  EXPECT_EQ(catch_up(source).kind, Kind::kBackOff);
+  EXPECT_EQ(end(), 0);
+  ASSERT_EQ(environment_.proposals.size(), 1u);
+  EXPECT_TRUE(environment_.proposals[0].wants_new_epoch);
+
+  ASSERT_TRUE(partition_->lead({alone, alone, LeaderEpoch{10}, 1}));
+  restart();
+  EXPECT_EQ(catch_up(source).kind, Kind::kFetch);
+  EXPECT_EQ(end(), 8);
+  EXPECT_EQ(partition_->log().epoch_for_offset(0), LeaderEpoch{10});
+}
+
 TEST_F(MirrorTest, RetentionOvertookUs_StopsOrGoesOnAsTold) {
   Source source;
   for (int i = 0; i < 3; ++i) source.append();

@@ -1,0 +1,92 @@
+#include "tributary/replica/compaction_guard.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tributary/wire/own_tags.h"
+
+namespace tributary::replica {
+
+namespace {
+
+// A copy must come to its end even if delete.retention.ms is 0.
+constexpr int64_t kLongestPauseMs = 60'000;
+
+}  // namespace
+
+std::optional<Offset> first_missing_offset(ByteView batches, Offset from) {
+  while (const auto batch = wire::BatchView::parse(batches)) {
+    batches = batches.subspan(batch->size());
+    if (batch->last_offset() < from) continue;
+    if (batch->base_offset() > from || batch->record_count() < batch->next_offset() - batch->base_offset())
+      return from;
+    from = batch->next_offset();
+  }
+  return std::nullopt;
+}
+
+TombstoneNote::Encoded TombstoneNote::encode() const {
+  Encoded bytes{};
+  store_be(bytes.data(), removed.below);
+  store_be(bytes.data() + 8, removed.times);
+  store_be(bytes.data() + 16, kept_from);
+  return bytes;
+}
+
+std::optional<TombstoneNote> TombstoneNote::find(const wire::FetchResponse::PartitionData& answer) {
+  const auto bytes = wire::find_own_tag(answer.unknown_tags, wire::kTombstonesTag);
+  if (!bytes || bytes->size() < sizeof(Encoded)) return std::nullopt;
+  const uint8_t* at = bytes->data();
+  return TombstoneNote{{load_be<int64_t>(at), load_be<int64_t>(at + 8)}, load_be<int64_t>(at + 16)};
+}
+
+// Half of the time is left for the length of a pass, and for the difference between the source's clocks.
+bool CompactionGuard::was_complete_lately() const {
+  const auto complete_at = log_.complete_at();
+  return complete_at && times_.answered_ms - *complete_at < log_.config().delete_retention_ms / 2;
+}
+
+bool CompactionGuard::continues_first_run(const Removed& removed) {
+  if (!first_run_) return false;
+  const int64_t pause_ms = times_.answered_ms - std::exchange(first_run_->answered_ms, times_.answered_ms);
+  if (removed != first_run_->removed || (!removed && pause_ms > kLongestPauseMs)) first_run_.reset();
+  return first_run_.has_value();
+}
+
+std::optional<std::string> CompactionGuard::check(const wire::FetchResponse::PartitionData& answer,
+                                                  Offset next) {
+  has_caught_up_ = false;
+  const auto note = TombstoneNote::find(answer);
+  const Removed removed = note ? Removed(note->removed) : std::nullopt;
+  if (std::max(log_.start_offset(), answer.log_start_offset) >= log_.end_offset()) {
+    first_run_ = {removed, times_.answered_ms};
+    goal_.reset();
+    return std::nullopt;
+  }
+  // A cleaner stays below the high watermark. So a replica that is in sync never begins anew.
+  const Offset safe_from = std::min(answer.high_watermark, removed ? removed->below : INT64_MAX);
+  if (continues_first_run(removed) || next >= safe_from) return std::nullopt;
+  if (!removed && was_complete_lately()) return std::nullopt;
+  const auto missing = first_missing_offset(answer.records.value_or(ByteView{}), next);
+  if (!missing || *missing >= safe_from) return std::nullopt;
+  return fmt::format(
+      "compaction may have removed tombstones or transaction markers from offset {} on, before "
+      "they were copied",
+      *missing);
+}
+
+void CompactionGuard::on_appended(const wire::FetchResponse::PartitionData& answer, Offset next) {
+  has_caught_up_ = next >= answer.high_watermark;
+  if (has_caught_up_ || !goal_) goal_ = {answer.high_watermark, times_.asked_ms};
+  if (next < goal_->high_watermark) return;
+  log_.set_complete_at(goal_->asked_ms);
+  goal_.reset();
+  if (has_caught_up_) first_run_.reset();
+}
+
+void CompactionGuard::on_no_news(TimestampMs asked_ms) {
+  if (has_caught_up_) log_.set_complete_at(asked_ms);
+}
+
+}  // namespace tributary::replica
