@@ -205,6 +205,9 @@ exactly-once: programs java    ## an exactly-once source of Kafka Connect and th
 compaction: build java    ## compacted topics by Apache Kafka's own tester and dump
 	@tests/interop/compaction --jars "$$($(KAFKA) jars)" --kafka $(KAFKA)
 
+differential: programs java    ## the same random requests to Apache Kafka and to this broker; OPTIONS='--seeds 2000' or '--restart KILL'
+	@tests/interop/differential $(OPTIONS)
+
 checks: build java    ## the clients' own suites, as far as tests/interop/allow lists them; CHECKS is their folder
 	@.ci/checks --all
 
@@ -230,4 +233,4 @@ java:
 .PHONY: help run cluster demo platform secure-demo streams-demo archive-demo programs build install package clean test lint format races
 .PHONY: image kubernetes compose charts
 .PHONY: marathon salt asan tsan sim planted fuzz bad-days console year
-.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction checks tiered bench bench-tools tools java
+.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction differential checks tiered bench bench-tools tools java

@@ -64,7 +64,7 @@ class Turns(unittest.TestCase):
     def test_all_recovery_programs_and_cases_run_or_are_named(self) -> None:
         named = in_all_turns(r"^\S+ (\S+) .*not checked: ")
         self.assertEqual(programs("tests/recovery") - named, in_all_turns(r"tests/recovery/(\S+)"))
-        cases = {file.stem for folder in ("cluster", "archive") for file in ROOT.parent.glob(f"shared/checks/cases/{folder}/*")}
+        cases = {file.stem for folder in ("cluster", "archive", "records") for file in ROOT.parent.glob(f"shared/checks/cases/{folder}/*")}
         self.assertEqual(cases - named, in_all_turns(r"--cases \S+ (\S+)"))
 
     def test_no_recovery_program_is_overlooked_for_its_mode(self) -> None:

@@ -33,11 +33,8 @@ std::string protocol_docs_markdown() {
   text +=
       "\n\\* Only in a [cluster](clusters.md), whether its controllers are Tributary's or Apache Kafka's."
       "\n\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED without `authorizer.class.name`."
-      "\nConsumerGroupHeartbeat answers "
-      "UNSUPPORTED_VERSION: consumers need "
-      "`group.protocol=classic`.\nProduce is advertised from version 0, as Apache Kafka does for old "
-      "librdkafka "
-      "(KAFKA-18659), and served from 3.\n";
+      "\nProduce is advertised from version 0, as Apache Kafka does for old librdkafka (KAFKA-18659), and "
+      "served from 3.\n[differences.md](differences.md) lists the answers that differ from Kafka's.\n";
   return text;
 }
 
