@@ -7,13 +7,10 @@
 
 #include "coordinators/coordinator_kind.h"
 #include "partitions/partitions_context.h"
+#include "tributary/base/java_hash.h"
 #include "tributary/wire/messages/create_topics.h"
 
 namespace tributary::broker {
-
-// Computes Java's String.hashCode, as clients' tools do.
-int32_t java_hash(std::string_view utf8);
-int32_t partition_of_key(std::string_view key, int32_t partitions);
 
 // Creates the topic when a coordinator is looked up for the first time.
 class CoordinatorTopic {
