@@ -65,11 +65,17 @@ StreamsGroup::Response StreamsGroup::response_for(const ModernMember& member, co
 std::vector<StreamsHeartbeat::EndpointToPartitions> StreamsGroup::endpoints() const {
   std::vector<Response::EndpointToPartitions> all;
   if (with_endpoint_ == 0) return all;
+  // Each thread of an instance is a member, but clients keep only one entry for an endpoint.
+  std::map<std::pair<std::string_view, uint16_t>, Slots> instances;
   for (const auto& [id, member] : members()) {
     const auto& endpoint = member->profile.endpoint;
     if (!endpoint) continue;
-    const Slots& tasks = member->progress.assigned;
-    all.push_back({{endpoint->first, endpoint->second},
+    Slots& tasks = instances[{endpoint->first, endpoint->second}];
+    tasks.insert(tasks.end(), member->progress.assigned.begin(), member->progress.assigned.end());
+  }
+  for (auto& [endpoint, of_threads] : instances) {
+    const Slots tasks = normalized(std::move(of_threads));
+    all.push_back({{endpoint.first, endpoint.second},
                    partitions_of(tasks, Role::kActive),
                    partitions_of(tasks, Role::kStandby)});
   }

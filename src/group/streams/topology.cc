@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 
 namespace tributary::group {
 
@@ -38,13 +39,19 @@ Checked<void> check_subtopology(const Subtopology& part) {
 
 class Planner {
  public:
-  Planner(const Topology& topology, const Environment& environment)
-      : parts_(topology.value.subtopologies), environment_(environment) {}
+  Planner(const Topology& topology, const Environment& environment) : environment_(environment) {
+    parts_.assign(topology.value.subtopologies.begin(), topology.value.subtopologies.end());
+    // Ids are numbers, so 9 comes before 10.
+    std::ranges::sort(parts_, {}, [](const Subtopology& part) {
+      return std::pair(part.subtopology_id.size(), part.subtopology_id);
+    });
+  }
 
   Checked<TaskLayout> run() {
     find_sources();
     if (layout_.obstacle) return std::move(layout_);
     TRIBUTARY_CHECKED(size_repartition_topics());
+    follow_existing_topics();
     for (const Subtopology& part : parts_) {
       for (const auto& joined : part.copartition_groups) copartition(part, joined);
     }
@@ -58,6 +65,11 @@ class Planner {
   }
 
  private:
+  struct Writer {
+    const Subtopology* part;
+    int32_t least;  // its largest input that has a size of its own
+  };
+
   void obstruct(StreamsStatus status, std::string detail) {
     if (layout_.obstacle) return;
     layout_.obstacle = status;
@@ -115,6 +127,49 @@ class Planner {
       }
     }
     return {};
+  }
+
+  // The size of a repartition topic depends on which inputs of its writer have theirs by then, and so on the
+  // order of the subtopologies. Kafka's coordinator and the classic assignor each have another one. So a size
+  // that some order gives is right, if the topic or a changelog of its reader has it already.
+  void follow_existing_topics() {
+    for (const Subtopology& part : parts_) {
+      Writer writer{&part, 0};
+      for (const std::string_view topic : part.source_topics)
+        writer.least = std::max(writer.least, size_of(topic));
+      for (const auto& topic : part.repartition_source_topics)
+        writer.least = std::max(writer.least, topic.partitions);
+      for (const std::string_view topic : part.repartition_sink_topics) writers_[topic].push_back(writer);
+    }
+    for (const Subtopology& part : parts_) {
+      int32_t of_state = 0;
+      for (const auto& topic : part.state_changelog_topics)
+        of_state = std::max(of_state, environment_.partition_count(topic.name));
+      for (const auto& topic : part.repartition_source_topics) {
+        const int32_t actual = environment_.partition_count(topic.name);
+        const int32_t existing = actual > 0 ? actual : of_state;
+        int32_t& planned = layout_.partitions[topic.name];
+        if (topic.partitions == 0 && existing > 0 && existing != planned && can_get(topic.name, existing))
+          planned = existing;
+      }
+    }
+  }
+
+  // Returns true if an input of this size leads to the topic, through writers that read nothing larger.
+  bool can_get(std::string_view topic, int32_t size) {
+    std::set<const Subtopology*> seen;
+    for (std::vector<std::string_view> open{topic}; !open.empty();) {
+      const std::vector<Writer>& writers = writers_[open.back()];
+      open.pop_back();
+      for (const auto& [part, least] : writers) {
+        if (least == size) return true;
+        if (least > size || !seen.insert(part).second) continue;
+        for (const auto& input : part->repartition_source_topics) {
+          if (input.partitions == 0) open.push_back(input.name);
+        }
+      }
+    }
+    return false;
   }
 
   // Topics that are joined need the same size. Repartition topics without a size of their own adapt.
@@ -176,7 +231,8 @@ class Planner {
     }
   }
 
-  const std::vector<Subtopology>& parts_;
+  std::vector<std::reference_wrapper<const Subtopology>> parts_;
+  std::map<std::string_view, std::vector<Writer>> writers_;  // by repartition topic
   const Environment& environment_;
   TaskLayout layout_;
 };

@@ -44,8 +44,8 @@ struct ModernClient {
   std::string message;
   int32_t interval_ms = 0;
   std::vector<int> statuses;
-  std::vector<std::string> missing;    // "topic:partitions"
-  std::vector<std::string> endpoints;  // "host:topic:partitions"
+  std::vector<std::string> missing;                       // "topic:partitions"
+  std::vector<std::string> endpoints, standby_endpoints;  // "host:topic:partitions"
 
   void run_streams(std::string_view process) {
     streams = {.rebalance_timeout_ms = 60'000, .topology = counting_topology(), .process_id = process};
@@ -124,7 +124,11 @@ struct ModernClient {
     streams->endpoint_information_epoch = response.endpoint_information_epoch;
     if (!response.partitions_by_user_endpoint) return;
     endpoints.clear();
+    standby_endpoints.clear();
     for (const auto& one : *response.partitions_by_user_endpoint) {
+      for (const auto& topic : one.standby_partitions)
+        standby_endpoints.push_back(
+            fmt::format("{}:{}:{}", one.user_endpoint.host, topic.topic, topic.partitions.size()));
       for (const auto& topic : one.active_partitions)
         endpoints.push_back(
             fmt::format("{}:{}:{}", one.user_endpoint.host, topic.topic, topic.partitions.size()));

@@ -97,6 +97,77 @@ TEST_F(StreamsGroupTest, StandbysAndEndpoints_FollowSettingsAndMembers) {
   EXPECT_THAT(a.endpoints, ElementsAre());
 }
 
+TEST_F(StreamsGroupTest, ThreadsOfAnInstance_ShareOneEndpoint) {
+  create_internal_topics();
+  environment.group_settings.standby_replicas = 1;
+  a.streams->user_endpoint = {"one", 80};
+  for (const auto& [id, host] : {std::pair{"b", "one"}, {"c", "two"}, {"d", "two"}}) {
+    ModernClient& thread = instance(id);
+    thread.streams->process_id = host;
+    thread.streams->user_endpoint = {host, 80};
+  }
+  a.streams->process_id = "one";
+  settle();
+  EXPECT_THAT(a.endpoints, ElementsAre("one:t:4", "one:shuffled:4", "two:t:4", "two:shuffled:4"));
+  EXPECT_THAT(a.standby_endpoints, ElementsAre("one:shuffled:4", "two:shuffled:4"));
+}
+
+// The first subtopology gives 12 partitions new keys, the second joins them with 4, and the third counts.
+class StreamsChainTest : public StreamsGroupTest {
+ protected:
+  void run_chain(std::string_view first, std::string_view second, std::string_view third) {
+    environment.add_topic("orders", 12);
+    environment.add_topic("customers", 4);
+    a.streams->topology->subtopologies = {
+        {.subtopology_id = first, .source_topics = {"orders"}, .repartition_sink_topics = {"joined"}},
+        {.subtopology_id = second,
+         .source_topics = {"customers"},
+         .repartition_sink_topics = {"grouped"},
+         .repartition_source_topics = {{.name = "joined"}},
+         .copartition_groups = {{.source_topics = {0}, .repartition_source_topics = {0}}}},
+        {.subtopology_id = third,
+         .state_changelog_topics = {{.name = "counts"}},
+         .repartition_source_topics = {{.name = "grouped"}}}};
+    beat(a);
+  }
+  // Returns how many tasks the group has with internal topics of this size.
+  size_t tasks_with(int32_t partitions) {
+    environment.add_topic("joined", 4);
+    for (const char* topic : {"grouped", "counts"}) environment.add_topic(topic, partitions);
+    settle();
+    return a.assigned.size();
+  }
+  void expect_sizes_of_every_order() {
+    EXPECT_EQ(tasks_with(4), 20u);
+    EXPECT_EQ(tasks_with(12), 28u);
+    EXPECT_EQ(tasks_with(5), 0u);
+    EXPECT_THAT(a.statuses, ElementsAre(2));
+    environment.add_topic("customers", 6);  // both sizes stem from the sources as they were
+    environment.add_topic("joined", 6);
+    for (const char* topic : {"grouped", "counts"}) environment.add_topic(topic, 4);
+    settle();
+    EXPECT_THAT(a.statuses, ElementsAre(2));
+  }
+};
+
+TEST_F(StreamsChainTest, NewTopics_AreSizedInTheOrderOfNumbers) {
+  run_chain("9", "10", "11");
+  EXPECT_THAT(a.missing, ElementsAre("counts:12", "grouped:12", "joined:4"));
+  expect_sizes_of_every_order();
+}
+
+TEST_F(StreamsChainTest, JoinBeforeItsInput_TakesTheSameExistingTopics) {
+  run_chain("1", "0", "2");
+  EXPECT_THAT(a.missing, ElementsAre("counts:4", "grouped:4", "joined:4"));
+  expect_sizes_of_every_order();
+}
+
+TEST_F(StreamsChainTest, MissingRepartitionTopic_SuitsTheExistingChangelog) {
+  environment.add_topic("counts", 4);
+  run_chain("9", "10", "11");
+  EXPECT_THAT(a.missing, ElementsAre("grouped:4", "joined:4"));
+}
+
 TEST_F(StreamsGroupTest, Shutdown_IsToldUntilAllHaveLeft) {
   create_internal_topics();
   ModernClient& b = instance("b");
