@@ -195,7 +195,9 @@ constexpr Setting kRows[] = {
      .doc = "Interval between searches for expired offsets."},
     {.name = "offsets.retention.minutes", .type = kInt, .unit = kMinutes, .default_value = "10080",
      .allowed = "[1,]",
-     .doc = "How long the offsets of a group without members are kept."},
+     .doc = "How long offsets are kept of topics that no member reads. For a classic group without members "
+            "it counts from when the last one left. Otherwise it counts from each offset's commit, so an "
+            "empty consumer or streams group loses older offsets at the next check."},
     {.name = "offsets.topic.compression.codec", .type = kInt, .default_value = "0", .allowed = "[0,4]",
      .doc = "Number of the codec for __consumer_offsets; 0 means none."},
     {.name = "offsets.topic.num.partitions", .type = kInt, .default_value = "50", .allowed = "[1,]",
