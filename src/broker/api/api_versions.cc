@@ -61,7 +61,7 @@ void api_versions(RequestPtr taken) {
     return request->respond(response);
   }
   add_apis(response, !request->context().is_single_node, request->shard().controller_apis().get());
-  add_features(response, *request->shard().image(), version);
+  add_features(response, *request->shard().image(), version, request->context().is_single_node);
   request->respond(response);
 }
 

@@ -6,6 +6,7 @@
 namespace tributary::broker {
 
 // The response has views into `image`.
-void add_features(wire::ApiVersionsResponse& response, const control::Image& image, int16_t version);
+void add_features(wire::ApiVersionsResponse& response, const control::Image& image, int16_t version,
+                  bool is_single_node = false);
 
 }  // namespace tributary::broker
