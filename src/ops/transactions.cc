@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "tributary/base/java_hash.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/ops/links.h"
 #include "tributary/wire/messages/describe_producers.h"
 #include "tributary/wire/messages/describe_transactions.h"
+#include "tributary/wire/messages/metadata.h"
 
 namespace tributary::ops {
 namespace {
@@ -98,38 +100,56 @@ Result<bool> is_copy_of_source(Cluster& cluster, const std::string& topic) {
   return record && record->value("state", "") != "promoted";
 }
 
-void add_open_transactions(Report& report, const wire::DescribeProducersResponse& answer, int32_t leader,
-                           std::set<OpenTransaction>& open) {
-  for (const auto& topic : answer.topics) {
-    for (const auto& partition : topic.partitions) {
-      const PartitionId id(topic.name, partition.partition_index);
-      if (partition.error_code != wire::ErrorCode::kNone)
-        report.failure(fmt::format("producers of {}-{}", id.first, id.second), partition.error_code);
-      for (const auto& one : partition.active_producers) {
-        if (one.current_txn_start_offset >= 0)
-          open.insert({id, leader, one.producer_id, one.producer_epoch, one.current_txn_start_offset,
-                       one.coordinator_epoch});
+using PartitionLeaders = std::map<PartitionId, int32_t>;
+using ProducerFilter = std::function<bool(const OpenTransaction&)>;
+
+PartitionLeaders leaders_of(Report& report, const Metadata& topics) {
+  PartitionLeaders leaders;
+  for (const TopicInfo& topic : topics.topics) {
+    for (const PartitionInfo& one : topic.partitions) {
+      if (one.leader < 0) {
+        report.failure(fmt::format("producers of {}-{}", topic.name, one.index),
+                       wire::ErrorCode::kLeaderNotAvailable);
+      } else {
+        leaders[{topic.name, one.index}] = one.leader;
       }
     }
   }
+  return leaders;
 }
 
-using PartitionLeaders = std::map<PartitionId, int32_t>;
+bool is_still_open(const OpenTransaction& one) { return one.first_offset >= 0; }
 
-Result<std::set<OpenTransaction>> ask_for_producers(Session& session, const PartitionLeaders& leaders) {
+Result<std::set<OpenTransaction>> ask_for_producers(Cluster& cluster, Report& report,
+                                                    const PartitionLeaders& leaders,
+                                                    const ProducerFilter& is_wanted) {
   std::map<int32_t, wire::DescribeProducersRequest> requests;
   for (const auto& [id, leader] : leaders) {
     auto& asked = requests[leader].topics;
     if (asked.empty() || asked.back().name != id.first) asked.emplace_back().name = id.first;
     asked.back().partition_indexes.push_back(id.second);
   }
-  std::set<OpenTransaction> open;
+  std::set<OpenTransaction> found;
   for (const auto& [leader, request] : requests) {
-    TRIBUTARY_ASSIGN(const auto answer,
-                     session.cluster().ask<wire::DescribeProducersResponse>(leader, request));
-    add_open_transactions(session.report, *answer, leader, open);
+    TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeProducersResponse>(leader, request));
+    for (const auto& topic : answer->topics) {
+      for (const auto& partition : topic.partitions) {
+        const PartitionId id(topic.name, partition.partition_index);
+        if (partition.error_code != wire::ErrorCode::kNone)
+          report.failure(fmt::format("producers of {}-{}", id.first, id.second), partition.error_code);
+        for (const auto& one : partition.active_producers) {
+          OpenTransaction state{id,
+                                leader,
+                                one.producer_id,
+                                one.producer_epoch,
+                                one.current_txn_start_offset,
+                                one.coordinator_epoch};
+          if (is_wanted(state)) found.insert(std::move(state));
+        }
+      }
+    }
   }
-  return open;
+  return found;
 }
 
 }  // namespace
@@ -207,24 +227,44 @@ Status check_no_transaction_is_lost(Cluster& cluster, const Metadata& deleted) {
 }
 
 Result<std::set<OpenTransaction>> find_open_transactions(Session& session, const Metadata& topics) {
-  PartitionLeaders leaders;
-  for (const TopicInfo& topic : topics.topics) {
-    for (const PartitionInfo& one : topic.partitions) {
-      if (one.leader < 0) {
-        session.report.failure(fmt::format("producers of {}-{}", topic.name, one.index),
-                               wire::ErrorCode::kLeaderNotAvailable);
-      } else {
-        leaders[{topic.name, one.index}] = one.leader;
-      }
-    }
-  }
-  return ask_for_producers(session, leaders);
+  return ask_for_producers(session.cluster(), session.report, leaders_of(session.report, topics),
+                           is_still_open);
 }
 
-TxnVerdict judge_transaction(const OpenTransaction& open, const std::optional<TransactionInfo>& owner) {
+Result<std::set<OpenTransaction>> find_producer(Cluster& cluster, const Metadata& topics,
+                                                int64_t producer_id) {
+  Report unheard;
+  return ask_for_producers(cluster, unheard, leaders_of(unheard, topics),
+                           [&](const OpenTransaction& one) { return one.producer_id == producer_id; });
+}
+
+// The partition's own leader is asked, and after it has shown the producer: another broker may not have heard
+// of the newest coordinator yet.
+Result<bool> MarkerRefusals::refuses(const OpenTransaction& state, const std::string& id) {
+  if (state.coordinator_epoch <= 0) return false;
+  const auto [known, is_new] = epochs_.try_emplace(state.leader);
+  std::map<int32_t, int32_t>& epochs = known->second;
+  if (is_new) {
+    wire::MetadataRequest request;
+    request.topics.emplace().emplace_back().name = kTransactionState;
+    request.allow_auto_topic_creation = false;
+    TRIBUTARY_ASSIGN(const auto answer, cluster_.ask<wire::MetadataResponse>(state.leader, request));
+    for (const auto& topic : answer->topics) {
+      for (const auto& one : topic.partitions) epochs[one.partition_index] = one.leader_epoch;
+    }
+  }
+  if (epochs.empty()) return false;
+  const auto own = epochs.find(partition_of_key(id, static_cast<int32_t>(epochs.size())));
+  return own != epochs.end() && own->second >= 0 && own->second < state.coordinator_epoch;
+}
+
+TxnVerdict judge_transaction(const OpenTransaction& open, const std::optional<TransactionInfo>& owner,
+                             bool refuses_markers) {
   if (!owner) return TxnVerdict::kHanging;
-  if (owner->is_decided() || (owner->is_ongoing() && owner->partitions.contains(open.partition)))
-    return TxnVerdict::kCoordinated;
+  if (refuses_markers) return TxnVerdict::kHangingUnfenced;
+  const bool covers_it = owner->is_ongoing() && owner->partitions.contains(open.partition) &&
+                         owner->producer_epoch >= open.producer_epoch;
+  if (owner->is_decided() || covers_it) return TxnVerdict::kCoordinated;
   // Once the partition has a record of a higher epoch, it refuses a marker with the old one.
   return owner->producer_epoch > open.producer_epoch ? TxnVerdict::kHanging : TxnVerdict::kHangingUnfenced;
 }
@@ -244,11 +284,13 @@ Result<std::vector<JudgedTransaction>> judge_transactions(Session& session, cons
   }
   TRIBUTARY_ASSIGN(const auto known, list_transactions(cluster, filter));
   for (const TransactionInfo& one : known) owners[one.producer_id] = one;
-  TRIBUTARY_ASSIGN(const auto after, ask_for_producers(session, leaders));
+  TRIBUTARY_ASSIGN(const auto after, ask_for_producers(cluster, session.report, leaders, is_still_open));
+  MarkerRefusals refusals(cluster);
   for (const OpenTransaction& open : after) {
     if (!before.contains(open)) continue;
     const auto& owner = owners[open.producer_id];
-    judged.push_back({open, judge_transaction(open, owner), owner});
+    TRIBUTARY_ASSIGN(const bool is_refused, owner ? refusals.refuses(open, owner->id) : Result<bool>(false));
+    judged.push_back({open, judge_transaction(open, owner, is_refused), owner});
     if (judged.back().verdict == TxnVerdict::kCoordinated) continue;
     TRIBUTARY_ASSIGN(const bool is_copied, is_copy_of_source(cluster, open.partition.first));
     if (is_copied) judged.back().verdict = TxnVerdict::kCopied;

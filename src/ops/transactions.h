@@ -1,5 +1,6 @@
 // Reads transactions from their coordinators and from the partitions, and compares the two.
 #pragma once
+#include <map>
 #include <set>
 
 #include "tributary/ops/topics.h"
@@ -31,15 +32,32 @@ struct OpenTransaction {
 };
 // Partitions that do not answer are reported.
 Result<std::set<OpenTransaction>> find_open_transactions(Session& session, const Metadata& topics);
+// What partitions know of a producer; `first_offset` is -1 where it has nothing open. Partitions that have no
+// leader, or refuse the question, are left out.
+Result<std::set<OpenTransaction>> find_producer(Cluster& cluster, const Metadata& topics,
+                                                int64_t producer_id);
+
+// Finds partitions that remember a coordinator epoch which the coordinator has not reached, for example from
+// another cluster or from a marker that was written by hand. They refuse all its markers for that producer.
+class MarkerRefusals {
+ public:
+  explicit MarkerRefusals(Cluster& cluster) : cluster_(cluster) {}
+  Result<bool> refuses(const OpenTransaction& state, const std::string& id);
+
+ private:
+  Cluster& cluster_;
+  std::map<int32_t, std::map<int32_t, int32_t>> epochs_;  // of __transaction_state, as each broker knows them
+};
 
 enum class TxnVerdict {
   kCopied,           // the topic is a mirror or is being restored, so the marker comes from its source
   kCoordinated,      // the coordinator will write the marker
   kHanging,          // nobody will
-  kHangingUnfenced,  // the same, but its producer could make these records part of its next transaction
+  kHangingUnfenced,  // the same, but its producer id is still in use, and has to be given up first
 };
 // `owner` has the same producer id. Pure.
-TxnVerdict judge_transaction(const OpenTransaction& open, const std::optional<TransactionInfo>& owner);
+TxnVerdict judge_transaction(const OpenTransaction& open, const std::optional<TransactionInfo>& owner,
+                             bool refuses_markers);
 
 struct JudgedTransaction {
   OpenTransaction open;

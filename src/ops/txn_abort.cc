@@ -6,43 +6,127 @@
 #include "tributary/ops/txn_verbs.h"
 #include "tributary/wire/messages/init_producer_id.h"
 #include "tributary/wire/messages/write_txn_markers.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::ops {
 namespace {
 
-// Acts as the producer's successor. The coordinator accepts one only when all markers are written.
-Status fence_producer(Cluster& cluster, const TransactionInfo& info) {
+Status write_marker(Cluster& cluster, const OpenTransaction& state, int32_t epoch, bool commit) {
+  wire::WriteTxnMarkersRequest request;
+  auto& marker = request.markers.emplace_back();
+  marker.producer_id = state.producer_id;
+  marker.producer_epoch = static_cast<int16_t>(std::min<int32_t>(epoch, INT16_MAX));
+  marker.transaction_result = commit;
+  marker.coordinator_epoch =
+      std::max(0, state.coordinator_epoch);  // a higher one would fence the coordinator
+  marker.topics.push_back({state.partition.first, {state.partition.second}, {}});
+  TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::WriteTxnMarkersResponse>(state.leader, request));
+  for (const auto& result : answer->markers) {
+    for (const auto& topic : result.topics) {
+      if (!topic.partitions.empty() && topic.partitions.front().error_code != wire::ErrorCode::kNone)
+        return fail(Errc::kBusy, describe(topic.partitions.front().error_code, {}));
+    }
+  }
+  return {};
+}
+
+// Returns the partitions to which the coordinator would send the marker of a decided transaction for ever.
+Result<std::vector<OpenTransaction>> find_refused_markers(Cluster& cluster, const TransactionInfo& info) {
+  std::vector<OpenTransaction> refused;
+  if (!info.is_decided() || info.partitions.empty()) return refused;
+  std::set<std::string> names;
+  for (const PartitionId& partition : info.partitions) names.insert(partition.first);
+  TRIBUTARY_ASSIGN(const Metadata topics, cluster.metadata(std::vector(names.begin(), names.end())));
+  TRIBUTARY_ASSIGN(const auto states, find_producer(cluster, topics, info.producer_id));
+  MarkerRefusals refusals(cluster);
+  for (const OpenTransaction& state : states) {
+    if (!info.partitions.contains(state.partition) || state.producer_epoch > info.producer_epoch) continue;
+    TRIBUTARY_ASSIGN(const bool is_refused, refusals.refuses(state, info.id));
+    if (is_refused) refused.push_back(state);
+  }
+  return refused;
+}
+
+// Writes the coordinator's decision for it. The higher producer epoch tells it that the partition is done.
+Status write_refused_markers(Session& session, const std::string& id) {
+  TRIBUTARY_ASSIGN(const TransactionInfo info, describe_transaction(session.cluster(), id));
+  const bool commit = info.state == "PrepareCommit";
+  const auto refused = find_refused_markers(session.cluster(), info);
+  if (!refused) return {};  // a leader is away; the caller goes on waiting
+  for (const OpenTransaction& state : *refused) {
+    TRIBUTARY_TRY(write_marker(session.cluster(), state, info.producer_epoch + 1, commit));
+    session.report.footnote(
+        fmt::format("{}-{} refused the coordinator's epoch; the transaction is now {} there",
+                    state.partition.first, state.partition.second, commit ? "committed" : "aborted"));
+  }
+  return {};
+}
+
+// Acts as the producer's successor. The coordinator accepts one only when all markers are written. It is
+// asked for a new producer id, so that no epoch that partitions remember stands in the way of the next
+// producer. Coordinators of Apache Kafka and of earlier versions only add one to the epoch.
+Result<wire::InitProducerIdResponse> succeed_producer(Session& session, const std::string& id, Deadline end) {
   wire::InitProducerIdRequest request;
-  request.transactional_id = info.id;
+  request.transactional_id = id;
   request.transaction_timeout_ms = 1;  // every coordinator allows it, and the next producer brings its own
+  request.unknown_tags.add(wire::kOwnTag, {});
   const auto code_of = [](const wire::InitProducerIdResponse& response) { return response.error_code; };
-  const Deadline end = cluster.deadline();
   do {
-    TRIBUTARY_ASSIGN(const auto answer,
-                     cluster.ask_txn_coordinator<wire::InitProducerIdResponse>(info.id, request, code_of));
-    if (answer->error_code == wire::ErrorCode::kNone) return {};
+    TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask_txn_coordinator<wire::InitProducerIdResponse>(
+                                            id, request, code_of));
+    if (answer->error_code == wire::ErrorCode::kNone)
+      return wire::InitProducerIdResponse{.producer_id = answer->producer_id,
+                                          .producer_epoch = answer->producer_epoch};
     if (answer->error_code != wire::ErrorCode::kConcurrentTransactions)
       return fail(Errc::kUnsupported,
-                  fmt::format("transactional id '{}': {}", info.id, describe(answer->error_code, {})));
+                  fmt::format("transactional id '{}': {}", id, describe(answer->error_code, {})));
+    TRIBUTARY_TRY(write_refused_markers(session, id));
   } while (Cluster::pause(end));
   return fail(Errc::kUnsupported,
               "the transaction has not ended yet; tributary txn describe shows the partitions that lack "
               "their marker");
 }
 
+Status fence_producer(Session& session, const TransactionInfo& info, bool passes_partitions) {
+  Cluster& cluster = session.cluster();
+  const Deadline end = cluster.deadline();
+  TRIBUTARY_ASSIGN(auto next, succeed_producer(session, info.id, end));
+  if (next.producer_id != info.producer_id || !passes_partitions) return {};
+  TRIBUTARY_ASSIGN(const Metadata topics, cluster.metadata(std::nullopt));
+  TRIBUTARY_ASSIGN(const auto states, find_producer(cluster, topics, info.producer_id));
+  int32_t highest = -1;
+  for (const OpenTransaction& state : states) highest = std::max(highest, state.producer_epoch);
+  while (next.producer_id == info.producer_id && next.producer_epoch <= highest) {
+    if (std::chrono::steady_clock::now() > end)
+      return fail(Errc::kBusy, fmt::format("the coordinator has reached epoch {}, but a partition knows {}; "
+                                           "repeat the command, or raise --timeout",
+                                           next.producer_epoch, highest));
+    TRIBUTARY_ASSIGN(next, succeed_producer(session, info.id, end));
+  }
+  return {};
+}
+
+Status check_not_committed(Cluster& cluster, const TransactionInfo& info, bool fence) {
+  if (info.state != "PrepareCommit") return {};
+  const auto refused = find_refused_markers(cluster, info);
+  const bool is_stuck = refused && !refused->empty();
+  if (is_stuck && fence) return {};
+  return fail(
+      Errc::kUnsupported,
+      fmt::format("the transaction of '{}' is committed and cannot be aborted; {}", info.id,
+                  is_stuck ? "a partition refuses its coordinator, and --fence completes the commit there"
+                           : "tributary txn describe shows the partitions that lack their marker"));
+}
+
 Result<TxnAbortResult> abort_by_id(Session& session, const TxnAbortOptions& options) {
   TRIBUTARY_ASSIGN(const TransactionInfo info, describe_transaction(session.cluster(), options.id));
-  if (info.state == "PrepareCommit")
-    return fail(Errc::kUnsupported,
-                fmt::format("the transaction of '{}' is committed and cannot be aborted; "
-                            "tributary txn describe shows the partitions that lack their marker",
-                            info.id));
+  TRIBUTARY_TRY(check_not_committed(session.cluster(), info, options.fence));
   const bool is_open = info.is_ongoing() || info.is_decided();
   if (!is_open && !options.fence)
     return fail(Errc::kNotFound,
                 fmt::format("'{}' has no open transaction (state {}); --fence fences its producer anyway",
                             info.id, info.state));
-  if (!options.dry_run) TRIBUTARY_TRY(fence_producer(session.cluster(), info));
+  if (!options.dry_run) TRIBUTARY_TRY(fence_producer(session, info, options.fence));
   session.report.footnote(
       fmt::format("producer {0} {1} fenced, and all that it {2} not committed {1} aborted", info.producer_id,
                   options.dry_run ? "would be" : "is", options.dry_run ? "has" : "had"));
@@ -75,21 +159,7 @@ Status check_hanging(const JudgedTransaction& one) {
 Status abort_hanging(Session& session, const Metadata& partition, const JudgedTransaction& one) {
   TRIBUTARY_TRY(check_hanging(one));
   const OpenTransaction& open = one.open;
-  wire::WriteTxnMarkersRequest request;
-  auto& marker = request.markers.emplace_back();
-  marker.producer_id = open.producer_id;
-  marker.producer_epoch = static_cast<int16_t>(open.producer_epoch);
-  marker.transaction_result = false;
-  marker.coordinator_epoch = std::max(0, open.coordinator_epoch);  // a higher one would fence the coordinator
-  marker.topics.push_back({open.partition.first, {open.partition.second}, {}});
-  TRIBUTARY_ASSIGN(const auto answer,
-                   session.cluster().ask<wire::WriteTxnMarkersResponse>(open.leader, request));
-  for (const auto& result : answer->markers) {
-    for (const auto& topic : result.topics) {
-      if (!topic.partitions.empty() && topic.partitions.front().error_code != wire::ErrorCode::kNone)
-        return fail(Errc::kBusy, describe(topic.partitions.front().error_code, {}));
-    }
-  }
+  TRIBUTARY_TRY(write_marker(session.cluster(), open, open.producer_epoch, false));
   TRIBUTARY_ASSIGN(const auto left, find_open_transactions(session, partition));
   if (left.contains(open))
     return fail(Errc::kBusy, "the leader has accepted the marker, but the transaction is still open");

@@ -30,7 +30,9 @@ bool is_predecessor(const Metadata& now, const Producer& producer) {
 }
 
 ErrorCode check_producer(const Metadata& now, const Producer& producer) {
-  if (!now.exists() || producer.id != now.producer.id) return ErrorCode::kInvalidProducerIdMapping;
+  const bool is_replaced = producer.id != kNoProducer && producer.id == now.previous_id;
+  if (!now.exists() || producer.id != now.producer.id)
+    return is_replaced ? ErrorCode::kProducerFenced : ErrorCode::kInvalidProducerIdMapping;
   return producer.epoch == now.producer.epoch ? ErrorCode::kNone : ErrorCode::kProducerFenced;
 }
 
@@ -49,7 +51,7 @@ Decision prepare(Metadata next, bool commit, int16_t version, const Circumstance
 
 Decision initialize(Metadata next, const InitProducer& command, const Circumstances& in) {
   const bool keeps_epoch = command.expected.id != kNoProducer && is_predecessor(next, command.expected);
-  if (!next.exists() ||
+  if (!next.exists() || command.renews_id ||
       (keeps_epoch ? next.producer.epoch > kLastClientEpoch : is_exhausted(next.producer))) {
     if (in.spare_id == kNoProducer) return NeedsProducerId{};
     change_id(next, in.spare_id);
@@ -104,9 +106,11 @@ Decision decide_one(const Metadata& now, const EndTransaction& command, const Ci
   const bool is_retry = bumps
                             ? now.client_version >= kEpochBumpVersion && is_predecessor(now, command.producer)
                             : command.producer == now.producer;
+  // Such a commit has come after the timeout. Kafka Streams survives a fence, but not INVALID_TXN_STATE.
+  const ErrorCode conflict =
+      bumps && command.commit ? ErrorCode::kProducerFenced : ErrorCode::kInvalidTxnState;
   if (is_complete && is_retry)
-    return command.commit == (now.state == State::kCompleteCommit) ? ErrorCode::kNone
-                                                                   : ErrorCode::kInvalidTxnState;
+    return command.commit == (now.state == State::kCompleteCommit) ? ErrorCode::kNone : conflict;
   if (const ErrorCode error = check_producer(now, command.producer); error != ErrorCode::kNone) return error;
   // A client that lets brokers add its partitions cannot know whether the transaction has begun.
   const bool may_end = now.state == State::kOngoing || (bumps && !command.commit);

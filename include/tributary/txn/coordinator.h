@@ -38,6 +38,7 @@ struct CoordinatorProbe {
 struct InitProducer {
   int32_t timeout_ms = 0;
   Producer expected = {};  // set by a producer that recovers from an error, but not by a new one
+  bool renews_id = false;  // after a lost record, partitions may know later epochs of the present producer id
 };
 struct AddPartitions {
   Producer producer;

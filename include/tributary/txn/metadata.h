@@ -42,7 +42,7 @@ bool is_state_name(std::string_view name);
 
 struct Metadata {
   Producer producer;                     // no id: the transactional id does not exist
-  ProducerId previous_id = kNoProducer;  // its epochs have run out
+  ProducerId previous_id = kNoProducer;  // its epochs have run out, or an operator has fenced it
   ProducerId next_id = kNoProducer;      // takes over when this transaction is complete
   int16_t last_epoch = -1;               // who names it may have missed the response with the present one
   int32_t timeout_ms = 0;

@@ -6,6 +6,7 @@
 #include "transactions/shard_transactions.h"
 #include "tributary/control/topic_names.h"
 #include "tributary/security/rule_text.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 namespace {
@@ -142,10 +143,14 @@ void add_for_broker(const RequestPtr& request, const wire::AddPartitionsToTxnReq
 
 void init_transactional_id(RequestPtr request, const wire::InitProducerIdRequest& message) {
   if (message.transactional_id->empty()) return request->refuse(ErrorCode::kInvalidRequest);
+  // `tributary txn abort` asks for a new producer id with this tag.
+  const bool renews_id =
+      std::ranges::count(message.unknown_tags.view(), wire::kOwnTag, &wire::UnknownTag::tag) > 0;
   run_command<wire::InitProducerIdResponse>(
       std::move(request), *message.transactional_id,
       txn::InitProducer{message.transaction_timeout_ms,
-                        {ProducerId{message.producer_id}, message.producer_epoch}});
+                        {ProducerId{message.producer_id}, message.producer_epoch},
+                        renews_id});
 }
 
 void add_partitions_to_txn(RequestPtr request, const wire::AddPartitionsToTxnRequest& message) {

@@ -138,6 +138,9 @@ void Client::end(bool commit) {
 void Client::ended(bool commit, const Answer& answer) {
   Transaction& transaction = *transaction_;
   if (answer.error != ErrorCode::kNone) {
+    if (commit && !transaction.is_old() && !answer.is_from_deposed &&
+        answer.error == ErrorCode::kInvalidTxnState)
+      world_.fail("a commit gets INVALID_TXN_STATE, which ends Kafka Streams");
     // A coordinator knows how the last epoch has ended, until the id is taken over or expires.
     const History::Id& id = history_.ids[id_];
     if (!transaction.is_old() && !answer.is_from_deposed &&

@@ -50,7 +50,7 @@ TEST_F(Transitions, EndTxn_IsAnsweredAsByKafka) {
   for (const Row& row :
        std::vector<Row>{{2, State::kEmpty, {kFenced, kFenced, kBump, kInvalid}},
                         {2, State::kOngoing, {kFenced, kFenced, kBump, "PrepareCommit 7/6"}},
-                        {2, State::kCompleteAbort, {"NONE", kInvalid, kBump, kInvalid}},
+                        {2, State::kCompleteAbort, {"NONE", kFenced, kBump, kInvalid}},
                         {2, State::kCompleteCommit, {kInvalid, "NONE", kBump, kInvalid}},
                         {0, State::kEmpty, {kFenced, kFenced, kInvalid, kInvalid}},
                         {0, State::kOngoing, {kFenced, kFenced, "PrepareAbort 7/5", "PrepareCommit 7/5"}},
@@ -126,6 +126,36 @@ TEST_F(Transitions, TimeoutInTheLastEpoch_LetsTheProducerRecover) {
     EXPECT_EQ(init(at(kLast)), "Empty 8/0");
     EXPECT_EQ(init(at(kLast)), "Empty 8/0");
   }
+}
+
+TEST_F(Transitions, AfterTheTimeout_EveryStepOfTheTransactionIsFenced) {
+  for (const int16_t level : {int16_t{0}, int16_t{1}, int16_t{2}}) {
+    for (const int16_t version : {int16_t{0}, int16_t{2}}) {
+      for (const int16_t epoch : {int16_t{5}, kLast}) {
+        SCOPED_TRACE(fmt::format("level {}, version {}, epoch {}", level, version, epoch));
+        given(State::kOngoing, epoch, version);
+        in.level = level;
+        apply(fence(now, in));
+        now = parse_value(*to_record("id", now, level).value).value();  // as the next coordinator has it
+        EXPECT_EQ(run(EndTransaction{at(epoch), true, version}), "PRODUCER_FENCED");
+        EXPECT_EQ(run(AddPartitions{at(epoch), {{"t", 1}}, version}), "PRODUCER_FENCED");
+        EXPECT_EQ(run(VerifyPartitions{at(epoch)}), "PRODUCER_FENCED");
+      }
+    }
+  }
+}
+
+TEST_F(Transitions, RenewedId_FencesEveryEpochOfTheLast) {
+  given(State::kOngoing, 5);
+  const InitProducer renew{.timeout_ms = 100, .renews_id = true};
+  EXPECT_EQ(run(renew), "PrepareAbort 7/6");
+  EXPECT_EQ(run(renew), "Empty 8/0");
+  for (const int16_t epoch : {int16_t{0}, int16_t{5}, int16_t{200}, kLast}) {
+    EXPECT_EQ(init(at(epoch)), "PRODUCER_FENCED");
+    EXPECT_EQ(run(EndTransaction{at(epoch), true, 2}), "PRODUCER_FENCED");
+    EXPECT_EQ(run(AddPartitions{at(epoch), {{"t", 0}}}), "PRODUCER_FENCED");
+  }
+  EXPECT_EQ(init(), "Empty 8/1");
 }
 
 TEST_F(Transitions, OnlyAnOldIdWithoutTransactionExpires) {
