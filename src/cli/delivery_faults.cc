@@ -153,7 +153,8 @@ Result<std::string> DeliveryFaults::explain_mirror(const std::string& topic) {
 
 Result<std::string> DeliveryFaults::topic_config(const std::string& topic, const std::string& key) {
   auto value = read_config(cluster_, {ConfigResource::Type::kTopic, topic}, key);
-  if (!value && lacks_a_right(value.error())) return std::string();  // it is not why the record has failed
+  // A missing right to read settings is not why the record has failed.
+  if (!value && lacks_a_right(cluster_, client::kAnyBroker, value.error())) return std::string();
   return value;
 }
 

@@ -82,7 +82,8 @@ Error BrokerConnection::explain_failed_greeting(Error error, const ConnectionOpt
   if (options.security.tls || !channel_->greeting().apis.empty())
     return {Errc::kIo, std::move(error.message)};
   auto kind = identify_port(address_, options.last);
-  if (!kind && error.message.ends_with("in time")) return error;
+  const bool is_silent = error.code == Errc::kIo && !channel_->was_closed();
+  if (!kind && is_silent) return error;
   return {Errc::kIo, fmt::format("{}: {}", address_.to_string(),
                                  kind.value_or("this port does not speak the Kafka protocol"))};
 }
@@ -114,7 +115,7 @@ Result<ByteView> BrokerConnection::exchange(wire::ApiKey key, int16_t version, w
   if (answered) return channel_->answer();
   Error error = std::move(answered.error());
   if (error.code == Errc::kCorruption) error.code = Errc::kIo;  // the connection is of no further use
-  if (channel_->was_closed() || error.message.ends_with("reset by peer"))
+  if (channel_->was_closed())
     error.message = fmt::format(
         "{}: the broker closed the connection on {}; it may be shutting down or cut off from the "
         "controllers, or its listener needs SASL "

@@ -45,6 +45,7 @@ Result<Wait> Channel::advance(int64_t now_ms) {
     TRIBUTARY_ASSIGN(const Wait wait, transfer().map_error([this](Error error) {
       // With TLS 1.3, a client hears only after its handshake that its certificate was refused.
       if (!was_served_ && error.code == Errc::kInvalidArgument) error.code = Errc::kDenied;
+      was_closed_ = was_closed_ || error.code == Errc::kIo;  // the socket fails after a reset
       return error;
     }));
     if (wait != Wait::kNothing) return wait;

@@ -5,6 +5,7 @@
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/listener.h>
 #include <rocksdb/table.h>
+#include <unistd.h>
 
 #include <filesystem>
 
@@ -88,6 +89,16 @@ bool is_no_fault_of_the_files(const rocksdb::Status& status) {
   return status.IsIOError() && !status.IsPathNotFound() && !status.IsCorruption();
 }
 
+// RocksDB has no code for a lock that is held, so this tries to take it.
+bool is_locked(rocksdb::Env& env, const std::string& directory) {
+  const std::string path = directory + "/LOCK";
+  if (::access(path.c_str(), R_OK | W_OK) != 0) return false;
+  rocksdb::FileLock* lock = nullptr;
+  if (!env.LockFile(path, &lock).ok()) return true;
+  env.UnlockFile(lock).PermitUncheckedError();
+  return false;
+}
+
 Status write_format(rocksdb::DB& db, std::string_view format) {
   rocksdb::WriteOptions options;
   options.disableWAL = true;
@@ -125,10 +136,11 @@ Result<View::Database> View::open_database(const std::string& directory, const O
   std::filesystem::create_directories(directory, error);
   if (error) return fail(Errc::kIo, fmt::format("cannot create {}: {}", directory, error.message()));
   Opened opened = try_open(options, directory);
-  if (opened.status.IsIOError() && opened.status.ToString().find("lock") != std::string::npos)
-    return fail(Errc::kBusy, fmt::format("{} is locked by another process", directory));
-  if (is_no_fault_of_the_files(opened.status))
+  if (is_no_fault_of_the_files(opened.status)) {
+    if (is_locked(*options.env, directory))
+      return fail(Errc::kBusy, fmt::format("{} is locked by another process", directory));
     return fail(Errc::kIo, fmt::format("cannot open {}: {}", directory, opened.status.ToString()));
+  }
   std::optional<std::string> fault;
   if (!opened.status.ok()) {
     fault = opened.status.ToString();

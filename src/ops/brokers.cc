@@ -89,7 +89,8 @@ Result<std::vector<int32_t>> drained_brokers(Cluster& cluster, const Metadata& m
   std::vector<int32_t> drained;
   for (const BrokerInfo& broker : metadata.brokers) {
     const auto cordoned = cordoned_dirs_of(cluster, broker.id);
-    if (!cordoned && lacks_a_right(cordoned.error())) return tl::unexpected(cordoned.error());
+    if (!cordoned && lacks_a_right(cluster, broker.id, cordoned.error()))
+      return tl::unexpected(cordoned.error());
     if (!cordoned && cordoned.error().code == Errc::kIo && silent != nullptr)
       (*silent)[broker.id] = cordoned.error().message;
     if (cordoned == "*") drained.push_back(broker.id);

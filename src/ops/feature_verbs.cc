@@ -214,8 +214,9 @@ Result<FeatureChange> feature_change(Session& session, const FeatureChangeOption
   const FeatureOutcome& outcome = *asked;
   if (outcome.error != wire::ErrorCode::kNone) {
     session.report.failure("features", outcome.error, outcome.message);
-    if (outcome.error == wire::ErrorCode::kInvalidUpdateVersion &&
-        outcome.message.find(" support") != std::string::npos)
+    const auto rises = [&](const auto& one) { return one.second > feature_in(before, one.first).finalized; };
+    if (outcome.error == wire::ErrorCode::kInvalidUpdateVersion && !options.downgrade &&
+        std::ranges::any_of(levels, rises))
       name_old_brokers(session, metadata, levels);
     return change;
   }

@@ -96,8 +96,8 @@ std::vector<NetworkCut> to_cuts(int32_t node, const wire::DescribeConfigsRespons
 NodeReport to_node_report(int32_t node, const wire::DescribeConfigsResponse& response) {
   NodeReport report;
   for (const auto& result : response.results) {
-    report.is_other_node = result.error_code == wire::ErrorCode::kInvalidRequest &&
-                           result.error_message.value_or("").starts_with("Unexpected broker id");
+    // Nothing but the node's id can be invalid in this request.
+    report.is_other_node = result.error_code == wire::ErrorCode::kInvalidRequest;
     for (const auto& entry : result.configs) {
       const std::string_view value = entry.value.value_or("");
       if (entry.name == kHealthReport) add_health_entry(node, value, report);

@@ -10,13 +10,17 @@
 namespace tributary::ops {
 
 void Report::failure(std::string_view what, wire::ErrorCode code, std::string_view message) {
-  failure(what, client::describe(code, message));
+  add_failure(what, client::describe(code, message), code);
 }
 
 void Report::failure(std::string_view what, std::string_view message) {
+  add_failure(what, message, wire::ErrorCode::kNone);
+}
+
+void Report::add_failure(std::string_view what, std::string_view message, wire::ErrorCode code) {
   failed_ = true;
   missing_rights_.notice(message);
-  say({true, printable(fmt::format("{}: {}", what, message))});
+  say({true, printable(fmt::format("{}: {}", what, message)), code});
 }
 
 void Report::note(std::string_view text) { say({false, std::string(text)}); }

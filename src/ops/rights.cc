@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "tributary/client/cluster.h"
+
 namespace tributary::ops {
 namespace {
 
@@ -69,8 +71,8 @@ constexpr NeededRights kNeededRights[] = {
 
 }  // namespace
 
-bool lacks_a_right(const Error& error) {
-  return error.message.find("_AUTHORIZATION_FAILED") != std::string::npos;
+bool lacks_a_right(client::Cluster& cluster, int32_t broker, const Error& error) {
+  return error.code == Errc::kDenied && cluster.features(broker).has_value();
 }
 
 void MissingRights::notice(std::string_view message) {

@@ -127,7 +127,7 @@ class NodeQuestions {
       begin([broker](Cluster& cluster, Survey& part) {
         const Status told = add_running_broker(cluster, broker, part);
         if (!told) part.silent_brokers[broker.id] = told.error().message;
-        if (!told && lacks_a_right(told.error())) part.denial = told.error();
+        if (!told && lacks_a_right(cluster, broker.id, told.error())) part.denial = told.error();
       });
     }
     for (const RegisteredBroker& broker : survey.brokers) {
@@ -285,7 +285,7 @@ Result<Survey> take_survey(const Cluster& asked, VoterProof proof) {
   nodes.collect(survey);
   if (survey.denial) return tl::unexpected(*survey.denial);
   if (!told) {
-    if (told.error().code == Errc::kCancelled || lacks_a_right(told.error()))
+    if (told.error().code == Errc::kCancelled || lacks_a_right(cluster, kAnyBroker, told.error()))
       return tl::unexpected(told.error());
     survey.controller.reset();
     survey.voters.clear();

@@ -20,12 +20,10 @@ Result<Json> only_item(const Call& call, Result<Json> list) {
   const auto& remarks = call.session.report.remarks();
   const std::string why =
       remarks.empty() ? fmt::format("there is no '{}'", call.name()) : remarks.front().text;
-  const auto names = [&](wire::ErrorCode code) {
-    return why.find(wire::error_name(code)) != std::string::npos;
-  };
-  const bool is_missing = remarks.empty() || names(wire::ErrorCode::kUnknownTopicOrPartition) ||
-                          names(wire::ErrorCode::kInvalidTopicException) ||
-                          names(wire::ErrorCode::kGroupIdNotFound);
+  using enum wire::ErrorCode;
+  const wire::ErrorCode code = remarks.empty() ? kNone : remarks.front().code;
+  const bool is_missing = remarks.empty() || code == kUnknownTopicOrPartition ||
+                          code == kInvalidTopicException || code == kGroupIdNotFound;
   return fail(is_missing ? Errc::kNotFound : Errc::kBusy, why);
 }
 

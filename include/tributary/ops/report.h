@@ -15,6 +15,7 @@ namespace tributary::ops {
 struct Remark {
   bool is_failure = false;  // else a note
   std::string text;
+  wire::ErrorCode code = wire::ErrorCode::kNone;  // if a broker has answered with one
 };
 
 class Report {
@@ -46,6 +47,7 @@ class Report {
   const MissingRights& missing_rights() const { return missing_rights_; }
 
  private:
+  void add_failure(std::string_view what, std::string_view message, wire::ErrorCode code);
   void say(Remark remark);
 
   Listener listener_;

@@ -83,8 +83,8 @@ const START: Progress = {
 export const isComplete = ({ time, cursor, isRunning }: Progress) =>
   time !== undefined && cursor === null && !isRunning;
 
-/** The topic was created anew, so the search can only begin again. */
-export const hasLostItsPlace = ({ error }: Progress) => error?.status === 400 && error.message.startsWith("cursor:");
+/** The cursor is refused, as after the topic was created anew. So the search can only begin again. */
+export const hasLostItsPlace = ({ error, cursor }: Progress) => error?.status === 400 && cursor !== null;
 
 function mergeGroups(known: LetterGroup[], more: LetterGroup[]): LetterGroup[] {
   const groups = new Map(known.map((group) => [group.filter, group]));

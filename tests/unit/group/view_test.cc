@@ -96,8 +96,9 @@ class ViewTest : public testing::Test {
     return ids;
   }
 
+  // RocksDB's messages name the path, and this one has the word "lock" in it.
   const std::filesystem::path root_ =
-      std::filesystem::temp_directory_path() / ("view_test_" + std::to_string(::getpid()));
+      std::filesystem::temp_directory_path() / ("view_test_blocks_" + std::to_string(::getpid()));
   std::unique_ptr<View> view_;
   Offset next_ = 100;
 };
