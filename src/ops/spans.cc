@@ -30,6 +30,9 @@ Result<Spans> list_spans(Cluster& cluster, const Metadata& topics, const OffsetB
     const auto found = at_time.find(id);
     if (found == at_time.end() || entry.error != wire::ErrorCode::kNone) continue;
     entry.error = found->second.error;
+    // With a fault, the broker has searched only its log.
+    if (entry.error == wire::ErrorCode::kNone && !found->second.notes.fault.empty())
+      entry.error = wire::ErrorCode::kOffsetNotAvailable;
     if (entry.error != wire::ErrorCode::kNone) entry.notes.fault = found->second.notes.fault;
     if (found->second.offset >= 0) entry.span.at_timestamp = found->second.offset;
   }

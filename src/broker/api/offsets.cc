@@ -29,6 +29,7 @@ constexpr int16_t kFirstVersionOfNotAvailable = 5;
 // After a change of leader, consumers of new records wait for such an answer, too. The log's answer is safe:
 // it never makes a consumer go back.
 constexpr std::chrono::milliseconds kPatienceForEpochs{2'000};
+constexpr std::chrono::milliseconds kPatienceForTimes{3'000};
 
 using ListedPartition = wire::ListOffsetsResponse::ListOffsetsPartitionResponse;
 
@@ -183,28 +184,33 @@ bool has_older(const storage::Log& log, Offset found) {
   return found < 0 ? log.start_offset() < log.end_offset() : found > log.start_offset();
 }
 
-// Looks in the log first. If timestamps are in order, the archive has an earlier match only if the log has no
-// record before its own match. Only then is the archive asked too, or for the largest timestamp.
+// The archive may have an earlier match, whatever the log has, because timestamps are in no order. That is
+// rare if the log has a record before its own match. So the log's answer then counts if the store fails or is
+// slow, and our own tools get a note.
 void look_up_across(Shard& here, replica::Partition& partition, const Question& question,
                     ListedPartition& answer, const FanOut::Done& done) {
-  const auto take = [&answer, question, done](const OldRecords::Found& found) {
-    if (!found) answer_store_fault(question, found.error(), answer);
-    if (found && found->offset >= 0) {
-      answer.offset = found->offset;
-      answer.timestamp = found->timestamp;
-      answer.leader_epoch = raw(found->leader_epoch);
-    }
-    done();
-  };
-  const auto look_further = [&here, &answer, take, done, question, topic = partition.topic_id(),
+  const auto look_further = [&here, &answer, done, question, topic = partition.topic_id(),
                              index = partition.name().partition] {
     const replica::Partition* still_here = here.find_partition(topic, index);
     if (still_here == nullptr) answer.error_code = ErrorCode::kNotLeaderOrFollower;
     if (answer.error_code != ErrorCode::kNone) return done();
     const bool wants_latest = question.timestamp == kMaxTimestamp;
-    if (!wants_latest && has_older(still_here->log(), answer.offset)) return done();
+    const bool log_will_do = !wants_latest && has_older(still_here->log(), answer.offset);
+    const std::function take = [&answer, question, done, log_will_do](OldRecords::Found found) {
+      if (!found && log_will_do) question.notes.add(answer.unknown_tags, found.error());
+      if (!found && !log_will_do) answer_store_fault(question, found.error(), answer);
+      if (found && found->offset >= 0) {
+        answer.offset = found->offset;
+        answer.timestamp = found->timestamp;
+        answer.leader_epoch = raw(found->leader_epoch);
+      }
+      done();
+    };
     OldRecords& old_records = here.archive().old_records();
-    const auto once = question.notes.in_time<OldRecords::Found>(here, *still_here, take);
+    const auto once =
+        log_will_do ? within(here, kPatienceForTimes, take,
+                             tl::unexpected<Error>(old_records.silence(old_records.address_of(*still_here))))
+                    : question.notes.in_time<OldRecords::Found>(here, *still_here, take);
     if (wants_latest) return old_records.look_up_latest(*still_here, question.reach, answer.timestamp, once);
     old_records.look_up(*still_here, question.reach, question.timestamp, once);
   };
