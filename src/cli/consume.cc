@@ -9,6 +9,7 @@
 #include "record_verbs.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/archive_watch.h"
+#include "tributary/ops/last_records.h"
 #include "tributary/ops/spans.h"
 
 namespace tributary::cli {
@@ -107,7 +108,8 @@ class Printing {
     } else {
       const PartitionId id = id_of(message);
       watch_.note_record(id, message.offset);
-      if (plan_ == nullptr || plan_->wants(id, message.offset)) print(message);
+      if (plan_ == nullptr || plan_->wants(id, message.offset, rd_kafka_message_timestamp(&message, nullptr)))
+        print(message);
       if (plan_ != nullptr) plan_->reached(id, message.offset + 1);
       next_[id] = message.offset + 1;
       consumer_.done_with(message);
@@ -175,39 +177,66 @@ Result<Spans> list_starts(Cluster& cluster, const Metadata& topics, Isolation is
   return spans;
 }
 
+link::TimeSpan times_in(const OffsetRange& range) {
+  link::TimeSpan times;
+  if (range.from.kind == OffsetBound::Kind::kTimestamp) times.from = range.from.value;
+  if (range.until && range.until->kind == OffsetBound::Kind::kTimestamp) times.until = range.until->value;
+  return times;
+}
+
+Result<Offset> resolve_start(Cluster& cluster, const OffsetBound& bound, const BatchRange& kept,
+                             const PartitionSpan& span) {
+  if (bound.kind != OffsetBound::Kind::kBeforeEnd) return resolve(bound, span);
+  return find_last_records(cluster, kept, bound.value);
+}
+
+// A late record can have any timestamp, so a range with a time as its end is read to the partition's end.
+std::optional<Offset> resolve_end(const std::optional<OffsetBound>& bound, const PartitionSpan& span) {
+  if (!bound) return std::nullopt;
+  if (bound->kind == OffsetBound::Kind::kExact) return bound->value;
+  return bound->kind == OffsetBound::Kind::kTimestamp ? span.end : resolve(*bound, span);
+}
+
+// More may be committed between two questions, so only an end that has stayed shows a transaction.
+void note_held_records(Session& session, const Metadata& topics, const Spans& spans) {
+  auto written = list_offsets(session.cluster(), topics, kLatest).value_or(OffsetList{});
+  const auto stable = list_offsets(session.cluster(), topics, kLatest, Isolation::kReadCommitted);
+  for (const auto& [id, one] : stable.value_or(OffsetList{})) {
+    if (one.offset < 0 || one.offset != spans.at(id).span.end || one.offset >= written[id].offset) continue;
+    session.report.note(
+        fmt::format("{} partition {} is read up to offset {}, where an open transaction begins", id.first,
+                    id.second, one.offset));
+  }
+}
+
 Result<Reading> plan_reading(Session& session, const Metadata& topics, const OffsetRange& range,
                              Isolation isolation) {
   const bool needs_ends = range.from.kind != OffsetBound::Kind::kStart || range.until;
-  TRIBUTARY_ASSIGN(const Spans begin, needs_ends
+  TRIBUTARY_ASSIGN(const Spans spans, needs_ends
                                           ? list_spans(session.cluster(), topics, range.from, isolation)
                                           : list_starts(session.cluster(), topics, isolation));
-  Spans end = begin;
-  if (range.until && range.until->kind == OffsetBound::Kind::kTimestamp) {
-    TRIBUTARY_ASSIGN(end, list_spans(session.cluster(), topics, *range.until, isolation));
-  }
-  Reading reading{{}, {}, {session, topics, begin}};
-  for (const auto& [id, entry] : begin) {
-    if (const auto& worse = entry.error != wire::ErrorCode::kNone ? entry : end.at(id);
-        worse.error != wire::ErrorCode::kNone) {
-      session.report.failure(fmt::format("{} partition {}", id.first, id.second), worse.error,
-                             worse.notes.fault);
+  if (isolation == Isolation::kReadCommitted && range.until && range.until->kind != OffsetBound::Kind::kExact)
+    note_held_records(session, topics, spans);
+  const link::TimeSpan times = times_in(range);
+  Reading reading{{}, {}, {session, topics, spans}};
+  for (const auto& [id, entry] : spans) {
+    if (entry.error != wire::ErrorCode::kNone) {
+      session.report.failure(fmt::format("{} partition {}", id.first, id.second), entry.error,
+                             entry.notes.fault);
       continue;
     }
+    const BatchRange kept{id, topics.find(id.first)->find(id.second)->leader, entry.span.start,
+                          entry.span.end, isolation};
+    TRIBUTARY_ASSIGN(const Offset from, resolve_start(session.cluster(), range.from, kept, entry.span));
     // An exact offset may lie beyond the end: then the records before it are skipped.
-    const bool exact = range.from.kind == OffsetBound::Kind::kExact;
-    const Offset from = resolve(range.from, entry.span);
-    const Offset first = exact ? std::max(from, range.from.value) : from;
-    std::optional<Offset> until;
-    if (range.until) {
-      const bool later = range.until->kind == OffsetBound::Kind::kExact;
-      until = later ? range.until->value : resolve(*range.until, end.at(id).span);
-    }
+    const Offset first =
+        range.from.kind == OffsetBound::Kind::kExact ? std::max(from, range.from.value) : from;
+    const std::optional<Offset> until = resolve_end(range.until, entry.span);
     // A search by time that ends right behind a gap may have passed over records of the span.
-    const bool is_time = range.from.kind == OffsetBound::Kind::kTimestamp;
-    reading.watch.expect(id, is_time ? std::max<Offset>(first - 1, 0) : first, first,
+    reading.watch.expect(id, times.has_start() ? std::max<Offset>(first - 1, 0) : first, first,
                          until.value_or(INT64_MAX));
     if (until && *until <= first) continue;
-    reading.plan.add(id, first, until);
+    reading.plan.add(id, first, until, times, entry.span.end);
     reading.from[id] = from;
   }
   return reading;

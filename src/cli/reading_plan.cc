@@ -2,15 +2,17 @@
 
 namespace tributary::cli {
 
-void ReadingPlan::add(PartitionId id, Offset first, std::optional<Offset> until) {
+void ReadingPlan::add(PartitionId id, Offset first, std::optional<Offset> until, const link::TimeSpan& times,
+                      Offset present) {
   const bool done = until && *until <= first;
   if (!done) ++open_;
-  ranges_[std::move(id)] = {first, until, done};
+  ranges_[std::move(id)] = {first, until, done, times, present};
 }
 
-bool ReadingPlan::wants(const PartitionId& id, Offset offset) const {
+bool ReadingPlan::wants(const PartitionId& id, Offset offset, TimestampMs time) const {
   const auto found = ranges_.find(id);
   if (found == ranges_.end() || found->second.done) return false;
+  if (offset < found->second.present && !found->second.times.contains(time)) return false;
   return offset >= found->second.first && (!found->second.until || offset < *found->second.until);
 }
 

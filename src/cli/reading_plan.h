@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "tributary/base/ids.h"
+#include "tributary/link/time_span.h"
 
 namespace tributary::cli {
 
@@ -14,9 +15,11 @@ class ReadingPlan {
   using PartitionId = std::pair<std::string, int32_t>;
 
   // Adds a partition that is read from `first` on, up to `until` (not included) if it is given.
-  void add(PartitionId id, Offset first, std::optional<Offset> until);
+  // The timestamps of records below `present` must be within `times`; later records are all wanted.
+  void add(PartitionId id, Offset first, std::optional<Offset> until, const link::TimeSpan& times = {},
+           Offset present = 0);
 
-  bool wants(const PartitionId& id, Offset offset) const;
+  bool wants(const PartitionId& id, Offset offset, TimestampMs time) const;
   // Everything before this offset has been read, whether or not there were records.
   void reached(const PartitionId& id, Offset next);
   // Returns true if all partitions were read to their ends. It never does if one has no end.
@@ -27,6 +30,8 @@ class ReadingPlan {
     Offset first;
     std::optional<Offset> until;
     bool done;
+    link::TimeSpan times;
+    Offset present;
   };
   std::map<PartitionId, Range> ranges_;
   size_t open_ = 0;

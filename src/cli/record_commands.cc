@@ -63,7 +63,8 @@ void add_consume_command(CLI::App& program, Session& session) {
                    "Treat the topics as regular expressions that match whole names");
   command
       .add_option("-o,--offset", options.offset,
-                  "Where to start: start, end, N, +N, -N, @TIME; or a range: N:M, :end, @-1h:end")
+                  "Where to start: start, end, N, +N, -N (the last N records), @TIME; or a range: N:M, :end, "
+                  "@-1h:end")
       ->type_name("OFFSET");
   command
       .add_option("-p,--partitions,--partition", options.partitions,

@@ -47,7 +47,8 @@ Result<OffsetRange> parse_time_range(std::string_view text, TimestampMs now) {
   if (const auto whole = parse_time(text, now); whole) return OffsetRange{*whole, std::nullopt};
   for (size_t colon = text.find(':'); colon != std::string_view::npos; colon = text.find(':', colon + 1)) {
     OffsetRange range;
-    const auto left = text.substr(0, colon), right = text.substr(colon + 1);
+    const auto left = text.substr(0, colon);
+    const auto right = text.substr(colon + (text.substr(colon).starts_with(":@") ? 2 : 1));
     if (!left.empty()) {
       const auto from = parse_time(left, now);
       if (!from) continue;

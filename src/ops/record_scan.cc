@@ -18,8 +18,8 @@ constexpr Offset kLongestStride = Offset{1} << 50;
 }  // namespace
 
 RecordScan::RecordScan(const SearchOptions& options, const link::Filter* filter,
-                       const std::vector<ScanRange>& ranges)
-    : options_(options), filter_(filter) {
+                       const std::vector<ScanRange>& ranges, const link::TimeSpan& times)
+    : options_(options), filter_(filter), times_(times) {
   for (const ScanRange& range : ranges) {
     TRIBUTARY_ASSERT(range.is_known() && range.from <= range.until, "a range of a scan is not valid");
     parts_.push_back({.range = range, .max_bytes = kFirstFetchBytes, .stride = options.limit});
@@ -154,7 +154,8 @@ Status RecordScan::scan_batch(Part& part, const wire::BatchView& batch, Offset f
     const Offset offset = batch.base_offset() + view.offset_delta;
     const TimestampMs timestamp = wire::timestamp_of(batch, view);
     const link::Verdict verdict =
-        filter_ == nullptr
+        !times_.contains(timestamp) ? link::Verdict::kDrop
+        : filter_ == nullptr
             ? link::Verdict::kKeep
             : filter_->evaluate({&view, timestamp, part.range.partition, offset, plain}, scratch_);
     if (verdict == link::Verdict::kKeep && !take(part, view, offset, timestamp)) {

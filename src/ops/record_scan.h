@@ -29,8 +29,9 @@ struct ScanSource {
 
 class RecordScan {
  public:
-  // `filter` may be null. The ranges must be known.
-  RecordScan(const SearchOptions& options, const link::Filter* filter, const std::vector<ScanRange>& ranges);
+  // `filter` may be null. The ranges must be known. Records outside `times` do not match.
+  RecordScan(const SearchOptions& options, const link::Filter* filter, const std::vector<ScanRange>& ranges,
+             const link::TimeSpan& times = {});
 
   // Fills all but `remaining` and the cursor. Runs once.
   SearchResult run(const ScanSource& source);
@@ -67,6 +68,7 @@ class RecordScan {
 
   const SearchOptions& options_;
   const link::Filter* filter_;
+  const link::TimeSpan times_;
   link::Filter::Scratch scratch_;
   std::vector<uint8_t> inflated_;
   std::vector<wire::RecordView> views_;

@@ -66,6 +66,7 @@ ScanLeaders::Offsets ScanLeaders::offsets_at(const std::vector<int32_t>& partiti
         const ListedOffset& one = list.at({topic_.name, partition.index});
         if (one.error != wire::ErrorCode::kNone)
           return fail(Errc::kBusy, describe(one.error, one.notes.fault));
+        if (time >= 0 && !one.notes.fault.empty()) archive_faults_.emplace(partition.index, one.notes.fault);
         return one.offset;
       });
       offsets.emplace(partition.index, offset);

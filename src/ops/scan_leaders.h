@@ -16,6 +16,9 @@ class ScanLeaders {
   // The chunk is valid until the cluster's next request.
   Result<Chunk> fetch(int32_t partition, Offset from, int32_t max_bytes);
 
+  // By partition: why a lookup by time has searched only the log, and not the archive.
+  const std::map<int32_t, std::string>& archive_faults() const { return archive_faults_; }
+
   Isolation isolation() const {
     return options_.read_committed ? Isolation::kReadCommitted : Isolation::kReadUncommitted;
   }
@@ -27,6 +30,7 @@ class ScanLeaders {
   const TopicInfo& topic_;
   const SearchOptions& options_;
   std::map<int32_t, Error> failed_;  // by broker
+  std::map<int32_t, std::string> archive_faults_;
 };
 
 }  // namespace tributary::ops

@@ -9,6 +9,7 @@ namespace tributary::ops {
 namespace {
 
 constexpr std::chrono::milliseconds kScanTime{400}, kTailWait{1000};
+constexpr Offset kMostOffsetsBeforeASpan = 100'000;
 
 Result<std::optional<TimestampMs>> search_time(std::string_view option, const std::string& text,
                                                TimestampMs now) {
@@ -30,13 +31,16 @@ Result<ScanCursor> first_cursor(const TopicInfo& topic, const SearchOptions& opt
                                                   *chosen.begin(), topic.partitions.size()));
 }
 
-Result<ScanCursor> cursor_of(const TopicInfo& topic, const SearchOptions& options) {
+Result<ScanCursor> cursor_of(const TopicInfo& topic, const SearchOptions& options,
+                             const link::TimeSpan& times) {
   TRIBUTARY_ASSIGN(ScanCursor whole, first_cursor(topic, options));
+  whole.times = times;
   if (options.cursor.empty()) return whole;
   TRIBUTARY_ASSIGN(ScanCursor cursor, parse_cursor(options.cursor));
   if (cursor.topic_id != whole.topic_id)
     return fail(Errc::kInvalidArgument,
                 "cursor: it belongs to another topic, or to one that was deleted; search again");
+  if (!cursor.times.is_limited()) cursor.times = times;  // older brokers do not write them
   if (!options.tail) return cursor;
   // A tail reads partitions that were added from their beginning.
   const int32_t last = cursor.ranges.empty() ? -1 : cursor.ranges.back().partition;
@@ -46,14 +50,24 @@ Result<ScanCursor> cursor_of(const TopicInfo& topic, const SearchOptions& option
   return cursor;
 }
 
+// A search that reads backwards would show nothing until it has passed all that is newer than its span. If
+// that is much, it begins at `last`, the first record from the span's end on, and looks for late records
+// afterwards.
+void put_off(ScanRange& range, Offset last) {
+  if (last <= range.from || range.until - last <= kMostOffsetsBeforeASpan) return;
+  range.later_from = last;
+  range.later_until = std::exchange(range.until, last);
+}
+
 // One call of a search, with its IO.
 class Search {
  public:
   Search(Cluster& cluster, const TopicInfo& topic, const SearchOptions& options, ScanCursor cursor)
       : options_(options), leaders_(cluster, topic, options), cursor_(std::move(cursor)) {}
 
-  // Asks for the offsets of those partitions whose range is not known yet.
-  void find_ranges(std::optional<TimestampMs> from, std::optional<TimestampMs> until) {
+  // Asks for the offsets of those partitions whose range is not known yet. A late record can have any
+  // timestamp, so each range ends where its partition ends.
+  void find_ranges() {
     std::vector<int32_t> unknown;
     for (const ScanRange& range : cursor_.ranges) {
       if (!range.is_known()) unknown.push_back(range.partition);
@@ -61,19 +75,27 @@ class Search {
     const auto at = [&](TimestampMs time) {
       return leaders_.offsets_at(unknown, time, leaders_.isolation());
     };
-    const auto firsts = at(from.value_or(kEarliest)), ends = at(kLatest), lasts = until ? at(*until) : ends;
+    // The ends come first: if no record is late enough for the span, that then holds for all before them.
+    const link::TimeSpan& times = cursor_.times;
+    const auto ends = at(kLatest), firsts = at(times.has_start() ? times.from : kEarliest);
+    const auto faults = leaders_.archive_faults();
+    const auto lasts = times.has_end() && options_.newest_first ? at(times.until) : ends;
     const auto written = leaders_.offsets_at(unknown, kLatest, Isolation::kReadUncommitted);
     for (ScanRange& range : cursor_.ranges) {
       if (range.is_known()) continue;
       const int32_t index = range.partition;
-      if (const Status set = set_range(range, firsts.at(index), lasts.at(index), ends.at(index)); !set) {
+      if (const Status set = set_range(range, firsts.at(index), ends.at(index)); !set) {
         unscanned_.push_back({index, -1, -1, set.error().message, true});
         continue;
       }
+      if (const auto fault = faults.find(index); fault != faults.end())
+        unscanned_.push_back(
+            {index, 0, range.from, "the archive was not searched: the broker " + fault->second});
       // The broker may have committed more between the two questions, so only a third one shows a
       // transaction.
       if (range.until == *ends.at(index) && written.at(index).value_or(0) > range.until)
         held_.push_back(index);
+      put_off(range, lasts.at(index).value_or(-1));
     }
     if (!held_.empty()) name_open_transactions(written);
   }
@@ -100,7 +122,7 @@ class Search {
   SearchResult scan(const link::Filter* filter) {
     std::vector<ScanRange> known;
     std::ranges::copy_if(cursor_.ranges, std::back_inserter(known), &ScanRange::is_known);
-    RecordScan scan(options_, filter, known);
+    RecordScan scan(options_, filter, known, cursor_.times);
     const Deadline end = std::chrono::steady_clock::now() + kScanTime;
     SearchResult result = scan.run({[&](auto... arguments) { return leaders_.fetch(arguments...); },
                                     [&] { return std::chrono::steady_clock::now() < end; }});
@@ -113,19 +135,22 @@ class Search {
         continue;
       }
       range = options_.tail ? after_tail(range, *next++, result) : *next++;
-      result.remaining += static_cast<uint64_t>(range.until - range.from);
+      if (range.from == range.until && range.later_until > 0) {
+        range = {range.partition, range.later_from, range.later_until};
+        if (result.stopped != ScanStop::kLimit) result.stopped = ScanStop::kTime;
+      }
+      result.remaining += static_cast<uint64_t>(range.until - range.from) +
+                          static_cast<uint64_t>(range.later_until - range.later_from);
     }
     finish(result);
     return result;
   }
 
  private:
-  Status set_range(ScanRange& range, const Result<Offset>& first, const Result<Offset>& last,
-                   const Result<Offset>& end) const {
+  Status set_range(ScanRange& range, const Result<Offset>& first, const Result<Offset>& end) const {
     TRIBUTARY_TRY(first);
-    TRIBUTARY_TRY(last);
     TRIBUTARY_TRY(end);
-    Offset until = *last < 0 ? *end : std::min(*last, *end), from = *first < 0 ? until : *first;
+    Offset until = *end, from = *first < 0 ? until : *first;
     if (options_.offset >= 0 && options_.newest_first) until = std::min(until - 1, options_.offset) + 1;
     if (options_.offset >= 0 && !options_.newest_first) from = std::max(from, options_.offset);
     until = std::max<Offset>(until, 0);
@@ -187,14 +212,15 @@ Result<SearchResult> search_records(Session& session, const SearchOptions& optio
   if (options.tail && (from || until || options.offset >= 0 || options.mode != SearchMode::kRecords))
     return fail(Errc::kInvalidArgument, "a tail begins at the end, so it takes no offset, from, to or mode");
   TRIBUTARY_ASSIGN(const TopicInfo topic, find_topic(session, options.topic));
-  TRIBUTARY_ASSIGN(ScanCursor cursor, cursor_of(topic, options));
+  TRIBUTARY_ASSIGN(ScanCursor cursor,
+                   cursor_of(topic, options, {from.value_or(INT64_MIN), until.value_or(INT64_MAX)}));
   SearchOptions chosen = options;
   chosen.newest_first = options.newest_first || options.tail;
   Search search(session.cluster(), topic, chosen, std::move(cursor));
   if (options.tail) {
     search.wait_for_records();
   } else {
-    search.find_ranges(from, until);
+    search.find_ranges();
   }
   return search.scan(filter ? &*filter : nullptr);
 }

@@ -68,8 +68,8 @@ export function SpanCard({ topic, timeline, span, wholeStart }: Props) {
   const [from, to, filter] = [useParam("from"), useParam("to"), useParam("filter")];
   const [counted, setCounted] = useState({ selection: "", round: 0 });
   const { exists } = timeline;
-  // Only a replay or search with a start also reads the archive.
-  const selection = { from: from || wholeStart, to: to || undefined, filter: filter || undefined };
+  // Only a replay or search with a start also reads the archive. A late record can be older than the timeline.
+  const selection = { from: from || "1970-01-01", to: to || undefined, filter: filter || undefined };
   const key = JSON.stringify([from, to, filter]);
   const count = () => setCounted({ selection: key, round: counted.round + 1 });
   return (
@@ -92,7 +92,7 @@ export function SpanCard({ topic, timeline, span, wholeStart }: Props) {
             value={from}
             onChange={(text) => setParams({ from: text })}
           />
-          <TextField label="To (UTC)" placeholder="now" value={to} onChange={(text) => setParams({ to: text })} />
+          <TextField label="To (UTC)" placeholder="the end" value={to} onChange={(text) => setParams({ to: text })} />
           {exists && (
             <TextField
               label="Filter"

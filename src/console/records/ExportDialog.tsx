@@ -99,8 +99,8 @@ export function ExportDialog({ topic, options }: { topic: string; options: Searc
         )}
         {state === "done" && (
           <Notice
-            tone="good"
-            title="Done"
+            tone={unscanned > 0 ? "warn" : "good"}
+            title={unscanned > 0 ? "Done, in part" : "Done"}
             text={records > 0 ? `Saved ${amount}.` : "No record matches, so there is no file."}
           />
         )}

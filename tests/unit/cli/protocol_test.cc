@@ -93,11 +93,11 @@ TEST(ReadingPlan, Finished_WhenEveryPartitionReachedItsEnd) {
 TEST(ReadingPlan, Wants_OnlyWhatIsWithin) {
   ReadingPlan plan;
   plan.add({"t", 0}, 5, 10);
-  EXPECT_FALSE(plan.wants({"t", 0}, 4));
-  EXPECT_TRUE(plan.wants({"t", 0}, 5));
-  EXPECT_TRUE(plan.wants({"t", 0}, 9));
-  EXPECT_FALSE(plan.wants({"t", 0}, 10));
-  EXPECT_FALSE(plan.wants({"t", 1}, 5));
+  EXPECT_FALSE(plan.wants({"t", 0}, 4, 0));
+  EXPECT_TRUE(plan.wants({"t", 0}, 5, 0));
+  EXPECT_TRUE(plan.wants({"t", 0}, 9, 0));
+  EXPECT_FALSE(plan.wants({"t", 0}, 10, 0));
+  EXPECT_FALSE(plan.wants({"t", 1}, 5, 0));
 }
 
 TEST(ReadingPlan, NoEnd_NeverFinishes) {

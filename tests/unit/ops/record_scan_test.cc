@@ -147,14 +147,20 @@ TEST(ScanCursor, RandomCursors_ComeBack) {
       range.until = static_cast<Offset>(random() >> 1);
       range.from = range.until >> (random() % 64);
       if (random() % 2 == 0) range.time = static_cast<TimestampMs>(random());
+      if (random() % 2 == 0) continue;
+      range.later_from = range.until;
+      range.later_until = INT64_MAX;
     }
+    if (random() % 2 == 0) cursor.times.from = static_cast<TimestampMs>(random());
+    if (random() % 2 == 0) cursor.times.until = static_cast<TimestampMs>(random());
     ASSERT_EQ(parse_cursor(to_text(cursor)), cursor);
   }
 }
 
 TEST(ScanCursor, Nonsense_IsRefused) {
   for (const char* text :
-       {"", "id~0", "id~0.5.4", "id~0.-1.4", "id~-1.0.0", "id~1.0.0~1.0.0", "id~0.0.x", "id~4294967296.0.0"})
+       {"", "id~0", "id~0.5.4", "id~0.-1.4", "id~-1.0.0", "id~1.0.0~1.0.0", "id~0.0.x", "id~4294967296.0.0",
+        "id~t1", "id~t1.x", "id~0.0.5~t1.2", "id~0.0.5.4.9", "id~0.0.5.9.9", "id~0.-1.-1.5.9"})
     EXPECT_FALSE(parse_cursor(text)) << text;
 }
 
