@@ -767,6 +767,8 @@ paths:
                 filter: {type: string}
                 partitions: {type: array, items: {type: integer}}
                 keep_timestamps: {type: boolean}
+                partition_by: {type: string, enum: [headers, source, key], description: By default the first rule that applies.}
+                partitioner: {type: string, enum: [murmur2, crc32], description: By default the hash that fits the target's records.}
       responses:
         '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Replay'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -1538,7 +1540,9 @@ components:
         value: {type: [string, 'null']}
         value_base64: {type: [string, 'null']}
         headers: {type: array, items: {$ref: '#/components/schemas/NewHeader'}}
-        partition: {type: integer, description: By default the key chooses it.}
+        partition: {type: integer, description: 'By default the headers of a dead letter choose it, or where the record came from, or its key.'}
+        from_topic: {type: string, description: 'If the record is sent again: the topic that has it now.'}
+        from_partition: {type: integer, description: Its partition there.}
     SentRecord:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
@@ -1619,11 +1623,15 @@ components:
         gaps: {type: array, items: {$ref: '#/components/schemas/OffsetRange'}}
     Replay:
       type: object
-      required: [topic, into, link, partitions]
+      required: [topic, into, link, partition_by, partitions]
       properties:
         topic: {type: string}
         into: {type: string}
         link: {type: [string, 'null'], description: The link that copies. A dry run has none.}
+        partition_by:
+          description: The first of these rules that applies to a record chooses its partition.
+          type: array
+          items: {type: string, enum: [headers, murmur2, crc32, source]}
         partitions: {type: array, items: {$ref: '#/components/schemas/ReplayPart'}}
     Gap:
       allOf: [{$ref: '#/components/schemas/OffsetRange'}]

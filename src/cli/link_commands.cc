@@ -145,12 +145,11 @@ void add_replay_command(CLI::App& program, Session& session) {
       ->required();
   command
       .add_option("--from", options.from,
-                  "Start at the first record with this or a later timestamp; default: "
-                  "the first record")
+                  "Copy only records with this or a later timestamp; default: from the first record")
       ->type_name("TIME");
   command
       .add_option("--to", options.until,
-                  "End at the first record with this or a later timestamp; default: now")
+                  "Copy only records with an earlier timestamp; default: all that the topic has now")
       ->type_name("TIME");
   command.add_option("--filter", options.filter, "Copy only matching records, such as key == \"a\"")
       ->type_name("EXPRESSION");
@@ -158,6 +157,15 @@ void add_replay_command(CLI::App& program, Session& session) {
       ->type_name("LIST")
       ->delimiter(',')
       ->allow_extra_args(false);
+  command
+      .add_option("--partition-by", options.partition_by,
+                  "What chooses the partition of a copy; default: the first of these that applies")
+      ->type_name("headers|source|key");
+  command
+      .add_option(
+          "--partitioner", options.partitioner,
+          "Hash the keys like Java clients or like librdkafka; default: what fits the target's records")
+      ->type_name("murmur2|crc32");
   command.add_flag("--keep-timestamps", options.keep_timestamps,
                    "Do not give the copies new timestamps; retention may delete them soon");
   command.add_option("--name", options.name, "Name of the link that copies the records; default: made up")

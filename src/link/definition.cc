@@ -27,6 +27,8 @@ constexpr Choice<Unparsable> kUnparsable[] = {
     {"drop", Unparsable::kDrop}, {"keep", Unparsable::kKeep}, {"dead-letter", Unparsable::kDeadLetter}};
 constexpr Choice<Timestamps> kTimestamps[] = {{"keep", Timestamps::kKeep}, {"now", Timestamps::kNow}};
 constexpr Choice<Lost> kLost[] = {{"stop", Lost::kStop}, {"gap", Lost::kGap}};
+constexpr Choice<PartitionBy> kPartitionBy[] = {
+    {"source", PartitionBy::kSource}, {"murmur2", PartitionBy::kMurmur2}, {"crc32", PartitionBy::kCrc32}};
 
 Status check_name(std::string_view where, std::string_view name) {
   const auto fits = [](char c) {
@@ -59,7 +61,59 @@ Status read_end(const json* value, const std::string& where, std::optional<Times
   return {};
 }
 
+Status read_offsets(const json* list, const std::string& where, ReplayDefinition& replay) {
+  const auto is_count = [](const json& one) { return one.is_number_integer() && one.get<int64_t>() >= 0; };
+  const auto malformed = wrong(where, "expected a list of [PARTITION, START, END], one for each partition");
+  if (list == nullptr || !list->is_array() || list->empty()) return malformed;
+  for (const json& item : *list) {
+    if (!item.is_array() || item.size() != 3 || !std::ranges::all_of(item, is_count)) return malformed;
+    const auto partition = item[0].get<int64_t>();
+    const ReplayDefinition::Range range{item[1].get<Offset>(), item[2].get<Offset>()};
+    if (partition > INT32_MAX || range.start > range.end ||
+        !replay.offsets.emplace(static_cast<int32_t>(partition), range).second)
+      return malformed;
+  }
+  return {};
+}
+
+Status read_replay(const json* object, const std::string& where, std::optional<ReplayDefinition>& into) {
+  if (object == nullptr) return {};
+  if (!object->is_object()) return wrong(where, "expected an object");
+  Fields fields(*object, where);
+  ReplayDefinition& replay = into.emplace();
+  std::string topic_id = Uuid{}.to_string();
+  TRIBUTARY_TRY(fields.read("topic_id", topic_id));
+  const auto id = Uuid::parse(topic_id);
+  if (!id) return wrong(fields.path("topic_id"), "expected the id of a topic");
+  replay.topic_id = *id;
+  TRIBUTARY_TRY(read_offsets(fields.find("offsets"), fields.path("offsets"), replay));
+  TRIBUTARY_TRY(fields.read("from_ms", replay.times.from));
+  TRIBUTARY_TRY(fields.read("to_ms", replay.times.until));
+  TRIBUTARY_TRY(fields.read("into_partitions", replay.placement.partitions));
+  TRIBUTARY_TRY(fields.read("by_headers", replay.placement.by_headers));
+  TRIBUTARY_TRY(fields.read("otherwise_by", kPartitionBy, replay.placement.otherwise));
+  if (replay.placement.partitions < 1) return wrong(fields.path("into_partitions"), "must be at least 1");
+  if (replay.copies() > kMostReplayCopies)
+    return wrong(where, fmt::format("at most {} pairs of partitions are allowed", kMostReplayCopies));
+  return fields.finish();
+}
+
+json replay_json(const ReplayDefinition& replay) {
+  json object{{"topic_id", replay.topic_id.to_string()},
+              {"offsets", json::array()},
+              {"into_partitions", replay.placement.partitions},
+              {"by_headers", replay.placement.by_headers},
+              {"otherwise_by", name_of(replay.placement.otherwise)}};
+  for (const auto& [partition, range] : replay.offsets)
+    object["offsets"].push_back({partition, range.start, range.end});
+  if (replay.times.has_start()) object["from_ms"] = replay.times.from;
+  if (replay.times.has_end()) object["to_ms"] = replay.times.until;
+  return object;
+}
+
 Status check_span(const Fields& fields, const FlowDefinition& flow) {
+  if (flow.replay && (flow.mode != FlowMode::kGather || flow.end || !flow.partitions.empty()))
+    return wrong(fields.path("replay"), "needs mode gather, and neither end nor partitions");
   const bool takes_all =
       !flow.end && flow.partitions.empty() && flow.timestamps == Timestamps::kKeep && !flow.archive;
   if (flow.mode != FlowMode::kGather && !takes_all)
@@ -111,6 +165,7 @@ Result<FlowDefinition> read_flow(const json& object, size_t number) {
   TRIBUTARY_TRY(fields.read("timestamps", kTimestamps, flow.timestamps));
   TRIBUTARY_TRY(fields.read("lost", kLost, flow.lost));
   TRIBUTARY_TRY(fields.read("archive", flow.archive));
+  TRIBUTARY_TRY(read_replay(fields.find("replay"), fields.path("replay"), flow.replay));
   TRIBUTARY_TRY(fields.finish());
   TRIBUTARY_TRY(check_flow(fields, flow));
   TRIBUTARY_TRY(check_span(fields, flow));
@@ -175,6 +230,7 @@ json flow_json(const FlowDefinition& flow) {
   if (!flow.partitions.empty()) object["partitions"] = flow.partitions;
   if (flow.timestamps != Timestamps::kKeep) object["timestamps"] = name_of(kTimestamps, flow.timestamps);
   if (flow.archive) object["archive"] = true;
+  if (flow.replay) object["replay"] = replay_json(*flow.replay);
   return object;
 }
 
@@ -184,6 +240,8 @@ void replace(std::string& text, std::string_view mark, std::string_view by) {
 }
 
 }  // namespace
+
+std::string_view name_of(PartitionBy rule) { return name_of(kPartitionBy, rule); }
 
 Result<StartAt> parse_start(std::string_view text) {
   if (text == "earliest") return StartAt{};

@@ -27,6 +27,12 @@ bool forgets_all(const storage::LogConfig& config) {
   return config.delete_policy && (soon || config.retention_bytes == 0);
 }
 
+// -1: the source has to be asked.
+Offset end_of(const GatherFlow& flow, int32_t partition) {
+  if (flow.replay) return flow.replay->offsets.at(partition).end;
+  return flow.end ? -1 : INT64_MAX;
+}
+
 }  // namespace
 
 std::string_view name_of(GatherState state) {
@@ -55,6 +61,7 @@ Result<GatherFlow> GatherFlow::make(const FlowDefinition& definition) {
   flow.timestamps = definition.timestamps;
   flow.lost = definition.lost;
   flow.archive = definition.archive;
+  flow.replay = definition.replay;
   return flow;
 }
 
@@ -65,11 +72,11 @@ GatherSource::GatherSource(GatherHome& home, SourceKey key, std::shared_ptr<cons
       flow_(std::move(flow)),
       known_{flow_->start, {}, {}, kNoLeaderEpoch},
       counters_(counters),
-      end_(flow_->end ? -1 : INT64_MAX) {}
+      end_(end_of(*flow_, key_.partition)) {}
 
 void GatherSource::know(Knowledge known) {
   known_ = std::move(known);
-  go_on_from(next_, epoch_, rewind_, done_until_);
+  go_on_from(next_, epoch_, rewind_, done_until_, omitted_);
 }
 
 GatherState GatherSource::state() const {
@@ -99,11 +106,13 @@ FetchAction GatherSource::fail(std::string why) {
 }
 
 // If the source began before a rewind, it begins again. If it begins now, it does not need the rewind.
-void GatherSource::go_on_from(Offset next, LeaderEpoch epoch, int64_t rewind, TimestampMs done_until) {
+void GatherSource::go_on_from(Offset next, LeaderEpoch epoch, int64_t rewind, TimestampMs done_until,
+                              const Omissions& omitted) {
   rewinds_ = next >= 0 && rewind < known_.rewind.number;
   rewind_ = std::max(rewind, known_.rewind.number);
   rewinds_ ? go_on_from(-1, kNoLeaderEpoch) : go_on_from(next, epoch);
   if (!rewinds_) done_until_ = done_until;
+  omitted_ = rewinds_ ? Omissions{} : omitted;
   note_state();
 }
 
@@ -126,7 +135,19 @@ SourcePosition GatherSource::stated() const {
           .kept = {},
           .origins = {},
           .rewind = rewind_,
-          .done_until = is_done() ? *flow_->end : 0};
+          .done_until = is_done() ? flow_->end.value_or(0) : 0,
+          .omitted = omitted_};
+}
+
+uint64_t GatherSource::lost_offsets() const {
+  return flow_->replay ? static_cast<uint64_t>(omitted_.lost_offsets) : counters_.lost_offsets.value();
+}
+
+std::string GatherSource::unread() const {
+  if (omitted_.lost_offsets > 0)
+    return fmt::format("{} offsets were deleted before they were read", omitted_.lost_offsets);
+  if (!flow_->end) return {};
+  return fmt::format("offsets from {} on are not read, whatever their timestamps are", next_);
 }
 
 FetchAction GatherSource::begin() const {
@@ -168,13 +189,7 @@ FetchAction GatherSource::on_source_offsets(Offset start, Offset end, Offset at_
     end_ = first_offset(sought(), start, end, at_time);
     return go_on();
   }
-  if (next_ < 0) {
-    const Offset first = first_offset(sought(), start, end, at_time);
-    go_on_from(first, kNoLeaderEpoch);
-    fetch_from_ = std::max(first - 1, start);
-    home_.keeper.note_change();
-    return go_on();
-  }
+  if (next_ < 0) return start_reading(start, end, at_time);
   const bool is_cut = truncation_.is_cut(end < next_);
   if (end < next_) {
     const std::string why =
@@ -188,13 +203,34 @@ FetchAction GatherSource::on_source_offsets(Offset start, Offset end, Offset at_
   return next_ >= start ? FetchAction{} : skip_to(start);
 }
 
+FetchAction GatherSource::start_reading(Offset start, Offset end, Offset at_time) {
+  const StartAt point = sought();
+  Offset first = first_offset(point, start, end, at_time);
+  if (flow_->replay) {
+    const auto& range = flow_->replay->offsets.at(key_.partition);
+    first = point.kind == StartAt::Kind::kEarliest ? range.start : std::clamp(first, range.start, range.end);
+  }
+  if (point.kind == StartAt::Kind::kTime) omitted_ = {.older_than = point.time_ms, .older_until = end};
+  go_on_from(first, kNoLeaderEpoch);
+  fetch_from_ = std::max(first - 1, start);
+  home_.keeper.note_change();
+  return first < start && !is_done() ? skip_to(start) : go_on();
+}
+
+void GatherSource::lose_until(Offset until) {
+  counters_.lost_offsets.add_unshared(static_cast<uint64_t>(until - next_));
+  if (flow_->replay) omitted_.lost_offsets += until - next_;
+}
+
 FetchAction GatherSource::skip_to(Offset start) {
+  const Offset until = std::min(start, end_);
   const std::string why =
-      fmt::format("the source deleted offsets {} to {} before they were read", next_, start - 1);
+      fmt::format("the source deleted offsets {} to {} before they were read", next_, until - 1);
   if (flow_->lost == Lost::kStop) return fail(why);
-  counters_.lost_offsets.add_unshared(static_cast<uint64_t>(start - next_));
-  go_on_from(start, kNoLeaderEpoch);
-  return {Kind::kBackOff, -1, why};
+  lose_until(until);
+  go_on_from(until, kNoLeaderEpoch);
+  const FetchAction next = go_on();
+  return next.kind == Kind::kFetch ? FetchAction{Kind::kBackOff, -1, why} : next;
 }
 
 FetchAction GatherSource::skip_hole(const wire::ArchiveNotes& notes, const std::string& why) {
@@ -202,7 +238,7 @@ FetchAction GatherSource::skip_hole(const wire::ArchiveNotes& notes, const std::
   const bool is_lost = !notes.gaps.empty();
   if (is_lost && flow_->lost == Lost::kStop) return fail(why);
   if (is_lost) {
-    counters_.lost_offsets.add_unshared(static_cast<uint64_t>(until - next_));
+    lose_until(until);
     last_gap = why;
   }
   go_on_from(until, kNoLeaderEpoch);
@@ -221,8 +257,7 @@ FetchAction GatherSource::refused(const Answer& answer) {
   }
   if (notes.continues_at > next_) return skip_hole(notes, why);
   // Older brokers tell only where the records continue behind a gap in their archive.
-  if (flow_->archive && answer.log_start_offset > next_)
-    return skip_to(std::min(answer.log_start_offset, end_));
+  if (flow_->archive && answer.log_start_offset > next_) return skip_to(answer.log_start_offset);
   return {Kind::kAskOffsets, -1, why};
 }
 
@@ -307,6 +342,22 @@ FetchAction GatherSource::take(const wire::BatchView& batch) {
   return go_on();
 }
 
+RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& batch) const {
+  RecordSelector::Selection selection{flow_->filter ? &*flow_->filter : nullptr,
+                                      key_.partition,
+                                      flow_->unparsable,
+                                      next_,
+                                      home_.partition.log().config().inflated_limit,
+                                      end_};
+  if (flow_->replay) selection.times = flow_->replay->times;
+  if (flow_->replay && flow_->replay->placement.spreads())
+    selection.share = {&flow_->replay->placement, home_.partition.name().topic,
+                       home_.partition.name().partition};
+  if (batch.base_offset() < omitted_.older_until)
+    selection.times.from = std::max(selection.times.from, omitted_.older_than);
+  return selection;
+}
+
 // Returns whether the batch can be copied unchanged if all its records are kept.
 bool GatherSource::takes_whole(const wire::BatchView& batch) const {
   return batch.base_offset() >= next_ && batch.next_offset() <= end_ &&
@@ -315,7 +366,10 @@ bool GatherSource::takes_whole(const wire::BatchView& batch) const {
 
 // Returns whether the batch can be copied without reading its records.
 bool GatherSource::takes_unread(const wire::BatchView& batch) const {
-  return !flow_->filter && !home_.partition.log().config().compact_policy && takes_whole(batch) &&
+  const RecordSelector::Selection selection = selection_for(batch);
+  const bool keeps_all =
+      selection.filter == nullptr && !selection.times.is_limited() && selection.share.placement == nullptr;
+  return keeps_all && !home_.partition.log().config().compact_policy && takes_whole(batch) &&
          origins_.of(batch).front().clusters.empty();
 }
 
@@ -326,10 +380,7 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
     return {};
   }
   RecordSelector& selector = home_.selector;
-  if (const Status read = selector.select(
-          batch, {flow_->filter ? &*flow_->filter : nullptr, key_.partition, flow_->unparsable, next_,
-                  home_.partition.log().config().inflated_limit, end_});
-      !read)
+  if (const Status read = selector.select(batch, selection_for(batch)); !read)
     return fail(fmt::format("cannot read the source's batch at offset {}: {}", batch.base_offset(),
                             read.error().message));
   const std::vector<DeadLetter> letters = unusable(batch);
@@ -391,7 +442,8 @@ SourcePosition GatherSource::position_behind(const wire::BatchView& batch) const
           .filter = flow_->filter_id,
           .kept = {},
           .origins = {},
-          .rewind = rewind_};
+          .rewind = rewind_,
+          .omitted = omitted_};
 }
 
 void GatherSource::count(uint64_t seen, uint64_t kept) {

@@ -98,7 +98,7 @@ SourcePosition& GatherStage::part_for(const SourcePosition& from, Offset offset)
   auto& parts = position_.sources;
   if (parts.empty() || parts.back().source != from.source || parts.back().filter != from.filter ||
       parts.back().origins != from.origins || parts.back().rewind != from.rewind ||
-      parts.back().next > offset)
+      parts.back().omitted != from.omitted || parts.back().next > offset)
     parts.push_back(from);
   return parts.back();
 }

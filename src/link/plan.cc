@@ -46,11 +46,32 @@ std::vector<std::string> origins_of(const SourceTopic& there) {
   return origins;
 }
 
-bool has_end(const FlowDefinition& flow) { return flow.end.has_value(); }
+bool has_end(const FlowDefinition& flow) { return flow.end || flow.replay; }
 
 bool takes(const FlowDefinition& flow, size_t partition) {
+  if (flow.replay) return flow.replay->offsets.contains(static_cast<int32_t>(partition));
   return flow.partitions.empty() ||
          std::ranges::find(flow.partitions, static_cast<int64_t>(partition)) != flow.partitions.end();
+}
+
+// Returns the first partition here that reads this partition of the source, and the one behind the last.
+std::pair<size_t, size_t> readers_of(const FlowDefinition& flow, size_t partition, size_t partitions_here) {
+  if (!takes(flow, partition)) return {0, 0};
+  const size_t count = flow.replay ? static_cast<size_t>(flow.replay->placement.partitions) : partitions_here;
+  if (flow.replay && flow.replay->placement.spreads()) return {0, count};
+  return {partition % count, partition % count + 1};
+}
+
+// Returns why the replay does not fit the topics any more. `topic` is null if the target does not exist.
+std::string misfit_of(const ReplayDefinition& replay, const SourceTopic& there,
+                      const control::TopicImage* topic) {
+  if (!replay.topic_id.is_zero() && !there.id.is_zero() && replay.topic_id != there.id)
+    return "the replay's source was deleted and created again; delete the link";
+  if (topic != nullptr && std::ssize(topic->partitions) < replay.placement.partitions)
+    return fmt::format(
+        "it has {} partitions, but the replay was made for {}; delete the link, and replay again",
+        topic->partitions.size(), replay.placement.partitions);
+  return {};
 }
 
 class Planner {
@@ -294,17 +315,24 @@ class Planner {
     if (!flow.dead_letter.empty() && !refuses_name(flow.dead_letter) &&
         !here_.image.find_topic(flow.dead_letter))
       want_topic(flow.dead_letter, 1);
-    if (!topic) return want_topic(chosen.into, there.partitions.size());
+    if (std::string why = flow.replay ? misfit_of(*flow.replay, there, topic.get()) : ""; !why.empty()) {
+      plan_.refused.emplace(chosen.into, std::move(why));
+      return;
+    }
+    if (!topic)
+      return want_topic(chosen.into, flow.replay ? static_cast<size_t>(flow.replay->placement.partitions)
+                                                 : there.partitions.size());
     refuse_leaderless(*topic);
     const std::vector<std::string> origins = origins_of(there);
     const Rewind rewind =
         read_rewind(link_.name, flow.name, here_.image.find_config(control::ResourceType::kBroker, ""));
     for (size_t i = 0; start_ && i < there.partitions.size(); ++i) {
-      const size_t into = i % topic->partitions.size();
-      if (topic->partitions[into].leader != here_.self || !takes(flow, i)) continue;
-      plan_.feeds.push_back({chosen.flow, chosen.topic, there.id, static_cast<int32_t>(i),
-                             there.partitions[i].leader, there.partitions[i].epoch, topic->id,
-                             static_cast<int32_t>(into), false, start_->of(i), rewind, origins});
+      for (auto [into, end] = readers_of(flow, i, topic->partitions.size()); into < end; ++into) {
+        if (topic->partitions[into].leader != here_.self) continue;
+        plan_.feeds.push_back({chosen.flow, chosen.topic, there.id, static_cast<int32_t>(i),
+                               there.partitions[i].leader, there.partitions[i].epoch, topic->id,
+                               static_cast<int32_t>(into), false, start_->of(i), rewind, origins});
+      }
     }
   }
 

@@ -64,6 +64,7 @@ std::optional<SourcePosition> read_source(const Wire::SourcePosition& from) {
   position.origins.assign(from.origins.begin(), from.origins.end());
   position.rewind = from.rewind;
   position.done_until = from.done_until;
+  position.omitted = {from.lost_offsets, from.older_than, from.older_until};
   return position;
 }
 
@@ -113,6 +114,9 @@ std::vector<uint8_t> encode_position(const PositionBatch& position, Offset base_
     out.origins.assign(source.origins.begin(), source.origins.end());
     out.rewind = source.rewind;
     out.done_until = source.done_until;
+    out.lost_offsets = source.omitted.lost_offsets;
+    out.older_than = source.omitted.older_than;
+    out.older_until = source.omitted.older_until;
   }
   wire::Writer value;
   value.write_int16(kVersion);

@@ -62,6 +62,7 @@ void PositionTable::apply(const PositionBatch& position, Offset here) {
     stream.epoch = source.epoch;
     stream.rewind = source.rewind;
     stream.done_until = source.done_until;
+    stream.omitted = source.omitted;
     stream.kept.add(source.kept, here, std::max(kMostRuns / streams_.size(), kLeastRuns));
     here += source.kept_count();
   }
@@ -84,6 +85,7 @@ PositionBatch PositionTable::complete() const {
       position.epoch = stream.epoch;
       position.rewind = stream.rewind;
       position.done_until = stream.done_until;
+      position.omitted = stream.omitted;
     }
   }
   return all;

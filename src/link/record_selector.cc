@@ -1,5 +1,7 @@
 #include "tributary/link/record_selector.h"
 
+#include "tributary/link/placement.h"
+
 namespace tributary::link {
 namespace {
 
@@ -16,7 +18,10 @@ Status RecordSelector::select(const wire::BatchView& batch, const Selection& que
   wire::RecordIterator records(plain, batch.record_count());
   while (const auto record = records.next()) {
     const Offset offset = batch.base_offset() + record->offset_delta;
-    if (offset >= question.from && offset < question.until) judge(batch, *record, question);
+    if (offset < question.from || offset >= question.until) continue;
+    const auto& [placement, topic, partition] = question.share;
+    if (placement == nullptr || place(*placement, topic, *record, question.partition) == partition)
+      judge(batch, *record, question);
   }
   return records.at_end() ? Status{} : fail(Errc::kCorruption, "the records of a batch cannot be read");
 }
@@ -24,11 +29,12 @@ Status RecordSelector::select(const wire::BatchView& batch, const Selection& que
 void RecordSelector::judge(const wire::BatchView& batch, const wire::RecordView& record,
                            const Selection& question) {
   ++seen_;
+  const TimestampMs time = wire::timestamp_of(batch, record);
+  if (!question.times.contains(time)) return;
   Verdict verdict = Verdict::kKeep;
   if (question.filter != nullptr) {
-    verdict = question.filter->evaluate({&record, wire::timestamp_of(batch, record), question.partition,
-                                         batch.base_offset() + record.offset_delta},
-                                        scratch_);
+    verdict = question.filter->evaluate(
+        {&record, time, question.partition, batch.base_offset() + record.offset_delta}, scratch_);
   }
   if (verdict == Verdict::kUnparsable) {
     ++unparsable_;

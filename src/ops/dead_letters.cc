@@ -3,28 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "tributary/base/text.h"
+#include "tributary/link/placement.h"
 
 namespace tributary::ops {
 namespace {
 
 constexpr size_t kLongestReason = 500;
-
-struct Convention {
-  std::string_view topic;
-  std::array<std::string_view, 3> reasons;  // messages often have ids in them, so classes come first
-};
-
-constexpr Convention kConventions[] = {
-    {"__connect.errors.topic",
-     {"__connect.errors.exception.class.name", "__connect.errors.exception.message"}},
-    {"__dlq.errors.topic", {"__dlq.errors.message"}},
-    {"__streams.errors.topic", {"__streams.errors.exception", "__streams.errors.message"}},
-    {"kafka_dlt-original-topic",
-     {"kafka_dlt-exception-cause-fqcn", "kafka_dlt-exception-fqcn", "kafka_dlt-exception-message"}},
-};
 
 std::string filter_text(std::string_view text) {
   std::string quoted = "\"";
@@ -76,7 +62,7 @@ class HeaderProbe {
 DeadLetterGroup group_of(const wire::RecordView& record) {
   HeaderProbe probe(record);
   std::optional<std::string> topic, reason;
-  for (const Convention& convention : kConventions) {
+  for (const link::LetterHeaders& convention : link::letter_headers()) {
     topic = probe.look_for(convention.topic);
     if (!topic) continue;
     for (const std::string_view name : convention.reasons) {

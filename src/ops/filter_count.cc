@@ -4,10 +4,12 @@
 
 namespace tributary::ops {
 
-Result<FilterCount> count_kept(Cluster& cluster, const BatchRange& range, const link::Filter& filter) {
+Result<FilterCount> count_kept(Cluster& cluster, const BatchRange& range, const link::Filter& filter,
+                               const link::TimeSpan& times) {
   link::RecordSelector selector;
   const link::RecordSelector::Selection selection{&filter,    range.partition.second, link::Unparsable::kDrop,
-                                                  range.from, kInflatedLimit,         range.until};
+                                                  range.from, kInflatedLimit,         range.until,
+                                                  times};
   FilterCount count;
   const auto add = [&](const wire::BatchView& batch) -> Status {
     if (batch.is_control()) return {};

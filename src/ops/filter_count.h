@@ -1,6 +1,7 @@
 // Counts the records that a link's filter would keep.
 #pragma once
 #include "tributary/link/filter.h"
+#include "tributary/link/time_span.h"
 #include "tributary/ops/batches.h"
 
 namespace tributary::ops {
@@ -11,6 +12,7 @@ struct FilterCount {
   Offset end = 0;           // below the end of the range if a transaction is open there
 };
 
-Result<FilterCount> count_kept(Cluster& cluster, const BatchRange& range, const link::Filter& filter);
+Result<FilterCount> count_kept(Cluster& cluster, const BatchRange& range, const link::Filter& filter,
+                               const link::TimeSpan& times);
 
 }  // namespace tributary::ops

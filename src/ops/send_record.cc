@@ -1,9 +1,9 @@
 #include "tributary/ops/send_record.h"
 
-#include <librdkafka/rdkafka.h>
-
+#include "record_samples.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/client/kafka_error.h"
+#include "tributary/link/placement.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/produce.h"
@@ -14,14 +14,54 @@ namespace {
 
 constexpr int16_t kProduceByName = 12;
 
-Result<PartitionInfo> partition_for(const TopicInfo& topic, const SendOptions& options, TimestampMs now) {
+std::optional<ByteView> view_of(const std::optional<std::string>& text) {
+  return text ? std::optional(as_bytes(*text)) : std::nullopt;
+}
+
+std::vector<wire::Header> headers_of(const SendOptions& options) {
+  std::vector<wire::Header> headers;
+  headers.reserve(options.headers.size());
+  for (const auto& [key, value] : options.headers) headers.push_back({key, view_of(value)});
+  return headers;
+}
+
+// Returns the partition of a record that is sent again, and says by which rule. Null: no such rule applies.
+Result<std::optional<int32_t>> place_again(Session& session, const TopicInfo& topic,
+                                           const SendOptions& options) {
   const auto count = static_cast<int32_t>(topic.partitions.size());
-  int32_t index = options.partition;
-  if (index == -1 && options.key && count > 0)
-    index = rd_kafka_msg_partitioner_murmur2(nullptr, options.key->data(), options.key->size(), count,
-                                             nullptr, nullptr);
+  if (options.partition != -1 || count == 0) return std::nullopt;
+  const auto say = [&](std::string_view rule) {
+    session.report.note(fmt::format("the record goes to {}", rule));
+  };
+  if (const auto named = link::partition_in_headers(headers_of(options), topic.name, count)) {
+    say("the partition that its dead-letter headers name");
+    return named;
+  }
+  if (options.from_topic.empty()) return std::nullopt;
+  TRIBUTARY_ASSIGN(const TopicInfo from, find_topic(session, options.from_topic));
+  if (from.find(options.from_partition) == nullptr)
+    return fail(Errc::kInvalidArgument,
+                fmt::format("from_partition: {} has no partition {}", from.name, options.from_partition));
+  if (from.partitions.size() == topic.partitions.size()) {
+    say("the partition with the number that it came from");
+    return options.from_partition;
+  }
+  if (!options.key) return std::nullopt;
+  const KeyHash hash = find_key_hash(session.cluster(), topic);
+  const auto by_key = link::partition_of_key(view_of(options.key), hash.hash, count);
+  if (by_key) say(describe_key_rule(hash));
+  return by_key;
+}
+
+// -1: the key decides, as in Kafka's own clients.
+Result<PartitionInfo> partition_for(const TopicInfo& topic, const SendOptions& options, int32_t wanted,
+                                    TimestampMs now) {
+  const auto count = static_cast<int32_t>(topic.partitions.size());
+  int32_t index = wanted;
+  if (index == -1 && count > 0)
+    index = link::partition_of_key(view_of(options.key), link::PartitionBy::kMurmur2, count).value_or(-1);
   // Without a key, any partition will do that has a leader.
-  for (int32_t tried = 0; options.partition == -1 && !options.key && tried < count; ++tried) {
+  for (int32_t tried = 0; wanted == -1 && !options.key && tried < count; ++tried) {
     index = static_cast<int32_t>((now + tried) % count);
     if (topic.partitions[static_cast<size_t>(index)].leader >= 0) break;
   }
@@ -36,14 +76,8 @@ Result<PartitionInfo> partition_for(const TopicInfo& topic, const SendOptions& o
 }
 
 std::vector<uint8_t> batch_of(const SendOptions& options, TimestampMs now) {
-  const auto view = [](const std::optional<std::string>& text) {
-    return text ? std::optional(as_bytes(*text)) : std::nullopt;
-  };
-  std::vector<wire::Header> headers;
-  headers.reserve(options.headers.size());
-  for (const auto& [key, value] : options.headers) headers.push_back({key, view(value)});
   wire::BatchBuilder builder({});
-  builder.append(now, view(options.key), view(options.value), headers);
+  builder.append(now, view_of(options.key), view_of(options.value), headers_of(options));
   return builder.build();
 }
 
@@ -98,13 +132,15 @@ Result<SentRecord> send_record(Session& session, const SendOptions& options) {
   TRIBUTARY_ASSIGN(const TopicInfo topic, find_topic(session, options.topic));
   if (topic.internal) return fail(Errc::kUnsupported, fmt::format("only brokers write to {}", topic.name));
   const TimestampMs now = session.now();
-  TRIBUTARY_ASSIGN(const PartitionInfo partition, partition_for(topic, options, now));
+  TRIBUTARY_ASSIGN(const auto placed, place_again(session, topic, options));
+  TRIBUTARY_ASSIGN(const PartitionInfo partition,
+                   partition_for(topic, options, placed.value_or(options.partition), now));
   const std::vector<uint8_t> batch = batch_of(options, now);
   TRIBUTARY_TRY(check_topic_takes(session.cluster(), options, batch.size()));
-  SentRecord sent{topic.name, partition.index, std::nullopt, now, batch.size()};
+  SentRecord sent{topic.name, partition.index, std::nullopt, now, batch.size(), placed.has_value()};
   if (!options.dry_run) {
     TRIBUTARY_TRY(append_batch(session.cluster(), partition.leader, batch, sent));
-  } else if (!options.key && options.partition == -1 && topic.partitions.size() > 1) {
+  } else if (!placed && !options.key && options.partition == -1 && topic.partitions.size() > 1) {
     session.report.note("the record has no key, so it may go to any partition");
   }
   return sent;

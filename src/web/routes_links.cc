@@ -41,6 +41,7 @@ Reply post_replay(Call& call) {
   call.need("topic", options.topic, kArgument).need("into", options.into).take("name", options.name);
   call.take("from", options.from).take("to", options.until).take("filter", options.filter);
   call.take("partitions", options.partitions, "--partition").take("keep_timestamps", options.keep_timestamps);
+  call.take("partition_by", options.partition_by).take("partitioner", options.partitioner);
   options.counts_matches = false;  // a search counts them in steps, and checks the caller's rights
   return call.dry_run(options.dry_run).run(ops::replay, options);
 }

@@ -209,10 +209,16 @@ Reply post_record(Call& call) {
   call.take("value", options.value, kNotInCommand).take("value_base64", value_base64, kNotInCommand);
   options.key = text_or_base64(call, "key", std::move(options.key), key_base64);
   options.value = text_or_base64(call, "value", std::move(options.value), value_base64);
+  call.take("from_topic", options.from_topic, kNotInCommand)
+      .take("from_partition", options.from_partition, kNotInCommand);
+  if (options.from_topic.empty() != (options.from_partition == -1))
+    call.blame("give from_topic and from_partition, or neither");
   take_headers(call, options);
   TRIBUTARY_TRY(check_right(call, AclOperation::kWrite));
   describe_sending(call.command, options);
-  return call.run(ops::send_record, options);
+  TRIBUTARY_ASSIGN(const ops::SentRecord sent, ops::send_record(call.session, options));
+  if (sent.is_placed) call.command.add_option("--partition", std::to_string(sent.partition));
+  return to_json(sent);
 }
 
 constexpr Route kRecordRoutes[] = {

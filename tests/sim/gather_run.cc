@@ -11,12 +11,22 @@ namespace {
 
 constexpr std::string_view kFilters[] = {R"(json("/keep"))", R"(json("/keep") == true)"};
 
+// It takes some of the times and some of the keys, and its end lies beyond all that is written.
+std::optional<link::ReplayDefinition> replay_of(uint64_t seed, TimestampMs now) {
+  if (seed % 4 != 0) return std::nullopt;
+  link::ReplayDefinition replay{{}, {}, {now - 90, now - 10}, {2, false, link::PartitionBy::kMurmur2}};
+  for (const int32_t partition : {0, 1, 2}) replay.offsets[partition] = {0, INT32_MAX};
+  return replay;
+}
+
 std::shared_ptr<const link::GatherFlow> flow_with(std::string_view filter,
+                                                  const std::optional<link::ReplayDefinition>& replay,
                                                   std::optional<TimestampMs> end = std::nullopt) {
   link::FlowDefinition definition;
   definition.filter = filter;
   definition.lost = link::Lost::kGap;
-  definition.end = end;
+  definition.replay = replay;
+  if (!replay) definition.end = end;
   auto flow = link::GatherFlow::make(definition);
   TRIBUTARY_ASSERT(flow);
   return std::make_shared<const link::GatherFlow>(std::move(*flow));
@@ -24,7 +34,8 @@ std::shared_ptr<const link::GatherFlow> flow_with(std::string_view filter,
 
 }  // namespace
 
-GatherRun::GatherRun(uint64_t seed) : random_(seed), seed_(seed), flow_(flow_with(kFilters[0])) {
+GatherRun::GatherRun(uint64_t seed)
+    : random_(seed), seed_(seed), replay_(replay_of(seed, now_)), flow_(flow_with(kFilters[0], replay_)) {
   TRIBUTARY_ASSERT(disk_.create_directories("/logs") && disk_.sync_directory("/"));
   config_.segment_bytes = random_.one_in(3) ? 4'000 : 1 << 20;
   config_.retention_bytes = random_.one_in(3) ? 20'000 : -1;
@@ -34,7 +45,7 @@ GatherRun::GatherRun(uint64_t seed) : random_(seed), seed_(seed), flow_(flow_wit
     Cluster& cluster = clusters_.emplace_back();
     for (size_t k = 0; k < 1 + random_.below(3); ++k) {
       cluster.feeds.push_back(
-          {std::make_unique<GatherSourceLog>(random_, records_),
+          {std::make_unique<GatherSourceLog>(random_, records_, replay_ ? &*replay_ : nullptr),
            {"cluster" + std::to_string(i), "bids", Uuid::generate(random_), static_cast<int32_t>(k)}});
     }
   }
@@ -205,13 +216,14 @@ void GatherRun::write_by_client() {
 
 // Another text with the same verdicts, as of a changed definition. It may end where the source does now.
 void GatherRun::change_flow() {
-  flow_ = flow_with(kFilters[random_.below(2)], random_.one_in(3) ? std::optional(now_) : std::nullopt);
+  flow_ =
+      flow_with(kFilters[random_.below(2)], replay_, random_.one_in(3) ? std::optional(now_) : std::nullopt);
   Cluster& cluster = clusters_[random_.below(clusters_.size())];
   take_flow(cluster, cluster.feeds[random_.below(cluster.feeds.size())]);
 }
 
 void GatherRun::let_none_end() {
-  flow_ = flow_with(kFilters[0]);
+  flow_ = flow_with(kFilters[0], replay_);
   for (Cluster& cluster : clusters_) {
     for (Feed& feed : cluster.feeds) take_flow(cluster, feed);
   }

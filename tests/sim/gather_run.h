@@ -98,6 +98,7 @@ class GatherRun final : public replica::ReplicaEnvironment {
   void heal();
   bool has_caught_up() const;
   void check_gathered();
+  void check_lost_offsets(const Feed& feed);
   void fail(const std::string& why);
 
   Random random_;
@@ -106,6 +107,7 @@ class GatherRun final : public replica::ReplicaEnvironment {
   GatherCounts counts_;
   TimestampMs now_ = 1'700'000'000'000;
   uint64_t records_ = 0;
+  const std::optional<link::ReplayDefinition> replay_;  // in some runs, the flow is a replay
   std::shared_ptr<const link::GatherFlow> flow_;
   link::GatherCounters counters_;
   link::GatherTools tools_;

@@ -131,10 +131,22 @@ bool GatherRun::has_caught_up() const {
   });
 }
 
+// Whichever leaders have skipped deleted records, the last one must still count them.
+void GatherRun::check_lost_offsets(const Feed& feed) {
+  const auto is_here = [&](const Gathered& one) { return feed.log->fates().contains(one.record); };
+  const auto missing =
+      std::ranges::count_if(feed.log->fates(), [](const auto& one) { return one.second != Fate::kNever; }) -
+      std::ranges::count_if(seen_, is_here);
+  const auto lost = static_cast<int64_t>(feed.source->lost_offsets());
+  if (lost < missing || lost > feed.log->log().start_offset())
+    fail(fmt::format("{} records are missing, but {} offsets count as lost", missing, lost));
+}
+
 void GatherRun::check_gathered() {
   observe();
   for (const Cluster& cluster : clusters_) {
     for (const Feed& feed : cluster.feeds) {
+      if (replay_ && (feed.log->loses_first() || !feed.log->loses())) check_lost_offsets(feed);
       uint64_t last = 0;
       auto due = feed.log->fates().begin();
       for (const auto& [here, record] : seen_) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/base/assert.h"
+#include "tributary/link/placement.h"
 #include "tributary/wire/control_record.h"
 
 namespace tributary::sim {
@@ -13,9 +14,10 @@ constexpr size_t kInflated = 1 << 20;
 
 }  // namespace
 
-GatherSourceLog::GatherSourceLog(Random& random, uint64_t& records)
+GatherSourceLog::GatherSourceLog(Random& random, uint64_t& records, const link::ReplayDefinition* replay)
     : random_(random),
       records_(records),
+      replay_(replay),
       losses_(random.one_in(2) ? Losses::kNone : Losses(random.below(3))) {
   storage::LogOptions options;
   options.fs = &fs_;
@@ -38,11 +40,17 @@ std::vector<uint8_t> GatherSourceLog::batch(wire::BatchOptions options) {
   wire::BatchBuilder builder(options);
   const uint64_t count = random_.one_in(10) ? 100 : 1 + random_.below(6);
   for (uint64_t i = 0; i < count; ++i) {
-    const bool kept = !random_.one_in(3);
+    bool kept = !random_.one_in(3);
     const std::string key = std::to_string(++records_);
     const std::string value =
         fmt::format(R"({{"keep":{},"more":"{}"}})", kept, std::string(random_.below(200), 'm'));
-    builder.append(kThen, as_bytes(key), as_bytes(value));
+    const TimestampMs time = kThen - (replay_ ? static_cast<TimestampMs>(random_.below(100)) : 0);
+    builder.append(time, as_bytes(key), as_bytes(value));
+    if (replay_) {
+      const link::Placement& placement = replay_->placement;
+      kept = kept && time >= replay_->times.from && time < replay_->times.until &&
+             link::partition_of_key(as_bytes(key), placement.otherwise, placement.partitions) == 0;
+    }
     fates_[records_] = !kept ? Fate::kNever : options.transactional ? Fate::kOpen : Fate::kDue;
     offsets_[records_] = log_->end_offset() + static_cast<Offset>(i);
     if (options.transactional) transactions_[raw(options.producer_id)].records.push_back(records_);

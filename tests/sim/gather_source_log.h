@@ -27,9 +27,11 @@ enum class Losses { kNone, kFirst, kLast };
 
 class GatherSourceLog {
  public:
-  GatherSourceLog(Random& random, uint64_t& records);
+  // `replay` may be null. It goes into partition 0.
+  GatherSourceLog(Random& random, uint64_t& records, const link::ReplayDefinition* replay);
 
   bool loses() const { return losses_ != Losses::kNone; }
+  bool loses_first() const { return losses_ == Losses::kFirst; }
   void write();  // a batch, or the end of a transaction
   void end_transactions();
   void lose_some();  // the first to retention, or the last to a leader whose log is shorter
@@ -56,6 +58,7 @@ class GatherSourceLog {
 
   Random& random_;
   uint64_t& records_;
+  const link::ReplayDefinition* const replay_;
   const Losses losses_;
   storage::MemoryFileSystem fs_;
   std::unique_ptr<storage::Log> log_;

@@ -3,6 +3,7 @@
 // in the cluster's dynamic configuration as tributary.link.NAME (of the default broker, because Apache
 // Kafka's controllers keep it there and its brokers ignore it).
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +11,8 @@
 
 #include "tributary/base/ids.h"
 #include "tributary/base/result.h"
+#include "tributary/base/uuid.h"
+#include "tributary/link/time_span.h"
 
 namespace tributary::link {
 
@@ -47,6 +50,45 @@ struct StartAt {
 Result<StartAt> parse_start(std::string_view text);
 std::string to_text(const StartAt& start);
 
+enum class PartitionBy {
+  kSource,   // the number of the partition that the record comes from
+  kMurmur2,  // the hash of the key, as in Kafka's Java clients
+  kCrc32,    // the same, as in librdkafka
+};
+std::string_view name_of(PartitionBy rule);
+
+// How a replay chooses the partition of each record (placement.h).
+struct Placement {
+  int32_t partitions = 1;   // of the target when the replay began; later ones get no records
+  bool by_headers = false;  // a dead letter of the target goes to the partition that it names
+  PartitionBy otherwise = PartitionBy::kSource;
+
+  // If so, each partition of the target reads all of the source, and keeps its own records. So it still has
+  // them in one log with its positions.
+  bool spreads() const { return partitions > 1 && (by_headers || otherwise != PartitionBy::kSource); }
+  bool operator==(const Placement&) const = default;
+};
+
+// What a replay copies. All of it is fixed when the replay begins, so that every leader copies the same.
+struct ReplayDefinition {
+  struct Range {
+    Offset start = 0, end = 0;
+    bool operator==(const Range&) const = default;
+  };
+  Uuid topic_id;                     // of the source; zero if it has none
+  std::map<int32_t, Range> offsets;  // by partition of the source; others are not read
+  TimeSpan times;
+  Placement placement;
+
+  // How many pairs of a source partition and a target partition it has.
+  size_t copies() const {
+    return offsets.size() * static_cast<size_t>(placement.spreads() ? placement.partitions : 1);
+  }
+  bool operator==(const ReplayDefinition&) const = default;
+};
+// Each copy takes memory and a row of the link's report, so a replay that spreads has a limit.
+inline constexpr size_t kMostReplayCopies = 20'000;
+
 struct FlowDefinition {
   std::string name;                  // within the link; metrics have it as a label
   std::vector<std::string> topics;   // regular expressions; each must match the whole name
@@ -62,6 +104,7 @@ struct FlowDefinition {
   Timestamps timestamps = Timestamps::kKeep;
   Lost lost = Lost::kStop;
   bool archive = false;  // gather only; also reads records that only the source's archive still has
+  std::optional<ReplayDefinition> replay;  // gather only; in place of end and partitions
   bool operator==(const FlowDefinition&) const = default;
 };
 

@@ -33,6 +33,7 @@ struct GatherFlow {
   Timestamps timestamps = Timestamps::kKeep;
   Lost lost = Lost::kStop;
   bool archive = false;
+  std::optional<ReplayDefinition> replay;
 };
 
 // The counters of one flow on one shard. Records that are read again after a failed write count again.
@@ -88,8 +89,14 @@ class GatherSource final : public SourceTarget {
   // Returns a position without records, from which this source could continue if the log had no other.
   SourcePosition stated() const;
   // The end of the readable records, or of what the flow takes of them. Transactions behind it may still be
-  // open.
-  Offset source_end() const override { return is_done() ? next_ : std::min(source_end_, end_); }
+  // open. A replay waits for them, so its end does not depend on them.
+  Offset source_end() const override {
+    return is_done() ? next_ : flow_->replay ? end_ : std::min(source_end_, end_);
+  }
+  // The offsets that the source no longer had. A replay also counts those of earlier leaders.
+  uint64_t lost_offsets() const;
+  // Says what a source that is done has not read. Empty: nothing.
+  std::string unread() const;
   Offset source_log_start() const { return source_start_; }
 
   replica::FetchAction begin() const override;
@@ -104,7 +111,8 @@ class GatherSource final : public SourceTarget {
 
   // Continues at the position in the partition's log, or begins again if there was a rewind since. -1:
   // nothing has been read yet.
-  void go_on_from(Offset next, LeaderEpoch epoch, int64_t rewind, TimestampMs done_until);
+  void go_on_from(Offset next, LeaderEpoch epoch, int64_t rewind, TimestampMs done_until,
+                  const Omissions& omitted = {});
 
  private:
   void note_state();
@@ -112,6 +120,8 @@ class GatherSource final : public SourceTarget {
   void go_on_from(Offset next, LeaderEpoch epoch);
   replica::FetchAction fail(std::string why);
   replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
+  replica::FetchAction start_reading(Offset start, Offset end, Offset at_time);
+  void lose_until(Offset until);
   replica::FetchAction skip_to(Offset start);
   replica::FetchAction skip_hole(const wire::ArchiveNotes& notes, const std::string& why);
   replica::FetchAction go_back(const wire::FetchResponse::EpochEndOffset& diverged);
@@ -121,6 +131,7 @@ class GatherSource final : public SourceTarget {
   replica::FetchAction take(ByteView batches);
   replica::FetchAction take(const wire::BatchView& batch);
   replica::FetchAction take_records(const wire::BatchView& batch);
+  RecordSelector::Selection selection_for(const wire::BatchView& batch) const;
   bool takes_whole(const wire::BatchView& batch) const;
   bool takes_unread(const wire::BatchView& batch) const;
   std::vector<DeadLetter> unusable(const wire::BatchView& batch) const;
@@ -141,6 +152,7 @@ class GatherSource final : public SourceTarget {
   bool rewinds_ = false;                // it begins where the rewind says
   Offset end_;                          // the first offset that the flow does not take; -1: not known yet
   TimestampMs done_until_ = 0;          // as the log says
+  Omissions omitted_;                   // up to next_
   Offset fetch_from_ = -1;              // below next_ if batches before it have to be seen
   bool has_seen_ = false;               // a batch since it last began or continued
   TruncationDetector truncation_;

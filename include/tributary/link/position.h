@@ -33,6 +33,15 @@ struct KeptRun {
   bool operator==(const KeptRun&) const = default;
 };
 
+// What a flow leaves out of a source, since it began or was rewound.
+struct Omissions {
+  int64_t lost_offsets = 0;  // the source no longer had them; only a replay keeps this count
+  // If the flow began at a time, it skips the older records among those that the source had then.
+  TimestampMs older_than = 0;
+  Offset older_until = 0;
+  bool operator==(const Omissions&) const = default;
+};
+
 struct SourcePosition {
   SourceKey source;
   // The range that this position covers. The flow continues at `next`.
@@ -44,6 +53,7 @@ struct SourcePosition {
   std::vector<std::string> origins;    // clusters that the records passed through before the source
   int64_t rewind = 0;                  // the last one carried out before this (start_points.h)
   TimestampMs done_until = 0;          // if the flow has come to this end, nothing more is read for it
+  Omissions omitted = {};
   int64_t kept_count() const;
   bool operator==(const SourcePosition&) const = default;
 };

@@ -41,6 +41,7 @@ class PositionTable {
     KeptOffsets kept;
     int64_t rewind = 0;
     TimestampMs done_until = 0;
+    Omissions omitted = {};
   };
 
   // The records that the position describes begin at `here`.

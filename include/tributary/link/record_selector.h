@@ -10,6 +10,12 @@ namespace tributary::link {
 
 class RecordSelector {
  public:
+  // The records that a placement gives to one partition.
+  struct Share {
+    const Placement* placement = nullptr;  // null: all records
+    std::string_view topic = {};
+    int32_t partition = 0;
+  };
   struct Selection {
     const Filter* filter = nullptr;  // null: keeps all records
     int32_t partition = 0;           // of the source
@@ -19,6 +25,8 @@ class RecordSelector {
     Offset from = 0;  // records below it are skipped, because they were handled before
     size_t inflated_limit = 0;
     Offset until = INT64_MAX;  // records from there on are skipped
+    TimeSpan times = {};       // records with other timestamps are seen, but not kept
+    Share share = {};          // other records are skipped
   };
 
   // Fails with kCorruption if the records cannot be read, and with kTooLarge if they exceed the limit when

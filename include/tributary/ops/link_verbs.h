@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "tributary/link/definition.h"
 #include "tributary/ops/links.h"
 #include "tributary/ops/session.h"
 #include "tributary/ops/topics.h"
@@ -110,10 +111,12 @@ Result<std::optional<RewoundFlow>> link_rewind(Session& session, const LinkRewin
 
 struct ReplayOptions {
   std::string topic, into;
-  std::string from, until;          // span of time; empty: from the beginning, up to now
+  std::string from, until;          // span of time; empty: no limit
   std::string filter;               // empty: all records
   std::vector<int32_t> partitions;  // empty: all
   std::string name;                 // of the link; empty: made up
+  std::string partition_by;         // headers, source or key; empty: as the topics suggest
+  std::string partitioner;          // murmur2 or crc32; empty: as the keys of the target suggest
   bool keep_timestamps = false;
   bool wait = false;
   bool dry_run = false;
@@ -128,10 +131,12 @@ struct ReplayPart {
 };
 struct ReplayPlan {
   std::string topic, into;
-  std::optional<std::string> link;  // a dry run has none
-  std::vector<ReplayPart> parts;
-  Metadata source;  // has only the partitions that are read
+  std::optional<std::string> link = {};  // a dry run has none
+  std::vector<ReplayPart> parts = {};
+  Metadata source = {};  // has only the partitions that are read
   Reach reach = Reach::kTopic;
+  tributary::link::ReplayDefinition definition = {};
+  bool is_complete = true;  // false: the archive could not be searched for records of the span
 };
 Json to_json(const ReplayPart& part);
 Json to_json(const ReplayPlan& plan);

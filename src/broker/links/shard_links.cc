@@ -245,7 +245,9 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
   report.position = target->next();
   report.source_end = target->source_end();
   report.last_gap = target->last_gap;
+  if (copy.source != nullptr) report.lost_offsets = copy.source->lost_offsets();
   if (report.state == kDone) {
+    if (report.last_gap.empty()) report.last_gap = copy.source->unread();
     if (is_committed(copy)) return report;
     report.state = name_of(link::GatherState::kGathering);
     report.reason = "waiting for the in-sync replicas to get the last records";

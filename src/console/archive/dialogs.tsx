@@ -4,7 +4,7 @@ import { href } from "../app/route";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { TopicField } from "../topics/TopicField";
 import { closeDialog } from "../ui/Dialog";
-import { Check, TextField } from "../ui/fields";
+import { Check, Choices, Select, TextField } from "../ui/fields";
 import { Notice } from "../ui/Notice";
 
 export interface Selection {
@@ -25,6 +25,18 @@ function Follow({ link }: { link: unknown }) {
   );
 }
 
+const RULES: Choices<string> = [
+  ["", "As the dry run says"],
+  ["source", "The one that it came from"],
+  ["murmur2", "By its key, as in Java clients"],
+  ["crc32", "By its key, as in librdkafka"],
+];
+
+function placementOf(rule: string, isOrigin: boolean) {
+  if (rule === "") return isOrigin ? { partition_by: "headers" } : {};
+  return rule === "source" ? { partition_by: rule } : { partition_by: "key", partitioner: rule };
+}
+
 interface ReplayProps {
   topic: string;
   selection: Selection;
@@ -35,18 +47,16 @@ interface ReplayProps {
 export function ReplayDialog({ topic, selection, origin }: ReplayProps) {
   const [into, setInto] = useState(origin ?? "");
   const [keepsTimes, setKeepsTimes] = useState(false);
+  const [rule, setRule] = useState("");
   const isLetters = origin !== undefined;
+  const body = { topic, into, ...selection, keep_timestamps: keepsTimes, ...placementOf(rule, into === origin) };
   return (
     <ChangeDialog
       title={isLetters ? "Send dead letters back" : `Replay from ${topic}`}
       verb={isLetters ? "Send back" : "Replay"}
       allowsFailures
       about={`The brokers copy each chosen record once. The originals stay in ${topic}, so doing this again copies them again.`}
-      call={
-        into
-          ? { method: "POST", path: "v1/replay", body: { topic, into, ...selection, keep_timestamps: keepsTimes } }
-          : null
-      }
+      call={into ? { method: "POST", path: "v1/replay", body } : null}
       after={(result) => <Follow link={isObject(result) && result.link} />}
     >
       <TopicField label="Into the topic" value={into} onChange={setInto} />
@@ -56,6 +66,7 @@ export function ReplayDialog({ topic, selection, origin }: ReplayProps) {
           text="This target comes from the records' headers, which any producer can forge. Check it."
         />
       )}
+      <Select label="Partition of each copy" value={rule} choices={RULES} onChange={setRule} />
       <Check
         label="Keep the timestamps, even if the target's retention then deletes the copies soon"
         value={keepsTimes}

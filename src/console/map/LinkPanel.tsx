@@ -14,7 +14,7 @@ import { Card, Panel } from "../ui/Panel";
 import { Column, Table } from "../ui/Table";
 import { TopicLink } from "../ui/View";
 import { CancelPromotion, ChangeLink, DeleteLink, LinkAction } from "./dialogs";
-import { DescribedLink, Flow, isLocal, LinkPartition, LinkState, toneOf } from "./link";
+import { DescribedLink, Flow, isDone, isLocal, LinkPartition, LinkState, toneOf } from "./link";
 
 const isStuck = ({ state }: LinkPartition) => state === "failed" || state === "stalled";
 const standsStill = (one: LinkPartition) => isStuck(one) || one.state === "stopped";
@@ -110,13 +110,16 @@ function Details({ link }: { link: DescribedLink }) {
   const listing = useListing();
   const { state, reason, partitions, refused_topics } = link;
   const stuck = partitions.filter(isStuck);
-  const done = partitions.filter((one) => one.state === "done").length;
   return (
     <>
       {reason && <Notice tone={toneOf(state)} text={sentence(reason)} />}
-      {isLocal(link) && done > 0 && done === partitions.length && (
-        <Notice tone="good" text="All records are copied. You can delete this link." />
-      )}
+      {isLocal(link) &&
+        isDone(link) &&
+        (partitions.some((one) => one.reason) ? (
+          <Notice tone="warn" text="The replay has ended. Its partitions name the offsets that it has not read." />
+        ) : (
+          <Notice tone="good" text="All records are copied. You can delete this link." />
+        ))}
       <Notices
         tone="warn"
         title="Topics that are not copied, or not in full"

@@ -36,6 +36,7 @@ export interface Flow {
   mode?: string;
   into?: string;
   filter?: string;
+  replay?: { offsets: unknown[]; into_partitions?: number; by_headers?: boolean; otherwise_by?: string };
 }
 
 export interface DescribedLink extends Omit<Link, "partitions"> {
@@ -46,6 +47,16 @@ export interface DescribedLink extends Omit<Link, "partitions"> {
 
 /** Replays and restores copy within this cluster, so the map does not draw them. */
 export const isLocal = ({ name, is_replay }: Pick<Link, "name" | "is_replay">) => is_replay || name.startsWith("@");
+
+/** A broker that does not answer may have partitions that are not done, so this counts those of a replay. */
+export function isDone({ definition, partitions }: DescribedLink): boolean {
+  if (partitions.length === 0 || partitions.some(({ state }) => state !== "done")) return false;
+  const replay = definition?.flows?.[0]?.replay;
+  if (!replay) return true;
+  const spreads = replay.by_headers || (replay.otherwise_by ?? "source") !== "source";
+  const pairs = new Set(partitions.map((one) => `${one.source_partition} ${one.partition}`));
+  return pairs.size >= replay.offsets.length * (spreads ? (replay.into_partitions ?? 1) : 1);
+}
 
 const TONES: Record<string, Tone> = {
   running: "good",

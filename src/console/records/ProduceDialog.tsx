@@ -58,9 +58,10 @@ function DraftField({ label, draft, onChange, rows, original }: DraftProps) {
 function usePart(topic: string, record: KafkaRecord | undefined, name: "key" | "value") {
   const field = record?.[name] ?? null;
   const blank: Draft = { encoding: name === "key" ? "null" : "text", text: "" };
-  const [draft, setDraft] = useState<Draft>(
+  const [first] = useState<Draft>(
     field?.cut ? { encoding: "original", text: "" } : record ? draftOf(field, name === "value") : blank,
   );
+  const [draft, setDraft] = useState(first);
   const [whole, setWhole] = useState<{ base64?: string; fault?: string }>({});
   useEffect(() => {
     if (!record || !field?.cut) return;
@@ -74,6 +75,7 @@ function usePart(topic: string, record: KafkaRecord | undefined, name: "key" | "
   const isOriginal = draft.encoding === "original";
   return {
     props: { draft, onChange: setDraft, original: field },
+    isChanged: draft.encoding !== first.encoding || draft.text !== first.text,
     option: isOriginal && whole.base64 === undefined ? null : optionOf(name, draft, whole.base64),
     notice: isOriginal && whole.fault && (
       <Notice tone="bad" title={`The original ${name} cannot be sent`} text={whole.fault} />
@@ -127,7 +129,10 @@ export function ProduceDialog({ topic, original }: { topic: string; original?: K
   );
   const key = usePart(topic, original, "key");
   const value = usePart(topic, original, "value");
+  // With another key it is another record, so the partition of the original says nothing.
+  const origin = original && !key.isChanged && { from_topic: topic, from_partition: original.partition };
   const body = {
+    ...origin,
     ...key.option,
     ...value.option,
     headers: headers.map((header) => ({ key: header.key, ...optionOf("value", header.value) })),
@@ -146,7 +151,12 @@ export function ProduceDialog({ topic, original }: { topic: string; original?: K
     >
       <Row>
         <TopicField label="Topic" value={target} onChange={setTarget} />
-        <NumberField label="Partition" placeholder="Chosen by the key" value={partition} onChange={setPartition} />
+        <NumberField
+          label="Partition"
+          placeholder={origin ? "As the dry run says" : "Chosen by the key"}
+          value={partition}
+          onChange={setPartition}
+        />
       </Row>
       <DraftField label="Key" {...key.props} />
       {key.notice}

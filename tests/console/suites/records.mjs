@@ -176,6 +176,17 @@ export const tests = {
     });
   },
 
+  async "sends a record again into its own partition"({ cluster, open }) {
+    await cluster.tool("topic", "create", "placed", "-p", "6");
+    await cluster.produce("placed", ["first"], "-k", "k", "-p", "5");
+    const page = await open(cluster.url("topics/placed"));
+    await press(page, "Show offset 0 of partition 5");
+    await press(page, "Send again");
+    await shows(region(page, "Dry run"), "that it came from", "--partition 5");
+    await apply(page, "Send record");
+    assert.equal(await cluster.tool("consume", "placed", "-o", ":end", "-f", "%p,"), "5,5,");
+  },
+
   async "shows the start of a record of 50 MB, and downloads all of it"(given) {
     const bytes = Buffer.alloc(50_000_000, `${order(1)},`).fill("[", 0, 1);
     const page = await openRecord(given, "huge", bytes);

@@ -24,6 +24,34 @@ constexpr std::string_view kWhole = R"({
      "timestamps": "now"}
   ]})";
 
+Result<LinkDefinition> with_replay(const std::string& fields) {
+  return parse_link(
+      "again",
+      R"({"bootstrap": "a:1", "flows": [{"topics": "t", "mode": "gather", "replay": {)" + fields + "}}]}");
+}
+
+TEST(LinkDefinition, Replay_IsReadAndWrittenBack) {
+  const auto link = with_replay(R"("offsets": [[0, 5, 9], [3, 0, 0]], "from_ms": 0, "into_partitions": 6,
+                                   "by_headers": true, "otherwise_by": "crc32")");
+  ASSERT_TRUE(link) << link.error().message;
+  const ReplayDefinition expected{
+      {}, {{0, {5, 9}}, {3, {0, 0}}}, {.from = 0}, {6, true, PartitionBy::kCrc32}};
+  EXPECT_EQ(link->flows[0].replay, expected);
+  EXPECT_EQ(expected.copies(), 12u);
+  EXPECT_EQ(parse_link("again", to_json(*link)), *link);
+}
+
+TEST(LinkDefinition, MalformedReplay_IsRefused) {
+  for (const char* fields :
+       {"", R"("offsets": [])", R"("offsets": [[0, 2, 1]])", R"("offsets": [[0, -1, 1]])",
+        R"("offsets": [[0, 1]])", R"("offsets": [[0, 1, 2], [0, 1, 2]])",
+        R"("offsets": [[4294967296, 1, 2]])", R"("offsets": [[0, 1, 2]], "into_partitions": 0)",
+        R"("offsets": [[0, 1, 2]], "topic_id": "x")",
+        R"("offsets": [[0, 1, 2]], "into_partitions": 20001, "by_headers": true)",
+        R"("offsets": [[0, 1, 2]], "more": 1)"})
+    EXPECT_FALSE(with_replay(fields)) << fields;
+}
+
 TEST(LinkDefinition, Whole_IsReadAndWrittenBack) {
   const auto link = parse_link("east", kWhole);
   ASSERT_TRUE(link) << link.error().message;

@@ -416,6 +416,28 @@ TEST_F(PlanTest, StartAtTheEnd_WaitsUntilThatIsWrittenDown) {
   EXPECT_EQ(step.feeds[1].start.offset, 8);
 }
 
+TEST_F(PlanTest, Replay_FeedsThePartitionsThatItWasMadeFor) {
+  source_.topics["t"] = topic(1, 4);
+  make_here("all", {1, 2, 1, 1});
+  const auto with = [this](const std::string& fields) {
+    definition_ = R"({"bootstrap": "a:1", "flows": [{"topics": "t", "mode": "gather", "into": "all",
+                      "replay": {"offsets": [[1, 0, 5], [3, 0, 5]], )" +
+                  fields + "}}]}";
+    std::vector<std::pair<int32_t, int32_t>> pairs;
+    const Plan made = plan();
+    pairs.reserve(made.feeds.size());
+    for (const Feed& feed : made.feeds) pairs.emplace_back(feed.partition, feed.into_partition);
+    return pairs;
+  };
+  EXPECT_THAT(with(R"("into_partitions": 3)"), ElementsAre(Pair(3, 0)));
+  EXPECT_THAT(with(R"("into_partitions": 3, "by_headers": true)"),
+              ElementsAre(Pair(1, 0), Pair(1, 2), Pair(3, 0), Pair(3, 2)));
+  EXPECT_THAT(with(R"("into_partitions": 5)"), IsEmpty());
+  EXPECT_THAT(plan().refused.at("all"), testing::HasSubstr("was made for 5"));
+  EXPECT_THAT(with(R"("topic_id": ")" + test_id(2).to_string() + '"'), IsEmpty());
+  EXPECT_THAT(plan().refused.at("all"), testing::HasSubstr("deleted and created again"));
+}
+
 TEST_F(PlanTest, Rewind_IsToldToWhoGathers) {
   definition_ =
       R"({"bootstrap": "a:1", "flows": [{"name": "f", "topics": "t", "mode": "gather", "into": "all"}]})";

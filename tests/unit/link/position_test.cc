@@ -25,6 +25,7 @@ PositionBatch example() {
   source.source.partition = 5;
   source.kept = {};
   source.done_until = 1'700'000'000'000;
+  source.omitted = {.lost_offsets = 7, .older_than = 1'600'000'000'000, .older_until = 1'500};
   position.sources.push_back(source);
   return position;
 }

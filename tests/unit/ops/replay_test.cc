@@ -1,7 +1,11 @@
 // A replay copies what the brokers can read. It says when records come from the archive.
 #include <gmock/gmock.h>
+#include <librdkafka/rdkafka.h>
+
+#include <random>
 
 #include "fake_broker.h"
+#include "tributary/link/placement.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/fetch.h"
@@ -40,7 +44,10 @@ class Replay : public testing::Test {
       const bool is_whole = wire::find_own_tag(request.unknown_tags, wire::kWholeArchiveTag).has_value();
       if (is_whole) has_asked_the_archive_ = true;
       const Offset found = time == kEarliest ? 0 : time == kFrom ? found_ : 100;
-      topic.partitions.emplace_back().offset = is_whole ? found : std::max<Offset>(found, 50);
+      auto& answer = topic.partitions.emplace_back();
+      answer.offset = is_whole ? found : std::max<Offset>(found, 50);
+      if (is_whole) answer.error_code = archive_error_;
+      if (is_whole && time == kFrom && archived_ >= 0) answer.offset = archived_;
       response.encode(out, version);
       return true;
     });
@@ -83,10 +90,17 @@ class Replay : public testing::Test {
     for (const ReplayPart& part : done.value().value().parts)
       parts_ += fmt::format("{} from {} to {}: {}", part.partition, part.start, part.end,
                             part.matching.value_or(0));
-    if (options.from.empty()) return test::remarks_of(session);
-    EXPECT_THAT(test::remarks_of(session),
-                testing::StartsWith("the span is from 2026-12-20T10:00:00.000Z (UTC) to "));
-    return test::remarks_of(session).substr(test::remarks_of(session).find('\n') + 1);
+    std::string said = test::remarks_of(session);
+    const auto take_out = [&](std::string_view line) {
+      const size_t at = said.find(line);
+      EXPECT_NE(at, std::string::npos) << line;
+      if (at != std::string::npos) said.erase(at, line.size());
+    };
+    take_out("each record goes to the only partition of again\n");
+    if (!from.empty()) take_out("the span is from 2026-12-20T10:00:00.000Z (UTC) to the end\n");
+    if (!from.empty() && filter.empty())
+      take_out("of these offsets, only the records whose own timestamp is in the span are copied\n");
+    return said;
   }
 
   std::map<Offset, std::vector<uint8_t>> batches_;  // by the offset behind them
@@ -94,7 +108,9 @@ class Replay : public testing::Test {
   wire::ErrorCode error_{};  // of the next fetch that is in range
   std::string parts_;        // with their matching records
   test::FakeBroker broker_;
-  Offset found_ = 20;  // the first record from kFrom on
+  Offset found_ = 20;     // the first record from kFrom on
+  Offset archived_ = -1;  // an earlier one that only a search of the archive finds
+  wire::ErrorCode archive_error_{};
   std::atomic<bool> has_asked_the_archive_ = false;
 };
 
@@ -106,7 +122,35 @@ TEST_F(Replay, RecordsThatOnlyTheArchiveHas_AreCounted) {
 TEST_F(Replay, SpanThatTheDisksHave_NeedsNoArchive) {
   found_ = 60;
   EXPECT_EQ(remarks("2026-12-20T10:00:00Z"), "");
-  EXPECT_FALSE(has_asked_the_archive_);
+  EXPECT_EQ(parts_, "0 from 60 to 100: 0");
+}
+
+TEST_F(Replay, ArchivedRecordWithAFastClock_IsFound) {
+  found_ = 60;
+  archived_ = 7;
+  EXPECT_EQ(remarks("2026-12-20T10:00:00Z"),
+            "the topic no longer has 43 of these offsets; the brokers read them from the archive\n");
+}
+
+TEST_F(Replay, ArchiveThatCannotBeSearched_IsNamed) {
+  found_ = 60;
+  archive_error_ = wire::ErrorCode::kTopicAuthorizationFailed;
+  EXPECT_THAT(remarks("2026-12-20T10:00:00Z"),
+              testing::StartsWith("records that only the archive has are left out"));
+  EXPECT_EQ(parts_, "0 from 60 to 100: 0");
+}
+
+TEST(ReplayKeys, AreHashedAsByLibrdkafka) {
+  std::mt19937 random(1);
+  for (int round = 0; round < 2000; ++round) {
+    std::vector<uint8_t> key(1 + random() % 40);
+    for (uint8_t& byte : key) byte = static_cast<uint8_t>(random());
+    const auto count = static_cast<int32_t>(1 + random() % 1000);
+    ASSERT_EQ(link::partition_of_key(key, link::PartitionBy::kMurmur2, count),
+              rd_kafka_msg_partitioner_murmur2(nullptr, key.data(), key.size(), count, nullptr, nullptr));
+    ASSERT_EQ(link::partition_of_key(key, link::PartitionBy::kCrc32, count),
+              rd_kafka_msg_partitioner_consistent(nullptr, key.data(), key.size(), count, nullptr, nullptr));
+  }
 }
 
 TEST_F(Replay, WithoutATimeToBeginWith_TheBackupIsNotRead) {

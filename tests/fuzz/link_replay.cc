@@ -1,0 +1,21 @@
+// Any text is a link or is refused, and a link comes back from its own text. Whatever the headers of a record
+// say, a replay gives it a partition that exists.
+#include "tributary/base/assert.h"
+#include "tributary/link/placement.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  using namespace tributary;
+  const ByteView bytes{data, size};
+  const std::string text = R"({"bootstrap": "a:1", "flows": [{"topics": "t", "mode": "gather", "replay": )" +
+                           std::string(as_text(bytes)) + "}]}";
+  if (const auto link = link::parse_link("l", text)) {
+    const auto again = link::parse_link("l", link::to_json(*link));
+    TRIBUTARY_ASSERT(again && again->flows.front().replay == link->flows.front().replay);
+  }
+  for (const link::LetterHeaders& names : link::letter_headers()) {
+    const wire::Header headers[] = {{names.topic, as_bytes("t")}, {names.partition, bytes}};
+    const int32_t partition = link::partition_in_headers(headers, "t", 6).value_or(0);
+    TRIBUTARY_ASSERT(partition >= 0 && partition < 6);
+  }
+  return 0;
+}
