@@ -95,10 +95,14 @@ Status fence_producer(Session& session, const TransactionInfo& info, bool passes
   TRIBUTARY_ASSIGN(const Metadata topics, cluster.metadata(std::nullopt));
   TRIBUTARY_ASSIGN(const auto states, find_producer(cluster, topics, info.producer_id));
   int32_t highest = -1;
-  for (const OpenTransaction& state : states) highest = std::max(highest, state.producer_epoch);
+  MarkerRefusals refusals(cluster);
+  for (const OpenTransaction& state : states) {
+    TRIBUTARY_ASSIGN(const bool needs_new_id, refusals.refuses(state, info.id));  // it follows the last epoch
+    highest = std::max<int32_t>(highest, needs_new_id ? INT16_MAX : state.producer_epoch);
+  }
   while (next.producer_id == info.producer_id && next.producer_epoch <= highest) {
     if (std::chrono::steady_clock::now() > end)
-      return fail(Errc::kBusy, fmt::format("the coordinator has reached epoch {}, but a partition knows {}; "
+      return fail(Errc::kBusy, fmt::format("the coordinator has reached epoch {}, but has to pass {}; "
                                            "repeat the command, or raise --timeout",
                                            next.producer_epoch, highest));
     TRIBUTARY_ASSIGN(next, succeed_producer(session, info.id, end));
