@@ -2,7 +2,7 @@
 # Helm, Salt and Prometheus from it. docs/platform.md explains each field. Replace the names that end in .example.
 name: stream
 image: registry.example/tributary
-version: 0.2.0
+version: 0.2.1
 artifacts: https://artifacts.example
 
 clusters:

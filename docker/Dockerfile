@@ -1,6 +1,6 @@
 # tributaryd and tributary on Debian 12. In the root of the tree:
-#   docker build -f docker/Dockerfile -t tributary:0.2.0 .
-#   docker run -p 9092:9092 -p 9644:9644 -v tributary:/var/lib/tributary tributary:0.2.0
+#   docker build -f docker/Dockerfile -t tributary:0.2.1 .
+#   docker run -p 9092:9092 -p 9644:9644 -v tributary:/var/lib/tributary tributary:0.2.1
 # The build compiles the sources. After `make programs` on Debian 12, --build-arg PROGRAMS=build/release/bin saves that time.
 # Mesos pulls only Docker's format: use `buildah bud --format docker`, or add --provenance=false --output type=image,oci-mediatypes=false.
 # Clients on other machines need its address: add -e HOST=ADDRESS. The console and metrics on port 9644 need a login: add

@@ -1,7 +1,7 @@
 #!yaml
 # For the machines of a cluster. `tributary platform render` wrote it; docs/salt.md explains it.
 tributary:
-  version: '0.2.0'
+  version: '0.2.1'
   config:
     - salt://regions/central.yaml
     - salt://closed/central-closed.yaml
