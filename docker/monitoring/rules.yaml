@@ -211,8 +211,8 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} has truncated {{ $value }} logs, because their leader lacks records"
           description: >-
-            The node keeps the records for log.truncated.retention.ms. tributary cluster health names the folders; send the records
-            again with tributary topic resend
+            The node keeps the records for log.truncated.retention.ms. tributary cluster health names the folders, and says which
+            records to send again with tributary topic resend
       - alert: BrokersOffline
         expr: >-
           max by (region, cluster) (kafka_controller_kafkacontroller_fencedbrokercount

@@ -7,6 +7,7 @@
 #include "segment_folder.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/client/interrupt.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/ops/batches.h"
 #include "tributary/ops/topics.h"
 #include "tributary/storage/truncated_records.h"
@@ -159,6 +160,11 @@ Result<PartitionId> resend_target(const TopicResendOptions& options) {
 
 Status topic_resend(Session& session, const TopicResendOptions& options) {
   TRIBUTARY_ASSIGN(const PartitionId target, resend_target(options));
+  if (control::is_internal_topic(target.first))
+    return fail(
+        Errc::kInvalidArgument,
+        fmt::format("records that are sent to {} again would bring old states back; delete the folder",
+                    target.first));
   TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, {target.first}, false));
   if (found.topics.empty()) return {};
   if (found.topics.front().find(target.second) == nullptr)

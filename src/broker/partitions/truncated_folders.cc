@@ -3,6 +3,7 @@
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
 #include "shard/health_report.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/storage/truncated_records.h"
 
 namespace tributary::broker {
@@ -12,10 +13,15 @@ namespace {
 constexpr std::string_view kTruncatedRecords = "truncated_records";
 
 HealthProblem truncated_records_problem(const std::string& path, const storage::TopicPartition& name) {
+  const std::string advice =
+      control::is_internal_topic(name.topic)
+          ? "delete the folder, because its records would bring old states back"
+          : fmt::format(
+                "send them again with `tributary topic resend {}` on this machine, or delete the folder",
+                path);
   return {std::string(kTruncatedRecords), path,
-          fmt::format("{} has records of {}-{} that the leader lacks; send them again with `tributary topic "
-                      "resend {}` on this machine, or delete the folder",
-                      path, name.topic, name.partition, path),
+          fmt::format("{} has records of {}-{} that the leader lacks; {}", path, name.topic, name.partition,
+                      advice),
           HealthProblem::Severity::kWarning};
 }
 
