@@ -29,7 +29,8 @@ OldLog::OldLog(const SegmentListing& stored, const LocalLog& log)
       end_(log.start),
       tiered_from_(stored.tiering ? stored.tiering->start.value_or(INT64_MAX) : 0),
       within_bytes_(first_within_bytes(timeline_, log)),
-      gaps_(without(find_gaps(stored, timeline_, {INT64_MAX, end_}), {{end_, INT64_MAX}})) {
+      gaps_(without(find_gaps(stored, timeline_, {INT64_MAX, end_}), {{end_, INT64_MAX}})),
+      accepted_(stored.accepted) {
   timeline_.drop_before(timeline_.deleted_until());
 }
 
@@ -58,7 +59,8 @@ std::optional<OldLog::Hole> OldLog::hole_at(Offset offset) const {
   const Piece* piece = timeline_.find(offset);
   if (piece != nullptr && piece->from <= offset) return std::nullopt;
   const OffsetRange* gap = find_gap(offset);
-  if (gap != nullptr && gap->from <= offset) return Hole{{offset, gap->until}, true};
+  if (gap != nullptr && gap->from <= offset)
+    return Hole{{offset, gap->until}, true, without({*gap}, accepted_).empty()};
   return Hole{
       {offset, std::min({end_, piece == nullptr ? end_ : piece->from, gap == nullptr ? end_ : gap->from})}};
 }

@@ -35,7 +35,8 @@ class OldLog {
   // Offsets without records.
   struct Hole {
     OffsetRange offsets;
-    bool is_gap = false;  // otherwise the records were removed on purpose
+    bool is_gap = false;       // otherwise the records were removed on purpose
+    bool is_accepted = false;  // an operator knows of this gap
     bool operator==(const Hole&) const = default;
   };
   // Returns the hole from `offset` on, which is below end(). Null: an object has this offset.
@@ -50,6 +51,7 @@ class OldLog {
   Offset tiered_from_ = 0;   // consumers could no longer read earlier records when tiering was turned on
   Offset within_bytes_ = 0;  // the records from here on fit into retention.bytes
   std::vector<OffsetRange> gaps_;
+  std::set<OffsetRange> accepted_;
 };
 
 }  // namespace tributary::archive

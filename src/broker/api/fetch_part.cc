@@ -177,6 +177,9 @@ void FetchPart::read_item(Shard& here, const Access& access, FetchItem& item) {
     item.has_old_records =
         !terms_.from_follower() && here.archive().old_records().has_some(*place.partition, terms_.reach);
     if (terms_.from_follower() || terms_.wants_archive_notes) add_tombstone_note(*place.partition, item);
+    if (auto& notices = here.archive().old_records().gap_notices(); item.has_old_records && !notices.empty())
+      notices.note_fetch(request_.connection().weak_from_this(),
+                         {place.partition->topic_id(), item.of->key->partition});
     read_records(here, *place.partition, item);
   }
 }
@@ -215,7 +218,8 @@ std::optional<storage::ReadPlan> FetchPart::plan_read(Shard& here, const replica
 }
 
 // While the archive loads the records, the fetch waits for them as it waits for new records. A link decides
-// itself what to do at a hole, and gets an error with notes. A consumer skips the hole.
+// itself what to do at a hole, and gets an error with notes. A consumer skips the hole, unless it is a gap
+// (archive/gap_notices.h). librdkafka takes the log start of that error for the earliest offset.
 std::optional<storage::ReadPlan> FetchPart::plan_old_read(Shard& here, const replica::Partition& partition,
                                                           const storage::ReadRequest& request,
                                                           FetchItem& item) {
@@ -227,7 +231,9 @@ std::optional<storage::ReadPlan> FetchPart::plan_old_read(Shard& here, const rep
     self->gained_ += INT32_MAX;
     self->tell_gain();
   };
-  auto read = here.archive().old_records().plan_read(partition, terms_.reach, sees_holes, request, wake);
+  std::optional<OldRecords::Consumer> consumer;
+  if (!sees_holes) consumer = request_.connection().weak_from_this();
+  auto read = here.archive().old_records().plan_read(partition, terms_.reach, consumer, request, wake);
   if (!read) {
     refuse(item, read.error());
     if (read.error().code != Errc::kOutOfRange)
@@ -237,7 +243,7 @@ std::optional<storage::ReadPlan> FetchPart::plan_old_read(Shard& here, const rep
   if (!read->hole) return std::move(read->plan);
   const auto [from, until] = read->hole->offsets;
   answer_now_ = true;
-  if (sees_holes) {
+  if (sees_holes || read->hole->is_gap) {
     item.answer.error_code = ErrorCode::kOffsetOutOfRange;
     item.answer.log_start_offset = until;
     item.has_old_records = false;

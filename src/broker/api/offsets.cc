@@ -108,6 +108,7 @@ struct Question {
   OldRecords::Reach reach;
   bool may_be_outdated;  // another broker may lead the partition by now, and have more records
   ArchiveNoteWriter& notes;
+  OldRecords::Consumer connection;
 };
 
 bool asks_for_start(int64_t timestamp) { return timestamp == kEarliest || timestamp == kEarliestLocal; }
@@ -217,6 +218,14 @@ void look_up_across(Shard& here, replica::Partition& partition, const Question& 
   look_up_here(here, partition, question, answer, [&here, look_further] { here.post(look_further); });
 }
 
+// Returns where a consumer goes on that resets its offset because of a gap in the archive.
+std::optional<Offset> reset_behind_gap(Shard& here, const replica::Partition& partition,
+                                       const Question& question) {
+  if (question.timestamp != kEarliest && question.timestamp != kLatest) return std::nullopt;
+  return here.archive().old_records().gap_notices().take_reset(
+      question.connection, {partition.topic_id(), partition.name().partition}, here.now_ns());
+}
+
 void answer_offset(Shard& here, replica::Partition& partition, const Question& question,
                    ListedPartition& answer, FanOut::Done done) {
   answer.error_code = partition.check_epoch(question.current_leader_epoch);
@@ -230,6 +239,10 @@ void answer_offset(Shard& here, replica::Partition& partition, const Question& q
   const Visible visible = visible_to(question, partition);
   const bool reads_archive =
       !question.from_follower && here.archive().old_records().has_some(partition, question.reach);
+  if (const auto behind = reads_archive ? reset_behind_gap(here, partition, question) : std::nullopt) {
+    answer.offset = *behind;
+    return done();
+  }
   switch (question.timestamp) {
     case kLatest:
       answer.error_code = visible.beyond;
@@ -284,10 +297,11 @@ void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message,
   const int16_t version = request->version();
   const Access access = request->access();
   const TopicPartitionSet repeated = asked_twice(message);
+  const OldRecords::Consumer connection = request->connection().weak_from_this();
   ask_partitions<wire::ListOffsetsResponse>(
       std::move(request), message,
       [committed = message.isolation_level == 1, from_follower = message.replica_id >= 0,
-       reach = reach_in(message.unknown_tags), has_lease,
+       reach = reach_in(message.unknown_tags), has_lease, connection,
        notes = std::make_shared<ArchiveNoteWriter>(message.unknown_tags, message.timeout_ms),
        not_available = version >= kFirstVersionOfNotAvailable ? ErrorCode::kOffsetNotAvailable
                                                               : ErrorCode::kLeaderNotAvailable](
@@ -295,7 +309,7 @@ void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message,
           FanOut::Done done) {
         answer_offset(here, partition,
                       {asked.timestamp, asked.current_leader_epoch, committed, from_follower, not_available,
-                       reach, may_be_outdated(here, partition, has_lease), *notes},
+                       reach, may_be_outdated(here, partition, has_lease), *notes, connection},
                       answer, std::move(done));
       },
       [&](const auto& topic, const auto& asked) {

@@ -238,13 +238,14 @@ Status OldRecords::on_loaded(const Key& key, const archive::SegmentObject& objec
 }
 
 Result<OldRecords::Read> OldRecords::plan_read(const replica::Partition& partition, Reach reach,
-                                               bool sees_holes, storage::ReadRequest request,
+                                               const std::optional<Consumer>& consumer,
+                                               storage::ReadRequest request,
                                                const std::function<void()>& ready) {
   TRIBUTARY_ASSIGN(const OldLogPtr old, old_log_of(partition, ready));
   if (!old) return Read{};
   const Offset asked = request.offset;
   if (asked < first_readable(partition, reach, *old)) {
-    if (doubt_listing(key_of(partition))) return plan_read(partition, reach, sees_holes, request, ready);
+    if (doubt_listing(key_of(partition))) return plan_read(partition, reach, consumer, request, ready);
     return fail(Errc::kOutOfRange, fmt::format("offset {} is no longer kept", asked));
   }
   const auto as_read = [](storage::ReadPlan plan) { return Read{std::move(plan)}; };
@@ -252,8 +253,10 @@ Result<OldRecords::Read> OldRecords::plan_read(const replica::Partition& partiti
     if (const auto hole = old->hole_at(request.offset)) {
       if (hole->is_gap && doubt_listing(key_of(partition)))
         return old_log_of(partition, ready).map([](const OldLogPtr&) { return Read{}; });
-      if (hole->is_gap) report_gap(address_of(partition), hole->offsets, "readers skip them");
-      if (sees_holes) return Read{.hole = hole};
+      if (hole->is_gap) report_gap(address_of(partition), hole->offsets, "so readers do not get them");
+      if (!consumer ||
+          (hole->is_gap && gap_notices_.refuse(*consumer, key_of(partition), *hole, shard_.now_ns())))
+        return Read{.hole = hole};
       request.offset = hole->offsets.until;
       continue;
     }
@@ -262,10 +265,9 @@ Result<OldRecords::Read> OldRecords::plan_read(const replica::Partition& partiti
     if (!segment) return Read{};
     if (request.offset < segment->records_end()) return segment->plan_read(request, old->end()).map(as_read);
     request.offset = std::min(piece.until, old->end());
-    if (sees_holes) break;
+    if (!consumer) break;
   }
-  // An error would send a consumer back to the first offset, and it would read the same records again.
-  if (sees_holes || request.offset >= partition.last_stable_offset())
+  if (!consumer || request.offset >= partition.last_stable_offset())
     return Read{.hole = archive::OldLog::Hole{{asked, request.offset}}};
   return partition.log().plan_read(request, partition.high_watermark()).map(as_read);
 }

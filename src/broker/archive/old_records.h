@@ -10,7 +10,7 @@
 
 #include "archive/read_faults.h"
 #include "shard/shard.h"
-#include "tributary/archive/old_log.h"
+#include "tributary/archive/gap_notices.h"
 #include "tributary/replica/fetch_watch.h"
 #include "tributary/storage/stored_segment.h"
 #include "tributary/wire/archive_notes.h"
@@ -32,11 +32,15 @@ class OldRecords {
     std::optional<storage::ReadPlan> plan = {};
     std::optional<archive::OldLog::Hole> hole = {};  // begins at the requested offset
   };
+  using Consumer = archive::GapNotices::Connection;
   // Returns neither a plan nor a hole while records are being loaded, and calls `ready` when it is worth
-  // asking again. Unless the reader `sees_holes`, it gets the records behind a hole if there are any. Fails
-  // with kOutOfRange if the offset is no longer kept, and with another error if the store fails.
-  Result<Read> plan_read(const replica::Partition& partition, Reach reach, bool sees_holes,
-                         storage::ReadRequest request, const std::function<void()>& ready);
+  // asking again. A `consumer` gets the records behind a hole if there are any, unless it has to be told of a
+  // gap; other readers get each hole. Fails with kOutOfRange if the offset is no longer kept, and with
+  // another error if the store fails.
+  Result<Read> plan_read(const replica::Partition& partition, Reach reach,
+                         const std::optional<Consumer>& consumer, storage::ReadRequest request,
+                         const std::function<void()>& ready);
+  archive::GapNotices& gap_notices() { return gap_notices_; }
   // Calls `done` with the first offset that can be read. A gap may begin there.
   void find_start(const replica::Partition& partition, Reach reach, std::function<void(Result<Offset>)> done);
   // Calls `done` with the first record from `timestamp` on that is below the log start, or with offset -1.
@@ -123,6 +127,7 @@ class OldRecords {
 
   Shard& shard_;
   ReadFaults faults_;
+  archive::GapNotices gap_notices_;
   std::map<Key, Known> partitions_;
   uint64_t uses_ = 0;
 };

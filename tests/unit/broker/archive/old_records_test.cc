@@ -199,7 +199,7 @@ TEST_P(OldRecordsTest, EpochsThatHaveLeftTheDisk_EndWhereTheyDid) {
   store_.set_hanging(false);
 }
 
-TEST_P(OldRecordsTest, LastObjectThatIsMissing_IsSkipped) {
+TEST_P(OldRecordsTest, LastObjectThatIsMissing_IsOutOfRange_AndAResetEndsBehindIt) {
   RunningBroker broker(settings_, archive());
   Client client = broker.client();
   const Topic topic = fill(client);
@@ -207,7 +207,15 @@ TEST_P(OldRecordsTest, LastObjectThatIsMissing_IsSkipped) {
   set_configs(client, kTopicConfigs, "t", {{"local.retention.ms", "-2"}});
   lose_object(8);
   ASSERT_EQ(produce(client, topic).base_offset, 10);
-  EXPECT_EQ(fetch_offsets(client, topic, {.offset = 8, .max_wait_ms = 20'000}), std::vector<int64_t>{10});
+  const auto gone =
+      client.call<wire::FetchResponse>(fetch_request(topic, {.offset = 8, .max_wait_ms = 20'000}), 17);
+  ASSERT_NE(only_partition(gone), nullptr);
+  EXPECT_EQ(only_partition(gone)->error_code, ErrorCode::kOffsetOutOfRange);
+  Client other = broker.client();
+  EXPECT_EQ(list(other, kEarliest).offset, 0);
+  EXPECT_EQ(list(client, kEarliest).offset, 10);
+  EXPECT_EQ(fetch_offsets(client, topic, {.offset = 10, .max_wait_ms = 20'000}), std::vector<int64_t>{10});
+  EXPECT_EQ(list(client, kEarliest).offset, 0);
 }
 
 TEST_P(OldRecordsTest, Replay_ReadsATopicThatIsOnlyBackedUp) {
