@@ -27,19 +27,19 @@ class AbortedBatches {
   bool contain(const wire::BatchView& batch) {
     for (; next_ < transactions_.size() && transactions_[next_].first_offset <= batch.last_offset();
          ++next_) {
-      // A transaction that has ended before the batch says nothing of the producer's next one.
-      if (transactions_[next_].last_offset >= batch.base_offset())
-        open_.insert(transactions_[next_].producer_id);
+      Offset& marker = markers_[transactions_[next_].producer_id];
+      marker = std::max(marker, transactions_[next_].last_offset);
     }
-    // The marker ends the transaction; the producer's next one may have been committed.
-    if (batch.is_control()) open_.erase(batch.producer_id());
-    return batch.is_transactional() && open_.contains(batch.producer_id());
+    // The producer's next transaction may have been committed, and compaction may have removed the marker.
+    if (batch.is_control()) markers_.erase(batch.producer_id());
+    const auto marker = markers_.find(batch.producer_id());
+    return batch.is_transactional() && marker != markers_.end() && batch.base_offset() <= marker->second;
   }
 
  private:
   std::vector<storage::AbortedTransaction> transactions_;  // by first offset
   size_t next_ = 0;
-  std::set<ProducerId> open_;
+  std::map<ProducerId, Offset> markers_;  // where the last aborted transaction of each producer ends
 };
 
 // All files of a piece while they are written.

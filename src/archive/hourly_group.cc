@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "tributary/archive/object_checks.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/wire/record_batch.h"
 
@@ -146,6 +147,9 @@ Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& ad
     TRIBUTARY_ASSIGN(const auto part,
                      read_segment(store, address, piece->object, std::max(piece->from, decision.from),
                                   std::min(piece->until, decision.until)));
+    if (!piece->object.has_txn_index && piece->until <= decision.until)  // it may be lost
+      TRIBUTARY_TRY(check_txn_index(store, address.prefix(), piece->object, part.batches, {},
+                                    successor_of(timeline, *piece)));
     all.batches.insert(all.batches.end(), part.batches.begin(), part.batches.end());
     all.aborted.insert(all.aborted.end(), part.aborted.begin(), part.aborted.end());
   }

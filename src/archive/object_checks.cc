@@ -2,20 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "tributary/wire/control_record.h"
+#include "tributary/storage/stored_segment.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::archive {
 namespace {
-
-std::optional<wire::ControlType> control_type_of(const wire::BatchView& batch) {
-  constexpr size_t kLargestMarker = 1 << 20;
-  std::vector<uint8_t> scratch;
-  const auto plain = wire::plain_records(batch, scratch, kLargestMarker);
-  if (!plain) return std::nullopt;
-  const auto record = wire::RecordIterator(*plain, batch.record_count()).next();
-  return record && record->key ? wire::parse_control_key(*record->key) : std::nullopt;
-}
 
 std::set<Offset> abort_markers_in(std::span<const storage::AbortedTransaction> aborted) {
   std::set<Offset> markers;
@@ -41,6 +32,15 @@ Status check_marker(std::string_view key, const wire::BatchView& marker, const s
 }
 
 }  // namespace
+
+std::optional<wire::ControlType> control_type_of(const wire::BatchView& batch) {
+  constexpr size_t kLargestMarker = 1 << 20;
+  std::vector<uint8_t> scratch;
+  const auto plain = wire::plain_records(batch, scratch, kLargestMarker);
+  if (!plain) return std::nullopt;
+  const auto record = wire::RecordIterator(*plain, batch.record_count()).next();
+  return record && record->key ? wire::parse_control_key(*record->key) : std::nullopt;
+}
 
 Status check_length(std::string_view key, const SegmentObject& object, ByteView content) {
   Offset next = object.first;
@@ -92,6 +92,29 @@ Status check_markers_later(std::string_view key, std::set<ProducerId> open,
       TRIBUTARY_TRY(check_marker(key, *batch, markers, open));
   }
   return {};
+}
+
+std::optional<SegmentObject> successor_of(const Timeline& timeline, const Piece& piece) {
+  const Piece* next = timeline.find(piece.until);
+  const bool follows =
+      next != nullptr && next->object.first == piece.object.next && next->from == piece.object.next;
+  return follows ? std::optional(next->object) : std::nullopt;
+}
+
+Status check_txn_index(ObjectStore& store, const std::string& prefix, const SegmentObject& object,
+                       ByteView batches, std::span<const storage::AbortedTransaction> aborted,
+                       const std::optional<SegmentObject>& successor) {
+  // Transactions are short, and all of them are usually committed.
+  constexpr uint64_t kLookAhead = 256 << 10;
+  const std::string key = prefix + object.name();
+  TRIBUTARY_ASSIGN(const auto open, check_aborted(key, batches, aborted));
+  if (open.empty() || !successor) return {};
+  if (!successor->has_txn_index) {
+    TRIBUTARY_ASSIGN(const auto next, store.get(prefix + successor->name(), 0, kLookAhead));
+    return check_markers_later(key, open, aborted, next);
+  }
+  TRIBUTARY_ASSIGN(const auto later, store.get(prefix + successor->txn_index_name(), 0, UINT64_MAX));
+  return check_aborted_later(key, object.next, aborted, storage::decode_txn_index(later));
 }
 
 }  // namespace tributary::archive

@@ -5,6 +5,7 @@
 #include "tributary/archive/gaps.h"
 #include "tributary/archive/succession.h"
 #include "tributary/base/assert.h"
+#include "tributary/storage/last_reads.h"
 
 namespace tributary::archive {
 
@@ -109,22 +110,38 @@ void PartitionUpload::submit_if_due() {
 
 Result<PartitionUpload::Task> PartitionUpload::next_task() {
   TRIBUTARY_ASSERT(is_submitted_, "a task is taken from a partition that was not submitted");
-  const storage::Log& log = host_.log();
-  if (!next_)
-    return TakeOverTask{
-        term_marks(), {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)}, first_log_end_};
+  if (!next_) return take_over_task();
   note_deleted_by_retention();
   if (has_stable_records() || has_work_below_next()) return plan_upload();
   is_submitted_ = false;
   return Task{};
 }
 
-std::optional<UploadTask> PartitionUpload::last_task() {
-  if (!next_) return std::nullopt;
-  note_deleted_by_retention();
-  repairs_.clear();
-  auto task = plan_upload();
-  return task ? std::optional(std::move(*task)) : std::nullopt;
+// No leader follows this one, so the log will not be truncated, and its open transactions will never end. The
+// high watermark does not count: that of a new leader can be below acknowledged records.
+LastTask PartitionUpload::last_task() {
+  const storage::Log& log = host_.log();
+  if (next_) note_deleted_by_retention();
+  const Offset archived = std::min(next_.value_or(first_expected_), log.end_offset());
+  LastTask last{archived, std::nullopt, task_for({std::max(archived, log.start_offset()), log.end_offset()})};
+  if (!next_) last.take_over = take_over_task();
+  UploadTask& task = last.upload;
+  if (task.offsets.from == task.offsets.until) return last;
+  task.joins_segments = true;
+  if (auto read = storage::plan_last_read(log, task.offsets.from, task.most_bytes)) {
+    task.offsets.from = read->from;
+    task.first_read = std::move(read->plan);
+  }
+  for (const storage::ActiveProducer& producer : open_transactions_of(log)) {
+    const Offset first = producer.current_transaction_start;
+    task.never_ended.push_back({producer.producer_id, first, kNeverEnded, first});
+  }
+  return last;
+}
+
+TakeOverTask PartitionUpload::take_over_task() const {
+  const storage::Log& log = host_.log();
+  return {term_marks(), {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)}, first_log_end_};
 }
 
 TermMarks PartitionUpload::term_marks() const {
@@ -143,17 +160,25 @@ void PartitionUpload::note_deleted_by_retention() {
   set_next(start);
 }
 
-Result<UploadTask> PartitionUpload::plan_upload() {
-  const storage::Log& log = host_.log();
-  const Offset stable_end = last_stable_offset();
+UploadTask PartitionUpload::task_for(const OffsetRange& offsets) const {
   UploadTask task;
-  task.offsets = repairs_.empty() ? OffsetRange{*next_, std::max(*next_, stable_end)} : repairs_.front();
+  task.offsets = offsets;
+  task.leader_epoch = host_.leader_epoch();
   task.most_bytes = options_.object_bytes;
   task.joins_segments = uploads_in_a_row_ == options_.uploads_before_joining;
+  if (marked_epoch_ != task.leader_epoch) task.marks = term_marks();
   task.absent = absent_;
   task.complete = complete_;
   task.checkpoint = log_end_.offset;
   task.checkpoint_time = log_end_.at.wall_ms;
+  return task;
+}
+
+Result<UploadTask> PartitionUpload::plan_upload() {
+  const storage::Log& log = host_.log();
+  const Offset stable_end = last_stable_offset();
+  UploadTask task =
+      task_for(repairs_.empty() ? OffsetRange{*next_, std::max(*next_, stable_end)} : repairs_.front());
   if (task.offsets.from < task.offsets.until) {
     // A new leader may not know yet that the records of a repair are committed.
     const Offset committed = std::max(host_.high_watermark(), task.offsets.until);
@@ -162,8 +187,6 @@ Result<UploadTask> PartitionUpload::plan_upload() {
         log.plan_read({task.offsets.from, task.most_bytes, storage::Isolation::kCommitted, true}, committed));
     if (options_.is_tiered) task.producers = log.producer_snapshot();
   }
-  task.leader_epoch = host_.leader_epoch();
-  if (marked_epoch_ != task.leader_epoch) task.marks = term_marks();
   running_ = {{host_.high_watermark(), host_.now()},
               stable_end,
               committed_bytes_,
@@ -223,14 +246,26 @@ void PartitionUpload::on_uploaded(Offset next, uint64_t bytes) {
   if (running_.is_repair) {
     repairs_ = without(repairs_, {{running_.offsets.from, next}});
   } else {
-    waiting_bytes_ = next >= running_.stable_end ? committed_bytes_ - running_.committed_bytes
-                                                 : waiting_bytes_ - std::min(waiting_bytes_, bytes);
+    count_uploaded(next, bytes);
   }
   has_progressed_ = true;
   is_stalled_ = false;
   set_next(running_.is_repair ? *next_ : std::max(next, *next_));
   submit_if_due();
   uploads_in_a_row_ = is_submitted_ ? std::min(uploads_in_a_row_ + 1, options_.uploads_before_joining) : 0;
+}
+
+// The bytes behind an open transaction are estimated by their share of the offsets. They do not make the next
+// upload due, because they would do so whenever a transaction ends.
+void PartitionUpload::count_uploaded(Offset next, uint64_t bytes) {
+  const uint64_t all = waiting_bytes(), later = committed_bytes_ - running_.committed_bytes;
+  const bool is_at_stable_end = next >= running_.stable_end;
+  waiting_bytes_ = is_at_stable_end ? later : all - std::min(all, bytes);
+  held_bytes_ = 0;
+  const Offset held = running_.committed.offset - next;
+  if (!is_at_stable_end || held <= 0) return;
+  const auto offsets = static_cast<uint64_t>(running_.committed.offset - running_.offsets.from);
+  held_bytes_ = ((all - std::min(all, later)) / offsets + 1) * static_cast<uint64_t>(held);
 }
 
 // ---- the state
@@ -245,7 +280,7 @@ void PartitionUpload::set_next(Offset next) {
     complete_ = log_end_.at.wall_ms;
     record_log_end();
   }
-  if (next >= host_.log().end_offset()) waiting_bytes_ = 0;
+  if (next >= host_.log().end_offset()) waiting_bytes_ = held_bytes_ = 0;
   host_.on_archived();
 }
 
@@ -258,7 +293,7 @@ Offset PartitionUpload::deletable_end(bool is_trusted) const {
 
 Offset PartitionUpload::retention_hold() const {
   constexpr uint64_t kMostHeldBytes = uint64_t{1} << 30;
-  const bool holds = !options_.is_tiered && !is_stalled_ && waiting_bytes_ <= kMostHeldBytes;
+  const bool holds = !options_.is_tiered && !is_stalled_ && waiting_bytes() <= kMostHeldBytes;
   return holds ? deletable_end(true) : INT64_MAX;
 }
 

@@ -68,10 +68,13 @@ Result<size_t> size_of_same_records(ByteView batches, ObjectStore& store, const 
   size_t size = 0;
   while (size < batches.size()) {
     TRIBUTARY_ASSIGN(const wire::BatchView batch, wire::BatchView::parse(batches.subspan(size)));
-    TRIBUTARY_ASSIGN(const auto other, others.find(batch.last_offset()));
-    if (!other) break;
-    TRIBUTARY_ASSIGN(const bool is_same, has_records_of(*other, batch, batch_limit));
-    if (!is_same) break;
+    // Markers make no rows, and a restore adds those that the archive lacks.
+    if (!batch.is_control()) {
+      TRIBUTARY_ASSIGN(const auto other, others.find(batch.last_offset()));
+      if (!other) break;
+      TRIBUTARY_ASSIGN(const bool is_same, has_records_of(*other, batch, batch_limit));
+      if (!is_same) break;
+    }
     size += batch.size();
   }
   return size;

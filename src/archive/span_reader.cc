@@ -39,6 +39,7 @@ Status SpanReader::locate(const RecordedEnds& recorded) {
   gaps_ = find_gaps(stored, whole,
                     expected_by(stored, known == recorded.end() ? Progress::Partition{} : known->second));
   std::erase_if(gaps_, [this](const OffsetRange& gap) { return !may_be_in_span(gap); });
+  has_open_end_ = lacks_end_mark(stored) && may_be_in_span({whole.end(), INT64_MAX});
   is_located_ = true;
   return {};
 }
@@ -92,7 +93,6 @@ Status SpanReader::find_end() {
   return {};
 }
 
-// A log that gets these batches builds its own index of aborted transactions.
 Result<std::vector<uint8_t>> SpanReader::get(const Piece& piece, Offset from, Offset until) {
   return read_batches(store_, address_, piece.object, from, until);
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "tributary/archive/succession.h"
 #include "tributary/archive/timeline.h"
@@ -119,11 +120,14 @@ class RecordCollector {
     return {records_.next, capacity_ - records_.batches.size(), storage::Isolation::kCommitted, false};
   }
 
-  UploadRecords finish() && {
+  UploadRecords finish(std::span<const storage::AbortedTransaction> never_ended) && {
     std::vector<storage::AbortedTransaction> aborted;
     aborted.reserve(aborted_.size());
     for (const auto& [marker, transaction] : aborted_) aborted.push_back(transaction);
+    for (const storage::AbortedTransaction& transaction : never_ended)
+      if (transaction.first_offset < records_.next) aborted.push_back(transaction);
     records_.txn_index = storage::encode_txn_index(aborted);
+    records_.ends_in_transaction = !open_.empty();
     if (records_.batches.empty()) records_.next = offsets_.until;
     return std::move(records_);
   }
@@ -137,6 +141,9 @@ class RecordCollector {
       if (batch->base_offset() >= offsets_.until) break;
       size += batch->size();
       records_.next = batch->next_offset();
+      if (!batch->is_transactional()) continue;
+      batch->is_control() ? void(open_.erase(batch->producer_id()))
+                          : void(open_.insert(batch->producer_id()));
     }
     return size;
   }
@@ -145,6 +152,7 @@ class RecordCollector {
   const size_t capacity_;
   UploadRecords records_;
   std::map<Offset, storage::AbortedTransaction> aborted_;  // by the offset of the marker
+  std::set<ProducerId> open_;  // these have records in the object, and no marker behind them
 };
 
 }  // namespace
@@ -167,8 +175,15 @@ LogEnd end_of(const SegmentListing& stored, const TakeOverTask& task) {
   return {std::min(timeline.end(), task.log_end.offset), timeline.pieces().back().object.epoch};
 }
 
+std::vector<storage::ActiveProducer> open_transactions_of(const storage::Log& log) {
+  if (!log.oldest_open_transaction()) return {};
+  std::vector<storage::ActiveProducer> producers = log.active_producers();
+  std::erase_if(producers, [](const auto& producer) { return producer.current_transaction_start < 0; });
+  return producers;
+}
+
 Result<UploadRecords> read_records(UploadTask& task, const PlanMore& plan_more) {
-  if (!task.first_read) return UploadRecords{nullptr, {}, task.offsets.from, {}, {}};
+  if (!task.first_read) return UploadRecords{nullptr, {}, task.offsets.from, {}, false, {}};
   TRIBUTARY_ASSIGN(const size_t first_size, task.first_read->size(storage::ReadMode::kBlocking));
   RecordCollector collector(task.offsets, std::max(first_size, task.joins_segments ? task.most_bytes : 0));
   TRIBUTARY_ASSIGN(bool wants_more, collector.add(*task.first_read));
@@ -177,7 +192,7 @@ Result<UploadRecords> read_records(UploadTask& task, const PlanMore& plan_more) 
     // If this read fails, the next task begins with it and reports the error.
     wants_more = plan && collector.add(*plan).value_or(false);
   }
-  UploadRecords records = std::move(collector).finish();
+  UploadRecords records = std::move(collector).finish(task.never_ended);
   if (task.producers.empty() || records.batches.empty()) return records;
   TRIBUTARY_ASSIGN(records.producers, storage::producers_before(task.producers, records.next));
   return records;
@@ -196,7 +211,7 @@ Result<std::optional<SegmentObject>> upload(ObjectStore& store, const PartitionA
   object.size = records.batches.size();
   // Readers find the other two by the records' object, so that one comes last.
   const std::string prefix = address.prefix();
-  if (!records.txn_index.empty())
+  if (!records.txn_index.empty() || records.ends_in_transaction)
     TRIBUTARY_TRY(store.put(prefix + object.txn_index_name(), records.txn_index));
   if (!records.producers.empty())
     TRIBUTARY_TRY(store.put(prefix + object.snapshot_name(), records.producers));

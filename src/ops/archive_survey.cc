@@ -141,6 +141,7 @@ class ArchiveSurveyor {
         expected = archive::expected_by(stored, end->second);
     }
     partition.found = archive::examine(stored, expected);
+    partition.lacks_end_mark = archive::lacks_end_mark(stored);
     for (const archive::SegmentObject& object : options_.deep ? stored.objects : partition.found.too_small) {
       read_bytes_ += object.size;
       TRIBUTARY_TRY(read_later({{"key", address.prefix() + object.name()},

@@ -21,6 +21,7 @@ struct LeaderLog {
 
 struct SurveyedPartition {
   archive::PartitionFindings found;
+  bool lacks_end_mark = false;
   std::optional<LeaderLog> log;  // null: no leader archives the partition
 };
 

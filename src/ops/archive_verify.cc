@@ -31,6 +31,11 @@ class TopicVerdict {
     for (const auto& [index, partition] : topic_.partitions) {
       TRIBUTARY_TRY(judge_gaps(index, partition, options.accept_gaps));
       judge_log(index, partition);
+      if (survey_.is_own && !topic_.exists && partition.lacks_end_mark)
+        add_note(
+            index, "unknown_end",
+            "the topic is deleted, and no leader has marked where its log ended, so its last records may "
+            "be missing");
       for (const archive::OffsetRange& overlap : partition.found.overlaps)
         add_note(index, "overlap",
                  fmt::format("objects overlap in {}, as after a change of leader; readers use one of them",

@@ -73,6 +73,7 @@ Json::const_reverse_iterator choose(const Json& found, const std::string& topic_
 void add_finding(const Json& item, ArchivedTopic& topic) {
   if (const auto gap = item.find("gap"); gap != item.end())
     topic.gaps[item.value("partition", 0)].insert({gap->at(0).get<Offset>(), gap->at(1).get<Offset>()});
+  if (item.contains("open_end")) topic.open_ends.push_back(item.value("partition", 0));
   if (item.contains("damage")) topic.damage.emplace_back(text_in(item, "damage"));
   if (const auto offsets = item.find("offsets"); offsets != item.end()) {
     topic.ends.push_back(offsets->at(1).get<Offset>());

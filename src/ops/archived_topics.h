@@ -30,6 +30,7 @@ struct ArchivedTopic {
   int64_t offsets = 0;            // with those of the gaps
   PartitionGaps gaps = {};
   std::vector<std::string> damage = {};  // of objects
+  std::vector<int32_t> open_ends = {};   // partitions that have no mark where their logs ended
 
   bool is_known_to_be_empty() const { return !ends.empty() && offsets == 0 && damage.empty(); }
 };

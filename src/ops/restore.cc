@@ -175,13 +175,16 @@ Result<std::vector<RestoredRecords>> await_restores(Session& session, RestoreOrd
   RestoredRecords all;
   for (RestoreOrder& order : orders) {
     TRIBUTARY_ASSIGN(counts.emplace_back(), count_restored(session, order));
-    all = {all.count + counts.back().count, all.is_exact && counts.back().is_exact};
+    all = {all.count + counts.back().count, all.is_exact && counts.back().is_exact,
+           all.transactions_in_doubt + counts.back().transactions_in_doubt};
     for (const auto& [partition, gaps] : order.archived.gaps)
       for (const auto& gap : gaps) missing += gap.until - gap.from;
   }
-  session.report.close_with(
-      fmt::format("restored {}{} records{}", all.is_exact ? "" : "up to ", all.count,
-                  missing > 0 ? fmt::format("; {} offsets are missing in the archive", missing) : ""));
+  std::string summary = fmt::format("restored {}{} records", all.is_exact ? "" : "up to ", all.count);
+  if (missing > 0) summary += fmt::format("; {} offsets are missing in the archive", missing);
+  if (all.transactions_in_doubt > 0)
+    summary += fmt::format("; transactions in doubt: {}", all.transactions_in_doubt);
+  session.report.close_with(summary);
   return counts;
 }
 
@@ -247,6 +250,7 @@ Json to_json(const RestoredTopic& topic) {
   if (!topic.records) return json;
   json["records"] = topic.records->count;
   json["records_exact"] = topic.records->is_exact;
+  json["transactions_in_doubt"] = topic.records->transactions_in_doubt;
   return json;
 }
 

@@ -1,6 +1,7 @@
 #include "restore_wait.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -56,6 +57,23 @@ RestoreProgress sum_up(const std::vector<LinkStatus>& links, std::span<const Res
                                        reason.empty() ? "" : "; " + reason);
   const bool is_stuck = damaged > 0 && damaged == copying;
   return {is_stuck ? reason : text, is_stuck};
+}
+
+void report_aborted(Report& report, const PartitionId& id, const wire::ArchiveNotes& notes) {
+  constexpr size_t kShown = 10;
+  const std::string partition = fmt::format("{} partition {}", id.first, id.second);
+  if (notes.unended > 0)
+    report.note(
+        fmt::format("{}: transactions that were still open where the restored records end are aborted: {}",
+                    partition, notes.unended));
+  if (notes.in_doubt.empty()) return;
+  const auto shown = std::span(notes.in_doubt).first(std::min(notes.in_doubt.size(), kShown));
+  report.failure(
+      partition,
+      fmt::format("the archive lacks the end of the transactions that begin at these offsets: {}{}. "
+                  "They may have been committed, but are restored as aborted; 'tributary consume' "
+                  "without --read-committed shows their records",
+                  fmt::join(shown, ", "), shown.size() < notes.in_doubt.size() ? " and more" : ""));
 }
 
 }  // namespace
@@ -116,6 +134,8 @@ Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order) {
           fmt::format("{}-{}", id.first, id.second),
           fmt::format("the restore has ended at offset {} instead of {}; see 'archive status'", end.offset,
                       planned));
+    report_aborted(session.report, id, end.notes);
+    records.transactions_in_doubt += std::ssize(end.notes.in_doubt);
     const bool is_counted = end.notes.restored_records >= 0;
     records.count += is_counted ? end.notes.restored_records : end.offset - start.offset;
     records.is_exact &= is_counted || end.offset == start.offset;

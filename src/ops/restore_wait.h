@@ -10,7 +10,8 @@ namespace tributary::ops {
 // `end`, and if only damaged objects are left.
 Status wait_until_restored(Session& session, std::span<const RestoreOrder> orders, Deadline end);
 
-// Also reports the gaps that the brokers have found only while they copied, and adds them to the order.
+// Also reports the transactions that the brokers had to abort, and the gaps that they have found only while
+// they copied. It adds those gaps to the order.
 Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order);
 
 }  // namespace tributary::ops

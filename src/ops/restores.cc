@@ -273,6 +273,13 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
 void report_findings(Report& report, const ArchivedTopic& topic) {
   for (const auto& [partition, gaps] : topic.gaps)
     for (const auto& gap : gaps) report_gap(report, {topic.name, partition}, gap);
+  if (topic.deleted > 0 || topic.is_replaced) {
+    for (const int32_t partition : topic.open_ends)
+      report.failure(
+          fmt::format("{} partition {}", topic.name, partition),
+          "the archive may have a gap at its end: no leader has uploaded the last records when the "
+          "topic was deleted. A restore gets all that the archive has");
+  }
   for (const std::string& damage : topic.damage)
     report.failure(topic.name, damage + ". A restore waits there until you put the object back or delete it");
 }

@@ -19,6 +19,8 @@ struct ReadPlan::State {
   std::optional<BatchPlace> place;  // of the first batch, once found
   LogProbe* probe = nullptr;
 
+  static const State& of(const ReadPlan& plan) { return *plan.state_; }
+
   Status locate(ReadMode mode);
   size_t wanted() const;
   // The leading bytes that are valid batches of this range, and the offset after them.

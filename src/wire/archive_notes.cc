@@ -27,6 +27,9 @@ std::vector<uint8_t> encode_archive_notes(const ArchiveNotes& notes) {
   add(static_cast<int32_t>(notes.fault.size()));
   bytes.insert(bytes.end(), notes.fault.begin(), notes.fault.end());
   bytes.push_back(notes.is_damaged ? 1 : 0);
+  add(static_cast<int32_t>(notes.in_doubt.size()));
+  for (const Offset first : notes.in_doubt) add(first);
+  add(notes.unended);
   return bytes;
 }
 
@@ -42,6 +45,11 @@ std::optional<ArchiveNotes> decode_archive_notes(ByteView bytes) {
   notes.restored_records = in.read_int64();
   notes.fault = as_text(in.read_bytes(false));
   notes.is_damaged = in.read_bool();
+  if (in.ok() && in.remaining() > 0) {
+    notes.in_doubt.resize(in.read_array_size(false, sizeof(Offset)));
+    for (Offset& first : notes.in_doubt) first = in.read_int64();
+    notes.unended = in.read_int64();
+  }
   return in.ok() ? std::optional(std::move(notes)) : std::nullopt;
 }
 

@@ -8,6 +8,8 @@
 // Consumers, restores and hourly files always get the last leader's records. When an interval ends, all
 // records are uploaded. A comparison with the log finds each deleted object, and no other gap. Hourly
 // files wait at a gap, and neither their progress nor _SUCCESS promises a record that is in no file.
+//
+// Each seed also runs the transactions of archive_transactions.h.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -18,6 +20,7 @@
 #include "archive_hourly.h"
 #include "archive_leader.h"
 #include "archive_store.h"
+#include "archive_transactions.h"
 #include "seeds.h"
 #include "tributary/archive/expiry.h"
 #include "tributary/archive/span_reader.h"
@@ -29,6 +32,7 @@ namespace {
 
 using test::Numbers;
 using test::numbers_in;
+using Transactions = test::SimulatedTransactions;
 
 const PartitionAddress kPlace{"cluster", "t", *Uuid::parse("AAAAAAAAAAAAAAAAAAAAAQ"), 0};
 constexpr uint64_t kUsualSeeds = 150;
@@ -417,7 +421,8 @@ int simulate(const sim::Arguments& arguments) {
   uint64_t finished = 0;
   const uint64_t seeds = sim::run_seeds(arguments, kUsualSeeds, [&](uint64_t seed) {
     Leaders leaders(seed, Planted::kNothing, arguments.number("--trace", 0) > 0);
-    const Status outcome = leaders.run();
+    const Status outcome =
+        leaders.run().and_then([&] { return Transactions(seed, Transactions::Planted::kNothing).run(); });
     if (!outcome) fmt::print(stderr, "seed {}: {}\n", seed, outcome.error().message);
     finished += leaders.is_finished() ? 1 : 0;
     return outcome.has_value();
@@ -429,9 +434,10 @@ int simulate(const sim::Arguments& arguments) {
   return 1;
 }
 
-bool is_found(Planted planted, std::string_view as) {
+template <typename Simulation = Leaders, typename Fault>
+bool is_found(Fault planted, std::string_view as) {
   for (uint64_t seed = 1; seed <= kUsualSeeds; ++seed) {
-    const Status outcome = Leaders(seed, planted).run();
+    const Status outcome = Simulation(seed, planted).run();
     if (!outcome && outcome.error().message.find(as) != std::string::npos) return true;
   }
   fmt::print(stderr, "planted fault {} is not found: no seed says '{}'\n", static_cast<int>(planted), as);
@@ -439,14 +445,17 @@ bool is_found(Planted planted, std::string_view as) {
 }
 
 int find_planted() {
-  const bool all = is_found(Planted::kNameUsedTwice, "the name was used before") &&
-                   is_found(Planted::kDeletionBeforeCommit, "is nowhere") &&
-                   is_found(Planted::kOffsetFromMemory, "is nowhere") &&
-                   is_found(Planted::kEpochsNotMarked, "has another leader's record") &&
-                   is_found(Planted::kDeletionInEveryLog, "is nowhere") &&
-                   is_found(Planted::kExpiryBeforeFiles, "is in no file") &&
-                   is_found(Planted::kRepairLeftOut, "is nowhere") &&
-                   is_found(Planted::kBacklogIgnored, "is missing under _SUCCESS");
+  const bool all =
+      is_found(Planted::kNameUsedTwice, "the name was used before") &&
+      is_found(Planted::kDeletionBeforeCommit, "is nowhere") &&
+      is_found(Planted::kOffsetFromMemory, "is nowhere") &&
+      is_found(Planted::kEpochsNotMarked, "has another leader's record") &&
+      is_found(Planted::kDeletionInEveryLog, "is nowhere") &&
+      is_found(Planted::kExpiryBeforeFiles, "is in no file") &&
+      is_found(Planted::kRepairLeftOut, "is nowhere") &&
+      is_found(Planted::kBacklogIgnored, "is missing under _SUCCESS") &&
+      is_found<Transactions>(Transactions::Planted::kOpenTransactionsIgnored, "was not committed") &&
+      is_found<Transactions>(Transactions::Planted::kLastUploadLeftOut, "is lost with its topic");
   return all ? 0 : 1;
 }
 

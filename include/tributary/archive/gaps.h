@@ -19,6 +19,12 @@ namespace tributary::archive {
 std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline& timeline,
                                    OffsetRange expected = {INT64_MAX, 0});
 
+// Returns whether the archive lacks the mark that a leader stores when the topic is deleted. Versions that
+// stored no start marks stored no such mark either.
+inline bool lacks_end_mark(const SegmentListing& stored) {
+  return stored.has_marked_start() && !stored.last_end;
+}
+
 // Returns the parts of `ranges` that are in none of `others`.
 std::vector<OffsetRange> without(const std::vector<OffsetRange>& ranges, const std::set<OffsetRange>& others);
 

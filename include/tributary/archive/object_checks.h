@@ -5,9 +5,13 @@
 #include <span>
 #include <string_view>
 
-#include "tributary/archive/segment_object.h"
+#include "tributary/archive/timeline.h"
+#include "tributary/wire/control_record.h"
 
 namespace tributary::archive {
+
+// Returns null if the control batch has no record that this version knows.
+std::optional<wire::ControlType> control_type_of(const wire::BatchView& batch);
 
 // Checks that `content` consists of whole batches, and ends with the last offset in the object's name.
 Status check_length(std::string_view key, const SegmentObject& object, ByteView content);
@@ -26,5 +30,13 @@ Status check_aborted_later(std::string_view key, Offset end,
 // `open` is the result of check_aborted().
 Status check_markers_later(std::string_view key, std::set<ProducerId> open,
                            std::span<const storage::AbortedTransaction> aborted, ByteView next_batches);
+
+// Returns the object that continues the log right behind this one.
+std::optional<SegmentObject> successor_of(const Timeline& timeline, const Piece& piece);
+// Makes the three checks above for `batches`, with which the object ends. Without a complete index, readers
+// would take aborted records for committed ones. `prefix` is that of the partition.
+Status check_txn_index(ObjectStore& store, const std::string& prefix, const SegmentObject& object,
+                       ByteView batches, std::span<const storage::AbortedTransaction> aborted,
+                       const std::optional<SegmentObject>& successor);
 
 }  // namespace tributary::archive

@@ -7,7 +7,7 @@
 #pragma once
 #include <variant>
 
-#include "tributary/archive/upload.h"
+#include "tributary/archive/last_upload.h"
 
 namespace tributary::archive {
 
@@ -76,9 +76,9 @@ class PartitionUpload {
   // Ends an UploadTask, whose object had `bytes` and the offsets below `next`.
   void on_uploaded(Offset next, uint64_t bytes);
 
-  // The topic is being deleted. Returns the upload of what waits, or null if the store has not told yet what
-  // that is. Nothing else may be called afterwards.
-  std::optional<UploadTask> last_task();
+  // The topic is being deleted. Returns the upload of the rest of the log. Nothing else may be called
+  // afterwards.
+  LastTask last_task();
 
   // ---- the state
 
@@ -99,8 +99,9 @@ class PartitionUpload {
   bool has_tiering_mark() const { return has_tiering_mark_; }
   // Records of an open transaction, and those behind it, wait until the transaction has ended.
   bool has_stable_records() const { return next_ < last_stable_offset(); }
-  uint64_t waiting_bytes() const { return waiting_bytes_; }  // at first too many: whole segments count
-  int64_t waiting_ns() const;                                // of the oldest record that is not archived
+  // An estimate. At first it is too high, because whole segments count.
+  uint64_t waiting_bytes() const { return waiting_bytes_ + held_bytes_; }
+  int64_t waiting_ns() const;  // of the oldest record that is not archived
   // The archive has all records that were appended before this time.
   TimestampMs complete() const { return complete_; }
 
@@ -130,7 +131,10 @@ class PartitionUpload {
   void note_deleted_by_retention();
   void start_interval();
   void submit_if_due();
+  TakeOverTask take_over_task() const;
+  UploadTask task_for(const OffsetRange& offsets) const;
   Result<UploadTask> plan_upload();
+  void count_uploaded(Offset next, uint64_t bytes);
   void check_invariants() const;
 
   UploadHost& host_;
@@ -145,6 +149,7 @@ class PartitionUpload {
   Offset committed_ = 0;          // the high watermark at the last on_committed()
   uint64_t committed_bytes_ = 0;  // the sum of all its `new_bytes`
   uint64_t waiting_bytes_ = 0;
+  uint64_t held_bytes_ = 0;  // these wait too: an open transaction has kept them out of the last upload
   int64_t began_ns_ = 0;
   int64_t waiting_since_ns_ = 0;
   TimestampMs complete_ = 0;

@@ -34,6 +34,10 @@ class SpanReader {
   // The following are known after locate(). The first batch can have deleted records before begin().
   Offset begin() const { return begin_; }
   Offset end() const { return end_; }
+  const Timeline& timeline() const { return timeline_; }  // also outside of the span
+  // The span reaches the end of the archive, and no leader has marked where the log ended. If the topic is
+  // deleted, its last records may be missing.
+  bool has_open_end() const { return has_open_end_; }
   // The timestamps of missing records are unknown. So this has each gap that may have had records of the
   // span.
   const std::vector<OffsetRange>& gaps() const { return gaps_; }
@@ -49,7 +53,7 @@ class SpanReader {
   ObjectStore& store_;
   const PartitionAddress address_;
   const TimeSpan span_;
-  bool is_located_ = false;
+  bool is_located_ = false, has_open_end_ = false;
   Timeline timeline_;
   Offset begin_ = 0, end_ = 0;
   std::vector<OffsetRange> gaps_;

@@ -39,16 +39,23 @@ Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& add
 // Returns where the objects of the leader's log end in what take_over() has returned.
 LogEnd end_of(const SegmentListing& stored, const TakeOverTask& task);
 
+// In a .txnindex, the offset of the marker of a transaction that was open when its topic was deleted.
+inline constexpr Offset kNeverEnded = INT64_MAX;
+
+// Returns the producers of the log that have an open transaction.
+std::vector<storage::ActiveProducer> open_transactions_of(const storage::Log& log);
+
 // Uploads one object with the first records of `offsets`, and marks.
 struct UploadTask {
   OffsetRange offsets;
   LeaderEpoch leader_epoch{};
   size_t most_bytes = kObjectBytes;
-  bool joins_segments = false;                  // otherwise the object ends with the first segment
-  std::optional<storage::ReadPlan> first_read;  // null: `offsets` is empty, and there are only marks
-  std::vector<uint8_t> producers;               // their snapshot; empty if no replica will need it
-  std::optional<TermMarks> marks;               // null: the store has them
-  std::vector<OffsetRange> absent;              // see Absence
+  bool joins_segments = false;                           // otherwise the object ends with the first segment
+  std::optional<storage::ReadPlan> first_read;           // null: `offsets` is empty, and there are only marks
+  std::vector<uint8_t> producers;                        // their snapshot; empty if no replica will need it
+  std::optional<TermMarks> marks;                        // null: the store has them
+  std::vector<OffsetRange> absent;                       // see Absence
+  std::vector<storage::AbortedTransaction> never_ended;  // they count as aborted
 
   // The archive has all records that were appended before `complete`. Once it has the offsets below
   // `checkpoint`, it has all that were appended before `checkpoint_time`.
@@ -62,6 +69,7 @@ struct UploadRecords {
   ByteView batches;  // in the buffer; empty if compaction has left none
   Offset next = 0;   // the batches are all that the log has of the task's offsets below this one
   std::vector<uint8_t> txn_index;
+  bool ends_in_transaction = false;  // the index is then stored even if it is empty, as proof of the commit
   std::vector<uint8_t> producers;
 
   size_t size() const { return batches.size() + txn_index.size() + producers.size(); }

@@ -106,8 +106,9 @@ struct RestoreOptions {
 using PartitionGaps = std::map<int32_t, std::set<wire::ArchiveNotes::Gap>>;
 
 struct RestoredRecords {
-  int64_t count = 0;
+  int64_t count = 0;     // without those of aborted transactions
   bool is_exact = true;  // otherwise a leader has changed, and the offsets of its partition were counted
+  int64_t transactions_in_doubt = 0;  // these are aborted, but may have been committed
 };
 struct RestoredTopic {
   std::string name;  // here

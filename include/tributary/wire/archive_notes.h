@@ -19,9 +19,12 @@ struct ArchiveNotes {
   // In Fetch: the archive has no records from the fetched offset up to this one. They are lost if `gaps`
   // names them. Otherwise they were removed on purpose.
   Offset continues_at = -1;
-  int64_t restored_records = -1;  // that a restore has written to the partition; -1: not known
+  int64_t restored_records = -1;  // the committed ones that a restore has written; -1: not known
   std::string fault = {};         // why reads fail, with store and key
   bool is_damaged = false;        // the fault lasts until somebody replaces or deletes an object
+  // Transactions that a restore has aborted; see archive::RestoreReader::Part. Earlier versions do not tell.
+  std::vector<Offset> in_doubt = {};
+  int64_t unended = 0;
   bool operator==(const ArchiveNotes&) const = default;
 };
 

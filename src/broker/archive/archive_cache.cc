@@ -37,33 +37,6 @@ ByteView cut_at(ByteView batches, Offset end) {
   return batches.first(size);
 }
 
-// Returns the object that continues the log right behind this one.
-std::optional<archive::SegmentObject> successor_of(const archive::Timeline& timeline,
-                                                   const archive::Piece& piece) {
-  const archive::Piece* next = timeline.find(piece.until);
-  const bool follows =
-      next != nullptr && next->object.first == piece.object.next && next->from == piece.object.next;
-  return follows ? std::optional(next->object) : std::nullopt;
-}
-
-// Without a complete index, consumers would take aborted records for committed ones.
-Status check_txn_index(archive::ObjectStore& store, const std::string& prefix,
-                       const archive::SegmentObject& object, ByteView content, ByteView txn_index,
-                       const std::optional<archive::SegmentObject>& successor) {
-  const std::string key = prefix + object.name();
-  const auto aborted = storage::decode_txn_index(txn_index);
-  TRIBUTARY_ASSIGN(const auto open, archive::check_aborted(key, content, aborted));
-  if (open.empty() || !successor) return {};
-  if (!successor->has_txn_index) {
-    constexpr uint64_t kLookAhead = 256
-                                    << 10;  // transactions are short, and all of them are usually committed
-    TRIBUTARY_ASSIGN(const auto next, store.get(prefix + successor->name(), 0, kLookAhead));
-    return archive::check_markers_later(key, open, aborted, next);
-  }
-  TRIBUTARY_ASSIGN(const auto later, store.get(prefix + successor->txn_index_name(), 0, UINT64_MAX));
-  return archive::check_aborted_later(key, object.next, aborted, storage::decode_txn_index(later));
-}
-
 }  // namespace
 
 ArchiveCache::ArchiveCache(ArchiveCacheOptions options, archive::ObjectStore& store)
@@ -104,7 +77,7 @@ ArchiveCache::SegmentPtr ArchiveCache::find(const archive::PartitionAddress& add
     if (!is_new) return nullptr;
     at->second.use = uses_.end();
   }
-  run([this, address, piece, successor = successor_of(timeline, piece), key = std::move(key)] {
+  run([this, address, piece, successor = archive::successor_of(timeline, piece), key = std::move(key)] {
     uint64_t bytes = 0;
     const auto outcome = fetch(address, piece, successor, bytes);
     keep(key, outcome, bytes);
@@ -121,7 +94,7 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::load(const archive::PartitionAddr
     if (auto segment = touch(key)) return segment;
   }
   uint64_t bytes = 0;
-  auto segment = fetch(address, piece, successor_of(timeline, piece), bytes);
+  auto segment = fetch(address, piece, archive::successor_of(timeline, piece), bytes);
   if (!segment) probe_.errors.add();
   return segment;
 }
@@ -161,7 +134,8 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAdd
   bytes = content.size() + txn_index.size();
   probe_.bytes.add(bytes);
   TRIBUTARY_TRY(archive::check_length(prefix + piece.object.name(), piece.object, content));
-  TRIBUTARY_TRY(check_txn_index(store_, prefix, piece.object, content, txn_index, successor));
+  TRIBUTARY_TRY(archive::check_txn_index(store_, prefix, piece.object, content,
+                                         storage::decode_txn_index(txn_index), successor));
   std::string directory;
   {
     const std::lock_guard lock(mutex_);

@@ -67,6 +67,7 @@ Status add_span(archive::SpanReader& reader, const archive::RecordedEnds& record
   if (!checked) items.push_back({{"partition", partition}, {"damage", checked.error().message}});
   for (const archive::OffsetRange& gap : reader.gaps())
     items.push_back({{"partition", partition}, {"gap", {gap.from, gap.until}}});
+  if (reader.has_open_end()) items.push_back({{"partition", partition}, {"open_end", true}});
   items.push_back({{"partition", partition}, {"offsets", {reader.begin(), reader.end()}}});
   return {};
 }

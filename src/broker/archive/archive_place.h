@@ -1,5 +1,6 @@
 // What the shards and the archive's pool tell each other about partitions.
 #pragma once
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -29,8 +30,9 @@ struct ArchiveLag {
   std::string topic;
   Uuid topic_id;
   int32_t partition = 0;
-  Offset archived = -1;  // the first offset that is not archived; -1: not known yet
-  Offset end = 0;        // the last stable offset
+  Offset archived = -1;   // the first offset that is not archived; -1: not known yet
+  Offset end = 0;         // the high watermark
+  Offset stable_end = 0;  // the records from here on wait for an open transaction
   uint64_t bytes = 0;
   int64_t ms = 0;                      // how long the oldest record has waited
   TimestampMs complete = 0;            // the archive has all records that were appended before this time
@@ -38,6 +40,8 @@ struct ArchiveLag {
   archive::OffsetRange expected = {};  // see PartitionUpload::expected()
   Offset log_start = 0, log_end = 0;
   ArchivePlace place = {};
+
+  int64_t records() const { return archived < 0 ? 0 : std::max<int64_t>(end - archived, 0); }
 };
 
 }  // namespace tributary::broker

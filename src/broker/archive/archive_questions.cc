@@ -81,9 +81,9 @@ void answer_partitions(Shard& shard, const json&, const TakeReport& done) {
     json rows = json::array();
     for (const ArchiveLag& lag : lags) {
       if (lag.archived < 0) continue;
-      rows.push_back(json::array(
-          {lag.topic_id.to_string(), lag.partition, lag.expected.from, lag.expected.until, lag.log_end,
-           std::max<Offset>(lag.end - lag.archived, 0), is_late(context, lag), lag.log_start}));
+      rows.push_back(
+          json::array({lag.topic_id.to_string(), lag.partition, lag.expected.from, lag.expected.until,
+                       lag.log_end, lag.records(), is_late(context, lag), lag.log_start}));
     }
     done(as_rows(rows));
   });

@@ -33,7 +33,7 @@ struct TopicLag {
     ++partitions;
     index_sum += lag.partition;
     unknown += lag.archived < 0;
-    records += lag.archived < 0 ? 0 : lag.end - lag.archived;
+    records += lag.records();
     bytes += static_cast<int64_t>(lag.bytes);
     ms = std::max(ms, lag.ms);
   }
@@ -53,8 +53,8 @@ std::map<std::string, TopicLag> by_topic(const ArchiveContext& context, const st
 
 std::string describe_lateness(const ArchiveContext& context, const ArchiveLag& lag) {
   std::string cause = "the store fails or is slow, or there is a backlog";
-  if (lag.archived >= lag.end) {
-    cause = fmt::format("they are behind a transaction that is open since offset {}", lag.end);
+  if (lag.archived >= lag.stable_end) {
+    cause = fmt::format("they are behind a transaction that is open since offset {}", lag.stable_end);
   } else if (context.archiver->is_throttled()) {
     cause = "remote.log.manager.copy.max.bytes.per.second holds them back";
   }

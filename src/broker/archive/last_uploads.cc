@@ -30,7 +30,7 @@ void LastUploads::run() {
     problem_.raise(fmt::format("cannot finish the archive of the deleted topic {}, trying again later: {}",
                                waiting_.front().address.topic, finished.error().message));
     // The deletion must free the disks, however long the store fails.
-    for (LastUpload& last : waiting_) last.task.first_read.reset();
+    for (LastUpload& last : waiting_) last.task.give_up_records();
     return job_.run_after(std::min(context_.archive_interval.load(), kLongestPause));
   }
   problem_.clear();
@@ -45,35 +45,23 @@ Status LastUploads::finish(LastUpload& last) {
                      archive::read_topic(store, address.cluster_id, address.topic, address.topic_id));
     has_manifest_ = {address.topic_id, topic.written > 0};
   }
-  const archive::OffsetRange& waiting = last.task.offsets;
+  const archive::UploadTask& upload = last.task.upload;
+  std::vector<archive::OffsetRange> lost{{last.task.archived, upload.offsets.until}};
   if (has_manifest_->second) {
-    TRIBUTARY_TRY(upload_records(last));
-    if (waiting.from < waiting.until) TRIBUTARY_TRY(archive::accept_gap(store, address, waiting));
-    TRIBUTARY_TRY(archive::mark_end(store, address, {waiting.until, last.task.leader_epoch}));
+    const auto note = [&](const archive::SegmentObject& object) {
+      if (last.is_hourly)
+        context_.hourly_writer->note(last.place, address, object,
+                                     {upload.complete, upload.complete_with(object.next)});
+    };
+    Random random = Random::from_system();
+    TRIBUTARY_ASSIGN(
+        lost, archive::finish_partition(store, address, last.task, random, context_.clock.wall_ms(), note));
   }
-  if (waiting.from < waiting.until)
-    spdlog::warn("{}-{}: the topic was deleted before {} were archived", address.topic, address.partition,
-                 archive::to_string(waiting));
-  return {};
-}
-
-// Moves the task's offsets past what is stored. The files of closed segments may be gone already.
-Status LastUploads::upload_records(LastUpload& last) {
-  archive::UploadTask& task = last.task;
-  const auto no_more = [](const storage::ReadRequest&) { return std::nullopt; };
-  auto records = archive::read_records(task, no_more);
-  if (!records) {
-    task.first_read.reset();
-    records = archive::read_records(task, no_more);
+  for (const archive::OffsetRange& offsets : lost) {
+    if (offsets.from < offsets.until)
+      spdlog::warn("{}-{}: the topic was deleted before {} were archived", address.topic, address.partition,
+                   archive::to_string(offsets));
   }
-  TRIBUTARY_ASSIGN(const auto object,
-                   archive::upload(*context_.archive_store, last.address, task, records.value(),
-                                   Random::from_system().next(), context_.clock.wall_ms()));
-  if (object && last.is_hourly)
-    context_.hourly_writer->note(last.place, last.address, *object,
-                                 {task.complete, task.complete_with(object->next)});
-  task.offsets.from = records->next;
-  task.first_read.reset();
   return {};
 }
 

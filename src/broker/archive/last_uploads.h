@@ -1,6 +1,5 @@
-// Finishes the archive of partitions whose topic was deleted. It uploads the records that were waiting, and
-// marks where each log ended, because no leader is left to tell that. What one upload cannot take is lost,
-// and becomes an accepted gap. Runs on the archive's pool.
+// Finishes the archive of partitions whose topic was deleted (tributary/archive/last_upload.h). Runs on the
+// archive's pool.
 #pragma once
 #include <atomic>
 #include <deque>
@@ -8,7 +7,7 @@
 
 #include "archive/archive_context.h"
 #include "archive/archive_place.h"
-#include "tributary/archive/upload.h"
+#include "tributary/archive/last_upload.h"
 
 namespace tributary::broker {
 
@@ -16,7 +15,7 @@ struct LastUpload {
   ArchivePlace place;
   archive::PartitionAddress address;
   bool is_hourly = false;
-  archive::UploadTask task;  // its read keeps the file of the active segment open
+  archive::LastTask task;
 };
 
 class LastUploads {
@@ -28,7 +27,6 @@ class LastUploads {
  private:
   void run();
   Status finish(LastUpload& last);
-  Status upload_records(LastUpload& last);
 
   ArchiveContext& context_;
   std::atomic<size_t> pending_{0};

@@ -61,6 +61,7 @@ ArchiveLag LedPartition::lag() const {
           partition_.topic_id(),
           partition_.name().partition,
           upload_.next().value_or(-1),
+          partition_.high_watermark(),
           partition_.last_stable_offset(),
           upload_.waiting_bytes(),
           upload_.waiting_ns() / 1'000'000,

@@ -12,25 +12,16 @@ namespace {
 
 constexpr std::chrono::seconds kRestoreRetry{5}, kRestoreWatchEvery{2}, kRestoreSilence{10};
 constexpr std::chrono::milliseconds kArchivePause{250};
+constexpr size_t kMostInDoubt = 1'000;
 
-// Leaves out transaction markers, and the deleted records with which the first batch may begin.
-int64_t count_records(ByteView batches, Offset begin) {
-  int64_t records = 0;
-  while (const auto batch = wire::BatchView::parse(batches)) {
-    if (!batch->is_control())
-      records += std::min<int64_t>(batch->record_count(), batch->next_offset() - begin);
-    batches = batches.subspan(batch->size());
-  }
-  return records;
-}
-
-Result<std::vector<uint8_t>> read_span(ArchiveCache& cache, const std::string& cluster_id,
-                                       archive::SpanReader& reader, Offset from) {
-  if (!reader.is_located()) {
+Result<archive::RestoreReader::Part> read_span(ArchiveCache& cache, const std::string& cluster_id,
+                                               archive::RestoreReader& reader, Offset from,
+                                               std::span<const storage::ActiveProducer> open) {
+  if (!reader.span().is_located()) {
     TRIBUTARY_ASSIGN(const auto recorded, cache.recorded_ends(cluster_id));
-    TRIBUTARY_TRY(reader.locate(*recorded));
+    TRIBUTARY_TRY(reader.span().locate(*recorded));
   }
-  return reader.read(from);
+  return reader.read(from, open);
 }
 
 }  // namespace
@@ -39,8 +30,9 @@ Restore::Restore(Shard& shard, replica::Partition& partition, const link::Mirror
     : shard_(shard),
       partition_(partition),
       source_{source.cluster_id, source.topic, source.topic_id, partition.name().partition},
-      reader_(std::make_shared<archive::SpanReader>(*shard.context<ArchiveContext>().archive_store, source_,
-                                                    archive::TimeSpan{source.from_ms, source.until_ms})),
+      reader_(std::make_shared<archive::RestoreReader>(*shard.context<ArchiveContext>().archive_store,
+                                                       source_,
+                                                       archive::TimeSpan{source.from_ms, source.until_ms})),
       problem_(shard.context<ArchiveContext>().archive_problems, ArchiveTrouble::kRestore) {
   if (partition.log().start_offset() == partition.log().end_offset()) progress_.notes.restored_records = 0;
   read_next();
@@ -60,13 +52,15 @@ void Restore::read_next() {
   watch_store(kRestoreWatchEvery);
   cache.run([&shard = shard_, &cache, reader = reader_, from = partition_.log().end_offset(), copy,
              cluster_id = source_.cluster_id, is_tiered = partition_.log().config().remote_storage,
+             open = archive::open_transactions_of(partition_.log()),
              take = while_alive_([this](Found found) { this->take(std::move(found)); })] {
-    auto batches = read_span(cache, cluster_id, *reader, from);
-    if (const Offset begin = reader->begin(); batches && is_tiered && from == 0 && begin > 0) {
-      const Status hidden = archive::delete_until(cache.store(), copy, begin);
-      if (!hidden) batches = tl::unexpected<Error>(hidden.error());
+    auto part = read_span(cache, cluster_id, *reader, from, open);
+    const archive::SpanReader& span = reader->span();
+    if (part && is_tiered && from == 0 && span.begin() > 0) {
+      const Status hidden = archive::delete_until(cache.store(), copy, span.begin());
+      if (!hidden) part = tl::unexpected<Error>(hidden.error());
     }
-    Found found{std::move(batches), reader->begin(), reader->end(), reader->gaps()};
+    Found found{std::move(part), span.begin(), span.end(), span.gaps()};
     shard.post([take, found = std::move(found)]() mutable { take(std::move(found)); });
   });
 }
@@ -83,7 +77,8 @@ void Restore::watch_store(std::chrono::seconds waited) {
 void Restore::take(Found found) {
   timer_.cancel();
   report_gaps(found.gaps);
-  const Status written = found.batches ? append(found) : tl::unexpected<Error>(found.batches.error());
+  if (found.part) report_transactions(*found.part);
+  const Status written = found.part ? append(found) : tl::unexpected<Error>(found.part.error());
   if (!written) {
     report_fault(written.error());
     timer_ = shard_.timers().after(kRestoreRetry, [this] { read_next(); });
@@ -93,7 +88,7 @@ void Restore::take(Found found) {
   progress_.notes.fault.clear();
   progress_.notes.is_damaged = false;
   progress_.end = found.end;
-  progress_.is_done = found.batches->empty();
+  progress_.is_done = found.part->batches.empty();
   shard_.links().note_restored(partition_, progress_);
   if (!progress_.is_done) return read_next();
   spdlog::info("{}-{}: restored up to offset {}", partition_.name().topic, partition_.name().partition,
@@ -113,17 +108,31 @@ void Restore::report_gaps(const std::vector<archive::OffsetRange>& gaps) {
   }
 }
 
+void Restore::report_transactions(const archive::RestoreReader::Part& part) {
+  for (const Offset first : part.in_doubt) {
+    if (in_doubt_.size() == kMostInDoubt || !in_doubt_.insert(first).second) continue;
+    spdlog::error(
+        "{}-{}: the archive lacks the end of the transaction that begins at offset {}, so it is restored as "
+        "aborted, although it may have been committed",
+        partition_.name().topic, partition_.name().partition, first);
+  }
+  progress_.notes.in_doubt.assign(in_doubt_.begin(), in_doubt_.end());
+  progress_.notes.unended = part.unended;
+}
+
 // An empty partition begins where the archive does, so that offsets stay what they were.
 Status Restore::append(Found& found) {
   if (partition_.log().end_offset() == 0 && found.begin > 0)
     TRIBUTARY_TRY(partition_.begin_copies_at(found.begin));
   const bool was_empty = partition_.log().start_offset() == partition_.log().end_offset();
   // A write that fails may have stored some of the batches. Their number is then unknown.
-  const int64_t records = std::exchange(progress_.notes.restored_records, -1);
+  const bool is_counted = std::exchange(progress_.notes.restored_records, -1) >= 0;
+  std::vector<uint8_t>& batches = found.part->batches;
   Intake intake(partition_);
-  if (!found.batches->empty()) TRIBUTARY_TRY(partition_.append_copies(*found.batches));
+  if (!batches.empty()) TRIBUTARY_TRY(partition_.append_copies(batches));
   intake.add_to(traffic_of(shard_));
-  if (records >= 0) progress_.notes.restored_records = records + count_records(*found.batches, found.begin);
+  records_.add(batches, found.begin);
+  if (is_counted) progress_.notes.restored_records = records_.count();
   if (was_empty && partition_.log().start_offset() < found.begin) {  // a part of the batch was deleted
     shard_.archive().skip_until(partition_, found.begin);
     (void)partition_.delete_records_before(found.begin);

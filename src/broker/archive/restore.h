@@ -9,7 +9,7 @@
 #include "archive/archive_problems.h"
 #include "links/shard_links.h"
 #include "shard/shard.h"
-#include "tributary/archive/span_reader.h"
+#include "tributary/archive/restore_reader.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/net/while_alive.h"
 
@@ -23,7 +23,7 @@ class Restore {
  private:
   // The result of one read from the store.
   struct Found {
-    Result<std::vector<uint8_t>> batches;
+    Result<archive::RestoreReader::Part> part;
     Offset begin = 0, end = 0;  // of the span
     std::vector<archive::OffsetRange> gaps = {};
   };
@@ -31,14 +31,17 @@ class Restore {
   void watch_store(std::chrono::seconds waited);
   void take(Found found);
   void report_gaps(const std::vector<archive::OffsetRange>& gaps);
+  void report_transactions(const archive::RestoreReader::Part& part);
   Status append(Found& found);
   void report_fault(const Error& error);
 
   Shard& shard_;
   replica::Partition& partition_;
   const archive::PartitionAddress source_;
-  const std::shared_ptr<archive::SpanReader> reader_;  // used by one thread at a time
+  const std::shared_ptr<archive::RestoreReader> reader_;  // used by one thread at a time
   ShardLinks::Restored progress_;
+  archive::CommittedRecords records_;
+  std::set<Offset> in_doubt_;  // see RestoreReader::Part; at most kMostInDoubt
   ArchiveProblem problem_;
   net::TimerQueue::Handle timer_;
   net::WhileAlive while_alive_;

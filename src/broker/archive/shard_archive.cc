@@ -102,9 +102,8 @@ void ShardArchive::on_config(replica::Partition& partition) {
 }
 
 void ShardArchive::keep_last_upload(LedPartition& led) {
-  auto task = led.upload().last_task();
-  if (!task || task->offsets.until == 0) return;
-  LastUpload last{led.place(), led.address(), led.upload().options().is_hourly, std::move(*task)};
+  if (led.partition().log().end_offset() == 0) return;
+  LastUpload last{led.place(), led.address(), led.upload().options().is_hourly, led.upload().last_task()};
   if (shard_.image()->find_topic(last.address.topic_id)) return removed_.push_back(std::move(last));
   shard_.context<ArchiveContext>().last_uploads->add(std::move(last));
 }

@@ -1,0 +1,69 @@
+// Reads a partition for a restore, so that each transaction ends in the new log as it did in the old one.
+//
+// A log takes a producer's next marker for the end of its open transaction. If the archive lacks the marker
+// that really ended it, that would commit aborted records, or abort committed ones. So this reader puts a
+// marker at an offset that has no record. The outcome comes from the .txnindex beside the transaction's
+// records. Without that index the transaction is in doubt, and is aborted.
+//
+// Calls block; one thread at a time.
+#pragma once
+#include <map>
+#include <set>
+
+#include "tributary/archive/span_reader.h"
+
+namespace tributary::archive {
+
+class RestoreReader {
+ public:
+  // The store must outlive this object.
+  RestoreReader(ObjectStore& store, const PartitionAddress& address, TimeSpan span)
+      : store_(store), prefix_(address.prefix()), span_(store, address, span) {}
+
+  SpanReader& span() { return span_; }
+
+  struct Part {
+    std::vector<uint8_t> batches = {};  // none at the end; the caller then aborts what is still open
+    std::set<Offset> in_doubt = {};     // transactions that may have been committed, by their first offsets
+    int64_t unended = 0;  // at the end: the others that are open there, and were not aborted later
+  };
+  // `from` is the end of the new log, and `producers` are those of its producers that have an open
+  // transaction. So any leader can continue a restore.
+  Result<Part> read(Offset from, std::span<const storage::ActiveProducer> producers);
+
+ private:
+  struct Transaction {
+    storage::ActiveProducer producer;
+    Offset checked = 0;                     // the indexes of the objects below this offset were read
+    std::optional<Offset> aborted_at = {};  // the offset of its marker
+    bool is_indexed = false;                // an index would name it if it was aborted
+    bool crosses_hole = false;              // it may have ended where no offset was free for its marker
+
+    Offset first() const { return producer.current_transaction_start; }
+    bool is_committed() const { return is_indexed && !aborted_at && !crosses_hole; }
+  };
+  using Transactions = std::map<ProducerId, Transaction>;
+  class Mender;
+
+  Status read_outcomes(Offset until);
+  Part last_part() const;
+
+  ObjectStore& store_;
+  const std::string prefix_;
+  SpanReader span_;
+  Transactions open_;
+};
+
+// Counts the records that a read_committed consumer gets of a log.
+class CommittedRecords {
+ public:
+  // Takes the next batches. The first one may begin with deleted records, which are below `begin`.
+  void add(ByteView batches, Offset begin);
+  int64_t count() const { return count_; }
+
+ private:
+  int64_t count_ = 0;
+  std::map<ProducerId, int64_t> open_;  // the records of each open transaction
+};
+
+}  // namespace tributary::archive
