@@ -15,29 +15,40 @@ namespace {
 // librdkafka asks for a token again after most of this time. sasl::Client renews it before it expires.
 constexpr std::chrono::seconds kTokenLoan{20};
 constexpr int kFirstWithPlainNonce = 0x020601ff;
+constexpr std::chrono::seconds kLoginCheck{2};
 
-// librdkafka reports connections that break during a handshake with the same codes as refusals.
-bool is_refusal(int error, std::string_view reason) {
-  const auto says = [&](std::string_view words) { return reason.find(words) != std::string_view::npos; };
-  if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION) return !says("Local: ");
-  return says("certificate verify failed") || says("SSL alert number");
+bool cannot_use_scram(const KafkaContext& context, const std::vector<client::Feature>& features) {
+  return context.sasl != nullptr && context.sasl->mechanism().starts_with("SCRAM") &&
+         rd_kafka_version() < kFirstWithPlainNonce &&
+         std::ranges::count(features, "tributary.version", &client::Feature::name) == 0;
 }
 
-std::string explain_refusal(const KafkaContext& context, int error, std::string reason) {
-  if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION && context.sasl != nullptr &&
-      context.sasl->mechanism().starts_with("SCRAM") && rd_kafka_version() < kFirstWithPlainNonce)
-    reason +=
-        fmt::format("; note that Apache Kafka 4 refuses SCRAM from librdkafka before 2.6.1, and this is {}",
-                    rd_kafka_version_str());
-  return reason;
+// librdkafka has the same codes for a refusal and for a connection that breaks during a handshake. So this
+// logs in at each broker with our own client, which tells them apart.
+Status check_login(const KafkaContext& context, int error, std::string_view reason) {
+  client::Cluster cluster =
+      client::Cluster(context.cluster).until(std::chrono::steady_clock::now() + kLoginCheck);
+  const auto metadata = cluster.metadata(std::vector<std::string>{});
+  if (!metadata) return metadata.error().code == Errc::kDenied ? tl::unexpected(metadata.error()) : Status{};
+  for (const auto& broker : metadata->brokers) {
+    const auto features = cluster.features(broker.id);
+    if (!features && features.error().code == Errc::kDenied) return tl::unexpected(features.error());
+    if (features && error == RD_KAFKA_RESP_ERR__AUTHENTICATION && cannot_use_scram(context, *features))
+      return fail(Errc::kDenied,
+                  fmt::format("{}; note that Apache Kafka 4 refuses SCRAM from librdkafka before 2.6.1, and "
+                              "this is {}",
+                              reason, rd_kafka_version_str()));
+  }
+  return {};
 }
 
 // librdkafka retries without telling the user, so this does.
 void on_client_error(rd_kafka_t* client, int error, const char* reason, void* opaque) {
   KafkaContext& context = *static_cast<KafkaContext*>(opaque);
   if (!context.refusal) return;
-  if (is_refusal(error, reason)) {
-    context.refusal = fail(Errc::kDenied, explain_refusal(context, error, reason));
+  if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION || error == RD_KAFKA_RESP_ERR__SSL) {
+    context.refusal = check_login(context, error, reason);
+    if (context.refusal) fmt::print(stderr, "tributary: {}; trying to reconnect\n", reason);
   } else if (const auto fatal = rd_kafka_fatal_error(client, nullptr, 0); is_denial(fatal)) {
     context.refusal = fail(Errc::kDenied, describe(fatal));
   } else if (error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
@@ -78,6 +89,7 @@ Result<KafkaConfig> make_config(Session& session,
   rd_kafka_conf_t* conf = config.conf.get();
   KafkaContext& context = *config.context;
   TRIBUTARY_ASSIGN(context.security, to_kafka_security(session.login.settings));
+  context.cluster = session.cluster().options();
   context.sasl = session.login.to_brokers.sasl;
   rd_kafka_conf_set_opaque(conf, &context);
   if (!session.options.verbose)

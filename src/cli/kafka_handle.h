@@ -24,6 +24,7 @@ struct FreeWith {
 // What librdkafka's callbacks get. It lives as long as the client.
 struct KafkaContext {
   KafkaSecurity security;
+  client::ClusterOptions cluster;
   std::shared_ptr<const sasl::Client> sasl;  // gives the tokens of OAUTHBEARER, on a thread of librdkafka
   // A broker has refused the login or a certificate. librdkafka would try again for ever.
   Status refusal;
