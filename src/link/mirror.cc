@@ -122,13 +122,29 @@ FetchAction MirrorPartition::refused(const Answer& answer) {
   }
   const bool is_lost = !notes.gaps.empty();
   if (is_lost && lost_ == Lost::kStop) return fail(why);
+  const Offset skipped = notes.continues_at - next();
+  const auto ended = end_transactions_before(notes.continues_at);
+  if (!ended) return {Kind::kBackOff, -1, ended.error().message};
   if (is_lost) {
-    counters_.lost_offsets.add_unshared(static_cast<uint64_t>(notes.continues_at - next()));
+    counters_.lost_offsets.add_unshared(static_cast<uint64_t>(skipped));
     last_gap = why;
   }
   skipped_until_ = notes.continues_at;
   source_epoch_ = kNoLeaderEpoch;
+  if (!*ended) return {Kind::kStartAt, notes.continues_at, why};
   return is_lost ? FetchAction{Kind::kBackOff, -1, why} : FetchAction{};
+}
+
+// The markers of the open transactions may be in the hole, and a producer's next commit must not count for
+// aborted records. So they are aborted, at offsets of the hole. Returns false if it has too few.
+Result<bool> MirrorPartition::end_transactions_before(Offset end_of_hole) {
+  const storage::Log& log = partition_.log();
+  const auto open = std::ranges::count_if(log.active_producers(), [](const storage::ActiveProducer& one) {
+    return one.current_transaction_start >= 0;
+  });
+  if (open > end_of_hole - log.end_offset()) return false;
+  TRIBUTARY_TRY(abort_open_transactions(partition_, log.max_timestamp_so_far()));
+  return true;
 }
 
 FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset at_time) {

@@ -79,6 +79,7 @@ class MirrorPartition final : public SourceTarget {
   replica::FetchAction fail(std::string why);
   replica::FetchAction begin_at(Offset source_start, Offset source_end, Offset at_time);
   replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
+  Result<bool> end_transactions_before(Offset end_of_hole);
   void note_source(Offset start, Offset end);
   replica::FetchAction check(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction take(const wire::FetchResponse::PartitionData& answer);

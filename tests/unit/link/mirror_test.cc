@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "source_support.h"
+#include "tributary/wire/archive_notes.h"
+#include "tributary/wire/own_tags.h"
 #include "unit/replica/partition_support.h"
 
 namespace tributary::link {
@@ -258,6 +260,27 @@ TEST_F(MirrorTest, SourceCompactedWhileItWasAway_BeginsAnewInAnotherEpoch) {
   EXPECT_EQ(catch_up(source).kind, Kind::kFetch);
   EXPECT_EQ(end(), 8);
   EXPECT_EQ(partition_->log().epoch_for_offset(0), LeaderEpoch{10});
+}
+
+TEST_F(MirrorTest, GapInTheArchive_AbortsTheTransactionsThatReachIntoIt) {
+  const auto skip = [&](Offset until) {
+    const auto notes = wire::encode_archive_notes({.gaps = {{end(), until}}, .continues_at = until});
+    wire::FetchResponse::PartitionData answer;
+    answer.error_code = wire::ErrorCode::kOffsetOutOfRange;
+    answer.unknown_tags.add(wire::kArchiveNotesTag, notes);
+    return mirror_->on_answer(answer);
+  };
+  Source source;
+  for (const int64_t id : {77, 78}) source.append({.producer_id = id, .transactional = true});
+  restart({}, Lost::kGap);
+  catch_up(source);
+  EXPECT_EQ(skip(3).kind, Kind::kStartAt) << "two markers do not fit";
+  restart({}, Lost::kGap);
+  catch_up(source);
+  EXPECT_EQ(skip(6).kind, Kind::kBackOff);
+  EXPECT_EQ(partition_->last_stable_offset(), 4);
+  EXPECT_EQ(mirror_->next(), 6);
+  EXPECT_EQ(counters_.lost_offsets.value(), 1u + 4u);
 }
 
 TEST_F(MirrorTest, RetentionOvertookUs_StopsOrGoesOnAsTold) {
