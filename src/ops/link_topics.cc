@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "transactions.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/link_verbs.h"
@@ -75,6 +76,23 @@ Status resume_topics(Session& session, const LinkTopicsOptions& options) {
   return {};
 }
 
+// A failover must not wait for this, so it asks only briefly.
+std::string describe_open_transactions(Session& session, const LinkChanges& leaving) {
+  std::vector<std::string> names;
+  names.reserve(leaving.mirrors.size());
+  for (const auto& mirror : leaving.mirrors) names.push_back(mirror.topic);
+  Cluster cluster = session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
+  const auto open = cluster.metadata(names).and_then(
+      [&](const Metadata& topics) { return find_known_open_transactions(cluster, topics); });
+  if (!open || open->empty()) return {};
+  const OpenTransaction& first = *open->begin();
+  return fmt::format(
+      "{} transaction(s) are open, the first in {}-{} at offset {}; those that are open at the end of the "
+      "copy "
+      "are aborted here, even if they commit at the source",
+      open->size(), first.partition.first, first.partition.second, first.first_offset);
+}
+
 Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOptions& options,
                                           const Move& move) {
   TRIBUTARY_ASSIGN(auto mirrors, read_mirrors(session, options));
@@ -96,8 +114,11 @@ Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOpti
   if (changes.empty())
     return fail(Errc::kNotFound,
                 fmt::format("link {} has no topic in state {}", options.name, fmt::join(move.from, " or ")));
+  const bool aborts = move.to == kPromote.to || move.to == kFailover.to;
+  const std::string open = aborts ? describe_open_transactions(session, done) : "";
   TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes, options.dry_run));
   if (!changed) return std::nullopt;
+  if (!open.empty()) session.report.note(open);
   if (options.dry_run)
     session.report.footnote(fmt::format("{} mirror(s) would {}", changes.size(), move.effect));
   return done;

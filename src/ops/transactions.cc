@@ -231,6 +231,11 @@ Result<std::set<OpenTransaction>> find_open_transactions(Session& session, const
                            is_still_open);
 }
 
+Result<std::set<OpenTransaction>> find_known_open_transactions(Cluster& cluster, const Metadata& topics) {
+  Report unheard;
+  return ask_for_producers(cluster, unheard, leaders_of(unheard, topics), is_still_open);
+}
+
 Result<std::set<OpenTransaction>> find_producer(Cluster& cluster, const Metadata& topics,
                                                 int64_t producer_id) {
   Report unheard;

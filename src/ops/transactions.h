@@ -32,6 +32,8 @@ struct OpenTransaction {
 };
 // Partitions that do not answer are reported.
 Result<std::set<OpenTransaction>> find_open_transactions(Session& session, const Metadata& topics);
+// The same, but they are left out.
+Result<std::set<OpenTransaction>> find_known_open_transactions(Cluster& cluster, const Metadata& topics);
 // What partitions know of a producer; `first_offset` is -1 where it has nothing open. Partitions that have no
 // leader, or refuse the question, are left out.
 Result<std::set<OpenTransaction>> find_producer(Cluster& cluster, const Metadata& topics,
