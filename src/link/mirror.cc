@@ -197,23 +197,27 @@ FetchAction MirrorPartition::check(const Answer& answer) {
         "the source has other records at offset {} than were copied: it was truncated or created again",
         ours->base_offset()));
   if (theirs->base_offset() <= ours->last_offset()) source_epoch_ = theirs->leader_epoch();
+  // Without a record to compare, the source may as well have been truncated.
+  const bool is_compared = theirs->base_offset() <= ours->last_offset() && theirs->record_count() > 0;
+  if (auto why = is_compared ? std::nullopt : guard_.check(answer, ours->last_offset()))
+    return begin_anew(answer, std::move(*why));
   enter(MirrorState::kMirroring);
   return {};
+}
+
+FetchAction MirrorPartition::begin_anew(const Answer& answer, std::string why) {
+  partition_.log().note_removed_tombstones(answer.high_watermark);  // for mirrors of this mirror
+  return {Kind::kTruncate, partition_.log().start_offset(), std::move(why)};
 }
 
 FetchAction MirrorPartition::take(const Answer& answer) {
   TRIBUTARY_ASSERT(state_ == MirrorState::kMirroring, "a mirror that is {} must not append", name_of(state_));
   if (partition_.log().emptied_in() == partition_.leader_epoch()) {
     partition_.ask_for_new_epoch();
-    return {
-        Kind::kBackOff, -1,
-        "the mirror begins anew and waits for a new leader epoch; if the controllers are of an older version "
-        "or Apache Kafka's, restart the partition's leader"};
+    return {Kind::kBackOff, -1,
+            "the mirror begins anew and waits for a new leader epoch; if this lasts, restart its leader"};
   }
-  if (auto why = guard_.check(answer, next())) {
-    partition_.log().note_removed_tombstones(answer.high_watermark);  // for mirrors of this mirror
-    return {Kind::kTruncate, partition_.log().start_offset(), std::move(*why)};
-  }
+  if (auto why = guard_.check(answer, next())) return begin_anew(answer, std::move(*why));
   FetchAction action = append(answer);
   if (action.kind == Kind::kFetch) guard_.on_appended(answer, next());
   return action;

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "peer_json.h"
 #include "tributary/ops/configs.h"
@@ -104,6 +105,21 @@ Status count_records(Session& session, FailbackCut& cut) {
   return {};
 }
 
+void note_compacted_topics(Session& session, const std::vector<FailbackCut>& cuts) {
+  std::set<std::string> topics;
+  for (const FailbackCut& cut : cuts)
+    if (cut.end > cut.common) topics.insert(cut.topic);
+  for (const std::string& topic : topics) {
+    const auto policy =
+        read_config(session.cluster(), {ConfigResource::Type::kTopic, topic}, "cleanup.policy");
+    if (policy && policy->find("compact") != std::string::npos)
+      session.report.note(
+          fmt::format("{} is compacted: a failback deletes all records of each partition that it "
+                      "cuts, and the link copies them again",
+                      topic));
+  }
+}
+
 }  // namespace
 
 Json to_json(const FailbackCut& cut) {
@@ -115,6 +131,7 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
                                                               const LinkFailbackOptions& options) {
   TRIBUTARY_ASSIGN(const auto returns, choose(session, options));
   TRIBUTARY_ASSIGN(auto cuts, reading_peer_json([&] { return cuts_of(session, returns); }));
+  note_compacted_topics(session, cuts);
   if (options.dry_run) {
     for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
     return cuts;

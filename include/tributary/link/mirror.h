@@ -82,6 +82,7 @@ class MirrorPartition final : public SourceTarget {
   Result<bool> end_transactions_before(Offset end_of_hole);
   void note_source(Offset start, Offset end);
   replica::FetchAction check(const wire::FetchResponse::PartitionData& answer);
+  replica::FetchAction begin_anew(const wire::FetchResponse::PartitionData& answer, std::string why);
   replica::FetchAction take(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction append(const wire::FetchResponse::PartitionData& answer);
   void follow_log_start(Offset source_start);

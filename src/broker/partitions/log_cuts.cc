@@ -12,6 +12,7 @@ constexpr std::chrono::seconds kRest{1};
 
 Status cut_back(storage::Log& log, Offset end) {
   const Offset before = log.end_offset();
+  log.note_removed_tombstones(before);  // mirrors of this log may have the removed records
   Status done = end > log.start_offset() ? log.truncate_to(end) : log.truncate_fully_and_start_at(end);
   if (done) {
     spdlog::info(
@@ -25,6 +26,8 @@ Status cut_back(storage::Log& log, Offset end) {
 
 void LogCuts::begin(replica::Partition& partition, Offset end) {
   if (partition.log().end_offset() <= end) return;
+  // The records from `end` on may have replaced earlier ones, on any replica. So all are copied again.
+  if (partition.log().config().compact_policy) end = std::min(end, partition.log().start_offset());
   const Cut cut{partition.topic_id(), partition.name().partition, end};
   if (under_way_.try_emplace(cut).second) expect(cut);
 }

@@ -19,8 +19,9 @@ class LogCuts {
   explicit LogCuts(Shard& shard) : shard_(shard) {}
 
   // Truncates a partition that is led here. Does nothing if it has no records from `end` on, or if this is in
-  // progress. The partition is removed from the shard during the truncation and added again afterwards, so
-  // the ends of its followers' logs are unknown at first. Retries after a failure.
+  // progress. A compacted one loses all its records. The partition is removed from the shard during the
+  // truncation and added again afterwards, so the ends of its followers' logs are unknown at first. Retries
+  // after a failure.
   void begin(replica::Partition& partition, Offset end);
   void begin_anew(replica::Partition& partition);  // the same for all its records
   void stop() { under_way_.clear(); }

@@ -116,11 +116,9 @@ void PartitionManager::replace_log(const Key& key, size_t directory, Swap swap,
 void PartitionManager::borrow_log(const Key& key, std::function<void(Log&)> work,
                                   std::function<void()> done) {
   auto in_place = [this, work = std::move(work)](Log& log) {
-    const Offset first_dirty = log.first_dirty_offset();
     work(log);
     // After a restart, the cleaner would take what is appended behind a truncation for compacted.
-    if (log.first_dirty_offset() < first_dirty)
-      context_.cleaner->checkpoints().lower(log.name(), log.first_dirty_offset());
+    context_.cleaner->checkpoints().lower(log.name(), log.first_dirty_offset());
     return storage::FutureLog::Promoted{fail(Errc::kCancelled, "the log stays in its directory"), {}, true};
   };
   replace_log(key, 0, std::move(in_place), [done = std::move(done)](const Status&) { done(); });

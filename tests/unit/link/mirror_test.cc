@@ -232,6 +232,20 @@ TEST_F(MirrorTest, SourceCompactedMeanwhile_IsStillTheSame) {
   EXPECT_EQ(end(), 8);
 }
 
+TEST_F(MirrorTest, LastBatchIsGoneAfterALongAbsence_BeginsAnew) {
+  Source source, other;
+  for (int i = 0; i < 2; ++i) source.append();
+  catch_up(source);
+  other.append();
+  const auto behind_ours = make_batch({}, 2, LeaderEpoch{5});
+  ASSERT_TRUE(other.log().append_as_follower(behind_ours));
+  ASSERT_TRUE(other.log().write_staged());
+  restart();
+  const TimestampMs later = partition_->log().config().delete_retention_ms;
+  mirror_->on_response({later, later});
+  EXPECT_EQ(catch_up(other).kind, Kind::kTruncate);
+}
+
 TEST_F(MirrorTest, SourceCompactedWhileItWasAway_BeginsAnewInAnotherEpoch) {
   Source source;
   source.append();
