@@ -37,6 +37,9 @@ LinkPartition read_partition(int32_t broker, const Json& from) {
   partition.state = from.value("state", "");
   partition.reason = from.value("reason", "");
   partition.is_promoting = from.value("is_promoting", false);
+  // The leader has done its part, but clients may write only when the metadata says so.
+  if (partition.state == "promoted" && std::exchange(partition.is_promoting, false))
+    partition.state = "detaching";
   partition.position = number<int64_t>(from, "position");
   partition.lag = number<int64_t>(from, "lag");
   partition.kept = number<int64_t>(from, "kept");

@@ -404,6 +404,7 @@ void ShardLinks::say_step(const replica::Partition& partition, const link::Mirro
     const bool done =
         mirror.state == link::MirrorTopicState::kPromoted || partition.last_stable_offset() == end;
     report.state = done ? link::kPromoted : link::kDetaching;
+    report.is_promoting = done && partition.is_mirror;
   }
 }
 
