@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+
+#include "tributary/config/setting.h"
 #include "tributary/link/plan.h"
 
 namespace tributary::broker {
@@ -14,6 +18,19 @@ constexpr int64_t kDetailsTimeoutMs = 30'000;
 constexpr size_t kMostTopicsAtOnce = 1000;
 constexpr int8_t kOfTheTopicItself = 1;  // DYNAMIC_TOPIC_CONFIG
 constexpr int64_t kLatest = -1;
+
+using DescribedConfig = wire::DescribeConfigsResponse::DescribeConfigsResourceResult;
+
+// What decides which records stay must be the same here, even if it is a default of the source's brokers.
+bool is_copied(const DescribedConfig& one, bool is_compacted) {
+  constexpr std::array<std::string_view, 4> kKeepRecords{"cleanup.policy", "retention.ms", "retention.bytes",
+                                                         "min.compaction.lag.ms"};
+  if (one.config_source == kOfTheTopicItself) return true;
+  if (one.name == "delete.retention.ms") return is_compacted;
+  // The value decides: a broker calls retention.ms a default if log.retention.hours has set it.
+  return std::ranges::count(kKeepRecords, one.name) > 0 &&
+         one.value != config::find_topic_setting(one.name)->default_value;
+}
 
 // Removes some topics from the end of the list, and returns them.
 std::vector<std::string> take_some(std::vector<std::string>& topics) {
@@ -78,9 +95,11 @@ void SourceDetails::take_configs(const wire::DescribeConfigsResponse* answer) {
     }
     topic->second.configs_fault.clear();
     auto& configs = topic->second.configs.emplace();
+    const bool is_compacted = std::ranges::any_of(result.configs, [](const DescribedConfig& one) {
+      return one.name == "cleanup.policy" && one.value.value_or("").find("compact") != std::string_view::npos;
+    });
     for (const auto& config : result.configs) {
-      if (config.config_source == kOfTheTopicItself && config.value)
-        configs.emplace(config.name, *config.value);
+      if (config.value && is_copied(config, is_compacted)) configs.emplace(config.name, *config.value);
     }
   }
   go_on();
