@@ -32,7 +32,7 @@ std::string_view name_of(Operation operation) {
   return operation == Operation::kAppend ? "APPEND" : "SUBTRACT";
 }
 
-// Splits like Java's String.split(): empty parts at the end are dropped.
+// Splits like Java's String.split(): empty parts at the end are dropped, but an empty text is one part.
 std::vector<std::string_view> split(std::string_view text) {
   std::vector<std::string_view> parts;
   for (size_t start = 0; start <= text.size();) {
@@ -40,7 +40,7 @@ std::vector<std::string_view> split(std::string_view text) {
     parts.push_back(text.substr(start, comma - start));
     start = comma + 1;
   }
-  while (!parts.empty() && parts.back().empty()) parts.pop_back();
+  while (!text.empty() && !parts.empty() && parts.back().empty()) parts.pop_back();
   return parts;
 }
 

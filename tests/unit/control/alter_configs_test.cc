@@ -133,6 +133,7 @@ TEST_F(AlterConfigs, AppendAndSubtract_WorkOnListsFromTheirDefault) {
   EXPECT_EQ(configs(ResourceType::kTopic, "t").at("cleanup.policy"), "delete,compact");
   EXPECT_EQ(alter(request(kTopic, "t", {{"cleanup.policy", kSubtract, "delete"}})), ErrorCode::kNone);
   EXPECT_EQ(configs(ResourceType::kTopic, "t").at("cleanup.policy"), "compact");
+  EXPECT_EQ(alter(request(kTopic, "t", {{"cleanup.policy", kAppend, ""}})), ErrorCode::kInvalidConfig);
 }
 
 TEST_F(AlterConfigs, Values_AreStoredInNormalForm) {
