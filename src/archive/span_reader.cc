@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tributary/archive/batch_times.h"
 #include "tributary/archive/gaps.h"
 #include "tributary/archive/object_checks.h"
 #include "tributary/wire/record_batch.h"
@@ -45,9 +46,13 @@ Status SpanReader::locate(const RecordedEnds& recorded) {
 }
 
 // The missing records are taken to be newer than the object before them, and older than the one behind them.
+// If those two are not in order, the missing records may be of any time that they cover together.
 bool SpanReader::may_be_in_span(const OffsetRange& gap) const {
   if (gap.from >= begin_ && gap.until <= end_) return true;
   const Piece *before = timeline_.find_before(gap.from), *behind = timeline_.find(gap.until);
+  if (before != nullptr && behind != nullptr && before->object.latest > behind->object.earliest)
+    return std::min(before->object.earliest, behind->object.earliest) < span_.until &&
+           std::max(before->object.latest, behind->object.latest) >= span_.from;
   return (before == nullptr || before->object.latest < span_.until) &&
          (behind == nullptr || behind->object.earliest >= span_.from);
 }
@@ -80,12 +85,13 @@ Status SpanReader::find_begin() {
 Status SpanReader::find_end() {
   const auto pieces = timeline_.pieces();
   end_ = begin_;
+  std::vector<uint8_t> scratch;
   for (auto piece = pieces.rbegin(); piece != pieces.rend() && piece->until > begin_; ++piece) {
     if (piece->object.earliest >= span_.until) continue;
     TRIBUTARY_ASSIGN(const auto batches, get(*piece, std::max(piece->from, begin_), piece->until));
     for (ByteView rest = batches; !rest.empty();) {
       const auto batch = wire::BatchView::parse(rest);
-      if (batch->base_timestamp() < span_.until) end_ = batch->next_offset();
+      if (min_timestamp(*batch, scratch) < span_.until) end_ = batch->next_offset();
       rest = rest.subspan(batch->size());
     }
     if (end_ > begin_) return {};

@@ -33,6 +33,17 @@ class SpanReaderTest : public testing::Test {
       content.clear();
     }
   }
+  // Adds an object with one batch, whose records have these times.
+  void add(std::initializer_list<TimestampMs> times, wire::BatchOptions options = {}) {
+    options.base_offset = next_;
+    options.leader_epoch = LeaderEpoch{0};
+    wire::BatchBuilder builder(options);
+    for (const TimestampMs time : times) builder.append(time, std::nullopt, as_bytes("v"));
+    const auto batch = builder.build();
+    next_ += std::ssize(times);
+    const auto object = describe(batch, options.base_offset, next_, 1);
+    ASSERT_TRUE(object && store_.put(kAddress.prefix() + object->name(), batch));
+  }
   std::vector<Offset> read(TimeSpan span, Offset from = 0) {
     SpanReader reader(store_, kAddress, span);
     std::vector<Offset> offsets;
@@ -50,6 +61,7 @@ class SpanReaderTest : public testing::Test {
   }
 
   test::MemoryStore store_;
+  Offset next_ = 0;
 };
 
 TEST_F(SpanReaderTest, WithoutASpan_EverythingComes) {
@@ -67,6 +79,32 @@ TEST_F(SpanReaderTest, Span_GivesTheBatchesWithItsRecords) {
   EXPECT_EQ(read({0, 1}), (std::vector<Offset>{0}));
   EXPECT_EQ(read({7000, 9000}), std::vector<Offset>{});
   EXPECT_EQ(read({3500, 3600}), std::vector<Offset>{});
+}
+
+TEST_F(SpanReaderTest, Span_HasItsRecords_WhereverTheyAreInTheirBatches) {
+  add({100, 300, 100});
+  add({900, 400, 900});
+  add({900, 500, 900}, {.codec = wire::Codec::kZstd});
+  add({900, 900});
+  EXPECT_EQ(read({300, 400}), (std::vector<Offset>{0}));
+  EXPECT_EQ(read({300, 401}), (std::vector<Offset>{0, 3}));
+  EXPECT_EQ(read({500, 501}), (std::vector<Offset>{3, 6}));
+}
+
+TEST_F(SpanReaderTest, Span_GoesByTheBrokersTime_IfThatCounts) {
+  add({900, 900}, {.timestamp_type = wire::TimestampType::kLogAppendTime, .log_append_time = 300});
+  add({100, 100}, {.timestamp_type = wire::TimestampType::kLogAppendTime, .log_append_time = 500});
+  EXPECT_EQ(read({300, 400}), (std::vector<Offset>{0}));
+}
+
+TEST_F(SpanReaderTest, Gap_IsNotHidden_ByAStrayTimeBesideIt) {
+  add({100, 9000});  // a fast clock
+  add({200, 201});
+  add({300, 301});
+  ASSERT_TRUE(store_.remove(std::next(store_.objects().begin())->first));
+  SpanReader reader(store_, kAddress, {200, 202});
+  ASSERT_TRUE(reader.locate());
+  EXPECT_EQ(reader.gaps(), (std::vector<OffsetRange>{{2, 4}}));
 }
 
 TEST_F(SpanReaderTest, RecordsThatConsumersMustNotRead_AreLeftOut) {
