@@ -9,6 +9,8 @@ namespace {
 constexpr int64_t kResetBeginsWithinNs = 600'000'000'000;
 // Some clients ask for both offsets, or repeat the question.
 constexpr int64_t kResetLastsNs = 5'000'000'000;
+// Clients with the same id may ask at the same time.
+constexpr size_t kMostWaysBack = 16;
 
 }  // namespace
 
@@ -19,27 +21,57 @@ GapNotices::Told* GapNotices::find(const Connection& connection, const Partition
   return told == partitions->second.end() ? nullptr : &told->second;
 }
 
-void GapNotices::note_fetch(const Connection& connection, const Partition& partition) {
-  if (Told* told = find(connection, partition)) told->reset_to.reset();
+void GapNotices::note_fetch(const Connection& connection, const Partition& partition, Offset offset) {
+  Told* told = find(connection, partition);
+  if (told == nullptr || !told->reset) return;
+  if (offset == told->reset->from) {
+    told->reset->ends_ns = 0;  // unless this fetch is refused too
+    return;
+  }
+  if (std::ranges::count(told->reset->ways_back, offset) > 0) told->passable.insert(told->reset->to);
+  told->reset.reset();
 }
 
-bool GapNotices::refuse(const Connection& connection, const Partition& partition, const OldLog::Hole& gap,
-                        int64_t now_ns) {
-  if (!told_.contains(connection)) std::erase_if(told_, [](const auto& one) { return one.first.expired(); });
-  Told& told = told_[connection][partition];
-  const bool is_new = told.gaps.insert(gap.offsets.until).second;
-  if (gap.is_accepted && !is_new) return false;
-  told.reset_to = gap.offsets.until;
-  told.reset_ends_ns = now_ns + kResetBeginsWithinNs;
+bool GapNotices::refuse(const Consumer& consumer, const Partition& partition, Offset offset,
+                        const OldLog::Hole& gap, int64_t now_ns) {
+  if (!told_.contains(consumer.connection))
+    std::erase_if(told_, [](const auto& one) { return one.first.expired(); });
+  Told& told = told_[consumer.connection][partition];
+  const Offset end = gap.offsets.until;
+  const bool is_new = told.gaps.insert(end).second;
+  if (told.passable.contains(end) || (gap.is_accepted && !is_new)) return false;
+  // A fetch session repeats the refused offset while the client looks for another one.
+  if (!told.reset || told.reset->to != end) told.reset = Reset{consumer.client, offset, end};
+  told.reset->ends_ns = now_ns + kResetBeginsWithinNs;
   return true;
 }
 
 std::optional<Offset> GapNotices::take_reset(const Connection& connection, const Partition& partition,
                                              int64_t now_ns) {
   Told* told = find(connection, partition);
-  if (told == nullptr || now_ns >= told->reset_ends_ns) return std::nullopt;
-  told->reset_ends_ns = std::min(told->reset_ends_ns, now_ns + kResetLastsNs);
-  return told->reset_to;
+  if (told == nullptr || !told->reset || now_ns >= told->reset->ends_ns) return std::nullopt;
+  told->reset->ends_ns = std::min(told->reset->ends_ns, now_ns + kResetLastsNs);
+  return told->reset->to;
+}
+
+Offset GapNotices::answer_lookup(size_t client, const Partition& partition, Offset found, int64_t now_ns) {
+  std::vector<Reset*> resets;
+  for (auto& [connection, partitions] : told_) {
+    const auto told = partitions.find(partition);
+    if (told == partitions.end() || connection.expired()) continue;
+    std::optional<Reset>& reset = told->second.reset;
+    if (reset && reset->client == client && now_ns < reset->ends_ns) resets.push_back(&*reset);
+  }
+  const auto leading = std::ranges::find_if(
+      resets, [found](const Reset* one) { return found >= one->from && found < one->to; });
+  const Offset answer = leading == resets.end() ? found : (*leading)->to;
+  for (Reset* reset : resets) {
+    std::vector<Offset>& ways = reset->ways_back;
+    if (answer >= reset->from || std::ranges::count(ways, answer) > 0) continue;
+    if (ways.size() == kMostWaysBack) ways.erase(ways.begin());
+    ways.push_back(answer);
+  }
+  return answer;
 }
 
 }  // namespace tributary::archive

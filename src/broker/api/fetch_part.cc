@@ -179,7 +179,7 @@ void FetchPart::read_item(Shard& here, const Access& access, FetchItem& item) {
     if (terms_.from_follower() || terms_.wants_archive_notes) add_tombstone_note(*place.partition, item);
     if (auto& notices = here.archive().old_records().gap_notices(); item.has_old_records && !notices.empty())
       notices.note_fetch(request_.connection().weak_from_this(),
-                         {place.partition->topic_id(), item.of->key->partition});
+                         {place.partition->topic_id(), item.of->key->partition}, item.of->ask.offset);
     read_records(here, *place.partition, item);
   }
 }
@@ -232,7 +232,8 @@ std::optional<storage::ReadPlan> FetchPart::plan_old_read(Shard& here, const rep
     self->tell_gain();
   };
   std::optional<OldRecords::Consumer> consumer;
-  if (!sees_holes) consumer = request_.connection().weak_from_this();
+  if (!sees_holes)
+    consumer = {request_.connection().weak_from_this(), archive::GapNotices::client_of(request_.client_id())};
   auto read = here.archive().old_records().plan_read(partition, terms_.reach, consumer, request, wake);
   if (!read) {
     refuse(item, read.error());

@@ -108,7 +108,7 @@ struct Question {
   OldRecords::Reach reach;
   bool may_be_outdated;  // another broker may lead the partition by now, and have more records
   ArchiveNoteWriter& notes;
-  OldRecords::Consumer connection;
+  OldRecords::Consumer consumer;
 };
 
 bool asks_for_start(int64_t timestamp) { return timestamp == kEarliest || timestamp == kEarliestLocal; }
@@ -223,7 +223,21 @@ std::optional<Offset> reset_behind_gap(Shard& here, const replica::Partition& pa
                                        const Question& question) {
   if (question.timestamp != kEarliest && question.timestamp != kLatest) return std::nullopt;
   return here.archive().old_records().gap_notices().take_reset(
-      question.connection, {partition.topic_id(), partition.name().partition}, here.now_ns());
+      question.consumer.connection, {partition.topic_id(), partition.name().partition}, here.now_ns());
+}
+
+// Such a consumer may also ask for a time, or over another connection. Our own tools get the true offsets.
+FanOut::Done with_gap_notices(Shard& here, const replica::Partition& partition, const Question& question,
+                              ListedPartition& answer, FanOut::Done done) {
+  archive::GapNotices& notices = here.archive().old_records().gap_notices();
+  const bool may_go_back = question.timestamp == kEarliest || question.timestamp >= 0;
+  if (notices.empty() || !may_go_back || question.notes.is_wanted()) return done;
+  return [&here, &notices, &answer, client = question.consumer.client, done = std::move(done),
+          key = archive::GapNotices::Partition{partition.topic_id(), partition.name().partition}] {
+    if (answer.error_code == ErrorCode::kNone && answer.offset >= 0)
+      answer.offset = notices.answer_lookup(client, key, answer.offset, here.now_ns());
+    done();
+  };
 }
 
 void answer_offset(Shard& here, replica::Partition& partition, const Question& question,
@@ -243,6 +257,7 @@ void answer_offset(Shard& here, replica::Partition& partition, const Question& q
     answer.offset = *behind;
     return done();
   }
+  if (reads_archive) done = with_gap_notices(here, partition, question, answer, std::move(done));
   switch (question.timestamp) {
     case kLatest:
       answer.error_code = visible.beyond;
@@ -297,11 +312,12 @@ void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message,
   const int16_t version = request->version();
   const Access access = request->access();
   const TopicPartitionSet repeated = asked_twice(message);
-  const OldRecords::Consumer connection = request->connection().weak_from_this();
+  const OldRecords::Consumer consumer{request->connection().weak_from_this(),
+                                      archive::GapNotices::client_of(request->client_id())};
   ask_partitions<wire::ListOffsetsResponse>(
       std::move(request), message,
       [committed = message.isolation_level == 1, from_follower = message.replica_id >= 0,
-       reach = reach_in(message.unknown_tags), has_lease, connection,
+       reach = reach_in(message.unknown_tags), has_lease, consumer,
        notes = std::make_shared<ArchiveNoteWriter>(message.unknown_tags, message.timeout_ms),
        not_available = version >= kFirstVersionOfNotAvailable ? ErrorCode::kOffsetNotAvailable
                                                               : ErrorCode::kLeaderNotAvailable](
@@ -309,7 +325,7 @@ void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message,
           FanOut::Done done) {
         answer_offset(here, partition,
                       {asked.timestamp, asked.current_leader_epoch, committed, from_follower, not_available,
-                       reach, may_be_outdated(here, partition, has_lease), *notes, connection},
+                       reach, may_be_outdated(here, partition, has_lease), *notes, consumer},
                       answer, std::move(done));
       },
       [&](const auto& topic, const auto& asked) {

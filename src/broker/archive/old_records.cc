@@ -255,7 +255,7 @@ Result<OldRecords::Read> OldRecords::plan_read(const replica::Partition& partiti
         return old_log_of(partition, ready).map([](const OldLogPtr&) { return Read{}; });
       if (hole->is_gap) report_gap(address_of(partition), hole->offsets, "so readers do not get them");
       if (!consumer ||
-          (hole->is_gap && gap_notices_.refuse(*consumer, key_of(partition), *hole, shard_.now_ns())))
+          (hole->is_gap && gap_notices_.refuse(*consumer, key_of(partition), asked, *hole, shard_.now_ns())))
         return Read{.hole = hole};
       request.offset = hole->offsets.until;
       continue;

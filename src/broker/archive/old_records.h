@@ -32,7 +32,7 @@ class OldRecords {
     std::optional<storage::ReadPlan> plan = {};
     std::optional<archive::OldLog::Hole> hole = {};  // begins at the requested offset
   };
-  using Consumer = archive::GapNotices::Connection;
+  using Consumer = archive::GapNotices::Consumer;
   // Returns neither a plan nor a hole while records are being loaded, and calls `ready` when it is worth
   // asking again. A `consumer` gets the records behind a hole if there are any, unless it has to be told of a
   // gap; other readers get each hole. Fails with kOutOfRange if the offset is no longer kept, and with
