@@ -93,13 +93,6 @@ Status check_ids_visible(Cluster& cluster) {
   return {};
 }
 
-Result<bool> is_copy_of_source(Cluster& cluster, const std::string& topic) {
-  TRIBUTARY_ASSIGN(const std::string text,
-                   read_config(cluster, {ConfigResource::Type::kBroker, ""}, mirror_key(topic)));
-  const auto record = parse_object(text);
-  return record && record->value("state", "") != "promoted";
-}
-
 using PartitionLeaders = std::map<PartitionId, int32_t>;
 using ProducerFilter = std::function<bool(const OpenTransaction&)>;
 
@@ -153,6 +146,13 @@ Result<std::set<OpenTransaction>> ask_for_producers(Cluster& cluster, Report& re
 }
 
 }  // namespace
+
+Result<bool> is_copy_of_source(Cluster& cluster, const std::string& topic) {
+  TRIBUTARY_ASSIGN(const std::string text,
+                   read_config(cluster, {ConfigResource::Type::kBroker, ""}, mirror_key(topic)));
+  const auto record = parse_object(text);
+  return record && record->value("state", "") != "promoted";
+}
 
 Result<TransactionInfo> describe_transaction(Cluster& cluster, const std::string& id) {
   const auto unknown = [&] {

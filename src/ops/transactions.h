@@ -51,6 +51,9 @@ class MarkerRefusals {
   std::map<int32_t, std::map<int32_t, int32_t>> epochs_;  // of __transaction_state, as each broker knows them
 };
 
+// Returns whether the topic is a mirror or is being restored.
+Result<bool> is_copy_of_source(Cluster& cluster, const std::string& topic);
+
 enum class TxnVerdict {
   kCopied,           // the topic is a mirror or is being restored, so the marker comes from its source
   kCoordinated,      // the coordinator will write the marker

@@ -2,6 +2,7 @@
 
 #include "transactions.h"
 #include "tributary/client/kafka_error.h"
+#include "tributary/ops/shell_word.h"
 #include "tributary/ops/spans.h"
 #include "tributary/ops/txn_verbs.h"
 #include "tributary/wire/messages/init_producer_id.h"
@@ -122,6 +123,41 @@ Status check_not_committed(Cluster& cluster, const TransactionInfo& info, bool f
                            : "tributary txn describe shows the partitions that lack their marker"));
 }
 
+// Fencing ends only what the coordinator knows of. Returns the partitions where that leaves something open.
+Result<std::vector<PartitionId>> find_left_hanging(Cluster& cluster, const TransactionInfo& fenced) {
+  TRIBUTARY_ASSIGN(const Metadata topics, cluster.metadata(std::nullopt));
+  TRIBUTARY_ASSIGN(auto states, find_producer(cluster, topics, fenced.producer_id));
+  std::erase_if(states, [](const OpenTransaction& state) { return state.first_offset < 0; });
+  std::vector<PartitionId> left;
+  if (states.empty()) return left;
+  TRIBUTARY_ASSIGN(const TransactionInfo now, describe_transaction(cluster, fenced.id));
+  const auto owner = now.producer_id == fenced.producer_id ? std::optional(now) : std::nullopt;
+  for (const OpenTransaction& state : states) {
+    if (judge_transaction(state, owner, false) == TxnVerdict::kCoordinated) continue;
+    TRIBUTARY_ASSIGN(const bool is_copied, is_copy_of_source(cluster, state.partition.first));
+    if (!is_copied) left.push_back(state.partition);
+  }
+  return left;
+}
+
+void report_fencing(Session& session, const TransactionInfo& info, bool dry_run) {
+  const std::string_view is = dry_run ? "would be" : "is";
+  std::string text = fmt::format("producer {} {} fenced", info.producer_id, is);
+  if (info.is_ongoing() || info.state == "PrepareAbort")
+    text += fmt::format(", and the transaction that its coordinator knows of {} aborted", is);
+  session.report.footnote(std::move(text));
+  const auto left = find_left_hanging(session.cluster(), info);
+  if (!left)
+    return session.report.footnote(
+        fmt::format("it is unknown whether a transaction of it hangs: {}; see: tributary txn list",
+                    left.error().message));
+  for (const auto& [topic, partition] : *left)
+    session.report.footnote(
+        fmt::format("a transaction of it {2} in {0}-{1}; to end that, run next: tributary txn "
+                    "abort -t {0} -p {1}",
+                    topic, partition, dry_run ? "would still hang" : "still hangs"));
+}
+
 Result<TxnAbortResult> abort_by_id(Session& session, const TxnAbortOptions& options) {
   TRIBUTARY_ASSIGN(const TransactionInfo info, describe_transaction(session.cluster(), options.id));
   TRIBUTARY_TRY(check_not_committed(session.cluster(), info, options.fence));
@@ -131,9 +167,7 @@ Result<TxnAbortResult> abort_by_id(Session& session, const TxnAbortOptions& opti
                 fmt::format("'{}' has no open transaction (state {}); --fence fences its producer anyway",
                             info.id, info.state));
   if (!options.dry_run) TRIBUTARY_TRY(fence_producer(session, info, options.fence));
-  session.report.footnote(
-      fmt::format("producer {0} {1} fenced, and all that it {2} not committed {1} aborted", info.producer_id,
-                  options.dry_run ? "would be" : "is", options.dry_run ? "has" : "had"));
+  report_fencing(session, info, options.dry_run);
   return TxnAbortResult{info, std::nullopt};
 }
 
@@ -147,13 +181,14 @@ Status check_hanging(const JudgedTransaction& one) {
       return fail(Errc::kUnsupported,
                   fmt::format("it does not hang: the coordinator of '{}' has it in state {}{}", one.owner->id,
                               one.owner->state,
-                              one.owner->is_ongoing() ? ". To abort it as a whole: tributary txn abort ID"
+                              one.owner->is_ongoing() ? ". To abort it as a whole: tributary txn abort " +
+                                                            shell_word(one.owner->id)
                                                       : ", and will end it"));
     case TxnVerdict::kHangingUnfenced:
       return fail(Errc::kUnsupported,
                   fmt::format("the producer of '{}' can still write, so a marker could tear its "
-                              "next transaction. First run: tributary txn abort ID --fence",
-                              one.owner->id));
+                              "next transaction. First run: tributary txn abort {} --fence",
+                              one.owner->id, shell_word(one.owner->id)));
     case TxnVerdict::kHanging:
       break;
   }

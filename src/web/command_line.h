@@ -5,9 +5,11 @@
 #include <string_view>
 #include <vector>
 
+#include "tributary/ops/shell_word.h"
+
 namespace tributary::web {
 
-std::string shell_word(std::string_view text);
+using ops::shell_word;
 
 class CommandLine {
  public:
