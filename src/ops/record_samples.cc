@@ -81,13 +81,34 @@ KeyHash find_key_hash(Cluster& cluster, const TopicInfo& topic) {
   }
   const auto fits = [&](size_t keys) { return keys > 0 && keys * 4 >= telling * 3; };
   if (fits(fit_crc32)) return {link::PartitionBy::kCrc32, topic.name};
-  return {link::PartitionBy::kMurmur2, fits(fit_murmur2) ? topic.name : ""};
+  if (fits(fit_murmur2)) return {link::PartitionBy::kMurmur2, topic.name};
+  return {.unknown_in = telling > 0 ? topic.name : ""};
 }
 
 std::string describe_key_rule(const KeyHash& hash) {
   const std::string_view who = hash.hash == link::PartitionBy::kCrc32 ? "librdkafka" : "Kafka's Java clients";
-  return fmt::format("the partition of its key (by {}, as in {}{})", name_of(hash.hash), who,
-                     hash.seen_in.empty() ? "" : "; that fits the newest records of " + hash.seen_in);
+  std::string evidence = hash.seen_in.empty() ? "" : "; that fits the newest records of " + hash.seen_in;
+  if (!hash.unknown_in.empty())
+    evidence += fmt::format(
+        "; but no known hash fits the newest records of {}, so a key may get another "
+        "partition than it has there",
+        hash.unknown_in);
+  return fmt::format("the partition of its key (by {}, as in {}{})", name_of(hash.hash), who, evidence);
+}
+
+std::optional<std::string> compare_key_hashes(Cluster& cluster, const TopicInfo& source,
+                                              const TopicInfo& target) {
+  const auto shown_in = [&](const TopicInfo& topic) -> std::string_view {
+    const KeyHash found = find_key_hash(cluster, topic);
+    if (!found.seen_in.empty()) return name_of(found.hash);
+    return found.unknown_in.empty() ? "" : "no known hash";
+  };
+  const std::string_view of_target = shown_in(target), of_source = of_target.empty() ? "" : shown_in(source);
+  if (of_source.empty() || of_source == of_target) return std::nullopt;
+  return fmt::format(
+      "{} fits the newest records of {}, but {} fits those of {}, so a key may get another "
+      "partition than it has there",
+      of_source, source.name, of_target, target.name);
 }
 
 }  // namespace tributary::ops

@@ -23,7 +23,9 @@ KeyHash hash_for(Session& session, const ReplayOptions& options, const TopicInfo
     return {options.partitioner == "crc32" ? PartitionBy::kCrc32 : PartitionBy::kMurmur2};
   KeyHash of_target = target ? find_key_hash(session.cluster(), *target) : KeyHash{};
   if (!of_target.seen_in.empty()) return of_target;
-  return find_key_hash(session.cluster(), source);
+  KeyHash of_source = find_key_hash(session.cluster(), source);
+  if (!of_target.unknown_in.empty()) of_source.unknown_in = of_target.unknown_in;
+  return of_source;
 }
 
 std::string describe_source_rule(size_t sources, int32_t partitions) {
@@ -88,6 +90,10 @@ Result<link::Placement> choose_placement(Session& session, const ReplayOptions& 
                             "pairs; replay fewer at a time with --partition, or use --partition-by source",
                             targets, options.into, ranges.size(), link::kMostReplayCopies));
   say_placement(session.report, options, placement, sources, hash);
+  if (!by_key && target && sources == targets) {
+    if (const auto warning = compare_key_hashes(session.cluster(), source, *target))
+      session.report.note(*warning + "; --partition-by key hashes the keys anew");
+  }
   return placement;
 }
 

@@ -44,6 +44,8 @@ Result<std::optional<int32_t>> place_again(Session& session, const TopicInfo& to
                 fmt::format("from_partition: {} has no partition {}", from.name, options.from_partition));
   if (from.partitions.size() == topic.partitions.size()) {
     say("the partition with the number that it came from");
+    if (const auto warning = options.key ? compare_key_hashes(session.cluster(), from, topic) : std::nullopt)
+      session.report.note(*warning);
     return options.from_partition;
   }
   if (!options.key) return std::nullopt;
