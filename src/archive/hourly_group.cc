@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "tributary/archive/aborted_transactions.h"
 #include "tributary/archive/object_checks.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/wire/record_batch.h"
@@ -144,14 +145,15 @@ Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& ad
   SegmentContent all;
   for (const Piece* piece = timeline.find(decision.from); piece != nullptr && piece->from < decision.until;
        piece = timeline.find(piece->until)) {
-    TRIBUTARY_ASSIGN(const auto part,
-                     read_segment(store, address, piece->object, std::max(piece->from, decision.from),
-                                  std::min(piece->until, decision.until)));
+    const Piece read{piece->object, std::max(piece->from, decision.from),
+                     std::min(piece->until, decision.until)};
+    TRIBUTARY_ASSIGN(const auto part, read_segment(store, address, read.object, read.from, read.until));
     if (!piece->object.has_txn_index && piece->until <= decision.until)  // it may be lost
-      TRIBUTARY_TRY(check_txn_index(store, address.prefix(), piece->object, part.batches, {},
-                                    successor_of(timeline, *piece)));
+      TRIBUTARY_TRY(check_txn_index(store, address.prefix(), timeline, *piece, part.batches, {}));
+    TRIBUTARY_ASSIGN(const auto aborted,
+                     find_aborted(store, address, timeline, read, part.batches, part.aborted));
     all.batches.insert(all.batches.end(), part.batches.begin(), part.batches.end());
-    all.aborted.insert(all.aborted.end(), part.aborted.begin(), part.aborted.end());
+    all.aborted.insert(all.aborted.end(), aborted.begin(), aborted.end());
   }
   return all;
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "tributary/archive/aborted_transactions.h"
 #include "tributary/storage/stored_segment.h"
 #include "tributary/wire/record_batch.h"
 
@@ -29,6 +30,14 @@ Status check_marker(std::string_view key, const wire::BatchView& marker, const s
                                 !indexed.contains(marker.last_offset()) &&
                                 control_type_of(marker) == wire::ControlType::kAbort;
   return is_unknown_abort ? lacks_abort(key, marker.last_offset()) : Status{};
+}
+
+// Returns the object that continues the log right behind this one.
+std::optional<SegmentObject> successor_of(const Timeline& timeline, const Piece& piece) {
+  const Piece* next = timeline.find(piece.until);
+  const bool follows =
+      next != nullptr && next->object.first == piece.object.next && next->from == piece.object.next;
+  return follows ? std::optional(next->object) : std::nullopt;
 }
 
 }  // namespace
@@ -94,27 +103,26 @@ Status check_markers_later(std::string_view key, std::set<ProducerId> open,
   return {};
 }
 
-std::optional<SegmentObject> successor_of(const Timeline& timeline, const Piece& piece) {
-  const Piece* next = timeline.find(piece.until);
-  const bool follows =
-      next != nullptr && next->object.first == piece.object.next && next->from == piece.object.next;
-  return follows ? std::optional(next->object) : std::nullopt;
-}
-
-Status check_txn_index(ObjectStore& store, const std::string& prefix, const SegmentObject& object,
-                       ByteView batches, std::span<const storage::AbortedTransaction> aborted,
-                       const std::optional<SegmentObject>& successor) {
+Status check_txn_index(ObjectStore& store, const std::string& prefix, const Timeline& timeline,
+                       const Piece& piece, ByteView batches,
+                       std::span<const storage::AbortedTransaction> aborted) {
   // Transactions are short, and all of them are usually committed.
   constexpr uint64_t kLookAhead = 256 << 10;
-  const std::string key = prefix + object.name();
+  const std::string key = prefix + piece.object.name();
+  const std::optional<SegmentObject> successor = successor_of(timeline, piece);
   TRIBUTARY_ASSIGN(const auto open, check_aborted(key, batches, aborted));
-  if (open.empty() || !successor) return {};
+  // Before a cut, find_aborted() goes by the markers.
+  if (open.empty() || !successor || witnesses_of(timeline, piece).has_cut) return {};
   if (!successor->has_txn_index) {
     TRIBUTARY_ASSIGN(const auto next, store.get(prefix + successor->name(), 0, kLookAhead));
     return check_markers_later(key, open, aborted, next);
   }
-  TRIBUTARY_ASSIGN(const auto later, store.get(prefix + successor->txn_index_name(), 0, UINT64_MAX));
-  return check_aborted_later(key, object.next, aborted, storage::decode_txn_index(later));
+  TRIBUTARY_ASSIGN(const auto index, store.get(prefix + successor->txn_index_name(), 0, UINT64_MAX));
+  // The two indexes may be of logs that differ from the next epoch on.
+  std::vector<storage::AbortedTransaction> later = storage::decode_txn_index(index);
+  const Offset shared_until = timeline.next_epoch_start(piece.until);
+  std::erase_if(later, [shared_until](const auto& one) { return one.last_offset >= shared_until; });
+  return check_aborted_later(key, piece.until, aborted, later);
 }
 
 }  // namespace tributary::archive

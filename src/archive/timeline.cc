@@ -12,9 +12,11 @@ Timeline Timeline::of(const SegmentListing& stored, LeaderEpoch leader) {
   Timeline timeline;
   timeline.leader_ = lineage.leader();
   timeline.epoch_ends_ = lineage.epoch_ends();
+  for (const auto& [epoch, start] : stored.epochs) timeline.epoch_starts_.insert(start.offset);
   for (const SegmentObject& object : stored.objects) {
     const Lineage::Shared shared = lineage.shared_with(object.epoch);
     if (shared.epoch <= leader && object.first < shared.until) timeline.add(object, shared);
+    if (shared.until < object.next) timeline.cuts_.insert(shared.until);
   }
   for (const Deletion& deletion : stored.deletions) {
     const Offset until = std::min(deletion.until, lineage.shared_with(deletion.epoch).until);
@@ -82,6 +84,16 @@ std::optional<storage::EpochEndOffset> Timeline::end_offset_for_epoch(LeaderEpoc
   const auto later = epoch_ends_.upper_bound(asked);
   if (asked >= leader_ || later == epoch_ends_.begin()) return std::nullopt;
   return storage::EpochEndOffset{std::prev(later)->first, std::prev(later)->second};
+}
+
+Offset Timeline::next_epoch_start(Offset offset) const {
+  const auto at = epoch_starts_.lower_bound(offset);
+  return at == epoch_starts_.end() ? INT64_MAX : *at;
+}
+
+Offset Timeline::next_cut(Offset offset) const {
+  const auto at = cuts_.lower_bound(offset);
+  return at == cuts_.end() ? INT64_MAX : *at;
 }
 
 namespace {

@@ -31,12 +31,10 @@ Status check_aborted_later(std::string_view key, Offset end,
 Status check_markers_later(std::string_view key, std::set<ProducerId> open,
                            std::span<const storage::AbortedTransaction> aborted, ByteView next_batches);
 
-// Returns the object that continues the log right behind this one.
-std::optional<SegmentObject> successor_of(const Timeline& timeline, const Piece& piece);
-// Makes the three checks above for `batches`, with which the object ends. Without a complete index, readers
-// would take aborted records for committed ones. `prefix` is that of the partition.
-Status check_txn_index(ObjectStore& store, const std::string& prefix, const SegmentObject& object,
-                       ByteView batches, std::span<const storage::AbortedTransaction> aborted,
-                       const std::optional<SegmentObject>& successor);
+// Makes the three checks above for `batches`, with which the piece's object ends. Without a complete index,
+// readers would take aborted records for committed ones. `prefix` is that of the partition.
+Status check_txn_index(ObjectStore& store, const std::string& prefix, const Timeline& timeline,
+                       const Piece& piece, ByteView batches,
+                       std::span<const storage::AbortedTransaction> aborted);
 
 }  // namespace tributary::archive

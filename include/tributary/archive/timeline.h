@@ -48,6 +48,10 @@ class Timeline {
   const Piece* find_time(TimestampMs timestamp) const;
   // Like Log::end_offset_for_epoch(), for the epochs before the leader's. Null: the store does not tell.
   std::optional<storage::EpochEndOffset> end_offset_for_epoch(LeaderEpoch asked) const;
+  // Returns the first offset from `offset` on at which an epoch of any leader's log begins, or INT64_MAX.
+  Offset next_epoch_start(Offset offset) const;
+  // The same for the offsets from which on archived records are of another log.
+  Offset next_cut(Offset offset) const;
 
  private:
   // Objects must come in the order of their first offsets, as a store lists them.
@@ -58,6 +62,7 @@ class Timeline {
   std::vector<Piece> pieces_;
   std::vector<TimestampMs> latest_;  // for each piece, the largest timestamp up to it
   std::map<LeaderEpoch, Offset> epoch_ends_;
+  std::set<Offset> epoch_starts_, cuts_;
   LeaderEpoch leader_ = kNoLeaderEpoch;
   LeaderEpoch last_epoch_ = kNoLeaderEpoch;  // of the last piece
   Offset deleted_until_ = 0;

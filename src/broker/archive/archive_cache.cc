@@ -22,8 +22,13 @@ class CachedFiles {
   const std::string directory_;
 };
 
-std::string key_of(const archive::PartitionAddress& address, const archive::Piece& piece) {
-  return fmt::format("{}{}:{}", address.prefix(), piece.object.name(), piece.until);
+// The key changes whenever a transaction of the piece may have got another outcome.
+std::string key_of(const archive::PartitionAddress& address, const ArchiveCache::History& history,
+                   const archive::Piece& piece) {
+  const archive::Timeline& timeline = history.old->timeline();
+  return fmt::format("{}{}:{}:{}:{}:{}", address.prefix(), piece.object.name(), piece.until,
+                     raw(timeline.leader()), archive::witnesses_of(timeline, piece).pieces.size(),
+                     std::min(history.open_from, piece.until));
 }
 
 // Returns the whole batches before `end`.
@@ -65,10 +70,9 @@ ArchiveCache::SegmentPtr ArchiveCache::touch(const std::string& key) {
   return at->second.segment;
 }
 
-ArchiveCache::SegmentPtr ArchiveCache::find(const archive::PartitionAddress& address,
-                                            const archive::Timeline& timeline, const archive::Piece& piece,
-                                            Loaded loaded) {
-  std::string key = key_of(address, piece);
+ArchiveCache::SegmentPtr ArchiveCache::find(const archive::PartitionAddress& address, const History& history,
+                                            const archive::Piece& piece, Loaded loaded) {
+  std::string key = key_of(address, history, piece);
   {
     const std::lock_guard lock(mutex_);
     if (auto segment = touch(key)) return segment;
@@ -77,24 +81,23 @@ ArchiveCache::SegmentPtr ArchiveCache::find(const archive::PartitionAddress& add
     if (!is_new) return nullptr;
     at->second.use = uses_.end();
   }
-  run([this, address, piece, successor = archive::successor_of(timeline, piece), key = std::move(key)] {
+  run([this, address, history, piece, key = std::move(key)] {
     uint64_t bytes = 0;
-    const auto outcome = fetch(address, piece, successor, bytes);
+    const auto outcome = fetch(address, history, piece, bytes);
     keep(key, outcome, bytes);
   });
   return nullptr;
 }
 
 Result<ArchiveCache::SegmentPtr> ArchiveCache::load(const archive::PartitionAddress& address,
-                                                    const archive::Timeline& timeline,
-                                                    const archive::Piece& piece) {
-  const std::string key = key_of(address, piece);
+                                                    const History& history, const archive::Piece& piece) {
+  const std::string key = key_of(address, history, piece);
   {
     const std::lock_guard lock(mutex_);
     if (auto segment = touch(key)) return segment;
   }
   uint64_t bytes = 0;
-  auto segment = fetch(address, piece, archive::successor_of(timeline, piece), bytes);
+  auto segment = fetch(address, history, piece, bytes);
   if (!segment) probe_.errors.add();
   return segment;
 }
@@ -120,8 +123,7 @@ Error ArchiveCache::silence() const {
 }
 
 Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAddress& address,
-                                                     const archive::Piece& piece,
-                                                     const std::optional<archive::SegmentObject>& successor,
+                                                     const History& history, const archive::Piece& piece,
                                                      uint64_t& bytes) {
   const std::string prefix = address.prefix();
   probe_.requests.add();
@@ -134,16 +136,20 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAdd
   bytes = content.size() + txn_index.size();
   probe_.bytes.add(bytes);
   TRIBUTARY_TRY(archive::check_length(prefix + piece.object.name(), piece.object, content));
-  TRIBUTARY_TRY(archive::check_txn_index(store_, prefix, piece.object, content,
-                                         storage::decode_txn_index(txn_index), successor));
+  const archive::Timeline& timeline = history.old->timeline();
+  const archive::AbortedTransactions indexed = storage::decode_txn_index(txn_index);
+  TRIBUTARY_TRY(archive::check_txn_index(store_, prefix, timeline, piece, content, indexed));
+  const ByteView batches = cut_at(content, piece.until);
+  TRIBUTARY_ASSIGN(const auto aborted,
+                   archive::find_aborted(store_, address, timeline, piece, batches, indexed, &history.log));
   std::string directory;
   {
     const std::lock_guard lock(mutex_);
     directory = fmt::format("{}/{}", options_.directory, ++directories_);
   }
   auto files = std::make_shared<const CachedFiles>(fs_, directory);
-  auto segment = storage::StoredSegment::create(*fs_, directory, cut_at(content, piece.until), piece.until,
-                                                txn_index, std::move(files));
+  auto segment = storage::StoredSegment::create(*fs_, directory, batches, piece.until,
+                                                storage::encode_txn_index(aborted), std::move(files));
   if (!segment)
     return fail(segment.error().code,
                 fmt::format("cannot use {}{}: {}", prefix, piece.object.name(), segment.error().message));

@@ -11,8 +11,9 @@
 #include <string>
 #include <vector>
 
+#include "tributary/archive/aborted_transactions.h"
+#include "tributary/archive/old_log.h"
 #include "tributary/archive/progress.h"
-#include "tributary/archive/timeline.h"
 #include "tributary/base/metrics.h"
 #include "tributary/net/executors.h"
 #include "tributary/storage/stored_segment.h"
@@ -43,15 +44,21 @@ class ArchiveCache {
   }
   void drop_handlers() { pool_.drop_handlers(); }
 
+  // What decides how the transactions of a piece have ended.
+  struct History {
+    std::shared_ptr<const archive::OldLog> old;
+    archive::LogOnDisk log;
+    Offset open_from = INT64_MAX;  // where a transaction begins that is open at the log's start
+  };
   // Returns the piece if it is here. Otherwise loads it, and then calls `loaded` on a thread of this object.
   using Loaded = std::function<void(const Status&)>;
-  SegmentPtr find(const archive::PartitionAddress& address, const archive::Timeline& timeline,
+  SegmentPtr find(const archive::PartitionAddress& address, const History& history,
                   const archive::Piece& piece, Loaded loaded);
   // Runs `work` on a thread of this object, where it may wait for the store.
   void run(std::function<void()> work) { net::post(pool_, std::move(work)); }
   archive::ObjectStore& store() { return store_; }
   // Returns the piece, if necessary after loading it. Only for work given to run().
-  Result<SegmentPtr> load(const archive::PartitionAddress& address, const archive::Timeline& timeline,
+  Result<SegmentPtr> load(const archive::PartitionAddress& address, const History& history,
                           const archive::Piece& piece);
   // Returns archive::read_recorded_ends(), which the restores of many partitions share for some seconds. Only
   // for work given to run().
@@ -70,8 +77,8 @@ class ArchiveCache {
     std::list<std::string>::iterator use;
   };
 
-  Result<SegmentPtr> fetch(const archive::PartitionAddress& address, const archive::Piece& piece,
-                           const std::optional<archive::SegmentObject>& successor, uint64_t& bytes);
+  Result<SegmentPtr> fetch(const archive::PartitionAddress& address, const History& history,
+                           const archive::Piece& piece, uint64_t& bytes);
   SegmentPtr touch(const std::string& key);
   void keep(const std::string& key, const Result<SegmentPtr>& outcome, uint64_t bytes);
 

@@ -21,6 +21,22 @@ template <typename Value>
 Status status_from(const Result<Value>& result) {
   return result ? Status{} : tl::unexpected<Error>(result.error());
 }
+
+// Returns the first offset of a transaction that is open and begins below the log's start, or INT64_MAX. The
+// archive has its records if an unclean election or a failback has cut off its marker.
+Offset open_from(const storage::Log& log) {
+  const auto open = log.oldest_open_transaction();
+  return open && open->current_transaction_start < log.start_offset() ? open->current_transaction_start
+                                                                      : INT64_MAX;
+}
+
+ArchiveCache::History history_of(const storage::Log& log, std::shared_ptr<const archive::OldLog> old) {
+  ArchiveCache::History history{std::move(old), {log.start_offset()}, open_from(log)};
+  if (log.start_offset() == log.end_offset()) return history;
+  auto plan = log.plan_read({log.start_offset(), 1, storage::Isolation::kLogEnd, true}, log.end_offset());
+  if (plan) history.log.first_read = std::move(*plan);
+  return history;
+}
 }  // namespace
 
 bool OldRecords::has_some(const replica::Partition& partition, Reach reach) const {
@@ -201,8 +217,8 @@ wire::ArchiveNotes OldRecords::notes_of(const replica::Partition& partition, Rea
 // ---- reads
 
 // Returns null while the piece is being loaded.
-Result<ArchiveCache::SegmentPtr> OldRecords::load(const replica::Partition& partition,
-                                                  const archive::OldLog& old, const archive::Piece& piece,
+Result<ArchiveCache::SegmentPtr> OldRecords::load(const replica::Partition& partition, const OldLogPtr& old,
+                                                  const archive::Piece& piece,
                                                   const std::function<void()>& ready) {
   const std::string name = piece.object.name();
   TRIBUTARY_TRY(faults_.check_pause(key_of(partition), name));
@@ -213,12 +229,13 @@ Result<ArchiveCache::SegmentPtr> OldRecords::load(const replica::Partition& part
       ready();
     });
   };
-  auto segment = cache().find(address, old.timeline(), piece, loaded);
+  const ArchiveCache::History history = history_of(partition.log(), old);
+  auto segment = cache().find(address, history, piece, loaded);
   segment ? faults_.note_success(key_of(partition), name) : faults_.begin(address);
   // Whoever reads one piece will soon want the next.
-  const archive::Piece* next = old.timeline().find(piece.until);
-  if (segment && next != nullptr && next->from < old.end())
-    (void)cache().find(address, old.timeline(), *next, [](const Status&) {});
+  const archive::Piece* next = old->timeline().find(piece.until);
+  if (segment && next != nullptr && next->from < old->end())
+    (void)cache().find(address, history, *next, [](const Status&) {});
   return segment;
 }
 
@@ -249,6 +266,8 @@ Result<OldRecords::Read> OldRecords::plan_read(const replica::Partition& partiti
     return fail(Errc::kOutOfRange, fmt::format("offset {} is no longer kept", asked));
   }
   const auto as_read = [](storage::ReadPlan plan) { return Read{std::move(plan)}; };
+  const bool is_committed = request.isolation == storage::Isolation::kCommitted;
+  const Offset end = std::min(old->end(), is_committed ? open_from(partition.log()) : INT64_MAX);
   while (request.offset < old->end()) {
     if (const auto hole = old->hole_at(request.offset)) {
       if (hole->is_gap && doubt_listing(key_of(partition)))
@@ -260,10 +279,14 @@ Result<OldRecords::Read> OldRecords::plan_read(const replica::Partition& partiti
       request.offset = hole->offsets.until;
       continue;
     }
+    if (request.offset >= end) {  // the reader waits for the transaction, as one at the log's start does
+      request.offset = old->end();
+      return partition.log().plan_read(request, partition.high_watermark()).map(as_read);
+    }
     const archive::Piece& piece = *old->timeline().find(request.offset);
-    TRIBUTARY_ASSIGN(const auto segment, load(partition, *old, piece, ready));
+    TRIBUTARY_ASSIGN(const auto segment, load(partition, old, piece, ready));
     if (!segment) return Read{};
-    if (request.offset < segment->records_end()) return segment->plan_read(request, old->end()).map(as_read);
+    if (request.offset < segment->records_end()) return segment->plan_read(request, end).map(as_read);
     request.offset = std::min(piece.until, old->end());
     if (!consumer) break;
   }
@@ -316,20 +339,19 @@ void OldRecords::search(const replica::Partition& partition, const OldLogPtr& ol
     done(found);
   };
   faults_.begin(address);
-  cache().run([this, &cache = cache(), old, timestamp, address, first, finish,
-               inflated_limit = partition.log().config().inflated_limit] {
+  cache().run([this, &cache = cache(), old, history = history_of(partition.log(), old), timestamp, address,
+               first, finish, inflated_limit = partition.log().config().inflated_limit] {
     Found found = storage::OffsetAndTimestamp{};
     archive::SegmentObject last;
     for (const archive::Piece& piece : old->timeline().pieces()) {
       if (piece.from >= old->end() || first >= old->end()) break;
       if (piece.until <= first || piece.object.latest < timestamp) continue;
       last = piece.object;
-      found =
-          cache.load(address, old->timeline(), piece).and_then([&](const ArchiveCache::SegmentPtr& segment) {
-            return segment
-                ->plan_timestamp_lookup(timestamp, std::max(piece.from, first), old->end(), inflated_limit)
-                .execute(storage::ReadMode::kBlocking);
-          });
+      found = cache.load(address, history, piece).and_then([&](const ArchiveCache::SegmentPtr& segment) {
+        return segment
+            ->plan_timestamp_lookup(timestamp, std::max(piece.from, first), old->end(), inflated_limit)
+            .execute(storage::ReadMode::kBlocking);
+      });
       if (!found || found->offset >= 0) break;
     }
     shard_.post([finish, found, last] { finish(found, last); });

@@ -116,7 +116,7 @@ class OldRecords {
 
   Offset first_readable(const replica::Partition& partition, Reach reach, const archive::OldLog& old) const;
   Result<std::shared_ptr<const storage::StoredSegment>> load(const replica::Partition& partition,
-                                                             const archive::OldLog& old,
+                                                             const OldLogPtr& old,
                                                              const archive::Piece& piece,
                                                              const std::function<void()>& ready);
   Status on_loaded(const Key& key, const archive::SegmentObject& object, const Status& outcome);

@@ -24,10 +24,10 @@ class LostMarkers : public test::HourlyTest {
     builder.append(test::oclock(1) + offset, std::nullopt, as_bytes(fmt::format("<value {}>", offset)));
     return builder.build();
   }
-  static Bytes marker(Offset offset, bool commits) {
+  static Bytes marker(Offset offset, bool commits, int32_t epoch = 0) {
     Bytes batch = wire::end_txn_batch({kProducer, 0, commits, 0}, test::oclock(1) + offset);
     wire::stamp_base_offset(batch, offset);
-    wire::stamp_leader_epoch(batch, LeaderEpoch{0});
+    wire::stamp_leader_epoch(batch, LeaderEpoch{epoch});
     return batch;
   }
   void put(OffsetRange offsets, const std::vector<Bytes>& batches, const std::optional<Index>& index = {}) {
@@ -37,6 +37,10 @@ class LostMarkers : public test::HourlyTest {
     if (!index) return;
     EXPECT_TRUE(store_.put(topic_.partition(0).prefix() + object.txn_index_name(),
                            storage::encode_txn_index(*index)));
+  }
+  void begin_epoch(int32_t epoch, Offset start, int32_t previous = 0) {
+    EXPECT_TRUE(
+        store_epochs(store_, topic_.partition(0), {{LeaderEpoch{epoch}, {start, LeaderEpoch{previous}}}}));
   }
   // Goes on with a copy that has the record at offset 0. Returns what it gets, as in "1:abort 2:record".
   std::string restore(TimeSpan span = {}) {
@@ -115,6 +119,58 @@ TEST_F(LostMarkers, LostIndex_StopsHourlyFiles) {
   ASSERT_FALSE(written);
   EXPECT_EQ(written.error().code, Errc::kCorruption);
   EXPECT_THAT(rows(), testing::IsEmpty());
+}
+
+TEST_F(LostMarkers, CommitThatAnElectionHasCutOff_DoesNotCount) {
+  put({0, 1}, {record(0)}, Index{});
+  put({1, 2}, {record(1)}, Index{});
+  put({2, 4}, {record(2), marker(3, true)});
+  begin_epoch(1, 3);
+  put({3, 4}, {marker(3, false, 1)}, Index{{kProducer, 0, 3, 4}});
+  ASSERT_TRUE(write(topic_, test::oclock(9)));
+  EXPECT_THAT(rows(), testing::IsEmpty());
+}
+
+TEST_F(LostMarkers, AbortByALeaderThatNeverHadTheRecords_Counts) {
+  put({0, 1}, {record(0)}, Index{});
+  put({1, 2}, {marker(1, true)});
+  begin_epoch(1, 1);
+  put({1, 2}, {marker(1, false, 1)});
+  ASSERT_TRUE(write(topic_, test::oclock(9)));
+  EXPECT_THAT(rows(), testing::IsEmpty());
+}
+
+TEST_F(LostMarkers, AbortThatOnlyTheNextLeaderHasArchived_Counts) {
+  put({0, 1}, {record(0)}, Index{});
+  begin_epoch(1, 1);
+  put({1, 2}, {marker(1, false, 1)}, aborted_);
+  ASSERT_TRUE(write(topic_, test::oclock(9)));
+  EXPECT_THAT(rows(), testing::IsEmpty());
+}
+
+TEST_F(LostMarkers, AbortThatAnElectionHasCutOff_DoesNotCount) {
+  put({0, 1}, {record(0)}, aborted_);
+  begin_epoch(1, 1);
+  put({1, 2}, {marker(1, true, 1)});
+  ASSERT_TRUE(write(topic_, test::oclock(9)));
+  EXPECT_THAT(rows(), testing::ElementsAre(0));
+}
+
+TEST_F(LostMarkers, CommitThatASecondElectionHasBroughtBack_Counts) {
+  put({0, 1}, {record(0)}, aborted_);  // by the leader of epoch 1
+  begin_epoch(1, 1);
+  begin_epoch(2, 2);
+  put({1, 2}, {marker(1, true)});
+  ASSERT_TRUE(write(topic_, test::oclock(9)));
+  EXPECT_THAT(rows(), testing::ElementsAre(0));
+}
+
+TEST_F(LostMarkers, CommitBehindAMissingOffset_DoesNotUndoAnAbort) {
+  put({0, 1}, {record(0)}, aborted_);
+  begin_epoch(1, 1);
+  put({1, 4}, {record(2), marker(3, true, 1)});
+  ASSERT_TRUE(write(topic_, test::oclock(9)));
+  EXPECT_THAT(rows(), testing::ElementsAre(2));
 }
 
 TEST_F(LostMarkers, MarkerThatARestoreHasAdded_GivesNoRecordASecondRow) {
