@@ -152,6 +152,12 @@ bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfi
 void ShardArchive::update_upload(replica::Partition& partition) {
   const std::string& topic = partition.name().topic;
   const bool is_archived = is_uploaded(topic, partition.log().config());
+  if (!is_archived && partition.log().config().compact_policy && find(partition) != nullptr)
+    spdlog::warn(
+        "{}-{} is compacted and no longer archived, so its archive will miss deletions. Before you archive "
+        "it "
+        "again, see \"A compacted topic that was left out\" in docs/archive.md",
+        topic, partition.name().partition);
   if (!partition.is_leader() || !is_archived) {
     end_upload(partition);
     partition.keep_tombstones_for_archive(is_archived ? std::optional<Offset>(0) : std::nullopt);
