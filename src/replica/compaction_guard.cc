@@ -19,9 +19,8 @@ std::optional<Offset> first_missing_offset(ByteView batches, Offset from) {
   while (const auto batch = wire::BatchView::parse(batches)) {
     batches = batches.subspan(batch->size());
     if (batch->last_offset() < from) continue;
-    if (batch->base_offset() > from || batch->record_count() < batch->next_offset() - batch->base_offset())
-      return from;
-    from = batch->next_offset();
+    if (batch->base_offset() > from || batch->record_count() <= batch->last_offset_delta()) return from;
+    from = std::max(from, batch->next_offset());  // damaged offsets can wrap around
   }
   return std::nullopt;
 }
