@@ -80,7 +80,7 @@ void Groups::wait(Group& group, Group::Waiter waiter, bool patient) {
   const int64_t now_ms = environment_.monotonic_ms();
   group.waiting.push_back(
       {std::move(waiter), patient ? INT64_MAX : now_ms + config_.offsets_commit_timeout_ms});
-  awaiting_load_.insert(&group);
+  awaiting_load_.emplace(group.id, &group);
   load(group);
   await_loads(config_.offsets_commit_timeout_ms);
   update_cache_accounting(group);
@@ -108,7 +108,7 @@ int64_t Groups::refuse_late(int64_t now_ms) {
       std::exchange(read.reader, nullptr)(ErrorCode::kCoordinatorLoadInProgress, {});
     }
   }
-  for (Group* group : std::vector(awaiting_load_.begin(), awaiting_load_.end())) {
+  for (const auto& [id, group] : std::map(awaiting_load_)) {
     end_waits(*group, ErrorCode::kCoordinatorLoadInProgress, now_ms);
     for (const auto& one : group->waiting) next_ms = std::min(next_ms, one.deadline_ms);
   }
@@ -124,7 +124,7 @@ void Groups::end_waits(Group& group, ErrorCode error, int64_t due_ms) {
       one.waiter(group, error);
     }
   }
-  if (group.waiting.empty()) awaiting_load_.erase(&group);
+  if (group.waiting.empty()) awaiting_load_.erase(group.id);
 }
 
 void Groups::load(Group& group) {

@@ -9,11 +9,11 @@
 #include <deque>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <set>
 #include <string_view>
 #include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
 #include "group.h"
@@ -136,7 +136,7 @@ class Groups {
     int64_t deadline_ms;
   };
   std::list<PendingRead> reads_;
-  std::unordered_set<Group*> awaiting_load_;  // groups with waiters
+  std::map<std::string_view, Group*> awaiting_load_;  // groups with waiters, by id
   std::unique_ptr<Timer> load_deadline_;
   std::shared_ptr<const bool> alive_ =
       std::make_shared<const bool>(true);  // callbacks check whether it still exists

@@ -40,7 +40,7 @@ class MemoryFileSystem::MemoryFile final : public File {
     for (const ByteView piece : pieces) all.insert(all.end(), piece.begin(), piece.end());
     const uint64_t grown =
         std::max<uint64_t>(position + all.size(), inode_->content.size()) - inode_->content.size();
-    if (begun && fs_.used_space() + grown <= fs_.space_limit_) {
+    if (begun && (fs_.space_limit_ == UINT64_MAX || fs_.used_space() + grown <= fs_.space_limit_)) {
       inode_->write(position, all);
       return {};
     }
@@ -179,6 +179,21 @@ Result<uint64_t> MemoryFileSystem::file_id(const std::string& path) {
   const auto found = names_.find(path);
   if (found == names_.end() || !found->second) return fail(Errc::kNotFound, path + " not found");
   return found->second->id;
+}
+
+Result<uint64_t> MemoryFileSystem::size_of(const std::string& path) {
+  const auto found = names_.find(path);
+  if (found == names_.end() || !found->second) return fail(Errc::kNotFound, path + " not found");
+  return found->second->content.size();
+}
+
+Status MemoryFileSystem::link(const std::string& from, const std::string& to) {
+  TRIBUTARY_TRY(size_of(from));
+  if (names_.contains(to)) return fail(Errc::kExists, to + " exists");
+  if (!names_.contains(parent_path(to))) return fail(Errc::kNotFound, parent_path(to) + " not found");
+  TRIBUTARY_TRY(begin_operation());
+  change({parent_path(to), "", to, names_.at(from)});
+  return {};
 }
 
 void MemoryFileSystem::set_modified_ms(const std::string& path, TimestampMs at) {

@@ -51,8 +51,10 @@ void MemoryFileSystem::Inode::truncate(uint64_t size) {
 }
 
 void MemoryFileSystem::Inode::sync() {
+  for (const Change& change : pending)
+    change.is_truncation ? durable.resize(change.position)
+                         : write_into(durable, change.position, change.bytes);
   pending.clear();
-  durable = content;
 }
 
 void MemoryFileSystem::Inode::crash(Random& random) {

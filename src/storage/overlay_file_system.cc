@@ -47,6 +47,14 @@ Result<uint64_t> OverlayFileSystem::file_id(const std::string& path) {
   return !is_hidden(path) && below_.exists(path) ? below_.file_id(path) : above_.file_id(path);
 }
 
+Result<uint64_t> OverlayFileSystem::size_of(const std::string& path) {
+  return above_.exists(path) || is_hidden(path) ? above_.size_of(path) : below_.size_of(path);
+}
+
+Status OverlayFileSystem::link(const std::string& from, const std::string&) {
+  return fail(Errc::kUnsupported, "a dry run cannot link " + from);
+}
+
 Status OverlayFileSystem::create_directories(const std::string& path) {
   return exists(path) ? Status{} : above_.create_directories(path);
 }

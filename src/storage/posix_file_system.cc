@@ -82,6 +82,17 @@ class PosixFileSystem final : public FileSystem {
     return static_cast<uint64_t>(status.stx_btime.tv_sec) * 1'000'000'000 + status.stx_btime.tv_nsec;
   }
 
+  Result<uint64_t> size_of(const std::string& path) override {
+    struct stat status;
+    if (::stat(path.c_str(), &status) != 0) return system_error("stat", path);
+    return static_cast<uint64_t>(status.st_size);
+  }
+
+  Status link(const std::string& from, const std::string& to) override {
+    if (::link(from.c_str(), to.c_str()) != 0) return system_error("link", from);
+    return {};
+  }
+
   Status create_directories(const std::string& path) override {
     if (::mkdir(path.c_str(), 0755) == 0) return {};
     std::error_code error;

@@ -61,6 +61,10 @@ class WatchedFileSystem final : public FileSystem {
     return told(path, below_->modified_ms(path));
   }
   Result<uint64_t> file_id(const std::string& path) override { return told(path, below_->file_id(path)); }
+  Result<uint64_t> size_of(const std::string& path) override { return told(path, below_->size_of(path)); }
+  Status link(const std::string& from, const std::string& to) override {
+    return told(from, below_->link(from, to));
+  }
   Status create_directories(const std::string& path) override {
     return told(path, below_->create_directories(path));
   }

@@ -17,6 +17,8 @@ class SimDisk final : public storage::FileSystem {
   bool exists(const std::string& path) override { return below_.exists(path); }
   Result<TimestampMs> modified_ms(const std::string& path) override { return below_.modified_ms(path); }
   Result<uint64_t> file_id(const std::string& path) override { return below_.file_id(path); }
+  Result<uint64_t> size_of(const std::string& path) override { return below_.size_of(path); }
+  Status link(const std::string& from, const std::string& to) override { return below_.link(from, to); }
   Status create_directories(const std::string& path) override;
   Result<std::vector<storage::DirectoryEntry>> list(const std::string& path) override;
   Status rename(const std::string& from, const std::string& to) override;

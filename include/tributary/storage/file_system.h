@@ -82,6 +82,10 @@ class FileSystem {
   virtual Result<TimestampMs> modified_ms(const std::string& path) = 0;
   // Returns a number that tells the file from a copy of it. A snapshot of a whole volume keeps the number.
   virtual Result<uint64_t> file_id(const std::string& path) = 0;
+  // Takes no descriptor.
+  virtual Result<uint64_t> size_of(const std::string& path) = 0;
+  // Gives a file a second name (a hard link).
+  virtual Status link(const std::string& from, const std::string& to) = 0;
   virtual Status create_directories(const std::string& path) = 0;
   virtual Result<std::vector<DirectoryEntry>> list(const std::string& path) = 0;
   // Atomically replaces `to`. Durable only after sync_directory of the parent.

@@ -27,6 +27,8 @@ class MemoryFileSystem final : public FileSystem {
   bool exists(const std::string& path) override;
   Result<TimestampMs> modified_ms(const std::string& path) override;
   Result<uint64_t> file_id(const std::string& path) override;
+  Result<uint64_t> size_of(const std::string& path) override;
+  Status link(const std::string& from, const std::string& to) override;
   Status create_directories(const std::string& path) override;
   Result<std::vector<DirectoryEntry>> list(const std::string& path) override;
   Status rename(const std::string& from, const std::string& to) override;

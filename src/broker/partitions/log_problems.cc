@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
 #include <mutex>
 
 #include "partitions/log_dir_failures.h"
@@ -43,26 +42,18 @@ struct FutureTimestamps {
   std::vector<HealthProblem> found;
 };
 
-// An operator may be deleting it just now. Errors are not those of the disk then, so this does not use the
-// file system that the logs use.
-std::vector<std::filesystem::directory_entry> entries_of(const std::string& folder) {
-  std::vector<std::filesystem::directory_entry> entries;
-  std::error_code error;
-  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
-    entries.push_back(*at);
-  return entries;
+std::vector<storage::DirectoryEntry> entries_of(storage::FileSystem& fs, const std::string& folder) {
+  return fs.list(folder).value_or(std::vector<storage::DirectoryEntry>());
 }
 
 // Returns 0 if it has no records.
-uint64_t size_of_folder(const std::string& folder) {
+uint64_t size_of_folder(storage::FileSystem& fs, const std::string& folder) {
   uint64_t bytes = 0;
   bool has_records = false;
-  for (const auto& entry : entries_of(folder)) {
-    std::error_code error;
-    const uint64_t size = entry.file_size(error);
-    if (error) continue;
+  for (const auto& entry : entries_of(fs, folder)) {
+    const uint64_t size = entry.is_directory ? 0 : fs.size_of(folder + "/" + entry.name).value_or(0);
     bytes += size;
-    has_records |= size > 0 && entry.path().extension() == ".log";
+    has_records |= size > 0 && entry.name.ends_with(".log");
   }
   return has_records ? bytes : 0;
 }
@@ -100,17 +91,19 @@ void StrayLogs::find() {
   });
 }
 
+// An operator may be deleting a folder just now. Errors are not those of the disk then, so this does not use
+// the file system that the logs use.
 void StrayLogs::measure(const std::vector<std::string>& log_dirs) {
+  const auto fs = storage::make_posix_file_system();
   const std::map<std::string, uint64_t> known = std::exchange(sizes_, {});
   std::vector<HealthProblem> found;
   for (const std::string& log_dir : log_dirs) {
     uint64_t folders = 0, bytes = 0;
-    for (const auto& entry : entries_of(log_dir)) {
-      const std::string& path = entry.path().native();
-      if (!path.ends_with("-stray") || storage::parse_truncated_folder(entry.path().filename().native()))
-        continue;
+    for (const auto& entry : entries_of(*fs, log_dir)) {
+      if (!entry.name.ends_with("-stray") || storage::parse_truncated_folder(entry.name)) continue;
+      const std::string path = log_dir + "/" + entry.name;
       const auto size = known.find(path);
-      const uint64_t taken = size == known.end() ? size_of_folder(path) : size->second;
+      const uint64_t taken = size == known.end() ? size_of_folder(*fs, path) : size->second;
       if (taken == 0) continue;
       bytes += sizes_[path] = taken;
       ++folders;

@@ -19,20 +19,19 @@ constexpr std::chrono::milliseconds kBetweenRounds{2000};
 constexpr std::chrono::milliseconds kBetweenLooks{100};
 constexpr size_t kFilesInALook = 100;
 
-// Asks the system directly: the logs' file system would have to open the file, and to close another for it.
 // A file may be longer than expected, because the log goes on writing.
-std::string fault_of_file(const storage::SegmentFile& file) {
-  std::error_code error;
-  const uint64_t size = std::filesystem::file_size(file.path, error);
-  if (error == std::errc::no_such_file_or_directory) return file.path + " is missing";
-  if (error || size >= file.size) return {};
-  return fmt::format("{} has only {} of its {} bytes", file.path, size, file.size);
+std::string fault_of_file(storage::FileSystem& fs, const storage::SegmentFile& file) {
+  const auto size = fs.size_of(file.path);
+  if (!size && size.error().code == Errc::kNotFound) return file.path + " is missing";
+  if (!size || *size >= file.size) return {};
+  return fmt::format("{} has only {} of its {} bytes", file.path, *size, file.size);
 }
 
 std::optional<LogDamage> find_damaged_files(const SegmentFiles& files) {
+  const auto fs = storage::make_posix_file_system();
   std::optional<LogDamage> damage;
   for (size_t i = 0; i < files.size(); ++i) {
-    std::string fault = fault_of_file(files[i]);
+    std::string fault = fault_of_file(*fs, files[i]);
     if (fault.empty()) continue;
     // A truncation removes an empty segment only together with records.
     if (!damage) damage = {files[files[i].size == 0 && i > 0 ? i - 1 : i].from, 0, std::move(fault)};

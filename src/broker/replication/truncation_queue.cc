@@ -116,15 +116,16 @@ void TruncationQueue::keep_beginning(const replica::Partition& partition, const 
 // The segments stay in the log until retention removes them, so the folder gets hard links.
 void TruncationQueue::link_beginning(const storage::Log& log, Offset from) {
   const std::filesystem::path folder = storage::truncated_folder_of(log, shard_.context().clock.wall_ms());
-  std::error_code error;
-  std::filesystem::create_directory(folder, error);
+  const auto fs = storage::make_posix_file_system();
+  Status linked = fs->create_directories(folder);
   for (const storage::SegmentFile& file : storage::segment_files(log, from)) {
-    if (error || file.from >= log.start_offset()) break;
-    std::filesystem::create_hard_link(file.path, folder / std::filesystem::path(file.path).filename(), error);
+    if (!linked || file.from >= log.start_offset()) break;
+    linked = fs->link(file.path, folder / std::filesystem::path(file.path).filename());
   }
-  spdlog::warn("the leader of {}-{} was elected uncleanly and lacks offsets {} to {}; {}", log.name().topic,
-               log.name().partition, from, log.start_offset() - 1,
-               error ? "they cannot be kept: " + error.message() : "they are kept in " + folder.string());
+  spdlog::warn(
+      "the leader of {}-{} was elected uncleanly and lacks offsets {} to {}; {}", log.name().topic,
+      log.name().partition, from, log.start_offset() - 1,
+      linked ? "they are kept in " + folder.string() : "they cannot be kept: " + linked.error().message);
   auto& context = shard_.context<PartitionsContext>();
   net::post(context.control, [&context] { context.partitions->check_truncated_folders(); });
 }

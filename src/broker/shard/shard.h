@@ -221,7 +221,13 @@ class Shard final : public net::IoThread {
   ShardParts parts_;
 
   net::TimerQueue::Handle sync_check_;
-  std::unordered_set<replica::Partition*> awaiting_sync_;
+  // Not by address, so that the order is the same in each run of the simulator.
+  struct PartitionHash {
+    size_t operator()(const replica::Partition* one) const noexcept {
+      return UuidHash()(one->topic_id()) + static_cast<size_t>(one->name().partition);
+    }
+  };
+  std::unordered_set<replica::Partition*, PartitionHash> awaiting_sync_;
   net::TurnList<replica::Partition*> to_write_;
   net::TurnList<std::function<void()>> ready_;
 };

@@ -66,6 +66,8 @@ class SinkFileSystem final : public storage::FileSystem {
   bool exists(const std::string&) override { return false; }
   Result<TimestampMs> modified_ms(const std::string&) override { return kNow; }
   Result<uint64_t> file_id(const std::string&) override { return 0; }
+  Result<uint64_t> size_of(const std::string&) override { return 0; }
+  Status link(const std::string&, const std::string&) override { return {}; }
   Status create_directories(const std::string&) override { return {}; }
   Result<std::vector<storage::DirectoryEntry>> list(const std::string&) override {
     return std::vector<storage::DirectoryEntry>{};
