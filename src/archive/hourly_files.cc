@@ -69,6 +69,7 @@ class HourlySplit {
   }
 
   HourlyFiles finish() && {
+    if (!is_full()) next_ = std::max(next_, piece_.until);
     HourlyFiles result{{}, next_, rows_.unparsed()};
     while (!files_.empty()) {
       const auto file = files_.extract(files_.begin());  // so its memory is free before the next one ends

@@ -207,8 +207,8 @@ Status HourlyPartition::write_decided(const HourlyDecision& decision) {
 
 Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& decision) {
   TRIBUTARY_ASSIGN(const SegmentContent content, read_group(target_.store, address_, timeline, decision));
-  LogPiece piece{address_.topic,  address_.partition, decision.from,    content.batches,
-                 content.aborted, address_.topic_id,  decision.repeated};
+  LogPiece piece{address_.topic,  address_.partition, decision.from,     content.batches,
+                 content.aborted, address_.topic_id,  decision.repeated, decision.until};
   std::set<Hour> hours;
   while (!piece.batches.empty()) {
     TRIBUTARY_ASSIGN(const HourlyFiles made, make_hourly_files(piece, options_));

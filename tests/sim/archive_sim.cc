@@ -203,7 +203,7 @@ class Leaders {
     return examine(stored, upload().expected()).gaps;
   }
 
-  // Takes an object that counts as a whole, has no hidden records, and that the log can replace.
+  // Takes an object that counts as a whole, and that the log can replace.
   Status delete_object() {
     TRIBUTARY_TRY(catch_up());
     store_.crash_after(UINT64_MAX);
@@ -212,9 +212,8 @@ class Leaders {
     const Timeline timeline = Timeline::of(stored);
     const Piece* piece =
         timeline.find(log().start_offset() + up_to(log().end_offset() - log().start_offset()));
-    if (piece == nullptr || piece->object.first < std::max(log().start_offset(), timeline.deleted_until()) ||
-        piece->until < piece->object.next || piece->until > log().end_offset() ||
-        piece->object.earliest < expired_ || is_undecidable())
+    if (piece == nullptr || piece->object.first < log().start_offset() || piece->until < piece->object.next ||
+        piece->until > log().end_offset() || piece->object.earliest < expired_ || is_undecidable())
       return {};
     TRIBUTARY_TRY(bucket_.remove(kPlace.prefix() + piece->object.name()));
     TRIBUTARY_ASSIGN(const auto found, gaps());
@@ -358,6 +357,16 @@ class Leaders {
     return found;
   }
 
+  // Nobody stores hidden records again. If their object is lost, a file that is written again lacks them.
+  bool differ_only_by_hidden(ByteView one, ByteView other) const {
+    std::vector<std::pair<Offset, int64_t>> differing;
+    std::ranges::set_symmetric_difference(test::numbers_in_file(one), test::numbers_in_file(other),
+                                          std::back_inserter(differing));
+    return !differing.empty() && std::ranges::all_of(differing | std::views::values, [&](int64_t number) {
+      return may_be_hidden_.contains(number);
+    });
+  }
+
   // The files must have the leader's records that were appended before `complete`.
   Status check_files(TimestampMs complete, std::string_view otherwise) const {
     const auto in_files = numbers_in_files();
@@ -397,8 +406,9 @@ class Leaders {
   const bool is_hourly_, is_traced_;
   test::MemoryStore bucket_;
   test::CrashingStore store_{bucket_, random_};
-  test::MemoryStore files_;  // refuses other bytes under a name that it has
-  test::CrashingStore crashing_files_{files_, random_};
+  test::MemoryStore files_;
+  test::CrashingStore crashing_files_{files_, random_,
+                                      std::bind_front(&Leaders::differ_only_by_hidden, this)};
   HourlyTarget target_{store_, crashing_files_, ""};
   std::array<test::SimulatedReplica, 3> replicas_;
   test::SimulatedReplica* leader_ = replicas_.data();

@@ -10,7 +10,11 @@ namespace tributary::archive::test {
 
 class CrashingStore final : public ObjectStore {
  public:
-  CrashingStore(MemoryStore& store, Random& random) : store_(store), random_(random) {}
+  // Says whether the second content may take the place of the first. Otherwise the store refuses it.
+  using MayReplace = std::function<bool(ByteView, ByteView)>;
+
+  CrashingStore(MemoryStore& store, Random& random, MayReplace may_replace = nullptr)
+      : store_(store), random_(random), may_replace_(std::move(may_replace)) {}
 
   // So many requests are still answered. The others fail with kCancelled.
   void crash_after(uint64_t requests) { left_ = requests; }
@@ -19,8 +23,9 @@ class CrashingStore final : public ObjectStore {
   }
 
   Status put(const std::string& key, ByteView content) override {
-    return send(
-        [this, key, bytes = std::vector(content.begin(), content.end())] { return store_.put(key, bytes); });
+    return send([this, key, bytes = std::vector(content.begin(), content.end())] {
+      return replaces(key, bytes) ? store_.replace(key, bytes) : store_.put(key, bytes);
+    });
   }
   Status put_new(const std::string& key, ByteView content) override {
     return send([this, key, bytes = std::vector(content.begin(), content.end())] {
@@ -43,6 +48,11 @@ class CrashingStore final : public ObjectStore {
  private:
   using Change = std::function<Status()>;
 
+  bool replaces(const std::string& key, ByteView content) {
+    if (!may_replace_) return false;
+    const auto before = store_.get(key, 0, UINT64_MAX);
+    return before && !std::ranges::equal(*before, content) && may_replace_(*before, content);
+  }
   Status survive() {
     if (left_ == 0) return fail(Errc::kCancelled, "the broker has crashed");
     --left_;
@@ -59,6 +69,7 @@ class CrashingStore final : public ObjectStore {
 
   MemoryStore& store_;
   Random& random_;
+  const MayReplace may_replace_;
   uint64_t left_ = UINT64_MAX;
   std::vector<Change> late_;
 };

@@ -44,6 +44,9 @@ struct LogPiece {
   // These two make names differ if a topic is created again, or if an unclean election repeats offsets.
   Uuid topic_id{};
   Offset repeated = 0;
+  // Where the piece ends, even if its last records are missing. Files that are written again after an object
+  // was lost keep their names by this. Under other names they would double the remaining records.
+  Offset until = 0;
 };
 
 struct HourlyFiles {

@@ -1,6 +1,6 @@
 // Writes the hourly files of one partition. They are made from the stored objects, which never change, and
 // the groups of objects are decided in the store (archive/hourly_group.h). So any broker can take over at any
-// point, and makes the same names and bytes.
+// point, and makes the same names and bytes. If an object is lost for good meanwhile, only the names stay.
 //
 // A restored partition first has records that a predecessor had (archive/hourly_topic.h). Their files belong
 // to the predecessor: this class completes those, and begins its own files at the first record that differs.

@@ -256,6 +256,21 @@ TEST_F(HourlyGap, InAGroupThatIsDecided_HoldsItBack) {
   EXPECT_EQ(rows(), values_in({{0, 2}}));
 }
 
+TEST_F(HourlyGap, AtTheEndOfAGroupWhoseFilesAreWrittenAgain_DoublesNoRecord) {
+  Random random(1);
+  CrashingStore replacing(store_, random, [](ByteView, ByteView) { return true; });
+  const HourlyTarget target{store_, replacing, "files/", {}, target_.options};
+  const HourlyTopic topic = create();
+  upload(topic, {0, 2}, oclock(1));
+  const SegmentObject last = upload(topic, {2, 4}, oclock(1));
+  ASSERT_TRUE(write(topic, oclock(3)));
+  remove_keys_with(".done");  // the broker has stopped before this note
+  lose(topic, last);
+  ASSERT_TRUE(accept_gap(store_, topic.partition(0), {2, 4}));
+  ASSERT_TRUE(HourlyPartition(target, topic.partition(0)).advance({}, oclock(3)).status);
+  EXPECT_EQ(rows(), values_in({{0, 2}}));
+}
+
 TEST_F(HourlyBacklogs, Progress_FollowsTheFiles) {
   HourlyBacklog backlog(target_);
   const SegmentObject first{0, 5, LeaderEpoch{0}, oclock(9, 20), oclock(9, 25)};
