@@ -1,0 +1,133 @@
+// What happens between machines, and to the object store.
+#include "faults/faults.h"
+#include "os/network.h"
+#include "os/socket.h"
+#include "world/bucket.h"
+
+namespace tributary::sim::daemon {
+namespace {
+
+void cut(const Node& from, const Node& to) {
+  say("cut the way from {} to {}", from.name(), to.name());
+  os::cut(from.machine, to.machine);
+}
+
+void cut_between(const Nodes& some, const Nodes& others) {
+  for (const Node* one : some) {
+    for (const Node* other : others) {
+      cut(*one, *other);
+      cut(*other, *one);
+    }
+  }
+}
+
+void heal() {
+  say("heal the network");
+  os::heal_network();
+}
+
+// A broker loses another node in one direction, or the active controller, or all other nodes. Its clients still
+// reach it.
+void cut_off(const Scene& at) {
+  Node &broker = *at.dice.pick(at.cluster.brokers()), &controller = at.day.active_controller(at.cluster);
+  const Nodes others = at.all_but(broker);
+  switch (at.dice.below(4)) {
+    case 0:
+      cut(broker, *others[0]);
+      break;
+    case 1:
+      cut(*others[0], broker);
+      break;
+    case 2:
+      cut_between({&broker}, others);
+      break;
+    default:
+      cut_between({&broker}, {&controller == &broker ? others[0] : &controller});
+  }
+  at.dice.wait_up_to(5 * kSecond);
+  at.expect_writes();
+  at.dice.wait_up_to(10 * kSecond);
+  heal();
+}
+
+// Nothing is promised until it ends.
+void flapping(const Scene& at) {
+  for (uint64_t left = 2 + at.dice.below(6); left > 0; --left) {
+    for (uint64_t lines = 1 + at.dice.below(4); lines > 0; --lines) {
+      const Nodes two = at.dice.some(at.cluster.nodes, 2);
+      cut(*two[0], *two[1]);
+    }
+    at.dice.wait_up_to(6 * kSecond);
+    heal();
+    at.dice.wait_up_to(2 * kSecond);
+  }
+}
+
+// Requests arrive, and their answers do not; or they arrive long after the client has given up.
+void cut_clients(const Scene& at) {
+  for (const Node* node : at.dice.some(at.day.region.brokers(), 1 + at.dice.below(2))) {
+    const bool loses_answers = at.dice.one_in(2);
+    say("cut the way {} {} and the applications", loses_answers ? "back between" : "there between", node->name());
+    loses_answers ? os::cut(node->machine, at.day.applications) : os::cut(at.day.applications, node->machine);
+  }
+  os::sleep(at.dice.pick({3 * kSecond, 15 * kSecond, 70 * kSecond}));
+  heal();
+}
+
+void reset_connections(const Scene& at) {
+  for (int left = 20; left > 0; --left) {
+    const Node& node = at.any_node();
+    say("reset connections of {}", node.name());
+    for (const auto& descriptor : node.process->descriptors) {
+      auto* socket = dynamic_cast<os::Socket*>(descriptor.get());
+      if (socket != nullptr && os::chance().one_in(2)) socket->break_off();
+    }
+    at.dice.wait_up_to(kSecond);
+  }
+}
+
+void slow_network(const Scene& at) {
+  Node& node = at.important_node();
+  node.machine.network_delay = at.dice.pick({50 * kMillisecond, 400 * kMillisecond, 2 * kSecond});
+  say("packets of {} take up to {} ms", node.name(), node.machine.network_delay / kMillisecond);
+  os::sleep(20 * kSecond);
+  node.machine.network_delay = 0;
+}
+
+// Long enough for the region to compact what the centre has not seen.
+void cut_sites(const Scene& at) {
+  cut_between(at.day.region.nodes, at.day.centre->nodes);
+  os::sleep(at.dice.pick({5 * kSecond, 100 * kSecond}));
+  heal();
+}
+
+// Leaders change meanwhile.
+void trouble_store(const Scene& at, Bucket::Mood mood) {
+  say("the object store fails");
+  bucket().mood = mood;
+  at.dice.wait_up_to(40 * kSecond);
+  Node& victim = *at.dice.pick(at.day.region.brokers());
+  victim.kill();
+  at.day.expect_writes(at.day.region);
+  at.dice.wait_up_to(40 * kSecond);
+  victim.start();
+  at.dice.wait_up_to(40 * kSecond);
+  say("the object store works again");
+  bucket().mood = Bucket::Mood::kWorking;
+}
+
+}  // namespace
+
+std::vector<Fault> faults_of_networks() {
+  const auto has_archive = [](const Plan& plan) { return plan.features.has_archive(); };
+  return {{"cut-off", cut_off},
+          {"flapping", flapping},
+          {"cut-clients", cut_clients},
+          {"reset-connections", reset_connections},
+          {"slow-network", slow_network},
+          {"cut-sites", cut_sites, [](const Plan& plan) { return plan.features.has_links(); }},
+          {"store-down", [](const Scene& at) { trouble_store(at, Bucket::Mood::kDown); }, has_archive},
+          {"store-flaky", [](const Scene& at) { trouble_store(at, Bucket::Mood::kFlaky); }, has_archive}};
+}
+
+}  // namespace tributary::sim::daemon

@@ -1,0 +1,159 @@
+// What is read from the archive: restored topics and hourly files.
+#include <snappy.h>
+
+#include "features/features.h"
+#include "tributary/base/varint.h"
+#include "world/bucket.h"
+#include "world/kafka.h"
+
+namespace tributary::sim::daemon {
+namespace {
+
+class Restores final : public Workload {
+ public:
+  explicit Restores(Day& day) : day_(day), cluster_id_(day.metadata(day.region).cluster_id) {}
+
+  // Nobody knows how far the archive is. But it has no holes.
+  void do_chore(Dice& dice) override {
+    const Topic topic = dice.pick(day_.ledger.topics());
+    const Cluster& cluster = *dice.pick(day_.clusters());
+    if (cluster.tool("restore {} --into never --cluster {} --dry-run", topic.name, cluster_id_)) restore(cluster, topic, false);
+  }
+
+  void audit() override {
+    await_archive(day_);
+    day_.insist(day_.region, "archive verify --deep");
+    for (const Topic& topic : day_.ledger.topics()) restore(*day_.dice.pick(day_.clusters()), topic, true);
+  }
+
+ private:
+  void restore(const Cluster& cluster, const Topic& topic, bool is_whole) {
+    const std::string target = fmt::format("restored{}", ++count_);
+    day_.insist(cluster, "restore {} --into {} --cluster {} --wait", topic.name, target, cluster_id_);
+    day_.eventually("broken promise", [&] {
+      const auto contents = read_topics(cluster, {target});
+      if (!contents) return contents.error().message;
+      const auto& partitions = contents->at(target);
+      if (is_whole && std::ssize(partitions) < topic.partitions) return target + " lacks partitions";
+      for (int32_t index = 0; index < std::ssize(partitions); ++index) {
+        Complaint complaint = check({topic.name, index}, "the restored topic " + target, partitions[static_cast<size_t>(index)], is_whole);
+        if (!complaint.empty()) return complaint;
+      }
+      return Complaint();
+    }, kStall);
+    day_.insist(cluster, "topic delete {} --if-exists", target);
+  }
+
+  // The marker of a producer's last transaction may come after the last object.
+  Complaint check(const Partition& partition, const std::string& reader, const std::vector<Seen>& records, bool is_whole) {
+    if (is_whole) return day_.ledger.check_log({reader, partition, records});
+    const Offset end = records.empty() ? 0 : records.back().offset + 1;
+    std::map<std::string, const Transaction*> last;
+    for (const auto& [offset, record] : day_.ledger.placed(partition)) {
+      if (offset < end && record->transaction != nullptr) last[record->transaction->transactional_id] = record->transaction;
+    }
+    return day_.ledger.check_log({reader, partition, records, 0, end, [&](const Record& record) {
+      return record.transaction != nullptr && last[record.transaction->transactional_id] == record.transaction;
+    }});
+  }
+
+  Day& day_;
+  const std::string cluster_id_;
+  int count_ = 0;
+};
+
+// Knows just enough of Avro for the rows of topics without a schema.
+class AvroReader {
+ public:
+  explicit AvroReader(std::string_view bytes) : rest_(bytes) {}
+
+  void read_file(std::map<Partition, std::vector<Seen>>& rows) {
+    constexpr size_t kMagic = 4, kMarker = 16, kChecksum = 4;
+    take(kMagic);
+    for (int64_t entries = 0; (entries = number()) > 0;) {
+      for (int64_t left = 2 * entries; left > 0; --left) bytes();
+    }
+    for (take(kMarker); !rest_.empty(); take(kMarker)) {
+      const int64_t count = number();
+      const std::string_view packed = bytes();
+      std::string plain;
+      if (!snappy::Uncompress(packed.data(), packed.size() - kChecksum, &plain)) found("changed", "an hourly file has a damaged block");
+      AvroReader block(plain);
+      for (int64_t left = count; left > 0; --left) block.read_row(rows);
+    }
+  }
+
+ private:
+  void read_row(std::map<Partition, std::vector<Seen>>& rows) {
+    const std::string topic(bytes());
+    Seen& seen = rows[{topic, static_cast<int32_t>(number())}].emplace_back();
+    seen.offset = number();
+    seen.timestamp = number();
+    seen.key = nullable().value_or("");
+    seen.value = nullable();
+    for (int64_t headers = 0; (headers = number()) > 0;) {
+      for (; headers > 0; --headers) {
+        const bool is_id = bytes() == "id";
+        if (const auto value = nullable(); is_id) seen.id = id_in(as_bytes(value.value()));
+      }
+    }
+  }
+
+  std::string_view take(size_t size) {
+    if (size > rest_.size()) found("changed", "an hourly file is cut");
+    return std::exchange(rest_, rest_.substr(size)).substr(0, size);
+  }
+  int64_t number() {
+    uint64_t value = 0;
+    for (int shift = 0;; shift += 7) {
+      const auto byte = static_cast<uint8_t>(take(1)[0]);
+      value |= uint64_t{byte & 0x7fU} << shift;
+      if (byte < 0x80) return unzigzag64(value);
+    }
+  }
+  std::string_view bytes() { return take(static_cast<size_t>(number())); }
+  std::optional<std::string> nullable() { return number() == 0 ? std::nullopt : std::optional<std::string>(bytes()); }
+
+  std::string_view rest_;
+};
+
+class HourlyFiles final : public Workload {
+ public:
+  explicit HourlyFiles(Day& day) : day_(day) {}
+
+  // All clocks jump, so that the last hour is over without the wait.
+  void audit() override {
+    await_archive(day_);
+    say("two hours pass at once");
+    os::current_process().machine.wall_offset += 2 * kHour;
+    for (const Cluster* cluster : day_.clusters()) {
+      for (Node* node : cluster->nodes) node->machine.wall_offset += 2 * kHour;
+    }
+    day_.eventually("lost", [&] { return check(); }, kRecovery + 3 * day_.archive_interval);
+  }
+
+ private:
+  Complaint check() {
+    std::map<Partition, std::vector<Seen>> rows;
+    for (const auto& [key, bytes] : bucket().objects.objects()) {
+      if (key.ends_with(".avro")) AvroReader(as_text(ByteView(bytes))).read_file(rows);
+    }
+    for (const auto& [partition, end] : day_.ledger.ends()) {
+      std::vector<Seen>& records = rows[partition];
+      std::ranges::sort(records, {}, &Seen::offset);
+      if (const auto twice = std::ranges::adjacent_find(records, {}, &Seen::offset); twice != records.end())
+        found("doubled", "the hourly files have offset {} of {} twice", twice->offset, partition);
+      if (Complaint complaint = day_.ledger.check_log({"the hourly files", partition, records}); !complaint.empty()) return complaint;
+    }
+    return {};
+  }
+
+  Day& day_;
+};
+
+}  // namespace
+
+Work run_restores(Day& day) { return std::make_unique<Restores>(day); }
+Work run_hourly_files(Day& day) { return std::make_unique<HourlyFiles>(day); }
+
+}  // namespace tributary::sim::daemon

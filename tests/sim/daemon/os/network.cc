@@ -1,0 +1,43 @@
+#include "network.h"
+
+#include <algorithm>
+#include <set>
+
+namespace tributary::sim::os {
+namespace {
+
+constexpr uint32_t kFirstAddress = 0x0a000001;
+
+std::vector<Machine*> machines;
+std::set<std::pair<uint32_t, uint32_t>> cuts;
+
+}  // namespace
+
+void connect_machine(Machine& machine) {
+  machine.address = kFirstAddress + static_cast<uint32_t>(machines.size());
+  machines.push_back(&machine);
+}
+
+Machine* machine_at(uint32_t address) {
+  return address - kFirstAddress < machines.size() ? machines[address - kFirstAddress] : nullptr;
+}
+
+Machine* machine_named(std::string_view name) {
+  const auto found = std::ranges::find_if(machines, [&](const Machine* one) { return one->name == name; });
+  return found == machines.end() ? nullptr : *found;
+}
+
+bool reaches(const Machine& from, const Machine& to) {
+  return from.has_power && to.has_power && !cuts.contains({from.address, to.address});
+}
+
+Nanos delay_between(const Machine& from, const Machine& to) {
+  if (&from == &to) return between(5 * kMicrosecond, 30 * kMicrosecond);
+  const Nanos distance = from.site == to.site ? 0 : 20 * kMillisecond;
+  return distance + between(100 * kMicrosecond, 600 * kMicrosecond + from.network_delay + to.network_delay);
+}
+
+void cut(const Machine& from, const Machine& to) { cuts.emplace(from.address, to.address); }
+void heal_network() { cuts.clear(); }
+
+}  // namespace tributary::sim::os

@@ -1,0 +1,74 @@
+#include "runs.h"
+
+#include <fcntl.h>
+#include <malloc.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+
+#include "tributary/base/assert.h"
+
+extern "C" const char* __asan_default_options() { return "detect_leaks=0:quarantine_size_mb=64:malloc_context_size=12"; }
+
+namespace tributary::sim::daemon {
+namespace {
+
+constexpr const char* kErrors = "errors.txt";
+
+std::string make_directory() {
+  const std::filesystem::path parent = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : std::filesystem::temp_directory_path();
+  std::string path = parent / "daemon_sim.XXXXXX";
+  TRIBUTARY_ASSERT(mkdtemp(path.data()) != nullptr, "cannot make a folder in {}", parent.string());
+  return path;
+}
+
+[[noreturn]] void run_child(const Job& job, Verdict& verdict, const std::string& directory) {
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  std::filesystem::current_path(directory);
+  dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
+  dup2(open(kErrors, O_WRONLY | O_CREAT, 0600), STDERR_FILENO);
+  mallopt(M_ARENA_MAX, job.has_other_allocator ? 3 : 1);
+  mallopt(M_TOP_PAD, 32 << 20);
+  if (job.has_other_allocator) mallopt(M_PERTURB, 0x5a);
+  play(job.plan, verdict, job.prints);
+}
+
+}  // namespace
+
+Runs::~Runs() {
+  for (const auto& [child, run] : running_) kill(child, SIGKILL);
+  while (!running_.empty()) wait_for_one();
+}
+
+void Runs::start(Job job) {
+  void* shared = mmap(nullptr, sizeof(Verdict), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  Running run{std::move(job), new (shared) Verdict, make_directory()};
+  std::fflush(stdout);
+  const pid_t child = fork();
+  TRIBUTARY_ASSERT(child >= 0, "the kernel refuses another process");
+  if (child == 0) run_child(run.job, *run.verdict, run.directory);
+  running_.emplace(child, std::move(run));
+}
+
+Ending Runs::wait_for_one() {
+  int status = 0;
+  rusage usage{};
+  const Running run = running_.extract(wait4(-1, &status, 0, &usage)).mapped();
+  const auto seconds = [](const timeval& time) { return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6; };
+  Ending ending{run.job, *run.verdict, run.verdict->finding.data(), seconds(usage.ru_utime) + seconds(usage.ru_stime)};
+  if (!ending.verdict.has_passed && ending.finding.empty()) {
+    std::ifstream errors(run.directory + "/" + kErrors);
+    ending.finding = fmt::format("crash: {}(wait status {})", std::string(std::istreambuf_iterator<char>(errors), {}), status);
+  }
+  munmap(run.verdict, sizeof(Verdict));
+  std::filesystem::remove_all(run.directory);
+  return ending;
+}
+
+}  // namespace tributary::sim::daemon

@@ -1,0 +1,87 @@
+#include "world/bucket.h"
+
+#include "tributary/base/assert.h"
+#include "tributary/stores/archive_store.h"
+#include "tributary/stores/hourly_store.h"
+#include "world/journal.h"
+
+namespace tributary::sim::daemon {
+namespace {
+
+class BucketClient final : public archive::ObjectStore {
+ public:
+  explicit BucketClient(const std::atomic<bool>& cancelled) : cancelled_(cancelled) {}
+
+  Status put(const std::string& key, ByteView content) override {
+    return change([key, bytes = std::vector(content.begin(), content.end())] {
+      if (!bucket().objects.put(key, bytes)) found("overwritten", "the object {} gets other bytes", key);
+      return Status();
+    });
+  }
+  Status put_new(const std::string& key, ByteView content) override {
+    return change([key, bytes = std::vector(content.begin(), content.end())] { return bucket().objects.put_new(key, bytes); });
+  }
+  Status replace(const std::string& key, ByteView content) override {
+    return change([key, bytes = std::vector(content.begin(), content.end())] { return bucket().objects.replace(key, bytes); });
+  }
+  Status remove(const std::string& key) override {
+    return change([key] { return bucket().objects.remove(key); });
+  }
+  Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) override {
+    return ask([&] { return bucket().objects.get(key, position, size); });
+  }
+  Result<archive::Listing> list(const archive::ListRequest& request) override {
+    return ask([&] { return bucket().objects.list(request); });
+  }
+
+ private:
+  Status travel() const {
+    os::sleep(os::between(2 * kMillisecond, 30 * kMillisecond));
+    const auto mood = bucket().mood;
+    const bool is_lost = mood == Bucket::Mood::kDown || (mood == Bucket::Mood::kFlaky && os::chance().one_in(4));
+    if (is_lost && !cancelled_) os::sleep(os::between(0, kSecond));
+    if (cancelled_) return fail(Errc::kCancelled, "cancelled");
+    return is_lost ? Status(fail(Errc::kIo, "the store does not answer")) : Status();
+  }
+
+  template <typename Request>
+  auto ask(Request request) const -> decltype(request()) {
+    TRIBUTARY_TRY(travel());
+    auto answer = request();
+    TRIBUTARY_TRY(travel());
+    return answer;
+  }
+
+  Status change(const std::function<Status()>& request) const {
+    if (bucket().mood != Bucket::Mood::kFlaky || !os::chance().one_in(8)) return ask(request);
+    os::start_thread(os::thread_with_id(1).process, [request] {
+      os::sleep(os::between(0, 20 * kSecond));
+      static_cast<void>(request());
+    });
+    return fail(Errc::kIo, "the store answers too late");
+  }
+
+  const std::atomic<bool>& cancelled_;
+};
+
+}  // namespace
+
+Bucket& bucket() {
+  static Bucket only;
+  return only;
+}
+
+}  // namespace tributary::sim::daemon
+
+namespace tributary::stores {
+
+std::unique_ptr<archive::ObjectStore> open_archive(const config::Values&, const cloud::Surroundings&,
+                                                   const std::atomic<bool>& cancelled) {
+  return std::make_unique<sim::daemon::BucketClient>(cancelled);
+}
+
+std::unique_ptr<archive::FileStore> open_hdfs(const config::Values&, NodeId, const std::atomic<bool>& cancelled) {
+  return std::make_unique<sim::daemon::BucketClient>(cancelled);
+}
+
+}  // namespace tributary::stores

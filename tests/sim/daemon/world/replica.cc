@@ -1,0 +1,64 @@
+#include "world/replica.h"
+
+#include "tributary/wire/control_record.h"
+#include "tributary/wire/record_batch.h"
+#include "world/kafka.h"
+
+namespace tributary::sim::daemon {
+namespace {
+
+std::vector<Seen> records_of(const wire::BatchView& batch) {
+  std::vector<uint8_t> scratch;
+  const auto plain = wire::plain_records(batch, scratch, SIZE_MAX);
+  if (!plain || !batch.crc_matches()) found("changed", "a replica has a damaged batch at offset {}", batch.base_offset());
+  std::vector<Seen> all;
+  for (wire::RecordIterator records(*plain, batch.record_count()); const auto record = records.next();) {
+    Seen& seen = all.emplace_back(Seen{batch.base_offset() + record->offset_delta, UINT64_MAX, {}, {}, timestamp_of(batch, *record)});
+    if (record->key) seen.key = as_text(*record->key);
+    if (record->value) seen.value = as_text(*record->value);
+    for (const wire::Header& header : wire::decode_headers(*record).value()) {
+      if (header.key == "id") seen.id = id_in(header.value.value());
+    }
+  }
+  return all;
+}
+
+}  // namespace
+
+Replica read_replica(const Node& node, const Partition& partition) {
+  Replica replica;
+  bool is_first = true;
+  for (const std::string& path : node.files_of(partition)) {
+    replica.is_changing |= path.ends_with(".swap") || path.ends_with(".cleaned");
+    if (!path.ends_with(".log")) continue;
+    replica.end = std::max<Offset>(replica.end, std::stoll(path.substr(path.rfind('/') + 1)));
+    if (std::exchange(is_first, false)) replica.start = replica.end;
+    const std::string content = node.read(path);
+    for (ByteView rest = as_bytes(content); const auto batch = wire::BatchView::parse(rest); rest = rest.subspan(batch->size())) {
+      replica.batches[batch->base_offset()] = as_text(batch->bytes());
+      replica.end = batch->next_offset();
+    }
+  }
+  return replica;
+}
+
+std::vector<Seen> Replica::committed_records() const {
+  std::vector<Seen> committed;
+  std::map<ProducerId, std::vector<Seen>> open;
+  for (const auto& [base, bytes] : batches) {
+    const auto batch = wire::BatchView::parse(as_bytes(bytes)).value();
+    const std::vector<Seen> records = records_of(batch);
+    if (!batch.is_control()) {
+      std::ranges::copy(records, std::back_inserter(batch.is_transactional() ? open[batch.producer_id()] : committed));
+      continue;
+    }
+    if (records.empty()) continue;  // the cleaner has taken the marker
+    if (wire::parse_control_key(as_bytes(records[0].key)) == wire::ControlType::kCommit)
+      std::ranges::copy(open[batch.producer_id()], std::back_inserter(committed));
+    open.erase(batch.producer_id());
+  }
+  std::ranges::sort(committed, {}, &Seen::offset);
+  return committed;
+}
+
+}  // namespace tributary::sim::daemon

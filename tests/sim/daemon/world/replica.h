@@ -1,0 +1,17 @@
+// Reads the log of a partition from the disk of a node, without asking the daemon.
+#pragma once
+#include "world/ledger.h"
+
+namespace tributary::sim::daemon {
+
+struct Replica {
+  Offset start = 0, end = 0;
+  bool is_changing = false;                // the cleaner is swapping its files
+  std::map<Offset, std::string> batches;  // by base offset
+
+  std::vector<Seen> committed_records() const;
+};
+
+Replica read_replica(const Node& node, const Partition& partition);
+
+}  // namespace tributary::sim::daemon
