@@ -16,7 +16,7 @@ struct Options {
   uint64_t first = 1, seeds = 100, seconds = 0, jobs = 1;
   std::optional<uint64_t> replay, shrink;
   Words with, without;
-  bool goes_on = false, is_verbose = false;
+  bool goes_on = false, is_verbose = false, has_other_allocator = false;
 };
 
 // A name is that of a layout, a feature or a fault, or the number of a step.
@@ -54,7 +54,7 @@ Ending run_one(Job job) {
 int replay(const Options& options) {
   const Plan plan = without(plan_of(*options.replay), options.without);
   fmt::print("{}\n", describe(plan));
-  const Ending ending = run_one({plan, true});
+  const Ending ending = run_one({plan, true, options.has_other_allocator});
   fmt::print("{}\n{}\n", describe(plan), ending.finding.empty() ? "passed" : ending.finding);
   return ending.finding.empty() ? 0 : 1;
 }
@@ -231,6 +231,7 @@ int main(int argc, char** argv) {
   app.add_flag("--go-on", options.goes_on, "Do not stop at the first finding");
   app.add_flag("--verbose", options.is_verbose, "Print a line for each seed");
   app.add_option("--replay", options.replay, "Play this seed, and print its steps and all logs on one clock");
+  app.add_flag("--other-allocator", options.has_other_allocator, "With --replay: as in the second run of a seed");
   app.add_option("--shrink", options.shrink, "Leave steps and features of this seed out as long as it fails");
   CLI11_PARSE(app, argc, argv);
   if (options.replay) return replay(options);

@@ -40,8 +40,9 @@ bool choose(Dice& dice, Feature feature) {
     case Feature::kCompaction:
       return dice.one_in(2);
     case Feature::kTls:
-    case Feature::kNoNodeIds:
     case Feature::kMovingShards:
+      return dice.one_in(8);  // they take most of the time
+    case Feature::kNoNodeIds:
     case Feature::kFlush:
       return dice.one_in(5);
     default:

@@ -82,7 +82,9 @@ class Producer {
     fields[2] = {RD_KAFKA_VTYPE_KEY, {.mem = {record.key.data(), record.key.size()}}};
     fields[3] = {RD_KAFKA_VTYPE_VALUE, {.mem = {record.value ? record.value->data() : nullptr, record.value ? record.value->size() : 0}}};
     fields[4] = {RD_KAFKA_VTYPE_TIMESTAMP, {.i64 = record.timestamp}};
-    fields[5] = {RD_KAFKA_VTYPE_HEADER, {.header = {"id", id.data(), std::ssize(id)}}};
+    // If it refuses the record, librdkafka 2.0 frees a single header twice.
+    fields[5] = {RD_KAFKA_VTYPE_HEADERS, {.headers = rd_kafka_headers_new(1)}};
+    rd_kafka_header_add(fields[5].u.headers, "id", -1, id.data(), std::ssize(id));
     fields[6] = {RD_KAFKA_VTYPE_OPAQUE, {.ptr = &record}};
     const KafkaError refused(rd_kafka_produceva(handle_.get(), fields.data(), fields.size()));
   }

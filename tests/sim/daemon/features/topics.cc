@@ -55,7 +55,7 @@ class MorePartitions final : public Workload {
   void grow(const Cluster& cluster, const std::string& name, int32_t count) {
     const auto has_grown = [count](const client::TopicInfo* topic) { return topic != nullptr && std::ssize(topic->partitions) == count; };
     day_.eventually("failed command", [&] {
-      return has_grown(day_.metadata(cluster).find(name)) ? "" : cluster.tool("topic add-partitions {} --total {}", name, count).complaint();
+      return has_grown(day_.metadata(cluster).find(name)) ? "" : cluster.tool("topic add-partitions {} -p {}", name, count).complaint();
     });
     expect_topic(day_, cluster, name, fmt::format("have {} partitions", count), has_grown);
   }

@@ -115,6 +115,7 @@ void boot(Machine& machine, uint64_t seed) {
   clearenv();
   setenv("TZ", "UTC0", 1);
   setenv("HOME", ".", 1);
+  setenv("OPENSSL_CONF", "/dev/null", 1);
   begin(machine, seed);
   connect_machine(machine);
   stdout = stream_into<&Process::output>();

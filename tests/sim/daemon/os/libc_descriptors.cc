@@ -129,7 +129,7 @@ int fcntl(int descriptor, int command, ...) {
   va_end(arguments);
   if (is_real(descriptor)) return static_cast<int>(ask_kernel(SYS_fcntl, descriptor, command, argument));
   return with<os::Resource>(descriptor, [&](os::Resource& resource) {
-    TRIBUTARY_ASSERT(command >= F_GETFD && command <= F_SETFL, "this use of fcntl is not modelled");
+    TRIBUTARY_ASSERT((command >= F_GETFD && command <= F_SETFL) || command == F_SETPIPE_SZ, "this use of fcntl is not modelled");
     if (command == F_SETFL) resource.is_blocking = (argument & O_NONBLOCK) == 0;
     return command == F_GETFL && !resource.is_blocking ? O_NONBLOCK : 0;
   });

@@ -23,11 +23,14 @@ namespace {
 constexpr size_t kCpus = 3;
 constexpr uint64_t kMemoryBytes = uint64_t{8} << 30;
 
-// These files describe the real machine.
+// The same name in each run.
+constexpr const char* kOwnDirectory = "/proc/self/cwd";
+
+// The other files there describe the real machine.
 FILE* open_stream(const char* path, const char* mode) {
   static const auto open = os::real<decltype(fopen)>("fopen");
   const std::string_view name = path;
-  if (os::current_thread() == nullptr || !(name.starts_with("/proc/") || name.starts_with("/sys/"))) return open(path, mode);
+  if (os::current_thread() == nullptr || name.starts_with(kOwnDirectory) || !(name.starts_with("/proc/") || name.starts_with("/sys/"))) return open(path, mode);
   errno = ENOENT;
   return nullptr;
 }
@@ -73,6 +76,11 @@ int getpriority(int, id_t) { return 0; }
 int setpriority(int, id_t, int) { return 0; }
 int malloc_trim(size_t) { return 0; }
 
+char* getcwd(char* name, size_t size) {
+  if (name == nullptr) return strdup(kOwnDirectory);
+  std::snprintf(name, size, "%s", kOwnDirectory);
+  return name;
+}
 FILE* fopen(const char* path, const char* mode) { return open_stream(path, mode); }
 FILE* fopen64(const char* path, const char* mode) { return open_stream(path, mode); }
 // For the real files, which are caches.

@@ -135,6 +135,8 @@ std::vector<std::string> Disk::find(const std::string& directory) {
 
 void Disk::replace() {
   files_ = std::make_unique<SimDisk>();
+  for (const char* mount : {"/disk0", "/disk1"}) static_cast<void>(memory().create_directories(mount));
+  static_cast<void>(memory().sync_directory("/"));
   allocated_.clear();
   room_.reset();
   has_failed = false;

@@ -16,7 +16,7 @@ std::vector<Seen> records_of(const wire::BatchView& batch) {
     Seen& seen = all.emplace_back(Seen{batch.base_offset() + record->offset_delta, UINT64_MAX, {}, {}, timestamp_of(batch, *record)});
     if (record->key) seen.key = as_text(*record->key);
     if (record->value) seen.value = as_text(*record->value);
-    for (const wire::Header& header : wire::decode_headers(*record).value()) {
+    for (const auto headers = wire::decode_headers(*record); const wire::Header& header : headers.value()) {
       if (header.key == "id") seen.id = id_in(header.value.value());
     }
   }
