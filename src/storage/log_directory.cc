@@ -140,6 +140,9 @@ Status LogDirectory::write_identity(const DirectoryIdentity& identity) {
   if (identity.node_id != kNoNode) properties["node.id"] = std::to_string(raw(identity.node_id));
   properties["directory.id"] = identity.directory_id.to_string();
   TRIBUTARY_TRY(write_file_atomically(*fs_, path, format_properties(properties)));
+  // The first start has created the directory. A parent that cannot be synced is most likely an old one.
+  for (std::string below = path_; !identity_ && parent_path(below) != below; below = parent_path(below))
+    (void)fs_->sync_directory(parent_path(below));
   identity_ = identity;
   return {};
 }

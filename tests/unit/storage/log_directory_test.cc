@@ -30,6 +30,16 @@ TEST(LogDirectoryTest, Identity_WrittenAndReadBack_UnknownKeysKept) {
   EXPECT_NE(read_file(fs, "/data/meta.properties")->find("other.key=kept"), std::string::npos);
 }
 
+TEST(LogDirectoryTest, Identity_OfANewDirectory_SurvivesAPowerCut) {
+  for (uint64_t seed = 0; seed < 20; ++seed) {
+    MemoryFileSystem fs;
+    Random random(seed);
+    ASSERT_TRUE(LogDirectory::open(fs, "/disk/data").value()->write_identity({"c", NodeId{3}, {}}));
+    fs.crash(random);
+    EXPECT_TRUE(fs.exists("/disk/data/meta.properties")) << seed;
+  }
+}
+
 TEST(LogDirectoryTest, Identity_SavedByAnEditorOnWindows_IsRead) {
   MemoryFileSystem fs;
   const std::string text = "version=1\r\ncluster.id=c\r\nnode.id=3\r\n";
