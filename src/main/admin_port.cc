@@ -12,7 +12,7 @@
 #include "tributary/admin/url.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/config/resolve.h"
-#include "tributary/transport/tls_context.h"
+#include "tributary/transport/reloadable_tls.h"
 
 namespace tributary {
 namespace {
@@ -21,11 +21,11 @@ constexpr size_t kLongestLoggedPath = 200;
 constexpr std::string_view kRefusalNames[] = {"no_login", "wrong_login", "role", "host", "origin", "remote"};
 
 // Returns null for plaintext.
-Result<std::shared_ptr<const transport::TlsServer>> tls_of_admin_port(const config::Values& values) {
+Result<std::shared_ptr<transport::ReloadableTls>> tls_of_admin_port(const config::Values& values) {
   const config::SecuritySettings given(values, {"admin.ssl."});
   const auto asks_for_tls = [](const auto& entry) { return !entry.second.value.empty(); };
   if (std::ranges::none_of(given.entries(), asks_for_tls)) return nullptr;
-  return transport::make_tls_server(config::SecuritySettings(values, {"admin."}));
+  return transport::ReloadableTls::open(transport::Side::kServer, config::SecuritySettings(values, {"admin."}));
 }
 
 bool protects_kafka_ports(const config::Values& values) {
@@ -123,7 +123,7 @@ void check_admin_port(config::LoadResult& loaded) {
 }
 
 AdminPort::AdminPort(broker::Broker& broker, const Clock& clock, std::string region)
-    : clock_(clock), node_(broker, std::move(region)) {
+    : broker_(broker), clock_(clock), node_(broker, std::move(region)) {
   for (AdminRoute& route : admin_routes(broker, api_, [this] { return metrics(); })) {
     auto logged = [handler = std::move(route.handler)](const auto& request) {
       return run_and_log(handler, request);
@@ -147,6 +147,7 @@ Status AdminPort::start(const config::Values& values) {
         "admin port: only the probes answer, because admin.users.view and admin.users.operate name no user");
   access_ = std::make_shared<const admin::Access>(std::move(access));
   TRIBUTARY_ASSIGN(const auto tls, tls_of_admin_port(values));
+  if (tls) broker_.watch_certificates(tls);
   http_.use_tls(tls, [this](const std::string& peer, const Error& error) {
     ++failed_handshakes_;
     log_refusal(peer, error.message);

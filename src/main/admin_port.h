@@ -33,6 +33,7 @@ class AdminPort {
   void log_refusal(std::string_view peer, std::string_view why);
   std::string metrics() const;
 
+  broker::Broker& broker_;
   const Clock& clock_;
   const OwnNode node_;
   const web::HttpApi api_{node_};

@@ -12,16 +12,6 @@ namespace {
 // A failed reload may succeed with the same files: a certificate becomes valid, or descriptors become free.
 constexpr TimestampMs kRetryMs = 10'000;
 
-struct Registry {
-  std::mutex mutex;
-  std::vector<std::weak_ptr<ReloadableTls>> members;
-};
-
-Registry& registry() {
-  static Registry instance;
-  return instance;
-}
-
 }  // namespace
 
 ReloadableTls::ReloadableTls(std::shared_ptr<const Context> context, NodeUse use, std::string advertised_host,
@@ -38,21 +28,8 @@ Result<std::shared_ptr<ReloadableTls>> ReloadableTls::open(Side side,
                                                            NodeUse use, std::string advertised_host) {
   std::string stamp = stamp_of_files(settings);
   TRIBUTARY_ASSIGN(auto context, make_context(side, settings));
-  std::shared_ptr<ReloadableTls> opened(
+  return std::shared_ptr<ReloadableTls>(
       new ReloadableTls(std::move(context), use, std::move(advertised_host), std::move(stamp)));
-  const std::scoped_lock lock(registry().mutex);
-  std::erase_if(registry().members, [](const auto& member) { return member.expired(); });
-  registry().members.push_back(opened);
-  return opened;
-}
-
-std::vector<std::shared_ptr<ReloadableTls>> ReloadableTls::all() {
-  std::vector<std::shared_ptr<ReloadableTls>> alive;
-  const std::scoped_lock lock(registry().mutex);
-  for (const auto& member : registry().members) {
-    if (auto one = member.lock()) alive.push_back(std::move(one));
-  }
-  return alive;
 }
 
 std::shared_ptr<const Context> ReloadableTls::current() const {

@@ -20,6 +20,10 @@ namespace tributary::config {
 struct Declarations;
 }
 
+namespace tributary::transport {
+class ReloadableTls;
+}
+
 namespace tributary::broker {
 
 enum class BrokerState { kStarting, kRecovering, kServing, kStopping, kStopped };
@@ -64,6 +68,8 @@ class Broker {
   // stay. Only while serving.
   void reload(const config::Values& loaded);
   void reload(std::shared_ptr<const config::Declarations> declarations);
+  // Reloads these certificates when their files change, and watches their expiry. Any thread.
+  void watch_certificates(const std::shared_ptr<transport::ReloadableTls>& tls);
   // Reports a configuration that was not reloaded, until the next reload().
   void note_refused_reload();
   // Shows a problem of this node that leaves the cluster healthy. Any thread.

@@ -1,5 +1,5 @@
 // One side of TLS whose certificates can be replaced while it is in use. make_tls_server() and
-// make_tls_client() return such objects. A program that runs for long calls refresh() on all() of them from
+// make_tls_client() return such objects. A program that runs for long calls refresh() on each of them from
 // time to time. Any thread; the functions that read files say so.
 #pragma once
 #include <memory>
@@ -39,8 +39,6 @@ class ReloadableTls final : public TlsServer, public TlsClient {
   static Result<std::shared_ptr<ReloadableTls>> open(Side side, const config::SecuritySettings& settings,
                                                      NodeUse use = NodeUse::kNone,
                                                      std::string advertised_host = {});
-  // Those of this process that are still in use.
-  static std::vector<std::shared_ptr<ReloadableTls>> all();
 
   std::unique_ptr<Transport> accept(Descriptor socket) const override;
   std::unique_ptr<Transport> connect(Descriptor socket, const std::string& host) const override;

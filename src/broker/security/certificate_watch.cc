@@ -43,6 +43,21 @@ void CertificateWatch::hurry() {
   changed_.wait_for(lock, kLongestHurry, [&] { return answered_ >= own; });
 }
 
+void CertificateWatch::add(const std::shared_ptr<ReloadableTls>& tls) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(watched_, [](const auto& one) { return one.expired(); });
+  watched_.push_back(tls);
+}
+
+std::vector<std::shared_ptr<ReloadableTls>> CertificateWatch::in_use() const {
+  std::vector<std::shared_ptr<ReloadableTls>> all;
+  const std::lock_guard lock(mutex_);
+  for (const auto& one : watched_) {
+    if (auto tls = one.lock()) all.push_back(std::move(tls));
+  }
+  return all;
+}
+
 void CertificateWatch::run() {
   pthread_setname_np(pthread_self(), "certificates");
   std::unique_lock lock(mutex_);
@@ -62,23 +77,23 @@ void CertificateWatch::run() {
 void CertificateWatch::look() {
   const TimestampMs now = clock_.wall_ms();
   Problems found;
-  const auto add = [&](const HealthProblem& problem) {
+  const auto note = [&](const HealthProblem& problem) {
     found.try_emplace({problem.kind, problem.subject}, problem);
   };
   std::set<std::string> reloaded, failed;
-  for (const auto& tls : ReloadableTls::all()) {
+  for (const auto& tls : in_use()) {
     const Result<bool> refreshed = tls->refresh(now);
     const std::string name = tls->name();
     if (!refreshed || *refreshed) (refreshed ? reloaded : failed).insert(name);
     if (const auto failure = tls->failure()) {
-      add({"certificate_reload", name,
+      note({"certificate_reload", name,
            fmt::format("cannot reload the certificates of {}, so the old ones stay in use: {}", name,
                        *failure),
            HealthProblem::Severity::kWarning});
     }
     for (const transport::CertificateInUse& certificate : tls->certificates()) {
       if (auto text = transport::expiry_warning(certificate, now))
-        add(expiry_problem(certificate, *std::move(text), now));
+        note(expiry_problem(certificate, *std::move(text), now));
     }
   }
   for (const std::string& name : reloaded) spdlog::info("reloaded the certificates of {}", name);
@@ -102,7 +117,7 @@ void CertificateWatch::publish(Problems found) {
 
 void CertificateWatch::report(MetricSink& sink) const {
   std::set<transport::CertificateInUse> certificates;
-  for (const auto& tls : ReloadableTls::all()) {
+  for (const auto& tls : in_use()) {
     for (auto& certificate : tls->certificates()) certificates.insert(std::move(certificate));
   }
   for (const auto& [source, subject, serial, expires, is_own, is_leaf] : certificates) {

@@ -1,4 +1,4 @@
-// Reloads the stores of this process when they change, and reports failed reloads and certificates that
+// Reloads the stores of this node when they change, and reports failed reloads and certificates that
 // expire. It has a thread of its own, because files may be slow, and because it also works while the node
 // waits for its cluster.
 #pragma once
@@ -10,6 +10,7 @@
 #include "shard/health_problems.h"
 #include "tributary/base/clock.h"
 #include "tributary/base/metrics.h"
+#include "tributary/transport/reloadable_tls.h"
 
 namespace tributary::broker {
 
@@ -18,6 +19,8 @@ class CertificateWatch {
   explicit CertificateWatch(HealthProblems& problems);
   ~CertificateWatch();
 
+  // Watches it as long as somebody uses it. Any thread.
+  void add(const std::shared_ptr<transport::ReloadableTls>& tls);
   // Starts a round at once, and waits a moment for its end.
   void hurry();
   void report(MetricSink& sink) const;
@@ -25,6 +28,7 @@ class CertificateWatch {
  private:
   using Problems = std::map<std::pair<std::string, std::string>, HealthProblem>;  // by kind and subject
 
+  std::vector<std::shared_ptr<transport::ReloadableTls>> in_use() const;
   void run();
   void look();
   void publish(Problems found);
@@ -34,7 +38,8 @@ class CertificateWatch {
   Problems raised_;
   Counter reloads_;
   Counter failed_reloads_;
-  std::mutex mutex_;  // for the next three
+  mutable std::mutex mutex_;  // for the next four
+  std::vector<std::weak_ptr<transport::ReloadableTls>> watched_;
   uint64_t asked_ = 0;
   uint64_t answered_ = 0;
   bool stopping_ = false;

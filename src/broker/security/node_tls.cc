@@ -98,6 +98,7 @@ struct NodeTls::Impl {
                                               std::move(advertised_host));
     if (!tls) return fail(tls.error().code, fmt::format("listener {}: {}", listener, tls.error().message));
     sides.push_back({listener, has_login, *tls});
+    watch.add(*tls);
     return tls;
   }
 
@@ -128,8 +129,12 @@ Result<std::shared_ptr<const transport::TlsClient>> NodeTls::client(const std::s
 }
 
 Result<std::shared_ptr<const transport::TlsClient>> NodeTls::client(const SecuritySettings& settings) {
-  return transport::make_tls_client(settings);
+  TRIBUTARY_ASSIGN(const auto tls, transport::ReloadableTls::open(transport::Side::kClient, settings));
+  watch(tls);
+  return tls;
 }
+
+void NodeTls::watch(const std::shared_ptr<transport::ReloadableTls>& tls) { impl_->watch.add(tls); }
 
 void NodeTls::reconfigure(const control::ImagePtr& image) {
   if (impl_->sides.empty()) return;

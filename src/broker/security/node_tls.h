@@ -11,7 +11,7 @@
 #include "tributary/config/resolve.h"
 #include "tributary/config/security_settings.h"
 #include "tributary/control/image.h"
-#include "tributary/transport/tls.h"
+#include "tributary/transport/reloadable_tls.h"
 
 namespace tributary::broker {
 
@@ -26,6 +26,8 @@ class NodeTls {
   Result<std::shared_ptr<const transport::TlsClient>> client(const std::string& listener);
   // For a link's credentials. Any thread.
   Result<std::shared_ptr<const transport::TlsClient>> client(const config::SecuritySettings& settings);
+  // Reloads the stores of one that the node has not opened. Any thread.
+  void watch(const std::shared_ptr<transport::ReloadableTls>& tls);
 
   // Called on the control thread with each image, from the first one that this node replays.
   void reconfigure(const control::ImagePtr& image);

@@ -64,14 +64,6 @@ TEST_F(ReloadTest, KeepsTheOldStoresUntilTheNewOnesAreUsable) {
   EXPECT_EQ(tls->failure(), std::nullopt);
 }
 
-TEST_F(ReloadTest, ListsOnlyWhatIsStillInUse) {
-  const size_t before = ReloadableTls::all().size();
-  auto one = server();
-  EXPECT_EQ(ReloadableTls::all().size(), before + 1);
-  one.reset();
-  EXPECT_EQ(ReloadableTls::all().size(), before);
-}
-
 TEST_F(ReloadTest, OtherSettingsMustKeepSubjectAndNames) {
   const auto tls = ReloadableTls::open(Side::kServer, server_settings()).value();
   const auto verdict = [&](const Party& party, const Pairs& more = {}) {
