@@ -83,7 +83,8 @@ class Exchange {
     socket_.async_read_some(asio::buffer(piece_), [this](const error_code& error, size_t size) {
       received_.append(piece_.data(), size);
       error_ = error;
-      if (error == asio::error::eof) parser_.put_eof(error_);  // ends a body without a stated length
+      // This ends a body without a stated length. The parser aborts if it has seen nothing.
+      if (error == asio::error::eof && parser_.got_some()) parser_.put_eof(error_);
       if (!error) read_more();
     });
   }

@@ -40,30 +40,38 @@ TEST(HttpClient, AddressInBrackets_IsReached) {
   EXPECT_EQ(answer->body, "here");
 }
 
-// As old servers answer. The response comes in two pieces.
-TEST(HttpClient, BodyWithoutALength_EndsWithTheConnection) {
+// Asks a server that sends these pieces, and closes the connection.
+Result<HttpResponse> ask_server_that_sends(const std::vector<std::string_view>& pieces) {
   const Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   socklen_t size = sizeof address;
   auto* const any = reinterpret_cast<sockaddr*>(&address);
-  ASSERT_EQ(::bind(listener.get(), any, size), 0);
-  ASSERT_EQ(::listen(listener.get(), 1), 0);
-  ASSERT_EQ(::getsockname(listener.get(), any, &size), 0);
+  EXPECT_EQ(::bind(listener.get(), any, size), 0);
+  EXPECT_EQ(::listen(listener.get(), 1), 0);
+  EXPECT_EQ(::getsockname(listener.get(), any, &size), 0);
   std::thread server([&] {
     const Descriptor peer(::accept(listener.get(), nullptr, nullptr));
     char request[1024];
     EXPECT_GT(::recv(peer.get(), request, sizeof request, 0), 0);
-    for (const std::string_view piece : {"HTTP/1.0 200 OK\r\nContent-", "Type: text/plain\r\n\r\nhello"})
+    for (const std::string_view piece : pieces)
       EXPECT_GT(::send(peer.get(), piece.data(), piece.size(), MSG_NOSIGNAL), 0);
   });
-  const auto answer =
+  auto answer =
       ask_http("GET", "http://127.0.0.1:" + std::to_string(ntohs(address.sin_port)) + "/", "", kPatience);
   server.join();
+  return answer;
+}
+
+// As old servers answer.
+TEST(HttpClient, BodyWithoutALength_EndsWithTheConnection) {
+  const auto answer = ask_server_that_sends({"HTTP/1.0 200 OK\r\nContent-", "Type: text/plain\r\n\r\nhello"});
   ASSERT_TRUE(answer) << answer.error().message;
   EXPECT_EQ(answer->body, "hello");
 }
+
+TEST(HttpClient, ServerThatClosesWithoutAWord_IsAnError) { EXPECT_FALSE(ask_server_that_sends({})); }
 
 TEST(HttpClient, NobodyThere_IsAnError) {
   uint16_t port = 0;
