@@ -646,7 +646,9 @@ void Broker::raise_warning(std::string_view kind, std::string text) {
 
 void Broker::clear_warning(std::string_view kind) { impl_->context.problems.clear(kind); }
 
-void Broker::watch_certificates(const std::shared_ptr<transport::ReloadableTls>& tls) { impl_->security.tls().watch(tls); }
+void Broker::watch_certificates(const std::shared_ptr<transport::ReloadableTls>& tls) {
+  impl_->security.tls().watch(tls);
+}
 
 void Broker::note_refused_reload() {
   raise_warning(

@@ -25,7 +25,8 @@ Result<std::shared_ptr<transport::ReloadableTls>> tls_of_admin_port(const config
   const config::SecuritySettings given(values, {"admin.ssl."});
   const auto asks_for_tls = [](const auto& entry) { return !entry.second.value.empty(); };
   if (std::ranges::none_of(given.entries(), asks_for_tls)) return nullptr;
-  return transport::ReloadableTls::open(transport::Side::kServer, config::SecuritySettings(values, {"admin."}));
+  return transport::ReloadableTls::open(transport::Side::kServer,
+                                        config::SecuritySettings(values, {"admin."}));
 }
 
 bool protects_kafka_ports(const config::Values& values) {

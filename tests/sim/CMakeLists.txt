@@ -116,6 +116,7 @@ target_link_libraries(archive_sim PRIVATE tributary_archive)
 target_include_directories(archive_sim PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 tributary_precompiled(archive_sim)
 add_test(NAME archive_sim COMMAND archive_sim --first 0 --seeds 150)
+add_test(NAME archive_sim_hidden_record COMMAND archive_sim --first 5054 --seeds 1)
 add_test(NAME archive_planted COMMAND archive_sim --planted all)
 
 # Writes a log for Kafka's own tool to check: tests/interop/dump_log.sh.

@@ -87,9 +87,9 @@ void CertificateWatch::look() {
     if (!refreshed || *refreshed) (refreshed ? reloaded : failed).insert(name);
     if (const auto failure = tls->failure()) {
       note({"certificate_reload", name,
-           fmt::format("cannot reload the certificates of {}, so the old ones stay in use: {}", name,
-                       *failure),
-           HealthProblem::Severity::kWarning});
+            fmt::format("cannot reload the certificates of {}, so the old ones stay in use: {}", name,
+                        *failure),
+            HealthProblem::Severity::kWarning});
     }
     for (const transport::CertificateInUse& certificate : tls->certificates()) {
       if (auto text = transport::expiry_warning(certificate, now))

@@ -24,7 +24,9 @@ bool has(const Plan& plan, std::string_view name) {
   const auto feature = static_cast<size_t>(std::ranges::find(kFeatureNames, name) - kFeatureNames.begin());
   if (feature < kFeatureNames.size()) return plan.features[feature];
   return kLayoutNames[static_cast<size_t>(plan.layout)] == name ||
-         std::ranges::any_of(plan.steps, [&](const Step& step) { return all_faults()[step.fault].name == name || std::to_string(step.number) == name; });
+         std::ranges::any_of(plan.steps, [&](const Step& step) {
+           return all_faults()[step.fault].name == name || std::to_string(step.number) == name;
+         });
 }
 
 Plan without(Plan plan, const Words& names) {
@@ -35,14 +37,16 @@ Plan without(Plan plan, const Words& names) {
       for (Step& step : plan.steps) step.features.reset(i);
     }
     std::erase_if(plan.steps, [&](const Step& step) {
-      return all_faults()[step.fault].name == name || std::to_string(step.number) == name || !all_faults()[step.fault].is_possible(plan);
+      return all_faults()[step.fault].name == name || std::to_string(step.number) == name ||
+             !all_faults()[step.fault].is_possible(plan);
     });
   }
   return plan;
 }
 
 std::string command_for(std::string_view verb, uint64_t seed, const Words& left_out) {
-  return fmt::format("daemon_sim --{} {}{}{}", verb, seed, left_out.empty() ? "" : " --without ", fmt::join(left_out, ","));
+  return fmt::format("daemon_sim --{} {}{}{}", verb, seed, left_out.empty() ? "" : " --without ",
+                     fmt::join(left_out, ","));
 }
 
 Ending run_one(Job job) {
@@ -75,7 +79,8 @@ int shrink(const Options& options) {
       now.starts_with(kind) ? static_cast<void>(finding = now) : left_out.pop_back();
     }
   }
-  fmt::print("{}\n{}\nagain: {}\n", describe(without(whole, left_out)), finding, command_for("replay", whole.seed, left_out));
+  fmt::print("{}\n{}\nagain: {}\n", describe(without(whole, left_out)), finding,
+             command_for("replay", whole.seed, left_out));
   return 1;
 }
 
@@ -92,7 +97,8 @@ class KnownFaults {
   bool take(const Ending& ending) {
     std::string text = describe(ending.job.plan) + " " + ending.finding;
     std::ranges::replace(text, '\n', ' ');
-    const auto known = std::ranges::find_if(counts_, [&](const auto& one) { return RE2::PartialMatch(text, one.first); });
+    const auto known =
+        std::ranges::find_if(counts_, [&](const auto& one) { return RE2::PartialMatch(text, one.first); });
     return known != counts_.end() && ++known->second > 0;
   }
 
@@ -122,10 +128,12 @@ class Meetings {
     Words pairs;
     for (size_t i = 0; i < kFeatureNames.size(); ++i) {
       for (size_t other = 0; other < i; ++other) {
-        if (!with_features_[i][other]) pairs.push_back(fmt::format("{} and {}", kFeatureNames[i], kFeatureNames[other]));
+        if (!with_features_[i][other])
+          pairs.push_back(fmt::format("{} and {}", kFeatureNames[i], kFeatureNames[other]));
       }
       for (size_t fault = 0; fault < with_faults_.size(); ++fault) {
-        if (!with_faults_[fault][i] && std::ranges::count(all_faults()[fault].excludes, static_cast<Feature>(i)) == 0)
+        if (!with_faults_[fault][i] &&
+            std::ranges::count(all_faults()[fault].excludes, static_cast<Feature>(i)) == 0)
           pairs.push_back(fmt::format("{} and {}", kFeatureNames[i], all_faults()[fault].name));
       }
     }
@@ -155,18 +163,23 @@ class Search {
  private:
   using Clock = std::chrono::steady_clock;
 
-  bool wants_more() const { return options_.seconds > 0 ? Clock::now() < began_ + std::chrono::seconds(options_.seconds) : started_ < options_.seeds; }
+  bool wants_more() const {
+    return options_.seconds > 0 ? Clock::now() < began_ + std::chrono::seconds(options_.seconds)
+                                : started_ < options_.seeds;
+  }
 
   Plan next_plan() {
     for (++started_;;) {
       Plan plan = without(plan_of(next_++), options_.without);
-      if (std::ranges::all_of(options_.with, [&](const std::string& name) { return has(plan, name); })) return plan;
+      if (std::ranges::all_of(options_.with, [&](const std::string& name) { return has(plan, name); }))
+        return plan;
     }
   }
 
   void report(const Plan& plan, const std::string& finding) {
     ++failed_;
-    fmt::print("{}\n  FAILED {}\n  again: {}\n  less:  {}\n", describe(plan), finding, command_for("replay", plan.seed, options_.without),
+    fmt::print("{}\n  FAILED {}\n  again: {}\n  less:  {}\n", describe(plan), finding,
+               command_for("replay", plan.seed, options_.without),
                command_for("shrink", plan.seed, options_.without));
   }
 
@@ -175,8 +188,9 @@ class Search {
     cpu_seconds_ += ending.cpu_seconds;
     virtual_seconds_ += ending.verdict.time / kSecond;
     if (options_.is_verbose)
-      fmt::print("seed {}: {} virtual s, {} turns, {:.2f} CPU s, trace {:016x}\n", ending.job.plan.seed, ending.verdict.time / kSecond,
-                 ending.verdict.turns, ending.cpu_seconds, ending.verdict.trace_hash);
+      fmt::print("seed {}: {} virtual s, {} turns, {:.2f} CPU s, trace {:016x}\n", ending.job.plan.seed,
+                 ending.verdict.time / kSecond, ending.verdict.turns, ending.cpu_seconds,
+                 ending.verdict.trace_hash);
     if (ending.finding.empty()) return meetings_.add(ending.job.plan);
     if (!known_.take(ending)) report(ending.job.plan, ending.finding);
   }
@@ -191,9 +205,12 @@ class Search {
     known_.print();
     const Words missing = meetings_.missing();
     const bool must_meet = ended_ >= kSeedsForAllPairs && options_.with.empty() && options_.without.empty();
-    if (must_meet && !missing.empty()) fmt::print("FAILED these have never met: {}\n", fmt::join(missing, "; "));
-    fmt::print("daemon_sim: {} seeds from {}, {} failed, {} run twice; {} virtual seconds in {:.0f} CPU seconds; {} pairs have not met\n",
-               ended_, options_.first, failed_, repeated_, virtual_seconds_, cpu_seconds_, missing.size());
+    if (must_meet && !missing.empty())
+      fmt::print("FAILED these have never met: {}\n", fmt::join(missing, "; "));
+    fmt::print(
+        "daemon_sim: {} seeds from {}, {} failed, {} run twice; {} virtual seconds in {:.0f} CPU seconds; {} "
+        "pairs have not met\n",
+        ended_, options_.first, failed_, repeated_, virtual_seconds_, cpu_seconds_, missing.size());
     return failed_ > 0 || (must_meet && !missing.empty()) ? 1 : 0;
   }
 
@@ -226,12 +243,17 @@ int main(int argc, char** argv) {
   app.add_option("--seeds", options.seeds, "How many seeds to play");
   app.add_option("--seconds", options.seconds, "Play seeds for so long instead");
   app.add_option("--jobs", options.jobs, "How many seeds to play at a time")->check(CLI::PositiveNumber);
-  app.add_option("--with", options.with, "Pass over seeds that lack this layout, feature or fault")->delimiter(',')->check(CLI::IsMember(all_names()));
-  app.add_option("--without", options.without, "Leave these features, faults and steps out")->delimiter(',')->check(CLI::IsMember(all_names()));
+  app.add_option("--with", options.with, "Pass over seeds that lack this layout, feature or fault")
+      ->delimiter(',')
+      ->check(CLI::IsMember(all_names()));
+  app.add_option("--without", options.without, "Leave these features, faults and steps out")
+      ->delimiter(',')
+      ->check(CLI::IsMember(all_names()));
   app.add_flag("--go-on", options.goes_on, "Do not stop at the first finding");
   app.add_flag("--verbose", options.is_verbose, "Print a line for each seed");
   app.add_option("--replay", options.replay, "Play this seed, and print its steps and all logs on one clock");
-  app.add_flag("--other-allocator", options.has_other_allocator, "With --replay: as in the second run of a seed");
+  app.add_flag("--other-allocator", options.has_other_allocator,
+               "With --replay: as in the second run of a seed");
   app.add_option("--shrink", options.shrink, "Leave steps and features of this seed out as long as it fails");
   CLI11_PARSE(app, argc, argv);
   if (options.replay) return replay(options);

@@ -17,11 +17,13 @@ struct WorkloadKind {
   Work (*start)(Day&);
 };
 
+// They begin and are audited in this order, and stop in the reverse one.
 constexpr auto kWorkloads = std::to_array<WorkloadKind>({{{}, run_producers},
                                                          {Feature::kClassicGroups, run_classic_group},
                                                          {Feature::kConsumerGroups, run_consumer_group},
                                                          {Feature::kStreamsGroups, run_streams_group},
-                                                         {Feature::kMirrors, run_mirrors},
+                                                         {{}, run_readers},
+                                                         {Feature::kOddClients, run_odd_clients},
                                                          {Feature::kGatherings, run_gathering},
                                                          {Feature::kReplays, run_replays},
                                                          {Feature::kRestores, run_restores},
@@ -30,7 +32,8 @@ constexpr auto kWorkloads = std::to_array<WorkloadKind>({{{}, run_producers},
                                                          {Feature::kTopicChanges, run_topic_changes},
                                                          {Feature::kSettings, run_settings},
                                                          {Feature::kConsole, run_console},
-                                                         {Feature::kHourlyFiles, run_hourly_files}});
+                                                         {Feature::kHourlyFiles, run_hourly_files},
+                                                         {Feature::kMirrors, run_mirrors}});
 
 bool choose(Dice& dice, Feature feature) {
   switch (feature) {
@@ -44,6 +47,7 @@ bool choose(Dice& dice, Feature feature) {
       return dice.one_in(8);  // they take most of the time
     case Feature::kNoNodeIds:
     case Feature::kFlush:
+    case Feature::kDefaultTimes:
       return dice.one_in(5);
     default:
       return dice.one_in(is_chore(static_cast<size_t>(feature)) ? 3 : 4);
@@ -60,7 +64,8 @@ Words names_of(const Features& features, bool only_chores) {
 
 std::string describe(const Step& step) {
   const Words chores = names_of(step.features, true);
-  return fmt::format("step {}: {}{}{}", step.number, all_faults()[step.fault].name, chores.empty() ? "" : ", during ", fmt::join(chores, ", "));
+  return fmt::format("step {}: {}{}{}", step.number, all_faults()[step.fault].name,
+                     chores.empty() ? "" : ", during ", fmt::join(chores, ", "));
 }
 
 // RocksDB's threads serve all daemons. They begin with the first database, and must not die with a node.
@@ -91,7 +96,8 @@ class Play {
     day_.is_calm = false;
     std::vector<os::Thread*> chores;
     for (const auto& [feature, work] : workloads_) {
-      if (feature && is_chore(static_cast<size_t>(*feature)) && step.features.has(*feature)) chores.push_back(&begin_chore(*work, dice.next()));
+      if (feature && is_chore(static_cast<size_t>(*feature)) && step.features.has(*feature))
+        chores.push_back(&begin_chore(*work, dice.next()));
     }
     dice.wait_up_to(kSecond);
     all_faults()[step.fault].happen({day_, *dice.pick(day_.clusters()), dice});
@@ -105,7 +111,7 @@ class Play {
 
   void audit() {
     say("the day ends");
-    for (const auto& [feature, work] : workloads_) work->stop();
+    for (auto at = workloads_.rbegin(); at != workloads_.rend(); ++at) at->second->stop();
     for (const auto& [feature, work] : workloads_) work->audit();
     for (Cluster* cluster : day_.clusters()) day_.recover(*cluster);
     for (Node* node : day_.dice.some(day_.dice.pick(day_.clusters())->nodes, 1)) node->stop();
@@ -137,7 +143,8 @@ class Play {
 const std::vector<Fault>& all_faults() {
   static const std::vector<Fault> all = [] {
     std::vector<Fault> faults;
-    for (const auto& some : {faults_of_processes(), faults_of_networks(), faults_of_disks(), faults_of_commands()})
+    for (const auto& some : {faults_of_processes(), faults_of_networks(), faults_of_disks(),
+                             faults_of_the_store(), faults_of_commands()})
       faults.insert(faults.end(), some.begin(), some.end());
     return faults;
   }();
@@ -146,13 +153,18 @@ const std::vector<Fault>& all_faults() {
 
 Plan plan_of(uint64_t seed) {
   Dice dice(~seed);
-  Plan plan{seed, {}, dice.pick({Layout::kThree, Layout::kThree, Layout::kGrown, Layout::kFive, Layout::kFive, Layout::kApart}), {}};
+  Plan plan{seed,
+            {},
+            dice.pick({Layout::kThree, Layout::kThree, Layout::kGrown, Layout::kFive, Layout::kFive,
+                       Layout::kApart}),
+            {}};
   for (size_t i = 0; i < plan.features.size(); ++i) plan.features[i] = choose(dice, static_cast<Feature>(i));
   while (plan.steps.size() < kSteps) {
     Step step{plan.steps.size() + 1, dice.below(all_faults().size()), dice.next(), plan.features};
     const Fault& fault = all_faults()[step.fault];
     for (size_t i = 0; i < step.features.size(); ++i) {
-      if (is_chore(i) && (dice.one_in(3) || std::ranges::count(fault.excludes, static_cast<Feature>(i)) > 0)) step.features.reset(i);
+      if (is_chore(i) && (dice.one_in(3) || std::ranges::count(fault.excludes, static_cast<Feature>(i)) > 0))
+        step.features.reset(i);
     }
     if (fault.is_possible(plan)) plan.steps.push_back(step);
   }
@@ -160,13 +172,17 @@ Plan plan_of(uint64_t seed) {
 }
 
 std::string describe(const Plan& plan) {
-  std::string text = fmt::format("seed {}: layout {}; {}", plan.seed, kLayoutNames[static_cast<size_t>(plan.layout)], fmt::join(names_of(plan.features, false), ", "));
+  std::string text =
+      fmt::format("seed {}: layout {}; {}", plan.seed, kLayoutNames[static_cast<size_t>(plan.layout)],
+                  fmt::join(names_of(plan.features, false), ", "));
   for (const Step& step : plan.steps) text += "\n  " + describe(step);
   return text;
 }
 
 void play(const Plan& plan, Verdict& verdict, bool prints) {
-  os::Machine own{.name = "operator", .site = 1, .wall_offset = kFirstDay + static_cast<Nanos>(Random(plan.seed).below(24 * kHour))};
+  os::Machine own{.name = "operator",
+                  .site = 1,
+                  .wall_offset = kFirstDay + static_cast<Nanos>(Random(plan.seed).below(24 * kHour))};
   os::boot(own, plan.seed);
   open_journal(verdict, prints);
   start_rocksdb();

@@ -14,7 +14,9 @@
 
 #include "tributary/base/assert.h"
 
-extern "C" const char* __asan_default_options() { return "detect_leaks=0:quarantine_size_mb=64:malloc_context_size=12"; }
+extern "C" const char* __asan_default_options() {
+  return "detect_leaks=0:quarantine_size_mb=64:malloc_context_size=12";
+}
 
 namespace tributary::sim::daemon {
 namespace {
@@ -22,7 +24,8 @@ namespace {
 constexpr const char* kErrors = "errors.txt";
 
 std::string make_directory() {
-  const std::filesystem::path parent = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : std::filesystem::temp_directory_path();
+  const std::filesystem::path parent =
+      access("/dev/shm", W_OK) == 0 ? "/dev/shm" : std::filesystem::temp_directory_path();
   std::string path = parent / "daemon_sim.XXXXXX";
   TRIBUTARY_ASSERT(mkdtemp(path.data()) != nullptr, "cannot make a folder in {}", parent.string());
   return path;
@@ -60,11 +63,15 @@ Ending Runs::wait_for_one() {
   int status = 0;
   rusage usage{};
   const Running run = running_.extract(wait4(-1, &status, 0, &usage)).mapped();
-  const auto seconds = [](const timeval& time) { return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6; };
-  Ending ending{run.job, *run.verdict, run.verdict->finding.data(), seconds(usage.ru_utime) + seconds(usage.ru_stime)};
+  const auto seconds = [](const timeval& time) {
+    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+  };
+  Ending ending{run.job, *run.verdict, run.verdict->finding.data(),
+                seconds(usage.ru_utime) + seconds(usage.ru_stime)};
   if (!ending.verdict.has_passed && ending.finding.empty()) {
     std::ifstream errors(run.directory + "/" + kErrors);
-    ending.finding = fmt::format("crash: {}(wait status {})", std::string(std::istreambuf_iterator<char>(errors), {}), status);
+    ending.finding = fmt::format("crash: {}(wait status {})",
+                                 std::string(std::istreambuf_iterator<char>(errors), {}), status);
   }
   munmap(run.verdict, sizeof(Verdict));
   std::filesystem::remove_all(run.directory);

@@ -7,7 +7,8 @@ namespace {
 constexpr std::string_view kThrottles[] = {"leader.replication.throttled", "follower.replication.throttled"};
 
 void run(const Scene& at, const std::string& line, Nanos limit = kRecovery) {
-  Day::within(limit, "failed command", [&] { return run_tool(at.cluster.command(line), {}, limit).complaint(); });
+  Day::within(limit, "failed command",
+              [&] { return run_tool(at.cluster.command(line), {}, limit).complaint(); });
 }
 
 void interrupt(const Scene& at, const std::string& line) {
@@ -19,12 +20,16 @@ void throttle(const Scene& at) {
   run(at, "topic create heavy -p 2 --if-not-exists");
   std::string lines;
   for (int i = 0; i < 60; ++i) lines += fmt::format("{} {}\n", i % 2, std::string(50'000, 'x'));
-  Day::within(kRecovery, "failed command", [&] { return run_tool(at.cluster.command("produce heavy -f '%p %v\\n'"), lines).complaint(); });
-  run(at, fmt::format("config set --broker-defaults {}.rate=1000 {}.rate=1000", kThrottles[0], kThrottles[1]));
+  Day::within(kRecovery, "failed command",
+              [&] { return run_tool(at.cluster.command("produce heavy -f '%p %v\\n'"), lines).complaint(); });
+  run(at,
+      fmt::format("config set --broker-defaults {}.rate=1000 {}.rate=1000", kThrottles[0], kThrottles[1]));
   run(at, fmt::format("config set --topic heavy {}.replicas=* {}.replicas=*", kThrottles[0], kThrottles[1]));
 }
 
-void unthrottle(const Scene& at) { run(at, fmt::format("config unset --topic heavy {}.replicas {}.replicas", kThrottles[0], kThrottles[1])); }
+void unthrottle(const Scene& at) {
+  run(at, fmt::format("config unset --topic heavy {}.replicas {}.replicas", kThrottles[0], kThrottles[1]));
+}
 
 // Begins moves, disturbs them, and gives the same command again until they are done.
 void move(const Scene& at, const std::string& line) {
@@ -41,11 +46,15 @@ void move(const Scene& at, const std::string& line) {
   run(at, "topic delete heavy --if-exists");
 }
 
-void expect_replicas(const Scene& at, const std::string& what, const std::function<bool(const std::string&, const std::vector<int32_t>&)>& test) {
+void expect_replicas(const Scene& at, const std::string& what,
+                     const std::function<bool(const std::string&, const std::vector<int32_t>&)>& test) {
   Day::within(kNotice, "broken promise", [&] {
-    for (const client::Metadata known = at.day.metadata(at.cluster); const client::TopicInfo& topic : known.topics) {
+    for (const client::Metadata known = at.day.metadata(at.cluster);
+         const client::TopicInfo& topic : known.topics) {
       for (const client::PartitionInfo& one : topic.partitions) {
-        if (!test(topic.name, one.replicas)) return fmt::format("after {}, {}-{} has the replicas {}", what, topic.name, one.index, one.replicas);
+        if (!test(topic.name, one.replicas))
+          return fmt::format("after {}, {}-{} has the replicas {}", what, topic.name, one.index,
+                             one.replicas);
       }
     }
     return Complaint();
@@ -54,11 +63,14 @@ void expect_replicas(const Scene& at, const std::string& what, const std::functi
 
 // Topics get more replicas or fewer, and then three again.
 void change_replicas(const Scene& at) {
-  const std::string topic = &at.cluster == &at.day.region ? at.dice.pick(at.day.ledger.topics()).name : "probe";
+  const std::string topic =
+      &at.cluster == &at.day.region ? at.dice.pick(at.day.ledger.topics()).name : "probe";
   for (const size_t count : {at.cluster.brokers().size() > 3 ? 4U : 2U, 3U}) {
     const std::string line = fmt::format("topic reassign {} heavy --replicas {}", topic, count);
     move(at, line);
-    expect_replicas(at, line, [&](const std::string& name, const auto& replicas) { return name != topic || replicas.size() == count; });
+    expect_replicas(at, line, [&](const std::string& name, const auto& replicas) {
+      return name != topic || replicas.size() == count;
+    });
     at.recover();
   }
 }
@@ -82,15 +94,39 @@ void decommission(const Scene& in) {
   const int32_t id = two[0]->id(), other = two[1]->id();
   const std::string line = fmt::format("broker decommission {}", id);
   move(at, line);
-  expect_replicas(at, line, [id](const std::string&, const auto& replicas) { return std::ranges::count(replicas, id) == 0; });
+  expect_replicas(at, line, [id](const std::string&, const auto& replicas) {
+    return std::ranges::count(replicas, id) == 0;
+  });
   two[0]->stop();
   run(at, line);
   two[0]->erase(two[0]->log_dirs);
   two[0]->start();
   at.recover();
-  move(at, at.dice.one_in(2) ? "topic reassign --all" : fmt::format("broker replace {} {}", other, two[0]->id()));
+  move(at,
+       at.dice.one_in(2) ? "topic reassign --all" : fmt::format("broker replace {} {}", other, two[0]->id()));
   at.recover();
   run(at, fmt::format("broker undrain {}", other));
+}
+
+// Two operators remove a broker each, at the same time.
+void two_decommissions(const Scene& in) {
+  const Scene at{in.day, in.day.region, in.dice};
+  const Nodes two = {at.cluster.nodes[3], at.cluster.nodes[4]};
+  std::vector<os::Thread*> operators;
+  std::set<int32_t> removed;
+  for (const Node* node : two) {
+    operators.push_back(&os::start_thread(os::current_process(), [&at, &removed, id = node->id()] {
+      if (run_tool(at.cluster.command(fmt::format("broker decommission {} --wait", id)), {}, kRecovery))
+        removed.insert(id);
+    }));
+  }
+  for (os::Thread* one : operators) os::join(*one);
+  expect_replicas(at, fmt::format("the decommission of {}", removed),
+                  [&](const std::string&, const auto& replicas) {
+                    return std::ranges::none_of(replicas, [&](int32_t id) { return removed.contains(id); });
+                  });
+  for (const Node* node : two) run(at, fmt::format("broker undrain {}", node->id()));
+  run(at, "topic reassign --all --wait");
 }
 
 // The move is cancelled, or gets another target.
@@ -105,7 +141,9 @@ void move_to_dead_broker(const Scene& in) {
   });
   Nodes free = at.dice.some(at.cluster.brokers());
   std::erase_if(free, [&](const Node* node) { return std::ranges::count(replicas, node->id()) > 0; });
-  const auto move_to = [&](const Node* node) { run(at, fmt::format("topic reassign heavy -p 0 --to {},{},{}", replicas[0], replicas[1], node->id())); };
+  const auto move_to = [&](const Node* node) {
+    run(at, fmt::format("topic reassign heavy -p 0 --to {},{},{}", replicas[0], replicas[1], node->id()));
+  };
   move_to(free[0]);
   free[0]->kill();
   at.expect_controller();
@@ -113,7 +151,8 @@ void move_to_dead_broker(const Scene& in) {
   unthrottle(at);
   Day::within(kRecovery, "no way out", [&] {
     const Outcome moves = at.cluster.tool("topic moves --output json");
-    return moves && moves.json().empty() ? "" : "the move does not end without its dead target: " + moves.output;
+    return moves && moves.json().empty() ? ""
+                                         : "the move does not end without its dead target: " + moves.output;
   });
   free[0]->start();
   run(at, "topic delete heavy --if-exists");
@@ -121,7 +160,9 @@ void move_to_dead_broker(const Scene& in) {
 
 void pause_link(const Scene& at) {
   const Scene centre{at.day, *at.day.centre, at.dice};
-  const char* link = at.day.has(Feature::kMirrors) && (!at.day.has(Feature::kGatherings) || at.dice.one_in(2)) ? "mirrors" : "gathering";
+  const char* link = at.day.has(Feature::kMirrors) && (!at.day.has(Feature::kGatherings) || at.dice.one_in(2))
+                         ? "mirrors"
+                         : "gathering";
   run(centre, fmt::format("link pause {}", link));
   os::sleep(at.dice.pick({kSecond, 100 * kSecond}));
   run(centre, fmt::format("link resume {}", link));
@@ -131,10 +172,16 @@ void pause_link(const Scene& at) {
 
 std::vector<Fault> faults_of_commands() {
   const auto always = [](const Plan&) { return true; };
-  const auto has_four_brokers = [](const Plan& plan) { return plan.layout == Layout::kFive || plan.layout == Layout::kApart; };
+  const auto has_four_brokers = [](const Plan& plan) {
+    return plan.layout == Layout::kFive || plan.layout == Layout::kApart;
+  };
   return {{"change-replicas", change_replicas, always, {Feature::kMoves, Feature::kMorePartitions}},
           {"drain", drain},
           {"decommission", decommission, has_four_brokers, {Feature::kMoves}},
+          {"two-decommissions",
+           two_decommissions,
+           [](const Plan& plan) { return plan.layout == Layout::kFive; },
+           {Feature::kMoves}},
           {"move-to-dead-broker", move_to_dead_broker, has_four_brokers, {Feature::kMoves}},
           {"pause-link", pause_link, [](const Plan& plan) { return plan.features.has_links(); }}};
 }

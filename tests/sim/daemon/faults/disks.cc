@@ -6,7 +6,9 @@ namespace {
 
 using Damage = void (*)(const Scene&, Node&, const Node::Backup& earlier);
 
-Words some_disks(const Scene& at, const Node& node) { return at.dice.some(node.log_dirs, 1 + at.dice.below(2)); }
+Words some_disks(const Scene& at, const Node& node) {
+  return at.dice.some(node.log_dirs, 1 + at.dice.below(2));
+}
 std::string folder_of(const std::string& path) { return path.substr(0, path.rfind('/')); }
 bool is_metadata(const std::string& path) { return path.find("/__cluster_metadata-0/") != std::string::npos; }
 
@@ -15,7 +17,8 @@ Words some_segments(const Scene& at, const Node& node) {
   const uint64_t choice = at.dice.below(3);
   Words segments = node.files();
   std::erase_if(segments, [&](const std::string& path) {
-    return !path.ends_with(".log") || is_metadata(path) || static_cast<uint64_t>(folder_of(path).back()) % 2 == choice;
+    return !path.ends_with(".log") || is_metadata(path) ||
+           static_cast<uint64_t>(folder_of(path).back()) % 2 == choice;
   });
   return segments;
 }
@@ -28,7 +31,9 @@ void remove_files(const Node& node, const Words& paths) {
 }
 
 void empty_disk(const Scene& at, Node& node, const Node::Backup&) { node.erase(some_disks(at, node)); }
-void restored_copy(const Scene& at, Node& node, const Node::Backup& earlier) { node.restore(earlier, some_disks(at, node)); }
+void restored_copy(const Scene& at, Node& node, const Node::Backup& earlier) {
+  node.restore(earlier, some_disks(at, node));
+}
 
 // What was written since the copy is gone, and the last batch may be torn.
 void short_logs(const Scene& at, Node& node, const Node::Backup& earlier) {
@@ -76,10 +81,12 @@ void losing(const Scene& at) {
   at.expect_writes();
   at.expect_controller();
   at.dice.wait_up_to(10 * kSecond);
-  at.dice.one_in(3) ? victim.stop() : victim.kill();
+  const bool are_stopped = at.dice.one_in(4), is_last = at.dice.one_in(2);
+  if (!is_last) at.dice.one_in(3) ? victim.stop() : victim.kill();
   for (Node* node : dead) {
-    if (node->runs()) node->kill();
+    if (node->runs()) are_stopped ? node->stop() : node->kill();
   }
+  if (is_last) are_stopped ? victim.stop() : victim.kill();
   say("the disk of {} is damaged", victim.name());
   kDamage(at, victim, earlier);
   at.cluster.damaged = &victim;
@@ -99,13 +106,19 @@ void deleted_while_running(const Scene& at) {
   os::sleep(2 * kNotice);
 }
 
-// Disk after disk is replaced, each as soon as health allows it.
+// Disk after disk is replaced, each as soon as health allows it, or as an orchestrator does it: when the last
+// node is ready.
 void swap_disks(const Scene& at) {
+  const bool asks_health = at.day.has(Feature::kNoNodeIds) || at.dice.one_in(2);
   for (Node* node : at.dice.some(at.cluster.nodes, 3)) {
-    at.recover();
+    if (asks_health) at.recover();
     at.dice.one_in(2) ? node->stop() : node->kill();
     node->erase(some_disks(at, *node));
     node->start();
+    for (const Nanos end = os::after(kRecovery); !asks_health && !at.cluster.http(*node, "/readyz");
+         os::sleep(20 * kMillisecond)) {
+      if (os::now() > end) found("no recovery", "{}", at.cluster.http(*node, "/readyz").complaint());
+    }
   }
 }
 
@@ -135,10 +148,13 @@ void lose_majority(const Scene& at) {
   for (Node* node : at.all_but(*voters[0])) node->start();
   Day::within(kRecovery, "no way out", [&] {
     const auto known = at.cluster.metadata();
-    return known && known->brokers.size() == at.cluster.brokers().size() ? "" : "not all brokers run after the rebuild";
+    return known && known->brokers.size() == at.cluster.brokers().size()
+               ? ""
+               : "not all brokers run after the rebuild";
   });
   at.cluster.tool("topic elect --all --unclean --dry-run");
-  Day::within(kRecovery, "no way out", [&] { return at.cluster.tool("topic elect --all --unclean").complaint(); });
+  Day::within(kRecovery, "no way out",
+              [&] { return at.cluster.tool("topic elect --all --unclean").complaint(); });
 }
 
 void fill(const Nodes& nodes, const Words& directories, bool is_full) {
@@ -174,7 +190,9 @@ void all_disks_full(const Scene& at) {
     for (Node* node : all) node->kill();
     for (Node* node : all) node->start();
   }
-  Day::within(kStall, "no way out", [&] { return at.cluster.tool("topic delete ballast too-much --if-exists --timeout 10s").complaint(); });
+  Day::within(kStall, "no way out", [&] {
+    return at.cluster.tool("topic delete ballast too-much --if-exists --timeout 10s").complaint();
+  });
   fill(all, all[0]->log_dirs, false);
 }
 
@@ -211,7 +229,8 @@ void cold_caches(const Scene& at) {
 std::vector<Fault> faults_of_disks() {
   Fault majority{"lose-majority", lose_majority};
   // The last changes of the metadata may be lost.
-  majority.excludes = {Feature::kReplays, Feature::kRestores, Feature::kMoves, Feature::kMorePartitions, Feature::kTopicChanges, Feature::kSettings};
+  majority.excludes = {Feature::kReplays,        Feature::kRestores,     Feature::kMoves,
+                       Feature::kMorePartitions, Feature::kTopicChanges, Feature::kSettings};
   return {{"empty-disk", losing<empty_disk>},
           {"restored-copy", losing<restored_copy>},
           {"short-logs", losing<short_logs>},

@@ -1,5 +1,5 @@
-// What goes wrong in a step. Each fault ends itself and starts the nodes again; the day then waits for health.
-// Between two healthy moments only one machine loses data, as the manual promises.
+// What goes wrong in a step. Each fault ends itself and starts the nodes again; the day then waits for
+// health. Between two healthy moments only one machine loses data, as the manual promises.
 #pragma once
 #include <span>
 
@@ -37,6 +37,7 @@ struct Fault {
 std::vector<Fault> faults_of_processes();
 std::vector<Fault> faults_of_networks();
 std::vector<Fault> faults_of_disks();
+std::vector<Fault> faults_of_the_store();
 std::vector<Fault> faults_of_commands();
 
 }  // namespace tributary::sim::daemon

@@ -1,8 +1,7 @@
-// What happens between machines, and to the object store.
+// What happens between machines.
 #include "faults/faults.h"
 #include "os/network.h"
 #include "os/socket.h"
-#include "world/bucket.h"
 
 namespace tributary::sim::daemon {
 namespace {
@@ -26,8 +25,8 @@ void heal() {
   os::heal_network();
 }
 
-// A broker loses another node in one direction, or the active controller, or all other nodes. Its clients still
-// reach it.
+// A broker loses another node in one direction, or the active controller, or all other nodes. Its clients
+// still reach it.
 void cut_off(const Scene& at) {
   Node &broker = *at.dice.pick(at.cluster.brokers()), &controller = at.day.active_controller(at.cluster);
   const Nodes others = at.all_but(broker);
@@ -50,6 +49,23 @@ void cut_off(const Scene& at) {
   heal();
 }
 
+// Two voters do not reach each other. If `broker can-stop` allows it, the third is stopped.
+void stop_during_cut(const Scene& at) {
+  Node& third = at.day.active_controller(at.cluster);
+  Nodes two = at.cluster.controllers();
+  std::erase(two, &third);
+  cut_between({two[0]}, {two[1]});
+  os::sleep(kNotice);
+  const bool may_stop = static_cast<bool>(at.cluster.tool("broker can-stop {}", third.id()));
+  if (may_stop) {
+    third.stop();
+    at.expect_controller();
+    at.expect_writes();
+    third.start();
+  }
+  heal();
+}
+
 // Nothing is promised until it ends.
 void flapping(const Scene& at) {
   for (uint64_t left = 2 + at.dice.below(6); left > 0; --left) {
@@ -67,7 +83,8 @@ void flapping(const Scene& at) {
 void cut_clients(const Scene& at) {
   for (const Node* node : at.dice.some(at.day.region.brokers(), 1 + at.dice.below(2))) {
     const bool loses_answers = at.dice.one_in(2);
-    say("cut the way {} {} and the applications", loses_answers ? "back between" : "there between", node->name());
+    say("cut the way {} {} and the applications", loses_answers ? "back between" : "there between",
+        node->name());
     loses_answers ? os::cut(node->machine, at.day.applications) : os::cut(at.day.applications, node->machine);
   }
   os::sleep(at.dice.pick({3 * kSecond, 15 * kSecond, 70 * kSecond}));
@@ -101,33 +118,16 @@ void cut_sites(const Scene& at) {
   heal();
 }
 
-// Leaders change meanwhile.
-void trouble_store(const Scene& at, Bucket::Mood mood) {
-  say("the object store fails");
-  bucket().mood = mood;
-  at.dice.wait_up_to(40 * kSecond);
-  Node& victim = *at.dice.pick(at.day.region.brokers());
-  victim.kill();
-  at.day.expect_writes(at.day.region);
-  at.dice.wait_up_to(40 * kSecond);
-  victim.start();
-  at.dice.wait_up_to(40 * kSecond);
-  say("the object store works again");
-  bucket().mood = Bucket::Mood::kWorking;
-}
-
 }  // namespace
 
 std::vector<Fault> faults_of_networks() {
-  const auto has_archive = [](const Plan& plan) { return plan.features.has_archive(); };
   return {{"cut-off", cut_off},
+          {"stop-during-cut", stop_during_cut},
           {"flapping", flapping},
           {"cut-clients", cut_clients},
           {"reset-connections", reset_connections},
           {"slow-network", slow_network},
-          {"cut-sites", cut_sites, [](const Plan& plan) { return plan.features.has_links(); }},
-          {"store-down", [](const Scene& at) { trouble_store(at, Bucket::Mood::kDown); }, has_archive},
-          {"store-flaky", [](const Scene& at) { trouble_store(at, Bucket::Mood::kFlaky); }, has_archive}};
+          {"cut-sites", cut_sites, [](const Plan& plan) { return plan.features.has_links(); }}};
 }
 
 }  // namespace tributary::sim::daemon

@@ -82,15 +82,38 @@ void stop_a_second(const Scene& at) {
   first.start();
 }
 
+// A broker is stopped while requests wait in it for a controller.
+void stop_without_controller(const Scene& at) {
+  Node& broker = *at.dice.pick(at.cluster.brokers());
+  Nodes voters = at.cluster.controllers();
+  std::erase(voters, &broker);
+  for (Node* voter : voters) os::pause(*voter->process);
+  say("the other voters hang");
+  std::vector<os::Thread*> commands;
+  for (const char* line : {"topic create late --if-not-exists",
+                           "config set --topic probe segment.ms=99999999", "group describe late"}) {
+    Words words = at.cluster.command(line);
+    *(std::ranges::find(words, "-X") + 1) = broker.address(kClientPort);
+    commands.push_back(&os::start_thread(os::current_process(), [words] { run_tool(words); }));
+  }
+  at.dice.wait_up_to(kSecond);
+  broker.stop();
+  for (Node* voter : voters) os::resume(*voter->process);
+  broker.start();
+  for (os::Thread* command : commands) os::join(*command);
+}
+
 // Meanwhile logs are compacted, uploaded and deleted.
 void long_absence(const Scene& at) {
   Node& node = *at.dice.pick(at.cluster.brokers());
   at.dice.one_in(2) ? node.kill() : node.stop();
   os::sleep(20 * kSecond);
-  const Nanos pace = std::exchange(at.day.pace, 10 * kSecond);
-  os::sleep(at.dice.pick({90 * kSecond, 5 * kMinute}));
+  const Nanos pace = std::exchange(at.day.pace, 4 * kSecond);
+  os::sleep(at.dice.pick({90 * kSecond, 90 * kSecond, 5 * kMinute}));
   at.day.pace = pace;
   node.start();
+  at.recover();
+  at.cluster.tool("topic elect --all");
 }
 
 // Nothing fails. Retention, the archive and the election of preferred leaders get their turn.
@@ -130,7 +153,8 @@ void slow_machines(const Scene& at) {
 // The clock jumps, and later jumps back.
 void shifted_clock(const Scene& at) {
   Node& node = at.important_node();
-  const Nanos shift = at.dice.pick({2 * kSecond, kLargestClockShift - kSecond}) * (at.dice.one_in(2) ? 1 : -1);
+  const Nanos shift =
+      at.dice.pick({2 * kSecond, kLargestClockShift - kSecond}) * (at.dice.one_in(2) ? 1 : -1);
   say("the clock of {} jumps by {} s", node.name(), shift / kSecond);
   node.machine.wall_offset += shift;
   at.dice.wait_up_to(20 * kSecond);
@@ -182,7 +206,8 @@ void clone(const Scene& at) {
   spare.start();
   for (const Nanos end = os::after(kNotice); os::now() < end; os::sleep(kSecond)) {
     const Outcome quorum = at.cluster.tool("quorum describe --output json");
-    for (const Json all = quorum ? quorum.json() : Json::object(); const Json& one : all.value("nodes", Json::array())) {
+    for (const Json all = quorum ? quorum.json() : Json::object();
+         const Json& one : all.value("nodes", Json::array())) {
       if (one["role"] != "OBSERVER" && one["endpoints"].dump().find(spare.name()) != std::string::npos)
         found("two identities", "{} has taken the vote of {}", spare.name(), original.name());
     }
@@ -205,9 +230,11 @@ std::vector<Fault> faults_of_processes() {
           {"kill-in-turn", kill_in_turn},
           {"kill-at-work", [](const Scene& at) { die_at_work(at, false); }},
           {"power-cut", [](const Scene& at) { die_at_work(at, true); }},
-          {"power-cut-of-all", power_cut_of_all, [](const Plan& plan) { return plan.features.has(Feature::kFlush); }},
+          {"power-cut-of-all", power_cut_of_all,
+           [](const Plan& plan) { return plan.features.has(Feature::kFlush); }},
           {"rolling-restart", rolling_restart},
           {"stop-a-second", stop_a_second},
+          {"stop-without-controller", stop_without_controller},
           {"long-absence", long_absence},
           {"quiet-time", quiet_time},
           {"hang", hang},

@@ -5,56 +5,139 @@
 #include "tributary/base/varint.h"
 #include "world/bucket.h"
 #include "world/kafka.h"
+#include "world/requests.h"
 
 namespace tributary::sim::daemon {
 namespace {
 
 class Restores final : public Workload {
  public:
-  explicit Restores(Day& day) : day_(day), cluster_id_(day.metadata(day.region).cluster_id) {}
+  explicit Restores(Day& day) : day_(day), cluster_id_(day.metadata(day.region).cluster_id) {
+    if (!day.has(Feature::kDefaultTimes) && day.dice.one_in(3)) outlive_retention();
+  }
 
   // Nobody knows how far the archive is. But it has no holes.
   void do_chore(Dice& dice) override {
     const Topic topic = dice.pick(day_.ledger.topics());
     const Cluster& cluster = *dice.pick(day_.clusters());
-    if (cluster.tool("restore {} --into never --cluster {} --dry-run", topic.name, cluster_id_)) restore(cluster, topic, false);
+    if (cluster.tool("restore {} --into never --cluster {} --dry-run", topic.name, cluster_id_))
+      restore(cluster, topic, false);
   }
 
   void audit() override {
     await_archive(day_);
     day_.insist(day_.region, "archive verify --deep");
     for (const Topic& topic : day_.ledger.topics()) restore(*day_.dice.pick(day_.clusters()), topic, true);
+    if (day_.dice.one_in(2)) restore_span();
+    if (!day_.has(Feature::kDefaultTimes) && day_.has(Feature::kTransactions) && day_.dice.one_in(2))
+      outlive_deletion();
   }
 
  private:
+  void write_line(const std::string& topic, const std::string& line) const {
+    if (const Outcome sent = run_tool(day_.region.command("produce " + topic), line + "\n"); !sent)
+      found("failed command", "{}", sent.complaint());
+  }
+
+  void expect_restored_lines(const std::string& topic, std::string_view lines) const {
+    day_.insist(day_.region, "restore {0} --into {0}.restored --wait", topic);
+    const Outcome read = day_.insist(day_.region, "consume {}.restored -o :end --read-committed", topic);
+    if (read.output != lines)
+      found("lost", "the backup of {} should have {:?}, and has {:?}", topic, lines, read.output);
+  }
+
+  // Retention waits for a store that works.
+  void outlive_retention() const {
+    day_.insist(day_.region, "topic create brief -p 1 -c retention.ms=1 --if-not-exists");
+    for (const char* line : {"a", "b"}) {
+      write_line("brief", line);
+      await_archive(day_);
+    }
+    expect_restored_lines("brief", "a\nb\n");
+  }
+
+  // A record behind an open transaction waits, and is uploaded when its topic is deleted.
+  void outlive_deletion() const {
+    day_.insist(day_.region, "topic create doomed -p 1 --if-not-exists");
+    write_line("doomed", "a");
+    await_archive(day_);
+    const Handle open = write_in_transaction(day_.region, "doomed");
+    write_line("doomed", "b");
+    os::sleep(2 * day_.archive_interval);
+    for (const Json status = day_.region.tool("archive status --output json").json();
+         const Json& topic : status["topics"]) {
+      if (topic["topic"] == "doomed" && topic["lag"] == 0)
+        found("health lies", "a record waits behind a transaction, and the archive has no lag");
+    }
+    day_.insist(day_.region, "topic delete doomed --if-exists");
+    os::sleep(day_.archive_interval);
+    expect_restored_lines("doomed", "a\nb\n");
+  }
+
+  // Transactions that had not ended then count as aborted.
+  void restore_span() {
+    const TimestampMs until =
+        wall_ms() -
+        static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(os::now()) * 2)) / kMillisecond;
+    if (!day_.region.tool("restore orders --into span --to {} --wait", until))
+      return;  // it may have no record
+    day_.eventually(
+        "broken promise",
+        [&] {
+          const auto contents = read_topics(day_.region, {"span"});
+          Complaint complaint = contents ? "" : contents.error().message;
+          for (int32_t index = 0; complaint.empty() && index < std::ssize(contents->at("span")); ++index) {
+            complaint =
+                day_.ledger.check_log({"the restored span",
+                                       {"orders", index},
+                                       contents->at("span")[static_cast<size_t>(index)],
+                                       0,
+                                       INT64_MAX,
+                                       [until](const Record& record) {
+                                         return record.timestamp >= until || record.transaction != nullptr;
+                                       }});
+          }
+          return complaint;
+        },
+        kStall);
+  }
+
   void restore(const Cluster& cluster, const Topic& topic, bool is_whole) {
     const std::string target = fmt::format("restored{}", ++count_);
     day_.insist(cluster, "restore {} --into {} --cluster {} --wait", topic.name, target, cluster_id_);
-    day_.eventually("broken promise", [&] {
-      const auto contents = read_topics(cluster, {target});
-      if (!contents) return contents.error().message;
-      const auto& partitions = contents->at(target);
-      if (is_whole && std::ssize(partitions) < topic.partitions) return target + " lacks partitions";
-      for (int32_t index = 0; index < std::ssize(partitions); ++index) {
-        Complaint complaint = check({topic.name, index}, "the restored topic " + target, partitions[static_cast<size_t>(index)], is_whole);
-        if (!complaint.empty()) return complaint;
-      }
-      return Complaint();
-    }, kStall);
+    day_.eventually(
+        "broken promise",
+        [&] {
+          const auto contents = read_topics(cluster, {target});
+          if (!contents) return contents.error().message;
+          const auto& partitions = contents->at(target);
+          if (is_whole && std::ssize(partitions) < topic.partitions) return target + " lacks partitions";
+          for (int32_t index = 0; index < std::ssize(partitions); ++index) {
+            Complaint complaint = check({topic.name, index}, "the restored topic " + target,
+                                        partitions[static_cast<size_t>(index)], is_whole);
+            if (!complaint.empty()) return complaint;
+          }
+          return Complaint();
+        },
+        kStall);
+    if (is_whole) expect_no_false_repeat(cluster, {target, 0});
     day_.insist(cluster, "topic delete {} --if-exists", target);
   }
 
   // The marker of a producer's last transaction may come after the last object.
-  Complaint check(const Partition& partition, const std::string& reader, const std::vector<Seen>& records, bool is_whole) {
+  Complaint check(const Partition& partition, const std::string& reader, const std::vector<Seen>& records,
+                  bool is_whole) {
     if (is_whole) return day_.ledger.check_log({reader, partition, records});
     const Offset end = records.empty() ? 0 : records.back().offset + 1;
     std::map<std::string, const Transaction*> last;
     for (const auto& [offset, record] : day_.ledger.placed(partition)) {
-      if (offset < end && record->transaction != nullptr) last[record->transaction->transactional_id] = record->transaction;
+      if (offset < end && record->transaction != nullptr)
+        last[record->transaction->transactional_id] = record->transaction;
     }
     return day_.ledger.check_log({reader, partition, records, 0, end, [&](const Record& record) {
-      return record.transaction != nullptr && last[record.transaction->transactional_id] == record.transaction;
-    }});
+                                    return record.transaction != nullptr &&
+                                           last[record.transaction->transactional_id] == record.transaction;
+                                  }});
   }
 
   Day& day_;
@@ -77,7 +160,8 @@ class AvroReader {
       const int64_t count = number();
       const std::string_view packed = bytes();
       std::string plain;
-      if (!snappy::Uncompress(packed.data(), packed.size() - kChecksum, &plain)) found("changed", "an hourly file has a damaged block");
+      if (!snappy::Uncompress(packed.data(), packed.size() - kChecksum, &plain))
+        found("changed", "an hourly file has a damaged block");
       AvroReader block(plain);
       for (int64_t left = count; left > 0; --left) block.read_row(rows);
     }
@@ -112,7 +196,9 @@ class AvroReader {
     }
   }
   std::string_view bytes() { return take(static_cast<size_t>(number())); }
-  std::optional<std::string> nullable() { return number() == 0 ? std::nullopt : std::optional<std::string>(bytes()); }
+  std::optional<std::string> nullable() {
+    return number() == 0 ? std::nullopt : std::optional<std::string>(bytes());
+  }
 
   std::string_view rest_;
 };
@@ -143,7 +229,9 @@ class HourlyFiles final : public Workload {
       std::ranges::sort(records, {}, &Seen::offset);
       if (const auto twice = std::ranges::adjacent_find(records, {}, &Seen::offset); twice != records.end())
         found("doubled", "the hourly files have offset {} of {} twice", twice->offset, partition);
-      if (Complaint complaint = day_.ledger.check_log({"the hourly files", partition, records}); !complaint.empty()) return complaint;
+      if (Complaint complaint = day_.ledger.check_log({"the hourly files", partition, records});
+          !complaint.empty())
+        return complaint;
     }
     return {};
   }

@@ -7,17 +7,24 @@ namespace {
 class ClassicMember {
  public:
   ClassicMember(Group& group, const std::string& assignor) : group_(group) {
-    const Settings settings = {{"group.id", group.name}, {"enable.auto.commit", "false"}, {"auto.offset.reset", "earliest"},
-                               {"session.timeout.ms", "10000"}, {"partition.assignment.strategy", assignor}, {"check.crcs", "true"}};
+    const Settings settings = {{"group.id", group.name},
+                               {"enable.auto.commit", "false"},
+                               {"auto.offset.reset", "earliest"},
+                               {"session.timeout.ms", "10000"},
+                               {"max.poll.interval.ms", "30000"},
+                               {"partition.assignment.strategy", assignor},
+                               {"check.crcs", "true"}};
     handle_ = open_handle(RD_KAFKA_CONSUMER, group.day.region, settings, [this](rd_kafka_conf_t* conf) {
       rd_kafka_conf_set_opaque(conf, this);
-      rd_kafka_conf_set_rebalance_cb(conf, [](rd_kafka_t*, rd_kafka_resp_err_t event, rd_kafka_topic_partition_list_t* list, void* self) {
+      rd_kafka_conf_set_rebalance_cb(conf, [](rd_kafka_t*, rd_kafka_resp_err_t event,
+                                              rd_kafka_topic_partition_list_t* list, void* self) {
         static_cast<ClassicMember*>(self)->rebalance(event == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS, *list);
       });
     });
     rd_kafka_poll_set_consumer(handle_.get());
     const PartitionList topics(rd_kafka_topic_partition_list_new(0));
-    for (const std::string& topic : topic_names(group.day)) rd_kafka_topic_partition_list_add(topics.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
+    for (const std::string& topic : topic_names(group.day))
+      rd_kafka_topic_partition_list_add(topics.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
     rd_kafka_subscribe(handle_.get(), topics.get());
   }
 
@@ -44,7 +51,8 @@ class ClassicMember {
     group_.commit(offsets, [&] {
       const PartitionList list(rd_kafka_topic_partition_list_new(0));
       for (const auto& [partition, offset] : offsets)
-        rd_kafka_topic_partition_list_add(list.get(), partition.first.c_str(), partition.second)->offset = offset;
+        rd_kafka_topic_partition_list_add(list.get(), partition.first.c_str(), partition.second)->offset =
+            offset;
       std::set<Partition> done;
       if (rd_kafka_commit(handle_.get(), list.get(), 0) != 0) return done;
       for (const auto& one : entries(*list)) {
@@ -65,7 +73,8 @@ class ClassicMember {
       }
     }
     if (std::string_view(rd_kafka_rebalance_protocol(handle_.get())) == "COOPERATIVE") {
-      const KafkaError error((gets ? rd_kafka_incremental_assign : rd_kafka_incremental_unassign)(handle_.get(), &list));
+      const KafkaError error(
+          (gets ? rd_kafka_incremental_assign : rd_kafka_incremental_unassign)(handle_.get(), &list));
     } else {
       rd_kafka_assign(handle_.get(), gets ? &list : nullptr);
     }
@@ -80,7 +89,8 @@ class ClassicMember {
 
 Work run_classic_group(Day& day) {
   const std::string assignor = day.dice.pick({"range", "roundrobin"});
-  return std::make_unique<Group>(day, "classic", [assignor](Group& group) { (new ClassicMember(group, assignor))->run(); });
+  return std::make_unique<Group>(day, "classic",
+                                 [assignor](Group& group) { (new ClassicMember(group, assignor))->run(); });
 }
 
 }  // namespace tributary::sim::daemon

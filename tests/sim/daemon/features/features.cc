@@ -10,25 +10,33 @@ Complaint compare(const Replica& one, const Replica& other) {
   if (one.end != other.end) return fmt::format("they end at {} and {}", one.end, other.end);
   for (const auto& [base, bytes] : one.batches) {
     const auto same = other.batches.find(base);
-    if (base >= other.start && (same == other.batches.end() || same->second != bytes)) return fmt::format("they differ at offset {}", base);
+    if (base >= other.start && (same == other.batches.end() || same->second != bytes))
+      return fmt::format("they differ at offset {}", base);
   }
   return {};
 }
 
-Complaint check_disks(Day& day, const Cluster& cluster, const Topic& topic, const std::string& name, const client::PartitionInfo& partition) {
-  if (std::set(partition.replicas.begin(), partition.replicas.end()).size() != 3 || partition.replicas.size() != 3)
-    return fmt::format("{}-{} should have three replicas, and has {}", name, partition.index, partition.replicas);
+Complaint check_disks(Day& day, const Cluster& cluster, const Topic& topic,
+                      const client::PartitionInfo& partition) {
+  const std::string& name = topic.name;
+  if (std::set(partition.replicas.begin(), partition.replicas.end()).size() != 3 ||
+      partition.replicas.size() != 3)
+    return fmt::format("{}-{} should have three replicas, and has {}", name, partition.index,
+                       partition.replicas);
   std::optional<Replica> before;
   for (const int32_t id : partition.replicas) {
     const Node* node = cluster.node_with_id(id);
-    const std::string reader = fmt::format("the replica of {}-{} on broker {}", name, partition.index, id);
+    const std::string reader =
+        fmt::format("the replica of {}-{} on broker {} of {}", name, partition.index, id, cluster.name);
     if (node == nullptr) return reader + " has no disk";
     Replica replica = read_replica(*node, {name, partition.index});
     if (replica.is_changing) return reader + " is being compacted";
     const Offset start = topic.name == "history" ? replica.start : 0;  // the archive has the rest
-    Complaint complaint = day.ledger.check_log({reader, {topic.name, partition.index}, replica.committed_records(), start});
+    Complaint complaint =
+        day.ledger.check_log({reader, {topic.name, partition.index}, replica.committed_records(), start});
     if (!complaint.empty()) return complaint;
-    if (before && !topic.is_compacted && !(complaint = compare(replica, *before) + compare(*before, replica)).empty())
+    if (before && !topic.is_compacted &&
+        !(complaint = compare(replica, *before) + compare(*before, replica)).empty())
       return fmt::format("{} is not as the one before: {}", reader, complaint);
     before = std::move(replica);
   }
@@ -37,7 +45,8 @@ Complaint check_disks(Day& day, const Cluster& cluster, const Topic& topic, cons
 
 }  // namespace
 
-os::Thread& keep_client_running(Day& day, const std::string& name, const bool& is_wanted, std::function<void()> work) {
+os::Thread& keep_client_running(Day& day, const std::string& name, const bool& is_wanted,
+                                std::function<void()> work) {
   return os::start_thread(os::current_process(), [&day, name, &is_wanted, work = std::move(work)] {
     while (is_wanted) {
       os::Process& client = os::start_process(day.applications, name, [&work] {
@@ -58,23 +67,23 @@ Words topic_names(Day& day) {
   return names;
 }
 
-Complaint check_topics(Day& day, const Cluster& cluster, const std::string& prefix) {
-  Words names = topic_names(day);
-  for (std::string& name : names) name.insert(0, prefix);
-  const auto contents = read_topics(cluster, names);
+Complaint check_topics(Day& day, const Cluster& cluster) {
+  const auto contents = read_topics(cluster, topic_names(day));
   if (!contents) return contents.error().message;
   const client::Metadata metadata = day.metadata(cluster);
   // The first round shows which transactions are committed, and which records have replaced others.
   for (const bool complains : {false, true}) {
     for (const Topic& topic : day.ledger.topics()) {
-      const std::string name = prefix + topic.name;
+      const std::string& name = topic.name;
       const auto& partitions = contents->at(name);
-      if (std::ssize(partitions) < topic.partitions || metadata.find(name) == nullptr) return name + " lacks partitions";
+      if (std::ssize(partitions) < topic.partitions || metadata.find(name) == nullptr)
+        return name + " lacks partitions";
       for (const client::PartitionInfo& one : metadata.find(name)->partitions) {
         if (one.index >= topic.partitions) continue;
         const std::string reader = fmt::format("a consumer of {} in {}", name, cluster.name);
-        Complaint complaint = day.ledger.check_log({reader, {topic.name, one.index}, partitions[static_cast<size_t>(one.index)]});
-        if (complains && complaint.empty()) complaint = check_disks(day, cluster, topic, name, one);
+        Complaint complaint = day.ledger.check_log(
+            {reader, {topic.name, one.index}, partitions[static_cast<size_t>(one.index)]});
+        if (complains && complaint.empty()) complaint = check_disks(day, cluster, topic, one);
         if (complains && !complaint.empty()) return complaint;
       }
     }
@@ -83,14 +92,18 @@ Complaint check_topics(Day& day, const Cluster& cluster, const std::string& pref
 }
 
 void await_archive(Day& day) {
-  day.eventually("stalled", [&] {
-    const Outcome status = day.region.tool("archive status --output json");
-    if (!status) return status.complaint();
-    for (const Json all = status.json(); const Json& topic : all["topics"]) {
-      if (topic["lag"] != 0 && topic["topic"] != "__consumer_offsets") return "the archive is behind: " + topic.dump();
-    }
-    return Complaint();
-  }, kRecovery + day.archive_interval);
+  day.eventually(
+      "stalled",
+      [&] {
+        const Outcome status = day.region.tool("archive status --output json");
+        if (!status) return status.complaint();
+        for (const Json all = status.json(); const Json& topic : all["topics"]) {
+          if (topic["lag"] != 0 && topic["topic"] != "__consumer_offsets")
+            return "the archive is behind: " + topic.dump();
+        }
+        return Complaint();
+      },
+      kRecovery + day.archive_interval);
 }
 
 }  // namespace tributary::sim::daemon

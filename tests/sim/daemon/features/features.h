@@ -1,4 +1,4 @@
-// The features at work. Each function sets one up, in this order.
+// The features at work. Each function sets one up.
 #pragma once
 #include "world/day.h"
 
@@ -10,6 +10,8 @@ Work run_producers(Day& day);  // and their topics
 Work run_classic_group(Day& day);
 Work run_consumer_group(Day& day);
 Work run_streams_group(Day& day);
+Work run_odd_clients(Day& day);
+Work run_readers(Day& day);
 Work run_mirrors(Day& day);
 Work run_gathering(Day& day);
 Work run_replays(Day& day);
@@ -22,12 +24,13 @@ Work run_console(Day& day);
 Work run_hourly_files(Day& day);
 
 // Runs `work` as a process, and again whenever it ends or is killed, until `is_wanted` is false.
-os::Thread& keep_client_running(Day& day, const std::string& name, const bool& is_wanted, std::function<void()> work);
+os::Thread& keep_client_running(Day& day, const std::string& name, const bool& is_wanted,
+                                std::function<void()> work);
 
 Words topic_names(Day& day);
-// Reads the day's topics under the names PREFIX + TOPIC, as a consumer and from the disk of each replica. Both
-// must have all records, at their offsets.
-Complaint check_topics(Day& day, const Cluster& cluster, const std::string& prefix);
+// Reads the day's topics as a consumer, and from the disk of each replica. Both must have all records, at
+// their offsets.
+Complaint check_topics(Day& day, const Cluster& cluster);
 // Waits until the archive has all that was written.
 void await_archive(Day& day);
 

@@ -2,8 +2,11 @@
 
 namespace tributary::sim::daemon {
 
-Group::Group(Day& own_day, std::string own_name, const std::function<void(Group&)>& member) : day(own_day), name(std::move(own_name)) {
-  for (const int number : {1, 2}) keep_client_running(day, fmt::format("{}{}", name, number), is_running, [this, member] { member(*this); });
+Group::Group(Day& own_day, std::string own_name, const std::function<void(Group&)>& member)
+    : day(own_day), name(std::move(own_name)) {
+  for (const int number : {1, 2})
+    keep_client_running(day, fmt::format("{}{}", name, number), is_running,
+                        [this, member] { member(*this); });
 }
 
 void Group::process(const rd_kafka_message_t& message) {
@@ -22,15 +25,23 @@ void Group::commit(const Ends& offsets, const std::function<std::set<Partition>(
 std::function<void(const Partition&, Offset)> Group::expect_offsets() const {
   return [this, before = acknowledged_](const Partition& partition, Offset offset) {
     const auto known = before.find(partition);
-    if (known == before.end() || offset >= std::min(known->second, acknowledged_.at(partition)) || in_doubt_.at(partition).contains(offset)) return;
-    found("lost", "the group {} has committed offset {} of {}, and now has {}", name, known->second, partition, offset);
+    if (known == before.end() || offset >= std::min(known->second, acknowledged_.at(partition)) ||
+        in_doubt_.at(partition).contains(offset))
+      return;
+    found("lost", "the group {} has committed offset {} of {}, and now has {}", name, known->second,
+          partition, offset);
   };
 }
 
 void Group::await(const Ends& ends) {
-  day.eventually("skipped", [&] {
-    return day.ledger.check_skips("the group " + name, ends, [this](Offset offset, const Record& record) { return processed_[record.partition].contains(offset); });
-  }, 3 * kMinute);
+  day.eventually(
+      "skipped",
+      [&] {
+        return day.ledger.check_skips("the group " + name, ends, [this](Offset offset, const Record& record) {
+          return processed_[record.partition].contains(offset);
+        });
+      },
+      3 * kMinute);
 }
 
 void Group::audit() {
@@ -38,7 +49,8 @@ void Group::audit() {
   const auto check = expect_offsets();
   std::set<Partition> missing;
   for (const auto& [partition, offset] : acknowledged_) missing.insert(partition);
-  for (const Json groups = day.insist(day.region, "group describe {} --output json", name).json(); const Json& one : groups.at(0)["offsets"]) {
+  for (const Json groups = day.insist(day.region, "group describe {} --output json", name).json();
+       const Json& one : groups.at(0)["offsets"]) {
     const Partition partition(one["topic"], one["partition"]);
     check(partition, one["committed_offset"].is_number() ? one["committed_offset"].get<Offset>() : -1);
     missing.erase(partition);

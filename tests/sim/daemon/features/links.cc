@@ -1,8 +1,7 @@
 // The centre mirrors and gathers the topics of the region; and the region replays them.
-#include <fstream>
-
 #include "features/features.h"
 #include "world/kafka.h"
+#include "world/requests.h"
 
 namespace tributary::sim::daemon {
 namespace {
@@ -12,11 +11,7 @@ constexpr const char* kOddFilter = R"(json("/odd") == 1)";
 void create_link(Day& day, const std::string& name, Json flow) {
   flow["name"] = name;
   flow["topics"] = topic_names(day);
-  Json link = {{"bootstrap", Json::array()}, {"flows", {flow}}, {"groups", {"classic", "consumer", "streams"}}};
-  for (const Node* node : day.region.brokers()) link["bootstrap"].push_back(node->address(kClientPort));
-  if (day.has(Feature::kTls)) link["credentials"] = "admin";
-  std::ofstream(name + ".json") << link;
-  day.insist(*day.centre, "link create {0} --file {0}.json", name);
+  day.create_link(name, flow);
 }
 
 // Producers go on, so a link is never without lag.
@@ -28,42 +23,97 @@ void await_positions(Day& day, const std::string& link, const Ends& ends) {
     for (const Json all = described.json(); const Json& one : all["partitions"]) {
       const auto end = left.find({one["source_topic"], one["source_partition"]});
       if (end == left.end()) continue;
-      if (one["position"] < end->second) return fmt::format("the link {} does not reach offset {}: {}", link, end->second, one.dump());
+      if (one["position"] < end->second)
+        return fmt::format("the link {} does not reach offset {}: {}", link, end->second, one.dump());
       left.erase(end);
     }
     return left.empty() ? "" : fmt::format("the link {} does not copy {}", link, left.begin()->first);
   });
 }
 
+// What consumers can count on: the last value of each key in a compacted topic, and else each record.
+std::map<std::string, uint64_t> essence_of(const Topic& topic, const std::vector<Seen>& records) {
+  std::map<std::string, uint64_t> ids;
+  for (const Seen& seen : records) {
+    const std::string name = topic.is_compacted ? seen.key : std::to_string(seen.offset);
+    seen.value ? static_cast<void>(ids[name] = seen.id) : static_cast<void>(ids.erase(name));
+  }
+  return ids;
+}
+
+// The day ends with a promotion, or with a failover from a region that goes on, and its failback.
 class Mirrors final : public Workload {
  public:
-  explicit Mirrors(Day& day) : day_(day) { create_link(day, "mirrors", {{"into", "mirror.{topic}"}}); }
+  explicit Mirrors(Day& day) : day_(day), centre_(*day.centre), fails_back_(day.dice.one_in(4)) {
+    create_link(day, "mirrors", {});
+  }
 
   void await(const Ends& ends) override { await_positions(day_, "mirrors", ends); }
 
-  void audit() override {
-    const Cluster& centre = *day_.centre;
-    day_.eventually("lost", [&] { return check_topics(day_, centre, "mirror."); });
-    day_.insist(centre, "link {} mirrors", day_.dice.pick({"promote", "failover"}));
-    day_.eventually("broken promise", [&] { return check_promoted(); });
-    day_.eventually("lost", [&] { return check_topics(day_, centre, "mirror."); }, kStall);
+  void stop() override {
+    if (day_.has(Feature::kTransactions) && day_.dice.one_in(2)) {
+      const Handle stray = write_in_transaction(centre_, "orders");
+      const KafkaError aborted(rd_kafka_abort_transaction(stray.get(), 10'000));
+      os::sleep(3 * kSecond);
+    }
+    if (!fails_back_) return;
+    day_.insist(centre_, "link failover mirrors");
+    os::sleep(kMinute);
   }
 
+  void audit() override { fails_back_ ? fail_back() : promote(); }
+
  private:
-  Complaint check_promoted() const {
-    for (const Json link = day_.insist(*day_.centre, "link describe mirrors --output json").json(); const Json& one : link["partitions"]) {
-      if (one["state"] != "promoted") return "a mirror is not promoted: " + one.dump();
+  void promote() {
+    day_.eventually("lost", [&] { return check_topics(day_, centre_); });
+    for (const Node* node : centre_.nodes) disks_of(node->machine)[0].sync_time = 100 * kMillisecond;
+    day_.insist(centre_, "link promote mirrors");
+    for (const Nanos end = os::after(kRecovery); !is_promoted(); os::sleep(50 * kMillisecond)) {
+      if (os::now() > end) found("stalled", "the mirrors are not promoted");
     }
-    return {};
+    if (const ErrorCode error = produce_at_leader(centre_, {"orders", 1}, filler_batch()).error;
+        error != ErrorCode::kNone)
+      found("broken promise", "a promoted topic refuses a record with error {}", static_cast<int>(error));
+    expect_no_false_repeat(centre_, {"orders", 0});
+  }
+
+  bool is_promoted() const {
+    const Json link = day_.insist(centre_, "link describe mirrors --output json").json();
+    return std::ranges::all_of(link["partitions"],
+                               [](const Json& one) { return one["state"] == "promoted"; });
+  }
+
+  void fail_back() {
+    Words topics = topic_names(day_);
+    std::erase(topics, "clicks");  // its records expire meanwhile
+    const Cluster& region = day_.region;
+    day_.insist(region, "link create back --source {} --topic {} {}", centre_.bootstrap(),
+                fmt::join(topics, " --topic "), day_.has(Feature::kTls) ? "--credentials admin" : "");
+    day_.insist(region, "link failback back");
+    day_.eventually("lost", [&] {
+      const auto theirs = read_topics(centre_, topics), own = read_topics(region, topics);
+      if (!theirs || !own) return (theirs ? own : theirs).error().message;
+      for (const auto& [name, partitions] : *theirs) {
+        for (size_t i = 0; i < partitions.size(); ++i) {
+          if (essence_of(day_.ledger.topic(name), partitions[i]) !=
+              essence_of(day_.ledger.topic(name), own->at(name).at(i)))
+            return fmt::format("after the failback {}-{} is not the same in both clusters", name, i);
+        }
+      }
+      return Complaint();
+    });
   }
 
   Day& day_;
+  const Cluster& centre_;
+  const bool fails_back_;
 };
 
 class Gathering final : public Workload {
  public:
   explicit Gathering(Day& day) : day_(day), has_filter_(day.dice.one_in(2)) {
-    day.insist(*day.centre, "topic create gathered -p 2 -c segment.ms=15000 --if-not-exists");
+    day.insist(*day.centre,
+               "topic create gathered -p 2 -c segment.ms=15000 -c retention.ms=-1 --if-not-exists");
     Json flow = {{"mode", "gather"}, {"into", "gathered"}};
     if (has_filter_) flow["filter"] = kOddFilter;
     create_link(day, "gathering", flow);
@@ -75,8 +125,12 @@ class Gathering final : public Workload {
     day_.eventually("lost", [&] {
       const auto contents = read_topics(*day_.centre, {"gathered"});
       if (!contents) return contents.error().message;
-      return day_.ledger.check_gathered("the gathered topic", contents->at("gathered"), day_.ledger.ends(),
-                                        [this](const Record& record) { return !has_filter_ || record.is_odd(); });
+      const char* reader = contents->at("gathered").size() > 2
+                               ? "the gathered topic, which has got more partitions,"
+                               : "the gathered topic";
+      return day_.ledger.check_gathered(
+          reader, contents->at("gathered"), day_.ledger.ends(),
+          [this](const Record& record) { return !has_filter_ || record.is_odd(); });
     });
   }
 
@@ -85,6 +139,16 @@ class Gathering final : public Workload {
   const bool has_filter_;
 };
 
+void expect_keys_together(const std::string& topic, const std::vector<std::vector<Seen>>& partitions) {
+  std::map<std::string, const void*> homes;
+  for (const std::vector<Seen>& partition : partitions) {
+    for (const Seen& seen : partition) {
+      if (homes.try_emplace(seen.key, &partition).first->second != &partition)
+        found("changed", "the key {} is in two partitions of {}", seen.key, topic);
+    }
+  }
+}
+
 class Replays final : public Workload {
  public:
   explicit Replays(Day& day) : day_(day) {}
@@ -92,7 +156,9 @@ class Replays final : public Workload {
   void do_chore(Dice& dice) override {
     const Topic topic = dice.pick(day_.ledger.topics());
     const bool has_filter = dice.one_in(3);
-    const TimestampMs from = dice.one_in(2) ? wall_ms() - static_cast<TimestampMs>(dice.below(120'000)) - kLargestClockShift / kMillisecond : 0;
+    const TimestampMs from = dice.one_in(2) ? wall_ms() - static_cast<TimestampMs>(dice.below(120'000)) -
+                                                  kLargestClockShift / kMillisecond
+                                            : 0;
     std::string options = has_filter ? fmt::format("--filter '{}'", kOddFilter) : "";
     if (from > 0) options += fmt::format(" --from {}", from);
     const bool has_own_partitions = dice.one_in(3);
@@ -101,17 +167,28 @@ class Replays final : public Workload {
     // A replay that is repeated copies the records again, so each attempt has its own target.
     day_.eventually("failed command", [&] {
       target = fmt::format("replayed{}", ++attempts_);
-      if (has_own_partitions) day_.insist(day_.region, "topic create {} -p 1 --if-not-exists", target);
+      if (has_own_partitions)
+        day_.insist(day_.region, "topic create {} -p {} --if-not-exists", target, topic.partitions + 5);
       ends = day_.ledger.ends();
-      return run_tool(day_.region.command(fmt::format("replay {} --into {} {} --wait", topic.name, target, options)), {}, 20 * kMinute).complaint();
+      return run_tool(day_.region.command(
+                          fmt::format("replay {} --into {} {} --wait", topic.name, target, options)),
+                      {}, 20 * kMinute)
+          .complaint();
     });
     const auto is_wanted = [&](const Record& record) {
-      return record.partition.first == topic.name && record.timestamp >= from && (!has_filter || record.is_odd());
+      return record.partition.first == topic.name && record.timestamp >= from &&
+             (!has_filter || record.is_odd());
     };
-    day_.eventually("broken promise", [&] {
-      const auto contents = read_topics(day_.region, {target});
-      return contents ? day_.ledger.check_gathered("the replay into " + target, contents->at(target), ends, is_wanted) : contents.error().message;
-    }, kStall);
+    day_.eventually(
+        "broken promise",
+        [&] {
+          const auto contents = read_topics(day_.region, {target});
+          if (!contents) return contents.error().message;
+          if (has_own_partitions) expect_keys_together(target, contents->at(target));
+          return day_.ledger.check_gathered("the replay into " + target, contents->at(target), ends,
+                                            is_wanted);
+        },
+        kStall);
     day_.insist(day_.region, "topic delete {} --if-exists", target);
   }
 

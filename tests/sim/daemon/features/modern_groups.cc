@@ -1,5 +1,5 @@
-// Members of consumer groups (KIP-848) and streams groups (KIP-1071). Debian's librdkafka has neither protocol,
-// so it only fetches the records.
+// Members of consumer groups (KIP-848) and streams groups (KIP-1071). Debian's librdkafka has neither
+// protocol, so it only fetches the records.
 #include "features/group.h"
 #include "tributary/wire/messages/consumer_group_heartbeat.h"
 #include "tributary/wire/messages/offset_commit.h"
@@ -17,7 +17,10 @@ constexpr int32_t kRebalanceMs = 30'000;
 class ModernMember {
  public:
   explicit ModernMember(Group& group)
-      : group_(group), topics_(topic_names(group.day)), client_(group.day.region.connect(5 * kSecond)), reader_(group.day.region) {}
+      : group_(group),
+        topics_(topic_names(group.day)),
+        client_(group.day.region.connect(5 * kSecond)),
+        reader_(group.day.region) {}
   virtual ~ModernMember() = default;
 
   void run() {
@@ -98,7 +101,8 @@ class ModernMember {
     wanted.group_id = group_.name;
     for (const Partition& partition : assigned_) {
       if (owned_.contains(partition)) continue;
-      if (wanted.topics->empty() || wanted.topics->back().name != partition.first) wanted.topics->emplace_back().name = partition.first;
+      if (wanted.topics->empty() || wanted.topics->back().name != partition.first)
+        wanted.topics->emplace_back().name = partition.first;
       wanted.topics->back().partition_indexes.push_back(partition.second);
     }
     const auto check = group_.expect_offsets();
@@ -120,7 +124,8 @@ class ModernMember {
     request.member_id = id_;
     request.generation_id_or_member_epoch = epoch_;
     for (const auto& [partition, offset] : offsets) {
-      if (request.topics.empty() || request.topics.back().name != partition.first) request.topics.emplace_back().name = partition.first;
+      if (request.topics.empty() || request.topics.back().name != partition.first)
+        request.topics.emplace_back().name = partition.first;
       auto& one = request.topics.back().partitions.emplace_back();
       one.partition_index = partition.second;
       one.committed_offset = offset;
@@ -158,12 +163,14 @@ class ConsumerMember final : public ModernMember {
       own.back().partitions.push_back(index);
     }
     const auto answer = ask<wire::ConsumerGroupHeartbeatResponse>(request);
-    if (!answer || (*answer)->error_code != ErrorCode::kNone) return answer ? (*answer)->error_code : ErrorCode::kNetworkException;
+    if (!answer || (*answer)->error_code != ErrorCode::kNone)
+      return answer ? (*answer)->error_code : ErrorCode::kNetworkException;
     epoch_ = (*answer)->member_epoch;
     if (!(*answer)->assignment) return ErrorCode::kNone;
     assigned_.clear();
     for (const auto& topic : (*answer)->assignment->topic_partitions) {
-      const auto named = std::ranges::find_if(ids_, [&](const auto& one) { return one.second == topic.topic_id; });
+      const auto named =
+          std::ranges::find_if(ids_, [&](const auto& one) { return one.second == topic.topic_id; });
       for (const int32_t index : topic.partitions) assigned_.emplace(named->first, index);
     }
     return ErrorCode::kNone;
@@ -171,7 +178,8 @@ class ConsumerMember final : public ModernMember {
 
   bool knows_ids() {
     if (ids_.size() == topics_.size()) return true;
-    for (const client::Metadata known = client_.metadata(topics_).value_or(client::Metadata()); const auto& topic : known.topics) {
+    for (const client::Metadata known = client_.metadata(topics_).value_or(client::Metadata());
+         const auto& topic : known.topics) {
       if (!topic.id.is_zero()) ids_[topic.name] = topic.id;
     }
     return ids_.size() == topics_.size();
@@ -202,7 +210,8 @@ class StreamsMember final : public ModernMember {
       own.back().partitions.push_back(index);
     }
     const auto answer = ask<wire::StreamsGroupHeartbeatResponse>(request);
-    if (!answer || (*answer)->error_code != ErrorCode::kNone) return answer ? (*answer)->error_code : ErrorCode::kNetworkException;
+    if (!answer || (*answer)->error_code != ErrorCode::kNone)
+      return answer ? (*answer)->error_code : ErrorCode::kNetworkException;
     epoch_ = (*answer)->member_epoch;
     if (!(*answer)->active_tasks) return ErrorCode::kNone;
     assigned_.clear();

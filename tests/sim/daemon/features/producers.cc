@@ -35,20 +35,26 @@ class Producer {
 
   void pause() {
     const Nanos end = os::after(os::between(0, day_.pace));
-    while (os::now() < end) rd_kafka_poll(handle_.get(), static_cast<int>((end - os::now()) / kMillisecond) + 1);
+    while (os::now() < end)
+      rd_kafka_poll(handle_.get(), static_cast<int>((end - os::now()) / kMillisecond) + 1);
     std::array<char, 512> why{};
-    if (id_.empty() && rd_kafka_fatal_error(handle_.get(), why.data(), why.size()) != 0) found("lost", "a producer gives up: {}", why.data());
+    if (id_.empty() && rd_kafka_fatal_error(handle_.get(), why.data(), why.size()) != 0)
+      found("lost", "a producer gives up: {}", why.data());
   }
 
   void flush() {
     while (rd_kafka_flush(handle_.get(), kCallMs) != 0) pause();
   }
 
-  bool init() { return call("init", [this] { return rd_kafka_init_transactions(handle_.get(), kCallMs); }) == Answer::kDone; }
+  bool init() {
+    return call("init", [this] { return rd_kafka_init_transactions(handle_.get(), kCallMs); }) ==
+           Answer::kDone;
+  }
 
   // Each transaction also commits its own number as an offset. Returns false if the producer cannot go on.
   bool transact(std::vector<Transaction*>& history) {
-    if (call("begin", [this] { return rd_kafka_begin_transaction(handle_.get()); }) != Answer::kDone) return false;
+    if (call("begin", [this] { return rd_kafka_begin_transaction(handle_.get()); }) != Answer::kDone)
+      return false;
     Transaction& transaction = *history.emplace_back(&day_.ledger.new_transaction(id_));
     do {
       send_some(&transaction);
@@ -62,7 +68,9 @@ class Producer {
       if (answer != Answer::kMustAbort) return answer == Answer::kDone;
     }
     if (transaction.fate == Fate::kOpen) transaction.fate = Fate::kAborted;
-    return answer != Answer::kFatal && call("abort", [this] { return rd_kafka_abort_transaction(handle_.get(), kCallMs); }) == Answer::kDone;
+    return answer != Answer::kFatal && call("abort", [this] {
+                                         return rd_kafka_abort_transaction(handle_.get(), kCallMs);
+                                       }) == Answer::kDone;
   }
 
  private:
@@ -70,7 +78,8 @@ class Producer {
 
   static void on_report(rd_kafka_t*, const rd_kafka_message_t* message, void* self) {
     Record& record = *static_cast<Record*>(message->_private);
-    if (message->err == 0 && message->offset >= 0) return static_cast<Producer*>(self)->day_.ledger.place(record, message->offset);
+    if (message->err == 0 && message->offset >= 0)
+      return static_cast<Producer*>(self)->day_.ledger.place(record, message->offset);
     say("{} is not acknowledged: {}", record, rd_kafka_err2name(message->err));
   }
 
@@ -80,7 +89,9 @@ class Producer {
     fields[0] = {RD_KAFKA_VTYPE_TOPIC, {.cstr = record.partition.first.c_str()}};
     fields[1] = {RD_KAFKA_VTYPE_PARTITION, {.i32 = record.partition.second}};
     fields[2] = {RD_KAFKA_VTYPE_KEY, {.mem = {record.key.data(), record.key.size()}}};
-    fields[3] = {RD_KAFKA_VTYPE_VALUE, {.mem = {record.value ? record.value->data() : nullptr, record.value ? record.value->size() : 0}}};
+    fields[3] = {
+        RD_KAFKA_VTYPE_VALUE,
+        {.mem = {record.value ? record.value->data() : nullptr, record.value ? record.value->size() : 0}}};
     fields[4] = {RD_KAFKA_VTYPE_TIMESTAMP, {.i64 = record.timestamp}};
     // If it refuses the record, librdkafka 2.0 frees a single header twice.
     fields[5] = {RD_KAFKA_VTYPE_HEADERS, {.headers = rd_kafka_headers_new(1)}};
@@ -92,9 +103,12 @@ class Producer {
   Answer send_offset(Offset offset) {
     const PartitionList offsets(rd_kafka_topic_partition_list_new(1));
     rd_kafka_topic_partition_list_add(offsets.get(), "probe", 0)->offset = offset;
-    const std::unique_ptr<rd_kafka_consumer_group_metadata_t, Destroy<rd_kafka_consumer_group_metadata_destroy>> group(
-        rd_kafka_consumer_group_metadata_new(id_.c_str()));
-    return call("send offsets", [&] { return rd_kafka_send_offsets_to_transaction(handle_.get(), offsets.get(), group.get(), kCallMs); });
+    const std::unique_ptr<rd_kafka_consumer_group_metadata_t,
+                          Destroy<rd_kafka_consumer_group_metadata_destroy>>
+        group(rd_kafka_consumer_group_metadata_new(id_.c_str()));
+    return call("send offsets", [&] {
+      return rd_kafka_send_offsets_to_transaction(handle_.get(), offsets.get(), group.get(), kCallMs);
+    });
   }
 
   Answer call(std::string_view what, const std::function<rd_kafka_error_t*()>& attempt) {
@@ -115,12 +129,17 @@ class Producer {
 
 class Producers final : public Workload {
  public:
-  explicit Producers(Day& day) : day_(day), histories_(day.has(Feature::kTransactions) ? 1 + day.dice.below(2) : 0) {
+  explicit Producers(Day& day)
+      : day_(day), histories_(day.has(Feature::kTransactions) ? 1 + day.dice.below(2) : 0) {
     add_topic({"orders", 3}, "");
     if (day.has(Feature::kCompaction))
-      add_topic({"table", 2, true}, "-c cleanup.policy=compact -c delete.retention.ms=30000 -c min.cleanable.dirty.ratio=0.01");
-    if (day.has(Feature::kRetention)) add_topic({"clicks", 2, false, kRetention}, fmt::format("-c retention.ms={}", kRetention / kMillisecond));
-    if (day.has(Feature::kTiering)) add_topic({"history", 2}, "-c remote.storage.enable=true -c local.retention.ms=20000");
+      add_topic({"table", 2, true},
+                "-c cleanup.policy=compact -c delete.retention.ms=30000 -c min.cleanable.dirty.ratio=0.01");
+    if (day.has(Feature::kRetention))
+      add_topic({"clicks", 2, false, kRetention},
+                fmt::format("-c retention.ms={}", kRetention / kMillisecond));
+    if (day.has(Feature::kTiering))
+      add_topic({"history", 2}, "-c remote.storage.enable=true -c local.retention.ms=20000");
     threads_.push_back(&keep_client_running(day, "producer", is_running_, [this] { produce(); }));
     for (size_t i = 0; i < histories_.size(); ++i)
       threads_.push_back(&keep_client_running(day, id_of(i), is_running_, [this, i] { transact(i); }));
@@ -139,10 +158,15 @@ class Producers final : public Workload {
   // A last producer of each transactional id ends what a killed one has left open.
   void stop() override {
     is_running_ = false;
-    day_.eventually("stalled", [&] { return std::ranges::all_of(threads_, &os::Thread::has_ended) ? "" : "a producer does not come to an end"; });
+    day_.eventually("stalled", [&] {
+      return std::ranges::all_of(threads_, &os::Thread::has_ended) ? ""
+                                                                   : "a producer does not come to an end";
+    });
     for (size_t i = 0; i < histories_.size(); ++i) {
       day_.eventually("stalled", [&] {
-        os::Process& last = os::start_process(day_.applications, id_of(i), [&] { return (new Producer(day_, id_of(i), true))->init() ? 0 : 1; });
+        os::Process& last = os::start_process(day_.applications, id_of(i), [&] {
+          return (new Producer(day_, id_of(i), true))->init() ? 0 : 1;
+        });
         if (!os::wait_for_end(last, os::after(kMinute))) os::kill(last);
         return last.exit_code == 0 ? "" : id_of(i) + " cannot begin";
       });
@@ -150,20 +174,23 @@ class Producers final : public Workload {
   }
 
   void audit() override {
-    day_.eventually("lost", [&] { return check_topics(day_, day_.region, ""); }, kStall);
-    for (size_t i = 0; i < histories_.size(); ++i) day_.eventually("torn", [&] { return check_offset(i); }, kStall);
+    day_.eventually("lost", [&] { return check_topics(day_, day_.region); }, kStall);
+    for (size_t i = 0; i < histories_.size(); ++i)
+      day_.eventually("torn", [&] { return check_offset(i); }, kStall);
   }
 
  private:
   static std::string id_of(size_t number) { return fmt::format("txn{}", number); }
 
   void add_topic(const Topic& topic, const std::string& options) {
-    day_.insist(day_.region, "topic create {} -p {} -c segment.ms=15000 {} --if-not-exists", topic.name, topic.partitions, options);
+    day_.insist(day_.region, "topic create {} -p {} -c segment.ms=15000 {} --if-not-exists", topic.name,
+                topic.partitions, options);
     day_.ledger.add_topic(topic);
   }
 
   void produce() {
-    Producer& producer = *new Producer(day_, "", day_.has(Feature::kIdempotence));  // the end of the process closes it
+    Producer& producer =
+        *new Producer(day_, "", day_.has(Feature::kIdempotence));  // the end of the process closes it
     while (is_running_) {
       producer.send_some(nullptr);
       producer.pause();
@@ -179,7 +206,8 @@ class Producers final : public Workload {
     Producer& producer = *new Producer(day_, id_of(number), true);
     std::vector<Transaction*>& history = histories_[number];
     if (!producer.init()) return;
-    for (uint64_t first = day_.ledger.count(); is_running_ && producer.transact(history); first = day_.ledger.count()) {
+    for (uint64_t first = day_.ledger.count(); is_running_ && producer.transact(history);
+         first = day_.ledger.count()) {
       if (history.back()->fate == Fate::kCommitted) last_commits_[number] = first;
     }
   }
@@ -194,7 +222,8 @@ class Producers final : public Workload {
     for (size_t i = std::max<size_t>(offset, 1); i <= history.size(); ++i) {
       const Fate fate = history[i - 1]->fate;
       if (i == offset ? fate == Fate::kOpen || fate == Fate::kAborted : fate == Fate::kCommitted)
-        return fmt::format("the group {} has the offset {}, which does not fit transaction {}", id_of(number), offset, i);
+        return fmt::format("the group {} has the offset {}, which does not fit transaction {}", id_of(number),
+                           offset, i);
     }
     return {};
   }

@@ -8,7 +8,10 @@ namespace {
 // The metadata of a broker may be a little behind.
 void expect_topic(const Day& day, const Cluster& cluster, const std::string& name, std::string_view what,
                   const std::function<bool(const client::TopicInfo*)>& test) {
-  day.eventually("broken promise", [&] { return test(day.metadata(cluster).find(name)) ? "" : fmt::format("{} should {}", name, what); }, kNotice);
+  day.eventually(
+      "broken promise",
+      [&] { return test(day.metadata(cluster).find(name)) ? "" : fmt::format("{} should {}", name, what); },
+      kNotice);
 }
 
 class Moves final : public Workload {
@@ -20,17 +23,23 @@ class Moves final : public Workload {
     const auto index = static_cast<int32_t>(dice.below(static_cast<uint64_t>(topic.partitions)));
     const Nodes targets = dice.some(day_.region.brokers(), 3);
     if (day_.has(Feature::kTwoDisks) && dice.one_in(2))
-      day_.region.tool("broker move-log {} {} {} {}", targets[0]->id(), topic.name, index, dice.pick(targets[0]->log_dirs));
+      day_.region.tool("broker move-log {} {} {} {}", targets[0]->id(), topic.name, index,
+                       dice.pick(targets[0]->log_dirs));
     std::vector<int32_t> ids;
     const auto ids_now = [&] { return std::vector{targets[0]->id(), targets[1]->id(), targets[2]->id()}; };
     day_.eventually("failed command", [&] {
       ids = ids_now();
-      return run_tool(day_.region.command(fmt::format("topic reassign {} -p {} --to {} --wait", topic.name, index, fmt::join(ids, ","))), {}, kMinute).complaint();
+      return run_tool(day_.region.command(fmt::format("topic reassign {} -p {} --to {} --wait", topic.name,
+                                                      index, fmt::join(ids, ","))),
+                      {}, kMinute)
+          .complaint();
     });
     // A machine that has lost its disk may have got a new id, and the replicas of the old one.
-    expect_topic(day_, day_.region, topic.name, fmt::format("have partition {} on {}", index, ids), [&](const client::TopicInfo* found) {
-      return ids != ids_now() || (found != nullptr && found->find(index) != nullptr && found->find(index)->replicas == ids);
-    });
+    expect_topic(day_, day_.region, topic.name, fmt::format("have partition {} on {}", index, ids),
+                 [&](const client::TopicInfo* found) {
+                   return ids != ids_now() || (found != nullptr && found->find(index) != nullptr &&
+                                               found->find(index)->replicas == ids);
+                 });
     day_.region.tool("topic elect {}", topic.name);
   }
 
@@ -43,7 +52,8 @@ class MorePartitions final : public Workload {
   explicit MorePartitions(Day& day) : day_(day) {}
 
   void do_chore(Dice& dice) override {
-    if (day_.has(Feature::kGatherings) && dice.one_in(8)) return grow(*day_.centre, "gathered", ++gathered_partitions_);
+    if (day_.has(Feature::kGatherings) && dice.one_in(16))
+      return grow(*day_.centre, "gathered", ++gathered_partitions_);
     auto& topics = day_.ledger.topics();
     Topic& topic = topics[dice.below(topics.size())];
     grow(day_.region, topic.name, topic.partitions + 1);
@@ -53,9 +63,13 @@ class MorePartitions final : public Workload {
  private:
   // An attempt that has failed may have taken effect.
   void grow(const Cluster& cluster, const std::string& name, int32_t count) {
-    const auto has_grown = [count](const client::TopicInfo* topic) { return topic != nullptr && std::ssize(topic->partitions) == count; };
+    const auto has_grown = [count](const client::TopicInfo* topic) {
+      return topic != nullptr && std::ssize(topic->partitions) == count;
+    };
     day_.eventually("failed command", [&] {
-      return has_grown(day_.metadata(cluster).find(name)) ? "" : cluster.tool("topic add-partitions {} -p {}", name, count).complaint();
+      return has_grown(day_.metadata(cluster).find(name))
+                 ? ""
+                 : cluster.tool("topic add-partitions {} -p {}", name, count).complaint();
     });
     expect_topic(day_, cluster, name, fmt::format("have {} partitions", count), has_grown);
   }
@@ -75,16 +89,24 @@ class TopicChanges final : public Workload {
   void create_again() {
     const Cluster& region = day_.region;
     day_.insist(region, "topic delete again --if-exists");
-    expect_topic(day_, region, "again", "be gone", [](const client::TopicInfo* topic) { return topic == nullptr; });
+    expect_topic(day_, region, "again", "be gone",
+                 [](const client::TopicInfo* topic) { return topic == nullptr; });
     day_.insist(region, "topic create again -p 2 --if-not-exists");
     const std::string line = fmt::format("life {}\n", ++lives_);
-    day_.eventually("failed command", [&] { return run_tool(region.command("produce again"), line).complaint(); });
-    day_.eventually("broken promise", [&] {
-      const Outcome read = region.tool("consume again -o :end");
-      std::string rest = read.output;
-      while (rest.starts_with(line)) rest.erase(0, line.size());
-      return read && rest.empty() && !read.output.empty() ? "" : fmt::format("the topic should have {:?}, and has {:?}: {}", line, read.output, read.errors);
-    }, kStall);
+    day_.eventually("failed command",
+                    [&] { return run_tool(region.command("produce again"), line).complaint(); });
+    day_.eventually(
+        "broken promise",
+        [&] {
+          const Outcome read = region.tool("consume again -o :end");
+          std::string rest = read.output;
+          while (rest.starts_with(line)) rest.erase(0, line.size());
+          return read && rest.empty() && !read.output.empty()
+                     ? ""
+                     : fmt::format("the topic should have {:?}, and has {:?}: {}", line, read.output,
+                                   read.errors);
+        },
+        kStall);
   }
 
   void trim(Dice& dice) {
@@ -92,11 +114,15 @@ class TopicChanges final : public Workload {
     const auto [partition, end] = dice.pick(day_.settled);
     // A backup lacks what is trimmed before its upload.
     if (day_.ledger.topic(partition.first).is_compacted || day_.plan.features.has_archive()) return;
-    const Offset offset = std::max(trimmed_[partition], static_cast<Offset>(dice.below(static_cast<uint64_t>(end) + 1)));
+    const Offset offset =
+        std::max(trimmed_[partition], static_cast<Offset>(dice.below(static_cast<uint64_t>(end) + 1)));
     day_.ledger.trim(partition, trimmed_[partition] = offset);
-    day_.insist(day_.region, "topic trim-prefix {} -p {} -o {} --no-confirm", partition.first, partition.second, offset);
+    day_.insist(day_.region, "topic trim-prefix {} -p {} -o {} --no-confirm", partition.first,
+                partition.second, offset);
     const Json topics = day_.insist(day_.region, "topic describe {} --output json", partition.first).json();
-    if (const Json& start = topics.at(0)["partitions"].at(static_cast<size_t>(partition.second))["start_offset"]; start.is_number() && start < offset)
+    if (const Json& start =
+            topics.at(0)["partitions"].at(static_cast<size_t>(partition.second))["start_offset"];
+        start.is_number() && start < offset)
       found("broken promise", "{} was trimmed to {}, and begins at {}", partition, offset, start.dump());
   }
 

@@ -23,11 +23,13 @@ namespace {
 
 #define SYSTEM_CALL(name) std::pair<uint32_t, std::string_view>(SYS_##name, #name)
 constexpr std::array kForbidden = {
-    SYSTEM_CALL(socket),       SYSTEM_CALL(socketpair),    SYSTEM_CALL(poll),       SYSTEM_CALL(ppoll),
-    SYSTEM_CALL(select),       SYSTEM_CALL(pselect6),      SYSTEM_CALL(epoll_create), SYSTEM_CALL(epoll_create1),
-    SYSTEM_CALL(epoll_pwait),  SYSTEM_CALL(epoll_pwait2),  SYSTEM_CALL(eventfd2),   SYSTEM_CALL(timerfd_create),
-    SYSTEM_CALL(nanosleep),    SYSTEM_CALL(clock_nanosleep), SYSTEM_CALL(pause),    SYSTEM_CALL(rt_sigtimedwait),
-    SYSTEM_CALL(sendto),       SYSTEM_CALL(recvfrom),      SYSTEM_CALL(sendmmsg),   SYSTEM_CALL(io_uring_setup)};
+    SYSTEM_CALL(socket),          SYSTEM_CALL(socketpair),      SYSTEM_CALL(poll),
+    SYSTEM_CALL(ppoll),           SYSTEM_CALL(select),          SYSTEM_CALL(pselect6),
+    SYSTEM_CALL(epoll_create),    SYSTEM_CALL(epoll_create1),   SYSTEM_CALL(epoll_pwait),
+    SYSTEM_CALL(epoll_pwait2),    SYSTEM_CALL(eventfd2),        SYSTEM_CALL(timerfd_create),
+    SYSTEM_CALL(nanosleep),       SYSTEM_CALL(clock_nanosleep), SYSTEM_CALL(pause),
+    SYSTEM_CALL(rt_sigtimedwait), SYSTEM_CALL(sendto),          SYSTEM_CALL(recvfrom),
+    SYSTEM_CALL(sendmmsg),        SYSTEM_CALL(io_uring_setup)};
 #undef SYSTEM_CALL
 
 // Nothing here is safe in a handler of signals, but the program is lost anyway.
@@ -35,7 +37,8 @@ void on_crash(int number, siginfo_t* info, void*) {
   const Process& process = current_process();
   std::string cause = strsignal(number);
   for (const auto& [call, name] : kForbidden) {
-    if (number == SIGSYS && static_cast<int>(call) == info->si_syscall) cause = fmt::format("{} is not modelled", name);
+    if (number == SIGSYS && static_cast<int>(call) == info->si_syscall)
+      cause = fmt::format("{} is not modelled", name);
   }
   const std::string text = fmt::format("{}: {}: {}\n", process.name, cause, process.errors);
   if (write(STDERR_FILENO, text.data(), text.size()) > 0) {
@@ -81,7 +84,8 @@ void forbid_real_waits() {
   }
   filter.push_back({BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ALLOW});
   const sock_fprog program{static_cast<unsigned short>(filter.size()), filter.data()};
-  const bool is_set = prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+  const bool is_set = prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+                      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
   TRIBUTARY_ASSERT(is_set, "the kernel refuses a seccomp filter");
 }
 

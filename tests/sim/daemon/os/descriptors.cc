@@ -38,7 +38,9 @@ class EventCounter final : public Resource {
 };
 
 struct PipeReader final : Resource {
-  uint32_t events() const override { return (bytes.size() > 0 ? uint32_t{EPOLLIN} : 0) | (has_ended ? uint32_t{EPOLLHUP} : 0); }
+  uint32_t events() const override {
+    return (bytes.size() > 0 ? uint32_t{EPOLLIN} : 0) | (has_ended ? uint32_t{EPOLLHUP} : 0);
+  }
   ssize_t read(Pieces into) override {
     return bytes.size() == 0 && !has_ended ? -EAGAIN : static_cast<ssize_t>(bytes.take(into));
   }
@@ -91,7 +93,8 @@ void Resource::announce(uint32_t events) {
 
 size_t ByteQueue::take(Pieces into) {
   const size_t before = size();
-  for (const iovec& piece : into) taken_ += bytes_.copy(static_cast<char*>(piece.iov_base), piece.iov_len, taken_);
+  for (const iovec& piece : into)
+    taken_ += bytes_.copy(static_cast<char*>(piece.iov_base), piece.iov_len, taken_);
   const size_t count = before - size();
   if (taken_ >= size()) bytes_.erase(0, std::exchange(taken_, 0));
   return count;

@@ -53,7 +53,8 @@ auto with(int descriptor, Use use) -> decltype(use(std::declval<Kind&>())) {
 // Repeats the attempt while a descriptor that blocks is not ready.
 template <typename Attempt>
 ssize_t transfer(int descriptor, short event, int flags, Attempt attempt) {
-  TRIBUTARY_ASSERT((flags & ~(MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE)) == 0, "this flag of send or recv is not modelled");
+  TRIBUTARY_ASSERT((flags & ~(MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE)) == 0,
+                   "this flag of send or recv is not modelled");
   os::may_yield();
   for (;;) {
     os::Resource* resource = os::find_descriptor(descriptor);
@@ -77,7 +78,9 @@ os::Endpoint endpoint_of(const sockaddr* address) {
   return {ntohl(own->sin_addr.s_addr), ntohs(own->sin_port)};
 }
 
-sockaddr_in address_of(os::Endpoint endpoint) { return {AF_INET, htons(endpoint.port), {htonl(endpoint.address)}, {}}; }
+sockaddr_in address_of(os::Endpoint endpoint) {
+  return {AF_INET, htons(endpoint.port), {htonl(endpoint.address)}, {}};
+}
 
 int tell(os::Endpoint endpoint, sockaddr* address, socklen_t* size) {
   if (address == nullptr) return 0;
@@ -87,7 +90,9 @@ int tell(os::Endpoint endpoint, sockaddr* address, socklen_t* size) {
   return 0;
 }
 
-os::Nanos deadline_in(int milliseconds) { return milliseconds < 0 ? os::kNever : os::after(milliseconds * os::kMillisecond); }
+os::Nanos deadline_in(int milliseconds) {
+  return milliseconds < 0 ? os::kNever : os::after(milliseconds * os::kMillisecond);
+}
 
 std::optional<uint32_t> resolve(const char* name, int flags) {
   if (name == nullptr) return (flags & AI_PASSIVE) != 0 ? 0 : os::kLoopback;
@@ -114,13 +119,16 @@ ssize_t read(int descriptor, void* bytes, size_t size) {
     input.erase(0, size);
     return static_cast<ssize_t>(size);
   }
-  return is_real(descriptor) ? ask_kernel(SYS_read, descriptor, bytes, size) : recv(descriptor, bytes, size, 0);
+  return is_real(descriptor) ? ask_kernel(SYS_read, descriptor, bytes, size)
+                             : recv(descriptor, bytes, size, 0);
 }
 ssize_t write(int descriptor, const void* bytes, size_t size) {
-  return is_real(descriptor) ? ask_kernel(SYS_write, descriptor, bytes, size) : send(descriptor, bytes, size, 0);
+  return is_real(descriptor) ? ask_kernel(SYS_write, descriptor, bytes, size)
+                             : send(descriptor, bytes, size, 0);
 }
 int close(int descriptor) {
-  return is_real(descriptor) ? static_cast<int>(ask_kernel(SYS_close, descriptor)) : with_errno(os::close_descriptor(descriptor));
+  return is_real(descriptor) ? static_cast<int>(ask_kernel(SYS_close, descriptor))
+                             : with_errno(os::close_descriptor(descriptor));
 }
 int fcntl(int descriptor, int command, ...) {
   va_list arguments;
@@ -129,7 +137,8 @@ int fcntl(int descriptor, int command, ...) {
   va_end(arguments);
   if (is_real(descriptor)) return static_cast<int>(ask_kernel(SYS_fcntl, descriptor, command, argument));
   return with<os::Resource>(descriptor, [&](os::Resource& resource) {
-    TRIBUTARY_ASSERT((command >= F_GETFD && command <= F_SETFL) || command == F_SETPIPE_SZ, "this use of fcntl is not modelled");
+    TRIBUTARY_ASSERT((command >= F_GETFD && command <= F_SETFL) || command == F_SETPIPE_SZ,
+                     "this use of fcntl is not modelled");
     if (command == F_SETFL) resource.is_blocking = (argument & O_NONBLOCK) == 0;
     return command == F_GETFL && !resource.is_blocking ? O_NONBLOCK : 0;
   });
@@ -154,9 +163,13 @@ int pipe2(int* ends, int flags) {
 int pipe(int* ends) {
   Dl_info caller{};
   dladdr(__builtin_return_address(0), &caller);
-  return std::strstr(caller.dli_fname, "librdkafka") != nullptr ? pipe2(ends, 0) : static_cast<int>(ask_kernel(SYS_pipe, ends));
+  return std::strstr(caller.dli_fname, "librdkafka") != nullptr
+             ? pipe2(ends, 0)
+             : static_cast<int>(ask_kernel(SYS_pipe, ends));
 }
-int eventfd(unsigned count, int flags) { return os::add_descriptor(os::make_event_counter(count), (flags & EFD_NONBLOCK) == 0); }
+int eventfd(unsigned count, int flags) {
+  return os::add_descriptor(os::make_event_counter(count), (flags & EFD_NONBLOCK) == 0);
+}
 int timerfd_create(int, int) { return with_errno(-ENOSYS); }  // Asio gives epoll a timeout then
 
 int epoll_create1(int) { return os::add_descriptor(std::make_shared<os::Epoll>(), true); }
@@ -167,18 +180,26 @@ int epoll_ctl(int epoll, int operation, int descriptor, epoll_event* event) {
   });
 }
 int epoll_wait(int epoll, epoll_event* found, int most, int milliseconds) {
-  return with<os::Epoll>(epoll, [&](os::Epoll& own) { return own.wait({found, static_cast<size_t>(most)}, deadline_in(milliseconds)); });
+  return with<os::Epoll>(epoll, [&](os::Epoll& own) {
+    return own.wait({found, static_cast<size_t>(most)}, deadline_in(milliseconds));
+  });
 }
-int poll(pollfd* polls, nfds_t count, int milliseconds) { return os::poll({polls, count}, deadline_in(milliseconds)); }
-int __poll_chk(pollfd* polls, nfds_t count, int milliseconds, size_t) { return poll(polls, count, milliseconds); }
+int poll(pollfd* polls, nfds_t count, int milliseconds) {
+  return os::poll({polls, count}, deadline_in(milliseconds));
+}
+int __poll_chk(pollfd* polls, nfds_t count, int milliseconds, size_t) {
+  return poll(polls, count, milliseconds);
+}
 int ppoll(pollfd* polls, nfds_t count, const timespec* time, const sigset_t*) {
   const bool is_endless = time == nullptr || time->tv_sec >= os::kNever / os::kSecond;
-  return os::poll({polls, count}, is_endless ? os::kNever : os::after(time->tv_sec * os::kSecond + time->tv_nsec));
+  return os::poll({polls, count},
+                  is_endless ? os::kNever : os::after(time->tv_sec * os::kSecond + time->tv_nsec));
 }
 
 int socket(int family, int type, int) {
   if (family != AF_INET || (type & 0xff) != SOCK_STREAM) return with_errno(-EAFNOSUPPORT);
-  return os::add_descriptor(std::make_shared<Socket>(os::current_process().machine), (type & SOCK_NONBLOCK) == 0);
+  return os::add_descriptor(std::make_shared<Socket>(os::current_process().machine),
+                            (type & SOCK_NONBLOCK) == 0);
 }
 int bind(int descriptor, const sockaddr* address, socklen_t) {
   return with<Socket>(descriptor, [&](Socket& socket) { return socket.bind(endpoint_of(address)); });
@@ -194,7 +215,9 @@ int accept4(int descriptor, sockaddr* address, socklen_t* size, int flags) {
     return os::add_descriptor(socket, (flags & SOCK_NONBLOCK) == 0);
   }));
 }
-int accept(int descriptor, sockaddr* address, socklen_t* size) { return accept4(descriptor, address, size, 0); }
+int accept(int descriptor, sockaddr* address, socklen_t* size) {
+  return accept4(descriptor, address, size, 0);
+}
 int connect(int descriptor, const sockaddr* address, socklen_t) {
   return with<Socket>(descriptor, [&](Socket& socket) {
     const int begun = socket.connect(endpoint_of(address));
@@ -205,13 +228,16 @@ int connect(int descriptor, const sockaddr* address, socklen_t) {
   });
 }
 int shutdown(int descriptor, int how) {
-  return with<Socket>(descriptor, [&](Socket& socket) { return socket.shut_down(how != SHUT_WR, how != SHUT_RD); });
+  return with<Socket>(descriptor,
+                      [&](Socket& socket) { return socket.shut_down(how != SHUT_WR, how != SHUT_RD); });
 }
 int getsockname(int descriptor, sockaddr* address, socklen_t* size) {
   return with<Socket>(descriptor, [&](Socket& socket) { return tell(socket.local, address, size); });
 }
 int getpeername(int descriptor, sockaddr* address, socklen_t* size) {
-  return with<Socket>(descriptor, [&](Socket& socket) { return tell(socket.remote, address, size); });
+  return with<Socket>(descriptor, [&](Socket& socket) {
+    return socket.is_connected() ? tell(socket.remote, address, size) : -ENOTCONN;
+  });
 }
 int setsockopt(int descriptor, int level, int option, const void* value, socklen_t) {
   return with<Socket>(descriptor, [&](Socket& socket) {
@@ -249,8 +275,16 @@ ssize_t sendmsg(int descriptor, const msghdr* message, int flags) {
 int getaddrinfo(const char* name, const char* port, const addrinfo* hints, addrinfo** found) {
   const auto address = resolve(name, hints == nullptr ? 0 : hints->ai_flags);
   if (!address) return EAI_NONAME;
-  auto* one = new FoundAddress{{}, address_of({*address, static_cast<uint16_t>(port == nullptr ? 0 : std::atoi(port))})};
-  one->info = {0, AF_INET, SOCK_STREAM, IPPROTO_TCP, sizeof one->address, reinterpret_cast<sockaddr*>(&one->address), nullptr, nullptr};
+  auto* one = new FoundAddress{
+      {}, address_of({*address, static_cast<uint16_t>(port == nullptr ? 0 : std::atoi(port))})};
+  one->info = {0,
+               AF_INET,
+               SOCK_STREAM,
+               IPPROTO_TCP,
+               sizeof one->address,
+               reinterpret_cast<sockaddr*>(&one->address),
+               nullptr,
+               nullptr};
   *found = &one->info;
   return 0;
 }

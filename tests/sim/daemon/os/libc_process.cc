@@ -30,7 +30,9 @@ constexpr const char* kOwnDirectory = "/proc/self/cwd";
 FILE* open_stream(const char* path, const char* mode) {
   static const auto open = os::real<decltype(fopen)>("fopen");
   const std::string_view name = path;
-  if (os::current_thread() == nullptr || name.starts_with(kOwnDirectory) || !(name.starts_with("/proc/") || name.starts_with("/sys/"))) return open(path, mode);
+  if (os::current_thread() == nullptr || name.starts_with(kOwnDirectory) ||
+      !(name.starts_with("/proc/") || name.starts_with("/sys/")))
+    return open(path, mode);
   errno = ENOENT;
   return nullptr;
 }
@@ -47,7 +49,8 @@ std::random_device::result_type std::random_device::_M_getval() {
 extern "C" {
 
 UNINSTRUMENTED pid_t getpid() {
-  return os::current_thread() != nullptr ? os::current_process().id : static_cast<pid_t>(os::real_syscall(SYS_getpid));
+  return os::current_thread() != nullptr ? os::current_process().id
+                                         : static_cast<pid_t>(os::real_syscall(SYS_getpid));
 }
 pid_t gettid() { return static_cast<pid_t>(syscall(SYS_gettid)); }
 int gethostname(char* name, size_t size) {
@@ -88,7 +91,9 @@ int fsync(int) { return 0; }
 int fdatasync(int) { return 0; }
 
 // Only sigwait() receives signals.
-int pthread_sigmask(int, const sigset_t*, sigset_t* before) { return before == nullptr ? 0 : sigemptyset(before); }
+int pthread_sigmask(int, const sigset_t*, sigset_t* before) {
+  return before == nullptr ? 0 : sigemptyset(before);
+}
 int sigwait(const sigset_t*, int* number) {
   std::deque<int>& signals = os::current_process().signals;
   while (signals.empty()) os::wait(&signals);
@@ -102,7 +107,8 @@ int kill(pid_t process, int number) {
   return 0;
 }
 int pthread_kill(pthread_t handle, int number) {
-  if (os::Thread& thread = os::thread_with_id(handle); !thread.has_ended) os::send_signal(thread.process, number);
+  if (os::Thread& thread = os::thread_with_id(handle); !thread.has_ended)
+    os::send_signal(thread.process, number);
   return 0;
 }
 

@@ -22,7 +22,8 @@ namespace {
 
 Nanos offset_of(clockid_t clock) {
   const Machine& machine = current_process().machine;
-  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ? machine.wall_offset : machine.monotonic_offset;
+  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ? machine.wall_offset
+                                                                   : machine.monotonic_offset;
 }
 
 Nanos length_of(const timespec& time) {
@@ -109,8 +110,10 @@ pthread_mutex_t* posix(mtx_t* mutex) { return reinterpret_cast<pthread_mutex_t*>
 long futex(int* word, int operation, int value, const timespec* time) {
   const int command = operation & FUTEX_CMD_MASK;
   if (command == FUTEX_WAKE || command == FUTEX_WAKE_BITSET) return wake(word, value);
-  TRIBUTARY_ASSERT(command == FUTEX_WAIT || command == FUTEX_WAIT_BITSET, "this use of futex is not modelled");
-  Nanos deadline = deadline_of((operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC, time);
+  TRIBUTARY_ASSERT(command == FUTEX_WAIT || command == FUTEX_WAIT_BITSET,
+                   "this use of futex is not modelled");
+  Nanos deadline =
+      deadline_of((operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC, time);
   if (command == FUTEX_WAIT && time != nullptr) deadline = after(length_of(*time));
   const bool has_changed = *word != value;
   if (!has_changed && wait(word, deadline)) return 0;
@@ -193,7 +196,8 @@ int pthread_cond_init(pthread_cond_t* condition, const pthread_condattr_t* attri
 int pthread_cond_destroy(pthread_cond_t*) { return 0; }
 int pthread_cond_signal(pthread_cond_t* condition) { return signal_some(condition, 1); }
 int pthread_cond_broadcast(pthread_cond_t* condition) { return signal_some(condition, INT32_MAX); }
-int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock, const timespec* time) {
+int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
+                           const timespec* time) {
   return wait_for(condition, mutex, deadline_of(clock, time)) ? 0 : ETIMEDOUT;
 }
 int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex, const timespec* time) {
@@ -268,7 +272,9 @@ int cnd_broadcast(cnd_t* condition) { return signal_some(condition, INT32_MAX); 
 int cnd_timedwait(cnd_t* condition, mtx_t* mutex, const timespec* time) {
   return wait_for(condition, posix(mutex), deadline_of(CLOCK_REALTIME, time)) ? thrd_success : thrd_timedout;
 }
-int cnd_wait(cnd_t* condition, mtx_t* mutex) { return wait_for(condition, posix(mutex), kNever) ? thrd_success : thrd_error; }
+int cnd_wait(cnd_t* condition, mtx_t* mutex) {
+  return wait_for(condition, posix(mutex), kNever) ? thrd_success : thrd_error;
+}
 
 // Futures wait through it.
 long syscall(long number, ...) {

@@ -19,7 +19,10 @@ Function* real(const std::string& name) {
 // Returns the negated errno after a failure.
 UNINSTRUMENTED inline long real_syscall(long number, long a = 0, long b = 0, long c = 0) {
   long result = number;
-  asm volatile("xor %%r10d, %%r10d; syscall" : "+a"(result) : "D"(a), "S"(b), "d"(c) : "rcx", "r10", "r11", "memory");
+  asm volatile("xor %%r10d, %%r10d; syscall"
+               : "+a"(result)
+               : "D"(a), "S"(b), "d"(c)
+               : "rcx", "r10", "r11", "memory");
   return result;
 }
 

@@ -32,7 +32,8 @@ struct Scheduler {
   std::deque<Process> processes;
   std::deque<Thread> threads;
   std::vector<Thread*> ready;
-  std::unordered_map<const void*, std::vector<Thread*>> waiters;  // never iterated: addresses differ between runs
+  std::unordered_map<const void*, std::vector<Thread*>>
+      waiters;  // never iterated: addresses differ between runs
 };
 
 Scheduler* scheduler = nullptr;
@@ -46,7 +47,8 @@ void make_ready(Thread& thread) {
 
 void run_due_timers() {
   Timers& timers = scheduler->timers;
-  while (!timers.empty() && timers.begin()->first.first <= scheduler->now) timers.extract(timers.begin()).mapped()();
+  while (!timers.empty() && timers.begin()->first.first <= scheduler->now)
+    timers.extract(timers.begin()).mapped()();
 }
 
 // Returns false if the thread has to wait for its machine.
@@ -238,7 +240,9 @@ void resume(Process& process) {
   for (Thread* thread : std::exchange(process.paused_threads, {})) make_ready(*thread);
 }
 
-void trace(uint64_t value) { scheduler->hash = (scheduler->hash ^ value) * 0x9e3779b97f4a7c15 + (scheduler->hash >> 29); }
+void trace(uint64_t value) {
+  scheduler->hash = (scheduler->hash ^ value) * 0x9e3779b97f4a7c15 + (scheduler->hash >> 29);
+}
 uint64_t trace_hash() { return scheduler->hash; }
 uint64_t turns() { return scheduler->turns; }
 

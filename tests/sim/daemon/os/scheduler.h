@@ -29,7 +29,7 @@ struct Machine {
   int site = 0;
   bool has_power = true;
   Nanos wall_offset = 0, monotonic_offset = 0;  // its clocks at the start of the run
-  Nanos turn_cost = 0;                          // of a slow machine: the mean time between two turns of its threads
+  Nanos turn_cost = 0;  // of a slow machine: the mean time between two turns of its threads
   Nanos busy_until = 0;
   Nanos network_delay = 0;  // beyond the usual
 };

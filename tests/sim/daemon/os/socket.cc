@@ -23,7 +23,8 @@ uint32_t Socket::events() const {
   if (state_ == State::kListening) return backlog_.empty() ? 0 : uint32_t{EPOLLIN};
   if (state_ == State::kConnecting) return 0;
   if (state_ == State::kNew) return EPOLLOUT | EPOLLHUP;
-  if (state_ == State::kDead) return EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLHUP | (error_ != 0 ? uint32_t{EPOLLERR} : 0);
+  if (state_ == State::kDead)
+    return EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLHUP | (error_ != 0 ? uint32_t{EPOLLERR} : 0);
   uint32_t events = unsent_bytes_ < buffer_bytes_ ? uint32_t{EPOLLOUT} : 0;
   if (received_.size() > 0) events |= EPOLLIN;
   if (has_received_end_) events |= EPOLLIN | EPOLLRDHUP | (has_sent_end_ ? uint32_t{EPOLLHUP} : 0);
@@ -63,7 +64,8 @@ void Socket::break_off() {
 // ---- connecting
 
 int Socket::bind(Endpoint wanted) {
-  if (wanted.address != 0 && wanted.address != kLoopback && wanted.address != machine_.address) return -EADDRNOTAVAIL;
+  if (wanted.address != 0 && wanted.address != kLoopback && wanted.address != machine_.address)
+    return -EADDRNOTAVAIL;
   if (wanted.port == 0) wanted.port = free_port();
   if (!bound.emplace(std::pair(machine_.address, wanted.port), this).second) return -EADDRINUSE;
   local = wanted;
@@ -97,7 +99,8 @@ int Socket::connect(Endpoint to) {
 void Socket::knock() {
   if (state_ != State::kConnecting) return;
   Machine& target = remote.address == kLoopback ? machine_ : *machine_at(remote.address);
-  if (!reaches(machine_, target) || !reaches(target, machine_)) return repeat_later(&Socket::knock, kSecond, kConnectTimeout);
+  if (!reaches(machine_, target) || !reaches(target, machine_))
+    return repeat_later(&Socket::knock, kSecond, kConnectTimeout);
   const auto found = bound.find({target.address, remote.port});
   Socket* listener = found == bound.end() ? nullptr : found->second;
   if (listener == nullptr || listener->state_ != State::kListening ||
@@ -155,7 +158,8 @@ void Socket::send(Segment segment) {
 // If only the way back is cut, the first bytes arrive. Then the sender waits for their acknowledgement.
 void Socket::transmit() {
   if (state_ != State::kConnected) return;
-  const bool arrives = reaches(machine_, peer_->machine_), is_answered = arrives && reaches(peer_->machine_, machine_);
+  const bool arrives = reaches(machine_, peer_->machine_),
+             is_answered = arrives && reaches(peer_->machine_, machine_);
   const bool is_welcome = !arrives || (is_unacknowledged_ && !is_answered) || deliver_due();
   is_unacknowledged_ = !is_answered && (arrives || is_unacknowledged_);
   if (!is_answered) return repeat_later(&Socket::transmit, kFirstRepeat, kSendTimeout);
@@ -170,7 +174,8 @@ bool Socket::deliver_due() {
   Socket& peer = *peer_;
   if (peer.state_ == State::kDead) return false;
   const bool was_full = unsent_bytes_ >= buffer_bytes_;
-  for (; !unsent_.empty() && unsent_.front().due <= now() && peer.received_.size() < peer.buffer_bytes_; unsent_.pop_front()) {
+  for (; !unsent_.empty() && unsent_.front().due <= now() && peer.received_.size() < peer.buffer_bytes_;
+       unsent_.pop_front()) {
     const Segment& segment = unsent_.front();
     if (peer.is_closed_ && !segment.bytes.empty()) {
       peer.die(0);
@@ -179,7 +184,8 @@ bool Socket::deliver_due() {
     unsent_bytes_ -= segment.bytes.size();
     peer.received_.add(segment.bytes);
     peer.has_received_end_ |= segment.is_end;
-    if (segment.is_end || !segment.bytes.empty()) peer.announce(segment.is_end ? EPOLLIN | EPOLLRDHUP : EPOLLIN);
+    if (segment.is_end || !segment.bytes.empty())
+      peer.announce(segment.is_end ? EPOLLIN | EPOLLRDHUP : EPOLLIN);
   }
   if (was_full && unsent_bytes_ < buffer_bytes_) announce(EPOLLOUT);
   return true;
@@ -209,7 +215,8 @@ int Socket::shut_down(bool reading, bool writing) {
 // What was written is still sent, unless the machine has lost its power.
 void Socket::close() {
   is_closed_ = true;
-  if (const auto own = bound.find({machine_.address, local.port}); own != bound.end() && own->second == this) bound.erase(own);
+  if (const auto own = bound.find({machine_.address, local.port}); own != bound.end() && own->second == this)
+    bound.erase(own);
   for (const auto& waiting : std::exchange(backlog_, {})) {
     waiting->reset_peer();
     waiting->die(0);

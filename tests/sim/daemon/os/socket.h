@@ -24,6 +24,7 @@ class Socket final : public Resource, public std::enable_shared_from_this<Socket
   std::shared_ptr<Socket> accept();  // null if nobody waits
   int connect(Endpoint to);
   int shut_down(bool reading, bool writing);
+  bool is_connected() const { return state_ == State::kConnected; }
   int take_error() { return std::exchange(error_, 0); }
   // As a firewall or a load balancer does: both ends get a reset.
   void break_off();

@@ -19,10 +19,14 @@ class BucketClient final : public archive::ObjectStore {
     });
   }
   Status put_new(const std::string& key, ByteView content) override {
-    return change([key, bytes = std::vector(content.begin(), content.end())] { return bucket().objects.put_new(key, bytes); });
+    return change([key, bytes = std::vector(content.begin(), content.end())] {
+      return bucket().objects.put_new(key, bytes);
+    });
   }
   Status replace(const std::string& key, ByteView content) override {
-    return change([key, bytes = std::vector(content.begin(), content.end())] { return bucket().objects.replace(key, bytes); });
+    return change([key, bytes = std::vector(content.begin(), content.end())] {
+      return bucket().objects.replace(key, bytes);
+    });
   }
   Status remove(const std::string& key) override {
     return change([key] { return bucket().objects.remove(key); });
@@ -38,7 +42,8 @@ class BucketClient final : public archive::ObjectStore {
   Status travel() const {
     os::sleep(os::between(2 * kMillisecond, 30 * kMillisecond));
     const auto mood = bucket().mood;
-    const bool is_lost = mood == Bucket::Mood::kDown || (mood == Bucket::Mood::kFlaky && os::chance().one_in(4));
+    const bool is_lost =
+        mood == Bucket::Mood::kDown || (mood == Bucket::Mood::kFlaky && os::chance().one_in(4));
     if (is_lost && !cancelled_) os::sleep(os::between(0, kSecond));
     if (cancelled_) return fail(Errc::kCancelled, "cancelled");
     return is_lost ? Status(fail(Errc::kIo, "the store does not answer")) : Status();
@@ -80,7 +85,8 @@ std::unique_ptr<archive::ObjectStore> open_archive(const config::Values&, const 
   return std::make_unique<sim::daemon::BucketClient>(cancelled);
 }
 
-std::unique_ptr<archive::FileStore> open_hdfs(const config::Values&, NodeId, const std::atomic<bool>& cancelled) {
+std::unique_ptr<archive::FileStore> open_hdfs(const config::Values&, NodeId,
+                                              const std::atomic<bool>& cancelled) {
   return std::make_unique<sim::daemon::BucketClient>(cancelled);
 }
 

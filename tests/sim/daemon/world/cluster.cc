@@ -57,7 +57,9 @@ Outcome run_tool(const Words& words, const std::string& input, Nanos lifetime) {
   if (!os::wait_for_end(tool, os::after(lifetime))) os::kill(tool);
   Outcome outcome{*tool.exit_code, std::move(tool.output), std::move(tool.errors)};
   say("${} ends with {}\n{}{}", tool.id, outcome.code, outcome.errors,
-      outcome.output.starts_with('[') || outcome.output.starts_with('{') ? "" : outcome.output.substr(0, kShownBytes));
+      outcome.output.starts_with('[') || outcome.output.starts_with('{')
+          ? ""
+          : outcome.output.substr(0, kShownBytes));
   return outcome;
 }
 
@@ -72,10 +74,15 @@ Node& Cluster::add_node(const std::string& roles, size_t disks, bool has_id) {
   return node;
 }
 
-Node& Cluster::spare() { return all_.size() > nodes.size() ? all_.back() : make_node(name + "-spare", nodes.front()->log_dirs.size()); }
+Node& Cluster::spare() {
+  return all_.size() > nodes.size() ? all_.back()
+                                    : make_node(name + "-spare", nodes.front()->log_dirs.size());
+}
 
 void Cluster::close() {
-  const std::string users = fmt::format(R"({} username="node" password="node-secret" user_node="node-secret" user_admin="admin-secret";)", kPlain);
+  const std::string users = fmt::format(
+      R"({} username="node" password="node-secret" user_node="node-secret" user_admin="admin-secret";)",
+      kPlain);
   settings["listener.security.protocol.map"] = "CLIENTS:SASL_SSL,CONTROLLER:SASL_SSL";
   settings.insert({{"ssl.keystore.location", "tls/node.pem"},
                    {"ssl.keystore.type", "PEM"},
@@ -85,7 +92,8 @@ void Cluster::close() {
                    {"sasl.mechanism.inter.broker.protocol", "PLAIN"},
                    {"sasl.mechanism.controller.protocol", "PLAIN"},
                    {"listener.name.clients.sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256"},
-                   {"listener.name.clients.scram-sha-256.sasl.jaas.config", "org.apache.kafka.common.security.scram.ScramLoginModule required;"},
+                   {"listener.name.clients.scram-sha-256.sasl.jaas.config",
+                    "org.apache.kafka.common.security.scram.ScramLoginModule required;"},
                    {"listener.name.clients.plain.sasl.jaas.config", users},
                    {"listener.name.controller.plain.sasl.jaas.config", users},
                    {"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
@@ -97,11 +105,14 @@ void Cluster::close() {
     file << key << '=' << value << '\n';
     settings["tributary.credentials.admin." + key] = value;
   }
-  settings["tributary.credentials.admin.hosts"] = "region1,region2,region3,region4,region5,region6,region7,centre1,centre2,centre3";
+  settings["tributary.credentials.admin.hosts"] =
+      "region1,region2,region3,region4,region5,region6,region7,centre1,centre2,centre3";
   security_ = client::make_security(login).value();
 }
 
-Nodes Cluster::brokers() const { return those_of(nodes, [](const Node* node) { return node->roles != "controller"; }); }
+Nodes Cluster::brokers() const {
+  return those_of(nodes, [](const Node* node) { return node->roles != "controller"; });
+}
 Nodes Cluster::controllers() const { return those_of(nodes, std::mem_fn(&Node::is_controller)); }
 
 Node* Cluster::node_with_id(int32_t id) const {
@@ -113,22 +124,28 @@ Node* Cluster::node_with_id(int32_t id) const {
 std::string Cluster::bootstrap() const {
   Words addresses;
   for (const Node* node : brokers()) addresses.push_back(node->address(kClientPort));
-  std::ranges::rotate(addresses, addresses.begin() + static_cast<ptrdiff_t>(os::chance().below(addresses.size())));
+  std::ranges::rotate(addresses,
+                      addresses.begin() + static_cast<ptrdiff_t>(os::chance().below(addresses.size())));
   return fmt::to_string(fmt::join(addresses, ","));
 }
 
 Words Cluster::command(std::string_view line) const {
-  return words_of(fmt::format("tributary {} -X {} {}", line, bootstrap(), security_.tls ? "--command-config admin.properties" : ""));
+  return words_of(fmt::format("tributary {} -X {} {}", line, bootstrap(),
+                              security_.tls ? "--command-config admin.properties" : ""));
 }
 
 Outcome Cluster::http(const Node& node, const std::string& path) const {
-  const auto answer = admin::ask_http("GET", fmt::format("http://{}{}", node.address(kAdminPort), path), "", std::chrono::seconds(40));
+  constexpr const char* kLogin = "Authorization: Basic YWRtaW46YWRtaW4tc2VjcmV0";  // admin:admin-secret
+  const auto answer = admin::ask_http("GET", fmt::format("http://{}{}", node.address(kAdminPort), path),
+                                      kLogin, std::chrono::seconds(40));
   if (!answer) return {-1, "", fmt::format("{}: {}", node.name(), answer.error().message)};
-  return {answer->status == 200 ? 0 : static_cast<int>(answer->status), answer->body, fmt::format("{}{}: ", node.name(), path)};
+  return {answer->status == 200 ? 0 : static_cast<int>(answer->status), answer->body,
+          fmt::format("{}{}: ", node.name(), path)};
 }
 
 client::Cluster Cluster::connect(Nanos timeout) const {
-  client::ClusterOptions options{client::parse_addresses(bootstrap()).value(), std::chrono::milliseconds(timeout / kMillisecond)};
+  client::ClusterOptions options{client::parse_addresses(bootstrap()).value(),
+                                 std::chrono::milliseconds(timeout / kMillisecond)};
   options.security = security_;
   return client::Cluster(std::move(options));
 }
@@ -136,8 +153,11 @@ client::Cluster Cluster::connect(Nanos timeout) const {
 Settings Cluster::client_settings() const {
   Settings all = {{"bootstrap.servers", bootstrap()}};
   if (security_.tls) {
-    all.insert({{"security.protocol", "SASL_SSL"}, {"ssl.ca.location", "tls/ca.crt"}, {"sasl.mechanism", "SCRAM-SHA-256"},
-                {"sasl.username", "app"}, {"sasl.password", "app-secret"}});
+    all.insert({{"security.protocol", "SASL_SSL"},
+                {"ssl.ca.location", "tls/ca.crt"},
+                {"sasl.mechanism", "SCRAM-SHA-256"},
+                {"sasl.username", "app"},
+                {"sasl.password", "app-secret"}});
   }
   return all;
 }

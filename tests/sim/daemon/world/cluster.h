@@ -18,7 +18,9 @@ struct Outcome {
   std::string output, errors;
 
   explicit operator bool() const { return code == 0; }
-  Complaint complaint() const { return code == 0 ? "" : fmt::format("exit code {}: {}{}", code, errors, output); }
+  Complaint complaint() const {
+    return code == 0 ? "" : fmt::format("exit code {}: {}{}", code, errors, output);
+  }
   Json json() const;
 };
 
@@ -56,7 +58,9 @@ class Cluster {
   Node* damaged = nullptr;
 
  private:
-  Node& make_node(std::string node_name, size_t disks) { return all_.emplace_back(std::move(node_name), site_, disks, settings); }
+  Node& make_node(std::string node_name, size_t disks) {
+    return all_.emplace_back(std::move(node_name), site_, disks, settings);
+  }
 
   const int site_;
   std::deque<Node> all_;

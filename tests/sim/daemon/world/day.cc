@@ -1,8 +1,7 @@
 #include "world/day.h"
 
-#include "tributary/wire/messages/produce.h"
-#include "tributary/wire/record_batch.h"
 #include "world/replica.h"
+#include "world/requests.h"
 
 namespace tributary::sim::daemon {
 namespace {
@@ -11,21 +10,6 @@ constexpr Nanos kLongestCommand = 20 * kMinute;
 
 Nanos pause_after(Nanos waited) { return std::clamp(waited / 3, 200 * kMillisecond, 20 * kSecond); }
 
-bool takes_record(client::Cluster& cluster, int32_t leader, int32_t partition) {
-  constexpr int16_t kLastVersionWithNames = 12;
-  wire::BatchBuilder builder({});
-  builder.append(wall_ms(), std::nullopt, as_bytes("probe"));
-  const std::vector<uint8_t> batch = builder.build();
-  wire::ProduceRequest request;
-  request.acks = -1;
-  request.timeout_ms = cluster.timeout_ms();
-  request.topic_data.emplace_back().name = "probe";
-  request.topic_data[0].partition_data.emplace_back().index = partition;
-  request.topic_data[0].partition_data[0].records = batch;
-  const auto answer = cluster.ask<wire::ProduceResponse>(leader, request, kLastVersionWithNames);
-  return answer && (*answer)->responses.at(0).partition_responses.at(0).error_code == wire::ErrorCode::kNone;
-}
-
 void check_voters(const Cluster& cluster, const Nodes& dead) {
   const Outcome quorum = cluster.tool("quorum describe --timeout 5s --output json");
   if (!quorum) return;
@@ -33,9 +17,12 @@ void check_voters(const Cluster& cluster, const Nodes& dead) {
   for (const Json all = quorum.json(); const Json& voter : all["nodes"]) {
     if (voter["role"] != "LEADER" && voter["role"] != "VOTER") continue;
     const Node* node = cluster.node_with_id(voter["id"]);
-    if (node == nullptr || std::ranges::count(dead, node) > 0) found("health lies", "healthy, but voter {} is dead", voter["id"].dump());
-    if (!node->is_controller()) found("health lies", "healthy, but the voter {} does not run as a controller", node->name());
-    if (voter["directory_id"] != Json(node->stored("directory.id"))) found("health lies", "healthy, but the disk of {} has no vote", node->name());
+    if (node == nullptr || std::ranges::count(dead, node) > 0)
+      found("health lies", "healthy, but voter {} is dead", voter["id"].dump());
+    if (!node->is_controller())
+      found("health lies", "healthy, but the voter {} does not run as a controller", node->name());
+    if (voter["directory_id"] != Json(node->stored("directory.id")))
+      found("health lies", "healthy, but the disk of {} has no vote", node->name());
     ++voters;
   }
   if (voters < 3) found("health lies", "healthy, but only {} nodes vote", voters);
@@ -43,19 +30,24 @@ void check_voters(const Cluster& cluster, const Nodes& dead) {
 
 // After "healthy" an operator may take any one machine away, with its disk. A replica that is being added or
 // removed does not count.
-void check_replicas(const Cluster& cluster, const Nodes& dead, const Ends& acknowledged, const client::Metadata& before) {
+void check_replicas(const Cluster& cluster, const Nodes& dead, const Ends& acknowledged,
+                    const client::Metadata& before) {
   const auto after = cluster.metadata();
   for (const auto& [partition, end] : acknowledged) {
     const auto replicas_in = [&partition](const client::Metadata& metadata) {
       const client::TopicInfo* topic = metadata.find(partition.first);
-      return topic != nullptr && topic->find(partition.second) != nullptr ? topic->find(partition.second)->replicas : std::vector<int32_t>();
+      return topic != nullptr && topic->find(partition.second) != nullptr
+                 ? topic->find(partition.second)->replicas
+                 : std::vector<int32_t>();
     };
     if (!after || replicas_in(*after) != replicas_in(before) || replicas_in(before).size() != 3) continue;
     for (const int32_t id : replicas_in(before)) {
       const Node* node = cluster.node_with_id(id);
-      if (node == nullptr || std::ranges::count(dead, node) > 0) found("health lies", "healthy, but broker {}, a replica of {}, is dead", id, partition);
+      if (node == nullptr || std::ranges::count(dead, node) > 0)
+        found("health lies", "healthy, but broker {}, a replica of {}, is dead", id, partition);
       if (const Replica replica = read_replica(*node, partition); replica.end < end && !replica.is_changing)
-        found("health lies", "healthy, but {} ends at {} on {}, and {} was acknowledged", partition, replica.end, node->name(), end);
+        found("health lies", "healthy, but {} ends at {} on {}, and {} was acknowledged", partition,
+              replica.end, node->name(), end);
     }
   }
 }
@@ -73,7 +65,8 @@ void Day::within(Nanos limit, std::string_view kind, const Look& look) {
 
 void Day::eventually(std::string_view kind, const Look& look, Nanos limit) const {
   for (const Nanos began = os::now();; os::sleep(pause_after(os::now() - began))) {
-    const bool is_last = is_calm && os::now() > std::max(began, calm_since) + limit;
+    const bool is_last =
+        os::now() > (is_calm ? std::max(began, calm_since) : began + kLongestCommand) + limit;
     const Complaint complaint = look();
     if (complaint.empty()) return;
     if (is_last) found(kind, "after {} s: {}", limit / kSecond, complaint);
@@ -97,15 +90,21 @@ void Day::expect_writes(const Cluster& cluster, Nanos limit) const {
     const auto known = client.metadata(Words{"probe"});
     if (!known) return known.error().message;
     for (const client::PartitionInfo& one : known->topics.at(0).partitions) {
-      if (left.contains(one.index) && one.leader >= 0 && takes_record(client, one.leader, one.index)) left.erase(one.index);
+      if (left.contains(one.index) &&
+          produce(client, one.leader, {"probe", one.index}, filler_batch()).error == ErrorCode::kNone)
+        left.erase(one.index);
     }
-    return left.empty() ? "" : fmt::format("the partitions {} of probe in {} take no records", left, cluster.name);
+    return left.empty() ? ""
+                        : fmt::format("the partitions {} of probe in {} take no records", left, cluster.name);
   });
 }
 
 void Day::expect_controller(const Cluster& cluster, Nanos limit) const {
   within(limit, "stalled", [&] {
-    return cluster.tool("config set --topic probe retention.ms={} --timeout 5s", 1'000'000'000 + os::now() / kMillisecond).complaint();
+    return cluster
+        .tool("config set --topic probe retention.ms={} --timeout 5s",
+              1'000'000'000 + os::now() / kMillisecond)
+        .complaint();
   });
 }
 
@@ -121,7 +120,8 @@ Complaint Day::ask_health(Cluster& cluster, const Nodes& dead) {
 // A node whose disk is damaged may refuse to start. The manual then says to start it with an empty one.
 void Day::keep_running(Cluster& cluster, Node& node) {
   if (node.runs()) return;
-  if (&node != cluster.damaged) found("crash", "{} has ended with {}: {}", node.name(), *node.process->exit_code, node.process->errors);
+  if (&node != cluster.damaged)
+    found("crash", "{} has ended with {}: {}", node.name(), *node.process->exit_code, node.process->errors);
   say("{} refuses to start: {}", node.name(), node.process->errors);
   cluster.damaged = nullptr;
   node.erase(node.log_dirs);
@@ -137,7 +137,8 @@ Complaint Day::replace_lost_brokers(Cluster& cluster) {
     const Node* heir = *std::ranges::find(cluster.nodes, broker["host"].get<std::string>(), &Node::name);
     if (heir->id() < 0) return heir->name() + " has no id yet";
     const int lost = broker["id"];
-    Outcome done = run_tool(cluster.command(fmt::format("broker replace {} {} --wait", lost, heir->id())), {}, kRecovery);
+    Outcome done = run_tool(cluster.command(fmt::format("broker replace {} {} --wait", lost, heir->id())), {},
+                            kRecovery);
     if (done) done = cluster.tool("broker decommission {}", lost);
     if (!done) return done.complaint();
   }
@@ -147,7 +148,8 @@ Complaint Day::replace_lost_brokers(Cluster& cluster) {
 void Day::recover(Cluster& cluster) {
   within(kRecovery, "no recovery", [&] {
     for (Node* node : cluster.nodes) keep_running(cluster, *node);
-    if (Complaint lost = has(Feature::kNoNodeIds) ? replace_lost_brokers(cluster) : ""; !lost.empty()) return lost;
+    if (Complaint lost = has(Feature::kNoNodeIds) ? replace_lost_brokers(cluster) : ""; !lost.empty())
+      return lost;
     for (const Node* node : cluster.nodes) {
       if (const Outcome ready = cluster.http(*node, "/readyz"); !ready) return ready.complaint();
     }

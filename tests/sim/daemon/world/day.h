@@ -1,5 +1,5 @@
-// What the features and the faults of a run share: the clusters, the ledger, and the operator, who waits as the
-// manual says and holds what a cluster says against what is true.
+// What the features and the faults of a run share: the clusters, the ledger, and the operator, who waits as
+// the manual says and holds what a cluster says against what is true.
 #pragma once
 #include "world/cluster.h"
 #include "world/ledger.h"
@@ -7,9 +7,9 @@
 
 namespace tributary::sim::daemon {
 
-inline constexpr Nanos kStall = 30 * kSecond;     // until writes go on, if enough nodes work
+inline constexpr Nanos kStall = 30 * kSecond;    // until writes go on, if enough nodes work
 inline constexpr Nanos kRecovery = 2 * kMinute;  // from the end of a fault until all is well
-inline constexpr Nanos kNotice = 5 * kSecond;     // after which a death cannot be news to a cluster
+inline constexpr Nanos kNotice = 5 * kSecond;    // after which a death cannot be news to a cluster
 
 // Choices of the scenario.
 class Dice : public Random {
@@ -29,7 +29,9 @@ class Dice : public Random {
     list.resize(std::min(count, list.size()));
     return list;
   }
-  void wait_up_to(Nanos most) { os::sleep(static_cast<Nanos>(below(static_cast<uint64_t>(most) + 1)) >> below(4)); }
+  void wait_up_to(Nanos most) {
+    os::sleep(static_cast<Nanos>(below(static_cast<uint64_t>(most) + 1)) >> below(4));
+  }
 };
 
 class Day {
@@ -40,6 +42,9 @@ class Day {
   std::vector<Cluster*> clusters();
   // Starts the clusters, and waits until they are healthy.
   void found_clusters();
+
+  // From the region to the centre.
+  void create_link(const std::string& name, const Json& flow) const;
 
   // ---- waiting
 
@@ -71,7 +76,7 @@ class Day {
   os::Machine applications{.name = "apps", .site = 1};
   Nanos archive_interval = 0;
 
-  Nanos pace = 0;         // the longest pause of a producer
+  Nanos pace = 0;       // the longest pause of a producer
   bool is_calm = true;  // no fault is under way
   Nanos calm_since = 0;
   Ends settled;  // all readers have come this far

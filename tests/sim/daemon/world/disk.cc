@@ -51,7 +51,9 @@ class DiskFile final : public File {
   Result<uint64_t> size() const override {
     return below_->size().map([this](uint64_t written) { return std::max(written, disk_.allocated(path_)); });
   }
-  Residency residency(uint64_t position, uint64_t size) const override { return below_->residency(position, size); }
+  Residency residency(uint64_t position, uint64_t size) const override {
+    return below_->residency(position, size);
+  }
   void drop_cached(uint64_t position, uint64_t size) const override { below_->drop_cached(position, size); }
   Result<size_t> send_to(int socket, uint64_t position, size_t size) const override {
     std::vector<uint8_t> bytes(size);
@@ -79,18 +81,34 @@ class MachineFiles final : public storage::FileSystem {
     return std::make_unique<DiskFile>(disk, std::move(file), path);
   }
   bool exists(const std::string& path) override { return disk_with(disks_, path).files().exists(path); }
-  Result<TimestampMs> modified_ms(const std::string& path) override { return look(&SimDisk::modified_ms, path); }
+  Result<TimestampMs> modified_ms(const std::string& path) override {
+    return look(&SimDisk::modified_ms, path);
+  }
   Result<uint64_t> file_id(const std::string& path) override {
-    return look(&SimDisk::file_id, path).map([&](uint64_t id) { return disk_with(disks_, path).first_file_id() + id; });
+    return look(&SimDisk::file_id, path).map([&](uint64_t id) {
+      return disk_with(disks_, path).first_file_id() + id;
+    });
   }
   Result<uint64_t> size_of(const std::string& path) override { return look(&SimDisk::size_of, path); }
-  Result<std::vector<storage::DirectoryEntry>> list(const std::string& path) override { return look(&SimDisk::list, path); }
-  Result<std::unique_ptr<storage::FileLock>> lock(const std::string& path) override { return look(&SimDisk::lock, path); }
-  Result<storage::SpaceInfo> space(const std::string& path) override { return disk_with(disks_, path).space(); }
+  Result<std::vector<storage::DirectoryEntry>> list(const std::string& path) override {
+    return look(&SimDisk::list, path);
+  }
+  Result<std::unique_ptr<storage::FileLock>> lock(const std::string& path) override {
+    return look(&SimDisk::lock, path);
+  }
+  Result<storage::SpaceInfo> space(const std::string& path) override {
+    return disk_with(disks_, path).space();
+  }
 
-  Status link(const std::string& from, const std::string& to) override { return change(&SimDisk::link, from, to); }
-  Status rename(const std::string& from, const std::string& to) override { return change(&SimDisk::rename, from, to); }
-  Status create_directories(const std::string& path) override { return change(&SimDisk::create_directories, path); }
+  Status link(const std::string& from, const std::string& to) override {
+    return change(&SimDisk::link, from, to);
+  }
+  Status rename(const std::string& from, const std::string& to) override {
+    return change(&SimDisk::rename, from, to);
+  }
+  Status create_directories(const std::string& path) override {
+    return change(&SimDisk::create_directories, path);
+  }
   Status remove_all(const std::string& path) override { return change(&SimDisk::remove_all, path); }
   Status remove(const std::string& path) override {
     TRIBUTARY_TRY(change(&SimDisk::remove, path));
@@ -128,7 +146,8 @@ std::vector<std::string> Disk::find(const std::string& directory) {
   std::vector<std::string> paths;
   for (const auto& entry : memory().list(directory).value_or(std::vector<storage::DirectoryEntry>())) {
     const std::string path = directory + "/" + entry.name;
-    for (std::string& one : entry.is_directory ? find(path) : std::vector{path}) paths.push_back(std::move(one));
+    for (std::string& one : entry.is_directory ? find(path) : std::vector{path})
+      paths.push_back(std::move(one));
   }
   return paths;
 }
@@ -144,7 +163,8 @@ void Disk::replace() {
 }
 
 uint64_t Disk::all_allocated() const {
-  return std::accumulate(allocated_.begin(), allocated_.end(), uint64_t{0}, [](uint64_t sum, const auto& one) { return sum + one.second; });
+  return std::accumulate(allocated_.begin(), allocated_.end(), uint64_t{0},
+                         [](uint64_t sum, const auto& one) { return sum + one.second; });
 }
 
 void Disk::set_full(bool is_full) {
@@ -189,5 +209,6 @@ Disk& disk_with(Disks& disks, std::string_view path) {
 
 // The linker takes this one, and leaves that of the room `storage` out.
 std::unique_ptr<tributary::storage::FileSystem> tributary::storage::make_posix_file_system() {
-  return std::make_unique<sim::daemon::MachineFiles>(sim::daemon::disks_of(sim::os::current_process().machine));
+  return std::make_unique<sim::daemon::MachineFiles>(
+      sim::daemon::disks_of(sim::os::current_process().machine));
 }

@@ -48,8 +48,8 @@ void say_line(std::string_view text) {
   os::trace(text);
   if (!prints_lines) return;
   while (text.ends_with('\n')) text.remove_suffix(1);
-  const std::string line =
-      fmt::format("{:9.3f} {:<10} {}\n", static_cast<double>(os::now()) / kSecond, os::current_process().name, text);
+  const std::string line = fmt::format("{:9.3f} {:<10} {}\n", static_cast<double>(os::now()) / kSecond,
+                                       os::current_process().name, text);
   if (write(STDOUT_FILENO, line.data(), line.size()) < 0) prints_lines = false;
 }
 

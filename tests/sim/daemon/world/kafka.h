@@ -13,7 +13,8 @@ struct Destroy {
 };
 using Handle = std::unique_ptr<rd_kafka_t, Destroy<rd_kafka_destroy>>;
 using Message = std::unique_ptr<rd_kafka_message_t, Destroy<rd_kafka_message_destroy>>;
-using PartitionList = std::unique_ptr<rd_kafka_topic_partition_list_t, Destroy<rd_kafka_topic_partition_list_destroy>>;
+using PartitionList =
+    std::unique_ptr<rd_kafka_topic_partition_list_t, Destroy<rd_kafka_topic_partition_list_destroy>>;
 using KafkaError = std::unique_ptr<rd_kafka_error_t, Destroy<rd_kafka_error_destroy>>;
 
 // It logs into the journal.
@@ -26,7 +27,7 @@ uint64_t id_in(ByteView header);
 // Reads with read_committed, outside of any group.
 class Reader {
  public:
-  explicit Reader(const Cluster& cluster);
+  explicit Reader(const Cluster& cluster, const std::string& offset_reset = "earliest");
   ~Reader();
   void begin(const Partition& partition, Offset offset = RD_KAFKA_OFFSET_BEGINNING);
   void end(const Partition& partition);
@@ -38,6 +39,9 @@ class Reader {
   std::map<std::string, std::unique_ptr<rd_kafka_topic_t, Destroy<rd_kafka_topic_destroy>>> topics_;
   std::set<Partition> reading_;
 };
+
+// Begins a transaction, and tries to write one record that no ledger knows. The transaction stays open.
+Handle write_in_transaction(const Cluster& cluster, const std::string& topic);
 
 // All that a new consumer gets from these topics, by partition.
 using Contents = std::map<std::string, std::vector<std::vector<Seen>>>;

@@ -36,7 +36,9 @@ struct Record {
   Transaction* transaction = nullptr;
   Offset offset = -1;  // the last at which it was acknowledged or read
 
-  bool is_committed() const { return transaction == nullptr || transaction->fate == Transaction::Fate::kCommitted; }
+  bool is_committed() const {
+    return transaction == nullptr || transaction->fate == Transaction::Fate::kCommitted;
+  }
   bool is_odd() const { return value && id % 2 == 1; }  // as the field "odd" of its value says
 };
 
@@ -72,12 +74,14 @@ class Ledger {
 
   // ---- checks. What can never be right is a finding at once. What may still come is a complaint.
 
-  // Returns the record, which must be unchanged and committed. Its offset may be another one than in its topic.
+  // Returns the record, which must be unchanged and committed. Its offset may be another one than in its
+  // topic.
   Record& recognize(std::string_view reader, const Seen& seen);
   void observe(std::string_view reader, const Partition& partition, const Seen& seen);
 
   // For a reader that got these offsets, in any order.
-  Complaint check_skips(std::string_view reader, const Ends& ends, const std::function<bool(Offset, const Record&)>& has) const;
+  Complaint check_skips(std::string_view reader, const Ends& ends,
+                        const std::function<bool(Offset, const Record&)>& has) const;
   // For all that a log has from `start` to `end`.
   struct Log {
     std::string_view reader;
@@ -88,8 +92,8 @@ class Ledger {
   };
   Complaint check_log(const Log& log);
   // For a topic that has the records for which `is_wanted` is true, at other offsets.
-  Complaint check_gathered(std::string_view reader, const std::vector<std::vector<Seen>>& partitions, const Ends& ends,
-                           const std::function<bool(const Record&)>& is_wanted);
+  Complaint check_gathered(std::string_view reader, const std::vector<std::vector<Seen>>& partitions,
+                           const Ends& ends, const std::function<bool(const Record&)>& is_wanted);
 
  private:
   bool may_be_gone(Offset offset, const Record& record) const;
@@ -114,7 +118,8 @@ TimestampMs wall_ms();
 template <>
 struct fmt::formatter<tributary::sim::daemon::Record> : formatter<std::string> {
   auto format(const tributary::sim::daemon::Record& record, format_context& context) const {
-    return format_to(context.out(), "record {} of {}-{} (key {}{}{})", record.id, record.partition.first, record.partition.second,
-                     record.key, record.value ? "" : ", a tombstone", record.transaction != nullptr ? ", in a transaction" : "");
+    return format_to(context.out(), "record {} of {}-{} (key {}{}{})", record.id, record.partition.first,
+                     record.partition.second, record.key, record.value ? "" : ", a tombstone",
+                     record.transaction != nullptr ? ", in a transaction" : "");
   }
 };

@@ -17,7 +17,8 @@ std::string copy_of_folder(const std::string& from) {
   static int folders = 0;
   std::string to = fmt::format("state{}", ++folders);
   ++os::current_thread()->locks;  // RocksDB's threads may still be at work there
-  if (std::filesystem::exists(from)) std::filesystem::copy(from, to, std::filesystem::copy_options::recursive);
+  if (std::filesystem::exists(from))
+    std::filesystem::copy(from, to, std::filesystem::copy_options::recursive);
   --os::current_thread()->locks;
   return to;
 }
@@ -34,7 +35,8 @@ os::Process& run_program(os::Machine& machine, std::string name, int (*main)(int
 
 Node::Node(std::string name, int site, size_t disks, const Settings& shared)
     : machine{.name = std::move(name), .site = site}, shared_(shared), state_(copy_of_folder({})) {
-  machine.wall_offset = os::current_process().machine.wall_offset + os::between(-20 * kMillisecond, 20 * kMillisecond);
+  machine.wall_offset =
+      os::current_process().machine.wall_offset + os::between(-20 * kMillisecond, 20 * kMillisecond);
   machine.monotonic_offset = os::between(kMinute, 1000 * kHour);
   os::connect_machine(machine);
   for (size_t i = 0; i < disks; ++i) log_dirs.push_back(fmt::format("/disk{}/data", i));
@@ -88,7 +90,8 @@ void Node::cut_power() {
 void Node::stop() {
   say("stop {}", name());
   os::send_signal(*process, SIGTERM);
-  if (!os::wait_for_end(*process, os::after(5 * kMinute))) found("stalled", "{} does not end after SIGTERM", name());
+  if (!os::wait_for_end(*process, os::after(5 * kMinute)))
+    found("stalled", "{} does not end after SIGTERM", name());
   if (process->exit_code != 0) found("crash", "{} ends with {} after SIGTERM", name(), *process->exit_code);
 }
 
@@ -121,7 +124,8 @@ void Node::erase(const Words& directories) {
 Node::Backup Node::back_up() {
   say("copy the disks of {}", name());
   Backup backup{{}, copy_of_folder(state_)};
-  for (const std::string& directory : log_dirs) backup.logs[directory] = disk(directory).files().back_up(directory);
+  for (const std::string& directory : log_dirs)
+    backup.logs[directory] = disk(directory).files().back_up(directory);
   return backup;
 }
 
@@ -136,7 +140,8 @@ void Node::restore(const Backup& backup, const Words& directories) {
 
 Words Node::files() const {
   Words all;
-  for (const std::string& directory : log_dirs) std::ranges::move(disk(directory).find(directory), std::back_inserter(all));
+  for (const std::string& directory : log_dirs)
+    std::ranges::move(disk(directory).find(directory), std::back_inserter(all));
   return all;
 }
 
@@ -148,13 +153,17 @@ Words Node::files_of(const Partition& partition) const {
   return {};
 }
 
-std::string Node::read(const std::string& path) const { return storage::read_file(disk(path).memory(), path).value_or(""); }
+std::string Node::read(const std::string& path) const {
+  return storage::read_file(disk(path).memory(), path).value_or("");
+}
 
 std::string Node::stored(std::string_view property) const {
   for (const std::string& directory : log_dirs) {
-    const std::string text = "\n" + read(directory + "/meta.properties"), label = fmt::format("\n{}=", property);
+    const std::string text = "\n" + read(directory + "/meta.properties"),
+                      label = fmt::format("\n{}=", property);
     const size_t at = text.find(label);
-    if (at != std::string::npos) return text.substr(at + label.size(), text.find('\n', at + 1) - at - label.size());
+    if (at != std::string::npos)
+      return text.substr(at + label.size(), text.find('\n', at + 1) - at - label.size());
   }
   return {};
 }

@@ -49,7 +49,7 @@ class Node {
   void erase(const Words& directories);
   Backup back_up();
   void restore(const Backup& backup, const Words& directories);
-  Words files() const;                           // in all log directories
+  Words files() const;  // in all log directories
   Words files_of(const Partition& partition) const;
   std::string read(const std::string& path) const;
   // From meta.properties. Empty if it has none.

@@ -9,22 +9,48 @@
 namespace tributary::sim::daemon {
 
 enum class Feature : uint8_t {
-  kTls, kIdempotence, kTransactions, kClassicGroups, kConsumerGroups, kStreamsGroups, kCompaction, kRetention, kTiering, kMirrors,
-  kGatherings, kHourlyFiles, kTwoDisks, kNoNodeIds, kMovingShards, kFlush,
+  kTls,
+  kIdempotence,
+  kTransactions,
+  kClassicGroups,
+  kConsumerGroups,
+  kStreamsGroups,
+  kCompaction,
+  kRetention,
+  kTiering,
+  kMirrors,
+  kGatherings,
+  kHourlyFiles,
+  kTwoDisks,
+  kNoNodeIds,
+  kMovingShards,
+  kFlush,
+  kOddClients,
+  kDefaultTimes,  // retention and uploads every five minutes; otherwise every few seconds
   // These are chores, which the operator does while a fault happens.
-  kReplays, kRestores, kMoves, kMorePartitions, kTopicChanges, kSettings, kConsole,
+  kReplays,
+  kRestores,
+  kMoves,
+  kMorePartitions,
+  kTopicChanges,
+  kSettings,
+  kConsole,
 };
 
-inline constexpr auto kFeatureNames = std::to_array<std::string_view>({
-    "tls", "idempotence", "transactions", "classic-groups", "consumer-groups", "streams-groups", "compaction", "retention", "tiering",
-    "mirrors", "gatherings", "hourly-files", "two-disks", "no-node-ids", "moving-shards", "flush", "replays", "restores", "moves",
-    "more-partitions", "topic-changes", "settings", "console"});
+inline constexpr auto kFeatureNames = std::to_array<std::string_view>(
+    {"tls",        "idempotence", "transactions",  "classic-groups",  "consumer-groups", "streams-groups",
+     "compaction", "retention",   "tiering",       "mirrors",         "gatherings",      "hourly-files",
+     "two-disks",  "no-node-ids", "moving-shards", "flush",           "odd-clients",     "default-times",
+     "replays",    "restores",    "moves",         "more-partitions", "topic-changes",   "settings",
+     "console"});
 
 struct Features : std::bitset<kFeatureNames.size()> {
   bool has(Feature feature) const { return test(static_cast<size_t>(feature)); }
   void add(Feature feature) { set(static_cast<size_t>(feature)); }
   bool has_links() const { return has(Feature::kMirrors) || has(Feature::kGatherings); }
-  bool has_archive() const { return has(Feature::kTiering) || has(Feature::kRestores) || has(Feature::kHourlyFiles); }
+  bool has_archive() const {
+    return has(Feature::kTiering) || has(Feature::kRestores) || has(Feature::kHourlyFiles);
+  }
 };
 
 inline bool is_chore(size_t feature) { return feature >= static_cast<size_t>(Feature::kReplays); }

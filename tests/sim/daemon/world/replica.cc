@@ -10,10 +10,12 @@ namespace {
 std::vector<Seen> records_of(const wire::BatchView& batch) {
   std::vector<uint8_t> scratch;
   const auto plain = wire::plain_records(batch, scratch, SIZE_MAX);
-  if (!plain || !batch.crc_matches()) found("changed", "a replica has a damaged batch at offset {}", batch.base_offset());
+  if (!plain || !batch.crc_matches())
+    found("changed", "a replica has a damaged batch at offset {}", batch.base_offset());
   std::vector<Seen> all;
   for (wire::RecordIterator records(*plain, batch.record_count()); const auto record = records.next();) {
-    Seen& seen = all.emplace_back(Seen{batch.base_offset() + record->offset_delta, UINT64_MAX, {}, {}, timestamp_of(batch, *record)});
+    Seen& seen = all.emplace_back(
+        Seen{batch.base_offset() + record->offset_delta, UINT64_MAX, {}, {}, timestamp_of(batch, *record)});
     if (record->key) seen.key = as_text(*record->key);
     if (record->value) seen.value = as_text(*record->value);
     for (const auto headers = wire::decode_headers(*record); const wire::Header& header : headers.value()) {
@@ -34,7 +36,8 @@ Replica read_replica(const Node& node, const Partition& partition) {
     replica.end = std::max<Offset>(replica.end, std::stoll(path.substr(path.rfind('/') + 1)));
     if (std::exchange(is_first, false)) replica.start = replica.end;
     const std::string content = node.read(path);
-    for (ByteView rest = as_bytes(content); const auto batch = wire::BatchView::parse(rest); rest = rest.subspan(batch->size())) {
+    for (ByteView rest = as_bytes(content); const auto batch = wire::BatchView::parse(rest);
+         rest = rest.subspan(batch->size())) {
       replica.batches[batch->base_offset()] = as_text(batch->bytes());
       replica.end = batch->next_offset();
     }
@@ -49,7 +52,8 @@ std::vector<Seen> Replica::committed_records() const {
     const auto batch = wire::BatchView::parse(as_bytes(bytes)).value();
     const std::vector<Seen> records = records_of(batch);
     if (!batch.is_control()) {
-      std::ranges::copy(records, std::back_inserter(batch.is_transactional() ? open[batch.producer_id()] : committed));
+      std::ranges::copy(records,
+                        std::back_inserter(batch.is_transactional() ? open[batch.producer_id()] : committed));
       continue;
     }
     if (records.empty()) continue;  // the cleaner has taken the marker

@@ -6,7 +6,7 @@ namespace tributary::sim::daemon {
 
 struct Replica {
   Offset start = 0, end = 0;
-  bool is_changing = false;                // the cleaner is swapping its files
+  bool is_changing = false;               // the cleaner is swapping its files
   std::map<Offset, std::string> batches;  // by base offset
 
   std::vector<Seen> committed_records() const;
