@@ -3,16 +3,14 @@
 
     check.py WRITE_HOURLY_FILES
 
-The program writes the files; which records it makes is stated there, and in readings.py.
+The program writes the files; which records it makes is stated there, and in harness/readings.py.
 """
 import pathlib
 import sys
 
 import avro.datafile
 import avro.io
-
-sys.dont_write_bytecode = True
-import readings  # noqa: E402
+from harness import readings
 
 
 def read(path: pathlib.Path) -> list[readings.Row]:

@@ -5,8 +5,8 @@ import subprocess
 from collections.abc import Iterator
 
 from day import BALLAST, RECOVERY, Day
-from load import QUIET
-from nodes import eventually
+from harness.load import QUIET
+from harness.nodes import eventually
 
 THROTTLES = [f"{side}.replication.throttled" for side in ("leader", "follower")]
 

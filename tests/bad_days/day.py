@@ -5,11 +5,11 @@ import time
 from collections.abc import Callable, Iterable
 from typing import Any
 
-import judge
-from judge import Finding, Partition
-from load import BUSY, PARTITIONS, QUIET, Load
+from harness import judge
+from harness.judge import Finding, Partition
+from harness.load import BUSY, PARTITIONS, QUIET, Load
+from harness.nodes import eventually
 from machines import Machines
-from nodes import eventually
 from transactions import Transactions
 
 GROUP = "readers"

@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 
 from day import BALLAST, STALL, Day
-from load import BUSY, QUIET
+from harness.load import BUSY, QUIET
 
 METADATA = "__cluster_metadata-0"
 Damage = Callable[[Day, int, pathlib.Path], None]  # to a node that does not run, of which there is an earlier snapshot

@@ -2,10 +2,10 @@
 import time
 
 from day import NOTICE, Day
-from judge import Finding
-from load import BUSY
+from harness.judge import Finding
+from harness.load import BUSY
+from harness.nodes import throughout
 from machines import SPARE
-from nodes import throughout
 
 
 def kill_together(day: Day) -> None:

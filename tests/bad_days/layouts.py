@@ -1,11 +1,11 @@
 """The clusters that a day can begin with."""
 import pathlib
 
-import secured
-from harness import ledger
-from load import BUSY, PARTITIONS, QUIET
+from harness import secured
+from harness.load import BUSY, PARTITIONS, QUIET
+from harness.nodes import Settings, eventually
 from machines import Machines
-from nodes import Settings, eventually
+from trial import ledger
 
 BOTH = "broker,controller"
 ROLES = {

@@ -9,7 +9,7 @@ import subprocess
 from typing import Any
 
 from harness.network import Network, address
-from nodes import Cluster, Settings
+from harness.nodes import Cluster, Settings
 
 SPARE = 9  # a machine for clones
 DISK_MIB = 192

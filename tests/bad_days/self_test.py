@@ -3,8 +3,8 @@ import dataclasses
 from collections.abc import Iterable
 from typing import Any
 
-import judge
-from harness import ledger
+from harness import judge
+from trial import ledger
 
 P = ("t", 0)
 PROMISED = [(0, 10), (1, 11), (3, 13)]

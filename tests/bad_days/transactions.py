@@ -3,10 +3,10 @@ import json
 import pathlib
 import subprocess
 
-from harness.history import parse
-from harness.ledger import NAME, Ledger
-from judge import Finding
+from harness.judge import Finding
 from machines import Machines
+from trial.history import parse
+from trial.ledger import NAME, Ledger
 
 
 class Transactions(Ledger):

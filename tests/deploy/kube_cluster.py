@@ -10,10 +10,8 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-import cache
-import image
-import machines
-from machines import BRIDGE, Machine, run, wait_for
+from harness.deploy import cache, image, machines
+from harness.deploy.machines import BRIDGE, Machine, run, wait_for
 
 # Later kubelets refuse cgroup v1.
 PACKAGES = ["kubernetes-server=1.34.3", "kubernetes-node=1.34.3", "kubernetes-client=1.34.3", "etcd=3.4.16", "coredns=1.8.4",

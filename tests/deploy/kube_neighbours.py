@@ -3,10 +3,10 @@ import base64
 import json
 from typing import Any
 
-import workloads
+from harness.deploy import workloads
+from harness.deploy.machines import run, wait_for
 from kube_cluster import Kubernetes, get, is_ready
 from kube_release import CHARTS, PATIENCE
-from machines import run, wait_for
 
 
 class Deployment:

@@ -3,9 +3,9 @@ import json
 import subprocess
 from typing import Any
 
-import image
+from harness.deploy import image
+from harness.deploy.machines import run, wait_for
 from kube_cluster import get, is_ready, kubectl
-from machines import run, wait_for
 
 CHARTS = image.ROOT / "docker/helm"
 PATIENCE = 300

@@ -8,15 +8,13 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-import image
-import machines
-import workloads
 import yaml
+from harness.deploy import image, machines, workloads
+from harness.deploy.load import Client, Load, client
+from harness.deploy.machines import run, wait_for
 from kube_cluster import ZONES, Kubernetes, get, is_ready, kubectl
 from kube_neighbours import Deployment, Prometheus
 from kube_release import CHARTS, PATIENCE, Release
-from load import Client, Load, client
-from machines import run, wait_for
 
 DESCRIPTION = image.ROOT / "config/platform.yaml"
 VALUES = CHARTS / "values/eu-west.yaml"

@@ -2,8 +2,8 @@
 import subprocess
 import time
 
-from bucket import Bucket, offsets_of
-from nodes import Cluster, eventually
+from harness.bucket import Bucket, offsets_of
+from harness.nodes import Cluster, eventually
 
 HOUR = 3600_000
 BEGIN = int(time.time() * 1000) - 24 * HOUR

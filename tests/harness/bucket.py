@@ -5,17 +5,21 @@
             cluster.form()
             bucket.interfere = lambda request: refusal(503, "SlowDown") if request.method == "PUT" else None
 
-It listens on the last of the cluster's 40 ports.
+It listens on the last of the cluster's 40 ports. `python3 -m harness.bucket TOPICS` serves one until its input ends, and prints a
+broker's settings for it as one line of JSON.
 """
 import dataclasses
+import json
 import os
+import pathlib
+import sys
 import threading
 from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, unquote, urlsplit
 from xml.sax.saxutils import escape
 
-from nodes import PORT, Cluster, eventually
+from harness.nodes import PORT, Cluster, eventually
 
 NAME = "backup"
 PAGE = 1000
@@ -157,3 +161,11 @@ class Bucket:
                 pass
 
         return Handler
+
+
+if __name__ == "__main__":
+    _cluster = Cluster(pathlib.Path())
+    _cluster.settings.clear()
+    with Bucket(_cluster, sys.argv[1]):
+        print(json.dumps(_cluster.settings), flush=True)
+        sys.stdin.read()

@@ -10,11 +10,9 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 
-from nodes import ROOT, Cluster, eventually
-
-sys.path.insert(0, str(ROOT / "tests/fault"))
-from harness.namespaces import INSIDE, run_inside  # noqa: E402
-from harness.network import Network, address  # noqa: E402
+from harness.namespaces import INSIDE, run_inside
+from harness.network import Network, address
+from harness.nodes import Cluster, eventually
 
 CONTROLLER, BROKERS = 4, (1, 2, 3)
 

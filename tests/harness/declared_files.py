@@ -1,8 +1,8 @@
 """Gives the nodes of nodes.py a YAML file with declarations."""
 import signal
 
-from nodes import Cluster, eventually
-from secured import password
+from harness.nodes import Cluster, eventually
+from harness.secured import password
 
 EVERYTHING = """
 region: ${REGION_OF_BROKERS}
@@ -41,7 +41,8 @@ def reported(cluster: Cluster, *texts: str) -> None:
 
 
 def setting(cluster: Cluster, topic: str, name: str) -> str:
-    return cluster.json("config", "get", "--topic", topic, name)[0]["configs"][0]["value"]
+    value: str = cluster.json("config", "get", "--topic", topic, name)[0]["configs"][0]["value"]
+    return value
 
 
 def expect_everything(cluster: Cluster, file: str) -> None:

@@ -7,9 +7,9 @@ import threading
 import time
 from typing import IO
 
-import judge
-from judge import Partition
-from nodes import Cluster, eventually
+from harness import judge
+from harness.judge import Partition
+from harness.nodes import Cluster, eventually
 
 BUSY, QUIET = "busy", "quiet"  # one is written all the time, the other between the faults
 PARTITIONS = 3
@@ -46,15 +46,16 @@ class Load:
 
     def read_back(self) -> list[judge.Finding]:
         """Reads all topics. A record that was read once must stay, like one that was acknowledged."""
-        promised, findings = self.promised(), []
+        promised = self.promised()
+        findings: list[judge.Finding] = []
         if not promised:
             return []
         command = ("consume", *sorted({topic for topic, _ in promised}), "-o", ":end", "-f", r"%t %p %o %v\n")
         read: dict[Partition, judge.Records] = collections.defaultdict(dict)
         for line in eventually("the topics are read", lambda: [self._cluster.tool(*command)])[0].splitlines():
             topic, *numbers = line.split()
-            partition, offset, value = map(int, numbers)
-            read[topic, partition][offset] = value
+            index, offset, value = map(int, numbers)
+            read[topic, index][offset] = value
         for partition, records in promised.items():
             findings += judge.records(partition, records, read[partition])
             self._promise(partition, sorted(set(read[partition].items()) - set(records)))

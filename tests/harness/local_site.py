@@ -6,17 +6,16 @@ import os
 import pathlib
 import ssl
 import subprocess
-import sys
 import urllib.request
 from collections.abc import Iterator
 from typing import Any
 
 import yaml
 
-sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("recovery", "fault")]
-from bucket import NAME, Bucket  # noqa: E402
-from harness.network import HUB, Network, address  # noqa: E402
-from nodes import BIN, PORT, ROOT, Cluster  # noqa: E402
+from harness.bucket import NAME, Bucket
+from harness.network import HUB, Network, address
+from harness.nodes import BIN, PORT, ROOT, Cluster
+from harness.processes import Daemon, options_for
 
 CENTRE = "central"
 DIES_WITH_US = ["setpriv", "--pdeathsig", "KILL"]
@@ -28,7 +27,7 @@ class Broker:
     number: int  # among all brokers
     zone: str
     host: str
-    process: subprocess.Popen[bytes] | None = None
+    process: Daemon | None = None
 
 
 class Site:
@@ -107,19 +106,17 @@ class Site:
                      "TLS_TRUSTSTORE": str(self.secret(broker.cluster, "truststore"))}
         for file in self.secret(broker.cluster, "").glob("*-password*"):
             variables[f"{file.name.replace('-password', '')}_password".upper().replace("-", "_")] = file.read_text()
-        return os.environ | variables | {"NODE_PASSWORD": variables.get("NODE2_PASSWORD") or variables["NODE_PASSWORD"]}
+        return variables | {"NODE_PASSWORD": variables.get("NODE2_PASSWORD") or variables["NODE_PASSWORD"]}
 
     def start(self, broker: Broker, shards: int) -> None:
         """The brokers share a machine, so each is told its address, its folder and its share of the CPUs."""
         name, host = f"{broker.cluster}-{broker.number}", broker.host
         settings = {"listeners": f"CLIENTS://{host}:9092,INTERNAL://{host}:9192,CONTROLLER://{host}:9093",
                     "admin.listen": f"{host}:9644", "log.dirs": self.directory / "data" / name, "network.threads": shards}
-        command = [*(self.network.command(broker.number) if self.network else []), *DIES_WITH_US, BIN / "tributaryd",
-                   "--config", f"config/regions/{broker.cluster}.yaml", "--config", f"config/closed/{broker.cluster}-closed.yaml",
-                   *(f"--set={setting}={value}" for setting, value in settings.items())]
-        with (self.directory / f"{name}.log").open("ab") as log:
-            broker.process = subprocess.Popen(command, cwd=self.directory, env=self.environment(broker), stdout=log, stderr=log,
-                                              process_group=0)
+        files = ["--config", f"config/regions/{broker.cluster}.yaml", "--config", f"config/closed/{broker.cluster}-closed.yaml"]
+        wrapper = [*(self.network.command(broker.number) if self.network else []), *DIES_WITH_US]
+        broker.process = Daemon([*files, *options_for(settings)], self.directory / f"{name}.log", self.environment(broker), wrapper,
+                                cwd=self.directory, process_group=0)
 
     def check_running(self) -> None:
         for broker in self.brokers:

@@ -6,7 +6,7 @@ import socket
 import struct
 from typing import Any, Self
 
-from nodes import Cluster, Node, eventually
+from harness.nodes import Cluster, Node, eventually
 
 HANDSHAKE, AUTHENTICATE = 17, 36
 

@@ -4,7 +4,7 @@ import pathlib
 import subprocess
 import sys
 
-INSIDE = "FAULT_RUN_DIRECTORY"  # set for the process inside the namespaces
+INSIDE = "TRIBUTARY_TEST_DIRECTORY"  # set for the process inside the namespaces
 
 
 def run_inside(work: pathlib.Path) -> int:

@@ -5,27 +5,28 @@ network that fails, and nothing else is needed than iproute2. (A blackhole route
 the sender's system calls.)
 """
 import subprocess
+from collections.abc import Sequence
 
 NOBODY = "02:00:00:00:ff:ff"
 HUB = 254
 
 
-def address(node):
+def address(node: int) -> str:
     return f"10.77.0.{node}"
 
 
-def link_address(node):
+def link_address(node: int) -> str:
     return f"02:00:00:00:00:{node:02x}"
 
 
-def ip(*words):
+def ip(*words: str) -> None:
     subprocess.run(["ip", *words], check=True, capture_output=True, text=True)
 
 
 class Network:
     """Nodes are numbers below HUB, the last part of their addresses."""
 
-    def __init__(self, nodes):
+    def __init__(self, nodes: Sequence[int]) -> None:
         self.nodes = nodes
         ip("link", "set", "lo", "up")
         ip("link", "add", "bridge", "type", "bridge")
@@ -36,7 +37,7 @@ class Network:
         self.heal()
 
     @staticmethod
-    def _join(node):
+    def _join(node: int) -> None:
         name = f"node{node}"
         ip("netns", "add", name)
         ip("link", "add", name, "type", "veth", "peer", "name", "eth0", "netns", name)
@@ -46,22 +47,22 @@ class Network:
         ip("-n", name, "address", "add", f"{address(node)}/24", "dev", "eth0")
 
     @staticmethod
-    def _neighbour(node, other, link):
+    def _neighbour(node: int, other: int, link: str) -> None:
         ip("-n", f"node{node}", "neighbour", "replace", address(other), "lladdr", link, "dev", "eth0", "nud", "permanent")
 
     @staticmethod
-    def command(node):
+    def command(node: int) -> list[str]:
         """What stands before a command that is to run on a node."""
         return ["nsenter", f"--net=/run/netns/node{node}"]
 
-    def cut(self, sender, receiver):
+    def cut(self, sender: int, receiver: int) -> None:
         self._neighbour(sender, receiver, NOBODY)
 
-    def heal(self):
+    def heal(self) -> None:
         for node in self.nodes:
             for other in [*self.nodes, HUB]:
                 if other != node:
                     self.restore(node, other)
 
-    def restore(self, sender, receiver):
+    def restore(self, sender: int, receiver: int) -> None:
         self._neighbour(sender, receiver, link_address(receiver))

@@ -1,4 +1,4 @@
-"""Real brokers for the programs in this folder: the shared file of docs/clusters.md, default settings, three shards.
+"""Real brokers for scenarios, such as those in tests/recovery: the shared file of docs/clusters.md, default settings, three shards.
 
     def killed_together(cluster: Cluster) -> None:
         cluster.form()
@@ -10,7 +10,7 @@
 
     sys.exit(run(killed_together))
 
-Environment: PORT, the first of 40 ports (25400); BIN, the folder of the programs (build/release/bin of this tree).
+Environment: PORT, the first of 40 ports (25400).
 """
 import json
 import os
@@ -26,36 +26,15 @@ import traceback
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BIN = pathlib.Path(os.environ.get("BIN", ROOT / "build/release/bin"))
+from harness import BIN, ROOT
+from harness.processes import Process, options_for, tributaryd
+from harness.waiting import PATIENCE, eventually, throughout
+
+__all__ = ["BIN", "PATIENCE", "PORT", "ROOT", "Cluster", "Node", "Settings", "eventually", "memory_mb", "run", "throughout"]
 PORT = int(os.environ.get("PORT", "25400"))
-PATIENCE = 60.0
-T = TypeVar("T")
 Settings = dict[str, Any]
-
-
-def eventually(what: str, look: Callable[[], T], patience: float = PATIENCE) -> T:
-    """Returns the first true result of look(). An AssertionError of look() counts as "not yet"."""
-    end, last = time.monotonic() + patience, ""
-    while True:
-        try:
-            if result := look():
-                return result
-        except AssertionError as error:
-            last = f" (last: {error})"
-        if time.monotonic() > end:
-            raise AssertionError(f"not within {patience:g} s: {what}{last}")
-        time.sleep(0.2)
-
-
-def throughout(what: str, look: Callable[[], object], seconds: float) -> None:
-    """look() must stay true for that long."""
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
-        assert look(), f"not any more: {what}"
-        time.sleep(0.2)
 
 
 def memory_mb(pids: list[int]) -> float:
@@ -78,8 +57,8 @@ class Node:
         self.files: list[pathlib.Path] = []  # YAML
         self.environment: dict[str, str] = {}
         self.wrapper: list[str] = []  # a command before the daemon's, which must exec it
-        self.daemon = BIN / "tributaryd"
-        self.process: subprocess.Popen[bytes] | None = None
+        self.daemon = tributaryd()
+        self.process: Process | None = None
 
     @property
     def address(self) -> str:
@@ -98,15 +77,12 @@ class Node:
         own = {"node.id": self.number, "process.roles": self.roles, "admin.listen": self.admin_address,
                "log.dirs": ",".join(map(str, [self.data, *self.more_data])),
                "listeners": ",".join(listeners[role] for role in self.roles.split(","))}
-        options = [f"--set={name}={value}" for name, value in (own | shared | self.settings).items() if value is not None]
-        return [*self.wrapper, str(self.daemon), *(f"--config={file}" for file in self.files), *options]
+        return [*self.wrapper, str(self.daemon), *(f"--config={file}" for file in self.files), *options_for(own | shared | self.settings)]
 
     def start(self, shared: Settings) -> None:
         assert not self.runs(), f"node {self.number} runs already"
         self.data.parent.mkdir(exist_ok=True)
-        with self.output.open("ab") as output:
-            self.process = subprocess.Popen(self.command(shared), stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-                                            env=os.environ | self.environment)
+        self.process = Process(self.command(shared), self.output, self.environment)
 
     def runs(self) -> bool:
         return self.process is not None and self.process.poll() is None
@@ -241,7 +217,7 @@ class Cluster:
     def partitions(self, topic: str, via: int | None = None) -> list[dict[str, Any]]:
         """Each has leader, epoch, replicas, isr and end_offset. A broker may learn of a new topic a moment after another."""
         topics = eventually(f"there is a topic {topic}", lambda: self.json("topic", "describe", topic, "--timeout", "5s", via=via), 3)
-        return topics[0]["partitions"]
+        return list(topics[0]["partitions"])
 
     def controller(self) -> int:
         """The id of the active controller; waits for one."""

@@ -10,7 +10,7 @@ import subprocess
 import uuid
 from urllib.parse import quote
 
-from clusters import eventually
+from harness.waiting import until
 
 KEYS = {"AWS_ACCESS_KEY_ID": "tributary", "AWS_SECRET_ACCESS_KEY": "tributary-secret"}
 ALL = ["--cap", "mon", "allow *", "--cap", "osd", "allow *"]
@@ -29,7 +29,7 @@ class ObjectStore:
         if self.certificate:
             command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj",
                        "/CN=store", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", directory / "key.pem", "-out", self.certificate]
-            subprocess.run(command, check=True, capture_output=True)
+            subprocess.run([str(word) for word in command], check=True, capture_output=True)
         self.settings.write_text(self.configuration(cluster, port))
         self.make_keys()
         monitors = directory / "monitors"
@@ -90,7 +90,7 @@ rgw frontends = beast {tls if self.certificate else f"endpoint=127.0.0.1:{port}"
     def resume(self) -> None:
         """After interrupt(), with all objects that it had."""
         self.run("radosgw", "-n", "client.rgw")
-        eventually("the object store answers", self.answers)
+        until("the object store answers", self.answers)
 
     def yield_cpu(self) -> None:
         """Other processes need not wait for the store's, as if it ran on other machines."""

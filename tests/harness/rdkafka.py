@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from ctypes import c_char_p, c_int64, c_size_t, c_void_p
 from typing import Any, Self
 
-from nodes import Cluster, eventually
+from harness.nodes import Cluster, eventually
 
 LIBRARY = ctypes.CDLL("librdkafka.so.1")
 PATIENCE_MS = 60_000

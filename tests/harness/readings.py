@@ -15,9 +15,9 @@ Reader = Callable[[pathlib.Path], list[Row]]
 ZONES = {"null": "UTC", "deflate": "Europe/Berlin", "snappy": "Australia/Lord_Howe", "zstandard": "America/New_York"}
 RECORDS = 8 * 4 * 48
 LAST = RECORDS + 1  # an aborted record and its marker follow
-DEFAULTS = {"day": None, "exact": datetime.datetime.fromtimestamp(0.000001, datetime.UTC), "is_new": True, "raw": b"\xff", "ratio": None,
-            "none": None, "grid": [], "checks": None, "price": decimal.Decimal("0.01"), "tax": 0, "code": b"ab", "other_code": None,
-            "iban": None}
+DEFAULTS: Row = {"day": None, "exact": datetime.datetime.fromtimestamp(0.000001, datetime.UTC), "is_new": True, "raw": b"\xff",
+                 "ratio": None, "none": None, "grid": [], "checks": None, "price": decimal.Decimal("0.01"), "tax": 0,
+                 "code": b"ab", "other_code": None, "iban": None}
 MORE: list[Row] = [
     {},
     {"day": datetime.date(2024, 2, 29), "is_new": False, "ratio": 0.25, "grid": [[], [1, None], [2]], "checks": {},
@@ -31,7 +31,7 @@ def expected_reading(row: Row) -> Row:
     number = row["offset"]
     reading = {"id": number, "at": row["timestamp"], "sensor": f"s{number % 7}", "level": "low", "values": [number, 0.5],
                "labels": {"a": "ä"}}
-    return reading | DEFAULTS | MORE[number % 3]
+    return {**reading, **DEFAULTS, **MORE[number % 3]}
 
 
 def check_value(row: Row) -> None:
@@ -56,7 +56,8 @@ def check_row(row: Row, folder: str, zone: zoneinfo.ZoneInfo) -> None:
 
 def check_codec(root: pathlib.Path, codec: str, read: Reader) -> collections.Counter[int]:
     """Returns how many files have how many rows."""
-    offsets, sizes = [], collections.Counter()
+    offsets = []
+    sizes: collections.Counter[Any] = collections.Counter()
     for path in root.rglob("readings.*"):
         assert path.stem == f"readings.5.0.{LAST}.00000000", path
         rows = read(path)

@@ -9,7 +9,7 @@ Nodes log in as `node`. The users are those of PLAIN, and password(user) is thei
 
 The suites in tests/interop, tests/fault and tests/bad_days get their settings here, too. For those that are shell scripts,
 
-    python3 secured.py FOLDER LISTENER...
+    python3 -m harness.secured FOLDER LISTENER...
 
 writes FOLDER/node.properties, and admin-PLAIN.properties and admin.kcat for clients.
 """
@@ -19,7 +19,7 @@ import subprocess
 import sys
 from collections.abc import Callable, Iterable, Sequence
 
-from nodes import Cluster, Settings
+from harness.nodes import Cluster, Settings
 
 AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"

@@ -1,32 +1,40 @@
-"""Waiting for conditions, with a bound."""
+"""Waits for conditions, with a bound."""
 import time
+from collections.abc import Callable
+from typing import TypeVar
 
-PAUSE = 0.05  # between two looks at a condition
+PATIENCE = 60.0
+T = TypeVar("T")
 
 
-class Failure(Exception):
+class Failure(AssertionError):
     """What was to happen did not; the text says what."""
 
 
-def now_ms():
-    """The clock of the history: the JVM's System.nanoTime reads the same one."""
-    return time.monotonic_ns() // 1_000_000
+def until(what: str, look: Callable[[], T | None], patience: float = PATIENCE, pause: float = 0.1,
+          not_yet: tuple[type[Exception], ...] = ()) -> T:
+    """Returns the first true result of look(). An exception of look() ends the wait, unless its type is in `not_yet`."""
+    end, last = time.monotonic() + patience, ""
+    while True:
+        try:
+            if result := look():
+                return result
+        except not_yet as error:
+            last = f" (last: {error})"
+        if time.monotonic() > end:
+            raise Failure(f"not within {patience:g} s: {what}{last}")
+        time.sleep(pause)
 
 
-def until(what, seconds, condition):
-    """Waits until condition() is true and returns how many seconds that took."""
-    begin = time.monotonic()
-    while not condition():
-        if time.monotonic() - begin > seconds:
-            raise Failure(f"not within {seconds} s: {what}")
-        time.sleep(PAUSE)
-    return time.monotonic() - begin
+def eventually(what: str, look: Callable[[], T | None], patience: float = PATIENCE) -> T:
+    """Like until(), for a look() whose assertions may fail at first."""
+    return until(what, look, patience, 0.2, (AssertionError,))
 
 
-def hold(seconds, condition=lambda: True, what="the fault holds"):
-    """Lets a fault last: for that long, condition() must stay true."""
+def throughout(what: str, look: Callable[[], object], seconds: float, pause: float = 0.2) -> None:
+    """look() must stay true for that long."""
     end = time.monotonic() + seconds
     while time.monotonic() < end:
-        if not condition():
+        if not look():
             raise Failure(f"not any more: {what}")
-        time.sleep(PAUSE)
+        time.sleep(pause)

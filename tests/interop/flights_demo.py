@@ -8,9 +8,7 @@ import fcntl
 import itertools
 import json
 import os
-import pathlib
 import re
-import select
 import shutil
 import signal
 import subprocess
@@ -20,8 +18,11 @@ import time
 from collections.abc import Callable, Collection, Iterator
 from typing import IO, Any
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BIN, WORK = ROOT / "build/release/bin", ROOT / "build/demo"
+from harness import BIN, ROOT
+from harness.processes import Daemon
+from harness.waiting import Failure
+
+WORK = ROOT / "build/demo"
 PATIENCE = 180  # seconds
 REGIONS = ("jfk", "lga")
 PORTS = {"centre": 10, "jfk": 11, "lga": 12}  # how they begin in config/demo
@@ -100,26 +101,15 @@ class Clusters:
 
     def __init__(self, setup: Setup) -> None:
         self.setup = setup
-        self.processes: dict[tuple[str, int], Process] = {}
+        self.processes: dict[tuple[str, int], Daemon] = {}
 
     def start(self, brokers: list[tuple[str, int]]) -> None:
         """Returns when all of them serve clients."""
-        answers = [self.launch(cluster, node) for cluster, node in brokers]
-        for (cluster, node), answer in zip(brokers, answers, strict=True):
-            with os.fdopen(answer) as ready:
-                if not select.select([ready], [], [], PATIENCE)[0] or not ready.readline():
-                    sys.exit(f"demo: broker {node} of {cluster} did not start:\n" + (WORK / f"{cluster}-{node}.log").read_text())
-
-    def launch(self, cluster: str, node: int) -> int:
-        """The end of a pipe to which the broker writes a line when it is ready."""
-        ready, said = os.pipe()
-        files = [f"--config={file}" for file in self.setup.files(cluster)]
-        command = [str(BIN / "tributaryd"), *files, "--set=network.threads=3", "--ready-fd", str(said)]
-        with open(WORK / f"{cluster}-{node}.log", "a") as log:
-            environment = os.environ | self.setup.environment(cluster, node)
-            self.processes[cluster, node] = subprocess.Popen(command, env=environment, pass_fds=[said], stdout=log, stderr=log)
-        os.close(said)
-        return ready
+        for cluster, node in brokers:
+            options = [*(f"--config={file}" for file in self.setup.files(cluster)), "--set=network.threads=3"]
+            self.processes[cluster, node] = Daemon(options, WORK / f"{cluster}-{node}.log", self.setup.environment(cluster, node))
+        for broker in brokers:
+            self.processes[broker].ready(PATIENCE)
 
     def kill(self, cluster: str, node: int) -> None:
         self.processes[cluster, node].kill()
@@ -313,3 +303,5 @@ def run(setup: Setup) -> int:
         return show(setup)
     except KeyboardInterrupt:
         return 130
+    except Failure as failure:
+        sys.exit(f"demo: {failure}")

@@ -11,8 +11,8 @@ import urllib.request
 from urllib.error import HTTPError
 from urllib.parse import quote, urlencode
 
-from clusters import ROOT, eventually
-from maven import fetch_jars
+from harness.clusters import ROOT, until
+from harness.maven import fetch_jars
 
 VERSION = "3.3.6"
 PATIENCE = 180
@@ -106,7 +106,7 @@ class Hadoop:
     def start_kdc(self) -> None:
         self.launch("kdc", str(ROOT / "tests/interop/java/Kdc.java"), str(self.directory), str(self.port + 7), "hdfs/localhost",
                     "HTTP/localhost", "etl")
-        eventually("the KDC is ready", lambda: "ready" in (self.directory / "kdc.txt").read_text(), PATIENCE)
+        until("the KDC is ready", lambda: "ready" in (self.directory / "kdc.txt").read_text(), PATIENCE)
         settings = self.directory / "krb5.conf"
         names_as_they_are = "[libdefaults]\n dns_canonicalize_hostname = false\n rdns = false"
         settings.write_text(settings.read_text().replace("[libdefaults]", names_as_they_are))
@@ -114,7 +114,7 @@ class Hadoop:
     def start(self, name: str) -> None:
         """A name node; if there are two, as a standby."""
         self.launch(name, f"{SERVERS}.namenode.NameNode", *self.identity(name))
-        eventually(f"name node {name} answers", lambda: self.answers(name), PATIENCE)
+        until(f"name node {name} answers", lambda: self.answers(name), PATIENCE)
 
     def start_gateway(self) -> str:
         """HttpFS, with Kerberos. Returns its address."""
@@ -129,7 +129,7 @@ class Hadoop:
         folders = [f"-Dhttpfs.{name}.dir={conf}" for name in ("home", "config", "log", "temp")]
         self.launch("gateway", "-cp", f"{conf}:{jars}/*", *folders, "org.apache.hadoop.fs.http.server.HttpFSServerWebServer")
         status = ["curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", f"{address}/webhdfs/v1/?op=GETFILESTATUS"]
-        eventually("the gateway answers", lambda: subprocess.run(status, capture_output=True, check=False).stdout == b"401", PATIENCE)
+        until("the gateway answers", lambda: subprocess.run(status, capture_output=True, check=False).stdout == b"401", PATIENCE)
         return address
 
     def answers(self, name: str) -> bool:

@@ -8,8 +8,8 @@ import tempfile
 import threading
 from collections.abc import Callable, Iterator, Sequence
 
-from clusters import OURS, Cluster, eventually
-from maven import fetch_jars
+from harness.clusters import OURS, Cluster, until
+from harness.maven import fetch_jars
 
 HERE = pathlib.Path(__file__).resolve().parent
 KAFKA_VERSION = "4.3.1"
@@ -47,7 +47,7 @@ class Services:
             ended = [name for name, process in self.running.items() if process.poll() is not None]
             assert not ended, f"{ended[0]} has ended before {what}"
             return holds()
-        eventually(what, look, PATIENCE)
+        until(what, look, PATIENCE)
 
     def wait_for_growth(self, what: str, count: Callable[[], int]) -> None:
         before = count()

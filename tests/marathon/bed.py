@@ -6,11 +6,10 @@ import threading
 from typing import Any
 
 import api
-import described
-import machines
 import mesos_dns
 import yaml
-from image import ROOT, Image
+from harness.deploy import described, machines
+from harness.deploy.image import ROOT, Image
 from mesos import CURL, Agent, Definition, Mesos, Task
 from scheduler import Marathon
 

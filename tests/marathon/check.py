@@ -10,8 +10,7 @@ import json
 import pathlib
 import sys
 
-sys.dont_write_bytecode = True
-from rules import faults  # noqa: E402
+from rules import faults
 
 APPS = pathlib.Path(__file__).resolve().parents[2] / "docker" / "marathon"
 

@@ -11,11 +11,10 @@ import sys
 from typing import Any
 
 import jsonschema
+from harness.maven import fetch_jars
 
 HERE = pathlib.Path(__file__).resolve().parent
 UNIVERSE = HERE.parents[1] / "docker/universe"
-sys.path.append(str(HERE.parent / "interop"))
-from maven import fetch_jars  # noqa: E402
 
 Json = dict[str, Any]
 

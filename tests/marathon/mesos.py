@@ -8,8 +8,8 @@ import uuid
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-import machines
-from image import Image
+from harness.deploy import machines
+from harness.deploy.image import Image
 
 Definition = dict[str, Any]  # of an app
 SANDBOX = PurePosixPath("/mnt/mesos/sandbox")

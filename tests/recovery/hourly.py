@@ -3,8 +3,8 @@ import re
 import time
 from collections.abc import Iterable
 
-from bucket import Bucket
-from nodes import Cluster, eventually
+from harness.bucket import Bucket
+from harness.nodes import Cluster, eventually
 
 
 class HourlyBucket(Bucket):

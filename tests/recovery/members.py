@@ -1,8 +1,8 @@
 """Members of groups of the new protocols. They join once, and stay until they leave or their session ends."""
 import struct
 
-from logins import Client
-from nodes import Cluster, eventually
+from harness.logins import Client
+from harness.nodes import Cluster, eventually
 
 CONSUMER_HEARTBEAT, STREAMS_HEARTBEAT = 68, 88
 NULL, EMPTY, NO_TAGS, NO_STRUCT = b"\0", b"\1", b"\0", b"\xff"

@@ -5,7 +5,7 @@ import struct
 from collections.abc import Sequence
 from typing import Any
 
-from nodes import PATIENCE, Node
+from harness.nodes import PATIENCE, Node
 
 NULL = NO_TAGS = b"\0"
 

@@ -5,9 +5,9 @@ import time
 from collections.abc import Container, Sequence
 from typing import Any
 
-from nodes import Cluster, eventually
+from harness.nodes import Cluster, eventually
+from harness.record_batches import crc32c
 from raw import NO_TAGS, NULL, exchange, in_topic, only, pack, text, varint
-from record_batches import crc32c
 
 PRODUCE, LIST_OFFSETS, OFFSET_FETCH, FIND_COORDINATOR, INIT_PRODUCER_ID = 0, 2, 9, 10, 22
 ADD_PARTITIONS, ADD_OFFSETS, END_TXN, TXN_OFFSET_COMMIT, DESCRIBE_TRANSACTIONS = 24, 25, 26, 28, 65

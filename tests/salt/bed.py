@@ -7,11 +7,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
-import cache
-import described
-import machines
-from image import BIN, ROOT, VERSION
-from machines import Machine, run
+from harness.deploy import cache, described, machines
+from harness.deploy.image import BIN, ROOT, VERSION
+from harness.deploy.machines import Machine, run
 
 SALT = "salt==3007.16"
 SERVED = Path("/srv/tributary")

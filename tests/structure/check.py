@@ -14,8 +14,7 @@ import statistics
 import subprocess
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).parent))
-import cpp_functions  # noqa: E402
+import cpp_functions
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FILE_LINES, FUNCTION_LINES = 800, 70

@@ -7,8 +7,8 @@ import time
 from collections.abc import Sequence
 
 from accounting import PARTITIONS, Answer, Downtime, Span, downtime
-from nodes import ROOT, eventually
-from secured import client_file, librdkafka_settings, properties
+from harness.nodes import ROOT, eventually
+from harness.secured import client_file, librdkafka_settings, properties
 
 HERE = pathlib.Path(__file__).resolve().parent
 INTERVAL_MS = 25

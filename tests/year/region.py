@@ -7,27 +7,23 @@ import subprocess
 from collections.abc import Iterator
 
 from accounting import PARTITIONS, lost
+from harness import kafka
 from harness.network import Network, address, ip, link_address
-from nodes import ROOT, Cluster, Node, Settings, eventually
+from harness.nodes import Cluster, Node, Settings, eventually
+from harness.secured import Certificates, client_file, login, node_settings, properties
 from producers import Producer, all_producers, wait_for_all
-from secured import Certificates, client_file, login, node_settings, properties
 
 BROKERS, CENTRE = (1, 2, 3), 4
 
 
 class KafkaNode(Node):
-    jars: str
-
     def command(self, shared: Settings) -> list[str]:
         """Formats an empty disk."""
         file = self.data.with_name("server.properties")
         file.write_text("".join(word.removeprefix("--set=") + "\n" for word in super().command(shared) if word.startswith("--set=")))
-        java = ["java", "-Xmx512m", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-cp", f"{self.jars}/*",
-                f"-Dlog4j2.configurationFile={ROOT}/tests/interop/java/log4j2.xml"]
         if not self.data.exists():
-            subprocess.run([*java, "kafka.tools.StorageTool", "format", "-t", "AYearOfEvents000000000", "-c", file], check=True,
-                           stdout=subprocess.DEVNULL)
-        return [*self.wrapper, *java, "kafka.Kafka", str(file)]
+            subprocess.run(kafka.format_command(file, "AYearOfEvents000000000"), check=True, stdout=subprocess.DEVNULL)
+        return [*self.wrapper, *kafka.java(kafka.COLLECTOR, "kafka.Kafka", file)]
 
 
 class Region:
@@ -39,7 +35,6 @@ class Region:
         self.producers = all_producers(folder, jars)
         self.cluster, self.centre = Cluster(folder), Cluster(folder)
         if is_kafka:
-            KafkaNode.jars = jars
             self.cluster.nodes = {n: KafkaNode(n, folder) for n in BROKERS}
         for n in (*BROKERS, CENTRE):
             node = (self.centre if n == CENTRE else self.cluster)[n]

@@ -9,6 +9,10 @@ import struct
 import subprocess
 import time
 from collections.abc import Iterator
+from unittest import mock
+
+from harness import verbs
+from harness.members import Member
 
 from compare import machine, subjects
 
@@ -40,7 +44,20 @@ class Broker:
     def _pinned(self, core, command):
         return ["taskset", "-c", str(core), *command] if self.pin else command
 
+    def _call_harness(self, *words: str) -> None:
+        """Starts are timed, so the start of another Python must not be part of them."""
+        options, cores = verbs.parse(words), os.sched_getaffinity(0)
+        os.sched_setaffinity(0, {0} if self.pin else cores)
+        try:
+            with mock.patch.dict(os.environ, (self.environment or {}) | self.variables):
+                options.act(options)
+        finally:
+            os.sched_setaffinity(0, cores)
+
     def _adapter(self, verb, *words):
+        if not self.is_kafka:
+            self._call_harness(verb, str(self.directory), *words)
+            return
         command = self._pinned(0, [str(self.adapter), verb, str(self.directory), *words])
         result = subprocess.run(command, capture_output=True, text=True, timeout=300, env=(self.environment or os.environ) | self.variables)
         if result.returncode:
@@ -90,7 +107,7 @@ class Broker:
 
     @property
     def pids(self) -> list[int]:
-        return [int((self.directory / f"{broker}.pid").read_text()) for broker in self.ids]
+        return [Member(self.directory, broker).pid for broker in self.ids]
 
     def create(self, topic: str, partitions: int) -> None:
         self.loadgen("create", topic=topic, partitions=partitions)
@@ -104,7 +121,7 @@ class Broker:
 
     @property
     def pid(self):
-        return int((self.directory / f"{ID}.pid").read_text())
+        return Member(self.directory, ID).pid
 
     def _command(self, mode, options):
         words = [f"--{key.replace('_', '-')}={value}".split("=", 1) for key, value in options.items()]

@@ -12,6 +12,8 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 
+from harness import waiting
+
 from compare.broker import Broker
 from compare.quorum_rows import Quorum
 from compare.rows import MILLION, Figure, Row, amount
@@ -24,13 +26,7 @@ Figures = dict[str, float]
 
 
 def until(what: str, holds: Callable[[], object]) -> None:
-    end = time.monotonic() + 180
-    while time.monotonic() < end:
-        with contextlib.suppress(OSError, struct.error):
-            if holds():
-                return
-        time.sleep(0.005)
-    raise RuntimeError(f"not within 180 s: {what}")
+    waiting.until(what, holds, 180, pause=0.005, not_yet=(OSError, struct.error))
 
 
 def ask_all(broker: Broker, key: int, version: int, bodies: Sequence[bytes]) -> list[bytes]:

@@ -46,7 +46,8 @@ export class Stage {
 
   /** Starts an object store, and returns the settings of a cluster that archives `topics` there. */
   async store(topics) {
-    const child = this.spawn("python3", [join(ROOT, "tests/console/harness/store.py"), topics], {
+    const child = this.spawn("python3", ["-m", "harness.bucket", topics], {
+      cwd: join(ROOT, "tests"),
       stdio: ["pipe", "pipe", "inherit"],
       env: { ...process.env, PORT: String((await freePorts(1)) - 39) },
     });

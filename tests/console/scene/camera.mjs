@@ -1,4 +1,4 @@
-// node camera.mjs CONSOLE NAME...     writes docs/images/NAME.png; tests/console/screenshots runs it from the root of the tree.
+// node camera.mjs CONSOLE NAME...     writes docs/images/NAME.png; ./screenshots runs it from the root of the tree.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";

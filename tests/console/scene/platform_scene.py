@@ -2,7 +2,7 @@
 import json
 from typing import Any
 
-from nodes import Broker, Stage, eventually
+from stage import Broker, Stage, eventually
 from traffic import HOUR_MS, keep_producing, write_past
 
 # Records a second.

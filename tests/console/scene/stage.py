@@ -1,27 +1,23 @@
 """The processes of the scene: brokers, clients and an object store, all on loopback."""
 import contextlib
 import json
-import os
 import pathlib
 import signal
 import subprocess
-import time
 import urllib.request
 from collections.abc import Callable
 from typing import Any
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-BIN = ROOT / "build/release/bin"
+from harness import BIN
+from harness.processes import Daemon, Process
+from harness.waiting import until
+
 STORE_KEYS = {"AWS_ACCESS_KEY_ID": "scene", "AWS_SECRET_ACCESS_KEY": "scene"}
 PATIENCE = 120
 
 
 def eventually(what: str, holds: Callable[[], object]) -> None:
-    end = time.monotonic() + PATIENCE
-    while not holds():
-        if time.monotonic() > end:
-            raise TimeoutError(f"not within {PATIENCE} s: {what}")
-        time.sleep(0.1)
+    until(what, holds, PATIENCE)
 
 
 def answers(url: str, method: str = "GET") -> bool:
@@ -39,13 +35,8 @@ class Stage(contextlib.ExitStack):
         super().__init__()
         self.directory = directory
 
-    def start(self, name: str, *command: object) -> subprocess.Popen[bytes]:
-        with (self.directory / f"{name}.log").open("ab") as log:
-            process = subprocess.Popen([str(word) for word in command], stdin=subprocess.PIPE, stdout=log, stderr=log,
-                                       bufsize=0, env=os.environ | STORE_KEYS)
-        self.callback(process.wait)
-        self.callback(process.kill)
-        return process
+    def start(self, name: str, *command: object) -> Process:
+        return self.enter_context(Process(command, self.directory / f"{name}.log", STORE_KEYS, stdin=subprocess.PIPE, bufsize=0))
 
     def start_store(self, port: int) -> dict[str, Any]:
         """Returns the settings of a broker that has its archive there."""
@@ -66,7 +57,7 @@ class Broker:
             own["listeners"] = f"{own['listeners']},CONTROLLER://127.0.0.1:{port + 1}"
         self.file = stage.directory / f"{name}.yaml"
         self.file.write_text(json.dumps(own | settings))
-        self.process = stage.start(name, BIN / "tributaryd", "--config", self.file)
+        self.process = stage.enter_context(Daemon(["--config", self.file], stage.directory / f"{name}.log", STORE_KEYS))
 
     def reload(self, settings: dict[str, Any]) -> None:
         self.file.write_text(json.dumps(json.loads(self.file.read_text()) | settings))

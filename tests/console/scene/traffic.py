@@ -8,7 +8,8 @@ import threading
 import time
 from typing import IO
 
-from nodes import ROOT, Broker, Stage, eventually
+from harness import ROOT
+from stage import Broker, Stage, eventually
 
 HOUR_MS = 3_600_000
 FLIGHTS = 60_000

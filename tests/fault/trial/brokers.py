@@ -4,11 +4,13 @@ import pathlib
 import shutil
 import signal
 import subprocess
+import time
 
+from harness.clusters import OURS
+from harness.members import Member
 from harness.network import address
-from harness.waiting import Failure, hold, until
+from harness.waiting import Failure, until
 
-CLUSTER = pathlib.Path(__file__).resolve().parents[2] / "interop/cluster"
 IDS = (1, 2, 3)
 PORT = 24300
 DISK_MIB = 1024  # a limit, not what is taken
@@ -56,17 +58,13 @@ class Brokers:
         return (self.place(one) / f"{one}.out").read_text(errors="replace")
 
     def pid(self, one):
-        return int((self.place(one) / f"{one}.pid").read_text())
+        return Member(self.place(one), one).pid
 
     def signal(self, one, number):
         os.kill(self.pid(one), number)
 
     def runs(self, one):
-        """Not if it is a zombie that nobody has waited for yet."""
-        try:
-            return " Z " not in pathlib.Path(f"/proc/{self.pid(one)}/stat").read_text()
-        except FileNotFoundError:
-            return False
+        return Member(self.place(one), one).runs()
 
     def open_files(self, one):
         return len(os.listdir(f"/proc/{self.pid(one)}/fd"))
@@ -91,10 +89,10 @@ class Brokers:
 
     def terminate(self, one, seconds=90):
         self.signal(one, signal.SIGTERM)
-        hold(0.02)
+        time.sleep(0.02)
         if self.runs(one):
             self.signal(one, signal.SIGTERM)  # which changes nothing
-        return until(f"broker {one} ends after SIGTERM", seconds, lambda: not self.runs(one))
+        until(f"broker {one} ends after SIGTERM", lambda: not self.runs(one), seconds)
 
     def wipe(self, one):
         """Its replicas are gone; who it is stays."""
@@ -104,7 +102,7 @@ class Brokers:
 
     def fill_disk(self, one):
         """The disk becomes as large as what is on it, once nothing is written between the question and the change."""
-        until(f"the disk of broker {one} is full", 30, lambda: self._remount(one, f"{self._used_kib(one)}k"))
+        until(f"the disk of broker {one} is full", lambda: self._remount(one, f"{self._used_kib(one)}k"), 30)
 
     def free_disk(self, one):
         if not self._remount(one, f"{DISK_MIB}m"):
@@ -119,7 +117,7 @@ class Brokers:
 
     def _cluster(self, verb, one, *words):
         environment = os.environ | {"TRIBUTARYD_WRAPPER": " ".join(self.network.command(one)), "PATIENCE": "90"}
-        return subprocess.Popen([CLUSTER, verb, self.place(one), *words], env=environment, text=True,
+        return subprocess.Popen([OURS, verb, self.place(one), *words], env=environment, text=True,
                                 stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
 
     @staticmethod

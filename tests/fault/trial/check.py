@@ -1,20 +1,20 @@
 """Holds a run that is over, its history and the logs of the replicas, against what was promised.
 
 A run lies in a directory: history/*.txt, logs/BROKER/TOPIC-PARTITION/*.log, brokers/BROKER/BROKER.out. Findings begin with the name of the promise
-that is broken; tests/fault/harness/plants.py breaks each of them to show that it is found.
+that is broken; tests/fault/trial/plants.py breaks each of them to show that it is found.
 """
 import collections
-import pathlib
 import subprocess
 
-from harness import report
-from harness.brokers import IDS
-from harness.history import History, ids
-from harness.ledger import Ledger
-from harness.load import PARTITIONS, TOPIC
-from harness.segments import Damaged, read_log
+from harness import ROOT
+from trial import report
+from trial.brokers import IDS
+from trial.history import History, ids
+from trial.ledger import Ledger
+from trial.load import PARTITIONS, TOPIC
+from trial.segments import Damaged, read_log
 
-ALIKE = pathlib.Path(__file__).resolve().parents[2] / "interop/logs-alike"
+ALIKE = ROOT / "tests/interop/logs-alike"
 # The producer does not know what became of such a record; any other failure says that it is not there.
 UNKNOWN = {"TimeoutException", "NetworkException", "DisconnectException"}
 SHOWN = 5

@@ -6,15 +6,20 @@ import random
 import signal
 import time
 
-from harness import brokers, quorum
+from trial import brokers, quorum
 from harness.network import HUB
-from harness.waiting import Failure, hold, now_ms, until
+from harness.waiting import Failure, throughout, until
 
 TAKE_OVER = 60  # bounds in seconds; the machine may be slow
 IN_SYNC = 120
 PROGRESS = 60
 FLAPS = 15       # how long the network flaps
 AWAY = 30        # and there is no controller
+
+
+def now_ms():
+    """The clock of the history: the JVM's System.nanoTime reads the same one."""
+    return time.monotonic_ns() // 1_000_000
 
 
 class Run:
@@ -33,7 +38,7 @@ class Run:
 
     def do(self, name):
         """One fault from a healthy cluster to a healthy cluster."""
-        until("all replicas are in sync before the fault", IN_SYNC, self.load.in_sync)
+        until("all replicas are in sync before the fault", self.load.in_sync, IN_SYNC)
         self.load.elect()
         self.note("begin", name)
         FAULTS[name](self)
@@ -47,10 +52,10 @@ class Run:
             raise Failure(f"{self.load.refused} records were refused although two replicas were there all the time")
 
     def _recovered(self, healed):
-        until("every partition takes records after the fault", PROGRESS, lambda: self.load.takes_records(healed))
-        until("all replicas are in sync after the fault", IN_SYNC, lambda: self.load.in_sync(healed))
+        until("every partition takes records after the fault", lambda: self.load.takes_records(healed), PROGRESS)
+        until("all replicas are in sync after the fault", lambda: self.load.in_sync(healed), IN_SYNC)
         ends = dict(self.load.ends)
-        until("the group has read what was there after the fault", PROGRESS, lambda: self.load.group_reached(ends))
+        until("the group has read what was there after the fault", lambda: self.load.group_reached(ends), PROGRESS)
         self.load.await_transactions()
 
     def truncations(self):
@@ -70,8 +75,8 @@ class Run:
 
     def taken_over(self, victim, since):
         """Others lead all that the victim led, and records go into every partition."""
-        until(f"others lead what broker {victim} led", TAKE_OVER, lambda: not self.load.led_by(victim))
-        until("every partition takes records during the fault", TAKE_OVER, lambda: self.load.takes_records(since))
+        until(f"others lead what broker {victim} led", lambda: not self.load.led_by(victim), TAKE_OVER)
+        until("every partition takes records during the fault", lambda: self.load.takes_records(since), TAKE_OVER)
 
 
 def kill_leader(run):
@@ -88,7 +93,7 @@ def wipe_leader(run):
     victim = run.any_leader()
     begin = now_ms()
     run.cluster.signal(victim, signal.SIGKILL)
-    until(f"broker {victim} is dead", TAKE_OVER, lambda: not run.cluster.runs(victim))
+    until(f"broker {victim} is dead", lambda: not run.cluster.runs(victim), TAKE_OVER)
     run.cluster.wipe(victim)
     run.cluster.resume(victim)
     run.taken_over(victim, begin)
@@ -108,7 +113,7 @@ def pause_leader(run):
     run.cluster.signal(victim, signal.SIGSTOP)
     try:
         run.taken_over(victim, begin)
-        hold(run.random.uniform(1, 4))
+        time.sleep(run.random.uniform(1, 4))
     finally:
         run.cluster.signal(victim, signal.SIGCONT)
 
@@ -121,9 +126,9 @@ def cut_one_way(run):
         run.network.cut(sender, receiver)
         begin = now_ms()
         # Each leader of the two waits for the other in vain until it takes it out of the in-sync replicas.
-        until("the leaders go on without the follower that hears nothing", TAKE_OVER + brokers.LAG_MS // 1000,
-              lambda: run.load.takes_records(begin) and run.load.out_of_sync(receiver, run.load.led_by(sender)))
-        hold(2)
+        until("the leaders go on without the follower that hears nothing",
+              lambda: run.load.takes_records(begin) and run.load.out_of_sync(receiver, run.load.led_by(sender)), TAKE_OVER + brokers.LAG_MS // 1000)
+        time.sleep(2)
     finally:
         run.network.heal()
 
@@ -140,15 +145,15 @@ def elect_behind(run):
     try:
         run.network.cut(one, other)
         run.network.cut(other, one)
-        hold(1.5, run.load.look)
+        throughout("the load runs", run.load.look, 1.5, pause=0.05)
         stuck = {partition: run.load.ends[partition] for partition in run.load.preferring(behind)}
         for leader in (one, other):
             run.network.cut(leader, behind)
         run.network.restore(one, other)
         run.network.restore(other, one)
-        until("what the broker has becomes visible", brokers.LAG_MS // 1000, lambda: run.load.an_end_above(stuck))
+        until("what the broker has becomes visible", lambda: run.load.an_end_above(stuck), brokers.LAG_MS // 1000)
         run.load.elect()
-        hold(4)
+        time.sleep(4)
     finally:
         run.network.heal()
 
@@ -158,7 +163,7 @@ def restart(run, broker):
     run.cluster.terminate(broker)
     run.cluster.resume(broker)
     back = now_ms()
-    until(f"broker {broker} is in sync again", IN_SYNC, lambda: run.load.in_sync(back))
+    until(f"broker {broker} is in sync again", lambda: run.load.in_sync(back), IN_SYNC)
 
 
 def isolate(run):
@@ -170,7 +175,7 @@ def isolate(run):
             run.network.cut(victim, other)
             run.network.cut(other, victim)
         run.taken_over(victim, begin)
-        hold(3)
+        time.sleep(3)
     finally:
         run.network.heal()
 
@@ -188,7 +193,7 @@ def flap(run):
             way = run.random.choice(ways if len(cut) < 4 else sorted(cut))
             (run.network.restore if way in cut else run.network.cut)(*way)
             cut ^= {way}
-            hold(run.random.uniform(0.1, 1.5))
+            time.sleep(run.random.uniform(0.1, 1.5))
     finally:
         run.network.heal()
 
@@ -200,9 +205,9 @@ def fill_disk(run):
     run.cluster.fill_disk(victim)
     begin = now_ms()
     try:
-        until("the leaders with space take records without the follower that has none", TAKE_OVER + brokers.LAG_MS // 1000,
-              lambda: run.load.takes_records(begin, others) and run.load.out_of_sync(victim, others))
-        hold(2, lambda: run.cluster.runs(victim), f"broker {victim} lives with a full disk")
+        until("the leaders with space take records without the follower that has none",
+              lambda: run.load.takes_records(begin, others) and run.load.out_of_sync(victim, others), TAKE_OVER + brokers.LAG_MS // 1000)
+        throughout(f"broker {victim} lives with a full disk", lambda: run.cluster.runs(victim), 2)
     finally:
         run.cluster.free_disk(victim)
 
@@ -218,7 +223,7 @@ def kill_controller(run):
     victim, _ = run.load.controller
     begin = now_ms()
     run.quorum.kill(victim)
-    until("another controller leads", TAKE_OVER, lambda: run.load.look() and run.load.controller[0] != victim and run.load.controller[1] > begin)
+    until("another controller leads", lambda: run.load.look() and run.load.controller[0] != victim and run.load.controller[1] > begin, TAKE_OVER)
     run.quorum.resume(victim)
 
 
@@ -226,9 +231,9 @@ def lose_controllers(run):
     """SIGKILL of all controllers, for several sessions: who leads leads on, and is not missed when they are back."""
     for one in run.quorum.ids:
         run.quorum.kill(one)
-    hold(AWAY)
+    time.sleep(AWAY)
     late = now_ms()
-    until("every partition takes records without a controller", PROGRESS, lambda: run.load.takes_records(late))
+    until("every partition takes records without a controller", lambda: run.load.takes_records(late), PROGRESS)
     run.quorum.resume(*run.quorum.ids)
 
 

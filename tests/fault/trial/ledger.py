@@ -12,7 +12,7 @@ import os
 import pathlib
 from collections.abc import Iterable, Iterator
 
-from harness.history import Event, Tail, parse
+from trial.history import Event, Tail, parse
 
 NAME = "ledger"  # of the topic and the group
 PARTITIONS = range(3)

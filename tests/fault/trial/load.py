@@ -3,8 +3,8 @@ import collections
 import contextlib
 import subprocess
 
-from harness.history import Tail, ids
-from harness.ledger import Ledger
+from trial.history import Tail, ids
+from trial.ledger import Ledger
 from harness.waiting import Failure, until
 
 TOPIC = "fault"
@@ -34,13 +34,13 @@ class Load:
         self.directory.mkdir()
         with open(self.directory / "load.out", "wb") as out:
             self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=out, stderr=out, text=True)
-        until("records are acknowledged in every partition and the group has read some", 120,
-              lambda: self.look() and len(self.acknowledged) == PARTITIONS and len(self.committed) == PARTITIONS)
+        until("records are acknowledged in every partition and the group has read some",
+              lambda: self.look() and len(self.acknowledged) == PARTITIONS and len(self.committed) == PARTITIONS, 120)
         self.await_transactions()
 
     def await_transactions(self):
         mark = self.ledger.mark()
-        until("transactions are committed and read", 120, lambda: self.look() and self.ledger.is_read_past(mark))
+        until("transactions are committed and read", lambda: self.look() and self.ledger.is_read_past(mark), 120)
 
     def look(self):
         """Takes in what the history has gained."""
@@ -126,10 +126,10 @@ class Load:
         def ask():
             self._say("elect")
             with contextlib.suppress(Failure):
-                until("the election is seen", 5, are_leaders)
+                until("the election is seen", are_leaders, 5)
             return are_leaders()
 
-        until("the preferred leaders lead", 60, ask)
+        until("the preferred leaders lead", ask, 60)
 
     def _say(self, word):
         self.process.stdin.write(word + "\n")

@@ -2,8 +2,9 @@
 import signal
 from typing import Any
 
-from harness.brokers import IDS, PORT
 from harness.network import address
+
+from trial.brokers import IDS, PORT
 
 CONTROLLER_PORT = PORT + 1
 

@@ -6,10 +6,10 @@ import struct
 import tarfile
 import tempfile
 
-from harness import check
-from harness.brokers import IDS
-from harness.load import TOPIC
-from harness.segments import LENGTH_ENDS, batches_of, segments
+from trial import check
+from trial.brokers import IDS
+from trial.load import TOPIC
+from trial.segments import LENGTH_ENDS, batches_of, segments
 
 Plant = collections.namedtuple("Plant", "promise damage")  # the promise that it breaks, in the words of check.py
 

@@ -1,7 +1,7 @@
 """How long writes and reads stood still during each fault, from the history of a run."""
 import collections
 
-from harness.history import History
+from trial.history import History
 
 # Leaders that are asked to stop hand over; nobody waits until their session (9 s) is over. Half of that leaves room for a slow machine.
 LIMITS = {"rolling": 4.5, "controller": 4.5, "no-controller": 4.5}

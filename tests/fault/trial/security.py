@@ -3,14 +3,14 @@ import os
 import pathlib
 import subprocess
 
-import secured
-from nodes import BIN
-
-from harness import ledger
-from harness.brokers import IDS, Brokers
-from harness.load import TOPIC
+from harness import secured
 from harness.network import Network, address
+from harness.nodes import BIN
 from harness.waiting import Failure, until
+
+from trial import ledger
+from trial.brokers import IDS, Brokers
+from trial.load import TOPIC
 
 USER, GROUP = "load", "fault"
 RULES = [("all", "topic", TOPIC), ("read", "group", GROUP), ("alter", "cluster", "")]  # the load also elects leaders
@@ -39,4 +39,4 @@ class Security:
         """Nodes log in by PLAIN, the load by SCRAM."""
         def renewed(mechanism: str) -> bool:
             return any(secured.renewals(cluster.metrics(one), mechanism) for one in IDS)
-        until("nodes and clients renew their sessions", 60, lambda: renewed("PLAIN") and renewed("SCRAM"))
+        until("nodes and clients renew their sessions", lambda: renewed("PLAIN") and renewed("SCRAM"), 60)

@@ -13,9 +13,10 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-import load
-from image import BIN, VERSION
-from machines import BRIDGE, run, sandbox_folder, stay, wait_for
+from harness import BIN
+from harness.deploy import load
+from harness.deploy.image import VERSION
+from harness.deploy.machines import BRIDGE, run, sandbox_folder, stay, wait_for
 
 
 class Platform:
@@ -49,7 +50,7 @@ class Platform:
                    "--tls-ca", self.own_secrets / "truststore", *words, **how)
 
     def brokers(self) -> list[dict[str, Any]]:
-        return json.loads(self.tool("broker", "list", "--output", "json").stdout)
+        return list(json.loads(self.tool("broker", "list", "--output", "json").stdout))
 
     def wait_until_healthy(self) -> None:
         self.tool("cluster", "health", "--wait", "2m")

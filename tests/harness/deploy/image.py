@@ -1,7 +1,7 @@
 """Images built by buildah from real Dockerfiles, in Docker's format, which Mesos can pull. Needs root, and no registry: a fresh Debian
 stands in for the base image. Build before machines.enter_sandbox(), which has no way to Debian's packages.
 
-    python3 image.py      builds docker/Dockerfile from the files that git tracks, compiling everything, and runs its programs
+    python3 -m harness.deploy.image      builds docker/Dockerfile from the tracked files, compiling everything, and runs its programs
 """
 import dataclasses
 import io
@@ -16,10 +16,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-import cache
+from harness import BIN, ROOT
+from harness.deploy import cache
 
-ROOT = Path(__file__).resolve().parents[2]
-BIN = Path(os.environ.get("BIN", ROOT / "build/release/bin")).resolve()
 VERSION = re.findall(r"project\(tributary VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[0]
 DOCKERFILE = ROOT / "docker/Dockerfile"
 BASE = re.findall(r"^FROM (\S+)", DOCKERFILE.read_text(), re.MULTILINE)[0]
@@ -102,7 +101,7 @@ def tributary() -> Image:
 
 def main() -> None:
     tracked = subprocess.check_output(["git", "-C", ROOT, "ls-files"], text=True).splitlines()
-    image = build(f"localhost/tributary:{VERSION}", DOCKERFILE, {path: ROOT / path for path in tracked})
+    image = build(f"localhost/tributary:{VERSION}", DOCKERFILE, {path: ROOT / path for path in tracked if (ROOT / path).is_file()})
     for program in ("tributary", "tributaryd"):
         subprocess.run(["chroot", f"--userspec={image.config['User']}", image.root, f"/usr/local/bin/{program}", "--version"], check=True)
     print(f"{image.name}: {image.archive.stat().st_size / 1e6:.0f} MB, {image.media_type}, in {image.archive}")

@@ -57,7 +57,7 @@ class Load:
         self._process = subprocess.Popen([*self._wrapper, "/usr/bin/python3", "-B", os.path.abspath(__file__)], text=True,
                                          stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         print(self._order, file=self._process.stdin, flush=True)
-        assert self._process.stdout.readline(), "the producer could not begin"
+        assert self._process.stdout and self._process.stdout.readline(), "the producer could not begin"
         return self
 
     def __exit__(self, failure: type[BaseException] | None, *_: object) -> None:

@@ -13,13 +13,13 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import Self, TypeVar
 
-import cache
-from image import PATH
+from harness.deploy import cache
+from harness.deploy.image import PATH
+from harness.waiting import until
 
 BRIDGE = "10.77.0.1"  # the address of the sandbox itself
 NUMBERS = range(1, 10)
@@ -36,13 +36,8 @@ def run(*command: object, check: bool = True, input: str = "", timeout: float = 
     return done
 
 
-def wait_for(what: str, condition: Callable[[], T], seconds: float = 120, pause: float = 0.5) -> T:
-    end = time.monotonic() + seconds
-    while not (result := condition()):
-        if time.monotonic() > end:
-            raise AssertionError(f"waited {seconds} s for {what}")
-        time.sleep(pause)
-    return result
+def wait_for(what: str, condition: Callable[[], T | None], seconds: float = 120, pause: float = 0.5) -> T:
+    return until(what, condition, seconds, pause)
 
 
 def system(packages: Iterable[str] = ()) -> Path:
@@ -177,7 +172,7 @@ class Machine:
         for group in self._groups:
             _make_cgroup(group)
         join = "".join(f"echo $$ > {shlex.quote(str(group))}/cgroup.procs; " for group in self._groups) + 'exec "$@"'
-        boot = ["bash", Path(__file__).with_name("boot-machine.sh"), self._root, self.folder]
+        boot: list[str | Path] = ["bash", Path(__file__).with_name("boot-machine.sh"), self._root, self.folder]
         binds = [word for bind in self._binds.items() for word in bind]
         log = self.folder / "boot.log"
         with log.open("w") as output:

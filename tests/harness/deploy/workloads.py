@@ -11,12 +11,13 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Protocol
 
-import cache
-import image as images
-from load import Client
-from machines import run, sandbox_folder, wait_for
+from harness import BIN, ROOT
+from harness.deploy import cache
+from harness.deploy import image as images
+from harness.deploy.load import Client
+from harness.deploy.machines import run, sandbox_folder, wait_for
 
-SOURCES = images.ROOT / "docker/services"
+SOURCES = ROOT / "docker/services"
 PARTITIONS = 4
 PATIENCE = 300
 # Small JVMs. By default a killed instance of Kafka Streams is missed after 45 s, and a new one may get its tasks after ten minutes.
@@ -46,7 +47,7 @@ class _Topics:
     def __init__(self, client: Client, *names: str) -> None:
         login = sandbox_folder() / "workloads.properties"
         login.write_text("".join(f"{name}={value}\n" for name, value in client.items()))
-        self._tool = [images.BIN / "tributary", "-X", client["bootstrap.servers"], "--command-config", login]
+        self._tool = [BIN / "tributary", "-X", client["bootstrap.servers"], "--command-config", login]
         run(*self._tool, "topic", "create", *names, "-p", PARTITIONS)
 
     def read(self, topic: str) -> list[list[str]]:
@@ -57,7 +58,8 @@ class _Topics:
     @contextlib.contextmanager
     def flowing(self, topic: str, value_of: Callable[[int], str]) -> Iterator[list[int]]:
         """Writes records with numbers as keys during the block. Afterwards the list has them all."""
-        done, written = threading.Event(), []
+        done = threading.Event()
+        written: list[Any] = []
 
         def write() -> None:
             while not done.wait(1):
@@ -79,7 +81,8 @@ def _ask(address: str, path: str, put: object = None) -> dict[str, Any]:
                                      {"Content-Type": "application/json"}, method="PUT" if put else "GET")
     try:
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=30) as answer:
-            return json.load(answer)
+            parsed: dict[str, Any] = json.load(answer)
+            return parsed
     except OSError:
         return {}
 

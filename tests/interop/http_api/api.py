@@ -11,8 +11,8 @@ import urllib.parse
 from collections.abc import Callable
 from typing import Any
 
-from description import REPORT, Operation, expect_fit, json_schema, operation_of
-from nodes import PATIENCE, Cluster, eventually
+from harness.nodes import PATIENCE, Cluster, eventually
+from http_api.description import REPORT, Operation, expect_fit, json_schema, operation_of
 
 
 @dataclasses.dataclass

@@ -7,7 +7,7 @@ from typing import Any
 
 import jsonschema
 import yaml
-from nodes import ROOT
+from harness.nodes import ROOT
 
 DOCUMENT = yaml.safe_load((ROOT / "docs/openapi.yaml").read_text())
 Schema = dict[str, Any]

@@ -6,14 +6,14 @@ import signal
 import socket
 from typing import Any
 
-from api import Api
-from archived import fill, hour
-from bucket import Bucket
-from description import OPERATIONS, Operation
-from logins import start_alone
-from nodes import PATIENCE, Cluster, eventually
-from operations import alone
-from secured import close, password
+from harness.archived import fill, hour
+from harness.bucket import Bucket
+from harness.logins import start_alone
+from harness.nodes import PATIENCE, Cluster, eventually
+from harness.secured import close, password
+from http_api.api import Api
+from http_api.description import OPERATIONS, Operation
+from http_api.operations import alone
 
 OUTER_ADDRESS = "192.0.2.1"  # of the program's own network; to a broker, it is not loopback
 # The routes that were there before the console.

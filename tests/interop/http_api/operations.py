@@ -3,15 +3,15 @@ import struct
 import subprocess
 import urllib.parse
 
-from api import Api, values_of
-from archived import fill, hour, start_alone
-from bucket import Bucket
-from logins import Client, blob, text, tool_login, use_sasl
-from logins import start_alone as start_with_logins
-from nodes import Cluster, eventually
-from rdkafka import Producer
-from record_batches import batch_of
-from secured import AUTHORIZER, PLAIN, SCRAM, password, plain_users
+from harness.archived import fill, hour, start_alone
+from harness.bucket import Bucket
+from harness.logins import Client, blob, text, tool_login, use_sasl
+from harness.logins import start_alone as start_with_logins
+from harness.nodes import Cluster, eventually
+from harness.rdkafka import Producer
+from harness.record_batches import batch_of
+from harness.secured import AUTHORIZER, PLAIN, SCRAM, password, plain_users
+from http_api.api import Api, values_of
 
 LARGEST = str(2 ** 63 - 1)
 

@@ -4,10 +4,10 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-from api import Api, values_of
-from nodes import Cluster, eventually
-from operations import alone
-from rdkafka import Producer
+from harness.nodes import Cluster, eventually
+from harness.rdkafka import Producer
+from http_api.api import Api, values_of
+from http_api.operations import alone
 
 Place = tuple[int, int]  # partition and offset
 BINARY = bytes(range(256))

@@ -13,7 +13,7 @@ LEVELS="--feature share.version=0"
 # Nodes, Java clients and kcat find their security settings through these. Clients log in as a super user.
 export BASE_PROPERTIES='' COMMAND_CONFIG=''
 if [ -n "$SECURE" ]; then
-  python3 -B "$HERE/../recovery/secured.py" "$WORK" PLAINTEXT ADMIN || exit 1
+  env -C "$HERE" python3 -m harness.secured "$(realpath "$WORK")" PLAINTEXT ADMIN || exit 1
   export BASE_PROPERTIES=$WORK/node.properties COMMAND_CONFIG=$WORK/admin-PLAIN.properties KCAT_CONFIG=$WORK/admin.kcat
   export KAFKA_JVM=${KAFKA_JVM:--XX:+UseSerialGC -XX:TieredStopAtLevel=1} # or four JVMs with TLS start too slowly on two cores
 fi

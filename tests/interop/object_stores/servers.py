@@ -13,9 +13,9 @@ import subprocess
 from collections.abc import Iterator, Sequence
 from urllib.parse import urlencode
 
-import identities
-from nodes import ROOT, eventually
-from object_store import KEYS, ObjectStore
+from harness.nodes import ROOT, eventually
+from harness.object_store import KEYS, ObjectStore
+from object_stores import identities
 
 PROGRAMS = os.pathsep.join([*(str(ROOT / "build" / folder / "bin") for folder in ("stores", "go", "python")), os.environ["PATH"]])
 BUCKET = "tributary"
