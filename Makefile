@@ -1,9 +1,9 @@
-# The commands of this tree; each is one line of cmake, ctest or a script. `make` alone lists them.
+# The commands of this tree. `make` alone lists them.
 JOBS ?= $(shell nproc)
 CONFIGURE = cmake -S . -G Ninja -DCMAKE_CXX_COMPILER=clang++-19 --log-level=WARNING
 ASAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=address,undefined
 TSAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=thread
-KAFKA = tests/interop/apache-kafka
+NAME =
 SECONDS_EACH ?= 60
 SECURE_OPTION = $(if $(filter 1,$(SECURE)),--secure)
 CONFIG ?= config/laptop.yaml
@@ -24,23 +24,28 @@ run: programs    ## build, start one broker with config/laptop.yaml and data in 
 cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
 	@tests/interop/three-brokers
 
-demo: programs    ## two regions and a centre on this machine, three brokers each: real records gathered while a broker dies, and counted; OPTIONS=--stay
+demo: $(or $(NAME),regions)-demo    ## show it with real records; NAME is regions (the default), secure, streams, archive or platform; OPTIONS=--stay
+
+regions-demo: programs
 	@tests/interop/demo $(OPTIONS)
 
-platform: programs    ## seven regions and a centre on this machine, closed and archived, under a billion bids a day; OPTIONS=--help
+secure-demo: programs
+	@tests/interop/secure-demo $(OPTIONS)
+
+streams-demo: programs java
+	@tests/interop/streams-demo $(OPTIONS)
+
+archive-demo: programs
+	@.ci/install store
+	@tests/interop/archive-demo
+
+platform-demo: programs
 	@.ci/install platform
 	@cmake --build build/release --target platform_bids
 	@build/python/bin/python tests/platform/run $(OPTIONS)
 
-secure-demo: programs    ## the same with TLS, logins and rules everywhere; then a stranger is refused at each port
-	@tests/interop/secure-demo $(OPTIONS)
-
-streams-demo: programs java    ## a Kafka Streams service counts real records exactly once, while it grows and a broker and an instance are killed
-	@tests/interop/streams-demo
-
-archive-demo: programs    ## what the archive is good for, shown with real records and a real object store: backup, old records, replay, restore, hourly files
-	@.ci/install store
-	@tests/interop/archive-demo
+%-demo:
+	@echo "There is no demo $*. NAME is regions, secure, streams, archive or platform." >&2; exit 2
 
 ## Build and install
 
@@ -64,14 +69,17 @@ package: programs    ## make a Debian package, build/tributary_*.deb
 
 image:    ## build docker/Dockerfile from the tracked files with buildah, compiling everything; needs root
 	@.ci/install machines
-	@python3 tests/deploy/image.py
+	@cd tests && python3 -m harness.deploy.image
 
 clean:    ## remove the builds; data stays
 	rm -rf build
 
 ## Check a change
 
-test: build    ## all tests
+check: build    ## ten minutes after the build: unit tests, new seeds of the simulator, and the suites that the change touches
+	@.ci/run --check
+
+test: build    ## unit tests, and the simulators with fixed seeds
 	@JOBS=$(JOBS) .ci/unit build/release
 
 lint: tools    ## structure, format, the console, new scripts and, for files that differ from main, clang-tidy
@@ -80,142 +88,8 @@ lint: tools    ## structure, format, the console, new scripts and, for files tha
 format: tools    ## lay out all sources
 	@git ls-files '*.cc' '*.h' | xargs -r clang-format-19 -i
 
-races: build    ## ThreadSanitizer: what has threads, then the daemon under load
-	@.ci/races
-
-asan: tools    ## all tests with AddressSanitizer and UndefinedBehaviorSanitizer, in build/asan
-	@$(CONFIGURE) -B build/asan $(ASAN) >/dev/null
-	@cmake --build build/asan -j $(JOBS)
-	@JOBS=$(JOBS) .ci/unit build/asan
-
-tsan: tools    ## all tests with ThreadSanitizer, in build/tsan
-	@$(CONFIGURE) -B build/tsan $(TSAN) >/dev/null
-	@cmake --build build/tsan -j $(JOBS)
-	@JOBS=$(JOBS) .ci/unit build/tsan
-
-## Search for faults
-
-sim: build    ## the simulations, with fresh seeds
-	@.ci/simulate --seconds $(SECONDS_EACH)
-
-planted: build    ## whether the simulations find faults that are planted in the quorum, the controller and transactions
-	@tests/sim/planted-switches search build/release/bin
-
-fuzz: tools    ## every fuzz target for SECONDS_EACH seconds, in build/fuzz
-	@.ci/fuzz --seconds $(SECONDS_EACH)
-
-bad-days: programs    ## random sequences of faults and operator commands, for SECONDS_EACH seconds; or SEEDS; SECURE=1: with SASL_SSL
-	@.ci/install network
-	@tests/bad_days/run --self-test
-	@tests/bad_days/run $(SECURE_OPTION) $(if $(SEEDS),--seeds $(SEEDS),--seconds $(SECONDS_EACH))
-
-fault: build java    ## faults of real processes and networks under load; SECONDS_EACH: go on that long; SECURE=1: with SASL_SSL
-	@.ci/install network
-	@tests/fault/run --self-test
-	@tests/fault/run $(SECURE_OPTION) --seconds $(SECONDS_EACH)
-	@tests/fault/run $(SECURE_OPTION) --seconds $(SECONDS_EACH) --controllers kafka
-
-## Test with real processes
-
-console: programs    ## the web console in Chromium, against real brokers; TESTS: only those whose names contain this
-	@.ci/install console
-	@tests/console/run $(if $(TESTS),"$(TESTS)")
-
-year: programs java    ## availability under the events of a year, in half an hour; OPTIONS='--sample 1' or --kafka
-	@.ci/install year network
-	@tests/year/run --self-test
-	@tests/year/run $(OPTIONS)
-
-recovery: build    ## each way out of docs/recovery.md, with real brokers
-	@.ci/run $$(.ci/plan all | grep -o 'recovery-[^ ]*')
-
-interop: build    ## odd data directories, clusters that grow and have bad luck, the archive; Apache Kafka's files, configs and controllers
-	@.ci/run data-directories grow new-rack unclean-election many-topics demo bad-luck archive dns-seeds kafka-directories \
-	  client-compatibility adoption compare-configs joining kafka-brokers mixed-controllers replace-controllers racks tiered-under-kafka
-
-upgrade: build java    ## a rolling upgrade under load, and the data of released brokers; builds those brokers first
-	@tests/interop/upgrade $(KAFKA)
-
-disks: build java    ## a disk of a broker dies in a cluster
-	@tests/interop/broken-disk
-
-links: build java    ## a cluster mirrored while both sides die, from this broker and from Apache Kafka; rules and dashboard have data
-	@tests/interop/links tests/interop/cluster $(KAFKA)
-	@tests/interop/links --old tests/interop/old-kafka
-	@if [ -d ../shared/checks ]; then tests/interop/gathered-clients; else echo "not checked: gathered-clients needs the clients' suites"; fi
-	@tests/interop/replay-commit
-	@tests/interop/monitoring
-
-wan: build    ## links over a long line: lag, width, a cut of a minute; then both sides killed for five minutes
-	@tests/interop/links-wan --long
-	@tests/interop/links --seconds 300
-
-archive: build    ## records archived in a real object store while brokers and the store are killed, read from there, and restored
-	@.ci/install store
-	@tests/interop/archive
-	@tests/interop/archive-elections
-	@tests/interop/archive-replicas
-	@tests/interop/archive-idle
-	@tests/interop/object-stores ceph
-
-hourly: build java    ## hourly files read by Java's Avro, Apache Arrow and DuckDB, and written into Apache Hadoop
-	@.ci/install store
-	@tests/interop/avro-java
-	@tests/interop/parquet
-	@tests/interop/hdfs
-
-marathon: programs    ## the rendered apps, the services and the DC/OS package on a stand-in for Marathon; needs root; OPTIONS=--help
-	@.ci/install machines java jq
-	@tests/marathon/run $(OPTIONS)
-
-salt: programs    ## a real Salt master deploys and upgrades the Debian package on machines with systemd; needs root; OPTIONS=--help
-	@.ci/install machines package salt
-	@cmake --build build/release --target installed
-	@tests/salt/run $(OPTIONS)
-
-kubernetes: programs    ## the Helm charts on real pods: install, roll, drain, scale, break; needs root and micromamba; OPTIONS=--help
-	@.ci/install machines java
-	@tests/deploy/kubernetes $(OPTIONS)
-
-compose: programs    ## the services of docker/compose.yaml form a cluster, in the real image; needs root and micromamba
-	@.ci/install machines
-	@tests/deploy/compose
-
-charts: programs    ## render the Helm charts and the Compose file, and check what comes out; needs micromamba
-	@tests/deploy/charts
-
-## Test with Apache Kafka and its clients
-
-mixed: build java    ## clusters of Apache Kafka's brokers and controllers and ours; SECONDS_EACH: how long leadership goes round; PARTS of tests/interop/mixed.d; SECURE=1: with SASL_SSL
-	@tests/interop/mixed $(KAFKA) $(SECURE_OPTION) --seconds $(SECONDS_EACH) $(if $(PARTS),--only "$(PARTS)")
-	@$(if $(PARTS),true,tests/interop/mixed $(KAFKA) $(SECURE_OPTION) --seconds $(SECONDS_EACH) --controllers ours)
-	@$(if $(PARTS)$(SECURE_OPTION),true,.ci/run kafka-brokers mixed-controllers)
-
-secure-interop: build java    ## a client of each family over SASL_SSL; links from Apache Kafka over SASL_SSL and mutual TLS
-	@tests/interop/secure-clients $(KAFKA)
-	@tests/interop/secure-links $(KAFKA)
-
-transactions: build java    ## coordinators move to and from Apache Kafka with transactions open
-	@tests/interop/transactions $(KAFKA)
-
-exactly-once: programs java    ## an exactly-once source of Kafka Connect and the exactly-once sink of Flink, while brokers are killed
-	@tests/interop/exactly-once connect
-	@tests/interop/exactly-once flink
-
-compaction: build java    ## compacted topics by Apache Kafka's own tester and dump
-	@tests/interop/compaction --jars "$$($(KAFKA) jars)" --kafka $(KAFKA)
-
-differential: programs java    ## the same random requests to Apache Kafka and to this broker; OPTIONS='--seeds 2000' or '--restart KILL'
-	@tests/interop/differential $(OPTIONS)
-
-checks: build java    ## the clients' own suites, as far as tests/interop/allow lists them; CHECKS is their folder
-	@.ci/checks --all
-
-tiered: build    ## the scenario of every client family, with topics whose records are only in a real object store
-	@.ci/install store
-	@CLUSTER=$(CURDIR)/tests/interop/tiered-cluster .ci/checks --all --report build/checks-tiered matrix
-
-## Measure
+suite: $(if $(NAME),build,tools)    ## the suite NAME, with OPTIONS for its program; without NAME, the list of suites
+	@set -f; tests/run $(NAME) -- $(OPTIONS)
 
 bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS, BROKERS and PAIRS choose what, who and how often
 	@$(if $(filter security,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
@@ -230,7 +104,52 @@ bench-tools:
 java:
 	@.ci/install java
 
-.PHONY: help run cluster demo platform secure-demo streams-demo archive-demo programs build install package clean test lint format races
-.PHONY: image kubernetes compose charts
-.PHONY: marathon salt asan tsan sim planted fuzz bad-days console year
-.PHONY: fault recovery interop upgrade disks links wan archive hourly mixed secure-interop transactions exactly-once compaction differential checks tiered bench bench-tools tools java
+asan tsan: tools
+	@$(CONFIGURE) -B build/$@ $(if $(filter asan,$@),$(ASAN),$(TSAN)) >/dev/null
+	@cmake --build build/$@ -j $(JOBS)
+	@JOBS=$(JOBS) .ci/unit build/$@
+
+# Former names. The suites in SUITES_name stand for a name that is no suite or marker.
+
+SUITES_disks = broken-disk
+SUITES_links = links links-old gathered-clients replay-commit monitoring
+SUITES_archive = 'archive*' store-ceph
+SUITES_hourly = avro-java parquet hdfs
+SUITES_secure-interop = secure-clients secure-links
+SUITES_exactly-once = connect flink
+AFTER_BUILD = races planted recovery interop upgrade disks links archive hourly secure-interop transactions compaction checks tiered
+AFTER_PROGRAMS = year marathon salt kubernetes compose charts exactly-once differential console
+
+$(AFTER_BUILD): build
+$(AFTER_PROGRAMS): programs
+$(AFTER_BUILD) $(AFTER_PROGRAMS):
+	@tests/run $(or $(SUITES_$@),$@) -- $(OPTIONS) $(if $(TESTS),"$(TESTS)")
+
+platform: platform-demo
+
+sim: build
+	@.ci/simulate --seconds $(SECONDS_EACH)
+
+fuzz: tools
+	@.ci/fuzz --seconds $(SECONDS_EACH)
+
+bad-days: programs
+	@.ci/install network
+	@tests/bad_days/run $(SECURE_OPTION) $(if $(SEEDS),--seeds $(SEEDS),--seconds $(SECONDS_EACH))
+
+fault: build
+	@tests/run fault-self-test
+	@tests/run fault -- $(SECURE_OPTION) --seconds $(SECONDS_EACH)
+	@tests/run fault -- $(SECURE_OPTION) --seconds $(SECONDS_EACH) --controllers kafka
+
+mixed: build
+	@tests/run mixed $(if $(PARTS),,mixed-ours) -- $(SECURE_OPTION) --seconds $(SECONDS_EACH) $(if $(PARTS),--only "$(PARTS)")
+	@$(if $(PARTS)$(SECURE_OPTION),true,tests/run kafka-brokers mixed-controllers)
+
+wan: build
+	@tests/interop/links-wan --long
+	@tests/interop/links --seconds 300
+
+.PHONY: help run cluster demo programs build install package image clean check test lint format suite bench tools bench-tools java
+.PHONY: regions-demo secure-demo streams-demo archive-demo platform-demo
+.PHONY: $(AFTER_BUILD) $(AFTER_PROGRAMS) asan tsan platform sim fuzz bad-days fault mixed wan

@@ -5,7 +5,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []            # names
 
-service: connect             # or route-counts, the service of `make streams-demo`
+service: connect             # or route-counts, the service of `make demo NAME=streams`
 replicas: 2
 bootstrapServers: ''         # such as eu-west.default.svc.cluster.local:9092
 
