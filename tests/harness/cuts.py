@@ -1,16 +1,12 @@
 """Brokers in network namespaces of their own, and clients with default settings that write and read while a line is cut."""
 import contextlib
 import itertools
-import os
-import pathlib
 import subprocess
-import sys
-import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 
-from harness.namespaces import INSIDE, run_inside
+from harness import namespaces
 from harness.network import Network, address
 from harness.nodes import Cluster, eventually
 
@@ -19,8 +15,7 @@ CONTROLLER, BROKERS = 4, (1, 2, 3)
 
 def enter_network() -> Network:
     """Runs this program again in namespaces of its own, and returns only there."""
-    if INSIDE not in os.environ:
-        sys.exit(run_inside(pathlib.Path(tempfile.gettempdir())))
+    namespaces.enter()
     return Network([*BROKERS, CONTROLLER])
 
 

@@ -3,6 +3,7 @@ import os
 import pathlib
 import subprocess
 import sys
+import tempfile
 
 INSIDE = "TRIBUTARY_TEST_DIRECTORY"  # set for the process inside the namespaces
 
@@ -19,3 +20,9 @@ def run_inside(work: pathlib.Path) -> int:
     finally:
         process.kill()
         process.wait()
+
+
+def enter() -> None:
+    """Returns only in the namespaces."""
+    if INSIDE not in os.environ:
+        sys.exit(run_inside(pathlib.Path(tempfile.gettempdir())))

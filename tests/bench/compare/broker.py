@@ -13,6 +13,7 @@ from unittest import mock
 
 from harness import verbs
 from harness.members import Member
+from harness.waiting import until
 
 from compare import machine, subjects
 
@@ -177,10 +178,5 @@ class Broker:
 
     def await_cleaned(self, topic):
         """Until the cleaner's checkpoint names the topic: its first pass, which takes all that is there, is over."""
-        end = time.monotonic() + 300
-        while time.monotonic() < end:
-            for file in self.directory.rglob("cleaner-offset-checkpoint"):
-                if any(line.startswith(topic + " ") for line in file.read_text().splitlines()):
-                    return
-            time.sleep(0.02)
-        raise RuntimeError(f"{self.kind}: {topic} was not cleaned")
+        until(f"{self.kind}: {topic} is cleaned",
+              lambda: any(f"\n{topic} " in file.read_text() for file in self.directory.rglob("cleaner-offset-checkpoint")), 300, 0.02)

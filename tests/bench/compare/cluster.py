@@ -2,7 +2,8 @@
 import json
 import os
 import subprocess
-import time
+
+from harness.waiting import until
 
 from compare import machine
 from compare.broker import Broker
@@ -24,13 +25,8 @@ class Cluster(Broker):
     def create(self, topic, partitions):
         """Returns when every partition has three replicas in sync and takes records."""
         self.loadgen("create", topic=topic, partitions=partitions, replicas=",".join(IDS))
-        end = time.monotonic() + 120
-        while time.monotonic() < end:
-            tried = self.loadgen("produce", topic=topic, partitions=partitions, requests=2 * partitions, acks=-1)
-            if tried["sent"]["errors"] == 0:
-                return
-            time.sleep(0.2)
-        raise RuntimeError(f"{self.kind}: {topic} does not take records")
+        load = {"topic": topic, "partitions": partitions, "requests": 2 * partitions, "acks": -1}
+        until(f"{self.kind}: {topic} takes records", lambda: self.loadgen("produce", **load)["sent"]["errors"] == 0, 120, 0.2)
 
     def halt(self, broker):
         """Its leadership has moved and the others do not wait for it any more."""
@@ -43,11 +39,8 @@ class Cluster(Broker):
 
     def await_in_sync(self, topic):
         """Until all three replicas of every partition are."""
-        end = time.monotonic() + 600
-        while time.monotonic() < end:
+        def are_in_sync() -> bool:
             listed = json.loads(subprocess.run(["kcat", "-b", f"127.0.0.1:{self.port}", "-L", "-J", "-t", topic], capture_output=True,
                                                check=True, timeout=60).stdout)
-            if all(len(partition["isrs"]) == len(IDS) for partition in listed["topics"][0]["partitions"]):
-                return
-            time.sleep(0.05)
-        raise RuntimeError(f"{self.kind}: the replicas of {topic} do not come into sync")
+            return all(len(partition["isrs"]) == len(IDS) for partition in listed["topics"][0]["partitions"])
+        until(f"{self.kind}: the replicas of {topic} are in sync", are_in_sync, 600, 0.05)
