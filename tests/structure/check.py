@@ -104,7 +104,7 @@ def folder_layers(path, text, folders):
 def banned(path, code):
     """Findings in code without comments and strings."""
     room = room_of(path)
-    unit = path.parts[:2] in (("tests", "unit"), ("tests", "sim"))
+    unit = path.parts[:2] in (("tests", "unit"), ("tests", "sim")) and path.parts[2] != "daemon"  # its time is virtual
     rules = []
     if room or unit:
         rules.append((SLEEP, "sleeps"))
