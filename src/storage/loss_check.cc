@@ -86,7 +86,8 @@ std::optional<Offset> LossCheck::expected_start(const Log::Impl& log) const {
 bool LossCheck::may_be_retention(Offset first_base) const {
   bool is_recorded = false;
   for (const CompactedSegment& before : recorded_) {
-    if (before.next != first_base) continue;
+    const bool is_missing = before.next < first_base && before.next > options_.log_start_offset;
+    if (before.next != first_base && !is_missing) continue;
     if (std::ranges::count(deleted_, before.file_id) > 0) return true;
     is_recorded = true;
   }

@@ -58,6 +58,13 @@ TEST_F(CleanerLossTest, FirstSegmentDeleted_IsAGap) {
   EXPECT_EQ(loss_at_start(), "offsets 0 to 3 are missing");
 }
 
+TEST_F(CleanerLossTest, CompactedAndLaterSegmentsDeleted_IsAGap) {
+  for (int i = 17; i < 22; ++i) put({{fmt::format("k{:02}", i), "v"}});
+  settle();
+  for (const Offset base : {0, 4, 8, 12, 16}) remove_with_indexes(base);
+  EXPECT_EQ(loss_at_start(), "offsets 0 to 19 are missing");
+}
+
 TEST_F(CleanerLossTest, SegmentEmptied_IsAGap) {
   cut(4, 0);
   EXPECT_EQ(loss_at_start(), "offsets 4 to 7 are missing");
