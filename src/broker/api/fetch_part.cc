@@ -125,11 +125,12 @@ PartitionLocation FetchPart::place_of(Shard& here, const FetchItem& item) const 
 
 namespace {
 
-// A leader without a lease may have been replaced by one with more records. It must not tell a consumer that
-// its offset is too high, because the consumer would go back and read records again.
+// The leader may have more records than a follower, or than a former leader whose lease has ended. These must
+// not tell a consumer that its offset is too high, because the consumer would go back and read records again.
 bool may_mislead(Shard& here, const replica::Partition& partition, const FetchItem& item) {
   const bool is_too_high = item.answer.error_code == ErrorCode::kOffsetOutOfRange &&
                            item.of->ask.offset >= partition.log().start_offset();
+  if (is_too_high && !partition.is_leader()) return true;
   return (is_too_high || item.answer.diverging_epoch.end_offset >= 0) &&
          !here.context<ClusterContext>().may_lead(here.now_ns());
 }
