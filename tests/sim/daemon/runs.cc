@@ -36,6 +36,7 @@ std::string make_directory() {
   std::filesystem::current_path(directory);
   dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
   dup2(open(kErrors, O_WRONLY | O_CREAT, 0600), STDERR_FILENO);
+  closefrom(STDERR_FILENO + 1);
   mallopt(M_ARENA_MAX, job.has_other_allocator ? 3 : 1);
   mallopt(M_TOP_PAD, 32 << 20);
   if (job.has_other_allocator) mallopt(M_PERTURB, 0x5a);

@@ -24,6 +24,7 @@ Words some_segments(const Scene& at, const Node& node) {
 }
 
 void remove_files(const Node& node, const Words& paths) {
+  say("{} loses {}", node.name(), paths);
   for (const std::string& path : paths) {
     static_cast<void>(node.disk(path).memory().remove_all(path));
     static_cast<void>(node.disk(path).memory().sync_directory(folder_of(path)));
@@ -101,7 +102,6 @@ void losing(const Scene& at) {
 void deleted_while_running(const Scene& at) {
   Node& victim = *at.dice.pick(at.cluster.brokers());
   const Words segments = at.dice.some(some_segments(at, victim), 1 + at.dice.below(10));
-  say("{} loses {}", victim.name(), segments);
   remove_files(victim, segments);
   os::sleep(2 * kNotice);
 }

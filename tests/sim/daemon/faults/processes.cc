@@ -191,8 +191,14 @@ void change_roles(const Scene& at) {
   voter.roles = roles;
   voter.start();
   if (voter.is_broker()) return;
-  at.recover();  // it stays listed as an offline broker, until the operator removes that
-  at.day.insist(at.cluster, "broker decommission {}", voter.id());
+  // It stays listed as an offline broker, and may have got replicas, until the operator removes that.
+  for (const char* option : {"--wait", ""}) {
+    Day::within(kRecovery, "no way out", [&] {
+      const Outcome done = at.cluster.tool("broker decommission {} {}", voter.id(), option);
+      const Outcome listed = at.cluster.tool("broker list");
+      return listed && listed.output.find(voter.name()) == std::string::npos ? "" : done.complaint();
+    });
+  }
 }
 
 // Another machine starts with the id of a node, and with a copy of its disk or an empty one. The original may

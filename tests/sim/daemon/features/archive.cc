@@ -25,7 +25,7 @@ class Restores final : public Workload {
   }
 
   void audit() override {
-    await_archive(day_);
+    await_archive(day_, topic_names(day_));
     day_.insist(day_.region, "archive verify --deep");
     for (const Topic& topic : day_.ledger.topics()) restore(*day_.dice.pick(day_.clusters()), topic, true);
     if (day_.dice.one_in(2)) restore_span();
@@ -35,8 +35,10 @@ class Restores final : public Workload {
 
  private:
   void write_line(const std::string& topic, const std::string& line) const {
-    if (const Outcome sent = run_tool(day_.region.command("produce " + topic), line + "\n"); !sent)
-      found("failed command", "{}", sent.complaint());
+    // For a moment a broker may not know the new topic. Nothing is sent then.
+    day_.eventually(
+        "failed command",
+        [&] { return run_tool(day_.region.command("produce " + topic), line + "\n").complaint(); }, kNotice);
   }
 
   void expect_restored_lines(const std::string& topic, std::string_view lines) const {
@@ -51,7 +53,7 @@ class Restores final : public Workload {
     day_.insist(day_.region, "topic create brief -p 1 -c retention.ms=1 --if-not-exists");
     for (const char* line : {"a", "b"}) {
       write_line("brief", line);
-      await_archive(day_);
+      await_archive(day_, {"brief"});
     }
     expect_restored_lines("brief", "a\nb\n");
   }
@@ -60,7 +62,7 @@ class Restores final : public Workload {
   void outlive_deletion() const {
     day_.insist(day_.region, "topic create doomed -p 1 --if-not-exists");
     write_line("doomed", "a");
-    await_archive(day_);
+    await_archive(day_, {"doomed"});
     const Handle open = write_in_transaction(day_.region, "doomed");
     write_line("doomed", "b");
     os::sleep(2 * day_.archive_interval);
@@ -209,28 +211,34 @@ class HourlyFiles final : public Workload {
 
   // All clocks jump, so that the last hour is over without the wait.
   void audit() override {
-    await_archive(day_);
+    await_archive(day_, topic_names(day_));
     say("two hours pass at once");
     os::current_process().machine.wall_offset += 2 * kHour;
     for (const Cluster* cluster : day_.clusters()) {
       for (Node* node : cluster->nodes) node->machine.wall_offset += 2 * kHour;
     }
-    day_.eventually("lost", [&] { return check(); }, kRecovery + 3 * day_.archive_interval);
+    for (const Cluster* cluster : day_.clusters()) {
+      if (cluster != &day_.region && (!day_.has(Feature::kMirrors) || day_.has_failed_over)) continue;
+      const std::string folder = "hourly/" + day_.metadata(*cluster).cluster_id;
+      day_.eventually(
+          "lost", [&] { return check(folder, "the hourly files of " + cluster->name); },
+          kRecovery + 3 * day_.archive_interval);
+    }
   }
 
  private:
-  Complaint check() {
+  Complaint check(const std::string& folder, const std::string& reader) {
     std::map<Partition, std::vector<Seen>> rows;
     for (const auto& [key, bytes] : bucket().objects.objects()) {
-      if (key.ends_with(".avro")) AvroReader(as_text(ByteView(bytes))).read_file(rows);
+      if (key.starts_with(folder) && key.ends_with(".avro"))
+        AvroReader(as_text(ByteView(bytes))).read_file(rows);
     }
     for (const auto& [partition, end] : day_.ledger.ends()) {
       std::vector<Seen>& records = rows[partition];
       std::ranges::sort(records, {}, &Seen::offset);
       if (const auto twice = std::ranges::adjacent_find(records, {}, &Seen::offset); twice != records.end())
-        found("doubled", "the hourly files have offset {} of {} twice", twice->offset, partition);
-      if (Complaint complaint = day_.ledger.check_log({"the hourly files", partition, records});
-          !complaint.empty())
+        found("doubled", "{} have offset {} of {} twice", reader, twice->offset, partition);
+      if (Complaint complaint = day_.ledger.check_log({reader, partition, records}); !complaint.empty())
         return complaint;
     }
     return {};

@@ -91,14 +91,14 @@ Complaint check_topics(Day& day, const Cluster& cluster) {
   return {};
 }
 
-void await_archive(Day& day) {
+void await_archive(Day& day, const Words& topics) {
   day.eventually(
       "stalled",
       [&] {
         const Outcome status = day.region.tool("archive status --output json");
         if (!status) return status.complaint();
         for (const Json all = status.json(); const Json& topic : all["topics"]) {
-          if (topic["lag"] != 0 && topic["topic"] != "__consumer_offsets")
+          if (topic["lag"] != 0 && std::ranges::count(topics, topic["topic"].get<std::string>()) > 0)
             return "the archive is behind: " + topic.dump();
         }
         return Complaint();

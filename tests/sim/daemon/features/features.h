@@ -31,7 +31,7 @@ Words topic_names(Day& day);
 // Reads the day's topics as a consumer, and from the disk of each replica. Both must have all records, at
 // their offsets.
 Complaint check_topics(Day& day, const Cluster& cluster);
-// Waits until the archive has all that was written.
-void await_archive(Day& day);
+// Waits until the archive has all that was written to these topics.
+void await_archive(Day& day, const Words& topics);
 
 }  // namespace tributary::sim::daemon

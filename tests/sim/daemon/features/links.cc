@@ -58,6 +58,7 @@ class Mirrors final : public Workload {
     }
     if (!fails_back_) return;
     day_.insist(centre_, "link failover mirrors");
+    day_.has_failed_over = true;
     os::sleep(kMinute);
   }
 

@@ -37,13 +37,27 @@ class Producer {
     const Nanos end = os::after(os::between(0, day_.pace));
     while (os::now() < end)
       rd_kafka_poll(handle_.get(), static_cast<int>((end - os::now()) / kMillisecond) + 1);
+  }
+
+  void check_fate() {
     std::array<char, 512> why{};
-    if (id_.empty() && rd_kafka_fatal_error(handle_.get(), why.data(), why.size()) != 0)
+    if (!id_.empty() || rd_kafka_fatal_error(handle_.get(), why.data(), why.size()) == 0) return;
+    // After a start a log knows only the last batch of each producer, as in Kafka, and refuses a repeat of an
+    // earlier one.
+    const bool has_started = std::ranges::any_of(
+        day_.region.nodes, [this](const Node* node) { return node->started_at > flushed_at_; });
+    if (!has_started || std::strstr(why.data(), "rewound sequence number") == nullptr)
       found("lost", "a producer gives up: {}", why.data());
+    os::kill(os::current_process());
   }
 
   void flush() {
-    while (rd_kafka_flush(handle_.get(), kCallMs) != 0) pause();
+    const Nanos began = os::now();
+    do {
+      rd_kafka_flush(handle_.get(), kCallMs);
+      check_fate();
+    } while (rd_kafka_outq_len(handle_.get()) > 0);
+    flushed_at_ = began;
   }
 
   bool init() {
@@ -125,6 +139,7 @@ class Producer {
   const Session& session_;
   const std::string id_;
   Handle handle_;
+  Nanos flushed_at_ = os::now();
 };
 
 class Producers final : public Workload {

@@ -3,6 +3,7 @@
 #include <pthread.h>
 #include <sched.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <unistd.h>
@@ -27,14 +28,15 @@ constexpr uint64_t kMemoryBytes = uint64_t{8} << 30;
 constexpr const char* kOwnDirectory = "/proc/self/cwd";
 
 // The other files there describe the real machine.
+bool is_hidden(std::string_view path) {
+  if (os::current_thread() == nullptr || path.starts_with(kOwnDirectory)) return false;
+  errno = ENOENT;
+  return path.starts_with("/proc/") || path.starts_with("/sys/");
+}
+
 FILE* open_stream(const char* path, const char* mode) {
   static const auto open = os::real<decltype(fopen)>("fopen");
-  const std::string_view name = path;
-  if (os::current_thread() == nullptr || name.starts_with(kOwnDirectory) ||
-      !(name.starts_with("/proc/") || name.starts_with("/sys/")))
-    return open(path, mode);
-  errno = ENOENT;
-  return nullptr;
+  return is_hidden(path) ? nullptr : open(path, mode);
 }
 
 }  // namespace
@@ -86,6 +88,9 @@ char* getcwd(char* name, size_t size) {
 }
 FILE* fopen(const char* path, const char* mode) { return open_stream(path, mode); }
 FILE* fopen64(const char* path, const char* mode) { return open_stream(path, mode); }
+int stat(const char* path, struct stat* status) {
+  return is_hidden(path) ? -1 : fstatat(AT_FDCWD, path, status, 0);
+}
 // For the real files, which are caches.
 int fsync(int) { return 0; }
 int fdatasync(int) { return 0; }

@@ -10,6 +10,7 @@ constexpr uint32_t kFirstAddress = 0x0a000001;
 
 std::vector<Machine*> machines;
 std::set<std::pair<uint32_t, uint32_t>> cuts;
+Nanos healed_at = -kHour;
 
 }  // namespace
 
@@ -38,6 +39,11 @@ Nanos delay_between(const Machine& from, const Machine& to) {
 }
 
 void cut(const Machine& from, const Machine& to) { cuts.emplace(from.address, to.address); }
-void heal_network() { cuts.clear(); }
+void heal_network() {
+  cuts.clear();
+  healed_at = now();
+}
+
+Nanos last_healed() { return healed_at; }
 
 }  // namespace tributary::sim::os

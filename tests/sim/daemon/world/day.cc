@@ -1,5 +1,6 @@
 #include "world/day.h"
 
+#include "os/network.h"
 #include "world/replica.h"
 #include "world/requests.h"
 
@@ -46,8 +47,9 @@ void check_replicas(const Cluster& cluster, const Nodes& dead, const Ends& ackno
       if (node == nullptr || std::ranges::count(dead, node) > 0)
         found("health lies", "healthy, but broker {}, a replica of {}, is dead", id, partition);
       if (const Replica replica = read_replica(*node, partition); replica.end < end && !replica.is_changing)
-        found("health lies", "healthy, but {} ends at {} on {}, and {} was acknowledged", partition,
-              replica.end, node->name(), end);
+        found("health lies", "healthy{}, but {} ends at {} on {}, and {} was acknowledged",
+              os::now() < os::last_healed() + kNotice ? " just after a cut" : "", partition, replica.end,
+              node->name(), end);
     }
   }
 }
@@ -109,7 +111,7 @@ void Day::expect_controller(const Cluster& cluster, Nanos limit) const {
 }
 
 Complaint Day::ask_health(Cluster& cluster, const Nodes& dead) {
-  const Ends acknowledged = &cluster == &region ? ledger.ends() : Ends();
+  const Ends acknowledged = &cluster == &region && !has_failed_over ? ledger.ends() : Ends();
   const auto before = cluster.metadata();
   if (const Outcome health = cluster.tool("cluster health --timeout 5s"); !health) return health.complaint();
   check_voters(cluster, dead);

@@ -80,6 +80,8 @@ class Day {
   bool is_calm = true;  // no fault is under way
   Nanos calm_since = 0;
   Ends settled;  // all readers have come this far
+  bool has_failed_over =
+      false;  // so the region has records that the centre lacks, until a failback cuts them
   std::vector<os::Process*> clients;
 
  private:

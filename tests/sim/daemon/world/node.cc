@@ -67,6 +67,7 @@ void Node::start() {
   TRIBUTARY_ASSERT(!runs(), "{} runs already", name());
   say("start {}", name());
   machine.has_power = true;
+  started_at = os::now();
   for (Disk& one : disks_of(machine)) {
     one.memory().kill();
     one.files().repair();

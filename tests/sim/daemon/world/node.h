@@ -58,8 +58,9 @@ class Node {
 
   os::Machine machine;
   os::Process* process = nullptr;  // the last one
-  std::string roles;               // empty: a single node
-  Settings settings;               // its own, over those of the cluster; an empty value removes one
+  Nanos started_at = 0;
+  std::string roles;  // empty: a single node
+  Settings settings;  // its own, over those of the cluster; an empty value removes one
   Words log_dirs;
 
  private:
