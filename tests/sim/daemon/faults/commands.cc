@@ -86,6 +86,19 @@ void drain(const Scene& at) {
   for (int left = 2; left > 0; --left) run(at, fmt::format("broker undrain {}", node.id()));
 }
 
+// Leaders change again and again, on machines that are a little slow.
+void leader_churn(const Scene& at) {
+  for (Node* node : at.cluster.nodes)
+    node->machine.turn_cost = at.dice.pick({Nanos{0}, kMillisecond / 5, kMillisecond});
+  for (int left = 8; left > 0; --left) {
+    const int32_t id = at.dice.pick(at.cluster.brokers())->id();
+    run(at, fmt::format("broker drain {}", id));
+    at.dice.wait_up_to(kSecond);
+    run(at, fmt::format("broker undrain {}", id));
+  }
+  for (Node* node : at.cluster.nodes) node->machine.turn_cost = 0;
+}
+
 // A broker is removed for good. An empty machine takes its place, and gets its share or all that another
 // broker has.
 void decommission(const Scene& in) {
@@ -177,6 +190,7 @@ std::vector<Fault> faults_of_commands() {
   };
   return {{"change-replicas", change_replicas, always, {Feature::kMoves, Feature::kMorePartitions}},
           {"drain", drain},
+          {"leader-churn", leader_churn},
           {"decommission", decommission, has_four_brokers, {Feature::kMoves}},
           {"two-decommissions",
            two_decommissions,

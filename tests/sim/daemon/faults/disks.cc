@@ -58,6 +58,17 @@ void deleted_segments(const Scene& at, Node& node, const Node::Backup&) {
   remove_files(node, at.dice.some(segments, segments.size() >> at.dice.below(2)));
 }
 
+// One segment of each log.
+void emptied_segments(const Scene& at, Node& node, const Node::Backup&) {
+  std::set<std::string> folders;
+  for (const std::string& path : at.dice.some(some_segments(at, node))) {
+    if (!folders.insert(folder_of(path)).second) continue;
+    say("{} is emptied", path);
+    static_cast<void>(
+        node.disk(path).memory().open(path, storage::OpenMode::kReadWrite).value()->truncate(0));
+  }
+}
+
 void deleted_metadata_log(const Scene&, Node& node, const Node::Backup&) {
   Words files = node.files();
   std::erase_if(files, [](const std::string& path) { return !is_metadata(path) || !path.ends_with(".log"); });
@@ -95,6 +106,21 @@ void losing(const Scene& at) {
   for (Node* node : at.dice.one_in(2) ? dead : at.dice.some(dead)) {
     node->start();
     at.dice.wait_up_to(4 * kSecond);
+  }
+}
+
+// The brokers are stopped, and the last one is damaged. It starts before the others.
+void damage_last_to_stop(const Scene& at) {
+  const Nodes brokers = at.dice.some(at.cluster.brokers());
+  Node& last = *brokers.back();
+  const Node::Backup earlier = last.back_up();
+  at.expect_writes();
+  for (Node* node : brokers) node->stop();
+  at.dice.pick<Damage>({short_logs, deleted_folders, deleted_segments})(at, last, earlier);
+  at.cluster.damaged = &last;
+  for (Node* node : Nodes(brokers.rbegin(), brokers.rend())) {
+    node->start();
+    os::sleep(2 * kSecond);
   }
 }
 
@@ -236,8 +262,10 @@ std::vector<Fault> faults_of_disks() {
           {"short-logs", losing<short_logs>},
           {"deleted-folders", losing<deleted_folders>},
           {"deleted-segments", losing<deleted_segments>},
+          {"emptied-segments", losing<emptied_segments>},
           {"deleted-metadata-log", losing<deleted_metadata_log>},
           {"deleted-checkpoints", losing<deleted_checkpoints>},
+          {"damage-last-to-stop", damage_last_to_stop},
           {"deleted-while-running", deleted_while_running},
           {"swap-disks", swap_disks},
           {"failing-disk", failing_disk},

@@ -45,7 +45,7 @@ void cut_off(const Scene& at) {
   }
   at.dice.wait_up_to(5 * kSecond);
   at.expect_writes();
-  at.dice.wait_up_to(10 * kSecond);
+  at.dice.one_in(2) ? os::sleep(15 * kSecond) : at.dice.wait_up_to(3 * kSecond);
   heal();
 }
 

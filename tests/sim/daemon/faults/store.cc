@@ -1,5 +1,7 @@
 // What happens to the object store.
 #include "faults/faults.h"
+#include "tributary/wire/control_record.h"
+#include "tributary/wire/record_batch.h"
 #include "world/bucket.h"
 #include "world/kafka.h"
 
@@ -46,6 +48,17 @@ void expect_told_of_gap(Day& day, const Partition& partition) {
   if (!complaint.empty()) found("skipped", "{}", complaint);
 }
 
+// True if it has the end of an aborted transaction that has begun in an earlier object.
+bool aborts_earlier_records(ByteView object) {
+  std::set<ProducerId> seen;
+  for (; const auto batch = wire::BatchView::parse(object); object = object.subspan(batch->size())) {
+    if (!seen.insert(batch->producer_id()).second || !batch->is_control()) continue;
+    const auto marker = wire::RecordIterator(batch->payload(), 1).next();
+    if (marker && wire::parse_control_key(*marker->key) == wire::ControlType::kAbort) return true;
+  }
+  return false;
+}
+
 // Somebody deletes an object, and later puts it back. Nobody passes its offsets untold, and no reader takes
 // the marker behind the gap for that of a transaction before it.
 void lost_object(const Scene& at) {
@@ -57,6 +70,8 @@ void lost_object(const Scene& at) {
     return !one.first.ends_with(".log") || one.first.find("/" + topic + "/") == std::string::npos;
   });
   if (objects.empty()) return;
+  const auto is_harmless = [](const auto& one) { return !aborts_earlier_records(one.second); };
+  if (!std::ranges::all_of(objects, is_harmless)) std::erase_if(objects, is_harmless);
   const auto [key, bytes] = at.dice.pick(objects);
   say("somebody deletes {}", key);
   static_cast<void>(bucket().objects.remove(key));

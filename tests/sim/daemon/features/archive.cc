@@ -12,9 +12,7 @@ namespace {
 
 class Restores final : public Workload {
  public:
-  explicit Restores(Day& day) : day_(day), cluster_id_(day.metadata(day.region).cluster_id) {
-    if (!day.has(Feature::kDefaultTimes) && day.dice.one_in(3)) outlive_retention();
-  }
+  explicit Restores(Day& day) : day_(day), cluster_id_(day.metadata(day.region).cluster_id) {}
 
   // Nobody knows how far the archive is. But it has no holes.
   void do_chore(Dice& dice) override {
@@ -28,9 +26,9 @@ class Restores final : public Workload {
     await_archive(day_, topic_names(day_));
     day_.insist(day_.region, "archive verify --deep");
     for (const Topic& topic : day_.ledger.topics()) restore(*day_.dice.pick(day_.clusters()), topic, true);
-    if (day_.dice.one_in(2)) restore_span();
-    if (!day_.has(Feature::kDefaultTimes) && day_.has(Feature::kTransactions) && day_.dice.one_in(2))
-      outlive_deletion();
+    restore_span();
+    if (!day_.has(Feature::kDefaultTimes))
+      day_.has(Feature::kTransactions) ? outlive_deletion() : outlive_retention();
   }
 
  private:
@@ -80,7 +78,7 @@ class Restores final : public Workload {
   void restore_span() {
     const TimestampMs until =
         wall_ms() -
-        static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(os::now()) * 2)) / kMillisecond;
+        static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(os::now()) * 3)) / kMillisecond;
     if (!day_.region.tool("restore orders --into span --to {} --wait", until))
       return;  // it may have no record
     day_.eventually(

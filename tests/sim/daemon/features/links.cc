@@ -44,7 +44,7 @@ std::map<std::string, uint64_t> essence_of(const Topic& topic, const std::vector
 // The day ends with a promotion, or with a failover from a region that goes on, and its failback.
 class Mirrors final : public Workload {
  public:
-  explicit Mirrors(Day& day) : day_(day), centre_(*day.centre), fails_back_(day.dice.one_in(4)) {
+  explicit Mirrors(Day& day) : day_(day), centre_(*day.centre), fails_back_(day.dice.one_in(3)) {
     create_link(day, "mirrors", {});
   }
 
@@ -67,7 +67,7 @@ class Mirrors final : public Workload {
  private:
   void promote() {
     day_.eventually("lost", [&] { return check_topics(day_, centre_); });
-    for (const Node* node : centre_.nodes) disks_of(node->machine)[0].sync_time = 100 * kMillisecond;
+    for (const Node* node : centre_.nodes) disks_of(node->machine)[0].sync_time = 500 * kMillisecond;
     day_.insist(centre_, "link promote mirrors");
     for (const Nanos end = os::after(kRecovery); !is_promoted(); os::sleep(50 * kMillisecond)) {
       if (os::now() > end) found("stalled", "the mirrors are not promoted");

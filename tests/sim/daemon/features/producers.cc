@@ -154,7 +154,7 @@ class Producers final : public Workload {
       add_topic({"clicks", 2, false, kRetention},
                 fmt::format("-c retention.ms={}", kRetention / kMillisecond));
     if (day.has(Feature::kTiering))
-      add_topic({"history", 2}, "-c remote.storage.enable=true -c local.retention.ms=20000");
+      add_topic({"history", 2}, "-c remote.storage.enable=true -c local.retention.bytes=1");
     threads_.push_back(&keep_client_running(day, "producer", is_running_, [this] { produce(); }));
     for (size_t i = 0; i < histories_.size(); ++i)
       threads_.push_back(&keep_client_running(day, id_of(i), is_running_, [this, i] { transact(i); }));

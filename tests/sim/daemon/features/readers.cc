@@ -11,22 +11,24 @@ class Readers final : public Workload {
   explicit Readers(Day& day) : day_(day) {}
 
   void audit() override {
-    const Topic topic = day_.dice.pick(day_.ledger.topics());
-    for (const bool searches : {false, true}) {
-      from_ = wall_ms() - static_cast<TimestampMs>(day_.dice.below(
-                              static_cast<uint64_t>(day_.dice.one_in(4) ? 4 * kHour : os::now()))) /
-                              kMillisecond;
-      until_ =
-          from_ + 1 + static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(wall_ms() - from_) + 1));
-      Places places;
-      day_.eventually(
-          "failed command",
-          [&] { return searches ? search(topic, places = {}) : consume(topic, places = {}); }, kStall);
-      check(searches ? "a search" : "tributary consume", topic, places);
-    }
+    for (const Topic& topic : day_.ledger.topics()) read_span(topic, false);
+    read_span(day_.dice.pick(day_.ledger.topics()), true);
   }
 
  private:
+  void read_span(const Topic& topic, bool searches) {
+    const Nanos back = day_.dice.pick({4 * kHour, os::now(), os::now(), 10 * kSecond});
+    from_ = wall_ms() - static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(back))) / kMillisecond;
+    until_ =
+        from_ + 1 + static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(wall_ms() - from_) + 1));
+    if (day_.dice.one_in(2)) until_ += kHour / kMillisecond;
+    Places places;
+    day_.eventually(
+        "failed command", [&] { return searches ? search(topic, places = {}) : consume(topic, places = {}); },
+        kStall);
+    check(searches ? "a search" : "tributary consume", topic, places);
+  }
+
   Complaint consume(const Topic& topic, Places& places) const {
     const Outcome read =
         day_.region.tool("consume {} -o @{}:{} --read-committed -f '%p %o\\n'", topic.name, from_, until_);
