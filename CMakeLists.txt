@@ -11,6 +11,7 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "" FORCE)
 endif()
 set(TRIBUTARY_SANITIZE "" CACHE STRING "address,undefined | thread | empty")
+option(TRIBUTARY_COVERAGE "count the lines of broker and ops that daemon_sim reaches" OFF)
 option(TRIBUTARY_FUZZ "build the libFuzzer targets" OFF)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)

@@ -133,9 +133,8 @@ sim: build
 fuzz: tools
 	@.ci/fuzz --seconds $(SECONDS_EACH)
 
-bad-days: programs
-	@.ci/install network
-	@tests/bad_days/run $(SECURE_OPTION) $(if $(SEEDS),--seeds $(SEEDS),--seconds $(SECONDS_EACH))
+bad-days: build
+	@build/release/bin/daemon_sim --first $$(date +%s)000 --seconds $(SECONDS_EACH) --jobs $(JOBS) $(if $(SECURE_OPTION),--with tls)
 
 fault: build
 	@tests/run fault-self-test

@@ -25,7 +25,6 @@ endforeach()
 add_test(NAME marathon COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/marathon/check.py)
 
 add_test(NAME ci COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ci/check.py)
-add_test(NAME bad_days_judge COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bad_days/run --self-test)
 
 foreach(part avro sim bench fuzz platform)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)

@@ -131,8 +131,6 @@ SUITES = [
     Suite(6, "sanitizers-others", 1200, ".ci/sanitizers --part 2"),
     Suite(6, "simulate", 500, ".ci/simulate --seconds 300 --seed $(.ci/seeds --first)"),
     Suite(7, "fuzz", 1800, ".ci/fuzz --seconds 15", paths="tests/fuzz/"),
-    Suite(0, "bad-days", 900, "tests/bad_days/run --seeds 1 2 3 --steps 4", "namespaces"),
-    Suite(3, "bad-days-secure", 900, "tests/bad_days/run --secure --seeds 4 6 11 --steps 4", "namespaces"),
     Suite(3, "fault-self-test", 200, "tests/fault/run --self-test"),
     *faults(3, "kill wipe kill-all pause one-way behind"),
     *faults(4, "isolate flapping full-disk rolling controller no-controller"),
@@ -257,6 +255,9 @@ SUITES = [
     Suite(BY_HAND, "tiered", 0, "CLUSTER=$PWD/tests/interop/tiered-cluster .ci/checks --all --report build/checks-tiered matrix",
           f"{SHARED} java store", once=True),
     Suite(BY_HAND, "planted", 0, "tests/sim/planted-switches search build/release/bin"),
+    Suite(BY_HAND, "planted-daemon", 0,
+          "cmake --build build/release --target planted_daemon && tests/sim/planted-switches search-daemon build/release/bin"),
+    Suite(BY_HAND, "coverage", 0, "tests/sim/daemon/coverage"),
     Suite(BY_HAND, "asan", 0, "make asan"),
     Suite(BY_HAND, "tsan", 0, "make tsan"),
 

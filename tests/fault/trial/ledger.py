@@ -1,4 +1,4 @@
-"""Judges transactions, for tests/fault and tests/bad_days. Transaction N of producer P writes "P N" to each partition of a topic, and
+"""Judges transactions. Transaction N of producer P writes "P N" to each partition of a topic, and
 commits N as the group's offset of partition P. All clients append to one file, in the form of history.py:
 
     commit P N                    P is about to ask for the commit

@@ -32,7 +32,14 @@ target_link_libraries(daemon_sim PRIVATE daemon_os daemon_main daemon_world)
 set_target_properties(daemon_sim PROPERTIES ENABLE_EXPORTS ON)
 add_test(NAME daemon_sim COMMAND daemon_sim --first 1 --seeds 20)
 
-# The same with the faults of the past behind switches, as in the folder above. Only `make planted` builds it.
+if(TRIBUTARY_COVERAGE)
+  foreach(room tributary_broker tributary_ops)
+    target_compile_options(${room} PRIVATE -fprofile-instr-generate -fcoverage-mapping ${TRIBUTARY_COLD})
+    target_link_options(${room} INTERFACE -fprofile-instr-generate LINKER:--undefined=__llvm_profile_write_file)
+  endforeach()
+endif()
+
+# The same with the faults of the past behind switches, as in the folder above. Only the suite planted-daemon builds it.
 set(planted_directory ${CMAKE_CURRENT_BINARY_DIR}/planted)
 file(MAKE_DIRECTORY ${planted_directory})
 add_executable(planted_daemon EXCLUDE_FROM_ALL)

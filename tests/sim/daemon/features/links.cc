@@ -69,19 +69,30 @@ class Mirrors final : public Workload {
     day_.eventually("lost", [&] { return check_topics(day_, centre_); });
     for (const Node* node : centre_.nodes) disks_of(node->machine)[0].sync_time = 500 * kMillisecond;
     day_.insist(centre_, "link promote mirrors");
-    for (const Nanos end = os::after(kRecovery); !is_promoted(); os::sleep(50 * kMillisecond)) {
+    std::set<int32_t> writable;
+    for (const Nanos end = os::after(kRecovery); !try_promoted(writable); os::sleep(50 * kMillisecond)) {
       if (os::now() > end) found("stalled", "the mirrors are not promoted");
     }
-    if (const ErrorCode error = produce_at_leader(centre_, {"orders", 1}, filler_batch()).error;
-        error != ErrorCode::kNone)
-      found("broken promise", "a promoted topic refuses a record with error {}", static_cast<int>(error));
     expect_no_false_repeat(centre_, {"orders", 0});
   }
 
-  bool is_promoted() const {
-    const Json link = day_.insist(centre_, "link describe mirrors --output json").json();
-    return std::ranges::all_of(link["partitions"],
-                               [](const Json& one) { return one["state"] == "promoted"; });
+  // Writes to each partition of `orders` as soon as it is called promoted. Returns true if all partitions
+  // are.
+  bool try_promoted(std::set<int32_t>& writable) const {
+    bool are_promoted = true;
+    for (const Json link = day_.insist(centre_, "link describe mirrors --output json").json();
+         const Json& one : link["partitions"]) {
+      are_promoted &= one["state"] == "promoted";
+      if (one["state"] != "promoted" || one["topic"] != "orders" ||
+          !writable.insert(one["partition"].get<int32_t>()).second)
+        continue;
+      if (const ErrorCode error =
+              produce_at_leader(centre_, {"orders", one["partition"]}, filler_batch()).error;
+          error != ErrorCode::kNone)
+        found("broken promise", "a promoted partition refuses a record with error {}",
+              static_cast<int>(error));
+    }
+    return are_promoted;
   }
 
   void fail_back() {

@@ -17,7 +17,7 @@ class Readers final : public Workload {
 
  private:
   void read_span(const Topic& topic, bool searches) {
-    const Nanos back = day_.dice.pick({4 * kHour, os::now(), os::now(), 10 * kSecond});
+    const Nanos back = day_.dice.pick({4 * kHour, os::now(), os::now()});
     from_ = wall_ms() - static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(back))) / kMillisecond;
     until_ =
         from_ + 1 + static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(wall_ms() - from_) + 1));

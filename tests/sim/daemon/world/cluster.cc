@@ -89,6 +89,7 @@ void Cluster::close() {
                    {"ssl.truststore.location", "tls/ca.crt"},
                    {"ssl.truststore.type", "PEM"},
                    {"sasl.enabled.mechanisms", "PLAIN"},
+                   {"connections.max.reauth.ms", "60000"},
                    {"sasl.mechanism.inter.broker.protocol", "PLAIN"},
                    {"sasl.mechanism.controller.protocol", "PLAIN"},
                    {"listener.name.clients.sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256"},
