@@ -10,7 +10,7 @@ namespace tributary::sim::daemon {
 namespace {
 
 constexpr uint64_t kRepeatedOneIn = 20;
-constexpr uint64_t kSeedsForAllPairs = 2000;
+constexpr uint64_t kSeedsForAllPairs = 10'000;
 
 struct Options {
   uint64_t first = 1, seeds = 100, seconds = 0, jobs = 1;
@@ -203,15 +203,18 @@ class Search {
 
   int sum_up() const {
     known_.print();
-    const Words missing = meetings_.missing();
-    const bool must_meet = ended_ >= kSeedsForAllPairs && options_.with.empty() && options_.without.empty();
-    if (must_meet && !missing.empty())
-      fmt::print("FAILED these have never met: {}\n", fmt::join(missing, "; "));
+    // A shorter run goes by the plans of the seeds that would follow.
+    Meetings possible = meetings_;
+    for (uint64_t seed = next_; seed + ended_ < next_ + kSeedsForAllPairs; ++seed)
+      possible.add(plan_of(seed));
+    const Words never = options_.with.empty() && options_.without.empty() ? possible.missing() : Words();
+    if (!never.empty()) fmt::print("FAILED these never meet: {}\n", fmt::join(never, "; "));
     fmt::print(
         "daemon_sim: {} seeds from {}, {} failed, {} run twice; {} virtual seconds in {:.0f} CPU seconds; {} "
         "pairs have not met\n",
-        ended_, options_.first, failed_, repeated_, virtual_seconds_, cpu_seconds_, missing.size());
-    return failed_ > 0 || (must_meet && !missing.empty()) ? 1 : 0;
+        ended_, options_.first, failed_, repeated_, virtual_seconds_, cpu_seconds_,
+        meetings_.missing().size());
+    return failed_ > 0 || !never.empty() ? 1 : 0;
   }
 
   const Options& options_;

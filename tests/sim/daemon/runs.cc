@@ -15,13 +15,22 @@
 #include "tributary/base/assert.h"
 
 extern "C" const char* __asan_default_options() {
-  return "detect_leaks=0:quarantine_size_mb=64:malloc_context_size=12";
+  return "detect_leaks=0:quarantine_size_mb=32:malloc_context_size=4";
 }
 
 namespace tributary::sim::daemon {
 namespace {
 
 constexpr const char* kErrors = "errors.txt";
+
+volatile std::sig_atomic_t interruption = 0;
+
+// Without SA_RESTART, so that the wait for a child ends.
+void note_interruptions() {
+  struct sigaction action{};
+  action.sa_handler = [](int number) { interruption = number; };
+  for (const int number : {SIGINT, SIGTERM}) sigaction(number, &action, nullptr);
+}
 
 std::string make_directory() {
   const std::filesystem::path parent =
@@ -33,6 +42,7 @@ std::string make_directory() {
 
 [[noreturn]] void run_child(const Job& job, Verdict& verdict, const std::string& directory) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
+  std::signal(SIGPIPE, SIG_IGN);
   std::filesystem::current_path(directory);
   dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
   dup2(open(kErrors, O_WRONLY | O_CREAT, 0600), STDERR_FILENO);
@@ -45,9 +55,15 @@ std::string make_directory() {
 
 }  // namespace
 
-Runs::~Runs() {
-  for (const auto& [child, run] : running_) kill(child, SIGKILL);
-  while (!running_.empty()) wait_for_one();
+Runs::Runs() { note_interruptions(); }
+Runs::~Runs() { end_all(); }
+
+void Runs::end_all() {
+  for (const auto& [child, run] : std::exchange(running_, {})) {
+    kill(child, SIGKILL);
+    waitpid(child, nullptr, 0);
+    std::filesystem::remove_all(run.directory);
+  }
 }
 
 void Runs::start(Job job) {
@@ -63,7 +79,12 @@ void Runs::start(Job job) {
 Ending Runs::wait_for_one() {
   int status = 0;
   rusage usage{};
-  const Running run = running_.extract(wait4(-1, &status, 0, &usage)).mapped();
+  const pid_t child = interruption == 0 ? wait4(-1, &status, 0, &usage) : -1;
+  if (child < 0) {
+    end_all();
+    std::exit(128 + interruption);
+  }
+  const Running run = running_.extract(child).mapped();
   const auto seconds = [](const timeval& time) {
     return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
   };

@@ -22,16 +22,18 @@ struct Ending {
 
 class Runs {
  public:
-  Runs() = default;
+  Runs();
   Runs(const Runs&) = delete;
   Runs& operator=(const Runs&) = delete;
-  ~Runs();  // ends those that still run
+  ~Runs();
 
   void start(Job job);
   size_t size() const { return running_.size(); }
-  Ending wait_for_one();
+  Ending wait_for_one();  // ends the program after SIGINT or SIGTERM
 
  private:
+  void end_all();
+
   struct Running {
     Job job;
     Verdict* verdict;

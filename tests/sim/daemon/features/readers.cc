@@ -19,6 +19,9 @@ class Readers final : public Workload {
   void read_span(const Topic& topic, bool searches) {
     const Nanos back = day_.dice.pick({4 * kHour, os::now(), os::now()});
     from_ = wall_ms() - static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(back))) / kMillisecond;
+    // Then only records from fast clocks are earlier in the log, and in the span.
+    if (const auto& known = day_.ledger.placed({topic.name, 0}); !known.empty() && day_.dice.one_in(2))
+      from_ = std::min(wall_ms(), known.rbegin()->second->timestamp);
     until_ =
         from_ + 1 + static_cast<TimestampMs>(day_.dice.below(static_cast<uint64_t>(wall_ms() - from_) + 1));
     if (day_.dice.one_in(2)) until_ += kHour / kMillisecond;

@@ -159,13 +159,12 @@ int pipe2(int* ends, int flags) {
   ends[1] = os::add_descriptor(std::move(writer), (flags & O_NONBLOCK) == 0);
   return 0;
 }
-// AddressSanitizer needs a real one to print a report.
+// Within the program itself only AddressSanitizer calls it, and needs a real one to print a report.
+extern const char __executable_start, etext;
 int pipe(int* ends) {
-  Dl_info caller{};
-  dladdr(__builtin_return_address(0), &caller);
-  return std::strstr(caller.dli_fname, "librdkafka") != nullptr
-             ? pipe2(ends, 0)
-             : static_cast<int>(ask_kernel(SYS_pipe, ends));
+  const void* caller = __builtin_return_address(0);
+  const bool is_own = caller >= &__executable_start && caller < &etext;
+  return is_own ? static_cast<int>(ask_kernel(SYS_pipe, ends)) : pipe2(ends, 0);
 }
 int eventfd(unsigned count, int flags) {
   return os::add_descriptor(os::make_event_counter(count), (flags & EFD_NONBLOCK) == 0);

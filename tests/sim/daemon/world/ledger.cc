@@ -34,7 +34,7 @@ Record& Ledger::new_record(const Topic& topic, const Session& session, Transacti
     record.value = fmt::format(R"({{"odd":{},"text":"{}"}})", record.id % 2, std::string(padding, 'x'));
   record.timestamp = wall_ms();
   if (topic.retention == os::kNever && !topic.is_compacted && chance.one_in(50))
-    record.timestamp += os::between(-3 * kHour, 10 * kMinute) / kMillisecond;
+    record.timestamp += os::between(chance.one_in(2) ? -3 * kHour : 0, 30 * kMinute) / kMillisecond;
   record.session = &session;
   record.transaction = transaction;
   if (topic.is_compacted) by_key_[{record.partition, record.key}].push_back(&record);
