@@ -16,6 +16,7 @@ struct Options {
   uint64_t first = 1, seeds = 100, seconds = 0, jobs = 1;
   std::optional<uint64_t> replay, shrink;
   Words with, without;
+  std::string scenario;
   bool goes_on = false, is_verbose = false, has_other_allocator = false;
 };
 
@@ -258,7 +259,11 @@ int main(int argc, char** argv) {
   app.add_flag("--other-allocator", options.has_other_allocator,
                "With --replay: as in the second run of a seed");
   app.add_option("--shrink", options.shrink, "Leave steps and features of this seed out as long as it fails");
+  app.add_option("--scenario", options.scenario, "Play this scenario, those of this subject, or all");
   CLI11_PARSE(app, argc, argv);
+  if (!options.scenario.empty())
+    return run_scenarios(options.scenario, options.first, app.count("--seeds") > 0 ? options.seeds : 1,
+                         options.jobs);
   if (options.replay) return replay(options);
   return options.shrink ? shrink(options) : Search(options).run();
 }

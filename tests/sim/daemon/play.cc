@@ -179,13 +179,14 @@ std::string describe(const Plan& plan) {
   return text;
 }
 
-void play(const Plan& plan, Verdict& verdict, bool prints) {
+void play(const Plan& plan, const Scenario* instead, Verdict& verdict, bool prints) {
   os::Machine own{.name = "operator",
                   .site = 1,
                   .wall_offset = kFirstDay + static_cast<Nanos>(Random(plan.seed).below(24 * kHour))};
   os::boot(own, plan.seed);
   open_journal(verdict, prints);
   start_rocksdb();
+  if (instead != nullptr) play_scenario(*instead);
   Play run(plan);
   for (const Step& step : plan.steps) run.take(step);
   run.audit();

@@ -50,7 +50,7 @@ std::string make_directory() {
   mallopt(M_ARENA_MAX, job.has_other_allocator ? 3 : 1);
   mallopt(M_TOP_PAD, 32 << 20);
   if (job.has_other_allocator) mallopt(M_PERTURB, 0x5a);
-  play(job.plan, verdict, job.prints);
+  play(job.plan, job.scenario, verdict, job.prints);
 }
 
 }  // namespace

@@ -11,6 +11,7 @@ struct Job {
   bool prints = false;
   // Things lie elsewhere in memory then. If the trace changes, something depends on addresses.
   bool has_other_allocator = false;
+  const Scenario* scenario = nullptr;  // is played in place of the plan, with its seed
 };
 
 struct Ending {

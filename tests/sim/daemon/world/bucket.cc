@@ -8,33 +8,45 @@
 namespace tributary::sim::daemon {
 namespace {
 
+// The gate may be replaced while a request waits in it.
+Status pass_gate(std::string_view method, const std::string& key) {
+  const auto gate = bucket().gate;
+  return gate(method, key);
+}
+
 class BucketClient final : public archive::ObjectStore {
  public:
   explicit BucketClient(const std::atomic<bool>& cancelled) : cancelled_(cancelled) {}
 
   Status put(const std::string& key, ByteView content) override {
+    TRIBUTARY_TRY(pass_gate("PUT", key));
     return change([key, bytes = std::vector(content.begin(), content.end())] {
       if (!bucket().objects.put(key, bytes)) found("overwritten", "the object {} gets other bytes", key);
       return Status();
     });
   }
   Status put_new(const std::string& key, ByteView content) override {
+    TRIBUTARY_TRY(pass_gate("PUT", key));
     return change([key, bytes = std::vector(content.begin(), content.end())] {
       return bucket().objects.put_new(key, bytes);
     });
   }
   Status replace(const std::string& key, ByteView content) override {
+    TRIBUTARY_TRY(pass_gate("PUT", key));
     return change([key, bytes = std::vector(content.begin(), content.end())] {
       return bucket().objects.replace(key, bytes);
     });
   }
   Status remove(const std::string& key) override {
+    TRIBUTARY_TRY(pass_gate("DELETE", key));
     return change([key] { return bucket().objects.remove(key); });
   }
   Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) override {
+    TRIBUTARY_TRY(pass_gate("GET", key));
     return ask([&] { return bucket().objects.get(key, position, size); });
   }
   Result<archive::Listing> list(const archive::ListRequest& request) override {
+    TRIBUTARY_TRY(pass_gate("LIST", request.prefix));
     return ask([&] { return bucket().objects.list(request); });
   }
 

@@ -13,6 +13,9 @@ struct Bucket {
 
   archive::test::MemoryStore objects;
   Mood mood = Mood::kWorking;
+  // Sees each request first, and may wait or refuse it: PUT, GET, DELETE, or LIST with a prefix.
+  std::function<Status(std::string_view method, const std::string& key)> gate =
+      [](std::string_view, const std::string&) { return Status(); };
 };
 
 Bucket& bucket();

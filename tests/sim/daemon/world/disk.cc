@@ -17,6 +17,7 @@ Status check(const Disk& disk, const std::string& path) {
 
 Status begin_change(Disk& disk, const std::string& path) {
   os::may_yield();
+  if (disk.before_change) disk.before_change(path);
   disk.count_change();
   return check(disk, path);
 }
@@ -190,7 +191,7 @@ Status Disk::allocate(const std::string& path, uint64_t size) {
   return {};
 }
 
-void Disk::await_sync() const { os::sleep(os::between(sync_time / 2, sync_time)); }
+void Disk::await_sync() const { os::sleep(std::max(least_sync_time, os::between(sync_time / 2, sync_time))); }
 
 void Disk::count_change() {
   if (countdown > 0 && --countdown == 0) on_countdown();

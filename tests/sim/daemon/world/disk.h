@@ -31,7 +31,9 @@ class Disk {
 
   static constexpr os::Nanos kUsualSyncTime = 2 * os::kMillisecond;
   os::Nanos sync_time = kUsualSyncTime;
+  os::Nanos least_sync_time = 0;
   bool has_failed = false;
+  std::function<void(const std::string& path)> before_change;  // may wait
   // `on_countdown` is called in place of the change that many changes from now.
   uint64_t countdown = 0;
   std::function<void()> on_countdown;

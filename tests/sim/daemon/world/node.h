@@ -42,6 +42,7 @@ class Node {
   void reload();
   // With the node's settings, for a task that ends by itself.
   void run_task(const Words& options);
+  std::string write_settings();  // returns the name of the file
 
   // ---- its disks
 
@@ -64,8 +65,6 @@ class Node {
   Words log_dirs;
 
  private:
-  std::string write_settings();
-
   const Settings& shared_;
   std::string state_;  // the real folder for RocksDB
 };

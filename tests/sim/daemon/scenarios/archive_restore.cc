@@ -1,0 +1,70 @@
+// A restore says what it has understood and done. It fails where it would restore nothing.
+#include "scenarios/archived.h"
+
+namespace tributary::sim::daemon::archive_restore {
+namespace {
+
+void archive_two_topics(Site& site, int hours) {
+  use_bucket(site, "orders,payments");
+  site.start_alone();
+  for (const char* topic : {"orders", "payments"}) create_filled(site, topic, hours);
+}
+
+void nothing_to_restore(Site& site) {
+  archive_two_topics(site, 2);
+  site.kill({1});
+  site.start_alone(2);
+  const std::string lost = cluster_in_bucket();
+  for (const char* verb :
+       {"restore --all", "restore orders", "archive list", "archive settings", "group restore"})
+    says(site.attempt("{} --cluster={}", verb, lost.substr(0, lost.size() - 1)), 1, {lost});
+  says(site.attempt("restore --all"), 1, {lost});
+  EXPECT(site.json("archive list --clusters").get<Words>() == Words{lost});
+  says(site.attempt("restore orders nothing --cluster={}", lost), 1, {"no topic nothing"});
+  says(site.attempt("restore orders --cluster={} --from 5h", lost), 2, {"in the future", "--from -5h"});
+  says(site.attempt("restore orders --cluster={} --from {} --to {}", lost, hour(0.2), hour(0.8)), 1,
+       {"no records"});
+  says(site.attempt("restore --all --cluster={} --to '2020-01-02 09:00 +0100'", lost), 1,
+       {"2020-01-02T08:00:00.000Z (UTC)", "no topic"});
+  EXPECT(site.json("topic list").empty());
+}
+
+void deleted_topics(Site& site) {
+  archive_two_topics(site, 1);
+  site.tool("topic delete orders");
+  EVENTUALLY(!keys_with({"/orders/", "/gone-"}).empty());
+  EXPECT(keys_with({"/payments/", "/gone-"}).empty());
+  deny("", "/gone-");
+  site.tool("topic delete payments");
+  EVENTUALLY(has(site.attempt("archive status").errors, "cannot mark deleted"));
+  site.kill({1});
+  admit_all();
+  site.start_alone();
+  EVENTUALLY(!keys_with({"/payments/", "/gone-"}).empty());
+  EXPECT(keys_with({"/gone-"}).size() == 2);
+  says(site.attempt("restore --all"), 0,
+       {"orders: this topic had been deleted", "payments: this topic had been deleted"});
+}
+
+void groups_with_a_gap(Site& site) {
+  const auto segments = [] { return keys_with({"/__consumer_offsets/", ".log"}); };
+  use_bucket(site, "orders,__consumer_offsets");
+  site.start_alone();
+  create_filled(site, "orders", 1);
+  for (const size_t commits : {1U, 2U}) {
+    site.tool("group seek readers --to-offset {} --topics orders", 10 * commits);
+    EVENTUALLY(segments().size() == commits);
+  }
+  site.tool("group delete readers");
+  EVENTUALLY(segments().size() == 3);
+  site.tool("group restore");
+  deny("PUT", ".log");  // or the leader would mend the gap
+  lose({segments()[0]});
+  says(site.attempt("group restore"), 1, {"offsets 0 to 0 are missing"});
+}
+
+const Subject kSubject("archive-restore",
+                       {SCENARIO(nothing_to_restore), SCENARIO(deleted_topics), SCENARIO(groups_with_a_gap)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::archive_restore

@@ -1,0 +1,78 @@
+// An idempotent producer has several batches under way. The first is refused, and the reason has passed when
+// the next arrives.
+#include "scenarios/clients.h"
+
+namespace tributary::sim::daemon::refused_batches {
+namespace {
+
+using enum ErrorCode;
+
+// To each of three partitions, one on each shard. The value is the sequence number.
+bool gets(Line& line, int sequence, ErrorCode error) {
+  int alike = 0;
+  for (const int partition : {0, 1, 2})
+    alike += line.produce_one({{Partition("orders", partition)}, sequence, ProducerId{7}}) == error ? 1 : 0;
+  return alike == 3;
+}
+
+void create(Site& site, const Ids& replicas) {
+  site.tool("topic create orders -p 3 -r {}", replicas.size());
+  site.via(1).place("orders", replicas);
+}
+
+// Two more batches were under way. Then the producer sends all three again.
+void expect_order(Site& site, Line& line, int refused, ErrorCode error) {
+  for (const int later : {1, 2}) EXPECT(gets(line, refused + later, error));
+  for (const int later : {0, 1, 2}) EXPECT(gets(line, refused + later, kNone));
+  for (const int partition : {0, 1, 2}) site.expect_records("orders", Range{0, refused + 3}, partition);
+}
+
+void topic_is_not_known_yet(Site& site) {
+  site.form();
+  Line line(site, 1);
+  EXPECT(gets(line, 0, kUnknownTopicOrPartition));
+  create(site, {1, 2, 3});
+  expect_order(site, line, 0, kUnknownTopicOrPartition);
+}
+
+void broker_does_not_lead_yet(Site& site) {
+  site.form();
+  create(site, {2, 1, 3});
+  Line line(site, 1);
+  EXPECT(gets(line, 0, kNotLeaderOrFollower));
+  site.via(1).place("orders", {1, 2, 3});
+  expect_order(site, line, 0, kNotLeaderOrFollower);
+}
+
+void too_few_replicas(Site& site) {
+  site.form();
+  create(site, {1, 2});
+  Line line(site, 1);
+  EXPECT(gets(line, 0, kNone));
+  site.stop({2});
+  EVENTUALLY(gets(line, 0, kNotEnoughReplicas));
+  EXPECT(gets(line, 1, kNotEnoughReplicas));
+  site.start({2});
+  site.wait_until_healthy();
+  expect_order(site, line, 1, kNotEnoughReplicas);
+}
+
+// The producer gives the refused batch up.
+void gap_is_still_reported(Site& site) {
+  site.form();
+  create(site, {1, 2, 3});
+  Line line(site, 1);
+  EXPECT(gets(line, 0, kNone));
+  site.via(1).place("orders", {2, 1, 3});
+  EXPECT(gets(line, 1, kNotLeaderOrFollower));
+  site.via(1).place("orders", {1, 2, 3});
+  gets(line, 2, kNone);
+  EXPECT(gets(line, 2, kOutOfOrderSequenceNumber));
+}
+
+const Subject kSubject("refused-batches",
+                       {SCENARIO(topic_is_not_known_yet), SCENARIO(broker_does_not_lead_yet),
+                        SCENARIO(too_few_replicas), SCENARIO(gap_is_still_reported)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::refused_batches
