@@ -112,7 +112,7 @@ asan tsan: tools
 # Former names. The suites in SUITES_name stand for a name that is no suite or marker.
 
 SUITES_disks = broken-disk
-SUITES_links = links links-old gathered-clients replay-commit monitoring
+SUITES_links = links links-old gathered-clients monitoring
 SUITES_archive = 'archive*' store-ceph
 SUITES_hourly = avro-java parquet hdfs
 SUITES_secure-interop = secure-clients secure-links

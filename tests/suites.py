@@ -14,8 +14,39 @@ TURNS = 12
 ALWAYS, BY_HAND = "always", "by-hand"
 SHARED, KAFKA, CLUSTER = "../shared/checks", "tests/interop/apache-kafka", "tests/interop/cluster"
 
-# Cases of SHARED that daemon_sim covers, by name. They have no turn.
-SIMULATED_CASES: set[str] = set()
+# Cases of SHARED that daemon_sim covers, each with its scenario or its fault. They have no turn.
+SIMULATED_CASES = {
+    "all-killed-one-short-log-cuts-the-others",  # lost-records/all-killed-and-one-rolled-back
+    "brokers-advertise-the-same-address",  # health/one-address-for-two-brokers
+    "copied-disk-takes-the-voters-seat",  # voters/copy-of-a-running-voter
+    "deleted-metadata-log-still-votes",  # voters/deleted-segments
+    "drain-stops-topic-creation",  # moves/drain-and-new-topics
+    "fenced-broker-keeps-its-clients",  # partial-network/cut-from-controller
+    "full-disks-no-way-out",  # all-disks-full
+    "future-timestamp-stops-retention-silently",  # health/what-takes-space
+    "grown-cluster-empty-disk-erases-all",  # lost-records/grown-cluster-gets-eligible-leaders
+    "hanging-controller-fences-all-brokers",  # lost-records/successor-of-a-hanging-controller-fences-nobody
+    "healthy-before-the-new-disk-votes",  # voters/disks-replaced-as-soon-as-ready
+    "move-to-dead-broker-cannot-be-redirected",  # moves/repeated-redirected-and-cancelled
+    "new-topic-stops-takeover",  # moves/takeover-after-a-new-topic
+    "no-reading-without-controllers",  # no-controller/controllers-of-their-own-are-killed
+    "second-move-adds-replicas",  # moves/repeated-redirected-and-cancelled
+    "slow-sync-no-election",  # slow-controllers/half-a-second
+    "two-lost-controller-disks-not-named",  # lost-majority/two-disks-lost
+    "voter-without-controller-role",  # voters/voter-without-the-role
+    "wait-for-impossible-move-says-nothing",  # moves/move-that-can-never-end
+    "archive-one-segment-per-interval",  # archive-verify/backlog-of-small-segments
+    "hourly-no-success-for-earlier-hours",  # archive-hourly/earlier-hours-wait-for-the-backlog
+    "hourly-rows-twice-after-restore",  # archive-hourly/restores-in-the-same-cluster
+    "replay-of-tiered-topic-hides-gap",  # archive-gaps/replays-and-consumers
+    "restore-all-of-unknown-cluster-succeeds",  # archive-restore/nothing-to-restore
+    "tiering-brings-deleted-records-back",  # archive-tiering/turned-on
+    "tiering-turned-off-without-guard",  # archive-tiering/turned-off
+    "deleted-topic-loses-records-behind-open-transaction",  # archive-transactions/deleted-behind-open-one
+    "new-records-acknowledged-as-duplicates",  # repeated-batches/same-topic
+    "replay-of-everything-stops-at-fast-clock",  # replays/times-in-no-order
+    "replica-misses-compacted-marker",  # late-copies/stopped-replica
+}
 
 # With one of these needs a program of another project runs, which may fail by itself. `foreign` is one that the suite brings along.
 FOREIGN = {"foreign", "java", "console", "store", "minio", "moto", "azurite", "fake-gcs", "kerberos", "machines", "platform"}
@@ -146,8 +177,6 @@ SUITES = [
     Suite(3, "controllers", 180, "tests/interop/own-controllers", paths=CODE),
     Suite(4, "cases", 180, f"{SHARED}/cases/run", f"{SHARED}/cases", CODE),
     interop(0, "grow", 500),
-    interop(0, "new-rack", 500),
-    interop(0, "unclean-election", 500),
     interop(6, "bad-luck", 500, needs="clocks"),
     interop(6, "data-directories", 300, needs="namespaces"),
     interop(6, "many-topics", 400),
@@ -160,15 +189,11 @@ SUITES = [
     interop(5, "links", 700, f"{CLUSTER} {KAFKA}", "java", LINKS),
     Suite(5, "links-old", 700, "tests/interop/links --old tests/interop/old-kafka", "java"),
     interop(5, "links-wan", 400, needs="namespaces"),
-    interop(5, "replay-commit", 200),
     interop(5, "gathered-clients", 600, needs=f"{SHARED}/clients java"),
     interop(1, "secure-links", 500, KAFKA, "java"),
 
     # The archive and object stores
     interop(8, "archive", 500, needs="store", paths=ARCHIVE),
-    interop(8, "archive-elections", 400, needs="store"),
-    interop(8, "archive-replicas", 400, needs="store"),
-    interop(8, "archive-idle", 400, needs="store"),
     interop(8, "monitoring", 500, needs="store", paths="docker/monitoring/"),
     store(9, "ceph", "store", "s3"),
     store(9, "minio", "minio", "s3"),

@@ -1,4 +1,4 @@
-// What the batches behind a refused one get. tests/recovery/refused-batches also lets the reason pass.
+// What the batches behind a refused one get. The scenarios refused-batches also let the reason pass.
 #include "../two_voters.h"
 
 namespace tributary::broker::test {
