@@ -163,7 +163,7 @@ void both_logs_lack_a_segment(Site& site) {
   for (const int node : {5, 4}) site.stop({node});
   site.files(4).remove_segment("orders-0", 3);
   site.files(5).remove_segment("orders-0", 1);
-  start_both(site);
+  start_leader_first(site);  // so broker 4 wins the election
   resend_from_follower(site, kNumbers);
 }
 

@@ -25,7 +25,10 @@ void create(const Operator& site) { site.tool("topic create table -p 1 {}", hast
 void write(const Operator& site, const char* key, int value) {
   site.feed(fmt::format("{}\n", value)).tool("produce table -k {}", key);
 }
-bool is_archived() { return !stored_segments("table").empty(); }
+bool is_archived() {  // up to the open transaction
+  const Words keys = stored_segments("table");
+  return !keys.empty() && offsets_of(keys.back()).end >= 3;
+}
 void wait_for_all_uploads(const Operator& site) {
   wait_for_upload("table", static_cast<int>(site.partition("table").end));
 }

@@ -101,7 +101,8 @@ void unclean_election_keeps_what_it_cuts(Site& site) {
   EXPECT(preview.at("winner") == 4 && preview.at("may_lose_records") == true);
   Words logs;
   for (const Json& one : preview.at("replicas"))
-    logs.push_back(one.at("broker").dump() + one.at("log").dump() + one.at("end_offset").dump());
+    logs.push_back(
+        fmt::format("{}{}{}", one.at("broker").dump(), one.at("log").dump(), one.at("end_offset").dump()));
   EXPECT(sorted(logs) == Words{R"(4"OK"300)", R"(5"NEW-DISK"0)", R"(6"NO-ANSWER"null)"});
   EXPECT(site.json("topic elect orders --unclean").at(0).at("new_leader") == 4);
   site.expect_records("orders", Range{0, 300});

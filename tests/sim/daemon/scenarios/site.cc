@@ -112,6 +112,7 @@ Json Operator::json_of(const std::string& line) const {
 
 std::vector<Outcome> Operator::together(const Words& lines) const {
   std::vector<os::Process*> commands;
+  commands.reserve(lines.size());
   for (const std::string& line : lines) commands.push_back(&launch(line));
   std::vector<Outcome> ends;
   ends.reserve(commands.size());
@@ -233,6 +234,7 @@ int Site::count_logs_with(std::string_view text) const {
 
 void Site::list_controllers(const Ids& nodes) {
   Words addresses;
+  addresses.reserve(nodes.size());
   for (const int node : nodes) addresses.push_back((*this)[node].address(kControllerPort));
   settings["controller.quorum.bootstrap.servers"] = fmt::to_string(fmt::join(addresses, ","));
 }
