@@ -3,16 +3,40 @@
 #include <fmt/format.h>
 
 #include "record_samples.h"
+#include "tributary/wire/messages/create_topics.h"
 
 namespace tributary::ops {
 namespace {
 
 using link::PartitionBy;
 
-Result<std::optional<TopicInfo>> find_target(Session& session, const std::string& into) {
+// A broker's metadata may be old. The records would then get other partitions than they have in the target.
+Status confirm_absent(Cluster& cluster, const std::string& topic) {
+  wire::CreateTopicsRequest request;
+  request.timeout_ms = cluster.timeout_ms();
+  request.validate_only = true;
+  request.topics.push_back({.name = topic, .num_partitions = 1, .replication_factor = 1});
+  const auto code_of = [](const auto& response) {
+    return response.topics.empty() ? wire::ErrorCode::kNone : response.topics.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_controller<wire::CreateTopicsResponse>(request, code_of));
+  if (code_of(*answer) == wire::ErrorCode::kTopicAlreadyExists)
+    return fail(
+        Errc::kBusy,
+        fmt::format("{} exists, but the broker that was asked does not know it yet; try again", topic));
+  if (code_of(*answer) != wire::ErrorCode::kRequestTimedOut &&
+      code_of(*answer) != wire::ErrorCode::kNotController)
+    return {};
+  return fail(Errc::kBusy,
+              fmt::format("no controller says whether {} exists; see: tributary cluster health", topic));
+}
+
+Result<std::optional<TopicInfo>> find_target(Session& session, const ReplayOptions& options) {
+  const std::string& into = options.into;
   auto found = find_topic(session, into);
   if (found) return std::move(*found);
   if (found.error().code != Errc::kNotFound) return tl::unexpected(found.error());
+  if (!options.dry_run) TRIBUTARY_TRY(confirm_absent(session.cluster(), into));
   session.report.note(fmt::format("there is no topic {} yet; the replay creates it", into));
   return std::nullopt;
 }
@@ -68,7 +92,7 @@ Status check_placement_options(const ReplayOptions& options) {
 
 Result<link::Placement> choose_placement(Session& session, const ReplayOptions& options,
                                          const TopicInfo& source, const std::vector<BatchRange>& ranges) {
-  TRIBUTARY_ASSIGN(const auto target, find_target(session, options.into));
+  TRIBUTARY_ASSIGN(const auto target, find_target(session, options));
   const size_t sources = source.partitions.size(), targets = target ? target->partitions.size() : sources;
   link::Placement placement{static_cast<int32_t>(targets)};
   if (targets == 1) {
