@@ -11,6 +11,7 @@ class IoThrottle {
  public:
   void set_rate(double bytes_per_second) {
     const std::lock_guard lock(mutex_);
+    if (bytes_per_second > rate_) free_at_ns_ = 0;  // what was used at the old rate would hold up the new one
     rate_ = bytes_per_second;
   }
   int64_t delay_ns(uint64_t bytes, int64_t now_ns) {

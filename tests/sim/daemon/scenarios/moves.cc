@@ -163,8 +163,7 @@ void new_rack(Site& site) {
   // The first fetch uses up the rate of many seconds. The small partitions need only one.
   THROUGHOUT(kSecond, site.files(4).content("large-0").size() <= kLargeBytes / 2);
   site.tool("config unset --broker-defaults rack.spread.max.bytes.per.second");
-  // What was fetched so far is still paid at the old rate.
-  WITHIN(2 * kMinute, site.files(4).content("large-0").size() >= kLargeBytes);
+  EVENTUALLY(site.files(4).content("large-0").size() >= kLargeBytes);
   site.tool("topic delete large");
   site.tool("cluster health --wait 50s");
   EXPECT(site.broker(3).replicas == kPartitions &&

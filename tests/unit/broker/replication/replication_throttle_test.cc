@@ -46,6 +46,14 @@ TEST(IoThrottle, IsBusyWhileMoreThanASecondsWorthIsAhead) {
   EXPECT_TRUE(throttle.is_busy(7'000'000'000));
 }
 
+TEST(IoThrottle, HigherRate_TakesEffectAtOnce) {
+  net::IoThrottle throttle;
+  throttle.set_rate(1000);
+  for (int partition = 0; partition < 10; ++partition) throttle.delay_ns(1'000'000, 0);
+  throttle.set_rate(1'000'000);
+  EXPECT_FALSE(throttle.is_busy(0));
+}
+
 TEST(SpreadReplica, IsThrottledOnlyWhileThePartitionHasAllItsCopies) {
   control::PartitionImage partition;
   partition.replicas = {NodeId{1}, NodeId{4}, NodeId{3}, NodeId{2}};
