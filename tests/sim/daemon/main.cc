@@ -9,7 +9,7 @@
 namespace tributary::sim::daemon {
 namespace {
 
-constexpr uint64_t kRepeatedOneIn = 20;
+constexpr uint64_t kRepeatedOneIn = 20, kMostPassedOver = 200'000;
 constexpr uint64_t kSeedsForAllPairs = 10'000;
 
 struct Options {
@@ -46,7 +46,9 @@ Plan without(Plan plan, const Words& names) {
 }
 
 std::string command_for(std::string_view verb, uint64_t seed, const Words& left_out) {
-  return fmt::format("daemon_sim --{} {}{}{}", verb, seed, left_out.empty() ? "" : " --without ",
+  const char* fault = std::getenv("PLANTED_FAULT");
+  return fmt::format("{}{} --{} {}{}{}", fault != nullptr ? fmt::format("PLANTED_FAULT={} ", fault) : "",
+                     program_invocation_name, verb, seed, left_out.empty() ? "" : " --without ",
                      fmt::join(left_out, ","));
 }
 
@@ -80,7 +82,7 @@ int shrink(const Options& options) {
       now.starts_with(kind) ? static_cast<void>(finding = now) : left_out.pop_back();
     }
   }
-  fmt::print("{}\n{}\nagain: {}\n", describe(without(whole, left_out)), finding,
+  fmt::print("{}\n{}\nrepeat: {}\n", describe(without(whole, left_out)), finding,
              command_for("replay", whole.seed, left_out));
   return 1;
 }
@@ -170,16 +172,19 @@ class Search {
   }
 
   Plan next_plan() {
-    for (++started_;;) {
+    ++started_;
+    for (uint64_t passed = 0; passed < kMostPassedOver; ++passed) {
       Plan plan = without(plan_of(next_++), options_.without);
       if (std::ranges::all_of(options_.with, [&](const std::string& name) { return has(plan, name); }))
         return plan;
     }
+    throw CLI::ValidationError("--with",
+                               fmt::format("none of {} seeds has all of these; name fewer", kMostPassedOver));
   }
 
   void report(const Plan& plan, const std::string& finding) {
     ++failed_;
-    fmt::print("{}\n  FAILED {}\n  again: {}\n  less:  {}\n", describe(plan), finding,
+    fmt::print("{}\n  FAILED {}\n  repeat: {}\n  shrink: {}\n", describe(plan), finding,
                command_for("replay", plan.seed, options_.without),
                command_for("shrink", plan.seed, options_.without));
   }
@@ -211,9 +216,9 @@ class Search {
     const Words never = options_.with.empty() && options_.without.empty() ? possible.missing() : Words();
     if (!never.empty()) fmt::print("FAILED these never meet: {}\n", fmt::join(never, "; "));
     fmt::print(
-        "daemon_sim: {} seeds from {}, {} failed, {} run twice; {} virtual seconds in {:.0f} CPU seconds; {} "
-        "pairs have not met\n",
-        ended_, options_.first, failed_, repeated_, virtual_seconds_, cpu_seconds_,
+        "daemon_sim: {} seeds between {} and {}, {} failed, {} run twice; {} virtual seconds in {:.0f} CPU "
+        "seconds; {} pairs of features and faults are left for other seeds\n",
+        ended_, options_.first, next_ - 1, failed_, repeated_, virtual_seconds_, cpu_seconds_,
         meetings_.missing().size());
     return failed_ > 0 || !never.empty() ? 1 : 0;
   }
@@ -244,13 +249,14 @@ int main(int argc, char** argv) {
   Options options;
   CLI::App app("Plays bad days of whole clusters in virtual time");
   app.add_option("--first", options.first, "The first seed");
-  app.add_option("--seeds", options.seeds, "How many seeds to play");
+  app.add_option("--seeds", options.seeds, "How many seeds to play")->check(CLI::PositiveNumber);
   app.add_option("--seconds", options.seconds, "Play seeds for so long instead");
   app.add_option("--jobs", options.jobs, "How many seeds to play at a time")->check(CLI::PositiveNumber);
   app.add_option("--with", options.with, "Pass over seeds that lack this layout, feature or fault")
       ->delimiter(',')
       ->check(CLI::IsMember(all_names()));
-  app.add_option("--without", options.without, "Leave these features, faults and steps out")
+  app.add_option("--without", options.without,
+                 "Leave these features and faults out, or the steps with these numbers")
       ->delimiter(',')
       ->check(CLI::IsMember(all_names()));
   app.add_flag("--go-on", options.goes_on, "Do not stop at the first finding");
@@ -265,5 +271,9 @@ int main(int argc, char** argv) {
     return run_scenarios(options.scenario, options.first, app.count("--seeds") > 0 ? options.seeds : 1,
                          options.jobs);
   if (options.replay) return replay(options);
-  return options.shrink ? shrink(options) : Search(options).run();
+  try {
+    return options.shrink ? shrink(options) : Search(options).run();
+  } catch (const CLI::ValidationError& error) {
+    return app.exit(error);
+  }
 }

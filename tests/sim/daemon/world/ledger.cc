@@ -47,6 +47,7 @@ void Ledger::place(Record& record, Offset offset) {
     found("changed", "offset {} had {}, and now has {}", offset, *at->second, record);
   if (is_new && record.offset >= 0 && record.session->is_idempotent)
     found("doubled", "{} is at the offsets {} and {}", record, record.offset, offset);
+  if (is_new) say("{} is at offset {}", record, offset);
   record.offset = std::max(record.offset, offset);
 }
 
