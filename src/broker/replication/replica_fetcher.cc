@@ -72,7 +72,9 @@ void ReplicaFetcher::add(Partition& partition) {
   PeerFetch::add(key_of(partition), partition.name().topic, partition, *partition.follower());
 }
 
-void ReplicaFetcher::remove(const Partition& partition) {
+void ReplicaFetcher::remove(Partition& partition) {
+  // Nobody would carry the truncation out, and until then no sync counts.
+  if (announced_.erase(key_of(partition)) > 0) partition.log().call_off_cut();
   beginnings_.erase(key_of(partition));
   lags_.erase(key_of(partition));
   throttled_.erase(key_of(partition));
@@ -175,6 +177,7 @@ void ReplicaFetcher::start_at(const Key& key, Partition& partition, const FetchA
 void ReplicaFetcher::announce_truncation(const Key& key, Partition& partition, const FetchAction& action,
                                          const Producers& producers) {
   partition.log().announce_truncation(action.offset);
+  announced_.insert(key);
   checkpoint(key, partition, [this, key, &partition, action, producers](const Status& written) {
     if (!written) return call_off_truncation(key, partition, written);
     shard_.replicas().truncations().add(if_still_here(
@@ -183,12 +186,14 @@ void ReplicaFetcher::announce_truncation(const Key& key, Partition& partition, c
 }
 
 void ReplicaFetcher::call_off_truncation(const Key& key, Partition& partition, const Status& why) {
+  announced_.erase(key);
   partition.log().call_off_cut();
   finish(key, why);
 }
 
 void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchAction& action,
                               const Producers& producers) {
+  announced_.erase(key);
   const Offset before = partition.log().end_offset();
   if (action.kind == Kind::kStartAt) beginnings_.erase(key);
   FetchProbe& probe = shard_.replicas().fetches();

@@ -18,7 +18,7 @@ class ReplicaFetcher final : public PeerFetch {
 
   // Fetches for a partition that follows this leader, until it is removed.
   void add(replica::Partition& partition);
-  void remove(const replica::Partition& partition);
+  void remove(replica::Partition& partition);
   int64_t max_lag() const;  // in records
 
  private:
@@ -46,6 +46,7 @@ class ReplicaFetcher final : public PeerFetch {
   std::map<Key, TruncationQueue::Beginning> beginnings_;  // of logs that the leader has not answered for
   std::map<Key, int64_t> lags_;                           // of those that had not caught up at the last fetch
   std::set<Key> throttled_;                               // those of them whose rate was used up
+  std::set<Key> announced_;                               // those whose truncation has not begun yet
 };
 
 }  // namespace tributary::broker

@@ -38,7 +38,29 @@ void old_leader_serves_while_it_truncates(Site& site) {
   EXPECT(third.read("risky") == Words(Range{0, 400, kWidth}));
 }
 
-const Subject kSubject("unclean-election", {SCENARIO(old_leader_serves_while_it_truncates)});
+// The fetcher that has announced the truncation loses the partition before the checkpoint is written.
+void shard_moves_before_the_truncation(Site& site) {
+  site.settings["network.threads.sharing"] = "random";
+  site.form();
+  site.tool(
+      "topic create risky -p 1 -r 2 -c min.insync.replicas=1 -c unclean.leader.election.enable=true -c "
+      "flush.messages=1");
+  site.place("risky", {1, 2});
+  const Operator third = site.via(3);
+  site.kill({2});
+  third.produce("risky", Range{1000, 1010});
+  site.pause({1});
+  site.start({2});
+  EVENTUALLY(third.partition("risky").leader == 2);
+  site[1].disk("/disk0").sync_time = 100 * kMillisecond;
+  site.resume({1});
+  os::sleep(5 * kSecond);
+  site[1].disk("/disk0").sync_time = Disk::kUsualSyncTime;
+  third.tool("cluster health --wait 50s");
+}
+
+const Subject kSubject("unclean-election", {SCENARIO(old_leader_serves_while_it_truncates),
+                                            SCENARIO(shard_moves_before_the_truncation)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::unclean_election
