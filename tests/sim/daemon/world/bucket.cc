@@ -62,7 +62,7 @@ class BucketClient final : public archive::ObjectStore {
   }
 
   template <typename Request>
-  auto ask(Request request) const -> decltype(request()) {
+  auto ask(const Request& request) const -> decltype(request()) {
     TRIBUTARY_TRY(travel());
     auto answer = request();
     TRIBUTARY_TRY(travel());
