@@ -129,7 +129,7 @@ Result<std::shared_ptr<const transport::TlsClient>> NodeTls::client(const std::s
 }
 
 Result<std::shared_ptr<const transport::TlsClient>> NodeTls::client(const SecuritySettings& settings) {
-  TRIBUTARY_ASSIGN(const auto tls, transport::ReloadableTls::open(transport::Side::kClient, settings));
+  TRIBUTARY_ASSIGN(auto tls, transport::ReloadableTls::open(transport::Side::kClient, settings));
   watch(tls);
   return tls;
 }
