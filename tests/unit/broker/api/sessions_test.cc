@@ -39,7 +39,8 @@ TEST_P(Sessions, Client_ThatLeavesBeforeTheFirstResponse_LeavesNoSession) {
   };
   {
     Client client = broker.client();
-    auto request = opening(create_topic(client, "t", 4), 4);
+    const Topic topic = create_topic(client, "t", 4);
+    auto request = opening(topic, 4);
     request.max_wait_ms = 600'000;
     client.send(request, 12);
     ASSERT_TRUE(eventually([&] { return sessions() == 1; }));
