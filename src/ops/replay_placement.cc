@@ -3,40 +3,19 @@
 #include <fmt/format.h>
 
 #include "record_samples.h"
-#include "tributary/wire/messages/create_topics.h"
 
 namespace tributary::ops {
 namespace {
 
 using link::PartitionBy;
 
-// A broker's metadata may be old. The records would then get other partitions than they have in the target.
-Status confirm_absent(Cluster& cluster, const std::string& topic) {
-  wire::CreateTopicsRequest request;
-  request.timeout_ms = cluster.timeout_ms();
-  request.validate_only = true;
-  request.topics.push_back({.name = topic, .num_partitions = 1, .replication_factor = 1});
-  const auto code_of = [](const auto& response) {
-    return response.topics.empty() ? wire::ErrorCode::kNone : response.topics.front().error_code;
-  };
-  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_controller<wire::CreateTopicsResponse>(request, code_of));
-  if (code_of(*answer) == wire::ErrorCode::kTopicAlreadyExists)
-    return fail(
-        Errc::kBusy,
-        fmt::format("{} exists, but the broker that was asked does not know it yet; try again", topic));
-  if (code_of(*answer) != wire::ErrorCode::kRequestTimedOut &&
-      code_of(*answer) != wire::ErrorCode::kNotController)
-    return {};
-  return fail(Errc::kBusy,
-              fmt::format("no controller says whether {} exists; see: tributary cluster health", topic));
-}
-
 Result<std::optional<TopicInfo>> find_target(Session& session, const ReplayOptions& options) {
   const std::string& into = options.into;
+  // Records that are placed for a new topic would get other partitions than they have in an existing one.
+  if (!options.dry_run) TRIBUTARY_TRY(confirmed_metadata(session.cluster(), {into}));
   auto found = find_topic(session, into);
   if (found) return std::move(*found);
   if (found.error().code != Errc::kNotFound) return tl::unexpected(found.error());
-  if (!options.dry_run) TRIBUTARY_TRY(confirm_absent(session.cluster(), into));
   session.report.note(fmt::format("there is no topic {} yet; the replay creates it", into));
   return std::nullopt;
 }

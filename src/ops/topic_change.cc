@@ -18,6 +18,19 @@ TopicOutcome reported_outcome(Report& report, std::string_view topic, wire::Erro
   return {std::string(topic), code, std::string(message)};
 }
 
+bool is_absent(wire::ErrorCode code) {
+  return code == wire::ErrorCode::kUnknownTopicOrPartition || code == wire::ErrorCode::kUnknownTopicId;
+}
+
+Result<Metadata> topics_to_delete(Session& session, const TopicDeleteOptions& options) {
+  const TopicNames& topics = options.topics;
+  if (!options.if_exists || topics.regex) return find_topics(session, topics.names, topics.regex);
+  TRIBUTARY_ASSIGN(Metadata found, options.dry_run ? session.cluster().metadata(topics.names)
+                                                   : confirmed_metadata(session.cluster(), topics.names));
+  std::erase_if(found.topics, [](const TopicInfo& topic) { return is_absent(topic.error); });
+  return found;
+}
+
 Status check_topic_id(const TopicDeleteOptions& options, const Metadata& found) {
   if (options.topic_id.empty()) return {};
   if (options.topics.regex || options.topics.names.size() != 1)
@@ -111,14 +124,7 @@ Json to_json(const TopicOutcome& outcome) {
 }
 
 Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDeleteOptions& options) {
-  Metadata found;
-  if (options.if_exists && !options.topics.regex) {
-    TRIBUTARY_ASSIGN(found, session.cluster().metadata(options.topics.names));
-    std::erase_if(found.topics,
-                  [](const auto& t) { return t.error == wire::ErrorCode::kUnknownTopicOrPartition; });
-  } else {
-    TRIBUTARY_ASSIGN(found, find_topics(session, options.topics.names, options.topics.regex));
-  }
+  TRIBUTARY_ASSIGN(const Metadata found, topics_to_delete(session, options));
   TRIBUTARY_TRY(check_topic_id(options, found));
   TRIBUTARY_TRY(check_no_transaction_is_lost(session.cluster(), found));
   std::vector<TopicOutcome> outcomes;
@@ -131,6 +137,7 @@ Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDele
   TRIBUTARY_ASSIGN(const auto answer,
                    session.cluster().ask_controller<wire::DeleteTopicsResponse>(request, code_of));
   for (const auto& topic : answer->responses) {
+    if (options.if_exists && is_absent(topic.error_code)) continue;
     // Only the answer for an id can lack the name.
     const std::string_view name = topic.name.value_or(found.topics.front().name);
     outcomes.push_back(

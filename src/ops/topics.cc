@@ -9,6 +9,7 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
+#include "tributary/wire/messages/create_topics.h"
 #include "tributary/wire/messages/list_offsets.h"
 #include "tributary/wire/own_tags.h"
 
@@ -47,6 +48,31 @@ void report_unknown(Session& session, const TopicInfo& topic) {
 bool is_worth_a_retry(wire::ErrorCode code) {
   return code == wire::ErrorCode::kNotLeaderOrFollower || code == wire::ErrorCode::kFencedLeaderEpoch ||
          code == wire::ErrorCode::kUnknownLeaderEpoch || code == wire::ErrorCode::kOffsetNotAvailable;
+}
+
+// Returns a topic that the controller has, and `known` lacks.
+Result<std::optional<std::string>> find_overlooked(Cluster& cluster, const Metadata& known) {
+  wire::CreateTopicsRequest request;
+  request.timeout_ms = cluster.timeout_ms();
+  request.validate_only = true;
+  for (const TopicInfo& topic : known.topics) {
+    if (topic.error == wire::ErrorCode::kUnknownTopicOrPartition)
+      request.topics.push_back({.name = topic.name, .num_partitions = 1, .replication_factor = 1});
+  }
+  if (request.topics.empty()) return std::nullopt;
+  const auto code_of = [](const auto& response) {
+    return response.topics.empty() ? wire::ErrorCode::kNone : response.topics.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_controller<wire::CreateTopicsResponse>(request, code_of));
+  for (const auto& topic : answer->topics) {
+    if (topic.error_code == wire::ErrorCode::kTopicAlreadyExists) return std::string(topic.name);
+    if (topic.error_code == wire::ErrorCode::kRequestTimedOut ||
+        topic.error_code == wire::ErrorCode::kNotController)
+      return fail(
+          Errc::kBusy,
+          fmt::format("no controller says whether {} exists; see: tributary cluster health", topic.name));
+  }
+  return std::nullopt;
 }
 
 using Pending = std::set<PartitionId>;
@@ -114,6 +140,18 @@ Result<TopicInfo> find_topic(Session& session, const std::string& name) {
   if (code == wire::ErrorCode::kUnknownTopicOrPartition || code == wire::ErrorCode::kInvalidTopicException)
     return fail(Errc::kNotFound, fmt::format("there is no topic '{}'", name));
   return fail(Errc::kBusy, fmt::format("{}: {}", name, describe(code, "")));
+}
+
+Result<Metadata> confirmed_metadata(Cluster& cluster, const std::vector<std::string>& names) {
+  for (const client::Deadline end = cluster.deadline();;) {
+    TRIBUTARY_ASSIGN(Metadata known, cluster.metadata(names));
+    TRIBUTARY_ASSIGN(const auto overlooked, find_overlooked(cluster, known));
+    if (!overlooked) return known;
+    if (!Cluster::pause(end))
+      return fail(Errc::kBusy,
+                  fmt::format("{} exists, but the broker that was asked does not know it yet; try again",
+                              *overlooked));
+  }
 }
 
 Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,

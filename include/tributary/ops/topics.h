@@ -23,6 +23,11 @@ Result<Metadata> find_topics(Session& session, const std::vector<std::string>& n
 // Fails with kNotFound if the topic does not exist.
 Result<TopicInfo> find_topic(Session& session, const std::string& name);
 
+// Like Cluster::metadata(), for commands that act on the absence of a topic. A broker's metadata may be old,
+// so the controller has to confirm it. That needs the right to create the topic; without it the broker is
+// believed.
+Result<Metadata> confirmed_metadata(Cluster& cluster, const std::vector<std::string>& names);
+
 struct ListedOffset {
   wire::ErrorCode error{};
   Offset offset = -1;      // -1: there is no record that late

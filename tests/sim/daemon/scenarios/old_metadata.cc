@@ -1,0 +1,36 @@
+// A command asks a broker that has not heard of a new topic yet.
+#include "scenarios/site.h"
+
+namespace tributary::sim::daemon::old_metadata {
+namespace {
+
+// Broker 4 needs a few seconds to store the news.
+void create_unseen(Site& site, const char* topic) {
+  site.make_brokers({4});
+  site.form({1, 2, 3, 4});
+  site.tool("topic create orders -p 2");
+  site.produce_with_keys("orders", Range{0, 20});
+  Disk& disk = site[4].disk(site[4].log_dirs[0]);
+  disk.before_change = [until = os::after(kSecond)](const std::string& path) {
+    if (has(path, "__cluster_metadata") && os::now() < until) os::sleep(until - os::now());
+  };
+  site.via(1).tool("topic create {} -p 7", topic);
+  EXPECT(!has(site.via(4).tool("topic list"), topic));
+}
+
+void deletion_if_it_exists(Site& site) {
+  create_unseen(site, "fresh");
+  site.via(4).tool("topic delete fresh --if-exists");
+  EVENTUALLY(!has(site.via(1).tool("topic list"), "fresh"));
+}
+
+void target_of_a_replay(Site& site) {
+  create_unseen(site, "target");
+  const Outcome done = site.via(4).attempt("replay orders --into target --wait");
+  EXPECT(done && !has(done.errors, "the replay creates it"));
+}
+
+const Subject kSubject("old-metadata", {SCENARIO(deletion_if_it_exists), SCENARIO(target_of_a_replay)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::old_metadata
