@@ -93,6 +93,14 @@ std::optional<storage::AppendError> refuse_append(Shard& owner, const replica::P
       {}};
 }
 
+// After the end of its lease, a leader may have a successor that has the batches before this one. The
+// producer must ask that one: it would give up if it heard of a gap.
+storage::AppendError as_told_to_producer(Shard& owner, storage::AppendError error) {
+  const bool may_mislead = error.code == ErrorCode::kOutOfOrderSequenceNumber &&
+                           !owner.context<ClusterContext>().may_lead(owner.now_ns());
+  return may_mislead ? storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}} : std::move(error);
+}
+
 // Stages the batch on the shard that owns the partition.
 RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition, MutableBytes batch,
                                     int16_t acks, bool may_write_internal,
@@ -103,7 +111,7 @@ RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition,
   auto accepted =
       partition.append(batch, replica::Acks{acks}, owner.context().clock.wall_ms(), std::move(observer), slot,
                        storage::AppendOrigin::kClient, std::move(validated));
-  if (!accepted) return std::move(accepted.error());
+  if (!accepted) return as_told_to_producer(owner, std::move(accepted.error()));
   intake.add_to(traffic_of(owner));
   owner.schedule_write(partition);
   return std::nullopt;
@@ -235,7 +243,7 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
   void stage(const RefusedBatches::Refusal& verdict = {}) {
     auto refusal =
         produce_state(owner_).refused_at_partition.keep_order(order_.range, [&]() -> RefusedBatches::Refusal {
-          if (verdict) return verdict;
+          if (verdict) return as_told_to_producer(owner_, *verdict);
           replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
           if (partition == nullptr)
             return storage::AppendError{owner_.why_absent(order_.topic, order_.index), {}, {}};

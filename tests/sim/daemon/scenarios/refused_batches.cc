@@ -70,9 +70,23 @@ void gap_is_still_reported(Site& site) {
   EXPECT(gets(line, 2, kOutOfOrderSequenceNumber));
 }
 
+// The successor has the batch before. OUT_OF_ORDER_SEQUENCE_NUMBER would end librdkafka's producer.
+void former_leader_reports_no_gap(Site& site) {
+  site.form();
+  create(site, {1, 2, 3});
+  Line former(site, 1), successor(site, 2);
+  EXPECT(gets(former, 0, kNone));
+  site.pause({1});
+  for (const int other : {2, 3}) site.cut(other, 1);
+  EVENTUALLY(gets(successor, 1, kNone));
+  site.resume({1});
+  EXPECT(gets(former, 2, kNotLeaderOrFollower));
+}
+
 const Subject kSubject("refused-batches",
                        {SCENARIO(topic_is_not_known_yet), SCENARIO(broker_does_not_lead_yet),
-                        SCENARIO(too_few_replicas), SCENARIO(gap_is_still_reported)});
+                        SCENARIO(too_few_replicas), SCENARIO(gap_is_still_reported),
+                        SCENARIO(former_leader_reports_no_gap)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::refused_batches
