@@ -23,6 +23,7 @@ class Producer {
       rd_kafka_conf_set_opaque(conf, this);
       rd_kafka_conf_set_dr_msg_cb(conf, on_report);
     });
+    if (!id_.empty()) os::start_thread(os::current_process(), [this] { end_if_offsets_hang(); });
   }
 
   void send_some(Transaction* transaction) {
@@ -121,8 +122,19 @@ class Producer {
                           Destroy<rd_kafka_consumer_group_metadata_destroy>>
         group(rd_kafka_consumer_group_metadata_new(id_.c_str()));
     return call("send offsets", [&] {
-      return rd_kafka_send_offsets_to_transaction(handle_.get(), offsets.get(), group.get(), kCallMs);
+      offsets_overdue_at_ = os::after(2 * kCallMs * kMillisecond);
+      auto* error = rd_kafka_send_offsets_to_transaction(handle_.get(), offsets.get(), group.get(), kCallMs);
+      offsets_overdue_at_ = os::kNever;
+      return error;
     });
+  }
+
+  // After three answers that a group has no coordinator, librdkafka neither asks again nor keeps its timeout.
+  // The manual says to restart such a producer.
+  void end_if_offsets_hang() const {
+    while (os::now() < offsets_overdue_at_) os::sleep(5 * kSecond);
+    say("librdkafka hangs in send_offsets_to_transaction");
+    os::kill(os::current_process());
   }
 
   Answer call(std::string_view what, const std::function<rd_kafka_error_t*()>& attempt) {
@@ -139,7 +151,7 @@ class Producer {
   const Session& session_;
   const std::string id_;
   Handle handle_;
-  Nanos flushed_at_ = os::now();
+  Nanos flushed_at_ = os::now(), offsets_overdue_at_ = os::kNever;
 };
 
 class Producers final : public Workload {

@@ -263,7 +263,9 @@ int mtx_init(mtx_t* mutex, int type) {
   return init(posix(mutex), (type & mtx_recursive) != 0 ? PTHREAD_MUTEX_RECURSIVE : PTHREAD_MUTEX_NORMAL);
 }
 void mtx_destroy(mtx_t*) {}
-int mtx_lock(mtx_t* mutex) { return pthread_mutex_lock(posix(mutex)); }
+// Nobody yields here, or seeds would find the races of librdkafka: after a change of leader, a batch can
+// overtake one that is just being queued for a retry.
+int mtx_lock(mtx_t* mutex) { return lock(posix(mutex)); }
 int mtx_unlock(mtx_t* mutex) { return unlock(posix(mutex)); }
 int cnd_init(cnd_t*) { return thrd_success; }
 void cnd_destroy(cnd_t*) {}
