@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "os/heap.h"
 #include "tributary/base/assert.h"
 
 extern "C" const char* __asan_default_options() {
@@ -49,7 +50,7 @@ std::string make_directory() {
   closefrom(STDERR_FILENO + 1);
   mallopt(M_ARENA_MAX, job.has_other_allocator ? 3 : 1);
   mallopt(M_TOP_PAD, 32 << 20);
-  if (job.has_other_allocator) mallopt(M_PERTURB, 0x5a);
+  job.has_other_allocator ? static_cast<void>(mallopt(M_PERTURB, 0x5a)) : os::use_shared_heap();
   play(job.plan, job.scenario, verdict, job.prints);
 }
 
