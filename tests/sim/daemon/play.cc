@@ -9,7 +9,7 @@
 namespace tributary::sim::daemon {
 namespace {
 
-constexpr size_t kSteps = 4;
+constexpr size_t kSteps = 4, kTurmoilOneIn = 12;
 constexpr Nanos kFirstDay = 1'800'000'000 * kSecond;
 
 struct WorkloadKind {
@@ -142,7 +142,7 @@ class Play {
 
 const std::vector<Fault>& all_faults() {
   static const std::vector<Fault> all = [] {
-    std::vector<Fault> faults;
+    std::vector<Fault> faults = {{"turmoil", turmoil}};
     for (const auto& some : {faults_of_processes(), faults_of_networks(), faults_of_disks(),
                              faults_of_the_store(), faults_of_commands()})
       faults.insert(faults.end(), some.begin(), some.end());
@@ -160,7 +160,8 @@ Plan plan_of(uint64_t seed) {
             {}};
   for (size_t i = 0; i < plan.features.size(); ++i) plan.features[i] = choose(dice, static_cast<Feature>(i));
   while (plan.steps.size() < kSteps) {
-    Step step{plan.steps.size() + 1, dice.below(all_faults().size()), dice.next(), plan.features};
+    const size_t choice = dice.one_in(kTurmoilOneIn) ? 0 : dice.below(all_faults().size());
+    Step step{plan.steps.size() + 1, choice, dice.next(), plan.features};
     const Fault& fault = all_faults()[step.fault];
     for (size_t i = 0; i < step.features.size(); ++i) {
       if (is_chore(i) && (dice.one_in(3) || std::ranges::count(fault.excludes, static_cast<Feature>(i)) > 0))

@@ -34,6 +34,7 @@ struct Fault {
   std::vector<Feature> excludes = {};
 };
 
+void turmoil(const Scene& at);
 std::vector<Fault> faults_of_processes();
 std::vector<Fault> faults_of_networks();
 std::vector<Fault> faults_of_disks();

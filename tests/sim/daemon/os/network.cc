@@ -39,6 +39,12 @@ Nanos delay_between(const Machine& from, const Machine& to) {
 }
 
 void cut(const Machine& from, const Machine& to) { cuts.emplace(from.address, to.address); }
+
+void heal(const Machine& from, const Machine& to) {
+  cuts.erase({from.address, to.address});
+  healed_at = now();
+}
+
 void heal_network() {
   cuts.clear();
   healed_at = now();

@@ -16,6 +16,7 @@ Nanos delay_between(const Machine& from, const Machine& to);
 
 // Packets in this direction are lost.
 void cut(const Machine& from, const Machine& to);
+void heal(const Machine& from, const Machine& to);
 void heal_network();
 Nanos last_healed();
 

@@ -27,22 +27,33 @@ std::vector<Seen> records_of(const wire::BatchView& batch) {
 
 }  // namespace
 
-Replica read_replica(const Node& node, const Partition& partition) {
+Replica read_replica(const Node& node, const Partition& partition, Offset from) {
   Replica replica;
-  bool is_first = true;
+  std::map<Offset, std::string> segments;
   for (const std::string& path : node.files_of(partition)) {
     replica.is_changing |= path.ends_with(".swap") || path.ends_with(".cleaned");
-    if (!path.ends_with(".log")) continue;
-    replica.end = std::max<Offset>(replica.end, std::stoll(path.substr(path.rfind('/') + 1)));
-    if (std::exchange(is_first, false)) replica.start = replica.end;
-    const std::string content = node.read(path);
+    if (path.ends_with(".log")) segments[std::stoll(path.substr(path.rfind('/') + 1))] = path;
+  }
+  if (segments.empty()) return replica;
+  replica.start = segments.begin()->first;
+  for (auto at = std::prev(segments.upper_bound(std::max(from, replica.start))); at != segments.end(); ++at) {
+    replica.end = std::max(replica.end, at->first);
+    const std::string content = node.read(at->second);
     for (ByteView rest = as_bytes(content); const auto batch = wire::BatchView::parse(rest);
          rest = rest.subspan(batch->size())) {
-      replica.batches[batch->base_offset()] = as_text(batch->bytes());
       replica.end = batch->next_offset();
+      if (replica.end > from) replica.batches[batch->base_offset()] = as_text(batch->bytes());
     }
   }
   return replica;
+}
+
+std::optional<uint64_t> Replica::id_at(Offset offset) const {
+  const auto behind = batches.upper_bound(offset);
+  if (behind == batches.begin()) return std::nullopt;
+  const std::vector<Seen> records = records_of(*wire::BatchView::parse(as_bytes(std::prev(behind)->second)));
+  const auto seen = std::ranges::find(records, offset, &Seen::offset);
+  return seen == records.end() ? std::nullopt : std::optional(seen->id);
 }
 
 std::vector<Seen> Replica::committed_records() const {

@@ -10,8 +10,10 @@ struct Replica {
   std::map<Offset, std::string> batches;  // by base offset
 
   std::vector<Seen> committed_records() const;
+  std::optional<uint64_t> id_at(Offset offset) const;
 };
 
-Replica read_replica(const Node& node, const Partition& partition);
+// It may leave out the batches before `from`.
+Replica read_replica(const Node& node, const Partition& partition, Offset from = 0);
 
 }  // namespace tributary::sim::daemon
