@@ -132,7 +132,7 @@ def recoveries() -> Iterator[Suite]:
     programs = sorted(file.name for file in (ROOT / "tests/recovery").iterdir() if file.is_file() and os.access(file, os.X_OK))
     for number, name in enumerate(programs):
         needs = "namespaces kerberos" if name == "security-kerberos" else "namespaces"
-        paths = {"archive": ARCHIVE, "security": SECURITY, "platform": rooms("platform")}.get(name.split("-")[0], "")
+        paths = {"archive": ARCHIVE, "security": SECURITY, "platform": rooms("platform"), "own": CODE}.get(name.split("-")[0], "")
         yield Suite(number % TURNS, f"recovery-{name}", 400, f"tests/recovery/{name}", needs, paths)
 
 
@@ -174,10 +174,8 @@ SUITES = [
     interop(0, "cli", 120, paths=CODE),
     interop(1, "http-api", 180, needs="namespaces", paths=f"{CODE} docs/openapi.yaml tests/interop/http_api/"),
     Suite(2, "kills", 180, "tests/interop/kill-under-load", paths=CODE),
-    Suite(3, "controllers", 180, "tests/interop/own-controllers", paths=CODE),
     Suite(4, "cases", 180, f"{SHARED}/cases/run", f"{SHARED}/cases", CODE),
     interop(0, "grow", 500),
-    interop(6, "bad-luck", 500, needs="clocks"),
     interop(6, "data-directories", 300, needs="namespaces"),
     interop(6, "many-topics", 400),
     interop(6, "dns-seeds", 300, needs="namespaces"),

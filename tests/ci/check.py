@@ -19,8 +19,7 @@ HOUR = 3600
 BY_NAME = {suite.name: suite for suite in SUITES}
 # Programs in tests/interop that are no tests, or that a test runs; and where they are used.
 USED_BY = {"check_dump": "tests/interop/compaction", "dump_log.sh": "tests/interop/kafka-directories",
-           "flights": "tests/interop/flights_demo.py", "leaders_after_end": "tests/interop/own-controllers",
-           "logs-alike": "tests/interop/kafka-brokers",
+           "flights": "tests/interop/flights_demo.py", "logs-alike": "tests/interop/kafka-brokers",
            "rolling-upgrade": "tests/interop/upgrade", "three-brokers": "Makefile", "tiered-cluster": "tests/suites.py"}
 
 

@@ -158,7 +158,11 @@ Line::Line(const Site& site, int node, uint16_t port)
                   .value()) {}
 
 void Line::send(std::string_view bytes) {
-  EXPECT(write(socket_.get(), bytes.data(), bytes.size()) == std::ssize(bytes));
+  for (ssize_t count = 0; !bytes.empty(); bytes.remove_prefix(static_cast<size_t>(count))) {
+    pollfd ready{socket_.get(), POLLOUT, 0};
+    EXPECT(poll(&ready, 1, kPatienceMs) == 1 &&
+           (count = write(socket_.get(), bytes.data(), bytes.size())) > 0);
+  }
 }
 
 std::string Line::receive(size_t size) {

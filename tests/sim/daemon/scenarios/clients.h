@@ -79,6 +79,6 @@ class Line {
 
 // The status must be 200. Returns the body.
 std::string ask_admin_port(const Site& site, int node, std::string_view method, const std::string& path,
-                           const Json& body);
+                           const Json& body = Json::object());
 
 }  // namespace tributary::sim::daemon
