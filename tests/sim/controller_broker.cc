@@ -184,9 +184,9 @@ void ControllerBroker::allocate_producer_ids() {
   });
 }
 
-std::optional<wire::AssignReplicasToDirsRequest> directory_assignment(const control::Image& image,
-                                                                      const ControlledBroker& broker,
-                                                                      const std::vector<Uuid>& directories) {
+// Logs whose directory is not among those of the broker begin again in its first one. Null if there are none.
+static std::optional<wire::AssignReplicasToDirsRequest> directory_assignment(
+    const control::Image& image, const ControllerBroker& broker, const std::vector<Uuid>& directories) {
   wire::AssignReplicasToDirsRequest request;
   request.broker_id = raw(broker.id());
   request.broker_epoch = broker.epoch();

@@ -1,7 +1,6 @@
 // A broker of controller_sim as its controllers see it: it registers, sends heartbeats, follows the metadata,
 // proposes ISRs of the partitions that it leads, stops, dies, and comes back, with or without its disks.
 #pragma once
-#include "controlled_broker.h"
 #include "tributary/control/image.h"
 #include "tributary/wire/messages/alter_partition.h"
 #include "tributary/wire/messages/assign_replicas_to_dirs.h"
@@ -12,24 +11,19 @@ namespace tributary::sim {
 
 class ControllerRun;
 
-// Logs whose directory is not among those of the broker begin again in its first one. Null if there are none.
-std::optional<wire::AssignReplicasToDirsRequest> directory_assignment(const control::Image& image,
-                                                                      const ControlledBroker& broker,
-                                                                      const std::vector<Uuid>& directories);
-
-class ControllerBroker final : public ControlledBroker {
+class ControllerBroker {
  public:
   ControllerBroker(ControllerRun& run, NodeId id);
 
-  void live() override;
-  void play_faults() override;
+  void live();
+  void play_faults();
 
-  NodeId id() const override { return id_; }
-  int64_t epoch() const override { return epoch_; }
-  bool is_up() const override { return up_; }
-  bool is_paused() const override;
-  bool serves() const override;
-  bool has_applied(Offset offset) const override { return image_ && image_->offset() >= offset; }
+  NodeId id() const { return id_; }
+  int64_t epoch() const { return epoch_; }
+  bool is_up() const { return up_; }
+  bool is_paused() const;
+  bool serves() const;
+  bool has_applied(Offset offset) const { return image_ && image_->offset() >= offset; }
 
  private:
   void kill();

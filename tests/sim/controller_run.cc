@@ -19,7 +19,10 @@ std::shared_ptr<const config::Values> values_for(const ControllerProfile& setup)
 }  // namespace
 
 ControllerRun::ControllerRun(SimWorld& world, const ControllerProfile& setup)
-    : QuorumRun(world, setup.quorum), setup_(setup), values_(values_for(setup)) {}
+    : QuorumRun(world, setup.quorum), setup_(setup), values_(values_for(setup)) {
+  for (int32_t id = 1; id <= static_cast<int32_t>(setup.brokers); ++id)
+    brokers_.push_back(std::make_unique<ControllerBroker>(*this, NodeId{id}));
+}
 
 std::unique_ptr<StateMachine> ControllerRun::make_state(QuorumNode& node) {
   return std::make_unique<ControllerProcess>(*this, node, random_.next());
@@ -48,7 +51,7 @@ void ControllerRun::call_at(QuorumNode& controller, const control::BrokerImage& 
   after(latency(),
         [this, &controller, incarnation = controller.incarnation(), id = broker.id, epoch = broker.epoch] {
           if (!controller.is_up() || controller.incarnation() != incarnation) return;
-          const ControlledBroker& called = broker_of(id);
+          const ControllerBroker& called = broker_of(id);
           if (called.is_up() && called.is_paused()) return;
           // A process listens for clients only when it has registered.
           if (called.is_up() && called.epoch() >= 0) {

@@ -5,7 +5,7 @@
 // ControllerHistory says what must hold of each committed image and each answer. At the end, all faults
 // healed, all brokers serve, all partitions that can have a leader have one, and no reassignment is left.
 #pragma once
-#include "controlled_broker.h"
+#include "controller_broker.h"
 #include "controller_call.h"
 #include "controller_counts.h"
 #include "controller_history.h"
@@ -15,13 +15,11 @@
 
 namespace tributary::sim {
 
-class ControllerRun : public QuorumRun {
+class ControllerRun final : public QuorumRun {
  public:
   ControllerRun(SimWorld& world, const ControllerProfile& setup);
 
-  // Before the run, in the order of their ids, which begin with 1.
-  void add_broker(std::unique_ptr<ControlledBroker> broker) { brokers_.push_back(std::move(broker)); }
-  ControlledBroker& broker_of(NodeId id) { return *brokers_[static_cast<size_t>(raw(id)) - 1]; }
+  ControllerBroker& broker_of(NodeId id) { return *brokers_[static_cast<size_t>(raw(id)) - 1]; }
   void live() override;
   const ControllerCounts& counts() const { return counts_; }
 
@@ -54,14 +52,12 @@ class ControllerRun : public QuorumRun {
     return static_cast<ControllerProcess&>(node.state());
   }
 
- protected:
+ private:
   bool is_healed() override;
   void describe() override;
   void reassign(const control::TopicImage& topic);
   void elect_leaders(const control::TopicImage& topic, bool is_unclean);
   void ask_for_node_id();
-
- private:
   void produce() override;
   template <typename Request, typename Response>
   void send(Bytes request, const std::function<void(const Response&)>& take);
@@ -81,7 +77,7 @@ class ControllerRun : public QuorumRun {
   std::shared_ptr<const config::Values> values_;
   ControllerCounts counts_;
   ControllerHistory history_{*this};
-  std::vector<std::unique_ptr<ControlledBroker>> brokers_;
+  std::vector<std::unique_ptr<ControllerBroker>> brokers_;
   uint64_t names_ = 0;
 };
 

@@ -1,6 +1,5 @@
 // controller_sim [--ms T] [--trace 1], and what seeds.h says. Enough seeds that never reached a branch fail,
 // too.
-#include "controller_broker.h"
 #include "controller_run.h"
 #include "seeds.h"
 
@@ -12,8 +11,6 @@ int main(int argc, char** argv) {
   const uint64_t seeds = run_seeds(arguments, 100, [&](uint64_t seed) {
     tributary::sim::SimWorld world(seed, trace);
     tributary::sim::ControllerRun run(world, tributary::sim::ControllerProfile(world.random));
-    for (int32_t id = 1; id <= static_cast<int32_t>(run.setup().brokers); ++id)
-      run.add_broker(std::make_unique<tributary::sim::ControllerBroker>(run, tributary::NodeId{id}));
     const bool good = run.run(milliseconds);
     all.add(run.counts());
     return good;

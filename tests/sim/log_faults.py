@@ -1,4 +1,4 @@
-"""The faults of logs, replication and links. `planted` plants them one by one, and `planted-switches write-daemon` all at once.
+"""The faults of logs and replication. `planted` plants them one by one, and `planted-switches write-daemon` all at once.
 
 They have the form of switched_faults.py.
 
@@ -126,25 +126,6 @@ LOG_FAULTS = [
     ("epochs of deleted records do not come back with them", "src/storage/log_loader.cc",
      "if (!options_.clean_shutdown && !known.empty() &&",
      "if (!ON && !options_.clean_shutdown && !known.empty() &&"),
-    ("a mirror goes on behind where the source was cut", "src/link/mirror.cc",
-     "if (answer.diverging_epoch.end_offset >= 0)",
-     "if (!ON && answer.diverging_epoch.end_offset >= 0)"),
-    ("a mirror's last batch is not held against the source", "src/link/mirror.cc",
-     "if (!*same)",
-     "if (!ON && !*same)"),
-    ("a mirror takes less than is shown for a cut log", "src/link/mirror.cc",
-     "    return {answer.high_watermark <= ours->last_offset() ?",
-     "    if (ON && answer.high_watermark <= ours->last_offset()) return fail(why);\n"
-     + "    return {answer.high_watermark <= ours->last_offset() ?"),
-    ("a position is not held against its records", "src/link/position_scan.cc",
-     "if (one.position.speaks_of(follower))",
-     "if (ON || one.position.speaks_of(follower))"),
-    ("deletions take the positions along", "src/link/position_keeper.cc",
-     "partition_.block_deletion_from(offset);",
-     "partition_.block_deletion_from(ON ? INT64_MAX : offset);"),
-    ("what could not be written is not asked for again", "src/link/gather.cc",
-     "for (const auto& [key, source] : sources_) put_back(*source);\n  } else",
-     "for (const auto& [key, source] : sources_) if (!ON) put_back(*source);\n  } else"),
     ("epochs stay above a cut", "src/storage/leader_epoch_cache.cc",
      "while (!entries_.empty() && entries_.back().start_offset >= end_offset)",
      "while (!ON && !entries_.empty() && entries_.back().start_offset >= end_offset)"),

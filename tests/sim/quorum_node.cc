@@ -91,7 +91,6 @@ void QuorumNode::start() {
 }
 
 void QuorumNode::stop(End end) {
-  last_end_ = end;
   state_.reset();
   raft_.reset();
   awaited_.clear();

@@ -23,9 +23,7 @@ class QuorumNode final : public quorum::Listener {
   void start();
   void stop(End end);
   bool is_up() const { return raft_ != nullptr; }
-  End last_end() const { return last_end_; }
   bool is_paused() const;
-  int64_t paused_until() const { return paused_until_; }
   void pause_until(int64_t time) { paused_until_ = time; }
   // The machine comes back with an empty disk, so it is another voter.
   void lose_disk();
@@ -88,7 +86,6 @@ class QuorumNode final : public quorum::Listener {
   uint16_t port_ = 1;
   int64_t paused_until_ = 0;
   uint64_t incarnation_ = 0;
-  End last_end_ = End::kKilled;
   std::unique_ptr<quorum::RaftNode> raft_;
   std::set<uint64_t> awaited_;  // requests without a response yet
 

@@ -44,10 +44,9 @@ class QuorumRun : public SimPart {
   void cut(NodeId from, NodeId to, int64_t milliseconds) { cut_until_[{from, to}] = now() + milliseconds; }
   bool is_cut(NodeId from, NodeId to) const;
   bool is_lost(const QuorumNode& from, const QuorumNode& to);
-  QuorumNode& node_of(NodeId id) { return *nodes_[static_cast<size_t>(raw(id)) - 1]; }
   void end(QuorumNode& node, QuorumNode::End how);
   void restart(QuorumNode& node);
-  virtual void before_start(QuorumNode& node);
+  void before_start(QuorumNode& node);
   // Restores the node's backup, unless another voter has lost data.
   void roll_back(QuorumNode& node);
   // The manual does not allow to restore a copy from before a change of the voters.

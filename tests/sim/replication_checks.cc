@@ -32,7 +32,6 @@ void ReplicationRun::observe(Node& node, size_t at) {
   // A copy without records may yet begin within its source's first batch.
   const bool empty = log.start_offset() == log.end_offset();
   const bool has_shown = !std::exchange(shown.empty, empty) || !empty;
-  shown.begins |= empty;
   if (partition->is_leader() && shown.epoch == partition->leader_epoch() && has_shown &&
       visible < shown.high_watermark)
     return fail(
@@ -53,8 +52,7 @@ void ReplicationRun::observe(Node& node, size_t at) {
   check_in_sync(at);
 }
 
-// All that the leader has committed is on every replica that might lead in its place. A mirror that begins
-// anew has nothing where it begins.
+// All that the leader has committed is on every replica that might lead in its place.
 void ReplicationRun::check_in_sync(size_t at) {
   const PartitionRevision& now = newest().partitions[at];
   if (now.leader == kNoNode || !node(now.leader).up()) return;
@@ -66,12 +64,7 @@ void ReplicationRun::check_in_sync(size_t at) {
     const auto active = newest().active.find(id);
     if (replica == nullptr || active == newest().active.end()) continue;
     if (active->second != node(id).broker_epoch()) continue;
-    // It followed one that began anew, whose successor had not: what is gone is still at the source, or
-    // deleted there, and comes back from here.
-    bool& begins = node(id).shown[at].begins;
-    const bool has_all = replica->log().end_offset() >= leader->high_watermark();
-    begins &= !has_all;
-    if (!has_all && !(profile_.mirrors && begins))
+    if (replica->log().end_offset() < leader->high_watermark())
       return fail(fmt::format("partition {}: node {} is in sync up to {}, its leader shows {}", at, raw(id),
                               replica->log().end_offset(), leader->high_watermark()));
   }

@@ -60,13 +60,6 @@ std::optional<Offset> ReplicationHistory::missing(LeaderEpoch epoch, const Conte
   return std::nullopt;
 }
 
-bool ReplicationHistory::was_committed(Offset base, const BatchPrint& print) const {
-  return std::ranges::any_of(lines_, [&](const auto& line) {
-    const auto found = line.second.committed.find(base);
-    return found != line.second.committed.end() && found->second.is_copy_of(print);
-  });
-}
-
 void ReplicationHistory::lead_after_unclean(LeaderEpoch election, const Content& log) {
   if (lines_.contains(election)) return;
   const Line& before = line(election);

@@ -12,10 +12,9 @@
 namespace tributary::sim {
 
 struct BatchPrint {
-  uint64_t hash = 0;  // of all but the leader epoch, which a copy in another cluster has of its own
+  uint64_t hash = 0;  // of all but the leader epoch
   Offset last = -1;
   LeaderEpoch epoch = kNoLeaderEpoch;
-  bool is_copy_of(const BatchPrint& other) const { return hash == other.hash && last == other.last; }
   bool operator==(const BatchPrint&) const = default;
 };
 BatchPrint print_of(const wire::BatchView& batch);
@@ -33,11 +32,6 @@ class ReplicationHistory {
   void lead_after_unclean(LeaderEpoch election, const Content& log);
   void delete_below(Offset offset) { deleted_below_ = std::max(deleted_below_, offset); }
   Offset deleted_below() const { return deleted_below_; }
-  // Of the line of now.
-  const Content& committed() const { return lines_.rbegin()->second.committed; }
-  Offset committed_end() const { return committed().empty() ? 0 : committed().rbegin()->second.last + 1; }
-  // Whether it was committed at any time, here or where this is a copy of.
-  bool was_committed(Offset base, const BatchPrint& print) const;
 
  private:
   struct Line {

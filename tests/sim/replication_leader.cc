@@ -340,14 +340,6 @@ void ReplicationRun::Node::read_cold(Serving& serving) {
   }
 }
 
-std::optional<Offset> ReplicationRun::Node::list_offset(size_t at, Bound bound, int32_t leader_epoch) const {
-  const Partition* led = find(at);
-  if (led == nullptr || !led->is_leader() || led->check_epoch(leader_epoch) != ErrorCode::kNone)
-    return std::nullopt;
-  if (bound == Bound::kStart) return led->log().start_offset();
-  return led->high_watermark_below_epoch_start() ? std::nullopt : std::optional(led->high_watermark());
-}
-
 void ReplicationRun::Node::respond(Serving& serving) {
   serving.response.session_id = serving.session ? serving.session->id() : 0;
   for (const Look& look : serving.looks) {

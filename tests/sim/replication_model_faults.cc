@@ -1,14 +1,13 @@
-// What happens to the processes and the network of a ModelRun, and what its controller makes of it.
+// What happens to the processes and the network of a ReplicationRun, and what its controller makes of it.
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "replication_model_run.h"
 #include "replication_node.h"
 
 namespace tributary::sim {
 
-void ModelRun::play_faults() {
+void ReplicationRun::play_faults() {
   const auto now = [this](uint64_t one_in) { return happens(random_, one_in); };
   if (now(profile_.move_leader)) {
     controller_.move_leader(any_partition(), random_);
@@ -31,19 +30,19 @@ void ModelRun::play_faults() {
 
 // ---- ends and starts
 
-void ModelRun::kill(Node& node) {
+void ReplicationRun::kill(Node& node) {
   const bool power = profile_.synced && !random_.one_in(3);
   if (node.up()) end(node, power);
 }
 
-void ModelRun::on_crash(Node& node, bool) {
+void ReplicationRun::on_crash(Node& node, bool) {
   after(30 + static_cast<int64_t>(random_.below(60)), [this, id = node.self(), epoch = node.broker_epoch()] {
     if (this->node(id).broker_epoch() == epoch) controller_.fence(id);
   });
   restart(node, 300);
 }
 
-void ModelRun::restart(Node& node, int64_t within) {
+void ReplicationRun::restart(Node& node, int64_t within) {
   after(5 + static_cast<int64_t>(random_.below(static_cast<uint64_t>(within))), [&node] {
     if (!node.up()) node.start();
   });
@@ -51,7 +50,7 @@ void ModelRun::restart(Node& node, int64_t within) {
 
 // Of a topic that does not sync, one machine at a time may be lost: what was acknowledged is on all others in
 // sync, as long as one of those is left that may lead.
-bool ModelRun::may_lose(const Node& node) const {
+bool ReplicationRun::may_lose(const Node& node) const {
   return std::ranges::all_of(controller_.now().partitions, [&](const PartitionRevision& partition) {
     const auto& state = partition.state;
     const bool all = state.isr.size() == state.replicas.size() && state.isr.size() > 1;
@@ -59,7 +58,7 @@ bool ModelRun::may_lose(const Node& node) const {
   });
 }
 
-void ModelRun::lose_machine(Node& node) {
+void ReplicationRun::lose_machine(Node& node) {
   if (!node.up() || !may_lose(node)) return;
   seen(Seen::kMachinesLost);
   node.stop(Node::End::kPower);
@@ -67,7 +66,7 @@ void ModelRun::lose_machine(Node& node) {
   restart(node, 100);
 }
 
-void ModelRun::stop_cleanly(Node& node) {
+void ReplicationRun::stop_cleanly(Node& node) {
   if (!node.up() || node.is_stopping()) return;
   node.begin_stop();
   controller_.fence(node.self());
@@ -80,7 +79,7 @@ void ModelRun::stop_cleanly(Node& node) {
 }
 
 // Its heartbeats do not arrive.
-void ModelRun::fence_alive(Node& node) {
+void ReplicationRun::fence_alive(Node& node) {
   if (!node.up() || node.is_stopping()) return;
   controller_.fence(node.self());
   seen(Seen::kFencedAlive);
@@ -90,7 +89,7 @@ void ModelRun::fence_alive(Node& node) {
   });
 }
 
-void ModelRun::pause(Node& node) {
+void ReplicationRun::pause(Node& node) {
   if (!node.up() || node.is_paused()) return;
   const auto length = 20 + static_cast<int64_t>(random_.below(600));
   seen(Seen::kPauses);
@@ -103,14 +102,14 @@ void ModelRun::pause(Node& node) {
 
 // ---- links and moves
 
-void ModelRun::cut_link() {
+void ReplicationRun::cut_link() {
   const NodeId from = any_node().self(), to = any_node().self();
   seen(Seen::kLinksCut);
   trace(fmt::format("node {} does not reach {}", raw(from), raw(to)));
   cut_until_[{from, to}] = now_ + 20 + static_cast<int64_t>(random_.below(400));
 }
 
-void ModelRun::move_replicas() {
+void ReplicationRun::move_replicas() {
   const size_t at = any_partition();
   if (random_.one_in(5)) return controller_.cancel_reassignment(at);
   controller_.reassign(at, random_);

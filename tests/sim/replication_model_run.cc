@@ -1,5 +1,4 @@
-#include "replication_model_run.h"
-
+// The course of a run, and what its nodes and the model of the controllers say to each other.
 #include <fmt/format.h>
 
 #include "replication_node.h"
@@ -10,17 +9,9 @@ using wire::ErrorCode;
 
 namespace {
 constexpr int64_t kHealedWithin = 20'000;
-
-ControllerOptions controller_options(const Profile& profile) {
-  return {profile.nodes, profile.partitions, static_cast<size_t>(profile.min_isr), profile.eligible_leaders,
-          profile.unclean};
-}
 }  // namespace
 
-ModelRun::ModelRun(SimWorld& world, const Profile& profile, std::string name)
-    : ReplicationRun(world, profile, std::move(name)), controller_(controller_options(profile), counts_) {}
-
-void ModelRun::start() {
+void ReplicationRun::start() {
   trace(fmt::format("{} nodes, {} partitions, min ISR {}{}{}{}{}", profile_.nodes, profile_.partitions,
                     profile_.min_isr, profile_.synced ? ", flush.messages=1" : "",
                     profile_.eligible_leaders ? ", ELR" : "", profile_.unclean ? ", unclean elections" : "",
@@ -31,7 +22,7 @@ void ModelRun::start() {
   }
 }
 
-bool ModelRun::run(int milliseconds) {
+bool ReplicationRun::run(int milliseconds) {
   start();
   const int64_t end = now_ + milliseconds;
   while (now_ < end && !failed_) world_.turn();
@@ -41,7 +32,7 @@ bool ModelRun::run(int milliseconds) {
   return !failed_;
 }
 
-void ModelRun::end_faults() {
+void ReplicationRun::end_faults() {
   world_.healing = true;
   cut_until_.clear();
   trace("all faults are healed");
@@ -52,7 +43,7 @@ void ModelRun::end_faults() {
   }
 }
 
-void ModelRun::heal() {
+void ReplicationRun::heal() {
   if (failed_) return;
   end_faults();
   for (const int64_t end = now_ + kHealedWithin; now_ < end && !failed_; world_.turn()) {
@@ -68,21 +59,21 @@ void ModelRun::heal() {
 
 // ---- between the nodes and the controller
 
-void ModelRun::on_metadata(Node& node) {
+void ReplicationRun::on_metadata(Node& node) {
   if (node.metadata().active.contains(node.self()) || !node.is_current() || node.is_stopping()) return;
   node.later(latency(), [this, &node] {
     if (!node.is_stopping()) controller_.unfence(node.self(), node.broker_epoch());
   });
 }
 
-int64_t ModelRun::controller_latency() {
+int64_t ReplicationRun::controller_latency() {
   const bool slow = !healing_ && happens(random_, profile_.slow_controller);
   return latency() + static_cast<int64_t>(slow ? random_.below(400) : 0);
 }
 
 // What gets no answer in time is asked again, and may have been heard all the same; the controller hears one
 // thing after the other of each node.
-void ModelRun::propose(Node& from, size_t at, const replica::IsrProposal& proposal) {
+void ReplicationRun::propose(Node& from, size_t at, const replica::IsrProposal& proposal) {
   const auto given_up = std::make_shared<bool>(false);
   const auto current = [&from, at, proposal, mine = from.incarnation()] {
     const auto* partition = from.up() && from.incarnation() == mine ? from.find(at) : nullptr;
@@ -101,8 +92,8 @@ void ModelRun::propose(Node& from, size_t at, const replica::IsrProposal& propos
   });
 }
 
-void ModelRun::answer_proposal(Node& from, size_t at, const replica::IsrProposal& proposal, int64_t delay,
-                               const Attempt& given_up) {
+void ReplicationRun::answer_proposal(Node& from, size_t at, const replica::IsrProposal& proposal,
+                                     int64_t delay, const Attempt& given_up) {
   const auto answer = controller_.alter_partition(from.self(), from.broker_epoch(), at, proposal);
   if (answer.first != ErrorCode::kNone) seen(Seen::kRefusedProposals);
   check_in_sync(at);

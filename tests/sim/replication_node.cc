@@ -80,17 +80,17 @@ void ReplicationRun::Node::start() {
     run_.seen(Seen::kFailedOpenings);
     run_.trace(fmt::format("node {} cannot open its logs", raw(id_)));
     stop(End::kKilled);
-    return run_.on_failed_start(*this);
+    return run_.restart(*this, 100);
   }
   sessions_ = std::make_shared<broker::FetchSessionCache>(run_.profile_.sessions ? 16 : 0, 1000, 200,
                                                           run_.random_.next());
-  broker_epoch_ = run_.epoch_of_new_process(id_, std::exchange(clean_, false));
+  broker_epoch_ = run_.controller_.register_broker(id_, std::exchange(clean_, false));
   run_.trace(fmt::format("node {} is up, epoch {}", raw(id_), broker_epoch_));
 }
 
 // What the newest metadata does not have here is set aside.
 bool ReplicationRun::Node::open_all() {
-  const auto& roles = run_.revisions()[run_.newest_known_to(id_)].partitions;
+  const auto& roles = run_.revisions()[run_.revisions().size() - 1].partitions;
   for (size_t at = 0; at < partitions_.size(); ++at) {
     if (!roles[at].is_replica(id_)) {
       kept_.erase(at);
@@ -101,11 +101,8 @@ bool ReplicationRun::Node::open_all() {
     } else if (!open(at, checkpoints_[at], clean_)) {
       return false;
     }
-    if (partitions_[at] && has_new_disk_)
-      partitions_[at]->log().set_loss({{.kind = storage::LogLoss::Kind::kDisk}});
     if (partitions_[at]) check_kept(at);
   }
-  has_new_disk_ = false;
   kept_.clear();
   checkpoints_ = take_checkpoints();  // not what they say of logs that are gone
   return true;
@@ -127,13 +124,6 @@ storage::LogOptions ReplicationRun::Node::options_of(size_t at, const Checkpoint
   options.high_watermark = from.high_watermark;
   options.clean_shutdown = clean;
   return options;
-}
-
-bool ReplicationRun::Node::has_incomplete_log() {
-  return std::ranges::any_of(checkpoints_, [this](const auto& known) {
-    const auto log = storage::Log::open(options_of(known.first, known.second, clean_));
-    return !log || (*log)->loss() || !(*log)->close();
-  });
 }
 
 bool ReplicationRun::Node::open(size_t at, const Checkpoint& from, bool clean) {
@@ -160,7 +150,6 @@ void ReplicationRun::Node::stop(End end) {
                          : end == End::kKilled ? "is killed"
                                                : "is shut down"));
   keep(end);
-  forget_guest();
   clean_ = end == End::kClean && close_all();
   up_ = stopping_ = ending_ = checkpointing_ = false;
   paused_until_ = 0;
@@ -176,20 +165,6 @@ void ReplicationRun::Node::stop(End end) {
   const bool power = end == End::kPower || (disk_.is_broken() && run_.profile_.synced);
   power ? disk_.memory().crash(run_.random_) : disk_.memory().kill();
   disk_.repair();
-}
-
-void ReplicationRun::Node::lose_disk() {
-  heal();
-  if (!disk_.remove_all("/d") || !disk_.create_directories("/d") || !disk_.sync_file_system("/"))
-    run_.fail("no empty disk");
-  note_rollback({});
-  has_new_disk_ = true;
-}
-
-void ReplicationRun::Node::note_rollback(const Checkpoints& restored) {
-  checkpoints_ = restored;
-  kept_.clear();
-  clean_ = false;
 }
 
 // A start after this has to find it: all that was written by a process that died, all that was synced where
@@ -272,7 +247,7 @@ void ReplicationRun::Node::check_isrs() {
 
 // No role of the past is acted on: a start begins with the newest revision.
 void ReplicationRun::Node::follow_metadata() {
-  const size_t newest = run_.newest_known_to(id_);
+  const size_t newest = run_.revisions().size() - 1;
   if (seen_ == newest || run_.now_ < stalled_until_) return;
   seen_ = seen_ == 0 || run_.random_.one_in(4) ? newest : seen_ + 1;
   apply(metadata());
@@ -298,12 +273,6 @@ void ReplicationRun::Node::apply(const Revision& revision) {
   }
 }
 
-void ReplicationRun::Node::forget_guest() {
-  for (size_t at = 0; at < partitions_.size(); ++at) {
-    if (partitions_[at] && run_.guest_ != nullptr) run_.guest_->forget(*this, at);
-  }
-}
-
 void ReplicationRun::Node::leave(Partition& partition) {
   if (partition.follower() != nullptr) fetcher_of(partition.leader()).remove({partition.topic_id(), 0});
 }
@@ -312,7 +281,6 @@ void ReplicationRun::Node::drop(size_t at) {
   if (!partitions_[at]) return;
   run_.trace(fmt::format("node {}: partition {} is no replica any more", raw(id_), at));
   run_.seen(Seen::kReplicasRemoved);
-  if (run_.guest_ != nullptr) run_.guest_->forget(*this, at);
   leave(*partitions_[at]);
   partitions_[at]->abandon(ErrorCode::kNotLeaderOrFollower);
   staged_[at].clear();
@@ -342,10 +310,7 @@ void ReplicationRun::Node::set_role(size_t at, const PartitionRevision& role) {
   if (role.state.leader_epoch > epoch) leave(partition);
   const Status taken =
       role.leader == id_ ? partition.lead(role.state) : partition.follow(role.leader, role.state);
-  if (partition.leader_epoch() != epoch) {
-    staged_[at].clear();  // a change of roles has written them
-    if (run_.guest_ != nullptr) run_.guest_->on_role(*this, at);
-  }
+  if (partition.leader_epoch() != epoch) staged_[at].clear();  // a change of roles has written them
   if (!taken) {
     run_.trace(fmt::format("node {}: partition {} in epoch {}: {}", raw(id_), at,
                            raw(partition.leader_epoch()), taken.error().message));

@@ -29,14 +29,6 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   struct Checkpoint {
     Offset recovery_point = 0, high_watermark = 0, log_start = 0;
   };
-  using Checkpoints = std::map<size_t, Checkpoint>;  // by partition
-  const Checkpoints& checkpoints() const { return checkpoints_; }
-  // While it is down.
-  void lose_disk();
-  void note_rollback(const Checkpoints& restored);
-  void note_deleted_files() { kept_.clear(); }
-  bool has_incomplete_log();
-  bool has_stopped_cleanly() const { return clean_; }
   void begin_stop() { stopping_ = true; }
   bool is_stopping() const { return stopping_; }
   bool up() const { return up_; }
@@ -74,17 +66,13 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   using Answer = std::shared_ptr<const wire::FetchResponse>;
   using Reply = std::function<void(Answer)>;
   void serve(const wire::FetchRequest& request, Reply reply);
-  // To a client (ListOffsets). Null: refused.
-  enum class Bound { kStart, kEnd };
-  std::optional<Offset> list_offset(size_t at, Bound bound, int32_t leader_epoch) const;
 
   // By partition: below it all was seen to be committed, by whom it was shown, and how far.
   struct Shown {
     Offset checked = 0;
     LeaderEpoch epoch{kNoLeaderEpoch};
     Offset high_watermark = 0;
-    bool empty = false;   // there was no record
-    bool begins = false;  // had no records, and has not come to what its leader shows since
+    bool empty = false;  // there was no record
   };
   std::vector<Shown> shown;
 
@@ -107,7 +95,6 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   void apply(const Revision& revision);
   void set_role(size_t at, const PartitionRevision& role);
   void leave(replica::Partition& partition);
-  void forget_guest();
   void check_isrs();
   void checkpoint(Written then);
   void next_checkpoint();
@@ -170,7 +157,6 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   // On the disk beside the logs.
   std::map<size_t, Checkpoint> checkpoints_;
   bool clean_ = false;
-  bool has_new_disk_ = false;
   std::set<size_t> going_;          // replicas that are gone but in the checkpoint still
   std::map<size_t, Content> kept_;  // by partition: what has to be there at the next start
 };

@@ -15,7 +15,6 @@ struct Profile {
   bool unclean;           // anyone may lead when nobody in sync can: what was acknowledged may be lost then
   bool sessions;          // the leaders keep fetch sessions
   bool foreign_leaders;   // that read on when they do not lead any more
-  bool mirrors = false;   // a leader may begin its log anew where that of another cluster begins
   int nodes;
   size_t partitions;
   int min_isr;

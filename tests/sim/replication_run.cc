@@ -7,15 +7,17 @@
 
 namespace tributary::sim {
 
-ReplicationRun::ReplicationRun(SimWorld& world, const Profile& profile, std::string name)
+ReplicationRun::ReplicationRun(SimWorld& world, const Profile& profile)
     : world_(world),
       random_(world.random),
       now_(world.now),
       healing_(world.healing),
       failed_(world.failed),
       trace_(world.trace_level),
-      name_(std::move(name)),
       profile_(profile),
+      controller_({profile.nodes, profile.partitions, static_cast<size_t>(profile.min_isr),
+                   profile.eligible_leaders, profile.unclean},
+                  counts_),
       history_(profile_.partitions) {
   for (int i = 1; i <= profile_.nodes; ++i) nodes_.push_back(std::make_unique<Node>(*this, NodeId{i}));
   world.add(*this);
@@ -23,9 +25,9 @@ ReplicationRun::ReplicationRun(SimWorld& world, const Profile& profile, std::str
 
 ReplicationRun::~ReplicationRun() = default;
 
-void ReplicationRun::fail(const std::string& why) { world_.fail(name_ + why); }
+void ReplicationRun::fail(const std::string& why) { world_.fail(why); }
 
-void ReplicationRun::trace(const std::string& what) const { world_.trace(name_ + what); }
+void ReplicationRun::trace(const std::string& what) const { world_.trace(what); }
 
 // ---- time
 
@@ -81,7 +83,7 @@ int64_t ReplicationRun::message_latency() {
 }
 
 bool ReplicationRun::lost(NodeId from, NodeId to) {
-  const bool gone = is_cut(from, to) || (!healing_ && happens(random_, profile_.lost));
+  const bool gone = cut_until_[{from, to}] > now_ || (!healing_ && happens(random_, profile_.lost));
   if (gone) seen(Seen::kMessagesLost);
   return gone;
 }
@@ -91,7 +93,6 @@ void ReplicationRun::produce() {
   Node& node = any_node();
   const size_t at = any_partition();
   if (!node.up() || node.is_paused() || node.find(at) == nullptr || !node.find(at)->is_leader()) return;
-  if (guest_ != nullptr && guest_->is_alone(at)) return;
   node.append(at, random_.one_in(3) ? replica::Acks::kLeader : replica::Acks::kAll);
 }
 

@@ -6,7 +6,7 @@
 // synced, or written by a process that was killed, is there; at the end, all faults healed, that the replicas
 // become alike and take records again.
 //
-// A subclass supplies the controllers, and starts and ends the processes.
+// The controllers are a model, which is always there and never wrong.
 #pragma once
 #include <map>
 #include <memory>
@@ -21,53 +21,51 @@
 
 namespace tributary::sim {
 
-class ReplicationRun : public SimPart {
+class ReplicationRun final : public SimPart {
  public:
-  // `name` stands before what is told of it.
-  ReplicationRun(SimWorld& world, const Profile& profile, std::string name = {});
+  ReplicationRun(SimWorld& world, const Profile& profile);
   ~ReplicationRun() override;
 
   const ReplicationCounts& counts() const { return counts_; }
 
+  bool run(int milliseconds);
   void live() override;
   void check() override;
-  bool alike();
-  void describe();
-  void check_takes_records(size_t at);
 
   class Node;
-  // Who writes to partitions here beside the clients, as a link does.
-  class Guest {
-   public:
-    virtual ~Guest() = default;
-    virtual void on_role(Node& node, size_t partition) = 0;  // another one, or in another epoch
-    virtual void forget(Node& node, size_t partition) = 0;   // it is about to go
-    virtual bool is_alone(size_t partition) const = 0;       // no client may write to it
-  };
-  void invite(Guest& guest) { guest_ = &guest; }
-  // Each record that is written from now on has a number, the next one each time.
-  void number_records_from(uint64_t first) { written_ = first - 1; }
-  Node& node(NodeId id) { return *nodes_[static_cast<size_t>(raw(id)) - 1]; }
-  Node& any_node() { return *nodes_[random_.below(nodes_.size())]; }
-  const Revision& newest() const { return revisions().back(); }
-  const Profile& profile() const { return profile_; }
-  ReplicationHistory& history(size_t partition) { return history_[partition]; }
-  const ReplicationHistory& history(size_t partition) const { return history_[partition]; }
 
- protected:
+ private:
   friend class Node;
   using Event = SimWorld::Event;
 
-  // All that the controllers have committed, and how much of it has come to a node's machine.
-  virtual const std::vector<Revision>& revisions() const = 0;
-  virtual size_t newest_known_to(NodeId id) const = 0;
-  virtual int64_t epoch_of_new_process(NodeId id, bool clean) = 0;
-  virtual void on_metadata(Node& node) = 0;  // it has applied a revision
-  virtual void propose(Node& node, size_t partition, const replica::IsrProposal& proposal) = 0;
-  virtual void play_faults() = 0;
-  virtual void on_crash(Node& node, bool power) = 0;
-  virtual void on_failed_start(Node& node) = 0;
-  virtual bool is_cut(NodeId from, NodeId to) = 0;
+  Node& node(NodeId id) { return *nodes_[static_cast<size_t>(raw(id)) - 1]; }
+  Node& any_node() { return *nodes_[random_.below(nodes_.size())]; }
+  const Revision& newest() const { return revisions().back(); }
+  const std::vector<Revision>& revisions() const { return controller_.log(); }
+
+  // replication_model_run.cc
+  void start();
+  void end_faults();
+  void heal();
+  void on_metadata(Node& node);  // it has applied a revision
+  void propose(Node& node, size_t partition, const replica::IsrProposal& proposal);
+  using Attempt = std::shared_ptr<bool>;  // whether it is given up
+  void answer_proposal(Node& node, size_t partition, const replica::IsrProposal& proposal, int64_t delay,
+                       const Attempt& given_up);
+  int64_t controller_latency();
+
+  // replication_model_faults.cc
+  void play_faults();
+  void on_crash(Node& node, bool power);
+  void kill(Node& node);
+  void restart(Node& node, int64_t within);
+  void lose_machine(Node& node);
+  bool may_lose(const Node& node) const;
+  void stop_cleanly(Node& node);
+  void fence_alive(Node& node);
+  void pause(Node& node);
+  void cut_link();
+  void move_replicas();
 
   void after(int64_t delay, Event event) { world_.after(delay, std::move(event)); }
   void to_node(Node& node, int64_t delay, Event event);  // when it runs
@@ -88,6 +86,9 @@ class ReplicationRun : public SimPart {
   void delete_records();
 
   // What must hold: replication_checks.cc.
+  bool alike();
+  void describe();
+  void check_takes_records(size_t at);
   void observe_all();
   void observe(Node& node, size_t partition);
   void check_in_sync(size_t partition);
@@ -105,15 +106,14 @@ class ReplicationRun : public SimPart {
   const bool& healing_;
   const bool& failed_;
   const int trace_;
-  const std::string name_;
   const Profile profile_;
   ReplicationCounts counts_;
   std::vector<std::unique_ptr<Node>> nodes_;
-
- private:
+  SimController controller_;
+  std::map<std::pair<NodeId, NodeId>, int64_t> cut_until_;  // messages from one to the other are lost
+  std::map<NodeId, int64_t> heard_;          // when the controller hears the last of what a node asked it
   std::vector<ReplicationHistory> history_;  // by partition
   size_t traced_ = 0;                        // revisions of the metadata
-  Guest* guest_ = nullptr;
   uint64_t written_ = 0;
 };
 

@@ -1,6 +1,6 @@
 // replication_sim [--ms T] [--trace 1|2], and what seeds.h says. Enough seeds that never reached a branch
 // fail, too.
-#include "replication_model_run.h"
+#include "replication_run.h"
 #include "seeds.h"
 
 int main(int argc, char** argv) {
@@ -10,7 +10,7 @@ int main(int argc, char** argv) {
   tributary::sim::ReplicationCounts all;
   const uint64_t seeds = run_seeds(arguments, 200, [&](uint64_t seed) {
     tributary::sim::SimWorld world(seed, trace);
-    tributary::sim::ModelRun run(world, tributary::sim::Profile(world.random));
+    tributary::sim::ReplicationRun run(world, tributary::sim::Profile(world.random));
     const bool good = run.run(milliseconds);
     all.add(run.counts());
     return good;

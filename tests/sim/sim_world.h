@@ -11,7 +11,7 @@
 
 namespace tributary::sim {
 
-// Whatever lives in it: a cluster, a link between two.
+// What lives in it: a cluster or a quorum.
 class SimPart {
  public:
   virtual ~SimPart() = default;

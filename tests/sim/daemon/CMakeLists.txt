@@ -37,7 +37,7 @@ add_executable(daemon_sim)
 target_link_libraries(daemon_sim PRIVATE daemon_os daemon_main daemon_world daemon_scenarios)
 set_target_properties(daemon_sim PROPERTIES ENABLE_EXPORTS ON)
 add_test(NAME daemon_sim COMMAND daemon_sim --first 1 --seeds 20)
-add_test(NAME daemon_scenarios COMMAND daemon_sim --scenario all)
+add_test(NAME daemon_scenarios COMMAND daemon_sim --scenario all --go-on)
 
 if(TRIBUTARY_COVERAGE)
   foreach(room tributary_broker tributary_ops)
@@ -60,7 +60,7 @@ foreach(folder archive cli control link ops quorum replica storage broker_api br
   set_source_files_properties(${planted_directory}/planted_${folder}.cc PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_SOURCE_DIR}/src/${room})
 endforeach()
 add_custom_command(OUTPUT ${daemon_copies} COMMAND Python3::Interpreter ${switches} write-daemon ${planted_directory}
-                   DEPENDS ${switches} past_faults.py ../switched_faults.py ../log_faults.py ${daemon_originals})
+                   DEPENDS ${switches} past_faults.py made_up_faults.py ../log_faults.py ${daemon_originals})
 target_sources(planted_daemon PRIVATE ${daemon_copies})
 target_include_directories(planted_daemon PRIVATE ${CMAKE_SOURCE_DIR})
 target_compile_definitions(planted_daemon PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")

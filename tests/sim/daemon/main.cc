@@ -269,7 +269,7 @@ int main(int argc, char** argv) {
   CLI11_PARSE(app, argc, argv);
   if (!options.scenario.empty())
     return run_scenarios(options.scenario, options.first, app.count("--seeds") > 0 ? options.seeds : 1,
-                         options.jobs);
+                         options.jobs, options.goes_on);
   if (options.replay) return replay(options);
   try {
     return options.shrink ? shrink(options) : Search(options).run();

@@ -5,7 +5,7 @@
 namespace tributary::sim::daemon::archive_transactions {
 namespace {
 
-void expect_values(Site& site, const char* topic, const Ids& numbers,
+void expect_values(const Operator& site, const char* topic, const Ids& numbers,
                    const char* level = "--read-committed") {
   EVENTUALLY(numbers_in(site.tool(R"(consume {} -o :end -f %v\n {})", topic, level)) == numbers);
 }
@@ -82,6 +82,30 @@ void markers_in_a_gap(Site& site) {
   expect_values(site, "bare", {3});
 }
 
+// The producer's next commit must not count for the records before the gap.
+void mirror_passes_a_lost_abort_marker(Site& site) {
+  use_bucket(site);
+  site.start_alone();
+  site.tool("topic create orders -p 1 {}", kTiered);
+  Teller one(site, "one"), slow(site, "slow");
+  one.send("orders", 101);
+  slow.send("orders", 2);
+  one.abort();
+  wait_for_upload("orders", 1);
+  slow.commit();
+  wait_for_upload("orders", 4);
+  one.send("orders", 3).commit();
+  leave_disks(site, "orders", 6);
+  for (const std::string& key : stored_segments("orders")) {
+    if (offsets_of(key).first >= 1 && offsets_of(key).first < 4) lose({key});
+  }
+  site.start_alone(2);
+  const Json flow = {{"topics", "orders"}, {"lost", "gap"}};
+  ask_admin_port(site, 2, "PUT", "/v1/links/region",
+                 {{"bootstrap", Words{site.address(1)}}, {"flows", Json::array({flow})}});
+  expect_values(site.via(2), "orders", {3});
+}
+
 void span_ends_in_a_transaction(Site& site) {
   start_with_orders(site);
   Teller one(site, "one");
@@ -130,8 +154,8 @@ void election_cuts_off_a_commit(Site& site) {
 
 const Subject kSubject("archive-transactions",
                        {SCENARIO(deleted_behind_open_one), SCENARIO(killed_during_last_upload),
-                        SCENARIO(markers_in_a_gap), SCENARIO(span_ends_in_a_transaction),
-                        SCENARIO(election_cuts_off_a_commit)});
+                        SCENARIO(markers_in_a_gap), SCENARIO(mirror_passes_a_lost_abort_marker),
+                        SCENARIO(span_ends_in_a_transaction), SCENARIO(election_cuts_off_a_commit)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_transactions

@@ -182,8 +182,34 @@ void directory_with_the_last_records_is_put_back(Site& site) {
   for (const int partition : {0, 1}) site.expect_records("orders", kMore, partition);
 }
 
+// That is more than the promise. But both know of their loss, so the election waits.
+void two_of_three_logs_lack_a_segment(Site& site) {
+  site.separate({1}, {4, 5, 6});
+  site.form({1, 4, 5, 6});
+  site.tool("topic create orders -c segment.bytes=1048576");
+  site.produce("orders", kNumbers);
+  os::sleep(70 * kSecond);  // until checkpoints say what the logs have
+  site.kill({1, 4, 5, 6});
+  for (const int node : {4, 5}) site.files(node).remove_segment("orders-0", 1);
+  site.start({1, 4, 5});
+  site.wait_for_brokers(2);
+  os::sleep(10 * kSecond);
+  site.form({6});
+  site.expect_records("orders", kNumbers);
+}
+
+// The follower stays an eligible leader, so nothing that it lacks may be read.
+void leader_alone_commits_nothing(Site& site) {
+  form(site);
+  site.produce("orders", kMore);
+  kill_follower(site);
+  site.feed("alone\n").tool("produce orders --acks 1");
+  THROUGHOUT(5 * kSecond, site.read("orders") == Words(kMore));
+}
+
 const Subject kSubject(
-    "last-copy", {SCENARIO(checkpoints_and_last_segment_deleted), SCENARIO(backup_copied_over_a_clean_stop),
+    "last-copy", {SCENARIO(two_of_three_logs_lack_a_segment), SCENARIO(leader_alone_commits_nothing),
+                  SCENARIO(checkpoints_and_last_segment_deleted), SCENARIO(backup_copied_over_a_clean_stop),
                   SCENARIO(indexes_deleted_and_epochs_rolled_back),
                   SCENARIO(compacted_log_loses_a_middle_segment), SCENARIO(cleaner_has_written_what_is_lost),
                   SCENARIO(longest_log_lacks_a_middle_segment), SCENARIO(longest_log_lacks_its_first_segment),

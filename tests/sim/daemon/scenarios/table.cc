@@ -29,7 +29,8 @@ void play_scenario(const Scenario& scenario) {
   pass();
 }
 
-int run_scenarios(const std::string& wanted, uint64_t first_seed, uint64_t seeds, uint64_t jobs) {
+int run_scenarios(const std::string& wanted, uint64_t first_seed, uint64_t seeds, uint64_t jobs,
+                  bool goes_on) {
   std::deque<Job> waiting;
   for (const auto& [name, scenario] : all_scenarios()) {
     if (wanted != "all" && wanted != name && !name.starts_with(wanted + "/")) continue;
@@ -41,10 +42,9 @@ int run_scenarios(const std::string& wanted, uint64_t first_seed, uint64_t seeds
     for (const auto& [name, scenario] : all_scenarios()) fmt::print("  {}\n", name);
     return 2;
   }
-  const size_t count = waiting.size();
-  size_t failed = 0;
+  size_t count = 0, failed = 0;
   double cpu_seconds = 0;
-  for (Runs runs; !waiting.empty() || runs.size() > 0;) {
+  for (Runs runs; (!waiting.empty() || runs.size() > 0) && (failed == 0 || goes_on); ++count) {
     for (; !waiting.empty() && runs.size() < jobs; waiting.pop_front()) runs.start(waiting.front());
     const Ending ending = runs.wait_for_one();
     const std::string& name = ending.job.scenario->name;

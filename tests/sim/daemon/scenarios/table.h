@@ -24,6 +24,7 @@ struct Subject {
 // In a simulated world, which it ends.
 [[noreturn]] void play_scenario(const Scenario& scenario);
 // `wanted` is the name of a scenario, a subject, or "all". Returns the exit code.
-int run_scenarios(const std::string& wanted, uint64_t first_seed, uint64_t seeds, uint64_t jobs);
+int run_scenarios(const std::string& wanted, uint64_t first_seed, uint64_t seeds, uint64_t jobs,
+                  bool goes_on);
 
 }  // namespace tributary::sim::daemon
