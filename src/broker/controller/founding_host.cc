@@ -79,9 +79,17 @@ void FoundingHost::wait_for_founders() {
   patience_.expires_after(kPatience);
   patience_.async_wait([this](const error_code& error) {
     if (error) return;
-    set_waiting(true);
-    on_waiting_();
+    is_patience_over_ = true;
+    tell_of_waiting();
   });
+}
+
+// A node with a new disk looks like a founder until it has asked the others.
+void FoundingHost::tell_of_waiting() {
+  if (!is_patience_over_ || waits_for_brokers_ || !std::ranges::all_of(seeds_, &Seed::was_asked)) return;
+  is_patience_over_ = false;
+  set_waiting(true);
+  on_waiting_();
 }
 
 // If all controllers have lost their disks, only the brokers can tell that the cluster exists.
@@ -92,6 +100,7 @@ void FoundingHost::wait_for_brokers() {
     if (error) return;
     waits_for_brokers_ = false;
     for (const SeedPtr& seed : seeds_) ask(seed);
+    tell_of_waiting();
   });
 }
 
@@ -180,6 +189,8 @@ void FoundingHost::take(const SeedPtr& seed, const wire::FindFoundersResponse* r
   }
   settle(response != nullptr ? founding_->take(seed->endpoint, introduction_from(*response, listener_name_))
                              : founding_->miss(seed->endpoint));
+  seed->was_asked = true;
+  if (!context_.stopped()) tell_of_waiting();
 }
 
 // A node that is refused does not merely wait, so it is not ready.

@@ -44,11 +44,13 @@ class FoundingHost {
     int failures = 0;
     std::string denial;  // of the last question
     bool asking = false;
-    bool gone = false;  // DNS does not list it any more
+    bool was_asked = false;  // it has answered, or failed to
+    bool gone = false;       // DNS does not list it any more
   };
   using SeedPtr = std::shared_ptr<Seed>;
 
   void wait_for_founders();
+  void tell_of_waiting();
   void wait_for_brokers();
   void answer(const wire::FindFoundersRequest& request, const FoundingListener::Respond& respond);
   void set_seeds(const std::vector<Endpoint>& endpoints);
@@ -74,6 +76,7 @@ class FoundingHost {
   boost::asio::io_context context_;
   boost::asio::steady_timer patience_{context_};
   boost::asio::steady_timer brokers_{context_};
+  bool is_patience_over_ = false;  // and on_waiting is still to be called
   bool waits_for_brokers_ = false;
   std::optional<quorum::Founding> founding_;
   std::vector<SeedPtr> seeds_;

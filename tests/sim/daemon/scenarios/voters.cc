@@ -185,6 +185,19 @@ void disks_replaced_as_soon_as_ready(Site& site) {
   site.expect_records("orders", kRecords);
 }
 
+// It is no founder that waits, although it has not asked the others yet.
+void wiped_controller_of_its_own_is_not_ready_at_first(Site& site) {
+  site.separate({1, 2, 3}, {4});
+  site.settings["default.replication.factor"] = site.settings["min.insync.replicas"] = "";
+  site.form({1, 2, 3, 4});
+  site.kill({1, 4});
+  site.files(1).wipe();
+  site.start({1});
+  for (const Nanos end = os::after(kPatience); site.status(1) != 200; os::sleep(20 * kMillisecond))
+    EXPECT(os::now() < end);
+  EXPECT(site.readiness(1) == "serving\n");
+}
+
 void wiped_without_id_is_not_ready_before_it_has_the_replicas(Site& site) {
   site.settings["lost.broker.replacement.delay.ms"] = "12000";
   site.form();
@@ -230,11 +243,12 @@ void wiped_without_id_counts_as_a_lost_disk(Site& site) {
 }
 
 const Subject kSubject(
-    "voters", {SCENARIO(deleted_segments), SCENARIO(restored_disk), SCENARIO(restored_beside_a_stale_voter),
-               SCENARIO(volume_of_an_idle_cluster_is_rolled_back), SCENARIO(all_moved_to_other_disks),
-               SCENARIO(restored_from_before_the_cluster_grew), SCENARIO(damaged_log_is_fetched_again),
-               SCENARIO(copy_of_a_running_voter), SCENARIO(empty_node_with_the_id_of_a_voter),
-               SCENARIO(disks_replaced_as_soon_as_ready),
+    "voters", {SCENARIO(deleted_segments), SCENARIO(restored_disk),
+               SCENARIO(wiped_controller_of_its_own_is_not_ready_at_first),
+               SCENARIO(restored_beside_a_stale_voter), SCENARIO(volume_of_an_idle_cluster_is_rolled_back),
+               SCENARIO(all_moved_to_other_disks), SCENARIO(restored_from_before_the_cluster_grew),
+               SCENARIO(damaged_log_is_fetched_again), SCENARIO(copy_of_a_running_voter),
+               SCENARIO(empty_node_with_the_id_of_a_voter), SCENARIO(disks_replaced_as_soon_as_ready),
                SCENARIO(wiped_without_id_is_not_ready_before_it_has_the_replicas),
                SCENARIO(voter_without_the_role), SCENARIO(wiped_without_id_counts_as_a_lost_disk)});
 
