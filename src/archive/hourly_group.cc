@@ -42,23 +42,32 @@ Result<HourlyDecision> read_decision(ObjectStore& store, const std::string& key)
   return decision;
 }
 
-// Returns up to where files have the records of the leader's log. That log may have had files before another
-// one replaced it, so this looks through the decisions back to `fork`, the last epoch that both logs have.
-Result<Offset> end_of_files(ObjectStore& store, const PartitionAddress& address, const Lineage& lineage,
-                            LeaderEpoch fork) {
-  Offset end = 0;
+// Visits the decisions from the last one back, until `goes_on` returns false.
+Status walk_back(ObjectStore& store, const PartitionAddress& address,
+                 const std::function<bool(const HourlyDecision&)>& goes_on) {
   ListRequest request{folder_of(address), "", ""};
   do {
     TRIBUTARY_ASSIGN(Listing part, store.list(request));
     for (const Listing::Object& object : part.objects) {
       if (object.key.ends_with(kDone)) continue;
       TRIBUTARY_ASSIGN(const HourlyDecision decision, read_decision(store, object.key));
-      if (decision.epoch == kNewestEpoch) return end;
-      end = std::max(end, std::min(decision.until, lineage.shared_with(decision.epoch).until));
-      if (decision.epoch <= fork) return end;
+      if (!goes_on(decision)) return {};
     }
     request.after = std::move(part.next);
   } while (!request.after.empty());
+  return {};
+}
+
+// Returns up to where files have the records of the leader's log. That log may have had files before another
+// one replaced it, so this looks through the decisions back to `fork`, the last epoch that both logs have.
+Result<Offset> end_of_files(ObjectStore& store, const PartitionAddress& address, const Lineage& lineage,
+                            LeaderEpoch fork) {
+  Offset end = 0;
+  TRIBUTARY_TRY(walk_back(store, address, [&](const HourlyDecision& decision) {
+    if (decision.epoch == kNewestEpoch) return false;
+    end = std::max(end, std::min(decision.until, lineage.shared_with(decision.epoch).until));
+    return decision.epoch > fork;
+  }));
   return end;
 }
 
@@ -173,6 +182,15 @@ Result<std::optional<HourlyDecision>> last_decision(ObjectStore& store, const Pa
   TRIBUTARY_ASSIGN(HourlyDecision decision, read_decision(store, key));
   if (newest.objects.size() > 1 && newest.objects[1].key == key + std::string(kDone)) decision.is_done = true;
   return decision;
+}
+
+Result<std::optional<HourlyDecision>> last_own_decision(ObjectStore& store, const PartitionAddress& address) {
+  std::optional<HourlyDecision> last;
+  TRIBUTARY_TRY(walk_back(store, address, [&last](const HourlyDecision& decision) {
+    if (!decision.is_inherited) last = decision;
+    return !last;
+  }));
+  return last;
 }
 
 }  // namespace tributary::archive

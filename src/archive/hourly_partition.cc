@@ -22,6 +22,10 @@ ByteView batches_from(ByteView batches, Offset offset) {
   return batches;
 }
 
+ByteView batches_below(ByteView batches, Offset offset) {
+  return batches.first(batches.size() - batches_from(batches, offset).size());
+}
+
 Offset end_of_batches(ByteView batches) {
   Offset end = 0;
   while (const auto batch = wire::BatchView::parse(batches)) {
@@ -88,6 +92,10 @@ Status HourlyPartition::write_due() {
   if (!position_) TRIBUTARY_TRY(find_position());
   for (;;) {
     TRIBUTARY_ASSIGN(const Waiting waiting, list());
+    if (std::exchange(repeated_, position_->repeated) < position_->repeated) {
+      may_inherit_ = true;
+      predecessors_.reset();
+    }
     TRIBUTARY_ASSIGN(const bool is_current, write_groups(waiting));
     if (is_current) return waiting.gap ? wait_at_gap(target_, address_, *waiting.gap) : Status{};
   }
@@ -107,6 +115,7 @@ Status HourlyPartition::find_position() {
 
 void HourlyPartition::move_behind(const HourlyDecision& decision) {
   position_ = decision.end();
+  repeated_ = decision.repeated;
   if (decision.is_inherited) return;
   may_inherit_ = false;
   predecessors_.reset();
@@ -224,12 +233,12 @@ Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& de
   return set_done(target_.store, address_, decision);
 }
 
-// ---- records that a restore has brought back
+// ---- records that a restore has brought back, or that a mirror has copied again
 
 // The records themselves are compared. Offsets cannot tell, because a restore can end anywhere, and new
 // records then get offsets that the predecessor had.
 Status HourlyPartition::find_inherited(const Timeline& timeline, HourlyGroup& group) {
-  if (!predecessors_) TRIBUTARY_TRY(load_predecessors());
+  if (!predecessors_) TRIBUTARY_TRY(load_predecessors(timeline, group.from));
   if (predecessors_->empty()) return {};
   TRIBUTARY_ASSIGN(const SegmentContent content,
                    read_group(target_.store, address_, timeline, {group.from, group.until}));
@@ -237,10 +246,10 @@ Status HourlyPartition::find_inherited(const Timeline& timeline, HourlyGroup& gr
   size_t inherited = 0;
   for (Predecessor& predecessor : *predecessors_) {
     if (inherited == batches.size()) break;
-    if (predecessor.timeline.end() < group.until) TRIBUTARY_TRY(complete(predecessor));
-    TRIBUTARY_ASSIGN(const size_t size,
-                     size_of_same_records(batches.subspan(inherited), target_.store, predecessor.address,
-                                          predecessor.timeline, options_.batch_limit));
+    if (!predecessor.until && predecessor.timeline.end() < group.until) TRIBUTARY_TRY(complete(predecessor));
+    const ByteView rest = batches_below(batches.subspan(inherited), predecessor.until.value_or(INT64_MAX));
+    TRIBUTARY_ASSIGN(const size_t size, size_of_same_records(rest, target_.store, predecessor.address,
+                                                             predecessor.timeline, options_.batch_limit));
     inherited += size;
   }
   if (inherited == 0 && !batches.empty()) {
@@ -254,14 +263,26 @@ Status HourlyPartition::find_inherited(const Timeline& timeline, HourlyGroup& gr
   return hours_.note(hours, now_);
 }
 
-Status HourlyPartition::load_predecessors() {
+Status HourlyPartition::load_predecessors(const Timeline& timeline, Offset from) {
   TRIBUTARY_ASSIGN(const auto topics, find_predecessors(target_, HourlyTopic::of(address_), turn_.origin));
+  TRIBUTARY_ASSIGN(auto earlier, find_earlier_log(timeline, from));
   predecessors_.emplace();
+  if (earlier) predecessors_->push_back(std::move(*earlier));
   for (const HourlyTopic& topic : topics) {
     if (std::ranges::count(successors_, topic.id) == 0)
       predecessors_->push_back({topic.partition(address_.partition), {}});
   }
   return {};
+}
+
+// Returns the log that the last files were made of, if it was cut below their end.
+Result<std::optional<HourlyPartition::Predecessor>> HourlyPartition::find_earlier_log(
+    const Timeline& timeline, Offset from) const {
+  if (position_->repeated == 0) return std::nullopt;
+  TRIBUTARY_ASSIGN(const auto last, last_own_decision(target_.store, address_));
+  if (!last || last->until <= from || last->epoch >= timeline.leader()) return std::nullopt;
+  TRIBUTARY_ASSIGN(const SegmentListing stored, list_segments(target_.store, address_, 0));
+  return Predecessor{address_, Timeline::of(stored, last->epoch), last->until};
 }
 
 // The predecessor's last leader may write the same files at the same time. Both follow the same decisions.

@@ -38,7 +38,7 @@ struct HourlyGroup {
   LeaderEpoch epoch{};         // of the leader whose log the group is a part of
   Offset repeated = 0;         // as in the position
   bool is_full = false;        // otherwise objects that are stored later can join the group
-  bool is_inherited = false;   // the files of an earlier topic have the records, so the group gets none
+  bool is_inherited = false;  // the files of an earlier topic or log have the records, so the group gets none
 };
 // Returns null if nothing is stored between the position and `limit`.
 std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosition& position,
@@ -67,5 +67,7 @@ Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& ad
 Status set_done(ObjectStore& store, const PartitionAddress& address, const HourlyDecision& decision);
 // Returns null if no group has been decided yet.
 Result<std::optional<HourlyDecision>> last_decision(ObjectStore& store, const PartitionAddress& address);
+// The same among those that are not inherited.
+Result<std::optional<HourlyDecision>> last_own_decision(ObjectStore& store, const PartitionAddress& address);
 
 }  // namespace tributary::archive

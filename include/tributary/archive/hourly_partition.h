@@ -58,7 +58,8 @@ class HourlyPartition {
  private:
   struct Predecessor {
     PartitionAddress address;
-    Timeline timeline;  // all its records have files
+    Timeline timeline;                 // all its records have files
+    std::optional<Offset> until = {};  // of an earlier log of this very partition: only those below it
   };
   struct Waiting {
     Timeline timeline;
@@ -75,7 +76,8 @@ class HourlyPartition {
   bool postpone(const Timeline& timeline, const HourlyGroup& group);
   // Cuts the group to the records that predecessors have, if it begins with one.
   Status find_inherited(const Timeline& timeline, HourlyGroup& group);
-  Status load_predecessors();
+  Status load_predecessors(const Timeline& timeline, Offset from);
+  Result<std::optional<Predecessor>> find_earlier_log(const Timeline& timeline, Offset from) const;
   Status complete(Predecessor& predecessor);
   Status write_decided(const HourlyDecision& decision);
   Status write(const Timeline& timeline, const HourlyDecision& decision);
@@ -91,7 +93,8 @@ class HourlyPartition {
   Offset reported_until_ = 0;           // earlier gaps have been reported
   std::optional<Offset> recorded_end_;  // what earlier leaders say they have stored
 
-  bool may_inherit_ = true;                               // the partition has no files of its own yet
+  Offset repeated_ = 0;                                   // as the position had it at the last look
+  bool may_inherit_ = true;                               // the partition's log has no files of its own yet
   std::optional<std::vector<Predecessor>> predecessors_;  // null: not searched yet
   std::vector<Uuid> successors_;  // the topics on whose behalf this object works; they are no predecessors
 

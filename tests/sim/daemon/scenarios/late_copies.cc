@@ -161,6 +161,27 @@ void archived_mirror(Site& site) {
   second.tool("archive verify");
 }
 
+// The mirror copies a record again that is in a file already.
+void hourly_files_of_a_mirror(Site& site) {
+  prepare(site);
+  site.start_alone(1);
+  create(site);
+  use_hourly_files(site, "table");
+  site.settings["tributary.archive.topics"] = "table";
+  site.start_alone(2);
+  site.via(2).tool("link create other --source {} --topic table", site.address(1));
+  const auto gets_a_row = [&](int value) {
+    site[2].machine.wall_offset += 2 * kHour;
+    os::sleep(2 * kSecond);
+    return is_in(value, hourly_rows());
+  };
+  outrun(site, 1, [&] { return gets_a_row(1); }, [&] { site.stop({2}); });
+  site.start_alone(2);
+  expect_table(site.via(2));
+  EVENTUALLY(gets_a_row(0));
+  EXPECT(std::ranges::count(hourly_rows(), 1) == 1);
+}
+
 // Records that the failback cuts have replaced others, and a third cluster has copied them.
 void failback(Site& site) {
   prepare(site);
@@ -239,8 +260,8 @@ void left_out_of_the_archive(Site& site) {
 
 const Subject kSubject("late-copies",
                        {SCENARIO(stopped_replica), SCENARIO(hanging_replica), SCENARIO(offsets_of_groups),
-                        SCENARIO(mirror), SCENARIO(archived_mirror), SCENARIO(failback),
-                        SCENARIO(defaults_of_the_source), SCENARIO(store_is_down),
+                        SCENARIO(mirror), SCENARIO(archived_mirror), SCENARIO(hourly_files_of_a_mirror),
+                        SCENARIO(failback), SCENARIO(defaults_of_the_source), SCENARIO(store_is_down),
                         SCENARIO(left_out_of_the_archive)});
 
 }  // namespace
