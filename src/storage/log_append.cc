@@ -28,11 +28,20 @@ Result<bool> have_same_records(ByteView one, ByteView other, size_t inflated_lim
 
 }  // namespace
 
-// Returns null unless the batch repeats one of its producer's last five. To compare it with a copied batch
-// may wait for the disk, which happens only while a producer moves to this topic.
+// Sequence numbers alone do not prove a repeat if the known batch was copied from another topic, or if its
+// transaction has ended: after an abort, librdkafka uses the numbers of unanswered batches again.
+bool Log::Impl::may_be_reused(const BatchHeader& header, const ProducerBatch& known) const {
+  if (known.first_offset() >= end_offset) return false;
+  const Offset open_since = producers.find(header.producer_id)->txn_first_offset;
+  return known.first_offset() < copied_end ||
+         (header.is_transactional() && (open_since < 0 || known.first_offset() < open_since));
+}
+
+// Returns null unless the batch repeats one of its producer's last five. To compare their records may wait
+// for the disk, which is rare.
 Result<const ProducerBatch*> Log::Impl::find_repeated(const BatchHeader& header, ByteView bytes) {
   const ProducerBatch* known = producers.find_duplicate(header);
-  if (known == nullptr || known->first_offset() >= std::min(copied_end, end_offset)) return known;
+  if (known == nullptr || !may_be_reused(header, *known)) return known;
   if (known->first_offset() < start_offset) return nullptr;
   TRIBUTARY_ASSIGN(auto plan, plan_read({known->first_offset(), 1, Isolation::kLogEnd, true}, end_offset));
   TRIBUTARY_ASSIGN(const size_t size, plan.size(ReadMode::kBlocking));

@@ -31,6 +31,7 @@ struct Log::Impl {
   // log_append.cc
   tl::expected<AppendInfo, AppendError> append(Validation batch, LeaderEpoch epoch, AppendOrigin origin,
                                                TimestampMs now);
+  bool may_be_reused(const BatchHeader& header, const ProducerBatch& known) const;
   Result<const ProducerBatch*> find_repeated(const BatchHeader& header, ByteView bytes);
   Status append_as_follower(ByteView batches, LeaderEpoch newest);
   Offset next_offset() const { return staged.empty() ? end_offset : staged.back().header.last_offset + 1; }

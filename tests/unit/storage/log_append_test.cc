@@ -241,6 +241,20 @@ TEST_F(LogAppendTest, Producer_MeetsItsCopiedBatch_RepeatsItOnlyWithTheSameRecor
   EXPECT_TRUE(append(*log_, make_batch({.value_size = 3, .producer_id = 1, .sequence = 2}))->duplicate);
 }
 
+TEST_F(LogAppendTest, Producer_MeetsABatchOfAnEndedTransaction_RepeatsItOnlyWithTheSameRecords) {
+  open();
+  const BatchSpec aborted{.producer_id = 1, .sequence = 0, .transactional = true};
+  BatchSpec other = aborted, next = aborted;
+  ++other.value_size;
+  ++next.sequence;
+  ASSERT_TRUE(append(*log_, make_batch(aborted)));
+  ASSERT_TRUE(append(*log_, make_marker(1, 0, true), AppendOrigin::kCoordinator));
+  EXPECT_EQ(code_of(make_batch(other)), ErrorCode::kOutOfOrderSequenceNumber);
+  ASSERT_TRUE(append(*log_, make_batch(next)));
+  EXPECT_EQ(code_of(make_batch(other)), ErrorCode::kOutOfOrderSequenceNumber) << "in the next transaction";
+  EXPECT_TRUE(append(*log_, make_batch(aborted))->duplicate);
+}
+
 TEST_F(LogAppendTest, Producer_RepeatsBatch_GetsFirstAnswerWithoutSecondCopy) {
   open();
   for (int i = 0; i < 5; ++i)
