@@ -77,6 +77,7 @@ void change_replicas(const Scene& at) {
 
 void drain(const Scene& at) {
   Node& node = *at.dice.pick(at.cluster.brokers());
+  at.day.drains_until = os::kNever;
   interrupt(at, fmt::format("broker drain {}", node.id()));
   run(at, fmt::format("broker drain {}", node.id()));
   node.stop();
@@ -84,18 +85,21 @@ void drain(const Scene& at) {
   node.start();
   at.recover();
   for (int left = 2; left > 0; --left) run(at, fmt::format("broker undrain {}", node.id()));
+  at.day.drains_until = os::now();
 }
 
 // Leaders change again and again, on machines that are a little slow.
 void leader_churn(const Scene& at) {
   for (Node* node : at.cluster.nodes)
     node->machine.turn_cost = at.dice.pick({Nanos{0}, kMillisecond / 5, kMillisecond});
+  at.day.drains_until = os::kNever;
   for (int left = 8; left > 0; --left) {
     const int32_t id = at.dice.pick(at.cluster.brokers())->id();
     run(at, fmt::format("broker drain {}", id));
     at.dice.wait_up_to(kSecond);
     run(at, fmt::format("broker undrain {}", id));
   }
+  at.day.drains_until = os::now();
   for (Node* node : at.cluster.nodes) node->machine.turn_cost = 0;
 }
 

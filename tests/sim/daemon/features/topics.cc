@@ -25,6 +25,7 @@ class Moves final : public Workload {
     if (day_.has(Feature::kTwoDisks) && dice.one_in(2))
       day_.region.tool("broker move-log {} {} {} {}", targets[0]->id(), topic.name, index,
                        dice.pick(targets[0]->log_dirs));
+    const Nanos began = os::now();
     std::vector<int32_t> ids;
     const auto ids_now = [&] { return std::vector{targets[0]->id(), targets[1]->id(), targets[2]->id()}; };
     day_.eventually("failed command", [&] {
@@ -37,8 +38,11 @@ class Moves final : public Workload {
     // A machine that has lost its disk may have got a new id, and the replicas of the old one.
     expect_topic(day_, day_.region, topic.name, fmt::format("have partition {} on {}", index, ids),
                  [&](const client::TopicInfo* found) {
-                   return ids != ids_now() || (found != nullptr && found->find(index) != nullptr &&
-                                               found->find(index)->replicas == ids);
+                   if (ids != ids_now()) return true;
+                   const client::PartitionInfo* one = found != nullptr ? found->find(index) : nullptr;
+                   return one != nullptr &&
+                          (began < day_.drains_until ? std::ranges::is_permutation(one->replicas, ids)
+                                                     : one->replicas == ids);
                  });
     day_.region.tool("topic elect {}", topic.name);
   }

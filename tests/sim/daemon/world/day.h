@@ -79,7 +79,8 @@ class Day {
   Nanos pace = 0;       // the longest pause of a producer
   bool is_calm = true;  // no fault is under way
   Nanos calm_since = 0;
-  Ends settled;  // all readers have come this far
+  Nanos drains_until = 0;  // `broker drain` changes the order of replicas
+  Ends settled;            // all readers have come this far
   bool has_failed_over =
       false;  // so the region has records that the centre lacks, until a failback cuts them
   std::vector<os::Process*> clients;
