@@ -50,8 +50,8 @@ endif()
 set(planted_directory ${CMAKE_CURRENT_BINARY_DIR}/planted)
 file(MAKE_DIRECTORY ${planted_directory})
 add_executable(planted_daemon EXCLUDE_FROM_ALL)
-foreach(folder archive cli control link ops quorum replica storage broker_api broker_archive broker_cluster broker_coordinators
-               broker_links broker_partitions broker_replication broker_transactions)
+foreach(folder archive cli control link ops quorum replica storage broker_api broker_archive broker_cluster broker_controller
+               broker_coordinators broker_links broker_partitions broker_replication broker_transactions)
   string(REPLACE "_" "/" path ${folder})
   string(REGEX REPLACE "_.*" "" room ${folder})
   file(GLOB sources ${CMAKE_SOURCE_DIR}/src/${path}/*.cc)
