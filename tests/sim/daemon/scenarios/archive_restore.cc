@@ -1,5 +1,6 @@
 // A restore says what it has understood and done. It fails where it would restore nothing.
 #include "scenarios/archived.h"
+#include "scenarios/clients.h"
 
 namespace tributary::sim::daemon::archive_restore {
 namespace {
@@ -63,8 +64,24 @@ void groups_with_a_gap(Site& site) {
   says(site.attempt("group restore"), 1, {"offsets 0 to 0 are missing"});
 }
 
+void batch_begins_with_a_later_record(Site& site) {
+  use_bucket(site, "orders");
+  site.start_alone();
+  site.tool("topic create orders -p 1");
+  const Handle producer = open_client(RD_KAFKA_PRODUCER, site, 1, {{"linger.ms", "1000"}});
+  for (const Ids& batch : {Ids{1}, Ids{9, 2}, Ids{10}}) {
+    for (const int number : batch)
+      send_record(producer, {"orders", 0}, {}, std::to_string(number), hour(number));
+    EXPECT(rd_kafka_flush(producer.get(), 10'000) == 0);
+  }
+  wait_for_upload("orders", 4);
+  site.tool("restore orders --into span --to {} --wait", hour(3));
+  EXPECT(is_in<std::string>("2", site.read("span")));
+}
+
 const Subject kSubject("archive-restore",
-                       {SCENARIO(nothing_to_restore), SCENARIO(deleted_topics), SCENARIO(groups_with_a_gap)});
+                       {SCENARIO(nothing_to_restore), SCENARIO(deleted_topics), SCENARIO(groups_with_a_gap),
+                        SCENARIO(batch_begins_with_a_later_record)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_restore

@@ -207,13 +207,28 @@ void leader_alone_commits_nothing(Site& site) {
   THROUGHOUT(5 * kSecond, site.read("orders") == Words(kMore));
 }
 
+// Nobody has noted which segments the cleaner has left.
+void follower_loses_a_compacted_segment(Site& site) {
+  site.settings["log.cleaner.backoff.ms"] = "100";
+  form(site, "-c cleanup.policy=compact -c min.cleanable.dirty.ratio=0");
+  site.produce_with_keys("orders", kNumbers);
+  const Offset active = base_offset(site.files(5).segment("orders-0", -1));
+  EVENTUALLY(has(site.files(5).read("cleaner-offset-checkpoint"), fmt::format("orders 0 {}", active)));
+  site.kill({5});
+  site.files(5).remove_segment("orders-0", 1);
+  site.form({5});
+  site.place("orders", {5, 4});
+  site.expect_records("orders", kNumbers);
+}
+
 const Subject kSubject(
-    "last-copy", {SCENARIO(two_of_three_logs_lack_a_segment), SCENARIO(leader_alone_commits_nothing),
-                  SCENARIO(checkpoints_and_last_segment_deleted), SCENARIO(backup_copied_over_a_clean_stop),
-                  SCENARIO(indexes_deleted_and_epochs_rolled_back),
-                  SCENARIO(compacted_log_loses_a_middle_segment), SCENARIO(cleaner_has_written_what_is_lost),
-                  SCENARIO(longest_log_lacks_a_middle_segment), SCENARIO(longest_log_lacks_its_first_segment),
-                  SCENARIO(both_logs_lack_a_segment), SCENARIO(directory_with_the_last_records_is_put_back)});
+    "last-copy",
+    {SCENARIO(two_of_three_logs_lack_a_segment), SCENARIO(leader_alone_commits_nothing),
+     SCENARIO(checkpoints_and_last_segment_deleted), SCENARIO(backup_copied_over_a_clean_stop),
+     SCENARIO(indexes_deleted_and_epochs_rolled_back), SCENARIO(compacted_log_loses_a_middle_segment),
+     SCENARIO(cleaner_has_written_what_is_lost), SCENARIO(longest_log_lacks_a_middle_segment),
+     SCENARIO(longest_log_lacks_its_first_segment), SCENARIO(both_logs_lack_a_segment),
+     SCENARIO(directory_with_the_last_records_is_put_back), SCENARIO(follower_loses_a_compacted_segment)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::last_copy

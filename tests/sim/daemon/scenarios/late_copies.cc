@@ -106,6 +106,7 @@ void offsets_of_groups(Site& site) {
   site.tool("group seek kept -t orders --to-offset 1");
   site.place(offsets, {3, 1, 2});
   site.tool("group seek deleted -t orders --to-offset 2");
+  EXPECT(has(site.tool("group list"), "deleted"));  // now the view has it
   Teller teller(site, "teller");
   teller.send_offset("kept", "orders", 3);
   site.stop({3});

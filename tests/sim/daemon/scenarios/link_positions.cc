@@ -145,10 +145,21 @@ void disk_of_the_target_is_full(Site& site) {
   target.expect_records("orders", Range{0, 300});
 }
 
+void local_transaction_takes_no_offset_of_a_mirror(Site& site) {
+  mirror_orders(site, "");
+  site.produce("orders", Range{0, 10});
+  site.via(kTarget).expect_records("orders", Range{0, 10});
+  Teller(site, "teller", kTarget).send("orders", 0).abort();
+  os::sleep(2 * kSecond);
+  site.produce("orders", Range{10, 20});
+  site.via(kTarget).expect_records("orders", Range{0, 20});
+}
+
 const Subject kSubject("link-positions",
                        {SCENARIO(source_elects_a_shorter_log), SCENARIO(source_is_rolled_back),
                         SCENARIO(source_shows_less_than_it_has), SCENARIO(position_outlives_its_records),
-                        SCENARIO(target_is_trimmed_to_its_end), SCENARIO(disk_of_the_target_is_full)});
+                        SCENARIO(target_is_trimmed_to_its_end), SCENARIO(disk_of_the_target_is_full),
+                        SCENARIO(local_transaction_takes_no_offset_of_a_mirror)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::link_positions

@@ -175,14 +175,28 @@ void grown_cluster_gets_eligible_leaders(Site& site) {
   expect_on_every_broker(site, {0, 200});
 }
 
-const Subject kSubject("lost-records",
-                       {SCENARIO(all_killed_and_one_rolled_back), SCENARIO(files_deleted_after_a_clean_stop),
-                        SCENARIO(folder_deleted_before_its_gap_is_closed),
-                        SCENARIO(unclean_election_keeps_what_it_cuts),
-                        SCENARIO(all_brokers_killed_under_their_own_controllers),
-                        SCENARIO(successor_of_a_hanging_controller_fences_nobody),
-                        SCENARIO(directory_left_out_and_put_back),
-                        SCENARIO(grown_cluster_gets_eligible_leaders)});
+// It was the only replica in sync, and starts first.
+void last_broker_to_stop_loses_its_log(Site& site) {
+  site.separate({1}, {4, 5, 6});
+  site.form({1, 4, 5, 6});
+  site.tool("topic create orders");
+  site.produce("orders", Range{0, 100});
+  for (const int node : {4, 5, 6}) site.stop({node});
+  site.files(6).remove("orders-0/*.log");
+  for (const int node : {6, 5, 4}) {
+    site.start({node});
+    os::sleep(2 * kSecond);
+  }
+  site.expect_records("orders", Range{0, 100});
+}
+
+const Subject kSubject(
+    "lost-records",
+    {SCENARIO(all_killed_and_one_rolled_back), SCENARIO(files_deleted_after_a_clean_stop),
+     SCENARIO(folder_deleted_before_its_gap_is_closed), SCENARIO(unclean_election_keeps_what_it_cuts),
+     SCENARIO(all_brokers_killed_under_their_own_controllers),
+     SCENARIO(successor_of_a_hanging_controller_fences_nobody), SCENARIO(directory_left_out_and_put_back),
+     SCENARIO(grown_cluster_gets_eligible_leaders), SCENARIO(last_broker_to_stop_loses_its_log)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::lost_records

@@ -79,10 +79,21 @@ void two_of_three_nodes_hang(Site& site) {
          Words(Range{0, 100}));
 }
 
+void broker_stops_while_requests_wait(Site& site) {
+  site.form();
+  const int broker = others(site.controller()).first;
+  site.pause({others(broker).first, others(broker).second});
+  for (const char* line : {"topic create a", "topic create b", "group describe c"})
+    site.via(broker).begin("{}", line);
+  os::sleep(500 * kMillisecond);
+  site.stop({broker});
+}
+
 const Subject kSubject("no-controller",
                        {SCENARIO(controllers_of_their_own_are_killed),
                         SCENARIO(first_idempotent_producer_comes_afterwards),
-                        SCENARIO(two_of_three_nodes_are_killed), SCENARIO(two_of_three_nodes_hang)});
+                        SCENARIO(two_of_three_nodes_are_killed), SCENARIO(two_of_three_nodes_hang),
+                        SCENARIO(broker_stops_while_requests_wait)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::no_controller

@@ -1,6 +1,7 @@
 // Lines between some nodes are cut. Writes and reads go on, with default settings of brokers and clients.
 #include "os/network.h"
 #include "scenarios/clients.h"
+#include "tributary/wire/messages/offset_fetch.h"
 
 namespace tributary::sim::daemon::partial_network {
 namespace {
@@ -129,9 +130,30 @@ void follower_that_only_pauses_stays_in_sync(Site& site) {
   traffic.wait_for(0);
 }
 
+void former_coordinator_names_no_old_offset(Site& site) {
+  site.settings["offsets.topic.num.partitions"] = "1";
+  site.form();
+  site.tool("topic create orders -p 1");
+  site.produce("orders", Range{0, 10});
+  site.tool("group seek readers -t orders --to-offset 1");
+  site.place("__consumer_offsets", {1, 2, 3});
+  client::Cluster former({client::parse_addresses(site.address(1)).value(), std::chrono::seconds(5)});
+  const auto error_of_former = [&former] {
+    wire::OffsetFetchRequest request;
+    request.groups.emplace_back().group_id = "readers";
+    return former.ask<wire::OffsetFetchResponse>(1, request).value()->groups.at(0).error_code;
+  };
+  EVENTUALLY(error_of_former() == ErrorCode::kNone);
+  for (const int other : {2, 3}) site.cut(other, 1);
+  EVENTUALLY(site.via(2).attempt("group seek readers -t orders --to-offset 2 --timeout 2s") &&
+             site.via(2).partition("__consumer_offsets").leader != 1);
+  EXPECT(error_of_former() != ErrorCode::kNone);
+}
+
 const Subject kSubject("partial-network", {SCENARIO(cut_from_controller), SCENARIO(cut_from_all_nodes),
                                            SCENARIO(cut_from_one_follower), SCENARIO(cut_from_both_followers),
-                                           SCENARIO(follower_that_only_pauses_stays_in_sync)});
+                                           SCENARIO(follower_that_only_pauses_stays_in_sync),
+                                           SCENARIO(former_coordinator_names_no_old_offset)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::partial_network
