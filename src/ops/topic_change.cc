@@ -25,8 +25,7 @@ bool is_absent(wire::ErrorCode code) {
 Result<Metadata> topics_to_delete(Session& session, const TopicDeleteOptions& options) {
   const TopicNames& topics = options.topics;
   if (!options.if_exists || topics.regex) return find_topics(session, topics.names, topics.regex);
-  TRIBUTARY_ASSIGN(Metadata found, options.dry_run ? session.cluster().metadata(topics.names)
-                                                   : confirmed_metadata(session.cluster(), topics.names));
+  TRIBUTARY_ASSIGN(Metadata found, confirmed_metadata(session.cluster(), topics.names));
   std::erase_if(found.topics, [](const TopicInfo& topic) { return is_absent(topic.error); });
   return found;
 }
@@ -137,12 +136,14 @@ Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDele
   TRIBUTARY_ASSIGN(const auto answer,
                    session.cluster().ask_controller<wire::DeleteTopicsResponse>(request, code_of));
   for (const auto& topic : answer->responses) {
-    if (options.if_exists && is_absent(topic.error_code)) continue;
     // Only the answer for an id can lack the name.
     const std::string_view name = topic.name.value_or(found.topics.front().name);
+    const TopicInfo* known = found.find(name);
+    const bool has_existed = known != nullptr && known->error == wire::ErrorCode::kNone;
+    if (options.if_exists && has_existed && is_absent(topic.error_code)) continue;
     outcomes.push_back(
         reported_outcome(session.report, name, topic.error_code, topic.error_message.value_or("")));
-    if (const TopicInfo* known = found.find(name)) outcomes.back().id = known->id;
+    if (known != nullptr) outcomes.back().id = known->id;
   }
   return outcomes;
 }

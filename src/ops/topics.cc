@@ -63,14 +63,19 @@ Result<std::optional<std::string>> find_overlooked(Cluster& cluster, const Metad
   const auto code_of = [](const auto& response) {
     return response.topics.empty() ? wire::ErrorCode::kNone : response.topics.front().error_code;
   };
-  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_controller<wire::CreateTopicsResponse>(request, code_of));
-  for (const auto& topic : answer->topics) {
+  const auto unknown = [](std::string_view topic) {
+    return fail(Errc::kBusy,
+                fmt::format("no controller says whether {} exists; see: tributary cluster health", topic));
+  };
+  const auto answer = cluster.ask_controller<wire::CreateTopicsResponse>(request, code_of);
+  if (!answer)
+    return client::is_final(answer.error()) ? tl::unexpected(answer.error())
+                                            : unknown(request.topics[0].name);
+  for (const auto& topic : (*answer)->topics) {
     if (topic.error_code == wire::ErrorCode::kTopicAlreadyExists) return std::string(topic.name);
     if (topic.error_code == wire::ErrorCode::kRequestTimedOut ||
         topic.error_code == wire::ErrorCode::kNotController)
-      return fail(
-          Errc::kBusy,
-          fmt::format("no controller says whether {} exists; see: tributary cluster health", topic.name));
+      return unknown(topic.name);
   }
   return std::nullopt;
 }

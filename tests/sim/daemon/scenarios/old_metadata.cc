@@ -24,13 +24,29 @@ void deletion_if_it_exists(Site& site) {
   EVENTUALLY(!has(site.via(1).tool("topic list"), "fresh"));
 }
 
+void dry_run_of_a_deletion(Site& site) {
+  create_unseen(site, "fresh");
+  says(site.via(4).attempt("topic delete fresh --if-exists --dry-run"), 0, {"fresh would be deleted"});
+}
+
+void only_a_controller_knows_what_is_missing(Site& site) {
+  site.form();
+  site.tool("topic delete missing --if-exists");
+  says(site.attempt("topic delete 'no name' --if-exists"), 1, {"no name"});
+  site.kill({2, 3});
+  says(site.attempt("topic delete missing --if-exists --timeout 5s"), 1,
+       {"no controller says whether missing"});
+}
+
 void target_of_a_replay(Site& site) {
   create_unseen(site, "target");
   const Outcome done = site.via(4).attempt("replay orders --into target --wait");
   EXPECT(done && !has(done.errors, "the replay creates it"));
 }
 
-const Subject kSubject("old-metadata", {SCENARIO(deletion_if_it_exists), SCENARIO(target_of_a_replay)});
+const Subject kSubject("old-metadata",
+                       {SCENARIO(deletion_if_it_exists), SCENARIO(dry_run_of_a_deletion),
+                        SCENARIO(only_a_controller_knows_what_is_missing), SCENARIO(target_of_a_replay)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::old_metadata
