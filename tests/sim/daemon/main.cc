@@ -178,8 +178,9 @@ class Search {
       if (std::ranges::all_of(options_.with, [&](const std::string& name) { return has(plan, name); }))
         return plan;
     }
-    throw CLI::ValidationError("--with",
-                               fmt::format("none of {} seeds has all of these; name fewer", kMostPassedOver));
+    throw CLI::ValidationError(
+        "--with",
+        fmt::format("none of {} seeds has all of these beside --without; name fewer", kMostPassedOver));
   }
 
   void report(const Plan& plan, const std::string& finding) {
@@ -233,12 +234,46 @@ class Search {
   Meetings meetings_;
 };
 
-Words all_names() {
+Words all_names(bool with_layouts) {
   Words names = {"1", "2", "3", "4"};
-  names.insert(names.end(), kLayoutNames.begin(), kLayoutNames.end());
+  if (with_layouts) names.insert(names.end(), kLayoutNames.begin(), kLayoutNames.end());
   names.insert(names.end(), kFeatureNames.begin(), kFeatureNames.end());
   for (const Fault& fault : all_faults()) names.emplace_back(fault.name);
   return names;
+}
+
+void add_options(CLI::App& app, Options& options) {
+  const auto seed = CLI::Range(int64_t{0}, INT64_MAX).description("");
+  const auto count = CLI::Range(1, INT32_MAX).description("");
+  app.add_option("--first", options.first, "The first seed")->check(seed)->capture_default_str();
+  auto* seeds = app.add_option("--seeds", options.seeds, "How many seeds to play: 100, or 1 of a scenario")
+                    ->check(count);
+  auto* seconds = app.add_option("--seconds", options.seconds, "Play seeds for so long instead")
+                      ->check(count)
+                      ->excludes(seeds);
+  app.add_option("--jobs", options.jobs, "How many seeds to play at a time")
+      ->check(count)
+      ->capture_default_str();
+  auto* with =
+      app.add_option("--with", options.with, "Pass over seeds that lack this layout, feature or fault")
+          ->delimiter(',')
+          ->check(CLI::IsMember(all_names(true)));
+  auto* without = app.add_option("--without", options.without,
+                                 "Leave these features and faults out, or the steps with these numbers")
+                      ->delimiter(',')
+                      ->check(CLI::IsMember(all_names(false)));
+  app.add_flag("--go-on", options.goes_on, "Do not stop at the first finding");
+  app.add_flag("--verbose", options.is_verbose, "Print a line for each seed");
+  auto* replay = app.add_option("--replay", options.replay,
+                                "Play this seed, and print its steps and all logs on one clock");
+  app.add_flag("--other-allocator", options.has_other_allocator, "As in the second run of a seed")
+      ->needs(replay);
+  auto* shrink = app.add_option("--shrink", options.shrink,
+                                "Leave steps and features of this seed out as long as it fails");
+  for (CLI::Option* one : {replay, shrink}) one->check(seed)->excludes(seeds, seconds, with);
+  replay->excludes(shrink);
+  app.add_option("--scenario", options.scenario, "Play this scenario, those of this subject, or all")
+      ->excludes(replay, shrink, seconds, with, without);
 }
 
 }  // namespace
@@ -248,32 +283,15 @@ int main(int argc, char** argv) {
   using namespace tributary::sim::daemon;
   Options options;
   CLI::App app("Plays bad days of whole clusters in virtual time");
-  app.add_option("--first", options.first, "The first seed");
-  app.add_option("--seeds", options.seeds, "How many seeds to play")->check(CLI::PositiveNumber);
-  app.add_option("--seconds", options.seconds, "Play seeds for so long instead");
-  app.add_option("--jobs", options.jobs, "How many seeds to play at a time")->check(CLI::PositiveNumber);
-  app.add_option("--with", options.with, "Pass over seeds that lack this layout, feature or fault")
-      ->delimiter(',')
-      ->check(CLI::IsMember(all_names()));
-  app.add_option("--without", options.without,
-                 "Leave these features and faults out, or the steps with these numbers")
-      ->delimiter(',')
-      ->check(CLI::IsMember(all_names()));
-  app.add_flag("--go-on", options.goes_on, "Do not stop at the first finding");
-  app.add_flag("--verbose", options.is_verbose, "Print a line for each seed");
-  app.add_option("--replay", options.replay, "Play this seed, and print its steps and all logs on one clock");
-  app.add_flag("--other-allocator", options.has_other_allocator,
-               "With --replay: as in the second run of a seed");
-  app.add_option("--shrink", options.shrink, "Leave steps and features of this seed out as long as it fails");
-  app.add_option("--scenario", options.scenario, "Play this scenario, those of this subject, or all");
-  CLI11_PARSE(app, argc, argv);
-  if (!options.scenario.empty())
-    return run_scenarios(options.scenario, options.first, app.count("--seeds") > 0 ? options.seeds : 1,
-                         options.jobs, options.goes_on);
-  if (options.replay) return replay(options);
+  add_options(app, options);
   try {
+    app.parse(argc, argv);
+    if (app.count("--scenario") > 0)
+      return run_scenarios(options.scenario, options.first, app.count("--seeds") > 0 ? options.seeds : 1,
+                           options.jobs, options.goes_on);
+    if (options.replay) return replay(options);
     return options.shrink ? shrink(options) : Search(options).run();
-  } catch (const CLI::ValidationError& error) {
-    return app.exit(error);
+  } catch (const CLI::ParseError& error) {
+    return app.exit(error) == 0 ? 0 : 2;
   }
 }

@@ -38,8 +38,8 @@ int run_scenarios(const std::string& wanted, uint64_t first_seed, uint64_t seeds
       waiting.push_back({{seed, {}, {}, {}}, wanted == name && seeds == 1, false, &scenario});
   }
   if (waiting.empty()) {
-    fmt::print("there is no scenario {}, but these:\n", wanted);
     for (const auto& [name, scenario] : all_scenarios()) fmt::print("  {}\n", name);
+    fmt::print("there is no scenario '{}'; choose one of those above, or its subject\n", wanted);
     return 2;
   }
   size_t count = 0, failed = 0;
