@@ -57,7 +57,8 @@ class ModernMember {
     request.group_id = group_.name;
     request.member_id = id_;
     request.member_epoch = epoch_;
-    if (epoch_ == 0) request.rebalance_timeout_ms = kRebalanceMs;
+    // After an error a client sends all fields, and so gets an assignment again that it has missed.
+    if (epoch_ == 0 || has_failed_) request.rebalance_timeout_ms = kRebalanceMs;
     return request;
   }
 
@@ -76,7 +77,8 @@ class ModernMember {
 
   void keep_membership() {
     const ErrorCode error = heartbeat();
-    if (error != ErrorCode::kNone) say("heartbeat: error {}", static_cast<int>(error));
+    has_failed_ = error != ErrorCode::kNone;
+    if (has_failed_) say("heartbeat: error {}", static_cast<int>(error));
     if (error == ErrorCode::kFencedMemberEpoch || error == ErrorCode::kUnknownMemberId) {
       epoch_ = 0;
       assigned_.clear();
@@ -144,7 +146,7 @@ class ModernMember {
 
   Reader reader_;
   int32_t coordinator_ = -1;
-  bool has_news_ = false;
+  bool has_news_ = false, has_failed_ = false;
   Ends uncommitted_;
 };
 
