@@ -120,7 +120,7 @@ void boot(Machine& machine, uint64_t seed) {
   setenv("TZ", "UTC0", 1);
   setenv("HOME", ".", 1);
   setenv("OPENSSL_CONF", "/dev/null", 1);
-  setenv("SASL_PATH", "/dev/null", 1);  // librdkafka would load the plugins that this host has
+  setenv("SASL_PATH", ".", 1);  // librdkafka would load the plugins that this host has
   begin(machine, seed);
   connect_machine(machine);
   stdout = stream_into<&Process::output>();
