@@ -3,6 +3,7 @@
 
 #include <future>
 
+#include "platform_sessions.h"
 #include "platform_verbs.h"
 #include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
@@ -114,9 +115,7 @@ ClusterState read_cluster_state(const GlobalOptions& options, const platform::Cl
                                 const Login& login) {
   Session session;
   session.report.pass_to(nullptr);
-  session.options = options;
-  session.options.brokers = fmt::format("{}", fmt::join(cluster.bootstrap, ","));
-  session.login = login;
+  aim_at(session, options, cluster, login);
   ClusterState state{&cluster};
   for (const platform::Declaration& described : cluster.links) {
     LinkStatus& link = state.links.emplace_back();
@@ -128,29 +127,6 @@ ClusterState read_cluster_state(const GlobalOptions& options, const platform::Cl
   if (!session.report.failed() || !state.faults.empty()) return state;
   for (const Remark& remark : session.report.remarks()) state.faults.push_back(remark.text);
   return state;
-}
-
-Result<std::vector<Login>> platform_logins(const Session& session, const platform::Description& description,
-                                           const std::string& secrets) {
-  const bool is_closed = description.clusters.front().is_closed();
-  if (secrets.empty() || !is_closed) {
-    TRIBUTARY_ASSIGN(const Login login,
-                     find_login(session.options.login, Profiles::of_user(), ask_for_password));
-    if (is_closed && !to_upper(login.settings.get("security.protocol")).ends_with("SSL"))
-      return fail(Errc::kInvalidArgument,
-                  "the clusters need a login; give --secrets, or --user and --tls-ca");
-    return std::vector(description.clusters.size(), login);
-  }
-  std::vector<Login> logins;
-  for (const platform::Cluster& cluster : description.clusters) {
-    LoginOptions admin;
-    admin.command_config = "/dev/null";  // no profile applies
-    admin.user = "admin";
-    admin.password_file = secrets + "/" + cluster.secret(platform::password_variable("admin")).path;
-    admin.tls_ca = secrets + "/" + cluster.secret(platform::kTruststoreVariable).path;
-    TRIBUTARY_ASSIGN(logins.emplace_back(), find_login(admin, Profiles::of_user(), ask_for_password));
-  }
-  return logins;
 }
 
 std::vector<ClusterState> read_platform(const GlobalOptions& options,
@@ -243,9 +219,6 @@ void show_platform(Output& out, const std::vector<ClusterState>& states) {
 }  // namespace
 
 Status platform_status(Session& session, const PlatformStatusOptions& options) {
-  if (!session.options.brokers.empty())
-    return fail(Errc::kInvalidArgument,
-                "this command takes no --brokers; set \"bootstrap\" in the description");
   TRIBUTARY_ASSIGN(const auto wait, parse_duration(options.wait.empty() ? "0s" : options.wait));
   TRIBUTARY_ASSIGN(const auto description, read_description(session, options));
   TRIBUTARY_ASSIGN(const auto logins, platform_logins(session, description, options.secrets));
