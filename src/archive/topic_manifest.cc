@@ -30,6 +30,8 @@ Result<TopicManifest> parse_manifest(std::string_view text) {
   if (const json origin = object.value("restored_from", json()); origin.is_string())
     manifest.restored_from = origin;
   manifest.is_restoring = object.value("restoring", json()) == true;
+  if (object.contains("record")) manifest.record = json_text(object["record"]);
+  if (object.contains("layout")) manifest.layout = json_text(object["layout"]);
   return manifest;
 }
 
@@ -84,10 +86,17 @@ Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_
   return topic;
 }
 
+bool TopicManifest::is_tiered_restore() const {
+  const auto tiered = configs.find("remote.storage.enable");
+  return !restored_from.empty() && tiered != configs.end() && tiered->second == "true";
+}
+
 std::string to_json(const TopicManifest& manifest) {
   json object{{"partitions", manifest.partitions}, {"configs", manifest.configs}};
   if (!manifest.restored_from.empty()) object["restored_from"] = manifest.restored_from;
   if (manifest.is_restoring) object["restoring"] = true;
+  if (!manifest.record.empty()) object["record"] = read_json(manifest.record);
+  if (!manifest.layout.empty()) object["layout"] = read_json(manifest.layout);
   return json_text(object);
 }
 

@@ -550,7 +550,7 @@ Status Broker::start() {
   if (!impl.was_clean() || impl.context.partitions->incomplete_logs().any()) impl.checkpoint_now();
   TRIBUTARY_TRY(impl.context.cleaner->start());
   impl.context.scrubber->start(impl.context.values->get_long(kScrubRate));
-  impl.archive_services.start();
+  impl.archive_services.start(*image);
   impl.declarations.start(options_.declarations, image);
   impl.admin_access.follow(image);
   impl.follow_metadata();

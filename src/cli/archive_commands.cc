@@ -1,8 +1,17 @@
 #include "archive_tables.h"
 #include "commands.h"
 #include "new_file.h"
+#include "tributary/ops/archive_hold.h"
 
 namespace tributary::cli {
+
+namespace {
+
+void print_resumed(Output& out, const ResumedArchive& resumed, const ArchiveResumeOptions&) {
+  if (!resumed.was_held) out.print("the cluster is not held\n");
+}
+
+}  // namespace
 
 void add_archive_commands(CLI::App& program, Session& session) {
   CLI::App& archive = *program.add_subcommand("archive", "Show and verify what is stored in the archive");
@@ -21,6 +30,10 @@ void add_archive_commands(CLI::App& program, Session& session) {
   verify.add_flag(
       "--accept-gaps", verified.accept_gaps,
       "Record that the gaps which no log can fill are known, so that they no longer count as problems");
+  CLI::App& resume = *archive.add_subcommand(
+      "resume", "Start anew in a cluster that is held because it has lost its records");
+  resume.add_flag("-d,--dry,--dry-run", bind(resume, session, archive_resume, print_resumed).dry_run,
+                  "Only show what would happen");
   CLI::App& list = *archive.add_subcommand("list", "List the archived topics")->alias("ls");
   auto& listed = bind(list, session, archive_list, print_archived_names);
   auto* cluster =

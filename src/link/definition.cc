@@ -11,6 +11,7 @@
 #include "tributary/base/name_patterns.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
+#include "tributary/config/validate.h"
 #include "tributary/link/filter.h"
 
 namespace tributary::link {
@@ -114,14 +115,25 @@ json replay_json(const ReplayDefinition& replay) {
 Status check_span(const Fields& fields, const FlowDefinition& flow) {
   if (flow.replay && (flow.mode != FlowMode::kGather || flow.end || !flow.partitions.empty()))
     return wrong(fields.path("replay"), "needs mode gather, and neither end nor partitions");
-  const bool takes_all =
-      !flow.end && flow.partitions.empty() && flow.timestamps == Timestamps::kKeep && !flow.archive;
+  const bool takes_all = !flow.end && flow.partitions.empty() && flow.timestamps == Timestamps::kKeep;
   if (flow.mode != FlowMode::kGather && !takes_all)
-    return wrong(fields.path("mode"),
-                 "must be gather if the flow has end, partitions, timestamps or archive");
+    return wrong(fields.path("mode"), "must be gather if the flow has end, partitions or timestamps");
   if (flow.end && flow.start.kind == StartAt::Kind::kTime && *flow.end <= flow.start.time_ms)
     return wrong(fields.path("end"), "must be later than start");
   return {};
+}
+
+Status read_retention(const json* value, const std::string& where, std::optional<int64_t>& retention_ms) {
+  if (value == nullptr) return {};
+  const auto read = config::normalize_topic_config("retention.ms", json_text(*value));
+  if (!value->is_number_integer() || !read) return wrong(where, "expected milliseconds, or -1 for no limit");
+  retention_ms = value->get<int64_t>();
+  return {};
+}
+
+// A dot counts as itself.
+bool names_one_topic(const FlowDefinition& flow) {
+  return flow.topics.size() == 1 && flow.topics.front().find_first_of("*+?|[({") == std::string::npos;
 }
 
 Status check_flow(const Fields& fields, const FlowDefinition& flow) {
@@ -133,8 +145,12 @@ Status check_flow(const Fields& fields, const FlowDefinition& flow) {
   const bool gathers = flow.mode == FlowMode::kGather;
   if (!gathers && !flow.filter.empty())
     return wrong(fields.path("filter"), "a mirror cannot be filtered; use mode gather");
-  if (!gathers && flow.into.find(kTopicMark) == std::string::npos)
-    return wrong(fields.path("into"), "must contain {topic}, because a mirror copies one topic only");
+  if (!gathers && flow.into.find(kTopicMark) == std::string::npos && !names_one_topic(flow))
+    return wrong(fields.path("into"),
+                 "must contain {topic}, because a mirror copies one topic only; or name a single topic");
+  if (gathers && flow.retention_ms)
+    return wrong(fields.path("retention_ms"),
+                 "needs mode mirror; set retention.ms on a gathered topic itself");
   if (!flow.filter.empty()) {
     if (const auto filter = Filter::compile(flow.filter); !filter)
       return wrong(fields.path("filter"), filter.error().message);
@@ -166,6 +182,7 @@ Result<FlowDefinition> read_flow(const json& object, size_t number) {
   TRIBUTARY_TRY(fields.read("lost", kLost, flow.lost));
   TRIBUTARY_TRY(fields.read("archive", flow.archive));
   TRIBUTARY_TRY(read_replay(fields.find("replay"), fields.path("replay"), flow.replay));
+  TRIBUTARY_TRY(read_retention(fields.find("retention_ms"), fields.path("retention_ms"), flow.retention_ms));
   TRIBUTARY_TRY(fields.finish());
   TRIBUTARY_TRY(check_flow(fields, flow));
   TRIBUTARY_TRY(check_span(fields, flow));
@@ -230,6 +247,7 @@ json flow_json(const FlowDefinition& flow) {
   if (!flow.partitions.empty()) object["partitions"] = flow.partitions;
   if (flow.timestamps != Timestamps::kKeep) object["timestamps"] = name_of(kTimestamps, flow.timestamps);
   if (flow.archive) object["archive"] = true;
+  if (flow.retention_ms) object["retention_ms"] = *flow.retention_ms;
   if (flow.replay) object["replay"] = replay_json(*flow.replay);
   return object;
 }

@@ -20,8 +20,12 @@ GatherPartition::GatherPartition(replica::Partition& partition, std::string clus
                                  std::function<void()> flush_soon)
     : tools_(tools),
       flush_soon_(std::move(flush_soon)),
-      home_{partition, std::move(cluster_id), tools.selector, GatherStage(partition.log(), tools.buffers),
-            PositionKeeper(partition, table_)} {
+      home_{partition,
+            std::move(cluster_id),
+            tools.selector,
+            GatherStage(partition.log(), tools.buffers),
+            PositionKeeper(partition, table_),
+            table_} {
   hook_.observer = this;
   partition.add_hook(hook_);
   recovery_.emplace(partition.log(), table_);
@@ -105,6 +109,7 @@ Status GatherPartition::flush(TimestampMs now) {
   if (pairs.empty()) return {};
   const storage::Log& log = home_.partition.log();
   const Offset begin = log.next_offset();
+  count_kept(pairs);
   assemble(pairs, begin, now);
   const Status stored = home_.partition.append_copies(tools_.batches);
   // A failed write may have stored a part of the batches, up to the end of a segment.
@@ -126,17 +131,35 @@ Status GatherPartition::flush(TimestampMs now) {
   return stored;
 }
 
+SourceKey GatherPartition::gathered_as(const SourceKey& source, Offset offset) const {
+  const auto live = sources_.find(source);
+  return live == sources_.end() ? source : live->second->gathered_as(offset);
+}
+
 std::optional<Offset> GatherPartition::translate(const SourceKey& source, Offset offset) const {
-  const auto* known = table_.find(source);
+  const auto* known = table_.find(gathered_as(source, offset));
   const Offset end = home_.partition.log().end_offset();
   return known ? known->kept.find(offset, end) : end;
 }
 
 OffsetSearch GatherPartition::search(const SourceKey& source, Offset offset) const {
   const storage::Log& log = home_.partition.log();
-  const auto* known = table_.find(source);
+  const SourceKey key = gathered_as(source, offset);
+  const auto* known = table_.find(key);
   const auto remembered = known ? known->kept.begins_here() : std::nullopt;
-  return {log, source, offset, remembered.value_or(log.end_offset())};
+  return {log, key, offset, remembered.value_or(log.end_offset())};
+}
+
+void GatherPartition::count_kept(std::vector<GatherStage::Pair>& pairs) const {
+  std::map<SourceKey, int64_t> counts;
+  for (GatherStage::Pair& pair : pairs) {
+    for (SourcePosition& part : pair.position.sources) {
+      const auto [count, is_first] = counts.try_emplace(part.source, 0);
+      if (const auto* known = is_first ? table_.find(part.source) : nullptr)
+        count->second = known->kept_count;
+      part.kept_before = std::exchange(count->second, count->second + part.kept_count());
+    }
+  }
 }
 
 void GatherPartition::assemble(std::vector<GatherStage::Pair>& pairs, Offset at, TimestampMs now) {
@@ -145,7 +168,7 @@ void GatherPartition::assemble(std::vector<GatherStage::Pair>& pairs, Offset at,
   out.clear();
   const bool append_time =
       home_.partition.log().config().timestamp_type == wire::TimestampType::kLogAppendTime;
-  for (auto& [position, data, timestamps] : pairs) {
+  for (auto& [position, data, timestamps, is_spare] : pairs) {
     TimestampMs time = kNoTimestamp;
     if (position.is_complete()) {
       time = home_.keeper.timestamp(now);
@@ -158,7 +181,7 @@ void GatherPartition::assemble(std::vector<GatherStage::Pair>& pairs, Offset at,
     }
     append(out, encode_position(position, at, home_.partition.leader_epoch(), time));
     append(out, data);
-    tools_.buffers.give(std::move(data));
+    if (is_spare) tools_.buffers.give(std::move(data));
     at += position.data_records + 1;
   }
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "dead_letters.h"
 #include "source_refusal.h"
@@ -111,9 +112,43 @@ void GatherSource::go_on_from(Offset next, LeaderEpoch epoch, int64_t rewind, Ti
   rewinds_ = next >= 0 && rewind < known_.rewind.number;
   rewind_ = std::max(rewind, known_.rewind.number);
   rewinds_ ? go_on_from(-1, kNoLeaderEpoch) : go_on_from(next, epoch);
-  if (!rewinds_) done_until_ = done_until;
-  omitted_ = rewinds_ ? Omissions{} : omitted;
+  omitted_ = omitted;
+  if (rewinds_) {
+    rewound_from_ = next;
+    omitted_.lost_offsets = omitted_.older_than = omitted_.older_until = 0;
+  } else {
+    done_until_ = done_until;
+    continue_ancestors();
+  }
   note_state();
+}
+
+SourceKey GatherSource::key_of(const AncestorEnd& ancestor) const {
+  return {ancestor.cluster_id, ancestor.topic, ancestor.topic_id, key_.partition};
+}
+
+// Skips the records that were gathered from an ancestor. After a failback, a topic is among its own.
+void GatherSource::continue_ancestors() {
+  for (const AncestorEnd& ancestor : known_.ancestors) {
+    const PositionTable::Stream* written = home_.table.find(key_of(ancestor));
+    if (written == nullptr || written->rewind < rewind_ || ancestor.topic_id == key_.topic_id) continue;
+    const SourcePosition* staged = home_.stage.last_of(key_of(ancestor));
+    const Offset read = std::min(staged ? staged->next : written->next, ancestor.end);
+    if (read <= next_) continue;
+    if (next_ < 0 || next_ == omitted_.began) omitted_.began = read;
+    omitted_.older_than = written->omitted.older_than;
+    omitted_.older_until = std::min(written->omitted.older_until, ancestor.end);
+    go_on_from(read, kNoLeaderEpoch);
+    home_.keeper.note_change();
+  }
+}
+
+SourceKey GatherSource::gathered_as(Offset offset) const {
+  for (const AncestorEnd& ancestor : known_.ancestors | std::views::reverse) {
+    const PositionTable::Stream* written = home_.table.find(key_of(ancestor));
+    if (written != nullptr && offset < written->next && offset <= ancestor.end) return key_of(ancestor);
+  }
+  return key_;
 }
 
 void GatherSource::go_on_from(Offset next, LeaderEpoch epoch) {
@@ -195,7 +230,8 @@ FetchAction GatherSource::on_source_offsets(Offset start, Offset end, Offset at_
     const std::string why =
         fmt::format("the source's log was truncated to offset {}, but was already read up to {}", end, next_);
     if (!is_cut) return {Kind::kBackOff, -1, why};
-    if (flow_->lost == Lost::kStop) return fail(why);
+    has_diverged = flow_->lost == Lost::kStop;
+    if (has_diverged) return fail(why);
     counters_.orphans.add_unshared(static_cast<uint64_t>(next_ - end));
     go_on_from(end, kNoLeaderEpoch);
     return {Kind::kBackOff, -1, why};
@@ -210,7 +246,13 @@ FetchAction GatherSource::start_reading(Offset start, Offset end, Offset at_time
     const auto& range = flow_->replay->offsets.at(key_.partition);
     first = point.kind == StartAt::Kind::kEarliest ? range.start : std::clamp(first, range.start, range.end);
   }
-  if (point.kind == StartAt::Kind::kTime) omitted_ = {.older_than = point.time_ms, .older_until = end};
+  if (point.kind == StartAt::Kind::kTime) {
+    omitted_.older_than = point.time_ms;
+    omitted_.older_until = end;
+  }
+  if (rewinds_ && !flow_->replay)
+    add_span(omitted_.repeated, {std::max(first, omitted_.began), rewound_from_});
+  omitted_.began = rewinds_ ? std::min(first, omitted_.began) : first;
   go_on_from(first, kNoLeaderEpoch);
   fetch_from_ = std::max(first - 1, start);
   home_.keeper.note_change();
@@ -220,6 +262,8 @@ FetchAction GatherSource::start_reading(Offset start, Offset end, Offset at_time
 void GatherSource::lose_until(Offset until) {
   counters_.lost_offsets.add_unshared(static_cast<uint64_t>(until - next_));
   if (flow_->replay) omitted_.lost_offsets += until - next_;
+  add_span(omitted_.missed, {next_, until});
+  home_.keeper.note_change();
 }
 
 FetchAction GatherSource::skip_to(Offset start) {
@@ -269,6 +313,7 @@ FetchAction GatherSource::go_back(const wire::FetchResponse::EpochEndOffset& div
   counters_.orphans.add_unshared(static_cast<uint64_t>(next_ - end));
   letters_end_ = -1;
   go_on_from(end, LeaderEpoch{diverged.epoch});
+  continue_ancestors();
   return {Kind::kBackOff, -1, why};
 }
 
@@ -277,7 +322,8 @@ FetchAction GatherSource::go_back(const wire::FetchResponse::EpochEndOffset& div
 FetchAction GatherSource::on_answer(const Answer& answer) {
   if (answer.error_code != ErrorCode::kNone) return refused(answer);
   if (answer.diverging_epoch.end_offset >= 0) return go_back(answer.diverging_epoch);
-  source_end_ = answer.last_stable_offset >= 0 ? answer.last_stable_offset : answer.high_watermark;
+  source_end_ = answer.high_watermark;
+  stable_end_ = answer.last_stable_offset;
   source_start_ = answer.log_start_offset;
   aborted_ = AbortedRecords(answer);
   const ByteView batches = answer.records.value_or(ByteView{});

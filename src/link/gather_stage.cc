@@ -91,6 +91,7 @@ void GatherStage::add_whole(SourcePosition from, const wire::BatchView& batch) {
   data.assign(batch.bytes().begin(), batch.bytes().end());
   wire::stamp_no_producer(data);
   push({.sources = {std::move(from)}}, std::move(data), Timestamps::kKeep);
+  pairs_.back().is_spare = true;
 }
 
 // Continues the last part if it has the same source and origins, and the source has not gone back.

@@ -56,17 +56,51 @@ GroupOffsets::Key GroupOffsets::key_of(const GroupOffset& offset) {
 }
 
 GroupOffsets::Known GroupOffsets::state_of(const GroupOffset& offset) const {
-  Known state{{}, offset.least().here, std::ranges::all_of(offset.sources, &SourceOffset::settled), round_};
+  Known state{
+      {}, offset.here(), std::ranges::all_of(offset.sources, &SourceOffset::settled), round_, offset.limit};
   for (const SourceOffset& source : offset.sources) state.there.push_back(source.there);
   return state;
 }
 
-void GroupOffsets::follow(std::span<const Feed> feeds) {
+void GroupOffsets::follow(std::span<const Feed> feeds, bool are_all) {
   feeds_.clear();
-  for (const Feed& feed : feeds) feeds_[feed.topic][feed.partition].push_back(feed);
+  gathered_.clear();
+  for (const Feed& feed : feeds) {
+    feeds_[feed.topic][feed.partition].push_back(feed);
+    if (feed.gathers) gathered_[{feed.into, feed.into_partition}].push_back(feed);
+  }
+  std::erase_if(surveyed_, [this](const Place& place) { return !gathered_.contains(place); });
+  std::erase_if(in_round_, [this](const Place& place) { return !gathered_.contains(place); });
+  has_feeds_ = are_all;
 }
 
-std::vector<GroupOffset> GroupOffsets::take(const Committed& at_source) {
+// If the group has no offset in another partition of a topic that it reads, it has read nothing there.
+void GroupOffsets::add_unread(GroupOffset& offset) const {
+  const auto all = gathered_.find({offset.feed().into, offset.feed().into_partition});
+  if (all == gathered_.end()) return;
+  for (const Feed& feed : all->second) {
+    const auto is_of_topic = [&](const SourceOffset& one) { return one.feed.topic == feed.topic; };
+    if (std::ranges::any_of(offset.sources, is_of_topic) &&
+        std::ranges::count(offset.sources, feed, &SourceOffset::feed) == 0)
+      offset.sources.push_back({feed, 0, ""});
+  }
+}
+
+Offset GroupOffsets::limit_for(const GroupOffset& other) const {
+  const Place place{other.feed().into, other.feed().into_partition};
+  if (const auto found = translated_.find(key_of(other)); found != translated_.end())
+    return found->second.here;
+  const bool knows_all = surveyed_.contains(place) && translated_.size() < kMostKnown;
+  return knows_all || (has_feeds_ && !gathered_.contains(place)) ? INT64_MAX : -1;
+}
+
+void GroupOffsets::begin_round(bool refreshes) {
+  refreshes_ = refreshes;
+  in_round_.clear();
+  for (const auto& [place, feeds] : gathered_) in_round_.insert(place);
+}
+
+std::vector<GroupOffset> GroupOffsets::take(const Committed& at_source, const LimitOf& limit_of) {
   std::map<Key, GroupOffset> found;
   for (const Committed::One& one : at_source.offsets) {
     const auto topic = feeds_.find(one.topic);
@@ -81,32 +115,41 @@ std::vector<GroupOffset> GroupOffsets::take(const Committed& at_source) {
   }
   std::vector<GroupOffset> moved;
   for (auto& [key, offset] : found) {
+    add_unread(offset);
+    if (offset.feed().gathers) {
+      if (limit_of) offset.limit = limit_of(offset);
+      if (translated_.size() < kMostKnown || translated_.contains(key)) translated_[key].round = round_;
+    }
     // Brokers return the partitions in any order.
     std::ranges::sort(offset.sources, {}, [](const SourceOffset& source) {
       return std::tie(source.feed.topic, source.feed.partition);
     });
     const auto known = known_.find(key);
     if (known != known_.end()) known->second.round = round_;
-    if (known == known_.end() || !known->second.settled || known->second.there != state_of(offset).there)
+    if (refreshes_ || known == known_.end() || !known->second.settled ||
+        known->second.limit != offset.limit || known->second.there != state_of(offset).there)
       moved.push_back(std::move(offset));
   }
   return moved;
 }
 
 bool GroupOffsets::has_moved(const GroupOffset& offset) {
-  if (offset.least().here < 0) return false;
+  if (const auto noted = translated_.find(key_of(offset)); noted != translated_.end())
+    noted->second.here = offset.least().here;
+  if (offset.here() < 0) return false;
   const auto known = known_.find(key_of(offset));
-  if (known == known_.end() || known->second.here != offset.least().here) return true;
+  if (refreshes_ || known == known_.end() || known->second.here != offset.here()) return true;
   known->second = state_of(offset);
   return false;
 }
 
 bool GroupOffsets::is_due(const GroupOffset& offset, Offset committed) const {
-  const Offset here = offset.least().here;
-  if (here >= committed) return here > committed;
+  const Offset here = offset.here();
+  if (here >= committed) return here > committed || refreshes_;
   const auto known = known_.find(key_of(offset));
   if (known == known_.end() || known->second.here != committed) return false;
-  return !std::ranges::equal(known->second.there, state_of(offset).there, std::less_equal<>());
+  return offset.limit < committed ||
+         !std::ranges::equal(known->second.there, state_of(offset).there, std::less_equal<>());
 }
 
 void GroupOffsets::remember(const GroupOffset& offset) {
@@ -120,6 +163,8 @@ void GroupOffsets::remember(const GroupOffset& offset) {
 
 void GroupOffsets::forget_others() {
   std::erase_if(known_, [this](const auto& one) { return one.second.round != round_; });
+  std::erase_if(translated_, [this](const auto& one) { return one.second.round != round_; });
+  surveyed_ = in_round_;
   ++round_;
 }
 

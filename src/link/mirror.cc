@@ -8,6 +8,7 @@
 #include "source_refusal.h"
 #include "tributary/base/assert.h"
 #include "tributary/link/start_points.h"
+#include "tributary/replica/follower_state.h"
 #include "tributary/wire/control_record.h"
 
 namespace tributary::link {
@@ -17,6 +18,18 @@ using replica::FetchPosition;
 using wire::ErrorCode;
 using Kind = FetchAction::Kind;
 using Answer = wire::FetchResponse::PartitionData;
+
+namespace {
+
+void shift_batches(MutableBytes batches, const OffsetShifts& shifts) {
+  while (const auto batch = wire::BatchView::parse(batches)) {
+    const size_t size = batch->size();
+    wire::stamp_base_offset(batches, shifts.here(batch->base_offset()));
+    batches = batches.subspan(size);
+  }
+}
+
+}  // namespace
 
 std::string_view name_of(MirrorState state) {
   switch (state) {
@@ -33,12 +46,13 @@ std::string_view name_of(MirrorState state) {
 }
 
 MirrorPartition::MirrorPartition(replica::Partition& partition, const StartAt& start, Lost lost,
-                                 LeaderEpoch leader, MirrorCounters& counters)
+                                 LeaderEpoch leader, MirrorCounters& counters, MirrorTerms terms)
     : partition_(partition),
       start_(start),
       lost_(lost),
       leader_(leader),
       counters_(counters),
+      terms_(std::move(terms)),
       guard_(partition.log()) {}
 
 // The states follow each other in the order of their declaration, but any can be skipped. So a failed mirror
@@ -65,6 +79,11 @@ FetchAction MirrorPartition::fail(std::string why) {
   return {Kind::kStop, -1, reason_};
 }
 
+FetchAction MirrorPartition::diverge(std::string why) {
+  has_diverged = true;
+  return fail(std::move(why));
+}
+
 FetchAction MirrorPartition::begin() const {
   const storage::Log& log = partition_.log();
   switch (state_) {
@@ -83,7 +102,11 @@ FetchAction MirrorPartition::begin() const {
 
 void MirrorPartition::on_own_batch(std::optional<std::vector<uint8_t>> batch) {
   if (state_ != MirrorState::kInit) return;
-  own_batch_ = std::move(batch);
+  if (batch) {
+    const Offset here = wire::BatchView::parse(*batch)->base_offset(), there = shifts().there(here);
+    wire::stamp_base_offset(*batch, there);
+    if (shifts().here(there) == here) own_batch_ = std::move(batch);  // else only a lost source had it
+  }
   enter(own_batch_ ? MirrorState::kChecking : MirrorState::kMirroring);
 }
 
@@ -98,9 +121,9 @@ FetchPosition MirrorPartition::position() const {
 FetchAction MirrorPartition::on_answer(const Answer& answer) {
   if (answer.error_code != ErrorCode::kNone) return refused(answer);
   if (answer.diverging_epoch.end_offset >= 0)
-    return fail(fmt::format(
-        "the source's log was truncated: its epoch {} ends at offset {}, but was copied up to {}",
-        answer.diverging_epoch.epoch, answer.diverging_epoch.end_offset, partition_.log().end_offset()));
+    return diverge(
+        fmt::format("the source's log was truncated: its epoch {} ends at offset {}, but was copied up to {}",
+                    answer.diverging_epoch.epoch, answer.diverging_epoch.end_offset, copied_end()));
   note_source(answer.log_start_offset, answer.high_watermark);
   return state_ == MirrorState::kChecking ? check(answer) : take(answer);
 }
@@ -123,7 +146,7 @@ FetchAction MirrorPartition::refused(const Answer& answer) {
   const bool is_lost = !notes.gaps.empty();
   if (is_lost && lost_ == Lost::kStop) return fail(why);
   const Offset skipped = notes.continues_at - next();
-  const auto ended = end_transactions_before(notes.continues_at);
+  const auto ended = end_transactions_before(shifts().here(notes.continues_at));
   if (!ended) return {Kind::kBackOff, -1, ended.error().message};
   if (is_lost) {
     counters_.lost_offsets.add_unshared(static_cast<uint64_t>(skipped));
@@ -131,7 +154,7 @@ FetchAction MirrorPartition::refused(const Answer& answer) {
   }
   skipped_until_ = notes.continues_at;
   source_epoch_ = kNoLeaderEpoch;
-  if (!*ended) return {Kind::kStartAt, notes.continues_at, why};
+  if (!*ended) return {Kind::kStartAt, shifts().here(notes.continues_at), why};
   return is_lost ? FetchAction{Kind::kBackOff, -1, why} : FetchAction{};
 }
 
@@ -154,10 +177,11 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
     std::string why = fmt::format(
         "the source's log ends at offset {}, but was copied up to {}: it was truncated or created again", end,
         here);
-    return is_cut ? fail(std::move(why)) : FetchAction{Kind::kBackOff, -1, std::move(why)};
+    return is_cut ? diverge(std::move(why)) : FetchAction{Kind::kBackOff, -1, std::move(why)};
   }
   note_source(start, end);
-  if (state_ == MirrorState::kInit && here == 0) return begin_at(start, end, at_time);
+  if (state_ == MirrorState::kInit && partition_.log().end_offset() == 0)
+    return begin_at(start, end, at_time);
   if (start <= here) {
     const bool compares = state_ == MirrorState::kChecking;
     if (compares && start > wire::BatchView::parse(*own_batch_)->last_offset())
@@ -168,12 +192,13 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
     return fail(fmt::format("the source deleted offsets {} to {} before they were copied", here, start - 1));
   counters_.lost_offsets.add_unshared(static_cast<uint64_t>(start - here));
   source_epoch_ = kNoLeaderEpoch;
-  return {Kind::kStartAt, start, fmt::format("the source deleted offsets {} to {}", here, start - 1)};
+  return {Kind::kStartAt, shifts().here(start),
+          fmt::format("the source deleted offsets {} to {}", here, start - 1)};
 }
 
 FetchAction MirrorPartition::begin_at(Offset source_start, Offset source_end, Offset at_time) {
   const Offset first = first_offset(start_, source_start, source_end, at_time);
-  if (first > 0) return {Kind::kStartAt, first, "first records of the mirror"};
+  if (first > 0) return {Kind::kStartAt, shifts().here(first), "first records of the mirror"};
   started();
   return {};
 }
@@ -193,7 +218,7 @@ FetchAction MirrorPartition::check(const Answer& answer) {
   const auto same = may_be_the_same(*ours, *theirs, partition_.log().config().inflated_limit);
   if (!same) return {Kind::kBackOff, -1, same.error().message};
   if (!*same)
-    return fail(fmt::format(
+    return diverge(fmt::format(
         "the source has other records at offset {} than were copied: it was truncated or created again",
         ours->base_offset()));
   if (theirs->base_offset() <= ours->last_offset()) source_epoch_ = theirs->leader_epoch();
@@ -206,7 +231,8 @@ FetchAction MirrorPartition::check(const Answer& answer) {
 }
 
 FetchAction MirrorPartition::begin_anew(const Answer& answer, std::string why) {
-  partition_.log().note_removed_tombstones(answer.high_watermark);  // for mirrors of this mirror
+  partition_.log().note_removed_tombstones(
+      shifts().here(answer.high_watermark));  // for mirrors of this mirror
   return {Kind::kTruncate, partition_.log().start_offset(), std::move(why)};
 }
 
@@ -224,7 +250,7 @@ FetchAction MirrorPartition::take(const Answer& answer) {
 }
 
 FetchAction MirrorPartition::append(const Answer& answer) {
-  const Offset end = partition_.log().end_offset();
+  const Offset end = copied_end();
   const ByteView all = answer.records.value_or(ByteView{});
   size_t known = 0, whole = 0;  // bytes: of the batches that are here already, and of all complete batches
   uint64_t records = 0;
@@ -250,21 +276,28 @@ FetchAction MirrorPartition::append(const Answer& answer) {
     records += static_cast<uint64_t>(std::max(batch->record_count(), 0));
   }
   if (known < whole) {
-    const Status stored = partition_.append_copies(mutable_bytes(all.subspan(known, whole - known)));
+    const MutableBytes batches = mutable_bytes(all.subspan(known, whole - known));
+    if (!shifts().all.empty()) shift_batches(batches, shifts());
+    const Status stored = partition_.append_copies(batches);
     // A failed write may have stored a part of the batches, up to the end of a segment.
     for (const auto& [last_offset, epoch] : epochs)
-      if (last_offset < partition_.log().end_offset()) source_epoch_ = epoch;
+      if (last_offset < copied_end()) source_epoch_ = epoch;
     if (!stored) return {Kind::kBackOff, -1, stored.error().message};
     counters_.records.add_unshared(records);
     counters_.bytes.add_unshared(whole - known);
   }
-  follow_log_start(answer.log_start_offset);
+  follow_deletions(answer);
   return {};
 }
 
 // Deletes records that the source has deleted, but only those below this partition's high watermark.
-void MirrorPartition::follow_log_start(Offset source_start) {
-  const Offset wanted = std::min(source_start, partition_.high_watermark());
+void MirrorPartition::follow_deletions(const Answer& answer) {
+  const auto here = [this](Offset start) {
+    return std::min(shifts().behind(start), partition_.high_watermark());
+  };
+  const Offset deleted = here(replica::deleted_until(answer));
+  partition_.note_deleted(deleted);
+  const Offset wanted = terms_.has_own_retention ? deleted : here(answer.log_start_offset);
   if (wanted > partition_.log().start_offset()) (void)partition_.delete_records_before(wanted);
 }
 

@@ -11,7 +11,8 @@ using State = MirrorTopicState;
 
 constexpr Choice<State> kStates[] = {{"mirror", State::kMirror},       {"paused", State::kPaused},
                                      {"promoting", State::kPromoting}, {"detaching", State::kDetaching},
-                                     {"promoted", State::kPromoted},   {"returning", State::kReturning}};
+                                     {"promoted", State::kPromoted},   {"returning", State::kReturning},
+                                     {"rejoining", State::kRejoining}};
 
 // Leaves `id` as it is if the field is missing.
 Status read_topic_id(Fields& fields, const char* name, Uuid& id) {
@@ -24,9 +25,106 @@ Status read_topic_id(Fields& fields, const char* name, Uuid& id) {
   return {};
 }
 
+Status read_ancestors(const json* list, Lineage& ancestors) {
+  if (list == nullptr) return {};
+  if (!list->is_array()) return wrong("ancestors", "expected a list");
+  for (const json& item : *list) {
+    Fields fields(item, "ancestors");
+    Ancestor& one = ancestors.emplace_back();
+    TRIBUTARY_TRY(fields.read("cluster_id", one.cluster_id));
+    TRIBUTARY_TRY(fields.read("topic", one.topic));
+    TRIBUTARY_TRY(read_topic_id(fields, "topic_id", one.topic_id));
+    TRIBUTARY_TRY(fields.read("ends", one.ends));
+    if (std::ranges::any_of(one.ends, [](Offset end) { return end < 0; }))
+      return wrong("ancestors", "an end is negative");
+  }
+  return {};
+}
+
+Status read_shifts(const json* list, std::map<int32_t, OffsetShifts>& shifts) {
+  if (list == nullptr) return {};
+  const auto malformed = wrong("shifts", "expected a list of [PARTITION, FROM, BY] in ascending order");
+  const auto fits = [](const json& one) { return one.is_number_unsigned() && one < INT64_MAX / 4; };
+  if (!list->is_array()) return malformed;
+  for (const json& item : *list) {
+    if (!item.is_array() || item.size() != 3 || !std::ranges::all_of(item, fits) || item[0] > INT32_MAX)
+      return malformed;
+    auto& all = shifts[item[0].get<int32_t>()].all;
+    const OffsetShifts::Shift shift{item[1].get<Offset>(), item[2].get<Offset>()};
+    if (!all.empty() && (shift.from <= all.back().from || shift.by < all.back().by)) return malformed;
+    all.push_back(shift);
+  }
+  return {};
+}
+
+Status read_origin(Fields& fields, MirrorTopic& mirror) {
+  TRIBUTARY_TRY(read_ancestors(fields.find("ancestors"), mirror.ancestors));
+  TRIBUTARY_TRY(read_shifts(fields.find("shifts"), mirror.shifts));
+  if (const json* layout = fields.find("layout")) mirror.layout = parse_layout(json_text(*layout));
+  TRIBUTARY_TRY(fields.read("predecessor", mirror.predecessor));
+  TRIBUTARY_TRY(fields.read("restored", mirror.is_restored));
+  return fields.read("resumes", mirror.resumes);
+}
+
+void write_origin(const MirrorTopic& mirror, json& object) {
+  for (const Ancestor& one : mirror.ancestors)
+    object["ancestors"].push_back({{"cluster_id", one.cluster_id},
+                                   {"topic", one.topic},
+                                   {"topic_id", one.topic_id.to_string()},
+                                   {"ends", one.ends}});
+  for (const auto& [partition, shifts] : mirror.shifts) {
+    for (const auto& [from, by] : shifts.all) object["shifts"].push_back({partition, from, by});
+  }
+  if (!mirror.layout.steps.empty()) object["layout"] = read_json(to_json(mirror.layout));
+  if (!mirror.predecessor.empty()) object["predecessor"] = mirror.predecessor;
+  if (mirror.is_restored) object["restored"] = true;
+  if (!mirror.resumes.empty()) object["resumes"] = mirror.resumes;
+}
+
+// Earlier versions take a record with restored_id for that of a restore.
+const char* own_id_field(const MirrorTopic& mirror) {
+  return mirror.link == kArchiveLink ? "restored_id" : "own_id";
+}
+
 }  // namespace
 
+// Nobody but its link creates a topic that is copied. Earlier versions noted no id when they promoted one.
+bool MirrorTopic::describes(const Uuid& id) const {
+  if (link.empty() || link == kArchiveLink) return !link.empty() && own_id == id;
+  return !has_left_its_source(state) || own_id.is_zero() || own_id == id;
+}
+
+std::string MirrorTopic::predecessor_of(const Uuid& id) const {
+  if (!describes(id)) return {};
+  return link == kArchiveLink ? fmt::format("{}/{}/{}", cluster_id, topic, topic_id.to_string())
+                              : predecessor;
+}
+
+// Whoever restores a topic under another name wants its records once more.
+Lineage MirrorTopic::lineage_of(std::string_view name, const Uuid& id, size_t partitions) const {
+  const bool is_settled = link != kArchiveLink || (topic == name && state == State::kPromoted);
+  if (!describes(id) || !is_settled || std::ranges::any_of(ends, [](Offset end) { return end < 0; }))
+    return {};
+  std::vector<Offset> same = ends;
+  if (same.empty() && !shifts.empty()) same.resize(partitions, kAllOffsets);
+  for (size_t i = 0; i < same.size(); ++i) {
+    const OffsetShifts moved = shifts_of(static_cast<int32_t>(i));
+    if (!moved.all.empty()) same[i] = std::min(same[i], moved.all.front().from);
+  }
+  return cut(descend({cluster_id, topic, topic_id}, ancestors), same);
+}
+
+OffsetShifts MirrorTopic::shifts_of(int32_t partition) const {
+  const auto found = shifts.find(partition);
+  return found == shifts.end() ? OffsetShifts{} : found->second;
+}
+
 std::string_view name_of(MirrorTopicState state) { return name_of(kStates, state); }
+
+Offset common_end(const MirrorTopic& mirror, int32_t partition) {
+  const auto index = static_cast<size_t>(partition);
+  return index < mirror.ends.size() ? std::max<Offset>(mirror.ends[index], 0) : 0;
+}
 
 Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
   const json object = read_json(text);
@@ -45,7 +143,9 @@ Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
   TRIBUTARY_TRY(fields.read("until_ms", mirror.until_ms));
   if (mirror.link.empty() || mirror.topic.empty()) return wrong("link, topic", "required");
   TRIBUTARY_TRY(read_topic_id(fields, "topic_id", mirror.topic_id));
-  TRIBUTARY_TRY(read_topic_id(fields, "restored_id", mirror.restored_id));
+  TRIBUTARY_TRY(read_topic_id(fields, own_id_field(mirror), mirror.own_id));
+  TRIBUTARY_TRY(fields.read("own_retention", mirror.has_own_retention));
+  TRIBUTARY_TRY(read_origin(fields, mirror));
   return mirror;
 }
 
@@ -61,8 +161,14 @@ std::string to_json(const MirrorTopic& mirror) {
   if (!mirror.ends.empty()) object["ends"] = mirror.ends;
   if (mirror.from_ms > 0) object["from_ms"] = mirror.from_ms;
   if (mirror.until_ms < INT64_MAX) object["until_ms"] = mirror.until_ms;
-  if (!mirror.restored_id.is_zero()) object["restored_id"] = mirror.restored_id.to_string();
+  if (!mirror.own_id.is_zero()) object[own_id_field(mirror)] = mirror.own_id.to_string();
+  if (mirror.has_own_retention) object["own_retention"] = true;
+  write_origin(mirror, object);
   std::string text = json_text(object);
+  for (size_t kept = mirror.ancestors.size(); kept > 0 && text.size() > kLongestConfigValue; --kept) {
+    object["ancestors"].erase(kept - 1);
+    text = json_text(object);
+  }
   if (text.size() <= kLongestConfigValue) return text;
   object["ends"] = {-1};
   return json_text(object);

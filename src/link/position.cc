@@ -50,6 +50,19 @@ std::optional<std::vector<KeptRun>> decode_runs(ByteView bytes, Offset first, Of
   return runs;
 }
 
+void write_spans(const std::vector<OffsetSpan>& spans, auto& numbers) {
+  for (const OffsetSpan& span : spans) {
+    numbers.push_back(span.from);
+    numbers.push_back(span.until);
+  }
+}
+
+std::vector<OffsetSpan> read_spans(const auto& numbers) {
+  std::vector<OffsetSpan> spans;
+  for (size_t i = 1; i < numbers.size(); i += 2) spans.push_back({numbers[i - 1], numbers[i]});
+  return spans;
+}
+
 std::optional<SourcePosition> read_source(const Wire::SourcePosition& from) {
   SourcePosition position;
   position.source = {std::string(from.cluster_id), std::string(from.topic), from.topic_id, from.partition};
@@ -64,7 +77,9 @@ std::optional<SourcePosition> read_source(const Wire::SourcePosition& from) {
   position.origins.assign(from.origins.begin(), from.origins.end());
   position.rewind = from.rewind;
   position.done_until = from.done_until;
-  position.omitted = {from.lost_offsets, from.older_than, from.older_until};
+  position.omitted = {from.lost_offsets, from.older_than,         from.older_until,
+                      from.began,        read_spans(from.missed), read_spans(from.repeated)};
+  position.kept_before = from.kept_before;
   return position;
 }
 
@@ -86,6 +101,17 @@ std::optional<PositionBatch> read_value(ByteView value) {
 }
 
 }  // namespace
+
+void add_span(std::vector<OffsetSpan>& spans, OffsetSpan span) {
+  constexpr size_t kMostSpans = 8;  // each position has them
+  if (span.from >= span.until) return;
+  if (!spans.empty() && span.from <= spans.back().until && span.until >= spans.back().from) {
+    spans.back() = {std::min(span.from, spans.back().from), std::max(span.until, spans.back().until)};
+    return;
+  }
+  if (spans.size() >= kMostSpans) spans.erase(spans.begin());
+  spans.push_back(span);
+}
 
 int64_t SourcePosition::kept_count() const {
   int64_t count = 0;
@@ -117,6 +143,10 @@ std::vector<uint8_t> encode_position(const PositionBatch& position, Offset base_
     out.lost_offsets = source.omitted.lost_offsets;
     out.older_than = source.omitted.older_than;
     out.older_until = source.omitted.older_until;
+    out.began = source.omitted.began;
+    write_spans(source.omitted.missed, out.missed);
+    write_spans(source.omitted.repeated, out.repeated);
+    out.kept_before = source.kept_before;
   }
   wire::Writer value;
   value.write_int16(kVersion);

@@ -7,7 +7,7 @@ namespace {
 
 constexpr size_t kMostRuns = 4096;  // for all sources of a partition
 constexpr size_t kLeastRuns = 32;   // of each, however many there are
-constexpr size_t kGenerations = 2;
+constexpr size_t kGenerations = 4;
 
 }  // namespace
 
@@ -50,7 +50,10 @@ PositionTable::Stream& PositionTable::stream_of(const SourcePosition& position) 
   auto& known = streams_[name_of(position.source)];
   const auto found = std::ranges::find(known, position.source.topic_id, &Stream::topic_id);
   if (found != known.end()) return *found;
-  if (known.size() == kGenerations) known.erase(known.begin());
+  if (known.size() == kGenerations) {
+    const auto unused = std::ranges::find(known, 0, &Stream::next);
+    known.erase(unused == known.end() ? known.begin() : unused);
+  }
   const Offset since = position.kept.empty() ? position.next : position.kept.front().first;
   return known.emplace_back(Stream{position.source.topic_id, 0, kNoLeaderEpoch, KeptOffsets(since)});
 }
@@ -63,6 +66,8 @@ void PositionTable::apply(const PositionBatch& position, Offset here) {
     stream.rewind = source.rewind;
     stream.done_until = source.done_until;
     stream.omitted = source.omitted;
+    stream.kept_count =
+        (source.kept_before < 0 ? stream.kept_count : source.kept_before) + source.kept_count();
     stream.kept.add(source.kept, here, std::max(kMostRuns / streams_.size(), kLeastRuns));
     here += source.kept_count();
   }

@@ -45,6 +45,31 @@ std::string_view last_word_of(State state) {
   return state == State::kPromoting ? kCopied : state == State::kDetaching ? kPromoted : kReturned;
 }
 
+// A restored mirror must not be promoted: that would abort the transactions that its source ends later.
+void end_step(MirrorTopic& mirror, bool exists) {
+  auto resumed = parse_mirror_topic(mirror.resumes);
+  if (resumed && exists && mirror.state == State::kPromoting) {
+    resumed->own_id = mirror.own_id;
+    resumed->predecessor = mirror.predecessor_of(mirror.own_id);
+    resumed->is_restored = true;
+    mirror = std::move(*resumed);
+    return;
+  }
+  if (mirror.state == State::kReturning) mirror.ends.clear();
+  mirror.resumes.clear();
+  mirror.state = mirror.state == State::kPromoting   ? State::kDetaching
+                 : mirror.state == State::kDetaching ? State::kPromoted
+                                                     : State::kMirror;
+}
+
+void rejoin(MirrorTopic& mirror, const std::vector<Offset>& log_ends) {
+  for (size_t i = 0; i < log_ends.size(); ++i)
+    mirror.shifts[static_cast<int32_t>(i)].rejoin(common_end(mirror, static_cast<int32_t>(i)), log_ends[i]);
+  std::erase_if(mirror.shifts, [](const auto& one) { return one.second.all.empty(); });
+  mirror.ends.clear();
+  mirror.state = State::kMirror;
+}
+
 }  // namespace
 
 // If a topic has been deleted, its next step does not wait for any leader.
@@ -53,20 +78,21 @@ std::map<std::string, MirrorTopic> next_steps(const PromotionView& here, const L
   std::map<std::string, MirrorTopic> steps;
   for_each_on_its_way(here, [&](const std::string& name, MirrorTopic mirror, const control::TopicPtr& topic) {
     const std::string done(last_word_of(mirror.state));
-    bool all_done = true;
+    bool all_done = mirror.state != State::kRejoining;
     for (size_t i = 0; topic && i < topic->partitions.size(); ++i)
       all_done &= said.contains({name, static_cast<int32_t>(i), done});
+    const bool needs_ends =
+        mirror.state == State::kRejoining || (mirror.state == State::kDetaching && mirror.ends.empty());
+    auto known = needs_ends ? all_ends(name, topic, ends) : std::nullopt;
     if (all_done) {
-      if (mirror.state == State::kReturning) mirror.ends.clear();
-      mirror.state = mirror.state == State::kPromoting   ? State::kDetaching
-                     : mirror.state == State::kDetaching ? State::kPromoted
-                                                         : State::kMirror;
-    } else if (mirror.state == State::kDetaching && mirror.ends.empty()) {
-      auto known = all_ends(name, topic, ends);
-      if (!known) return;
-      mirror.ends = std::move(*known);
-    } else {
+      end_step(mirror, topic != nullptr);
+    } else if (!known) {
       return;
+    } else if (mirror.state == State::kRejoining) {
+      rejoin(mirror, *known);
+    } else {
+      mirror.ends = std::move(*known);
+      if (mirror.link != kArchiveLink) mirror.own_id = topic->id;
     }
     steps.emplace(name, std::move(mirror));
   });

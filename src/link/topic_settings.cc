@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 
 #include "tributary/base/parse_number.h"
@@ -11,6 +12,26 @@
 
 namespace tributary::link {
 namespace {
+
+constexpr std::array<std::string_view, 19> kMirroredConfigs{"cleanup.policy",
+                                                            "compression.gzip.level",
+                                                            "compression.lz4.level",
+                                                            "compression.type",
+                                                            "compression.zstd.level",
+                                                            "delete.retention.ms",
+                                                            "index.interval.bytes",
+                                                            "max.compaction.lag.ms",
+                                                            "max.message.bytes",
+                                                            "message.timestamp.after.max.ms",
+                                                            "message.timestamp.before.max.ms",
+                                                            "message.timestamp.type",
+                                                            "min.cleanable.dirty.ratio",
+                                                            "min.compaction.lag.ms",
+                                                            "retention.bytes",
+                                                            "retention.ms",
+                                                            "segment.bytes",
+                                                            "segment.jitter.ms",
+                                                            "segment.ms"};
 
 // Returns the nearest allowed number. Null if the value is no number, or if the setting has no bounds.
 std::optional<std::string> within_bounds(const std::string& name, const std::string& value) {
@@ -24,10 +45,8 @@ std::optional<std::string> within_bounds(const std::string& name, const std::str
   return std::to_string(std::clamp(*number, least.value_or(INT64_MIN), most.value_or(INT64_MAX)));
 }
 
-}  // namespace
-
-AdaptedSettings adapt_settings(const std::map<std::string, std::string>& there) {
-  AdaptedSettings here;
+MirrorSettings adapt_settings(const std::map<std::string, std::string>& there) {
+  MirrorSettings here;
   const auto remark = [&](const std::string& text) {
     here.remark += (here.remark.empty() ? "" : "; ") + text;
   };
@@ -46,5 +65,39 @@ AdaptedSettings adapt_settings(const std::map<std::string, std::string>& there) 
   }
   return here;
 }
+
+uint64_t length_of(const std::string& retention_ms) {
+  return static_cast<uint64_t>(parse_number<int64_t>(retention_ms).value_or(0));  // -1 is the longest
+}
+
+}  // namespace
+
+// This cluster's own log.retention.ms replaces that of the source's brokers, unless these set a longer one.
+MirrorSettings mirror_settings(const FlowDefinition& flow, const SourceTopic& there,
+                               const std::map<std::string, control::TopicDefault>& defaults,
+                               bool may_keep_more) {
+  const std::string retention = "retention.ms";
+  std::map<std::string, std::string> wanted = *there.configs;
+  for (const auto& [name, value] : there.defaults) {
+    const auto ours = defaults.find(name);
+    if (ours != defaults.end() &&
+        ours->second.value != config::normalize_topic_config(name, value).value_or(value))
+      wanted.emplace(name, value);
+  }
+  bool is_own = flow.retention_ms.has_value();
+  if (is_own) {
+    wanted[retention] = std::to_string(*flow.retention_ms);
+  } else if (there.defaults.contains(retention) && defaults.contains(retention) &&
+             defaults.at(retention).is_set) {
+    const bool is_longer = length_of(defaults.at(retention).value) > length_of(there.defaults.at(retention));
+    is_own = is_longer && may_keep_more;
+    if (is_own || (!is_longer && !there.configs->contains(retention))) wanted.erase(retention);
+  }
+  MirrorSettings settings = adapt_settings(wanted);
+  settings.has_own_retention = is_own;
+  return settings;
+}
+
+std::span<const std::string_view> mirrored_configs() { return kMirroredConfigs; }
 
 }  // namespace tributary::link

@@ -122,6 +122,8 @@ Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource&
                       chosen->value("deleted_ms", TimestampMs{0}),
                       chosen != found.rbegin(),
                       chosen->value("has_manifest", true)};
+  topic.record = text_in(*chosen, "record");
+  topic.layout = text_in(*chosen, "layout");
   note_others(session, name, found, topic.id);
   if (const std::string_view origin = text_in(*chosen, "unfinished_copy_of"); !origin.empty())
     session.report.failure(

@@ -24,6 +24,7 @@ struct ArchivedTopic {
   bool is_replaced = false;       // a newer topic has its name
   bool has_settings = true;
   std::map<std::string, std::string> configs = {};
+  std::string record = {}, layout = {};  // see archive::TopicManifest
 
   // What the span has. Older brokers do not tell; `ends` is then empty.
   std::vector<Offset> ends = {};  // by partition

@@ -5,6 +5,7 @@
 
 #include "peer_json.h"
 #include "tributary/ops/configs.h"
+#include "tributary/ops/groups.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
 #include "tributary/ops/topics.h"
@@ -32,9 +33,11 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkFailbackOptio
   }
   for (const LinkReturn& offer : link.returns) {
     if (!options.topics.empty()) break;
-    if (!offer.record.is_null()) chosen.push_back(offer);
-    if (offer.record.is_null())
+    if (offer.reason.empty()) {
+      chosen.push_back(offer);
+    } else {
       session.report.note(fmt::format("{} is left as it is: {}", offer.topic, offer.reason));
+    }
   }
   if (chosen.empty())
     return fail(Errc::kNotFound,
@@ -105,6 +108,37 @@ Status count_records(Session& session, FailbackCut& cut) {
   return {};
 }
 
+// Other records will get the offsets that are cut, and a group that has committed one of them would skip
+// these.
+Status take_back_offsets(Session& session, const std::vector<FailbackCut>& cuts, bool dry_run) {
+  TRIBUTARY_ASSIGN(const auto groups, list_groups(session, {}));
+  for (const ListedGroup& group : groups) {
+    TRIBUTARY_ASSIGN(const CommittedOffsets committed, committed_offsets(session.cluster(), group.name));
+    std::map<PartitionId, Offset> lower;
+    for (const FailbackCut& cut : cuts) {
+      const auto offset = committed.find({cut.topic, cut.partition});
+      if (offset != committed.end() && offset->second.offset > cut.common) lower[offset->first] = cut.common;
+    }
+    if (lower.empty()) continue;
+    std::map<PartitionId, wire::ErrorCode> codes;
+    if (!dry_run) {
+      TRIBUTARY_ASSIGN(codes, commit_offsets(session.cluster(), group.name, lower));
+    }
+    for (const auto& [id, offset] : lower) {
+      if (codes[id] != wire::ErrorCode::kNone)
+        return fail(
+            Errc::kDenied,
+            fmt::format("group {} has read records of {}-{} that the failback deletes, and cannot go back to "
+                        "offset {}: {}. Stop its consumers, and repeat the command",
+                        group.name, id.first, id.second, offset, wire::error_name(codes[id])));
+      session.report.note(fmt::format("group {} {} back to offset {} of {}-{}", group.name,
+                                      dry_run ? "would go" : "goes", offset, id.first, id.second));
+    }
+  }
+  return session.report.failed() ? fail(Errc::kBusy, "not all groups are known; repeat the command")
+                                 : Status{};
+}
+
 void note_compacted_topics(Session& session, const std::vector<FailbackCut>& cuts) {
   std::set<std::string> topics;
   for (const FailbackCut& cut : cuts)
@@ -132,6 +166,7 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   TRIBUTARY_ASSIGN(const auto returns, choose(session, options));
   TRIBUTARY_ASSIGN(auto cuts, reading_peer_json([&] { return cuts_of(session, returns); }));
   note_compacted_topics(session, cuts);
+  TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
   if (options.dry_run) {
     for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
     return cuts;

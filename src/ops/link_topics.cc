@@ -20,7 +20,7 @@ struct Move {
 };
 constexpr Move kPromote{
     {"mirror", "paused"}, "promoting", "copy what the source has now, and then become writable for good"};
-constexpr Move kFailover{{"mirror", "paused", "promoting", "returning"},
+constexpr Move kFailover{{"mirror", "paused", "promoting", "returning", "rejoining"},
                          "detaching",
                          "become writable for good, without the records that are not copied yet"};
 constexpr Move kPause{{"mirror"}, "paused", "copy nothing until they are resumed"};

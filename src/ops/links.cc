@@ -10,13 +10,14 @@
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
+#include "tributary/link/plan.h"
 
 namespace tributary::ops {
 namespace {
 
 constexpr std::string_view kStatusKey = "tributary.links";
-constexpr std::array<std::string_view, 5> kWorstFirst = {"refused", "unreachable", "paused", "degraded",
-                                                         "running"};
+constexpr std::array<std::string_view, 6> kWorstFirst = {"refused", "held",     "unreachable",
+                                                         "paused",  "degraded", "running"};
 
 auto badness(std::string_view state) { return std::ranges::find(kWorstFirst, state); }
 
@@ -189,7 +190,9 @@ std::vector<std::string> gatherings_of(const LinkStatus& link) {
 }
 
 std::vector<ConfigChange> removal_of(const LinkStatus& link) {
-  std::vector<ConfigChange> changes{{ConfigOperation::kDelete, link_key(link.name), {}}};
+  std::vector<ConfigChange> changes{
+      {ConfigOperation::kDelete, link_key(link.name), {}},
+      {ConfigOperation::kDelete, std::string(link::kLinkedConfigPrefix) + link.name, {}}};
   for (const std::string& flow : gatherings_of(link))
     changes.push_back({ConfigOperation::kDelete, rewind_key(link.name, flow), {}});
   return changes;

@@ -5,6 +5,8 @@
 #include "restores.h"
 
 #include "declared_topics.h"
+#include "tributary/archive/hourly_topic.h"
+#include "tributary/link/mirror_topic.h"
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/configs.h"
@@ -23,17 +25,42 @@ constexpr const char* kNotRestored[] = {"follower.replication.throttled.replicas
                                         "leader.replication.throttled.replicas", "remote.log.copy.disable",
                                         "remote.log.delete.on.disable"};
 
-std::string record_of(const RestoreOrder& order, const ArchiveSource& source, const char* state) {
-  Json record{{"link", "@archive"},
-              {"flow", ""},
-              {"cluster_id", source.cluster},
-              {"topic", order.archived.name},
-              {"topic_id", order.archived.id},
-              {"state", state}};
-  if (source.from > 0) record["from_ms"] = source.from;
-  if (source.until < INT64_MAX) record["until_ms"] = source.until;
-  if (!order.id.is_zero()) record["restored_id"] = order.id.to_string();
-  return json_text(record);
+std::string record_of(const RestoreOrder& order, const ArchiveSource& source, link::MirrorTopicState state) {
+  const ArchivedTopic& archived = order.archived;
+  link::MirrorTopic record{std::string(link::kArchiveLink),
+                           "",
+                           source.cluster,
+                           archived.name,
+                           Uuid::parse(archived.id).value_or(Uuid{}),
+                           state,
+                           ""};
+  record.from_ms = source.from;
+  record.until_ms = source.until;
+  record.own_id = order.id;
+  record.layout = link::parse_layout(archived.layout);
+  if (const auto before = link::parse_mirror_topic(archived.record)) {
+    record.ancestors =
+        before->lineage_of(archived.name, record.topic_id, static_cast<size_t>(archived.partitions));
+    if (record.layout.steps.empty()) record.layout = before->layout;
+    if (order.becomes_mirror) record.resumes = archived.record;
+  }
+  return to_json(record);
+}
+
+Result<bool> becomes_mirror(Session& session, const RestoreOrder& order) {
+  const auto before = link::parse_mirror_topic(order.archived.record);
+  if (!before || before->link == link::kArchiveLink || has_left_its_source(before->state) ||
+      order.into != order.archived.name)
+    return false;
+  std::optional<Error> unreached;
+  TRIBUTARY_ASSIGN(const auto links, read_links(session, &unreached));
+  const auto link = std::ranges::find(links, before->link, &LinkStatus::name);
+  if (link != links.end() && link->state != "deleted") return true;
+  session.report.note(fmt::format(
+      "{0} was a mirror of link {1}, which this cluster lacks, so it becomes writable; after 'link "
+      "create {1}', 'link failback {1}' makes it a mirror again",
+      order.into, before->link));
+  return false;
 }
 
 // Returns how far an earlier command has brought the restore of `name` into the existing topic. Null: that
@@ -148,11 +175,13 @@ Result<bool> create_paused(Session& session, const RestoreOptions& options, cons
   const std::string key = mirror_key(order.into);
   TRIBUTARY_ASSIGN(const bool noted,
                    change_records(session, order.into,
-                                  {{ConfigOperation::kSet, key, record_of(order, source, "paused")}}));
+                                  {{ConfigOperation::kSet, key,
+                                    record_of(order, source, link::MirrorTopicState::kPaused)}}));
   if (!noted) return false;
   if (order.replaces) {
-    TRIBUTARY_ASSIGN(const bool is_gone,
-                     delete_unused(session, *order.replaces, record_of(order, source, "paused")));
+    TRIBUTARY_ASSIGN(
+        const bool is_gone,
+        delete_unused(session, *order.replaces, record_of(order, source, link::MirrorTopicState::kPaused)));
     if (!is_gone) {
       refuse_existing(session, order.into, Json());
       TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));
@@ -191,8 +220,17 @@ Result<ArchiveSource> find_source(Session& session, const RestoreOptions& option
 Result<Json> read_restore_record(Cluster& cluster, const std::string& topic) {
   TRIBUTARY_ASSIGN(const std::string text,
                    read_config(cluster, {ConfigResource::Type::kBroker, ""}, mirror_key(topic)));
-  const auto record = parse_object(text);
-  return record && text_in(*record, "link") == "@archive" ? *record : Json();
+  auto record = link::parse_mirror_topic(text);
+  if (record && record->is_restored) {  // it has become a mirror again
+    const auto source = archive::HourlyTopic::parse(record->predecessor);
+    if (!source) return Json();
+    link::MirrorTopic done{
+        std::string(link::kArchiveLink),   "", source->cluster_id, source->name, source->id,
+        link::MirrorTopicState::kPromoted, ""};
+    done.own_id = record->own_id;
+    record = std::move(done);
+  }
+  return record && record->link == link::kArchiveLink ? read_json<Json>(to_json(*record)) : Json();
 }
 
 Result<std::optional<RestoreOrder>> plan_restore(Session& session, const RestoreOptions& options,
@@ -226,6 +264,9 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
       if (latest != record) return plan_restore(session, options, source, topic);
       return refuse_existing(session, order.into, record);
     }
+  }
+  if (order.stage <= Stage::kCreated) {
+    TRIBUTARY_ASSIGN(order.becomes_mirror, becomes_mirror(session, order));
   }
   order.configs = order.archived.configs;
   for (const char* name : kNotRestored) order.configs.erase(name);
@@ -265,9 +306,9 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
     if (!created || order.stage == Stage::kRunning) return created;
   }
   order.stage = Stage::kRunning;
-  return change_records(
-      session, order.into,
-      {{ConfigOperation::kSet, mirror_key(order.into), record_of(order, source, "promoting")}});
+  return change_records(session, order.into,
+                        {{ConfigOperation::kSet, mirror_key(order.into),
+                          record_of(order, source, link::MirrorTopicState::kPromoting)}});
 }
 
 void report_findings(Report& report, const ArchivedTopic& topic) {

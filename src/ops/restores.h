@@ -26,6 +26,7 @@ struct RestoreOrder {
   std::map<std::string, std::string> configs = {};
   Stage stage = Stage::kNew;
   std::optional<Metadata> replaces = {};  // an unused topic of this name that the brokers' files declare
+  bool becomes_mirror = false;            // it was one, and this cluster has its link
 };
 
 // Changes nothing. Returns null if another topic has the name, which is reported then.
@@ -37,7 +38,8 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
 // Reports the gaps and damaged objects that the plan has found.
 void report_findings(Report& report, const ArchivedTopic& topic);
 
-// Returns the record that makes a topic here a mirror of the archive, or null if there is none.
+// Returns the record that makes a topic here a mirror of the archive, or null if there is none. A restore
+// that has ended in a mirror of a link counts as promoted.
 Result<Json> read_restore_record(Cluster& cluster, const std::string& topic);
 
 }  // namespace tributary::ops

@@ -4,10 +4,18 @@
 
 #include <algorithm>
 
+#include "tributary/wire/own_tags.h"
+
 namespace tributary::replica {
 
 using wire::ErrorCode;
 using Kind = FetchAction::Kind;
+
+Offset deleted_until(const wire::FetchResponse::PartitionData& answer) {
+  const auto bytes = wire::find_own_tag(answer.unknown_tags, wire::kDeletedTag);
+  if (!bytes || bytes->size() < sizeof(Offset)) return 0;
+  return std::max<Offset>(std::min(load_be<int64_t>(bytes->data()), answer.log_start_offset), 0);
+}
 
 FollowerState::FollowerState(storage::Log& log, LeaderEpoch leader_epoch, Offset high_watermark)
     : log_(log),
@@ -93,6 +101,7 @@ Status FollowerState::append(const wire::FetchResponse::PartitionData& answer) {
   }
   const auto note = TombstoneNote::find(answer);
   if (note) tombstones_kept_from_ = note->kept_from;
+  deleted_until_ = std::max(deleted_until_, replica::deleted_until(answer));
   if (is_behind) log_.note_removed_tombstones(note ? note->removed.below : log_.end_offset());
   guard_.on_appended(answer, log_.end_offset());
   return stored;

@@ -63,6 +63,7 @@ void Partition::leave_role() {
   log_->call_off_cut();
   if (isr_) state_ = isr_->state();
   isr_.reset();
+  deleted_until_ = deleted_until();
   follower_.reset();
   leader_ = kNoNode;
   kept_from_ = INT64_MAX;

@@ -19,6 +19,12 @@ struct TopicManifest {
   std::map<std::string, std::string, std::less<>> configs;
   std::string restored_from = {};  // CLUSTER/TOPIC/TOPIC-ID; empty unless the topic was restored
   bool is_restoring = false;       // the topic does not have all records of `restored_from` yet
+  // What links need to go on with a restored topic, as JSON: its record if it is a copy of another topic
+  // (link/mirror_topic.h), and its layout if it is gathered (link/gather_layout.h). Empty: it has none.
+  std::string record = {}, layout = {};
+
+  // Such a topic is uploaded even while its cluster is held, because the disks may be too small for it.
+  bool is_tiered_restore() const;
   bool operator==(const TopicManifest&) const = default;
 };
 std::string to_json(const TopicManifest& manifest);

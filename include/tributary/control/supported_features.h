@@ -32,5 +32,7 @@ inline constexpr SupportedFeature kAuthorizerFeature{"tributary.authorizer", 0, 
 // Brokers from this level on send heartbeats often to a controller of this program, so it ends their sessions
 // soon.
 inline constexpr int16_t kFrequentHeartbeats = 2;
+// From this level on, the coordinator of a link writes the layouts of gathered topics (link/gather_layout.h).
+inline constexpr int16_t kWritesLayouts = 4;
 
 }  // namespace tributary::control

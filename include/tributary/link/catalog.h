@@ -37,6 +37,9 @@ struct SourceTopic {
   std::optional<MirrorTopic> mirror = {};
   // The end offset of each partition, -1 if it is unknown. Null if nobody has asked for them.
   std::optional<std::vector<Offset>> ends = {};
+  // Of the settings that mirrors take over, those that the topic has from the source's brokers.
+  std::map<std::string, std::string> defaults = {};
+  GatherLayout layout = {};  // if it is gathered there
   bool operator==(const SourceTopic&) const = default;
 };
 
@@ -44,6 +47,9 @@ struct SourceCatalog {
   std::string cluster_id;
   std::map<NodeId, SourceBroker> brokers;
   std::map<std::string, SourceTopic, std::less<>> topics;  // by name; without internal topics
+  // Why the source is held (hold.h), or an empty text. Null if it does not know holds; such a source does not
+  // tell DeleteRecords from retention either.
+  std::optional<std::string> hold = {};
   bool operator==(const SourceCatalog&) const = default;
 };
 using CatalogPtr = std::shared_ptr<const SourceCatalog>;

@@ -103,8 +103,9 @@ struct FlowDefinition {
   std::vector<int64_t> partitions;  // gather only; of the source; empty: all
   Timestamps timestamps = Timestamps::kKeep;
   Lost lost = Lost::kStop;
-  bool archive = false;  // gather only; also reads records that only the source's archive still has
+  bool archive = false;                    // also reads records that only the source's archive still has
   std::optional<ReplayDefinition> replay;  // gather only; in place of end and partitions
+  std::optional<int64_t> retention_ms;     // mirror only; in place of the source's; -1: for ever
   bool operator==(const FlowDefinition&) const = default;
 };
 

@@ -64,6 +64,8 @@ class GatherPartition final : public replica::ProgressObserver {
   void end_recovery();
   void put_back(GatherSource& source) const;
   PositionBatch name_all() const;
+  SourceKey gathered_as(const SourceKey& source, Offset offset) const;
+  void count_kept(std::vector<GatherStage::Pair>& pairs) const;
   void assemble(std::vector<GatherStage::Pair>& pairs, Offset at, TimestampMs now);
 
   GatherTools& tools_;

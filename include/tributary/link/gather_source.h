@@ -8,6 +8,7 @@
 
 #include "tributary/link/aborted_records.h"
 #include "tributary/link/gather_stage.h"
+#include "tributary/link/lineage.h"
 #include "tributary/link/origin_paths.h"
 #include "tributary/link/position_keeper.h"
 #include "tributary/link/record_selector.h"
@@ -55,6 +56,7 @@ struct GatherHome {
   RecordSelector& selector;
   GatherStage stage;
   PositionKeeper keeper;
+  const PositionTable& table;
   bool is_known = false;  // the positions have been read from the log
 };
 
@@ -83,16 +85,20 @@ class GatherSource final : public SourceTarget {
     Rewind rewind;
     std::vector<std::string> origins;     // clusters that all its records passed through
     LeaderEpoch leader = kNoLeaderEpoch;  // see MirrorPartition
+    std::vector<AncestorEnd> ancestors = {};
   };
   void know(Knowledge known);
   Offset next() const override { return next_; }
+  // Returns the source, or that of its ancestors, as which the first record from `offset` on was gathered.
+  SourceKey gathered_as(Offset offset) const;
   // Returns a position without records, from which this source could continue if the log had no other.
   SourcePosition stated() const;
-  // The end of the readable records, or of what the flow takes of them. Transactions behind it may still be
-  // open. A replay waits for them, so its end does not depend on them.
+  // The end of the source's records, or of what the flow takes of them. Some may wait behind an open
+  // transaction.
   Offset source_end() const override {
     return is_done() ? next_ : flow_->replay ? end_ : std::min(source_end_, end_);
   }
+  bool awaits_transaction() const { return next_ >= stable_end_ && stable_end_ >= 0 && next_ < source_end(); }
   // The offsets that the source no longer had. A replay also counts those of earlier leaders.
   uint64_t lost_offsets() const;
   // Says what a source that is done has not read. Empty: nothing.
@@ -118,6 +124,8 @@ class GatherSource final : public SourceTarget {
   void note_state();
   void check_invariants() const;
   void go_on_from(Offset next, LeaderEpoch epoch);
+  SourceKey key_of(const AncestorEnd& ancestor) const;
+  void continue_ancestors();
   replica::FetchAction fail(std::string why);
   replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction start_reading(Offset start, Offset end, Offset at_time);
@@ -149,6 +157,7 @@ class GatherSource final : public SourceTarget {
   Offset next_ = -1;
   LeaderEpoch epoch_ = kNoLeaderEpoch;  // the source's, for the offset before next_
   int64_t rewind_ = 0;                  // the last one that next_ takes into account
+  Offset rewound_from_ = 0;             // where it was before that
   bool rewinds_ = false;                // it begins where the rewind says
   Offset end_;                          // the first offset that the flow does not take; -1: not known yet
   TimestampMs done_until_ = 0;          // as the log says
@@ -157,6 +166,7 @@ class GatherSource final : public SourceTarget {
   bool has_seen_ = false;               // a batch since it last began or continued
   TruncationDetector truncation_;
   Offset source_end_ = -1;
+  Offset stable_end_ = -1;
   Offset source_start_ = -1;
   OriginPaths origins_;
   AbortedRecords aborted_;

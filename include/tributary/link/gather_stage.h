@@ -40,6 +40,7 @@ class GatherStage {
     PositionBatch position;
     std::vector<uint8_t> data;  // one batch; offsets and leader epoch are set when it is written
     Timestamps timestamps = Timestamps::kKeep;
+    bool is_spare = false;  // `data` is from the SpareBuffers
   };
 
   GatherStage(const storage::Log& log, SpareBuffers& buffers) : log_(log), buffers_(buffers) {}

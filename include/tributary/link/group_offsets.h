@@ -1,12 +1,14 @@
 // Decides which consumer group offsets a link copies. It compares what groups have committed at the source
 // with what it remembers, so that only changes are translated and committed here. An offset moves forward
 // from what the group has committed here. It moves backward only if it did so at the source and nobody here
-// has moved it since.
+// has moved it since. If several links gather into a partition, a group gets the lowest of their offsets.
 //
 // This memory is not persistent and limited in size. A group that is not remembered is treated like a new
 // one. Sans-IO; one thread.
 #pragma once
+#include <functional>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -43,35 +45,45 @@ struct SourceOffset {
   Feed feed;
   Offset there = 0;
   std::string metadata;
-  Offset here = -1;      // the same position in the partition here; -1: unknown
-  bool settled = false;  // `here` is final, whatever else is copied
+  Offset here = -1;                // the same position in the partition here; -1: unknown
+  bool settled = false;            // `here` is final, whatever else is copied
+  bool is_early = feed.promoting;  // the promoted copy has not come to its end, so `here` may be too low
 };
 
 // A group's offset in a partition that is led here.
 struct GroupOffset {
   std::string group;
-  std::vector<SourceOffset> sources;  // all sources of the partition for which the group has an offset
+  std::vector<SourceOffset> sources;  // those of the partition whose topics the group reads
+  Offset limit = INT64_MAX;  // what the group has not read of other links' sources begins here; -1: unknown
 
   const Feed& feed() const { return sources.front().feed; }
   // Returns the source with the lowest offset here. A group that continues there misses nothing.
   const SourceOffset& least() const;
+  Offset here() const { return std::min(least().here, limit); }  // -1: unknown
 };
 
 class GroupOffsets {
  public:
   // Sets the partitions that are led here, and their sources.
-  void follow(std::span<const Feed> feeds);
+  // `are_all` is false if the link may have others that it cannot read now.
+  void follow(std::span<const Feed> feeds, bool are_all = true);
   bool empty() const { return feeds_.empty(); }
 
   // Returns the offsets to translate: all except those that are final and have not changed.
-  std::vector<GroupOffset> take(const Committed& at_source);
+  // `limit_of` is asked about gathered partitions.
+  using LimitOf = std::function<Offset(const GroupOffset&)>;
+  std::vector<GroupOffset> take(const Committed& at_source, const LimitOf& limit_of = nullptr);
+  // Returns the limit that this link's source puts on the same group and partition of another link.
+  Offset limit_for(const GroupOffset& other) const;
   // To be called after the translation. Returns whether there may be something to commit.
   bool has_moved(const GroupOffset& offset);
   // Returns whether to commit the offset. `committed` is what the group has here; -1: nothing.
   bool is_due(const GroupOffset& offset, Offset committed) const;
   // The offset has been committed here, or did not have to be.
   void remember(const GroupOffset& offset);
-  // All groups of the source have been taken since the last call. Forgets those that were not among them.
+  // With `refreshes`, the round commits unchanged offsets again, so that they do not expire here.
+  void begin_round(bool refreshes);
+  // All groups of the source have been taken in this round. Forgets those that were not among them.
   void forget_others();
 
  private:
@@ -81,12 +93,23 @@ class GroupOffsets {
     Offset here = -1;
     bool settled = false;
     uint64_t round = 0;  // the last one in which it was taken
+    Offset limit = INT64_MAX;
   };
+  struct Translated {
+    Offset here = -1;
+    uint64_t round = 0;
+  };
+  using Place = std::pair<Uuid, int32_t>;
   static Key key_of(const GroupOffset& offset);
   Known state_of(const GroupOffset& offset) const;
+  void add_unread(GroupOffset& offset) const;
 
   std::map<std::string, std::map<int32_t, std::vector<Feed>>, std::less<>> feeds_;  // by source partition
+  std::map<Place, std::vector<Feed>> gathered_;                                     // by partition here
   std::map<Key, Known> known_;
+  std::map<Key, Translated> translated_;  // of gathered partitions
+  std::set<Place> in_round_, surveyed_;   // gathered when this round began; when the last complete one did
+  bool has_feeds_ = false, refreshes_ = false;
   uint64_t round_ = 0;  // increased by forget_others()
 };
 

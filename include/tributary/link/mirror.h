@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "tributary/link/offset_shifts.h"
 #include "tributary/link/source_target.h"
 #include "tributary/link/truncation_detector.h"
 #include "tributary/replica/partition.h"
@@ -38,12 +39,19 @@ struct MirrorCounters {
   Counter bad_batches;   // with a wrong CRC
 };
 
+// What the mirror's record says about a partition (mirror_topic.h).
+struct MirrorTerms {
+  OffsetShifts shifts = {};
+  bool has_own_retention = false;
+  bool operator==(const MirrorTerms&) const = default;
+};
+
 class MirrorPartition final : public SourceTarget {
  public:
   // All references must outlive this object, and the partition must be the leader. `leader` is the epoch of
   // the source's leader, so that no other broker answers for it; kNoLeaderEpoch if it is unknown.
   MirrorPartition(replica::Partition& partition, const StartAt& start, Lost lost, LeaderEpoch leader,
-                  MirrorCounters& counters);
+                  MirrorCounters& counters, MirrorTerms terms = {});
 
   MirrorState state() const { return state_; }
   const std::string& reason() const override { return reason_; }  // set for kFailed
@@ -51,10 +59,10 @@ class MirrorPartition final : public SourceTarget {
   bool has_come_to_the_end() const {
     const bool is_all_committed = partition_.high_watermark() == partition_.log().end_offset();
     return state_ == MirrorState::kMirroring && first_end_ >= 0 &&
-           (is_all_committed ? next() : partition_.high_watermark()) >= first_end_;
+           (is_all_committed ? next() : shifts().there(partition_.high_watermark())) >= first_end_;
   }
-  // Offsets here are the same as at the source.
-  Offset next() const override { return std::max(partition_.log().end_offset(), skipped_until_); }
+  const OffsetShifts& shifts() const { return terms_.shifts; }
+  Offset next() const override { return std::max(copied_end(), skipped_until_); }
   Offset source_end() const override { return source_end_; }
   Offset source_log_start() const { return source_start_; }
   StartAt sought() const override { return start_; }
@@ -74,9 +82,11 @@ class MirrorPartition final : public SourceTarget {
   void started();
 
  private:
+  Offset copied_end() const { return shifts().there(partition_.log().end_offset()); }
   void enter(MirrorState next);
   void check_invariants() const;
   replica::FetchAction fail(std::string why);
+  replica::FetchAction diverge(std::string why);
   replica::FetchAction begin_at(Offset source_start, Offset source_end, Offset at_time);
   replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
   Result<bool> end_transactions_before(Offset end_of_hole);
@@ -85,13 +95,14 @@ class MirrorPartition final : public SourceTarget {
   replica::FetchAction begin_anew(const wire::FetchResponse::PartitionData& answer, std::string why);
   replica::FetchAction take(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction append(const wire::FetchResponse::PartitionData& answer);
-  void follow_log_start(Offset source_start);
+  void follow_deletions(const wire::FetchResponse::PartitionData& answer);
 
   replica::Partition& partition_;
   const StartAt start_;
   const Lost lost_;
   const LeaderEpoch leader_;
   MirrorCounters& counters_;
+  const MirrorTerms terms_;
   replica::CompactionGuard guard_;
   MirrorState state_ = MirrorState::kInit;
   std::string reason_;

@@ -13,6 +13,9 @@
 #include "tributary/base/result.h"
 #include "tributary/base/uuid.h"
 #include "tributary/control/image.h"
+#include "tributary/link/gather_layout.h"
+#include "tributary/link/lineage.h"
+#include "tributary/link/offset_shifts.h"
 
 namespace tributary::link {
 
@@ -32,6 +35,9 @@ enum class MirrorTopicState {
   // Failback: the topic becomes a mirror of the copy that was promoted in the other cluster. Records that
   // this copy never had are truncated.
   kReturning,
+  // Another topic with the same ancestors has taken the source's place. Partitions that have more records
+  // than it get shifts (offset_shifts.h), and then the topic is a mirror again.
+  kRejoining,
 };
 std::string_view name_of(MirrorTopicState state);
 constexpr bool is_copied(MirrorTopicState state) {
@@ -39,7 +45,7 @@ constexpr bool is_copied(MirrorTopicState state) {
 }
 constexpr bool is_on_its_way(MirrorTopicState state) {
   return state == MirrorTopicState::kPromoting || state == MirrorTopicState::kDetaching ||
-         state == MirrorTopicState::kReturning;
+         state == MirrorTopicState::kReturning || state == MirrorTopicState::kRejoining;
 }
 constexpr bool has_left_its_source(MirrorTopicState state) {
   return state == MirrorTopicState::kDetaching || state == MirrorTopicState::kPromoted;
@@ -56,15 +62,38 @@ struct MirrorTopic {
   // The clusters that its records had passed through before they came to the source.
   std::vector<std::string> origins = {};
   // For each partition, the offset up to which both clusters have the same records: where the copy ended here
-  // (from kDetaching on) or in the other cluster (kReturning). A single -1 means that there are too many to
-  // store.
+  // (from kDetaching on) or in the other cluster (kReturning, kRejoining). A single -1 means that there are
+  // too many to store.
   std::vector<Offset> ends = {};
   // If it is restored from the archive: only the records of this span of time.
   TimestampMs from_ms = 0, until_ms = INT64_MAX;
-  // The id of the restored topic here: the record can outlive it, and another topic can take its name.
-  Uuid restored_id = {};
+  // The id of the topic here: the record can outlive it, and another topic can take its name. Zero: not
+  // known.
+  Uuid own_id = {};
+
+  Lineage ancestors = {};                       // of the source
+  std::map<int32_t, OffsetShifts> shifts = {};  // by partition
+  GatherLayout layout = {};                     // if the source is gathered; without its topic's id
+  bool has_own_retention = false;               // it keeps what the source's retention deletes
+  // The topic whose hourly files have the same records, as CLUSTER/TOPIC/TOPIC-ID: the mirror that had this
+  // name before, and from whose archive this one was restored if `is_restored`.
+  std::string predecessor = {};
+  bool is_restored = false;
+  // Of a restore: the record, as JSON, of the mirror that the topic becomes in place of being promoted.
+  std::string resumes = {};
+
+  bool is_restoring() const { return link == kArchiveLink && state != MirrorTopicState::kPromoted; }
+  // The next three are about the topic that has the record's name and this id now.
+  bool describes(const Uuid& id) const;
+  std::string predecessor_of(const Uuid& id) const;  // also of a restored topic; empty: it has none
+  Lineage lineage_of(std::string_view name, const Uuid& id, size_t partitions) const;
+  OffsetShifts shifts_of(int32_t partition) const;
+
   bool operator==(const MirrorTopic&) const = default;
 };
+
+// Returns the partition's entry of `ends`: 0 for partitions that were added later.
+Offset common_end(const MirrorTopic& mirror, int32_t partition);
 
 // Ignores unknown fields, because a newer node may have written them.
 Result<MirrorTopic> parse_mirror_topic(std::string_view json);

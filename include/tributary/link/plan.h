@@ -3,6 +3,7 @@
 // link's coordinator. A plan has only the differences between what is and what should be. So the next plan,
 // after the cluster has changed, has the next step, and two brokers that do the same for a moment do no harm.
 #pragma once
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "tributary/control/image.h"
+#include "tributary/control/topic_defaults.h"
 #include "tributary/link/catalog.h"
 #include "tributary/link/definition.h"
 #include "tributary/link/mirror_topic.h"
@@ -43,6 +45,10 @@ struct Feed {
   StartAt start = {};      // if nothing has been copied yet
   Rewind rewind = {};      // only for gathering
   std::vector<std::string> origins = {};  // clusters that all its records passed through before the source
+  bool gathers = false;
+  std::vector<AncestorEnd> ancestors = {};  // only for gathering
+  OffsetShifts shifts = {};                 // only for a mirror, like the next one
+  bool has_own_retention = false;
   // The leader epoch for every request. Before 2.4, Apache Kafka's metadata could have old epochs while
   // replicas moved (KAFKA-9212), and requests with these are refused. A source without topic ids may be that
   // old, so it gets none.
@@ -52,14 +58,15 @@ struct Feed {
 
 struct Plan {
   std::string fault;        // why the link does nothing at all; empty if it works
+  bool is_held = false;     // the fault is that of a hold, here or at the source
   std::vector<Feed> feeds;  // for the partitions that this broker leads
   // Topics here that are not copied, or not all of their partitions, and why.
   std::map<std::string, std::string> refused;
   std::vector<std::string> idle_flows;         // flows without a topic, described for the operator
   std::map<std::string, std::string> remarks;  // topics whose settings differ from the source's, and why
-  // Topics here that the source once mirrored and has promoted. An operator can make them mirrors of the
-  // source's topics by writing this record (MirrorTopicState::kReturning). An error says why that is
-  // impossible.
+  // Topics here that have an ancestor in common with the source's. An operator can make them mirrors of these
+  // by writing this record (MirrorTopicState::kReturning). If it has a reason, the operator must name the
+  // topic. An error says why it is impossible.
   std::map<std::string, Result<MirrorTopic>> returns;
 
   // The changes for the coordinator.
@@ -75,12 +82,14 @@ struct Plan {
   };
   std::map<std::string, MirrorTopic> records;               // to write, by topic name here
   std::vector<std::pair<std::string, std::string>> starts;  // settings to write, in this order
+  std::map<std::string, std::string> notes;                 // more settings to write
   std::set<std::string> without_ends;  // source topics whose end offsets are needed before they can begin
   std::vector<NewTopic> topics;
   std::map<std::string, int32_t> partitions;  // topics that need more partitions; the new total
   std::vector<ConfigChange> configs;
   bool wants_changes() const {
-    return !(records.empty() && starts.empty() && topics.empty() && partitions.empty() && configs.empty());
+    return !(records.empty() && starts.empty() && notes.empty() && topics.empty() && partitions.empty() &&
+             configs.empty());
   }
 };
 
@@ -89,7 +98,12 @@ struct Destination {
   const MirrorTopics& mirrors;
   std::string_view cluster_id;
   NodeId self = kNoNode;
+  std::map<std::string, control::TopicDefault> defaults = {};  // of mirrored_configs()
+  std::function<bool(const std::string& topic)> is_archived = [](const std::string&) { return false; };
 };
+
+// In the cluster's dynamic configuration, with the name of a link: the cluster that it copies from.
+inline constexpr std::string_view kLinkedConfigPrefix = "tributary.linked.";
 Plan make_plan(const LinkDefinition& link, const SourceCatalog& source, std::span<const ChosenTopic> topics,
                const Destination& here);
 

@@ -33,12 +33,23 @@ struct KeptRun {
   bool operator==(const KeptRun&) const = default;
 };
 
-// What a flow leaves out of a source, since it began or was rewound.
+struct OffsetSpan {
+  Offset from = 0, until = 0;  // `until` is exclusive
+  bool operator==(const OffsetSpan&) const = default;
+};
+
+// Joins it to the last span if they touch, and keeps only the last few.
+void add_span(std::vector<OffsetSpan>& spans, OffsetSpan span);
+
+// What a flow leaves out of a source since it began or was rewound, and what an audit has to know.
 struct Omissions {
   int64_t lost_offsets = 0;  // the source no longer had them; only a replay keeps this count
   // If the flow began at a time, it skips the older records among those that the source had then.
   TimestampMs older_than = 0;
   Offset older_until = 0;
+  Offset began = 0;                       // the first offset that the flow has read
+  std::vector<OffsetSpan> missed = {};    // the source no longer had them
+  std::vector<OffsetSpan> repeated = {};  // a rewind has had them read again
   bool operator==(const Omissions&) const = default;
 };
 
@@ -54,6 +65,7 @@ struct SourcePosition {
   int64_t rewind = 0;                  // the last one carried out before this (start_points.h)
   TimestampMs done_until = 0;          // if the flow has come to this end, nothing more is read for it
   Omissions omitted = {};
+  int64_t kept_before = -1;  // records of this source in earlier positions; -1: an earlier version wrote it
   int64_t kept_count() const;
   bool operator==(const SourcePosition&) const = default;
 };

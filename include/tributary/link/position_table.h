@@ -42,6 +42,7 @@ class PositionTable {
     int64_t rewind = 0;
     TimestampMs done_until = 0;
     Omissions omitted = {};
+    int64_t kept_count = 0;  // since the first position that counted them
   };
 
   // The records that the position describes begin at `here`.
@@ -62,8 +63,8 @@ class PositionTable {
   static Name name_of(const SourceKey& source) { return {source.cluster_id, source.topic, source.partition}; }
   Stream& stream_of(const SourcePosition& position);
 
-  // If a topic was deleted and created again, its predecessor is kept, because old metadata may still ask for
-  // it. Oldest first.
+  // If a topic was deleted and created again, its predecessors are kept, because old metadata may still ask
+  // for them, and a restored topic continues one of them. Oldest first.
   std::map<Name, std::vector<Stream>> streams_;
 };
 

@@ -1,7 +1,7 @@
 // The steps by which mirrors become independent topics (promoting, detaching, promoted; see mirror_topic.h),
-// and mirrors again (returning). The leaders of their partitions carry out each step and report it. When all
-// have done so, the link's coordinator writes the next step. This needs neither the source nor a definition
-// of the link.
+// and mirrors again (returning, rejoining). The leaders of their partitions carry out each step and report
+// it. When all have done so, the link's coordinator writes the next step. This needs neither the source nor a
+// definition of the link.
 #pragma once
 #include <map>
 #include <set>
@@ -16,6 +16,7 @@ namespace tributary::link {
 
 inline constexpr std::string_view kDetaching = "detaching";  // with the end of the copy, once it is known
 
+inline constexpr std::string_view kRejoining = "rejoining";  // the same
 // What a leader reports for its partition when a step is done.
 inline constexpr std::string_view kCopied = "copied";      // of kPromoting
 inline constexpr std::string_view kPromoted = "promoted";  // of kDetaching

@@ -25,6 +25,8 @@ class SourceTarget : public replica::FetchTarget {
 
   // Names the last gap in the source's archive that the copy has skipped. Empty: there was none.
   std::string last_gap;
+  // It has failed because the source no longer has what was copied. Only other failures are tried again.
+  bool has_diverged = false;
 
   // Gets the names of both states at each change, for the log.
   std::function<void(std::string_view from, std::string_view to)> on_transition = [](auto, auto) {};

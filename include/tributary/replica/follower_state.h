@@ -8,6 +8,9 @@
 
 namespace tributary::replica {
 
+// Returns the offset in wire::kDeletedTag, or 0.
+Offset deleted_until(const wire::FetchResponse::PartitionData& answer);
+
 class FollowerState final : public FetchTarget {
  public:
   // `log` must outlive this object. `high_watermark` is the last one that this replica knew.
@@ -28,6 +31,7 @@ class FollowerState final : public FetchTarget {
   storage::Log& log() { return log_; }
   // The leader's archive lacks the records from here on. 0 until the leader has said it.
   Offset tombstones_kept_from() const { return tombstones_kept_from_; }
+  Offset deleted_until() const { return deleted_until_; }  // see Partition
 
  private:
   FetchAction sync_action() const;
@@ -41,6 +45,7 @@ class FollowerState final : public FetchTarget {
   storage::Log& log_;
   CompactionGuard guard_;
   Offset tombstones_kept_from_ = 0;
+  Offset deleted_until_ = 0;
   LeaderEpoch leader_epoch_;
   Offset high_watermark_;
   bool compared_ = false;  // the leader's log was compared and does not diverge

@@ -157,6 +157,12 @@ class Partition {
 
   // DeleteRecords; -1 means the high watermark, and OFFSET_OUT_OF_RANGE an offset above it.
   wire::ErrorCode delete_records_before(Offset offset);
+  // A client has deleted the records below this offset. Replicas learn it from their leader, and keep it only
+  // in memory. Mirrors with a retention of their own follow this, and not the start of the log.
+  Offset deleted_until() const {
+    return std::max(deleted_until_, follower_ ? follower_->deleted_until() : 0);
+  }
+  void note_deleted(Offset until) { deleted_until_ = std::max(deleted_until_, until); }
   // This broker needs the records from `offset` on, so neither retention nor DeleteRecords removes them. What
   // was asked for beyond is deleted as soon as a later call allows it. INT64_MAX: nothing is needed.
   void block_deletion_from(Offset offset);
@@ -202,6 +208,7 @@ class Partition {
 
   bool write_scheduled = false;  // the shard notes here that flush() is due at the end of its turn
   bool is_mirror = false;        // the shard notes here that only a link may write to the partition
+  bool is_restoring = false;     // and that clients may write when the archive's records are here
 
  private:
   struct Waiting {
@@ -256,6 +263,7 @@ class Partition {
   Offset retention_hold_ = INT64_MAX;
   std::optional<Offset> archive_needs_from_;
   int64_t keeps_tombstones_until_ms_ = INT64_MIN;
+  Offset deleted_until_ = 0;
   Offset asked_start_ = 0;
   Offset acknowledged_alone_ = 0;  // the end of what was appended with acks=1
   uint64_t visible_bytes_ = 0;

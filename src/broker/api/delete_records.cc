@@ -36,6 +36,7 @@ void delete_here(Shard& here, replica::Partition& partition, Offset before, int3
                  const Deleted& done) {
   const ErrorCode error = partition.delete_records_before(before);
   if (error != ErrorCode::kNone) return done(error, -1);
+  partition.note_deleted(before);
   here.archive().skip_until(partition, before);
   wait_for_deletion(here, partition, timeout_ms, done);
 }

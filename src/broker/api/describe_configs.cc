@@ -12,6 +12,7 @@
 #include "shard/health_report.h"
 #include "shard/shard.h"
 #include "tributary/control/config_requests.h"
+#include "tributary/link/hold.h"
 #include "tributary/security/rule_text.h"
 
 namespace tributary::broker {
@@ -115,10 +116,27 @@ void audit_report(const Request& request, const std::string& key) {
   AuditLog::note_changes(&request.caller(), request.client_id(), {"gave the archive the order " + question});
 }
 
+void describe_hold(const Hold& hold, const wire::DescribeConfigsRequest& message, wire::Arena& arena,
+                   wire::DescribeConfigsResponse& response) {
+  const auto is_default_broker = [](const auto& one) {
+    return ResourceType{one.resource_type} == ResourceType::kBroker && one.resource_name.empty();
+  };
+  const auto asked = std::ranges::find_if(message.resources, is_default_broker);
+  const auto result = std::ranges::find_if(response.results, is_default_broker);
+  if (asked == message.resources.end() || result == response.results.end() || !asked->configuration_keys ||
+      std::ranges::count(*asked->configuration_keys, link::kHoldKey) == 0)
+    return;
+  auto& entry = result->configs.emplace_back();
+  entry.name = link::kHoldKey;
+  entry.value = arena.keep(hold.reason());
+  entry.read_only = true;
+}
+
 wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeConfigsRequest& message) {
   const BrokerContext& context = request.context<BrokerContext>();
   auto response = control::describe_configs(*request.shard().image(), request.shard().values(),
                                             context.node_id, message, request.version(), request.arena());
+  describe_hold(context.hold, message, request.arena(), response);
   describe_log_levels(message, context.node_id, request.arena(), response);
   describe_health(context.problems, request.shard().values(), context.node_id, message, request.arena(),
                   response);

@@ -177,7 +177,7 @@ void FetchPart::read_item(Shard& here, const Access& access, FetchItem& item) {
   } else {
     item.has_old_records =
         !terms_.from_follower() && here.archive().old_records().has_some(*place.partition, terms_.reach);
-    if (terms_.from_follower() || terms_.wants_archive_notes) add_tombstone_note(*place.partition, item);
+    if (terms_.from_follower() || terms_.wants_archive_notes) add_notes_for_copies(*place.partition, item);
     if (auto& notices = here.archive().old_records().gap_notices(); item.has_old_records && !notices.empty())
       notices.note_fetch(request_.connection().weak_from_this(),
                          {place.partition->topic_id(), item.of->key->partition}, item.of->ask.offset);
@@ -185,9 +185,13 @@ void FetchPart::read_item(Shard& here, const Access& access, FetchItem& item) {
   }
 }
 
-void FetchPart::add_tombstone_note(replica::Partition& partition, FetchItem& item) {
+void FetchPart::add_notes_for_copies(replica::Partition& partition, FetchItem& item) {
   if (const auto note = partition.on_fetch_of_copy(item.of->ask.offset))
     item.answer.unknown_tags.add(wire::kTombstonesTag, memory().copy(note->encode()));
+  if (partition.deleted_until() == 0) return;
+  std::array<uint8_t, sizeof(Offset)> until{};
+  store_be(until.data(), partition.deleted_until());
+  item.answer.unknown_tags.add(wire::kDeletedTag, memory().copy(until));
 }
 
 // Sends a consumer to a replica in its own rack (KIP-392). That replica must have the requested offset, and

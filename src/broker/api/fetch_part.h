@@ -119,7 +119,7 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   std::optional<storage::ReadPlan> plan_old_read(Shard& here, const replica::Partition& partition,
                                                  const storage::ReadRequest& request, FetchItem& item);
   void refuse(FetchItem& item, const Error& error);
-  void add_tombstone_note(replica::Partition& partition, FetchItem& item);
+  void add_notes_for_copies(replica::Partition& partition, FetchItem& item);
   void add_notes(FetchItem& item, const wire::ArchiveNotes& notes);
   Result<size_t> take_records(FetchItem& item, storage::ReadPlan& plan, size_t size, storage::ReadMode mode);
   void read_later(Shard& here);

@@ -65,6 +65,13 @@ std::optional<storage::AppendError> fault_of(const std::optional<ByteView>& reco
 }
 
 std::optional<storage::AppendError> refuse_topic(const replica::Partition& partition, bool allowed) {
+  if (partition.is_restoring) {  // producers try again
+    return storage::AppendError{
+        ErrorCode::kNotEnoughReplicas,
+        fmt::format("{} is being restored: clients can write when all records are there",
+                    partition.name().topic),
+        {}};
+  }
   if (partition.is_mirror) {
     return storage::AppendError{
         ErrorCode::kInvalidRequest,

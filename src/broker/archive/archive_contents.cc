@@ -116,6 +116,8 @@ Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
                      {"has_manifest", topic.has_manifest},
                      {"unfinished_copy_of", topic.manifest.is_restoring ? topic.manifest.restored_from : ""},
                      {"damage", topic.damage},
+                     {"record", topic.manifest.record},
+                     {"layout", topic.manifest.layout},
                      {"partitions", topic.manifest.partitions},
                      {"configs", topic.manifest.configs}});
   }

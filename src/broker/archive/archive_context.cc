@@ -7,6 +7,7 @@
 #include "archive/archiver.h"
 #include "archive/damaged_objects.h"
 #include "archive/departed_topics.h"
+#include "archive/hold_watch.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 #include "archive/last_uploads.h"

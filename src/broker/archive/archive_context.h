@@ -14,6 +14,7 @@ class ArchiveVerifier;
 class Archiver;
 class DepartedTopics;
 class DamagedObjects;
+class HoldWatch;
 class HourMarker;
 class HourlyWriter;
 class LastUploads;
@@ -28,6 +29,7 @@ struct ArchiveContext : LinksContext {
   std::unique_ptr<ArchiveCache> archive_cache;
   std::unique_ptr<ArchiveState> archive_state;
   std::unique_ptr<StoreWatch> store_watch;
+  std::unique_ptr<HoldWatch> hold_watch;
   std::unique_ptr<Archiver> archiver;
   std::unique_ptr<DamagedObjects> damaged_objects;
   std::unique_ptr<LastUploads> last_uploads;

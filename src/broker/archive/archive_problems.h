@@ -14,6 +14,7 @@
 namespace tributary::broker {
 
 enum class ArchiveTrouble : uint8_t {
+  kHold,   // see link/hold.h
   kStore,  // the store has failed its check
   kUpload,
   kSettings,

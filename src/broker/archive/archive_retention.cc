@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "archive/hold_watch.h"
 #include "archive/shard_archive.h"
 #include "shard/ask_shard.h"
 #include "tributary/archive/topic_manifest.h"
@@ -33,7 +34,7 @@ ExpiryRule rule_of(Shard& shard, const std::string& topic, int64_t retention_ms)
 }  // namespace
 
 bool is_archive_keeper(const ArchiveContext& context, const control::Image& image) {
-  return context.may_lead(context.clock.monotonic_ns()) &&
+  return context.hold_watch->has_ended() && context.may_lead(context.clock.monotonic_ns()) &&
          link::coordinator_of(link::kArchiveLink, image) == context.node_id;
 }
 

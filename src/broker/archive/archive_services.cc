@@ -7,6 +7,7 @@
 #include "archive/archiver.h"
 #include "archive/damaged_objects.h"
 #include "archive/departed_topics.h"
+#include "archive/hold_watch.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 #include "archive/last_uploads.h"
@@ -24,6 +25,8 @@ Status ArchiveServices::open(const BrokerOptions& options, std::string cache_dir
   context_.archive_cache = std::make_unique<ArchiveCache>(std::move(cache), *context_.archive_store);
   context_.archive_state = std::make_unique<ArchiveState>(context_);
   context_.store_watch = std::make_unique<StoreWatch>(context_, values_);
+  context_.hold_watch = std::make_unique<HoldWatch>(context_);
+  context_.has_archive = true;
   context_.archiver = std::make_unique<Archiver>(context_, values_);
   context_.damaged_objects = std::make_unique<DamagedObjects>(context_);
   context_.last_uploads = std::make_unique<LastUploads>(context_);
@@ -38,8 +41,9 @@ Status ArchiveServices::open(const BrokerOptions& options, std::string cache_dir
   return context_.archive_cache->open();
 }
 
-void ArchiveServices::start() {
+void ArchiveServices::start(const control::Image& image) {
   if (!context_.archiver) return;
+  context_.hold_watch->follow(image);
   context_.hourly_writer->start();
   context_.hour_marker->start();
   context_.archive_retention->start();

@@ -16,8 +16,8 @@ class ArchiveServices {
 
   // Does nothing if `options` name no archive. Loaded objects are kept in `cache_directory`.
   Status open(const BrokerOptions& options, std::string cache_directory);
-  void start();  // to be called when the logs are open
-  void stop();   // to be called while the shards still run
+  void start(const control::Image& image);  // to be called when the logs are open
+  void stop();                              // to be called while the shards still run
 
  private:
   ArchiveContext& context_;

@@ -1,5 +1,6 @@
 #include "archive/archive_state.h"
 
+#include "archive/hold_watch.h"
 #include "archive/shard_archive.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/crc32c.h"
@@ -42,7 +43,8 @@ void ArchiveState::retry_if_failed() {
 
 void ArchiveState::run() {
   constexpr std::chrono::milliseconds kLongestPause{10'000};
-  const Status kept = keep_all();
+  if (context_.archive_problems.has(ArchiveTrouble::kHold)) return problem_.clear();
+  const Status kept = context_.hold_watch->allow_writes().and_then([this] { return keep_all(); });
   if (kept) return problem_.clear();
   problem_.raise("cannot archive the settings of the cluster and its topics, trying again later: " +
                  kept.error().message);
@@ -116,7 +118,7 @@ Status ArchiveState::learn_manifest(const LedTopic& topic) {
 
 Status ArchiveState::keep_manifests(const control::ImagePtr& image, const archive::PartitionAddress& topic,
                                     const archive::TopicManifest& manifest) {
-  TRIBUTARY_TRY(keep_cluster(image));
+  if (context_.hold_watch->has_ended()) TRIBUTARY_TRY(keep_cluster(image));
   return keep_topic(topic.topic, topic.topic_id, manifest);
 }
 

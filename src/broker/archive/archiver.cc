@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "archive/archive_state.h"
+#include "archive/hold_watch.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 #include "archive/shard_archive.h"
@@ -75,6 +76,8 @@ void Archiver::serve_next() {
 
 Result<bool> Archiver::carry_out(const ArchivePlace& place) {
   TRIBUTARY_ASSIGN(Assignment assignment, assignment_for(place));
+  if (std::holds_alternative<std::monostate>(assignment.task)) return false;
+  if (!assignment.manifest.is_tiered_restore()) TRIBUTARY_TRY(context_.hold_watch->allow_writes());
   const auto* first = std::get_if<archive::TakeOverTask>(&assignment.task);
   const bool takes_over = first != nullptr;
   if (takes_over) {
@@ -171,7 +174,7 @@ Status Archiver::upload(const Assignment& assignment, archive::UploadTask& task)
 
 // Retention or compaction may remove a segment while it is read. That is no failure; the next task goes on.
 void Archiver::note_failure(const ArchivePlace& place, const Error& error) {
-  if (error.code != Errc::kOutOfRange) {
+  if (error.code != Errc::kOutOfRange && !context_.archive_problems.has(ArchiveTrouble::kHold)) {
     with_partition(context_, place, [&](LedPartition& led) {
       const auto& name = led.partition().name();
       led.upload_problem.raise(fmt::format("cannot archive {}-{}, trying again until it works: {}",

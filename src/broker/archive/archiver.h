@@ -19,6 +19,7 @@ class Archiver {
 
   // Any thread.
   void submit(const ArchivePlace& place);
+  void note_recovery();  // partitions that have failed try again at once
   void set_rate(int64_t bytes_per_second) { throttle_.set_rate(static_cast<double>(bytes_per_second)); }
   bool is_throttled() { return throttle_.is_busy(context_.clock.monotonic_ns()); }
 
@@ -41,7 +42,6 @@ class Archiver {
   Status upload(const Assignment& assignment, archive::UploadTask& task);
   Result<archive::UploadRecords> read(const Assignment& assignment, archive::UploadTask& task) const;
   void note_failure(const ArchivePlace& place, const Error& error);
-  void note_recovery();
   void retry(size_t most);
 
   ArchiveContext& context_;

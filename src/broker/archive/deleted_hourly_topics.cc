@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "archive/hold_watch.h"
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
 #include "tributary/archive/topic_manifest.h"
@@ -50,7 +51,7 @@ void DeletedHourlyTopics::run() {
 
 // A broker that may not lead may not know all topics.
 Status DeletedHourlyTopics::search() {
-  if (!context_.may_lead(context_.clock.monotonic_ns())) return {};
+  if (!context_.may_lead(context_.clock.monotonic_ns()) || !context_.hold_watch->has_ended()) return {};
   Shard& shard = *context_.shards[0];
   const std::string patterns = ask_shard(shard, [&](Shard& here) {
     return control::broker_text(*here.image(), here.values(), context_.node_id,

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "archive/hold_watch.h"
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
 
@@ -55,6 +56,7 @@ void HourMarker::stop() {
 // The leaders are asked in each round, because only their answers show that old hours have got files.
 void HourMarker::survey() {
   survey_job_.run_after(std::chrono::milliseconds(archive::allowance_of(context_.hourly_writer->target())));
+  if (!context_.hold_watch->allow_writes()) return;
   control::ImagePtr image;
   const std::vector<control::TopicPtr> led = follow_topics(image);
   const TimestampMs now = context_.clock.wall_ms();

@@ -84,9 +84,8 @@ void add_hourly_progress(const ArchiveContext& context, const std::vector<Archiv
 // The record of a restore is written before the topic exists, and can outlive it.
 bool is_being_restored(Shard& shard, const control::TopicImage& topic) {
   const link::MirrorTopic* source = shard.links().mirror_of(topic.name);
-  return source != nullptr && source->link == link::kArchiveLink &&
-         source->state != link::MirrorTopicState::kPromoted &&
-         (source->restored_id.is_zero() || source->restored_id == topic.id);
+  return source != nullptr && source->is_restoring() &&
+         (source->own_id.is_zero() || source->own_id == topic.id);
 }
 
 HourlySurvey::HourlySurvey(ArchiveContext& context)

@@ -32,8 +32,8 @@ HourlyStanding standing_of(Shard& shard, const archive::PartitionAddress& addres
                       topic->partitions[index].leader == shard.context().node_id);
   HourlyStanding standing{!leads && !topic, !leads && topic, shard.archive().is_hourly(address.topic)};
   const link::MirrorTopic* source = shard.links().mirror_of(address.topic);
-  if (source != nullptr && source->restored_id == address.topic_id)
-    standing.origin = {source->cluster_id, source->topic, source->topic_id};
+  if (source != nullptr)
+    standing.origin = archive::HourlyTopic::parse(source->predecessor_of(address.topic_id));
   return standing;
 }
 

@@ -5,13 +5,16 @@
 #include "archive/archive_state.h"
 #include "archive/archiver.h"
 #include "archive/departed_topics.h"
+#include "archive/hold_watch.h"
 #include "archive/hourly_writer.h"
 #include "archive/store_watch.h"
 #include "groups/groups_context.h"
+#include "links/pattern_list.h"
 #include "links/shard_links.h"
 #include "tributary/archive/offsets_copy.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/link/hold.h"
 
 namespace tributary::broker {
 
@@ -21,16 +24,6 @@ constexpr std::string_view kHourlyTopics = "tributary.archive.hourly.topics";
 constexpr uint64_t kMostAhead = uint64_t{2} << 30;  // bytes that a restore has written and the archive lacks
 constexpr std::chrono::milliseconds kUsualListing{10'000};  // the store answers new leaders within this time
 constexpr std::string_view kRate = "remote.log.manager.copy.max.bytes.per.second";
-
-std::vector<std::string> patterns_in(std::string_view list) {
-  std::vector<std::string> patterns;
-  while (!list.empty()) {
-    const std::string_view one = list.substr(0, list.find(','));
-    if (!one.empty()) patterns.emplace_back(one);
-    list.remove_prefix(std::min(list.size(), one.size() + 1));
-  }
-  return patterns;
-}
 
 }  // namespace
 
@@ -53,7 +46,10 @@ void ShardArchive::on_image(const control::ImagePtr& before, const control::Imag
     if (!now->find_topic(last.address.topic_id))
       shard_.context<ArchiveContext>().last_uploads->add(std::move(last));
   }
-  if (shard_.index() == 0) shard_.context<ArchiveContext>().departed_topics->note_change();
+  if (shard_.index() == 0) {
+    shard_.context<ArchiveContext>().hold_watch->follow(*now);
+    shard_.context<ArchiveContext>().departed_topics->note_change();
+  }
   shard_.context<ArchiveContext>().archive_state->note_change();
   const auto defaults_of = [](const control::ImagePtr& of) {
     return of ? of->find_config(control::ResourceType::kBroker, "") : nullptr;
@@ -144,7 +140,8 @@ void ShardArchive::update_tiering(const replica::Partition& partition, bool is_c
 }
 
 bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfig& config) const {
-  if ((control::is_internal_topic(topic) && topic != kOffsetsTopic) || topic == archive::kOffsetsCopy)
+  if ((control::is_internal_topic(topic) && topic != kOffsetsTopic) || topic == archive::kOffsetsCopy ||
+      topic.starts_with(link::kSideTopicPrefix))
     return false;
   return (config.remote_storage && !config.remote_copy_disabled) || is_backed_up(topic);
 }
@@ -249,10 +246,15 @@ archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& parti
   if (config.compact_policy)
     manifest.configs.try_emplace("cleanup.policy", config.delete_policy ? "compact,delete" : "compact");
   const link::MirrorTopic* source = shard_.links().mirror_of(partition.name().topic);
-  if (source != nullptr && source->restored_id == partition.topic_id()) {
-    manifest.restored_from =
-        fmt::format("{}/{}/{}", source->cluster_id, source->topic, source->topic_id.to_string());
-    manifest.is_restoring = source->state == link::MirrorTopicState::kPromoting;
+  if (source != nullptr && source->describes(partition.topic_id())) {
+    manifest.restored_from = source->predecessor_of(partition.topic_id());
+    manifest.is_restoring = source->is_restoring() && source->state != link::MirrorTopicState::kDetaching;
+    manifest.record = to_json(*source);
+  }
+  if (const auto* defaults = shard_.image()->find_config(control::ResourceType::kBroker, "")) {
+    const auto layout = defaults->find(std::string(link::kGatherConfigPrefix) + partition.name().topic);
+    if (layout != defaults->end() && link::parse_layout(layout->second).topic_id == partition.topic_id())
+      manifest.layout = layout->second;
   }
   return manifest;
 }

@@ -119,7 +119,7 @@ void AdminOffsetCommitter::next_group() {
     if (topics.empty() || topics.back().name != place.first) topics.emplace_back().name = place.first;
     auto& partition = topics.back().partitions.emplace_back();
     partition.partition_index = place.second;
-    partition.committed_offset = offset.least().here;
+    partition.committed_offset = offset.here();
     partition.committed_metadata = offset.least().metadata;
   }
   ask<wire::OffsetCommitResponse>(commit_request_);

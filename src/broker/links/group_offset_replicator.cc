@@ -1,5 +1,6 @@
 #include "links/group_offset_replicator.h"
 
+#include "links/links.h"
 #include "links/translate_offsets.h"
 
 namespace tributary::broker {
@@ -9,6 +10,8 @@ using wire::ErrorCode;
 namespace {
 
 constexpr int64_t kGroupRequestTimeoutMs = 30'000;
+constexpr int64_t kWhilePromotingMs = 200;
+constexpr std::chrono::seconds kLongestRefresh = std::chrono::hours(24);
 constexpr size_t kGroupsAtOnce = 100;  // groups
 constexpr int16_t kFetchesAll = 2;     // topics of a group
 constexpr int16_t kFetchesMany = 8;    // groups
@@ -38,19 +41,39 @@ GroupOffsetReplicator::~GroupOffsetReplicator() {
   channel_->close();
 }
 
-void GroupOffsetReplicator::follow(link::CatalogPtr source, std::span<const link::Feed> feeds) {
+void GroupOffsetReplicator::follow(link::CatalogPtr source, const link::Plan& plan) {
   source_ = std::move(source);
-  offsets_.follow(feeds);
+  offsets_.follow(plan.feeds, plan.fault.empty() && plan.refused.empty());
+  const auto before = std::exchange(promoting_, {});
+  for (const link::Feed& feed : plan.feeds) {
+    if (!feed.promoting || link_->groups.empty()) continue;
+    const auto known = before.find({feed.topic, feed.partition});
+    promoting_[{feed.topic, feed.partition}] = known != before.end() && known->second;
+  }
+  if (brokers_.empty() && promoting_ != before) rest();
+}
+
+GroupSyncReport GroupOffsetReplicator::report() const {
+  GroupSyncReport report{commits_.committed(), errors_, fault_said_.empty() ? waits_said_ : fault_said_};
+  for (const auto& [partition, is_done] : promoting_) {
+    if (!is_done) report.before_promotion.insert(partition);
+  }
+  return report;
 }
 
 void GroupOffsetReplicator::rest() {
-  timer_.expires_after(std::chrono::milliseconds(link_->group_sync_ms));
+  const bool hurries = std::ranges::any_of(promoting_, [](const auto& one) { return !one.second; });
+  timer_.expires_after(std::chrono::milliseconds(hurries ? kWhilePromotingMs : link_->group_sync_ms));
   timer_.async_wait(while_alive_([this](const boost::system::error_code& error) {
-    if (!error) begin();
+    if (!error && brokers_.empty()) begin();
   }));
 }
 
 void GroupOffsetReplicator::begin() {
+  refreshes_ = std::chrono::steady_clock::now() >= refresh_due_;
+  offsets_.begin_round(refreshes_);
+  last_for_.clear();
+  for (const auto& [partition, is_done] : promoting_) last_for_.insert(partition);
   if (source_ && !offsets_.empty()) {
     for (const auto& [id, broker] : source_->brokers) brokers_.push_back({"", broker.host, broker.port});
   }
@@ -101,11 +124,24 @@ void GroupOffsetReplicator::take(const wire::OffsetFetchResponse* answer) {
   for (const auto& [group, error] : committed.refused)
     note(fmt::format("group {} at the source: {}", group, wire::error_name(error)));
   translate_offsets(
-      context_, link_->name, offsets_.take(committed),
+      context_, link_->name,
+      offsets_.take(committed, [this](const link::GroupOffset& offset) { return limit_of(offset); }),
       while_alive_([this](std::vector<link::GroupOffset> offsets) { commit(std::move(offsets)); }));
 }
 
+Offset GroupOffsetReplicator::limit_of(const link::GroupOffset& offset) {
+  const Links::Limit limit = context_.links->limit_of(link_->name, offset);
+  if (limit.offset < 0 && waits_.empty())
+    waits_ = fmt::format(
+        "group {} waits for its offsets at the source of link {}, which gathers into the same topic",
+        offset.group, limit.unknown_link);
+  return limit.offset;
+}
+
 void GroupOffsetReplicator::commit(std::vector<link::GroupOffset> offsets) {
+  for (const link::GroupOffset& offset : offsets) {
+    if (offset.sources.front().is_early) last_for_.erase({offset.feed().topic, offset.feed().partition});
+  }
   std::erase_if(offsets, [this](const link::GroupOffset& offset) { return !offsets_.has_moved(offset); });
   commits_.commit(std::move(offsets), [this] { next_groups(); });
 }
@@ -116,7 +152,15 @@ void GroupOffsetReplicator::note(std::string fault) {
 }
 
 void GroupOffsetReplicator::end() {
-  if (fault_.empty()) offsets_.forget_others();
+  if (fault_.empty()) {
+    offsets_.forget_others();
+    for (auto& [partition, is_done] : promoting_) is_done |= last_for_.contains(partition);
+    const std::chrono::seconds retention =
+        std::chrono::minutes(context_.values->get_int("offsets.retention.minutes"));
+    if (refreshes_)
+      refresh_due_ = std::chrono::steady_clock::now() + std::min(retention / 4, kLongestRefresh);
+  }
+  waits_said_ = std::exchange(waits_, {});
   if (fault_ != fault_said_)
     fault_.empty() ? spdlog::info("link {}: consumer group offsets are copied again", link_->name)
                    : spdlog::warn("link {}: consumer group offsets are not copied: {}", link_->name, fault_);

@@ -22,8 +22,9 @@ class GroupOffsetReplicator {
   ~GroupOffsetReplicator();
 
   // Sets what the link copies into partitions that are led here, and from where.
-  void follow(link::CatalogPtr source, std::span<const link::Feed> feeds);
-  GroupSyncReport report() const { return {commits_.committed(), errors_, fault_said_}; }
+  void follow(link::CatalogPtr source, const link::Plan& plan);
+  GroupSyncReport report() const;
+  const link::GroupOffsets& offsets() const { return offsets_; }
 
  private:
   void rest();
@@ -35,6 +36,7 @@ class GroupOffsetReplicator {
   void commit(std::vector<link::GroupOffset> offsets);
   void end();
   void note(std::string fault);
+  Offset limit_of(const link::GroupOffset& offset);
 
   LinksContext& context_;
   const std::shared_ptr<const link::LinkDefinition> link_;
@@ -43,12 +45,18 @@ class GroupOffsetReplicator {
   link::GroupOffsets offsets_;
   AdminOffsetCommitter commits_;
   uint64_t errors_ = 0;
-  std::string fault_;       // the first one of the current round
-  std::string fault_said_;  // of the previous round
+  std::string fault_;               // the first one of the current round
+  std::string fault_said_;          // of the previous round
+  std::string waits_, waits_said_;  // the same for offsets that depend on another link
+  // Source partitions that are being promoted, and whether their offsets were copied a last time.
+  std::map<SourcePartition, bool> promoting_;
+  std::chrono::steady_clock::time_point refresh_due_ = {};
   std::shared_ptr<net::PeerChannel> channel_;
   boost::asio::steady_timer timer_;
 
   // The current round.
+  std::set<SourcePartition> last_for_;  // those of promoting_ for which it can be the last one
+  bool refreshes_ = false;
   std::vector<Endpoint> brokers_;    // the last one is being asked
   std::vector<std::string> groups_;  // of that broker, still to be asked for
   std::vector<std::string> asked_;   // those being asked for

@@ -1,6 +1,9 @@
 #include "links/link_agent.h"
 
+#include "links/pattern_list.h"
 #include "shard/shard.h"
+#include "tributary/base/name_patterns.h"
+#include "tributary/control/current_settings.h"
 
 namespace tributary::broker {
 
@@ -49,7 +52,10 @@ void LinkAgent::follow(control::ImagePtr image, std::shared_ptr<const link::Mirr
 
 LinkReport LinkAgent::report() const {
   LinkReport report;
-  report.state = !fault_.empty() ? "refused" : source_.fault().empty() ? "running" : "unreachable";
+  report.state = is_held_                  ? "held"
+                 : !fault_.empty()         ? "refused"
+                 : source_.fault().empty() ? "running"
+                                           : "unreachable";
   report.reason = !fault_.empty() ? fault_ : source_.fault();
   if (source_.catalog()) report.cluster_id = source_.catalog()->cluster_id;
   report.coordinator = speaks_;
@@ -82,19 +88,40 @@ void LinkAgent::plan() {
   speaks_ = link::coordinator_of(link_->name, *image_) == context_.node_id;
   source_.want_configs(speaks_);
   if (!source_.catalog()) return;
-  link::Plan plan = link::make_plan(*link_, *source_.catalog(), source_.topics(),
-                                    {*image_, *mirrors_, context_.cluster_id, context_.node_id});
+  link::Plan plan = make_plan();
   if (speaks_) source_.want_ends(plan.without_ends);
   say_news(plan);
-  groups_.follow(source_.catalog(), plan.feeds);
+  groups_.follow(source_.catalog(), plan);
   share_out(std::move(plan.feeds));
   if (speaks_) coordinator_.carry_out(std::move(plan));
 }
 
+// Replays go on in a cluster that is held, because a recovery needs them.
+link::Plan LinkAgent::make_plan() const {
+  const link::SourceCatalog& source = *source_.catalog();
+  if (std::string held = context_.hold.reason(); !held.empty() && source.cluster_id != context_.cluster_id) {
+    link::Plan plan;
+    plan.fault = std::move(held);
+    plan.is_held = true;
+    return plan;
+  }
+  link::Destination here{*image_, *mirrors_, context_.cluster_id, context_.node_id};
+  for (const std::string_view name : link::mirrored_configs())
+    here.defaults.emplace(name, control::topic_default(*image_, *context_.values, context_.node_id, name));
+  here.is_archived = [this](const std::string& topic) {
+    const auto patterns = NamePatterns::compile(patterns_in(
+        control::broker_text(*image_, *context_.values, context_.node_id, "tributary.archive.topics")));
+    return context_.has_archive && patterns && patterns->match(topic);
+  };
+  return link::make_plan(*link_, source, source_.topics(), here);
+}
+
 void LinkAgent::say_news(const link::Plan& plan) {
   if (!plan.fault.empty() && plan.fault != fault_)
-    spdlog::error("link {} copies nothing: {}", link_->name, plan.fault);
+    spdlog::log(plan.is_held ? spdlog::level::info : spdlog::level::err, "link {} copies nothing: {}",
+                link_->name, plan.fault);
   fault_ = plan.fault;
+  is_held_ = plan.is_held;
   const auto say = [this](const auto& now, const auto& before, std::string_view what) {
     for (const auto& [topic, why] : now) {
       const auto said = before.find(topic);

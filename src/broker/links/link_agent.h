@@ -26,12 +26,14 @@ class LinkAgent {
 
   // This cluster's metadata has a new revision.
   void follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors);
+  void plan_soon();
+  const link::GroupOffsets& group_offsets() const { return groups_.offsets(); }
   void request_metadata_refresh() { source_.request_metadata_refresh(); }
   LinkReport report() const;  // without name and definition
 
  private:
-  void plan_soon();
   void plan();
+  link::Plan make_plan() const;
   void say_news(const link::Plan& plan);
   void share_out(std::vector<link::Feed> feeds);
 
@@ -52,6 +54,7 @@ class LinkAgent {
   std::vector<std::string> idle_flows_;
   std::map<std::string, Result<link::MirrorTopic>> returns_;
   std::string fault_;              // why it copies nothing at all
+  bool is_held_ = false;           // that is because of a hold
   bool speaks_ = false;            // this broker coordinates the link
   std::vector<LinkWorkPtr> work_;  // by shard
   net::WhileAlive while_alive_;

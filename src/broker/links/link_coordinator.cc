@@ -71,6 +71,7 @@ void LinkCoordinator::alter_configs(const OrderPtr& order) {
     alter(control::ResourceType::kBroker, "", name, order->texts.emplace_back(to_json(mirror)));
   }
   for (const auto& [name, value] : order->plan.starts) alter(control::ResourceType::kBroker, "", name, value);
+  for (const auto& [name, value] : order->plan.notes) alter(control::ResourceType::kBroker, "", name, value);
   for (const auto& change : order->plan.configs)
     alter(control::ResourceType::kTopic, change.topic, change.name, change.value);
   if (request.resources.empty()) return;

@@ -67,6 +67,13 @@ std::vector<std::string> describe(const Gaps& gaps) {
   return reasons;
 }
 
+void await_groups(const GroupSyncReport& groups, CopyReport& copy) {
+  if (!groups.before_promotion.contains({copy.source_topic, copy.source_partition})) return;
+  copy.state = "promoting";
+  if (!groups.reason.empty())
+    copy.reason = "the last offsets of consumer groups are not copied: " + groups.reason;
+}
+
 std::string why_stopped(const LinkReport& link, const std::string& topic) {
   const auto refused = link.refused.find(topic);
   if (refused != link.refused.end()) return refused->second;
@@ -85,6 +92,7 @@ void LinksReport::conclude() {
     const auto link = by_name.find(copy.link);
     if (copy.state == kStopped && copy.reason.empty() && link != by_name.end())
       copy.reason = why_stopped(*link->second, copy.topic);
+    if (copy.state == link::kCopied && link != by_name.end()) await_groups(link->second->groups, copy);
     if (copy.state == kStalled || copy.state == "failed")
       gaps[copy.link].stopped.emplace(copy.topic, copy.reason);
     if (copy.state == kPaused) gaps[copy.link].paused.insert(copy.topic);
@@ -147,6 +155,8 @@ json to_json(const std::string& topic, const Result<link::MirrorTopic>& offered)
   json offer{{"topic", topic}};
   if (offered) {
     offer["record"] = read_json(link::to_json(*offered));
+    offer["record"].erase("reason");
+    offer["reason"] = offered->reason;
   } else {
     offer["reason"] = offered.error().message;
   }

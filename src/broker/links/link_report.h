@@ -3,6 +3,7 @@
 #pragma once
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -40,17 +41,21 @@ struct CopyReport {
   }
 };
 
+using SourcePartition = std::pair<std::string, int32_t>;
+
 // The consumer group offsets that a link copies.
 struct GroupSyncReport {
   uint64_t committed = 0, errors = 0;
-  std::string reason;  // why some were not copied in the last round
+  std::string reason;                               // why some were not copied in the last round
+  std::set<SourcePartition> before_promotion = {};  // their offsets have to be copied a last time
 };
 
 struct LinkReport {
   std::string name;
-  std::string state, reason;  // running, degraded, paused, unreachable, refused; deleted: has mirrors left
-  std::string cluster_id;     // of the source; empty: it has not answered yet
-  std::string definition;     // JSON
+  std::string state,
+      reason;              // running, degraded, paused, held, unreachable, refused; deleted: has mirrors left
+  std::string cluster_id;  // of the source; empty: it has not answered yet
+  std::string definition;  // JSON
   bool coordinator = false;
   std::vector<std::string> idle_flows;                       // as in link::Plan
   std::map<std::string, std::string> refused;                // topics here that are not copied, and why

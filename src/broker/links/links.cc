@@ -111,6 +111,8 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
   held.values = values_;
   held.agent.reset();
   held.refusal.clear();
+  held.gathered = {};
+  held.groups.reset();
   auto link = link::parse_link(name, text);
   const auto refuse = [&](std::string why) {
     held.refusal = std::move(why);
@@ -118,6 +120,8 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
   };
   if (!link) return refuse(link.error().message);
   held.credentials = link->credentials;
+  held.gathered.add(*link);
+  if (!link->groups.empty()) held.groups = NamePatterns::compile(link->groups, link->exclude_groups).value();
   if (link->paused) return spdlog::info("link {} is paused", name);
   auto security = is_replay(*link, context_.cluster_id)
                       ? turn_to_own_brokers(*link, context_)
@@ -141,6 +145,25 @@ void Links::request_metadata_refresh(const std::string& link) {
   context_.control.assert_owner();
   const auto at = links_.find(link);
   if (at != links_.end() && at->second.agent) at->second.agent->request_metadata_refresh();
+}
+
+void Links::plan_again() {
+  for (auto& [name, held] : links_) {
+    if (held.agent) held.agent->plan_soon();
+  }
+}
+
+Links::Limit Links::limit_of(const std::string& link, const link::GroupOffset& offset) const {
+  const control::TopicPtr topic = image_->find_topic(offset.feed().into);
+  Limit limit;
+  for (const auto& [name, held] : links_) {
+    if (name == link || !topic || !held.groups || !held.groups->match(offset.group) ||
+        !held.gathered.contains(topic->name))
+      continue;
+    limit.offset = std::min(limit.offset, held.agent ? held.agent->group_offsets().limit_for(offset) : -1);
+    if (limit.offset < 0) return {-1, name};
+  }
+  return limit;
 }
 
 std::vector<LinkReport> Links::report() const {

@@ -23,7 +23,15 @@ class Links {
   void reconfigure(const control::ImagePtr& image);
   // A shard has noticed that the source of `link` has changed.
   void request_metadata_refresh(const std::string& link);
+  void plan_again();  // the hold has changed
   std::vector<LinkReport> report() const;
+
+  // What the other links that gather into the same partition allow; see link::GroupOffset::limit.
+  struct Limit {
+    Offset offset = INT64_MAX;
+    std::string_view unknown_link = {};
+  };
+  Limit limit_of(const std::string& link, const link::GroupOffset& offset) const;
 
  private:
   struct Held {
@@ -32,6 +40,8 @@ class Links {
     std::shared_ptr<const config::Values> values;  // from which they were read
     std::unique_ptr<LinkAgent> agent;              // null: paused or refused
     std::string refusal;                           // what is wrong with the definition
+    link::GatheredTopics gathered = {};
+    std::optional<NamePatterns> groups = {};  // null: it copies no offsets
   };
 
   std::map<std::string, std::string> definitions(const control::ConfigMap* defaults) const;

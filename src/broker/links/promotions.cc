@@ -21,7 +21,8 @@ void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& en
       const int32_t partition = flow.value("partition", -1);
       said.emplace(topic, partition, state);
       const auto position = flow.value("position", nlohmann::json());
-      if (state == link::kDetaching && position.is_number()) ends[{topic, partition}] = position;
+      if ((state == link::kDetaching || state == link::kRejoining) && position.is_number())
+        ends[{topic, partition}] = position;
     }
   }
 }

@@ -8,6 +8,7 @@ namespace tributary::broker {
 
 namespace {
 constexpr int64_t kDoubtEveryMs = 100;
+constexpr int64_t kLongTransactionMs = 5'000;
 
 void log_transitions(link::SourceTarget& target, const std::string& link, const link::Feed& feed,
                      const replica::Partition& partition) {
@@ -18,10 +19,10 @@ void log_transitions(link::SourceTarget& target, const std::string& link, const 
   };
 }
 
-// Returns the offset up to which both clusters have the same records: 0 for partitions that were added later.
-Offset common_end(const link::MirrorTopic& mirror, int32_t partition) {
-  const auto index = static_cast<size_t>(partition);
-  return index < mirror.ends.size() ? std::max<Offset>(mirror.ends[index], 0) : 0;
+// Only then does a rejoining mirror have transactions that its new source will never end.
+bool has_more_than_source(const replica::Partition& partition, const link::MirrorTopic& mirror) {
+  const int32_t index = partition.name().partition;
+  return mirror.shifts_of(index).there(partition.log().end_offset()) > common_end(mirror, index);
 }
 
 // Where that offset is not known, any record may be a copy.
@@ -112,7 +113,10 @@ void ShardLink::end(const replica::Partition& partition) {
 // The plan may be outdated: this shard may already know that the topic is no longer copied.
 void ShardLink::begin(Copy& copy, replica::Partition& partition) {
   const link::MirrorTopic* known = shard_.links().mirror_of(partition.name().topic);
-  if (known != nullptr && !is_copied(known->state)) return;
+  const auto is_open = [&] {
+    return copy.feed.gathers ? known->state == link::MirrorTopicState::kPromoted : is_copied(known->state);
+  };
+  if (known != nullptr && !is_open()) return;
   copy.partition = &partition;
   work_->gathers[copy.feed.flow] ? gather(copy) : mirror(copy);
 }
@@ -143,8 +147,9 @@ SourceFetch& ShardLink::lane_of(Copy& copy, const link::ReadRoute& route, bool i
 
 void ShardLink::mirror(Copy& copy) {
   const link::FlowDefinition& flow = work_->link->flows[copy.feed.flow];
-  copy.mirror = std::make_unique<link::MirrorPartition>(*copy.partition, copy.feed.start, flow.lost,
-                                                        copy.feed.leader_epoch(), copy.mirrored);
+  copy.mirror = std::make_unique<link::MirrorPartition>(
+      *copy.partition, copy.feed.start, flow.lost, copy.feed.leader_epoch(), copy.mirrored,
+      link::MirrorTerms{copy.feed.shifts, copy.feed.has_own_retention});
   log_transitions(*copy.mirror, work_->link->name, copy.feed, *copy.partition);
   lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, *copy.mirror);
 }
@@ -156,7 +161,8 @@ void ShardLink::gather(Copy& copy) {
     TRIBUTARY_ASSERT(copy.source == nullptr, "a source must be in one lane only");
     copy.source = &source;
     log_transitions(source, work_->link->name, copy.feed, *copy.partition);
-    source.know({copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch()});
+    source.know({copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch(),
+                 copy.feed.ancestors});
     lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, source, gathering);
   };
   const auto set_back = [&copy](const std::string& why) {
@@ -184,6 +190,24 @@ void ShardLink::end(Copy& copy) {
   copy.done_end = -1;
   copy.lane = nullptr;
   copy.partition = nullptr;
+}
+
+void ShardLink::retry_after(std::chrono::seconds delay) {
+  if (delay.count() > 0 && retry_timer_.armed()) return;
+  retry_timer_ = shard_.timers().after(delay, [this] { retry(); });
+}
+
+void ShardLink::retry() {
+  retry_timer_ = {};
+  for (auto& [key, copy] : copies_) {
+    const link::SourceTarget* target = copy->target();
+    if (target == nullptr || target->has_diverged ||
+        target->begin().kind != replica::FetchAction::Kind::kStop)
+      continue;
+    replica::Partition& partition = *copy->partition;
+    end(*copy);
+    begin(*copy, partition);
+  }
 }
 
 void ShardLink::change_lane(const link::Feed& feed, const link::ReadRoute& route, bool is_behind) {
@@ -234,8 +258,7 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
   report.kept = (copy.mirror ? copy.mirrored.records : copy.gathered.kept).value();
   report.bytes = (copy.mirror ? copy.mirrored.bytes : copy.gathered.bytes).value();
   report.lost_offsets = (copy.mirror ? copy.mirrored.lost_offsets : copy.gathered.lost_offsets).value();
-  const link::SourceTarget* target =
-      copy.mirror ? copy.mirror.get() : static_cast<link::SourceTarget*>(copy.source);
+  const link::SourceTarget* target = copy.target();
   report.state = target == nullptr ? "init"
                  : copy.mirror     ? name_of(copy.mirror->state())
                                    : name_of(copy.source->state());
@@ -260,6 +283,10 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
     if (!report.reason.empty()) report.state = kStalled;
   }
   report.lag_ms = copy.lane->lag_ms(copy.feed);
+  if (report.reason.empty() && copy.source != nullptr && copy.source->awaits_transaction() &&
+      report.lag_ms >= kLongTransactionMs)
+    report.reason =
+        fmt::format("waiting for the transaction that is open at offset {} of the source", report.position);
   return report;
 }
 
@@ -327,6 +354,12 @@ void ShardLinks::on_role(replica::Partition& partition) {
   for (auto& [name, link] : links_) link.begin(partition);
 }
 
+void ShardLinks::on_config(replica::Partition& partition) {
+  for (auto& [name, link] : links_) {
+    if (link.feeds(partition)) link.retry_after({});
+  }
+}
+
 void ShardLinks::report(std::vector<CopyReport>& copies) const {
   for (const auto& [name, link] : links_) link.report(copies);
   shard_.for_each_partition([&](const replica::Partition& partition) {
@@ -354,7 +387,7 @@ void ShardLinks::report_rest(const replica::Partition& partition, std::vector<Co
     report.state = is_copied(mirror->state) ? kStopped : kPaused;
     report.reason = mirror->reason;
     report.is_promoting = mirror->state == link::MirrorTopicState::kPromoting;
-    report.position = partition.log().end_offset();
+    report.position = mirror->shifts_of(report.partition).there(partition.log().end_offset());
   } else {
     say_step(partition, *mirror, report);
   }
@@ -397,6 +430,11 @@ void ShardLinks::say_step(const replica::Partition& partition, const link::Mirro
     const bool done = LogCuts::is_done(partition, common_end(mirror, report.partition));
     report.state = done ? link::kReturned : "returning";
     if (!done) report.reason = "waiting for all replicas to delete the records that the source never had";
+  } else if (mirror.state == link::MirrorTopicState::kRejoining) {
+    report.state = link::kRejoining;
+    const bool ends_transactions = has_more_than_source(partition, mirror);
+    if ((ends_transactions ? partition.last_stable_offset() : partition.high_watermark()) == end)
+      report.position = end;
   } else if (mirror.state == link::MirrorTopicState::kDetaching && mirror.ends.empty()) {
     report.state = link::kDetaching;
     if (partition.high_watermark() == end) report.position = end;
@@ -413,6 +451,7 @@ void ShardLinks::on_added(replica::Partition& partition) { note_origin(partition
 void ShardLinks::note_origin(replica::Partition& partition) const {
   const auto& [topic, index] = partition.name();
   partition.is_mirror = is_mirror(topic);
+  partition.is_restoring = partition.is_mirror && mirror_of(topic)->is_restoring();
   partition.log().set_copied_end(copied_end(mirror_of(topic), index));
 }
 
@@ -436,13 +475,15 @@ void ShardLinks::take_step(replica::Partition& partition) {
   if (mirror == nullptr) return;
   if (mirror->state == link::MirrorTopicState::kReturning)
     return cuts_.begin(partition, common_end(*mirror, partition.name().partition));
-  if (mirror->state == link::MirrorTopicState::kDetaching) detach(partition, *mirror);
+  const bool detaches = mirror->state == link::MirrorTopicState::kDetaching;
+  if (!detaches && mirror->state != link::MirrorTopicState::kRejoining) return;
+  end_copies(partition);
+  // A promotion first stores where the copy has ended.
+  if (detaches ? !mirror->ends.empty() : has_more_than_source(partition, *mirror))
+    end_open_transactions(partition);
 }
 
-// Ends the copy. Once the metadata has its end offsets, aborts the transactions that the source left open.
-void ShardLinks::detach(replica::Partition& partition, const link::MirrorTopic& mirror) {
-  end_copies(partition);
-  if (mirror.ends.empty()) return;
+void ShardLinks::end_open_transactions(replica::Partition& partition) {
   const Status ended = link::abort_open_transactions(partition, shard_.context().clock.wall_ms());
   if (ended) return shard_.appended(partition);
   spdlog::error("{}-{}: cannot end the transactions that the source left open: {}", partition.name().topic,

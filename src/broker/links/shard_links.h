@@ -79,6 +79,8 @@ class ShardLink {
   void change_lane(const link::Feed& feed, const link::ReadRoute& route, bool is_behind);
   // The source's brokers contradict its known metadata, which has to be requested again.
   void request_metadata_refresh();
+  // Copies that have stopped begin again, because the cause may be gone.
+  void retry_after(std::chrono::seconds delay);
 
  private:
   // The partition here, and the topic and partition that feed it.
@@ -93,6 +95,10 @@ class ShardLink {
     link::GatherSource* source = nullptr;  // of the partition's gathering
     mutable Offset done_end = -1;          // of the log here, when a report first found the source done
     SourceFetch* lane = nullptr;           // null until the position in the source is known
+
+    link::SourceTarget* target() const {
+      return mirror ? static_cast<link::SourceTarget*>(mirror.get()) : source;
+    }
   };
   static Key key_of(const link::Feed& feed);
   template <typename Visit>
@@ -102,6 +108,7 @@ class ShardLink {
   void mirror(Copy& copy);
   void gather(Copy& copy);
   void end(Copy& copy);
+  void retry();
   CopyReport report_of(const Copy& copy) const;
   bool is_committed(const Copy& copy) const;
   CopyReport report_offline(const Copy& copy) const;
@@ -116,6 +123,7 @@ class ShardLink {
   std::map<std::pair<SourceFetch::Way, size_t>, std::unique_ptr<SourceFetch>> lanes_;
   std::map<Key, std::unique_ptr<Copy>> copies_;
   int64_t doubted_ms_ = INT64_MIN / 2;
+  net::TimerQueue::Handle retry_timer_;
 };
 
 class ShardLinks final : public ShardPart {
@@ -128,6 +136,7 @@ class ShardLinks final : public ShardPart {
   void set_gathered(std::shared_ptr<const link::GatheredTopics> topics);
   void on_added(replica::Partition& partition) override;
   void on_role(replica::Partition& partition) override;
+  void on_config(replica::Partition& partition) override;
   void on_removing(replica::Partition& partition) override;
   void stop() override;
   void report(std::vector<CopyReport>& copies) const;
@@ -156,7 +165,7 @@ class ShardLinks final : public ShardPart {
   void end_copies(replica::Partition& partition);
   void take_step(replica::Partition& partition);
   void keep_positions(replica::Partition& partition);
-  void detach(replica::Partition& partition, const link::MirrorTopic& mirror);
+  void end_open_transactions(replica::Partition& partition);
   void say_restored(const replica::Partition& partition, CopyReport& report) const;
   void report_rest(const replica::Partition& partition, std::vector<CopyReport>& copies) const;
   static void say_step(const replica::Partition& partition, const link::MirrorTopic& mirror,

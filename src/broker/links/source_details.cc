@@ -6,6 +6,7 @@
 #include <array>
 
 #include "tributary/config/setting.h"
+#include "tributary/link/hold.h"
 #include "tributary/link/plan.h"
 
 namespace tributary::broker {
@@ -30,6 +31,20 @@ bool is_copied(const DescribedConfig& one, bool is_compacted) {
   // The value decides: a broker calls retention.ms a default if log.retention.hours has set it.
   return std::ranges::count(kKeepRecords, one.name) > 0 &&
          one.value != config::find_topic_setting(one.name)->default_value;
+}
+
+void take_note(std::string_view name, std::string_view value, link::SourceCatalog& source) {
+  const auto topic_behind = [&](std::string_view prefix) {
+    const auto topic =
+        name.starts_with(prefix) ? source.topics.find(name.substr(prefix.size())) : source.topics.end();
+    return topic == source.topics.end() ? nullptr : &topic->second;
+  };
+  if (name == link::kHoldKey) source.hold = value;
+  if (link::SourceTopic* topic = topic_behind(link::kGatherConfigPrefix))
+    topic->layout = link::parse_layout(value);
+  if (link::SourceTopic* topic = topic_behind(link::kMirrorConfigPrefix)) {
+    if (auto mirror = link::parse_mirror_topic(value)) topic->mirror = std::move(*mirror);
+  }
 }
 
 // Removes some topics from the end of the list, and returns them.
@@ -98,25 +113,33 @@ void SourceDetails::take_configs(const wire::DescribeConfigsResponse* answer) {
     const bool is_compacted = std::ranges::any_of(result.configs, [](const DescribedConfig& one) {
       return one.name == "cleanup.policy" && one.value.value_or("").find("compact") != std::string_view::npos;
     });
+    topic->second.defaults.clear();
     for (const auto& config : result.configs) {
-      if (config.value && is_copied(config, is_compacted)) configs.emplace(config.name, *config.value);
+      if (!config.value || std::ranges::count(link::mirrored_configs(), config.name) == 0) continue;
+      if (is_copied(config, is_compacted)) configs.emplace(config.name, *config.value);
+      if (config.config_source != kOfTheTopicItself)
+        topic->second.defaults.emplace(config.name, *config.value);
     }
   }
   go_on();
 }
 
-// Finds out which topics are mirrors at the source. Only a Tributary cluster has such entries.
+// Finds out which topics are mirrors or gathered at the source, and whether it is held.
+// Only a Tributary cluster has such entries.
 void SourceDetails::ask_mirrors() {
   names_ = take_some(wanted_.mirrors);
   request_ = {};
   auto& resource = request_.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(control::ResourceType::kBroker);
   auto& keys = resource.configuration_keys.emplace();
-  for (std::string& topic : names_) {
+  for (const std::string& topic : std::exchange(names_, {std::string(link::kHoldKey)})) {
     source_->topics.at(topic).mirror.reset();
-    topic.insert(0, link::kMirrorConfigPrefix);
-    keys.emplace_back(topic);
+    source_->topics.at(topic).layout = {};
+    names_.push_back(std::string(link::kMirrorConfigPrefix) + topic);
+    names_.push_back(std::string(link::kGatherConfigPrefix) + topic);
   }
+  source_->hold.reset();
+  for (const std::string& name : names_) keys.emplace_back(name);
   channel_->call<wire::DescribeConfigsResponse>(
       any_, request_, kDetailsTimeoutMs,
       while_alive_([this](const wire::DescribeConfigsResponse* answer) { take_mirrors(answer); }));
@@ -133,10 +156,7 @@ void SourceDetails::take_mirrors(const wire::DescribeConfigsResponse* answer) {
       return std::exchange(done_, nullptr)(false);
     }
     for (const auto& config : result.configs) {
-      if (!config.name.starts_with(link::kMirrorConfigPrefix) || !config.value) continue;
-      const auto topic = source_->topics.find(config.name.substr(link::kMirrorConfigPrefix.size()));
-      auto mirror = link::parse_mirror_topic(*config.value);
-      if (topic != source_->topics.end() && mirror) topic->second.mirror = std::move(*mirror);
+      if (config.value) take_note(config.name, *config.value, *source_);
     }
   }
   go_on();

@@ -15,6 +15,7 @@ using Kind = FetchAction::Kind;
 namespace {
 
 constexpr int64_t kBackOffMs = 250;
+constexpr std::chrono::seconds kRetryStopped{30};
 constexpr int64_t kSourceFetchTimeoutMs = 30'000;  // in addition to the time that a fetch waits for records
 constexpr int16_t kLastFetchByName = 12;
 constexpr int64_t kSilenceMs = 1'000;  // a shorter silence does not count as lag
@@ -208,6 +209,7 @@ void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& a
       return;
     default:
       copies_.at(key).stall.note_fault(action.why, now_ms());
+      link_.retry_after(kRetryStopped);
       spdlog::error("link {}: stopped copying {}-{}: {}", link_.work().link->name, partition.name().topic,
                     partition.name().partition, action.why);
   }

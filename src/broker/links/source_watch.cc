@@ -11,6 +11,7 @@ namespace {
 
 constexpr int64_t kSourceWatchTimeoutMs = 30'000;
 constexpr milliseconds kShortestRest{100};
+constexpr milliseconds kWhileHeld{1'000};
 constexpr milliseconds kDetailsEvery{30'000};
 
 std::vector<Endpoint> addresses_of(const link::LinkDefinition& link, const link::SourceCatalog* source) {
@@ -96,8 +97,9 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
   }
   next_ = link::read_catalog(*answer);
   if (catalog_) keep_newer(*catalog_, next_);
+  if (catalog_) next_.hold = catalog_->hold;
   topics_ = link::choose_topics(*link_, next_);
-  const bool all = steady_clock::now() >= details_due_;
+  const bool all = steady_clock::now() >= details_due_ || !next_.hold.value_or("").empty();
   if (all) details_due_ = steady_clock::now() + kDetailsEvery;
   SourceDetails::Wanted wanted;
   for (const link::ChosenTopic& chosen : topics_) {
@@ -106,7 +108,9 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
     if (known != nullptr) {
       topic.configs = known->configs;
       topic.configs_fault = known->configs_fault;
+      topic.defaults = known->defaults;
       topic.mirror = known->mirror;
+      topic.layout = known->layout;
       topic.ends = known->ends;
     }
     if (configs_wanted_ && (all || !topic.configs)) wanted.configs.push_back(chosen.topic);
@@ -114,6 +118,7 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
     if (all || known == nullptr || may_be_promoted) wanted.mirrors.push_back(chosen.topic);
     if (ends_wanted_.contains(chosen.topic) && !topic.ends) wanted.ends.push_back(chosen.topic);
   }
+  if (topics_.empty()) next_.hold.reset();  // it is asked for with the topics
   details_->ask(next_, address(), std::move(wanted), [this](bool all_answered) {
     fault_ = details_->fault();
     turn_ += !all_answered;
@@ -138,7 +143,8 @@ void SourceWatch::finish(bool answered) {
   const bool in_vain = !answered || (std::exchange(doubted_, false) && !changed);
   if (answered && in_vain) ++turn_;  // another broker may know more
   rest_ = in_vain ? std::min(2 * rest_, refresh) : kShortestRest;
-  look_in(answered ? refresh : rest_);
+  const bool is_held = answered && !next_.hold.value_or("").empty();
+  look_in(!answered ? rest_ : is_held ? std::min(refresh, kWhileHeld) : refresh);
   if (!changed) return;
   catalog_ = std::make_shared<const link::SourceCatalog>(std::move(next_));
   addresses_ = addresses_of(*link_, catalog_.get());

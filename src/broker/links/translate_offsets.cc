@@ -49,7 +49,9 @@ bool ShardLink::translate(link::SourceOffset& offset, std::function<void()> sear
     offset.settled = here < end;
   };
   if (copy.mirror) {
-    if (copy.mirror->state() == link::MirrorState::kMirroring) take(offset.there);
+    if (copy.mirror->state() == link::MirrorState::kMirroring)
+      take(copy.mirror->shifts().behind(offset.there));
+    if (copy.mirror->has_come_to_the_end()) offset.is_early = false;
     return true;
   }
   Gathering& gathering = gatherings_.of(*copy.partition);

@@ -2,7 +2,9 @@
 
 #include "tributary/control/image.h"
 #include "tributary/link/definition.h"
+#include "tributary/link/hold.h"
 #include "tributary/link/mirror_topic.h"
+#include "tributary/link/plan.h"
 #include "tributary/link/start_points.h"
 
 namespace tributary::broker {
@@ -69,8 +71,15 @@ bool take_by_id(const Access& access, const Uuid& id, wire::DeleteTopicsResponse
 
 // With these, a client makes the brokers connect anywhere, copy any topic into its own, or truncate one.
 bool steers_links(std::string_view name) {
-  return name.starts_with(link::kLinkConfigPrefix) || name.starts_with(link::kMirrorConfigPrefix) ||
-         name.starts_with(link::kStartConfigPrefix) || name.starts_with(link::kRewindConfigPrefix);
+  constexpr std::string_view kPrefixes[] = {link::kLinkConfigPrefix,
+                                            link::kMirrorConfigPrefix,
+                                            link::kStartConfigPrefix,
+                                            link::kRewindConfigPrefix,
+                                            link::kGatherConfigPrefix,
+                                            link::kLinkedConfigPrefix,
+                                            link::kHoldKey,
+                                            "tributary.audit."};
+  return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return name.starts_with(prefix); });
 }
 
 bool changes_links(const Access&,

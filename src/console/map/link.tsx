@@ -69,6 +69,7 @@ const TONES: Record<string, Tone> = {
   stopped: "warn",
   unreachable: "bad",
   refused: "bad",
+  held: "bad",
   failed: "bad",
   paused: "plain",
   deleted: "plain",

@@ -198,6 +198,16 @@ void Operator::produce_with_keys(const std::string& topic, const Words& values, 
   feed(lines).tool(R"(produce {} -p {} -f '%k %v\n')", topic, partition);
 }
 
+Offset Operator::committed(const std::string& group, const std::string& topic, int partition) const {
+  for (const Json& described : json("group describe {}", group)) {
+    for (const Json& one : described.value("offsets", Json::array())) {
+      if (one.at("topic") == topic && one.at("partition") == partition)
+        return number_in(one, "committed_offset");
+    }
+  }
+  return -1;
+}
+
 Words Operator::read(const std::string& topic, int partition) const {
   return lines_of(tool(R"(consume {} -p {} -o :end -f %v\n --timeout 5s)", topic, partition));
 }
@@ -303,7 +313,7 @@ int Site::exit_code(int node) const {
 
 Ids Site::running() const {
   Ids nodes;
-  for (int node = 1; node <= kNodes; ++node) {
+  for (int node = 1; node <= std::ssize(cluster.nodes); ++node) {
     if ((*this)[node].runs()) nodes.push_back(node);
   }
   return nodes;

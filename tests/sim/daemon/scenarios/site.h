@@ -86,6 +86,7 @@ class Operator {
   void produce(const std::string& topic, const Words& values, int partition = 0) const;
   void produce_with_keys(const std::string& topic, const Words& values,
                          int partition = 0) const;  // all differ
+  Offset committed(const std::string& group, const std::string& topic, int partition = 0) const;  // or -1
   Words read(const std::string& topic, int partition = 0) const;
   // Waits until the partition has exactly these.
   void expect_records(const std::string& topic, const Words& values, int partition = 0) const;

@@ -73,7 +73,10 @@ void Node::start() {
     one.files().repair();
   }
   if (process != nullptr && process->exit_code != 0) state_ = copy_of_folder(state_);
-  process = &run_program(machine, name(), tributaryd_main, {"tributaryd", "--config", write_settings()});
+  Words words = {"tributaryd"};
+  for (const std::string& file : base_files) words.insert(words.end(), {"--config", file});
+  words.insert(words.end(), {"--config", write_settings()});
+  process = &run_program(machine, name(), tributaryd_main, words);
 }
 
 void Node::kill() {

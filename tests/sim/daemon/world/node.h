@@ -62,6 +62,7 @@ class Node {
   Nanos started_at = 0;
   std::string roles;  // empty: a single node
   Settings settings;  // its own, over those of the cluster; an empty value removes one
+  Words base_files;   // that it reads before its settings
   Words log_dirs;
 
  private:

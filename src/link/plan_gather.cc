@@ -1,0 +1,141 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "planner.h"
+#include "tributary/control/supported_features.h"
+#include "tributary/control/topic_names.h"
+
+namespace tributary::link {
+namespace {
+
+bool takes(const FlowDefinition& flow, size_t partition) {
+  if (flow.replay) return flow.replay->offsets.contains(static_cast<int32_t>(partition));
+  return flow.partitions.empty() ||
+         std::ranges::find(flow.partitions, static_cast<int64_t>(partition)) != flow.partitions.end();
+}
+
+// Returns the first partition here that reads this partition of the source, and the one behind the last.
+std::pair<size_t, size_t> readers_of(const FlowDefinition& flow, size_t partition,
+                                     const GatherLayout& layout) {
+  if (!takes(flow, partition)) return {0, 0};
+  if (!flow.replay) {
+    const auto reader = layout.reader_of(partition);
+    return {reader.value_or(0), reader ? *reader + 1 : 0};
+  }
+  const auto count = static_cast<size_t>(flow.replay->placement.partitions);
+  if (flow.replay->placement.spreads()) return {0, count};
+  return {partition % count, partition % count + 1};
+}
+
+// Returns why the replay does not fit the topics any more. `topic` is null if the target does not exist.
+std::string misfit_of(const ReplayDefinition& replay, const SourceTopic& there,
+                      const control::TopicImage* topic) {
+  if (!replay.topic_id.is_zero() && !there.id.is_zero() && replay.topic_id != there.id)
+    return "the replay's source was deleted and created again; delete the link";
+  if (topic != nullptr && std::ssize(topic->partitions) < replay.placement.partitions)
+    return fmt::format(
+        "it has {} partitions, but the replay was made for {}; delete the link, and replay again",
+        topic->partitions.size(), replay.placement.partitions);
+  return {};
+}
+
+bool writes_layouts(std::string_view link, const control::Image& image) {
+  const auto broker = image.find_broker(coordinator_of(link, image));
+  return broker && std::ranges::any_of(broker->features, [](const control::FeatureRange& feature) {
+           return feature.name == control::kTributaryFeature && feature.max_level >= control::kWritesLayouts;
+         });
+}
+
+}  // namespace
+
+// Any client may have created a gathered topic, and clients may write to it.
+void Planner::gather(const PlannedTopic& planned) {
+  const FlowDefinition& flow = link_.flows[planned.flow];
+  const SourceTopic& there = planned.there;
+  const control::TopicPtr topic = here_.image.find_topic(planned.into);
+  if (std::string fault = fault_of_target(planned, topic.get()); !fault.empty())
+    return refuse(planned.into, std::move(fault));
+  if (!flow.dead_letter.empty() && !refuses_name(flow.dead_letter) &&
+      !here_.image.find_topic(flow.dead_letter))
+    want_topic(flow.dead_letter, 1);
+  if (!topic) {
+    const size_t before = parse_layout(setting(std::string(kGatherConfigPrefix) + planned.into)).partitions();
+    return want_topic(planned.into, flow.replay ? static_cast<size_t>(flow.replay->placement.partitions)
+                                                : std::max(there.partitions.size(), before));
+  }
+  refuse_leaderless(*topic);
+  const GatherLayout layout = flow.replay ? GatherLayout{} : keep_layout(*topic, there.partitions.size());
+  const Rewind rewind = read_rewind(link_.name, flow.name, settings_);
+  for (size_t i = 0; planned.start && i < there.partitions.size(); ++i) {
+    for (auto [into, end] = readers_of(flow, i, layout); into < end; ++into) {
+      if (topic->partitions[into].leader != here_.self) continue;
+      plan_.feeds.push_back({planned.flow, planned.topic, there.id, static_cast<int32_t>(i),
+                             there.partitions[i].leader, there.partitions[i].epoch, topic->id,
+                             static_cast<int32_t>(into), false, planned.start->of(i), rewind, planned.origins,
+                             true, ancestors_of(is_own_source() ? Lineage{} : planned.lineage, i)});
+    }
+  }
+}
+
+// `topic` is null if the target does not exist.
+std::string Planner::fault_of_target(const PlannedTopic& planned, const control::TopicImage* topic) const {
+  const MirrorTopic* record = here_.mirrors.find(planned.into);
+  if (record != nullptr && record->is_restoring()) return "waiting until it is restored from the archive";
+  if (record != nullptr && record->state != MirrorTopicState::kPromoted)
+    return "it is a mirror, so nothing else can be gathered into it";
+  if (is_own_source() && planned.into == planned.topic) return "a topic cannot be copied into itself";
+  if (auto fault = control::target_name_fault(planned.into)) return std::move(*fault);
+  if (const auto& replay = link_.flows[planned.flow].replay) return misfit_of(*replay, planned.there, topic);
+  // To fill it again would keep a restore out, and give its records second rows in the hourly files.
+  const std::string key = std::string(kGatherConfigPrefix) + planned.into;
+  const Uuid gathered = parse_layout(setting(key)).topic_id;
+  const bool is_there =
+      topic != nullptr && (topic->id == gathered || (record != nullptr && record->describes(topic->id)));
+  if (gathered.is_zero() || is_there || !here_.is_archived(planned.into)) return {};
+  return fmt::format(
+      "it was deleted, and the archive has its records. Run 'tributary restore {}', or gather anew with "
+      "'tributary config unset --broker-defaults {}'",
+      planned.into, key);
+}
+
+// A restored or promoted topic has the positions where its ancestor had them.
+GatherLayout Planner::layout_of(const control::TopicImage& topic) const {
+  GatherLayout layout = parse_layout(setting(std::string(kGatherConfigPrefix) + topic.name));
+  const MirrorTopic* record = here_.mirrors.find(topic.name);
+  const bool is_copy = record != nullptr && record->describes(topic.id);
+  if (layout.topic_id != topic.id && !(is_copy && record->topic_id == layout.topic_id))
+    layout = is_copy ? record->layout : GatherLayout{};
+  if (layout.partitions() > topic.partitions.size()) layout.steps.clear();
+  layout.topic_id = topic.id;
+  return layout;
+}
+
+// Returns the layout that feeds may use.
+GatherLayout Planner::keep_layout(const control::TopicImage& topic, size_t sources) {
+  const GatherLayout decided = layout_of(topic);
+  GatherLayout wanted = layouts_.contains(topic.name) ? layouts_.at(topic.name) : decided;
+  wanted.extend(sources, topic.partitions.size());
+  if (wanted != parse_layout(setting(std::string(kGatherConfigPrefix) + topic.name)))
+    layouts_[topic.name] = wanted;
+  return writes_layouts(link_.name, here_.image) ? decided : wanted;
+}
+
+bool Planner::refuses_name(const std::string& name) {
+  const auto fault = control::target_name_fault(name);
+  if (fault) refuse(name, *fault);
+  return fault.has_value();
+}
+
+// The new topic gets as many partitions as the largest of the topics that are copied into it.
+void Planner::want_topic(const std::string& name, size_t partitions) {
+  const auto wanted = std::ranges::find(plan_.topics, name, &Plan::NewTopic::name);
+  const auto count = static_cast<int32_t>(partitions);
+  if (wanted == plan_.topics.end()) {
+    plan_.topics.push_back({name, count, {}});
+  } else {
+    wanted->partitions = std::max(wanted->partitions, count);
+  }
+}
+
+}  // namespace tributary::link

@@ -1,0 +1,211 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "planner.h"
+#include "topic_settings.h"
+#include "tributary/config/validate.h"
+#include "tributary/control/topic_names.h"
+
+namespace tributary::link {
+namespace {
+
+bool has_other_source(const MirrorTopic& record, const PlannedTopic& planned) {
+  const Uuid& id = planned.there.id;
+  return record.topic != planned.topic ||
+         (!record.topic_id.is_zero() && !id.is_zero() && record.topic_id != id);
+}
+
+Lineage whole_lineage(const PlannedTopic& planned) {
+  return descend({"", planned.topic, planned.there.id}, planned.lineage);
+}
+
+// Returns where the records of the mirror's former source and those of its new one begin to differ.
+std::optional<std::vector<Offset>> forks_of(const MirrorTopic& record, const PlannedTopic& planned,
+                                            size_t partitions) {
+  return common_ends(descend({record.cluster_id, record.topic, record.topic_id}, record.ancestors),
+                     whole_lineage(planned), partitions);
+}
+
+}  // namespace
+
+// A promoted copy of a topic here goes back to that topic, and not into a new one.
+std::string Planner::home_of(const PlannedTopic& planned) const {
+  const SourceTopic& there = planned.there;
+  const MirrorTopic* record = here_.mirrors.find(planned.into);
+  if (!there.mirror || there.mirror->state != MirrorTopicState::kPromoted ||
+      (record != nullptr && record->link == link_.name))
+    return planned.into;
+  for (const Ancestor& ancestor : planned.lineage) {
+    const control::TopicPtr topic = here_.image.find_topic(ancestor.topic);
+    if (ancestor.cluster_id == here_.cluster_id && topic &&
+        common_ends(lineage_here(*topic), planned.lineage, 0))
+      return ancestor.topic;
+  }
+  return planned.into;
+}
+
+void Planner::mirror(const PlannedTopic& planned) {
+  const MirrorTopic* record = here_.mirrors.find(planned.into);
+  const control::TopicPtr topic = here_.image.find_topic(planned.into);
+  if (topic && (record == nullptr || record->state == MirrorTopicState::kPromoted))
+    offer_return(planned, *topic);
+  if (std::string fault = fault_of(record, planned, topic != nullptr); !fault.empty())
+    return refuse(planned.into, std::move(fault));
+  const bool is_ours = record != nullptr && record->link == link_.name;
+  if (is_ours && has_left_its_source(record->state)) return;
+  if (topic && has_other_source(*record, planned)) return rejoin(*record, planned, *topic);
+
+  // The record is written before the topic exists, so that no client writes to it. Its id follows later.
+  MirrorTopic wanted = record_for(planned, is_ours ? *record : MirrorTopic{});
+  if (!topic && !wanted.own_id.is_zero()) {
+    wanted.predecessor = fmt::format("{}/{}/{}", here_.cluster_id, planned.into, wanted.own_id.to_string());
+    wanted.is_restored = false;
+    wanted.shifts.clear();
+  }
+  wanted.own_id = topic ? topic->id : Uuid{};
+  const SourceTopic& there = planned.there;
+  std::optional<MirrorSettings> settings;
+  if (there.configs) {
+    const bool may_keep_more = source_.hold.has_value() || wanted.has_own_retention;
+    settings = mirror_settings(link_.flows[planned.flow], there, here_.defaults, may_keep_more);
+    wanted.has_own_retention = settings->has_own_retention;
+  }
+  if (!is_ours || wanted != *record) plan_.records.emplace(planned.into, wanted);
+  if (!is_ours || !is_copied(record->state)) return;
+
+  if (!there.configs_fault.empty()) plan_.remarks.emplace(planned.into, there.configs_fault);
+  if (settings && !settings->remark.empty()) plan_.remarks.emplace(planned.into, settings->remark);
+  if (topic) {
+    if (settings) follow_configs(planned.into, settings->values);
+    feed_mirror(planned, *topic, *record);
+  } else if (!settings && !there.configs_fault.empty()) {
+    refuse(planned.into, there.configs_fault);
+  } else if (settings && record->own_id.is_zero()) {
+    plan_.topics.push_back({planned.into, static_cast<int32_t>(there.partitions.size()), settings->values});
+  }
+}
+
+MirrorTopic Planner::record_for(const PlannedTopic& planned, MirrorTopic record) const {
+  const SourceTopic& there = planned.there;
+  record.link = link_.name;
+  record.flow = link_.flows[planned.flow].name;
+  record.cluster_id = source_.cluster_id;
+  record.topic = planned.topic;
+  if (!there.id.is_zero()) record.topic_id = there.id;
+  record.origins = planned.origins;
+  record.ancestors = planned.lineage;
+  if (there.layout.topic_id == there.id) {
+    record.layout.steps = there.layout.steps;
+  } else if (there.mirror && there.mirror->describes(there.id)) {
+    record.layout = there.mirror->layout;
+  }
+  return record;
+}
+
+void Planner::offer_return(const PlannedTopic& planned, const control::TopicImage& topic) {
+  const SourceTopic& there = planned.there;
+  const Lineage ours = lineage_here(topic);
+  const auto common = common_ends(ours, whole_lineage(planned), topic.partitions.size());
+  const auto no = [&](std::string why) {
+    plan_.returns.emplace(topic.name, fail(Errc::kInvalidArgument, std::move(why)));
+  };
+  if (!common) {
+    if (!there.mirror || there.mirror->cluster_id != here_.cluster_id) return;
+    return no(there.mirror->topic_id == topic.id
+                  ? "the source does not know up to which offset both clusters have the same records"
+                  : fmt::format("the source copied another topic: {} with id {}", there.mirror->topic,
+                                there.mirror->topic_id.to_string()));
+  }
+  if (there.partitions.size() < topic.partitions.size())
+    return no(fmt::format("it has {} partitions here, but only {} at the source", topic.partitions.size(),
+                          there.partitions.size()));
+  MirrorTopic record = record_for(planned, {});
+  record.state = MirrorTopicState::kReturning;
+  record.ends = *common;
+  if (const MirrorTopic* before = here_.mirrors.find(topic.name)) {
+    record.predecessor = before->predecessor_of(topic.id);
+    const bool is_copy_of_ours = std::ranges::count(planned.lineage, topic.id, &Ancestor::topic_id) > 0;
+    if (before->link == link_.name && !is_copy_of_ours)
+      record.reason = "this link has promoted it; name it with --topic to give up its own records";
+  }
+  plan_.returns.emplace(topic.name, std::move(record));
+}
+
+// Returns why the mirror cannot continue. If it was deleted here, it may begin again with any source topic.
+std::string Planner::fault_of(const MirrorTopic* record, const PlannedTopic& planned, bool exists) const {
+  const auto offer = plan_.returns.find(planned.into);
+  const bool may_return = offer != plan_.returns.end() && offer->second;
+  const bool is_foreign = record != nullptr && record->link != link_.name;
+  const bool is_own = record == nullptr || (is_foreign && record->state == MirrorTopicState::kPromoted);
+  if (is_own && exists)
+    return fmt::format(
+        "a topic of this name exists here and is not a mirror{}",
+        may_return ? fmt::format("; 'tributary link failback {}' makes it one", link_.name) : "");
+  if (record == nullptr) return control::target_name_fault(planned.into).value_or("");
+  if (record->link.empty()) return record->reason;
+  if (record->is_restoring()) return "waiting until it is restored from the archive";
+  if (is_own)
+    return fmt::format(
+        "link {} once promoted a topic of this name; to copy it again, run: tributary config unset "
+        "--broker-defaults {}{}",
+        record->link, kMirrorConfigPrefix, planned.into);
+  if (!is_foreign && (has_left_its_source(record->state) || forks_of(*record, planned, 0))) return {};
+  if (is_foreign || record->topic != planned.topic)
+    return fmt::format("it is a mirror of {} and belongs to link {}", record->topic, record->link);
+  if (!exists || !has_other_source(*record, planned)) return {};
+  return fmt::format(
+      "the source's topic was deleted and created again (id {}, copied was {}); restore it there, or delete "
+      "the topic here to copy the new one",
+      planned.there.id.to_string(), record->topic_id.to_string());
+}
+
+// A topic of the same descent takes the place of the mirror's source.
+void Planner::rejoin(const MirrorTopic& record, const PlannedTopic& planned,
+                     const control::TopicImage& topic) {
+  if (record.state == MirrorTopicState::kPromoting)
+    return refuse(planned.into,
+                  "the source's topic was replaced; 'link resume --topic' ends the promotion, "
+                  "and lets the mirror go on");
+  if (record.state != MirrorTopicState::kMirror) return;
+  MirrorTopic next = record_for(planned, record);
+  next.state = MirrorTopicState::kRejoining;
+  next.ends = forks_of(record, planned, topic.partitions.size()).value();
+  plan_.records.emplace(planned.into, std::move(next));
+}
+
+void Planner::follow_configs(const std::string& topic, const std::map<std::string, std::string>& settings) {
+  const control::ConfigMap* own = here_.image.find_config(control::ResourceType::kTopic, topic);
+  for (const std::string_view name : mirrored_configs()) {
+    const auto value_in = [&](const auto& configs) {
+      const auto at = configs.find(std::string(name));
+      return at == configs.end() ? std::nullopt : std::optional(at->second);
+    };
+    auto wanted = value_in(settings), present = own != nullptr ? value_in(*own) : std::nullopt;
+    // Compares the normal forms, because the controller changes nothing if only the form differs.
+    if (present) present = config::normalize_topic_config(name, *present).value_or(*present);
+    if (wanted != present) plan_.configs.push_back({topic, std::string(name), std::move(wanted)});
+  }
+}
+
+void Planner::feed_mirror(const PlannedTopic& planned, const control::TopicImage& topic,
+                          const MirrorTopic& record) {
+  const SourceTopic& there = planned.there;
+  if (topic.partitions.size() > there.partitions.size())
+    refuse(planned.into, fmt::format("it has {} partitions here, but only {} at the source",
+                                     topic.partitions.size(), there.partitions.size()));
+  if (topic.partitions.size() < there.partitions.size())
+    plan_.partitions.emplace(planned.into, static_cast<int32_t>(there.partitions.size()));
+  refuse_leaderless(topic);
+  for (size_t i = 0; planned.start && i < std::min(topic.partitions.size(), there.partitions.size()); ++i) {
+    if (topic.partitions[i].leader != here_.self) continue;
+    const auto index = static_cast<int32_t>(i);
+    Feed& feed = plan_.feeds.emplace_back(Feed{
+        planned.flow, planned.topic, there.id, index, there.partitions[i].leader, there.partitions[i].epoch,
+        topic.id, index, record.state == MirrorTopicState::kPromoting, planned.start->of(i)});
+    feed.shifts = record.shifts_of(index);
+    feed.has_own_retention = record.has_own_retention;
+  }
+}
+
+}  // namespace tributary::link
