@@ -103,8 +103,8 @@ std::string MirrorTopic::predecessor_of(const Uuid& id) const {
 // Whoever restores a topic under another name wants its records once more.
 Lineage MirrorTopic::lineage_of(std::string_view name, const Uuid& id, size_t partitions) const {
   const bool is_settled = link != kArchiveLink || (topic == name && state == State::kPromoted);
-  if (!describes(id) || !is_settled || std::ranges::any_of(ends, [](Offset end) { return end < 0; }))
-    return {};
+  const bool knows_ends = ends.empty() ? state != State::kPromoted : std::ranges::min(ends) >= 0;
+  if (!describes(id) || !is_settled || !knows_ends) return {};
   std::vector<Offset> same = ends;
   if (same.empty() && !shifts.empty()) same.resize(partitions, kAllOffsets);
   for (size_t i = 0; i < same.size(); ++i) {

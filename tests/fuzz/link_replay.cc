@@ -1,6 +1,7 @@
 // Any text is a link or is refused, and a link comes back from its own text. Whatever the headers of a record
-// say, a replay gives it a partition that exists.
+// say, a replay gives it a partition that exists. The records of mirrors and layouts come back, too.
 #include "tributary/base/assert.h"
+#include "tributary/link/mirror_topic.h"
 #include "tributary/link/placement.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -12,6 +13,14 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const auto again = link::parse_link("l", link::to_json(*link));
     TRIBUTARY_ASSERT(again && again->flows.front().replay == link->flows.front().replay);
   }
+  if (const auto record = link::parse_mirror_topic(as_text(bytes)); record && size < 10'000) {
+    TRIBUTARY_ASSERT(link::parse_mirror_topic(link::to_json(*record)).value().shifts == record->shifts);
+    for (const link::Ancestor& one : record->lineage_of(record->topic, record->own_id, 2))
+      TRIBUTARY_ASSERT(one.end(1) >= 0);
+  }
+  const link::GatherLayout layout = link::parse_layout(as_text(bytes));
+  TRIBUTARY_ASSERT(link::parse_layout(link::to_json(layout)) == layout);
+  TRIBUTARY_ASSERT(!layout.reader_of(5) || layout.reader_of(5) < layout.partitions());
   for (const link::LetterHeaders& names : link::letter_headers()) {
     const wire::Header headers[] = {{names.topic, as_bytes("t")}, {names.partition, bytes}};
     const int32_t partition = link::partition_in_headers(headers, "t", 6).value_or(0);

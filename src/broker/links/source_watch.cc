@@ -114,8 +114,7 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
       topic.ends = known->ends;
     }
     if (configs_wanted_ && (all || !topic.configs)) wanted.configs.push_back(chosen.topic);
-    const bool may_be_promoted = topic.mirror && topic.mirror->state != link::MirrorTopicState::kPromoted;
-    if (all || known == nullptr || may_be_promoted) wanted.mirrors.push_back(chosen.topic);
+    if (all || known == nullptr || topic.mirror) wanted.mirrors.push_back(chosen.topic);
     if (ends_wanted_.contains(chosen.topic) && !topic.ends) wanted.ends.push_back(chosen.topic);
   }
   if (topics_.empty()) next_.hold.reset();  // it is asked for with the topics

@@ -91,17 +91,17 @@ TEST(LinkDefinition, Mistakes_AreNamed) {
             "link east: flows[0].mode: \"copy\" is not a valid value; use one of: mirror, gather");
   EXPECT_EQ(flow(R"("topics":"a","filter":"true")"),
             "link east: flows[0].filter: a mirror cannot be filtered; use mode gather");
-  EXPECT_EQ(flow(R"("topics":"a","into":"b")"),
-            "link east: flows[0].into: must contain {topic}, because a mirror copies one topic only");
+  EXPECT_EQ(flow(R"("topics":"a.*","into":"b")"),
+            "link east: flows[0].into: must contain {topic}, because a mirror copies one topic only; or name "
+            "a single topic");
   EXPECT_EQ(flow(R"("topics":"a","mode":"gather","filter":"key")"),
             "link east: flows[0].filter: filter, column 4: expected a comparison, not the end of the filter");
   EXPECT_EQ(flow(R"("topics":"a","mode":"gather","unparsable":"dead-letter")"),
             "link east: flows[0].dead_letter: required if unparsable is dead-letter, and only then");
   EXPECT_EQ(flow(R"("topics":"a","start":"soon")"),
             "link east: flows[0].start: expected earliest, latest or a time");
-  EXPECT_EQ(
-      flow(R"("topics":"a","end":"2026-01-02")"),
-      "link east: flows[0].mode: must be gather if the flow has end, partitions, timestamps or archive");
+  EXPECT_EQ(flow(R"("topics":"a","end":"2026-01-02")"),
+            "link east: flows[0].mode: must be gather if the flow has end, partitions or timestamps");
   EXPECT_EQ(flow(R"("topics":"a","mode":"gather","end":"latest")"),
             "link east: flows[0].end: expected a time");
   EXPECT_EQ(flow(R"("topics":"a","mode":"gather","start":"2026-01-02","end":"2026-01-02")"),

@@ -110,7 +110,8 @@ TEST_F(GatherTest, Transactions_AreResolvedBeforeTheFilter) {
     GatherSource& target = add("bids" + std::to_string(size));
     catch_up(source, target, size);
     EXPECT_EQ(target.next(), 7);
-    EXPECT_EQ(target.source_end(), 7);
+    EXPECT_EQ(target.source_end(), 9);
+    EXPECT_TRUE(target.awaits_transaction());
   }
   EXPECT_THAT(keys(), ElementsAre("stays", "plain", "later", "stays", "plain", "later"));
 }

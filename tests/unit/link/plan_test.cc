@@ -47,12 +47,24 @@ class PlanTest : public testing::Test {
   void record(const std::string& topic, const MirrorTopic& mirror) {
     configure(ResourceType::kBroker, "", std::string(kMirrorConfigPrefix) + topic, to_json(mirror));
   }
+  // After the coordinator has noted the source and the layouts.
   Plan plan() {
+    for (const auto& [name, value] : first_plan().notes) configure(ResourceType::kBroker, "", name, value);
+    return first_plan();
+  }
+  Plan first_plan() {
     const auto image = here_.image();
     const auto mirrors = MirrorTopics::read(image->find_config(ResourceType::kBroker, ""), {});
     const auto link = parse_link("eu", definition_);
     EXPECT_TRUE(link) << link.error().message;
     return make_plan(*link, source_, choose_topics(*link, source_), {*image, *mirrors, "centre", NodeId{1}});
+  }
+
+  // Once the topic exists.
+  MirrorTopic settled() const {
+    MirrorTopic mirror = mirror_;
+    mirror.own_id = test_id(50);
+    return mirror;
   }
 
   const MirrorTopic mirror_{"eu", "all", "edge", "t", test_id(1), MirrorTopicState::kMirror, ""};
@@ -205,13 +217,14 @@ TEST_F(PlanTest, SettingsThatAreNotAllowedHere_HoldUpNoOthers) {
   EXPECT_THAT(make.remarks.at("t"), testing::AllOf(testing::HasSubstr("compression.type=brotli"),
                                                    testing::HasSubstr("segment.bytes is 1048576")));
   make_here("t", {1, 1});
+  record("t", settled());
   configure(ResourceType::kTopic, "t", "retention.ms", "5");
   configure(ResourceType::kTopic, "t", "segment.bytes", "1048576");
   EXPECT_FALSE(plan().wants_changes()) << "it is not set again and again";
 }
 
 TEST_F(PlanTest, SettingTypedAnotherWayAtTheSource_IsNotSetAgainAndAgain) {
-  record("t", mirror_);
+  record("t", settled());
   make_here("t", {1, 1});
   (*source_.topics["t"].configs)["cleanup.policy"] = "delete, compact";
   configure(ResourceType::kTopic, "t", "cleanup.policy", "delete,compact");
@@ -226,7 +239,7 @@ TEST_F(PlanTest, SourceThatGotTopicIds_HasThemRecorded) {
   record("t", old);
   make_here("t", {1, 1});
   const Plan step = plan();
-  EXPECT_THAT(step.records, ElementsAre(Pair("t", mirror_)));
+  EXPECT_THAT(step.records, ElementsAre(Pair("t", settled())));
   EXPECT_EQ(step.feeds.size(), 2u);
 }
 
@@ -298,9 +311,10 @@ TEST_F(PlanTest, Configs_FollowTheSource_ButForThisClustersOwn) {
 
 TEST_F(PlanTest, AnotherClusterThanBefore_StopsTheLink) {
   source_.cluster_id = "other";
-  EXPECT_EQ(plan().fault, "") << "the first one that answers";
+  EXPECT_EQ(first_plan().fault, "") << "the first one that answers";
   record("t", mirror_);
-  EXPECT_EQ(plan().fault, "the source is cluster other, but the link copies from cluster edge");
+  EXPECT_THAT(plan().fault,
+              testing::StartsWith("the source is cluster other, but the link copies from cluster edge;"));
   EXPECT_THAT(plan().records, IsEmpty());
   source_.cluster_id = "centre";
   EXPECT_EQ(plan().fault, "its source is this cluster itself; only flows with an end can copy from there");
@@ -377,6 +391,7 @@ TEST_F(PlanTest, TopicThatTheSourceHasMadeItsOwn_CanGoBack) {
   MirrorTopic wanted = mirror_;
   wanted.state = MirrorTopicState::kReturning;
   wanted.ends = {3, 4};
+  wanted.ancestors = {{"centre", "t", test_id(50), {3, 4}}};
   ASSERT_TRUE(offer_for(copied));
   EXPECT_EQ(*offer_for(copied), wanted);
   copied.topic_id = test_id(51);
@@ -388,11 +403,20 @@ TEST_F(PlanTest, TopicThatTheSourceHasMadeItsOwn_CanGoBack) {
 
 TEST_F(PlanTest, Returning_IsNotFed) {
   make_here("t", {1, 1});
-  MirrorTopic mirror = mirror_;
+  MirrorTopic mirror = settled();
   mirror.state = MirrorTopicState::kReturning;
   record("t", mirror);
   EXPECT_THAT(plan().feeds, IsEmpty());
   EXPECT_FALSE(plan().wants_changes());
+}
+
+TEST_F(PlanTest, Gathering_WaitsUntilItsLayoutIsWrittenDown) {
+  definition_ = R"({"bootstrap": "a:1", "flows": [{"topics": "t", "mode": "gather", "into": "all"}]})";
+  make_here("all", {1});
+  EXPECT_THAT(first_plan().feeds, IsEmpty());
+  EXPECT_EQ(plan().feeds.size(), 2u);
+  ASSERT_TRUE(here_.apply(control::partition(test_id(50), 1, {1})));
+  EXPECT_THAT(plan().feeds, testing::Each(testing::Field(&Feed::into_partition, 0)));
 }
 
 TEST_F(PlanTest, StartAtTheEnd_WaitsUntilThatIsWrittenDown) {

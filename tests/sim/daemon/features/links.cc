@@ -137,11 +137,8 @@ class Gathering final : public Workload {
     day_.eventually("lost", [&] {
       const auto contents = read_topics(*day_.centre, {"gathered"});
       if (!contents) return contents.error().message;
-      const char* reader = contents->at("gathered").size() > 2
-                               ? "the gathered topic, which has got more partitions,"
-                               : "the gathered topic";
       return day_.ledger.check_gathered(
-          reader, contents->at("gathered"), day_.ledger.ends(),
+          "the gathered topic", contents->at("gathered"), day_.ledger.ends(),
           [this](const Record& record) { return !has_filter_ || record.is_odd(); });
     });
   }

@@ -55,6 +55,7 @@ void failover_and_back_twice(Site& site) {
     centre.tool("link failover eu");
     wait_until_writable(centre, "eu.orders", value);
     all.emplace_back(value);
+    os::sleep(6 * kSecond);  // the other link learns of it
     eu.produce("orders", Range{500, 550});
     seek(eu, "orders", std::ssize(all) + 40);
     EVENTUALLY(says(eu.attempt("link failback centre --dry-run"), 0, {"group billing would go back"}));
@@ -137,7 +138,7 @@ void one_group_name_in_two_regions(Site& site) {
 }
 
 std::string setting_of(const Operator& site, const char* topic, const char* name) {
-  return words_of(lines_of(site.tool("config get --topic {} {}", topic, name)).back()).at(1);
+  return words_of(lines_of(site.tool("config get --topic {} {}", topic, name)).back()).at(3);
 }
 
 void mirror_outlives_the_retention_of_its_source(Site& site) {

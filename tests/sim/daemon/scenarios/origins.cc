@@ -26,6 +26,15 @@ std::string first_unread(const Operator& site, const char* topic) {
   return site.tool("consume {} -p 0 -o {} -n 1 -f %v", topic, site.committed("billing", topic));
 }
 
+// The files of a deleted topic do not wait for the end of the hour.
+void expect_all_rows(const Operator& centre, const Ids& rows) {
+  EVENTUALLY(centre.read("eu.orders").size() == 2);
+  centre.tool("link pause eu");
+  centre.tool("topic delete bids eu.orders");
+  EVENTUALLY(hourly_rows() == rows);
+  THROUGHOUT(5 * kSecond, hourly_rows() == rows);
+}
+
 // The archive gets the first 100 records, and the centre `copied`.
 void begin_with_records(Platform& platform, int copied) {
   platform.use_archive("bids|eu.orders");
@@ -130,7 +139,7 @@ void centre_is_held_until_it_is_restored(Site& site) {
   EVENTUALLY(platform.values("central", "bids") == Words{"<value-1>", "<value-4>"});
   EXPECT(has(centre.tool("user list"), "billing"));
   EXPECT(!centre.feed("own\n").attempt("produce eu.orders"));
-  WITHIN(2 * kHour, hourly_rows() == Ids{1, 2, 3, 4});
+  expect_all_rows(centre, {1, 2, 3, 4});
 }
 
 void empty_region_starts_anew(Site& site) {
@@ -193,7 +202,7 @@ void partitions_are_added_on_both_sides(Site& site) {
   send_to(6);
   EXPECT(platform.at("central").read("bids", 5).size() == 10);
   platform.wait_until_archived("central");
-  restore(platform, "central", kOtherId);
+  restore(platform, "central");
   send_to(6);
 }
 
@@ -210,7 +219,7 @@ void deleted_targets_get_no_second_rows(Site& site) {
   EVENTUALLY(has(centre.json("link describe eu").at("reason").dump(), "tributary restore bids"));
   centre.tool("restore bids --wait");
   EVENTUALLY(platform.values("central", "bids") == Words{"<value-1>", "<value-3>"});
-  WITHIN(2 * kHour, hourly_rows() == Ids{1, 2, 3, 4});
+  expect_all_rows(centre, {1, 2, 3, 4});
 }
 
 const Subject kSubject(
