@@ -53,6 +53,7 @@ links:
   ap-northeast:
     bootstrap: [broker-1.ap-northeast.example:9092, broker-2.ap-northeast.example:9092, broker-3.ap-northeast.example:9092]
     credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_AP_NORTHEAST_PASSWORD:+ap-northeast}'
+    cluster_id: ZKlwCVRsQwiQYoAuFUpSEg
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -60,6 +61,7 @@ links:
   ap-south:
     bootstrap: [broker-1.ap-south.example:9092, broker-2.ap-south.example:9092, broker-3.ap-south.example:9092]
     credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_AP_SOUTH_PASSWORD:+ap-south}'
+    cluster_id: YGbkTUmzQYCNrpNS7FUXhQ
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -67,6 +69,7 @@ links:
   eu-central:
     bootstrap: [broker-1.eu-central.example:9092, broker-2.eu-central.example:9092, broker-3.eu-central.example:9092]
     credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_EU_CENTRAL_PASSWORD:+eu-central}'
+    cluster_id: '5y2XIAhGRYO_XXZHLQI9zQ'
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -74,6 +77,7 @@ links:
   eu-west:
     bootstrap: [broker-1.eu-west.example:9092, broker-2.eu-west.example:9092, broker-3.eu-west.example:9092]
     credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_EU_WEST_PASSWORD:+eu-west}'
+    cluster_id: zfbC5evvQHaKBOaiUoe-pQ
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -81,6 +85,7 @@ links:
   sa-east:
     bootstrap: [broker-1.sa-east.example:9092, broker-2.sa-east.example:9092, broker-3.sa-east.example:9092]
     credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_SA_EAST_PASSWORD:+sa-east}'
+    cluster_id: '4_k01F5PSpORmYV0yHE8CA'
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -88,6 +93,7 @@ links:
   us-east:
     bootstrap: [broker-1.us-east.example:9092, broker-2.us-east.example:9092, broker-3.us-east.example:9092]
     credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_US_EAST_PASSWORD:+us-east}'
+    cluster_id: iWZ8a4FORhij5MzSfhVmnw
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -95,6 +101,7 @@ links:
   us-west:
     bootstrap: [broker-1.us-west.example:9092, broker-2.us-west.example:9092, broker-3.us-west.example:9092]
     credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_US_WEST_PASSWORD:+us-west}'
+    cluster_id: PHbW4MvQRMiAnx5cRaJImg
     groups: billing-.*
     flows:
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}

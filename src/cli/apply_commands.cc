@@ -1,3 +1,4 @@
+#include "apply_table.h"
 #include "commands.h"
 #include "tributary/base/text.h"
 #include "tributary/ops/apply.h"
@@ -19,11 +20,8 @@ Result<config::Declarations> read_declarations(Report& report, const std::vector
 
 void print_applied(Output& out, const std::vector<AppliedDifference>& differences,
                    const ApplyCommandOptions&) {
-  const auto cell = [](const std::string& text) { return text.empty() ? "-" : text; };
   Table table({"TYPE", "NAME", "FIELD", "ACTUAL", "DECLARED", "STATUS"});
-  for (const AppliedDifference& one : differences)
-    table.add({one.type, one.name, cell(one.field), one.was_deleted ? "(deleted)" : cell(one.actual),
-               cell(one.declared), one.status});
+  for (const AppliedDifference& one : differences) table.add(applied_cells(one));
   if (!table.empty()) out.print(table);
 }
 

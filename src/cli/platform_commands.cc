@@ -30,6 +30,15 @@ void add_platform_secrets(CLI::App& platform, Session& session) {
   command.add_flag("--renew", options.renew, "Also issue all certificates again, for a year");
 }
 
+void add_platform_apply(CLI::App& platform, Session& session) {
+  CLI::App& command =
+      *platform.add_subcommand("apply", "Change the topics, users, rules, quotas and links of all clusters");
+  auto& options = bind(command, session, platform_apply);
+  add_platform_options(command, options,
+                       "Log in as admin, and create users, with the secrets in this folder");
+  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show the differences; change nothing");
+}
+
 void add_platform_status(CLI::App& platform, Session& session) {
   CLI::App& command =
       *platform.add_subcommand("status", "Show all clusters and links; fail unless all is well");
@@ -37,6 +46,7 @@ void add_platform_status(CLI::App& platform, Session& session) {
   add_platform_options(command, options,
                        "Log in as admin with the secrets in this folder, in place of --user or a profile");
   command.add_option("--wait", options.wait, "Wait this long until all is well")->type_name("DURATION");
+  command.add_flag("--strict", options.strict, "Also fail for each difference from the description");
 }
 
 }  // namespace
@@ -48,6 +58,7 @@ void add_platform_commands(CLI::App& program, Session& session) {
   needs_no_cluster(platform, session);
   add_platform_render(platform, session);
   add_platform_secrets(platform, session);
+  add_platform_apply(platform, session);
   add_platform_status(platform, session);
 }
 

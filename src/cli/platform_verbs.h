@@ -26,9 +26,15 @@ struct PlatformSecretsOptions : PlatformOptions {
 };
 Status platform_secrets(Session& session, const PlatformSecretsOptions& options);
 
+struct PlatformApplyOptions : PlatformOptions {
+  bool dry_run = false;
+};
+Status platform_apply(Session& session, const PlatformApplyOptions& options);
+
 // Fails the run unless all clusters are healthy and all their links run.
 struct PlatformStatusOptions : PlatformOptions {
   std::string wait;
+  bool strict = false;  // each difference from the description is a fault
 };
 Status platform_status(Session& session, const PlatformStatusOptions& options);
 

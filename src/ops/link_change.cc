@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "link_store.h"
+#include "tributary/base/crc32c.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
@@ -9,7 +11,7 @@
 namespace tributary::ops {
 namespace {
 
-constexpr int8_t kStaticConfig = 4;
+constexpr int8_t kDefaultOfBrokers = 3, kStaticConfig = 4;
 constexpr size_t kLongestValue = 32'000;  // Apache Kafka cannot read longer settings
 
 Result<LinkChanges> alter_link(Session& session, const std::string& link,
@@ -25,14 +27,22 @@ Result<LinkChanges> alter_link(Session& session, const std::string& link,
   return done;
 }
 
+// `pause` and `resume` store a copy of the files' definition. This record has the checksum of that copy,
+// which tells it from a definition that an operator has stored.
+std::string copy_key(const std::string& link) { return "tributary.link-copy." + link; }
+std::string copy_mark(const std::string& stored) { return std::to_string(crc32c(as_bytes(stored))); }
+
 // Null deletes the definition.
-ConfigChange change_to(const std::string& link, const Json& definition) {
-  if (definition.is_null()) return {ConfigOperation::kDelete, link_key(link), {}};
-  return {ConfigOperation::kSet, link_key(link), json_text(definition)};
+std::vector<ConfigChange> changes_to(const std::string& link, const Json& definition, bool is_copy = false) {
+  const ConfigChange no_copy{ConfigOperation::kDelete, copy_key(link), {}};
+  if (definition.is_null()) return {{ConfigOperation::kDelete, link_key(link), {}}, no_copy};
+  const std::string text = json_text(definition);
+  return {{ConfigOperation::kSet, link_key(link), text},
+          is_copy ? ConfigChange{ConfigOperation::kSet, copy_key(link), copy_mark(text)} : no_copy};
 }
 
 Result<LinkChanges> store(Session& session, const std::string& link, const Json& definition, bool dry_run) {
-  return alter_link(session, link, {change_to(link, definition)}, dry_run);
+  return alter_link(session, link, changes_to(link, definition), dry_run);
 }
 
 Result<Json> definition_of(const LinkDefineOptions& options) {
@@ -57,14 +67,11 @@ Result<Json> definitions_in_files(Session& session, const std::string& link) {
   TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, brokers, {link_key(link)}));
   Json definitions = Json::array();
   for (const ConfigEntries& list : lists) {
-    for (const ConfigEntry& entry : list) {
-      for (const ConfigSynonym& synonym : entry.synonyms) {
-        if (synonym.source != kStaticConfig) continue;
-        Json definition = read_json<Json>(synonym.value.value_or(""));
-        if (std::find(definitions.begin(), definitions.end(), definition) == definitions.end())
-          definitions.push_back(std::move(definition));
-      }
-    }
+    const auto text = link_texts_in(list, link).in_file;
+    if (!text) continue;
+    Json definition = read_json<Json>(*text);
+    if (std::find(definitions.begin(), definitions.end(), definition) == definitions.end())
+      definitions.push_back(std::move(definition));
   }
   return definitions;
 }
@@ -106,13 +113,6 @@ Result<std::vector<ConfigChange>> removal_of_spent_records(Session& session) {
   return changes;
 }
 
-// Stores the definition of a link that may be new.
-Result<LinkChanges> store_anew(Session& session, const LinkDefineOptions& options, const Json& definition) {
-  TRIBUTARY_ASSIGN(auto changes, removal_of_spent_records(session));
-  changes.push_back(change_to(options.name, definition));
-  return alter_link(session, options.name, changes, options.dry_run);
-}
-
 // Tells whether only the name is given.
 bool names_only(const LinkDefineOptions& options) {
   return options.definition.is_null() && options.source.empty() && options.topics.empty();
@@ -121,7 +121,11 @@ bool names_only(const LinkDefineOptions& options) {
 // A link that a configuration file defines would come back at the next start, so its definition is hidden.
 Result<LinkChanges> remove_link(Session& session, const LinkStatus& link, bool dry_run) {
   TRIBUTARY_ASSIGN(const Json in_files, definitions_in_files(session, link.name));
-  if (in_files.empty()) return alter_link(session, link.name, removal_of(link), dry_run);
+  if (in_files.empty()) {
+    std::vector<ConfigChange> changes = removal_of(link);
+    changes.push_back({ConfigOperation::kDelete, copy_key(link.name), {}});
+    return alter_link(session, link.name, changes, dry_run);
+  }
   session.report.note(fmt::format(
       "link {0} is also defined in a configuration file; it {1} deleted until 'link create {0}' or "
       "a change of that definition",
@@ -131,17 +135,65 @@ Result<LinkChanges> remove_link(Session& session, const LinkStatus& link, bool d
   return store(session, link.name, deletion, dry_run);
 }
 
-// Returns null if the definition equals one in a file, so that the file counts again.
-Result<Json> definition_to_store(Session& session, const LinkStatus& link) {
-  TRIBUTARY_ASSIGN(Json in_files, definitions_in_files(session, link.name));
-  for (Json& definition : in_files) {
-    if (definition.is_object() && !definition.contains("paused")) definition["paused"] = false;
-    if (definition == link.definition) return Json();
+Json with_paused(Json definition, bool paused) {
+  if (definition.is_object()) definition["paused"] = paused;
+  return definition;
+}
+
+// Returns false if an operator has stored a definition of their own.
+Result<bool> follows_files(Session& session, const std::string& link, const Json& in_files) {
+  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, {{ConfigResource::Type::kBroker, ""}},
+                                                      {link_key(link), copy_key(link)}));
+  const auto stored = link_texts_in(lists.front(), link).stored;
+  const auto mark = std::ranges::find(lists.front(), copy_key(link), &ConfigEntry::name);
+  if (!stored || link::is_deleted(*stored)) return true;
+  if (mark != lists.front().end() && mark->value == copy_mark(*stored)) return true;
+  const Json running = with_paused(read_json<Json>(*stored), false);
+  return std::any_of(in_files.begin(), in_files.end(),
+                     [&](const Json& one) { return with_paused(one, false) == running; });
+}
+
+Result<std::vector<ConfigChange>> changes_to_pause(Session& session, const LinkStatus& link, bool paused) {
+  TRIBUTARY_ASSIGN(const Json in_files, definitions_in_files(session, link.name));
+  if (in_files.empty()) return changes_to(link.name, with_paused(link.definition, paused));
+  TRIBUTARY_ASSIGN(const bool follows, follows_files(session, link.name, in_files));
+  if (!follows) {
+    session.report.footnote(
+        fmt::format("link {0} was changed at run time, so the definition in the brokers' files is not used; "
+                    "'link delete {0}' and 'link create {0}' return to that",
+                    link.name));
+    return changes_to(link.name, with_paused(link.definition, paused));
   }
-  return link.definition;
+  const bool files_say_so = std::all_of(in_files.begin(), in_files.end(), [&](const Json& one) {
+    return one.is_object() && one.value("paused", Json(false)) == paused;
+  });
+  return changes_to(link.name, files_say_so ? Json() : with_paused(in_files.front(), paused), true);
 }
 
 }  // namespace
+
+const std::string* LinkTexts::in_effect() const {
+  if (stored && !link::is_deleted(*stored)) return &*stored;
+  return in_file && !(stored && link::hides(*stored, *in_file)) ? &*in_file : nullptr;
+}
+
+LinkTexts link_texts_in(const ConfigEntries& settings, const std::string& link) {
+  LinkTexts texts;
+  const auto entry = std::ranges::find(settings, link_key(link), &ConfigEntry::name);
+  if (entry == settings.end()) return texts;
+  for (const ConfigSynonym& synonym : entry->synonyms) {
+    if (synonym.source == kStaticConfig) texts.in_file = synonym.value;
+    if (synonym.source == kDefaultOfBrokers) texts.stored = synonym.value;
+  }
+  return texts;
+}
+
+Result<LinkChanges> store_link(Session& session, const std::string& link, const Json& definition,
+                               bool dry_run) {
+  TRIBUTARY_ASSIGN(auto changes, removal_of_spent_records(session));
+  std::ranges::move(changes_to(link, definition), std::back_inserter(changes));
+  return alter_link(session, link, changes, dry_run);
+}
 
 Json to_json(const LinkOutcome& outcome) {
   Json json{{"name", outcome.name}};
@@ -162,10 +214,10 @@ Result<LinkChanges> link_create(Session& session, const LinkDefineOptions& optio
                 fmt::format("link {} exists already; change it with 'link alter'", options.name));
   if (names_only(options)) {  // restores what a configuration file defines
     TRIBUTARY_ASSIGN(const Json in_files, definitions_in_files(session, options.name));
-    if (!in_files.empty()) return store_anew(session, options, nullptr);
+    if (!in_files.empty()) return store_link(session, options.name, nullptr, options.dry_run);
   }
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
-  return store_anew(session, options, definition);
+  return store_link(session, options.name, definition, options.dry_run);
 }
 
 Result<LinkChanges> link_alter(Session& session, const LinkDefineOptions& options) {
@@ -176,7 +228,7 @@ Result<LinkChanges> link_alter(Session& session, const LinkDefineOptions& option
 
 Result<LinkChanges> link_put(Session& session, const LinkDefineOptions& options) {
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
-  return store_anew(session, options, definition);
+  return store_link(session, options.name, definition, options.dry_run);
 }
 
 Result<LinkChanges> set_link_paused(Session& session, const LinkNameOptions& options, bool paused) {
@@ -185,9 +237,12 @@ Result<LinkChanges> set_link_paused(Session& session, const LinkNameOptions& opt
     return fail(
         Errc::kCorruption,
         fmt::format("the definition of link {} is no JSON object; replace it with 'link alter'", link.name));
-  link.definition["paused"] = paused;
-  TRIBUTARY_ASSIGN(const Json definition, definition_to_store(session, link));
-  TRIBUTARY_ASSIGN(LinkChanges changes, store(session, link.name, definition, options.dry_run));
+  if (link.state == "deleted")
+    return fail(Errc::kNotFound,
+                fmt::format("link {} is deleted; 'link create' defines it again", link.name));
+  if (link.definition.is_null()) link.definition = Json::object();
+  TRIBUTARY_ASSIGN(const auto records, changes_to_pause(session, link, paused));
+  TRIBUTARY_ASSIGN(LinkChanges changes, alter_link(session, link.name, records, options.dry_run));
   if (options.dry_run && !session.report.failed())
     session.report.footnote(
         fmt::format("link {} would {}", link.name,

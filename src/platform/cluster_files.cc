@@ -117,7 +117,7 @@ TracedFile region_file(const Cluster& cluster) {
     controllers += fmt::format("  - {}\n", yaml_string(join_address(cluster.hosts[i], kControllerPort)));
   FileWriter file(fmt::format("config/regions/{}.yaml", cluster.name), cluster);
   file.add_defaults(fmt::format(
-      kRegionTemplate, fmt::arg("cluster", cluster.name), fmt::arg("region", yaml_string(cluster.name)),
+      kRegionTemplate, fmt::arg("cluster", cluster.name), fmt::arg("region", yaml_string(cluster.title)),
       fmt::arg("id", yaml_string(cluster.id)), fmt::arg("controllers", controllers),
       fmt::arg("clients", kClientsPort), fmt::arg("internal", kInternalPort),
       fmt::arg("controller", kControllerPort), fmt::arg("admin", kAdminPort),
@@ -168,6 +168,26 @@ std::vector<TracedFile> traced_cluster_files(const Description& description, con
   std::vector files = {region_file(cluster)};
   if (cluster.is_closed()) files.push_back(closed_file(description, cluster));
   return files;
+}
+
+config::LoadResult load_files(const Cluster& cluster, const std::vector<TracedFile>& files,
+                              config::Declarations& declarations) {
+  config::Sources sources;
+  for (const TracedFile& file : files) sources.yaml_files.push_back(file.path);
+  std::set<std::string_view> variables;
+  for (const Secret& secret : cluster.secrets) variables.insert(secret.variable);
+  const auto read_file = [&](const std::string& path) -> Result<std::string> {
+    const auto found = std::ranges::find(files, path, &File::path);
+    return found == files.end() ? "placeholder" : found->text;
+  };
+  const auto environment = [&](const std::string& name) {
+    return variables.contains(name) ? std::optional<std::string>("placeholder") : std::nullopt;
+  };
+  return config::load(sources, {read_file, environment}, declarations);
+}
+
+Result<link::LinkDefinition> link_in(const config::Values& values, const std::string& name) {
+  return link::parse_link(name, values.get_string(fmt::format("{}{}", link::kLinkConfigPrefix, name)));
 }
 
 std::vector<File> cluster_files(const Description& description, const Cluster& cluster) {

@@ -24,7 +24,11 @@ void read_description(Reader& reader, const YamlNode& root, Description& descrip
   if (!reader.has_errors()) read_links(reader, root, members, description);
   if (!reader.has_errors()) read_secrets(reader, root, description);
   if (reader.has_errors()) return;
-  for (Cluster& cluster : description.clusters) check_cluster_files(reader, description, cluster);
+  Links links;
+  for (const Cluster& cluster : description.clusters)
+    links[cluster.name] = check_cluster_files(reader, description, cluster);
+  if (reader.has_errors()) return;
+  warn_of_mistakes(reader, description, links, follow_flows(reader, description, links));
 }
 
 }  // namespace
@@ -42,7 +46,8 @@ const Secret& Cluster::secret(std::string_view variable) const {
 }
 
 const Cluster* Description::find(std::string_view cluster) const {
-  const auto found = std::ranges::find(clusters, cluster, &Cluster::name);
+  const auto found = std::ranges::find_if(
+      clusters, [&](const Cluster& one) { return one.name == cluster || one.title == cluster; });
   return found == clusters.end() ? nullptr : &*found;
 }
 
@@ -55,6 +60,7 @@ tl::expected<Description, std::vector<config::ConfigError>> parse_description(st
   Description description;
   if (!reader.has_errors()) read_description(reader, root, description);
   if (reader.has_errors()) return tl::unexpected(reader.errors(file));
+  description.warnings = reader.warnings(file);
   return description;
 }
 

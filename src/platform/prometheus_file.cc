@@ -11,7 +11,7 @@ namespace {
 
 // Each cluster has a login of its own, and so a job.
 std::string scrape_job(const Cluster& cluster) {
-  std::string job = fmt::format("  - job_name: tributary-{}\n", cluster.name);
+  std::string job = fmt::format("  - job_name: tributary-{}\n", cluster.title);
   if (cluster.is_closed())
     job += fmt::format("    scheme: https\n    tls_config: {{ca_file: secrets/{}}}\n",
                        cluster.secret(kTruststoreVariable).path);

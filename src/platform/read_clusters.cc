@@ -37,11 +37,6 @@ std::vector<std::string_view> shared_fields() {
           "settings", "archive", "topics", "users",    "acls",  "quotas"};
 }
 
-void put_cluster_name(YamlNode& node, std::string_view name) {
-  node.text = replaced(node.text, "{cluster}", name);
-  for (YamlNode& item : node.items) put_cluster_name(item, name);
-}
-
 // A later entry takes the place of an earlier one with its name.
 std::vector<Declaration> last_of_each(std::vector<Declaration> all) {
   std::vector<Declaration> kept;
@@ -51,6 +46,26 @@ std::vector<Declaration> last_of_each(std::vector<Declaration> all) {
     (fresh ? kept.emplace_back() : kept[place->second]) = std::move(entry);
   }
   return kept;
+}
+
+// Merges maps by key, at each depth. Any other value takes the place of the earlier one, unless it is empty.
+void merge_into(Reader& reader, YamlNode& earlier, YamlNode later) {
+  if (later.kind == YamlNode::Kind::kNull) return;
+  if (earlier.kind != YamlNode::Kind::kMap || later.kind != YamlNode::Kind::kMap) {
+    earlier = std::move(later);
+    return;
+  }
+  std::map<std::string, size_t> places;
+  for (size_t i = 0; i < earlier.keys.size(); ++i) places.emplace(earlier.keys[i].first, i);
+  for (auto& [key, value] : reader.entries(&later)) {
+    if (const auto place = places.find(key); place != places.end()) {
+      earlier.keys[place->second].second = value.position;
+      merge_into(reader, earlier.items[place->second], std::move(value));
+    } else {
+      earlier.keys.emplace_back(key, value.position);
+      earlier.items.push_back(std::move(value));
+    }
+  }
 }
 
 std::string derived_id(std::string_view platform, std::string_view cluster) {
@@ -71,7 +86,7 @@ class ClusterReader {
     if (const YamlNode* size = field_of(layer, "size")) read_size(*size);
     add_settings("", field_of(layer, "settings"));
     add_settings("tributary.archive.", field_of(layer, "archive"));
-    std::ranges::move(reader_.entries(field_of(layer, "topics")), std::back_inserter(cluster_.topics));
+    merge_into(reader_, topics_, map_node(reader_.entries(field_of(layer, "topics"))));
     std::ranges::move(Reader::items(field_of(layer, "acls")), std::back_inserter(cluster_.acls));
     std::ranges::move(Reader::items(field_of(layer, "quotas")), std::back_inserter(cluster_.quotas));
     for (const YamlNode& user : Reader::items(field_of(layer, "users")))
@@ -80,8 +95,8 @@ class ClusterReader {
   }
 
   void finish(const std::string& platform) {
-    for (auto* list : {&cluster_.settings, &cluster_.topics, &cluster_.users})
-      *list = last_of_each(std::move(*list));
+    cluster_.topics = reader_.entries(&topics_);
+    for (auto* list : {&cluster_.settings, &cluster_.users}) *list = last_of_each(std::move(*list));
     const YamlNode fields = map_node(last_of_each(std::move(fields_)), cluster_.position);
     if (const YamlNode* id = field_of(fields, "id")) cluster_.id = reader_.text(id, kIdForm);
     cluster_.region = reader_.text(field_of(fields, "region"), kPlaceForm);
@@ -188,6 +203,7 @@ class ClusterReader {
   Reader& reader_;
   Cluster& cluster_;
   std::vector<Declaration> fields_;
+  YamlNode topics_;
 };
 
 const Declaration* kind_of(Reader& reader, const YamlNode& cluster, const std::vector<Declaration>& kinds) {
@@ -206,10 +222,12 @@ void check_distinct(Reader& reader, const Description& description) {
   std::map<std::string, std::string> owners;
   for (const Cluster& cluster : description.clusters) {
     const auto claim = [&](const std::string& what) {
-      if (const auto [first, fresh] = owners.emplace(what, cluster.name); !fresh)
+      if (const auto [first, fresh] = owners.emplace(what, cluster.title); !fresh)
         reader.error(cluster.position,
-                     fmt::format("clusters {} and {} have the same {}", first->second, cluster.name, what));
+                     fmt::format("clusters {} and {} have the same {}", first->second, cluster.title, what));
     };
+    claim("name " + cluster.title);
+    if (cluster.name != cluster.title) claim("name " + cluster.name);
     claim("id " + cluster.id);
     for (const std::string& host : cluster.hosts) claim("host " + host);
   }
@@ -225,7 +243,7 @@ Members read_clusters(Reader& reader, const YamlNode& root, Description& descrip
     members.try_emplace(name);
   }
   auto own_fields = shared_fields();
-  own_fields.insert(own_fields.end(), {"kind", "id"});
+  own_fields.insert(own_fields.end(), {"kind", "id", "formerly"});
   for (const auto& [name, fields] : reader.entries(reader.required(root, "clusters"))) {
     const size_t index = description.clusters.size();
     if (index == kMostClusters) {
@@ -236,13 +254,15 @@ Members read_clusters(Reader& reader, const YamlNode& root, Description& descrip
     const Declaration* kind = kind_of(reader, fields, kinds);
     if (kind == nullptr && field_of(fields, "kind") != nullptr) continue;
     if (!reader.check(name, kLabelForm, fields.position)) continue;
+    const std::string former = reader.text(field_of(fields, "formerly"), kLabelForm);
     // The folder of Marathon's apps has a file with that name.
-    if (name == "one-node" || !members.emplace(name, std::vector{index}).second)
+    if (name == "one-node" || former == "one-node" || !members.emplace(name, std::vector{index}).second)
       reader.error(fields.position, fmt::format("the name {} is taken; choose another one", name));
     Cluster& cluster = description.clusters.emplace_back();
-    cluster.name = name;
+    cluster.name = former.empty() ? name : former;
+    cluster.title = name;
     cluster.position = fields.position;
-    cluster.id = derived_id(description.name, name);
+    cluster.id = derived_id(description.name, cluster.name);
     ClusterReader layers(reader, cluster);
     if (const YamlNode* archive = field_of(root, "archive"))
       layers.add_layer(map_node({{"archive", *archive}}));

@@ -22,15 +22,17 @@ std::set<size_t> selected_clusters(Reader& reader, const YamlNode* list, const M
   return selected;
 }
 
-void add_link(Reader& reader, const YamlNode& link, const Cluster& source, Cluster& target) {
+void add_link(Reader& reader, YamlNode link, const Cluster& source, Cluster& target) {
   if (std::ranges::count(target.links, source.name, &Declaration::name) != 0)
     return reader.error(
-        link.position,
-        fmt::format("there is a link from {} to {} already; add the flows to it", source.name, target.name));
+        link.position, fmt::format("there is a link from {} to {} already; add the flows to it", source.title,
+                                   target.title));
+  put_cluster_name(link, target.name);
   const std::string credentials =
       fmt::format("${{LINK_CREDENTIALS:-}}${{{}:+{}}}", link_variable(source.name), source.name);
   std::vector<Declaration> fields = {{"bootstrap", list_node(source.bootstrap)},
                                      {"credentials", text_node(credentials)}};
+  if (field_of(link, "cluster_id") == nullptr) fields.push_back({"cluster_id", text_node(source.id)});
   for (Declaration& field : reader.entries(&link)) {
     if (field.name == "bootstrap" || field.name == "credentials")
       reader.error(field.fields.position, field.name + " follows from the source cluster; remove it here");
@@ -39,42 +41,23 @@ void add_link(Reader& reader, const YamlNode& link, const Cluster& source, Clust
   target.links.push_back({source.name, map_node(std::move(fields), link.position)});
 }
 
-// Walks from each cluster to its sources, depth first.
-class LoopSearch {
- public:
-  LoopSearch(Reader& reader, const Description& description) : reader_(reader), description_(description) {}
-
-  void visit(const Cluster& cluster) {
-    if (!seen_.insert(cluster.name).second) return;
-    path_.insert(path_.begin(), cluster.name);
-    for (const auto& [source, link] : cluster.links) {
-      if (const auto found = std::ranges::find(path_, source); found != path_.end())
-        reader_.error(link.position, fmt::format("the links form a loop: {} -> {}; remove one of them",
-                                                 source, fmt::join(path_.begin(), found + 1, " -> ")));
-      visit(*description_.find(source));
-    }
-    path_.erase(path_.begin());
-  }
-
- private:
-  Reader& reader_;
-  const Description& description_;
-  std::set<std::string_view> seen_;
-  std::vector<std::string_view> path_;  // in the direction of the records
-};
-
 }  // namespace
 
 void read_links(Reader& reader, const YamlNode& root, const Members& members, Description& description) {
   for (const YamlNode& link : Reader::items(field_of(root, "links"))) {
     const auto sources = selected_clusters(reader, reader.required(link, "from"), members);
-    for (const size_t target : selected_clusters(reader, reader.required(link, "to"), members)) {
-      for (const size_t source : sources)
-        add_link(reader, link, description.clusters[source], description.clusters[target]);
+    const auto targets = selected_clusters(reader, reader.required(link, "to"), members);
+    if (sources.size() == 1 && sources == targets)
+      reader.error(link.position,
+                   fmt::format("the link forms a loop: {0} -> {0}; a cluster cannot copy from itself",
+                               description.clusters[*sources.begin()].title));
+    for (const size_t target : targets) {
+      for (const size_t source : sources) {
+        if (source != target)
+          add_link(reader, link, description.clusters[source], description.clusters[target]);
+      }
     }
   }
-  LoopSearch search(reader, description);
-  for (const Cluster& cluster : description.clusters) search.visit(cluster);
 }
 
 }  // namespace tributary::platform

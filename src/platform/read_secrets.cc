@@ -43,6 +43,25 @@ void add_link_rules(const std::string& user, const YamlNode& link, Cluster& sour
   }
 }
 
+// A failback reads the copies that `holder` has of the user's own topics. `link` has made them.
+void add_failback_rules(const std::string& user, const Declaration& link, Cluster& holder) {
+  for (const YamlNode& flow : Reader::items(field_of(link.fields, "flows"))) {
+    const YamlNode *mode = field_of(flow, "mode"), *into = field_of(flow, "into");
+    if (mode != nullptr && mode->text != "mirror") continue;
+    const std::string name = replaced(into ? into->text : link::kTopicMark, "{link}", link.name);
+    const std::string prefix = name.substr(0, name.find(link::kTopicMark));
+    for (YamlNode topic : Reader::items(field_of(flow, "topics"))) {
+      topic.text = replaced(name.substr(prefix.size()), link::kTopicMark, topic.text);
+      YamlNode rule =
+          topic.text.empty()
+              ? link_rule(user, {"read", "describe_configs"}, "topic", text_node(name, topic.position))
+              : link_rule(user, {"read", "describe_configs"}, "topic", topic, prefix);
+      // Nobody gets the right to read all topics without a flow that says so.
+      if (field_of(rule, "topic")->text != "*") holder.acls.push_back(std::move(rule));
+    }
+  }
+}
+
 YamlNode user_fields(const std::string& user, Position position) {
   return map_node({{"password", text_node(fmt::format("${{{}}}", password_variable(user)))}}, position);
 }
@@ -85,7 +104,11 @@ class SecretsReader {
     add(target, link_variable(source.name), name + "-from-" + source.name, link.position).copy_of = original;
     source.users.push_back({user, user_fields(user, link.position)});
     add_link_rules(user, link, source);
+    const auto reverse = std::ranges::find(source.links, target.name, &Declaration::name);
+    if (reverse != source.links.end()) add_failback_rules(user, *reverse, source);
   }
+
+  const std::string& folder() const { return folder_; }
 
  private:
   // The error does not quote the text: somebody may have written a password there.
@@ -150,6 +173,7 @@ void read_secrets(Reader& reader, const YamlNode& root, Description& description
   }
   SecretsReader secrets(reader, *fields);
   if (reader.has_errors()) return;
+  description.secrets_folder = secrets.folder();
   for (Cluster& cluster : description.clusters) secrets.close(cluster);
   for (Cluster& target : description.clusters) {
     for (const auto& [source, link] : target.links)

@@ -48,6 +48,11 @@ std::string replaced(std::string_view text, std::string_view mark, std::string_v
   return result.append(text);
 }
 
+void put_cluster_name(YamlNode& node, std::string_view name) {
+  node.text = replaced(node.text, "{cluster}", name);
+  for (YamlNode& item : node.items) put_cluster_name(item, name);
+}
+
 std::string suggestion(std::string_view name, const std::vector<std::string_view>& names) {
   const auto near = config::nearest(name, names);
   return near ? fmt::format("; did you mean {:?}?", *near) : "";
@@ -62,6 +67,22 @@ std::vector<config::ConfigError> Reader::errors(std::string_view file) const {
   all.reserve(errors_.size());
   for (const auto& [line, column, text] : errors_)
     all.push_back({fmt::format("{}:{}:{}", file, line, column), text});
+  return all;
+}
+
+void Reader::warn_unless(bool is_right, Position position, const std::string& subject,
+                         const std::string& text) {
+  const auto entry = warnings_.emplace(std::tuple(position.line, position.column, subject), text).first;
+  if (is_right) entry->second.clear();
+}
+
+std::vector<config::ConfigError> Reader::warnings(std::string_view file) const {
+  std::vector<config::ConfigError> all;
+  for (const auto& [place, text] : warnings_) {
+    const auto& [line, column, subject] = place;
+    if (!text.empty() && all.size() < kMostErrors)
+      all.push_back({fmt::format("{}:{}:{}", file, line, column), fmt::format("{} {}", subject, text)});
+  }
   return all;
 }
 

@@ -30,6 +30,7 @@ YamlNode list_node(const std::vector<std::string>& texts, Position position = {}
 YamlNode map_node(std::vector<Declaration> entries, Position position = {});
 
 std::string replaced(std::string_view text, std::string_view mark, std::string_view value);
+void put_cluster_name(YamlNode& node, std::string_view name);  // in place of {cluster}
 // Returns `; did you mean "x"?`, or an empty text.
 std::string suggestion(std::string_view name, const std::vector<std::string_view>& names);
 
@@ -39,6 +40,10 @@ class Reader {
   bool has_errors() const { return !errors_.empty(); }
   // Returns them in the order of the file. One that several clusters share stands once.
   std::vector<config::ConfigError> errors(std::string_view file) const;
+  // Several clusters may share a line. It gets the warning "SUBJECT TEXT" only if it is right for none of
+  // them.
+  void warn_unless(bool is_right, Position position, const std::string& subject, const std::string& text);
+  std::vector<config::ConfigError> warnings(std::string_view file) const;
 
   // Returns the entries of a map, each with the position of its key. A null pointer has none.
   std::vector<Declaration> entries(const YamlNode* map);
@@ -56,6 +61,7 @@ class Reader {
 
  private:
   std::set<std::tuple<int, int, std::string>> errors_;
+  std::map<std::tuple<int, int, std::string>, std::string> warnings_;  // by subject; empty: it is right
 };
 
 }  // namespace tributary::platform

@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include "folder_io.h"
+#include "reader.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/hex.h"
 #include "tributary/platform/folders.h"
@@ -100,6 +101,45 @@ class SecretMaker {
   std::vector<FileChange> changes_;
 };
 
+// Returns the name of a cluster that has secrets in the folder, but is not in the description.
+std::string undescribed_cluster(const fs::path& folder, const Description& description) {
+  const std::string& example = description.clusters.front().secret(password_variable("admin")).path;
+  const RE2 form(replaced(description.secrets_folder, "{cluster}", "([a-z0-9-]+)") + "/" +
+                 file_name(example));
+  std::error_code error;
+  for (fs::recursive_directory_iterator file(folder, fs::directory_options::skip_permission_denied, error),
+       end;
+       !error && file != end; file.increment(error)) {
+    std::string name;
+    if (RE2::FullMatch(file->path().lexically_relative(folder).string(), form, &name) &&
+        std::ranges::count(description.clusters, name, &Cluster::name) == 0)
+      return name;
+  }
+  return {};
+}
+
+// New passwords would lock the first restarted broker out of a running cluster.
+Status check_not_moved(const fs::path& folder, const Description& description, const Cluster& cluster) {
+  const auto has = [&](const fs::path& path) { return !content_of(path).value_or("unreadable").empty(); };
+  if (has(folder / cluster.secret(password_variable("admin")).path) ||
+      has(folder / cluster.secret(password_variable("node")).path))
+    return {};
+  const std::string own = replaced(description.secrets_folder, "{cluster}", cluster.name);
+  if (has(names_file(folder, cluster)) && !has(folder / cluster.secret(kKeystoreVariable).path))
+    return fail(Errc::kExists,
+                fmt::format("cluster {} has had secrets, but they are not in {}; move them there, or delete "
+                            "{} to get new ones",
+                            cluster.title, (folder / own).string(), names_file(folder, cluster).string()));
+  const std::string other = undescribed_cluster(folder, description);
+  if (other.empty()) return {};
+  return fail(
+      Errc::kExists,
+      fmt::format("cluster {0} has no secrets yet, and those of {1} belong to no cluster. If you have "
+                  "renamed it, write \"formerly: {1}\" into {0}. If {1} is gone, delete {2}",
+                  cluster.title, other,
+                  (folder / replaced(description.secrets_folder, "{cluster}", other)).string()));
+}
+
 // Orchestrators pass a password on as it is, with a line end if it has one.
 std::string secret_fault(const fs::path& folder, const Secret& secret) {
   static const RE2 password_form(R"([^\s"\\\x00\x{feff}]+)");
@@ -160,6 +200,8 @@ std::map<std::string, std::string> check_secrets(const fs::path& folder, const D
 Result<std::vector<FileChange>> create_secrets(const fs::path& folder, const Description& description,
                                                bool renew, int64_t now_ms) {
   TRIBUTARY_ASSIGN(const Descriptor lock, lock_directory(folder));
+  for (const Cluster& cluster : description.clusters)
+    TRIBUTARY_TRY(check_not_moved(folder, description, cluster));
   // A second authority would give certificates that the other clusters do not trust.
   const auto has = [&](const fs::path& path) {
     return !content_of(folder / path).value_or("unreadable").empty();

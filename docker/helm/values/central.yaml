@@ -98,6 +98,7 @@ files:
         ap-northeast:
           bootstrap: [broker-1.ap-northeast.example:9092, broker-2.ap-northeast.example:9092, broker-3.ap-northeast.example:9092]
           credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_AP_NORTHEAST_PASSWORD:+ap-northeast}'
+          cluster_id: ZKlwCVRsQwiQYoAuFUpSEg
           groups: billing-.*
           flows:
             - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -105,6 +106,7 @@ files:
         ap-south:
           bootstrap: [broker-1.ap-south.example:9092, broker-2.ap-south.example:9092, broker-3.ap-south.example:9092]
           credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_AP_SOUTH_PASSWORD:+ap-south}'
+          cluster_id: YGbkTUmzQYCNrpNS7FUXhQ
           groups: billing-.*
           flows:
             - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -112,6 +114,7 @@ files:
         eu-central:
           bootstrap: [broker-1.eu-central.example:9092, broker-2.eu-central.example:9092, broker-3.eu-central.example:9092]
           credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_EU_CENTRAL_PASSWORD:+eu-central}'
+          cluster_id: '5y2XIAhGRYO_XXZHLQI9zQ'
           groups: billing-.*
           flows:
             - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -119,6 +122,7 @@ files:
         eu-west:
           bootstrap: [broker-1.eu-west.example:9092, broker-2.eu-west.example:9092, broker-3.eu-west.example:9092]
           credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_EU_WEST_PASSWORD:+eu-west}'
+          cluster_id: zfbC5evvQHaKBOaiUoe-pQ
           groups: billing-.*
           flows:
             - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -126,6 +130,7 @@ files:
         sa-east:
           bootstrap: [broker-1.sa-east.example:9092, broker-2.sa-east.example:9092, broker-3.sa-east.example:9092]
           credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_SA_EAST_PASSWORD:+sa-east}'
+          cluster_id: '4_k01F5PSpORmYV0yHE8CA'
           groups: billing-.*
           flows:
             - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -133,6 +138,7 @@ files:
         us-east:
           bootstrap: [broker-1.us-east.example:9092, broker-2.us-east.example:9092, broker-3.us-east.example:9092]
           credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_US_EAST_PASSWORD:+us-east}'
+          cluster_id: iWZ8a4FORhij5MzSfhVmnw
           groups: billing-.*
           flows:
             - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
@@ -140,6 +146,7 @@ files:
         us-west:
           bootstrap: [broker-1.us-west.example:9092, broker-2.us-west.example:9092, broker-3.us-west.example:9092]
           credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_US_WEST_PASSWORD:+us-west}'
+          cluster_id: PHbW4MvQRMiAnx5cRaJImg
           groups: billing-.*
           flows:
             - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}

@@ -55,7 +55,9 @@ struct Declaration {
 };
 
 struct Cluster {
-  std::string name;  // a DNS label
+  // A DNS label. Its files, secrets, links and mirrors are named after it, so it never changes.
+  std::string name;
+  std::string title;  // what people call it; differs from `name` after a rename
   config::Position position;
   std::string id;
   std::string region;  // the orchestrator's name for it, aws/eu-west-1; may be empty
@@ -86,8 +88,10 @@ struct Description {
   std::string version;    // the tag of the image, and the version of the Debian package
   std::string artifacts;  // the URL at which the rendered folder is served; no slash at its end
   std::vector<Cluster> clusters;
+  std::string secrets_folder;  // of each cluster: stream/{cluster}; empty if the platform is open
+  std::vector<config::ConfigError> warnings;  // of what is allowed, but probably a mistake
 
-  const Cluster* find(std::string_view cluster) const;
+  const Cluster* find(std::string_view cluster) const;  // by name or title
 };
 
 // Returns all errors that it finds, each with its line in `file`.

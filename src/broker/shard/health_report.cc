@@ -36,7 +36,7 @@ std::string problem_json(const HealthProblem& problem) {
 }
 
 std::vector<std::string> health_entries(const HealthProblems& problems, const config::Values& values) {
-  std::vector<std::string> entries;
+  std::vector entries = {json_text(nlohmann::json{{"version", TRIBUTARY_VERSION}})};
   if (config::is_cluster_controller(values))
     entries.push_back(json_text(nlohmann::json{{"quorum_size", config::quorum_size(values)}}));
   for (const auto& [key, group] : by_kind_and_severity(problems)) {

@@ -63,9 +63,12 @@ TEST(Description, Mistakes_AreNamedWithTheirLines) {
       {"orders: {config", "a.b: {}\n      a_b: {}\n      orders: {config", 13, "collides"},
       {"10.0.0.3", "10.0.0.322", 18, "not allowed"},
       {"[write]", "[wirte]", 14, "wirte"},
-      {"secrets:", "  - {from: central, to: eu-west}\nsecrets:", 20, "loop: eu-west -> central -> eu-west"},
+      {"secrets:", "  - {from: central, to: eu-west, flows: [{topics: bids, mode: gather}]}\nsecrets:", 25,
+       "loop: bids of eu-west -> bids of central -> bids of eu-west"},
       {"secrets:", "  - {from: eu-west, to: central}\nsecrets:", 25, "already"},
-      {"to: central", "to: eu-west", 20, "loop: eu-west -> eu-west"},
+      {"from: edge", "from: central", 20, "loop: central -> central"},
+      {"region: aws/eu-west-1", "formerly: us-east", 17, "the same host"},
+      {"central: {", "central: {formerly: us-east, ", 18, "the same id"},
       {", bidder: bidder-password", "", 13, "password of bidder is missing"},
       {", link: link-password", "", 20, "password of link is missing"},
       {"  keystore: keystore\n", "", 26, "\"keystore\" is missing"},
@@ -89,6 +92,97 @@ TEST(Description, Mistakes_AreNamedWithTheirLines) {
     EXPECT_THAT(first.where, testing::StartsWith(fmt::format("f:{}:", line))) << first.text;
     EXPECT_THAT(first.text, HasSubstr(cause));
   }
+}
+
+TEST(Description, ClustersTopic_IsMergedWithItsKindsByKey) {
+  const std::string text =
+      files_of(edited(kSmall, "region: aws/eu-west-1",
+                      "topics: {bids: null, orders: {partitions: 24, config: {segment.ms: 1h}}, own: {}}"),
+               "eu-west");
+  EXPECT_THAT(text, HasSubstr("bids: {partitions: 6}\n"));
+  EXPECT_THAT(text, HasSubstr("orders: {config: {retention.ms: 7d, segment.ms: 1h}, partitions: 24}\n"));
+  EXPECT_THAT(text, HasSubstr("own: {}\n"));
+}
+
+TEST(Description, RenamedCluster_ChangesOnlyItsLabel) {
+  const std::string renamed = edited(kSmall, "eu-west: {", "emea: {formerly: eu-west, ");
+  const auto before = render(parsed(kSmall)), after = render(parsed(renamed));
+  ASSERT_EQ(before.size(), after.size());
+  for (size_t i = 0; i < before.size(); ++i) EXPECT_EQ(before[i].path, after[i].path);
+  EXPECT_EQ(files_of(renamed, "central"), files_of(kSmall, "central"));
+  EXPECT_EQ(files_of(renamed, "emea"),
+            edited(files_of(kSmall, "eu-west"), "region: eu-west", "region: emea"));
+}
+
+TEST(Description, Link_NamesTheIdOfItsSource) {
+  EXPECT_THAT(files_of(kSmall, "central"), HasSubstr("cluster_id: DVnUkRoJU07pnxA69TMmIg"));
+}
+
+std::string with_link(std::string_view link) {
+  return edited(kSmall, "secrets:", fmt::format("  - {}\nsecrets:", link));
+}
+
+TEST(Description, LinksInBothDirections_AreRefusedOnlyForLoops) {
+  const std::pair<const char*, bool> links[] = {
+      {"{from: central, to: edge, flows: [{topics: campaigns}]}", true},
+      {"{from: central, to: edge, flows: [{topics: '{cluster}.orders', into: '{link}.{topic}'}]}", true},
+      {"{from: edge, to: edge, flows: [{topics: orders, into: '{link}.{topic}'}]}", true},
+      {"{from: edge, to: edge, flows: [{topics: '.*', into: '{link}.{topic}'}]}", true},
+      {"{from: central, to: edge, flows: [{topics: bids, mode: gather, into: wins}]}", true},
+      {"{from: edge, to: edge, flows: [{topics: bids, mode: gather}]}", false},
+      {"{from: edge, to: edge, flows: [{topics: '.*', mode: gather, into: '{link}.{topic}'}]}", false}};
+  for (const auto& [link, is_allowed] : links) {
+    const auto description = parse_description("f", with_link(link));
+    const std::string errors = description ? "" : config::describe(description.error());
+    EXPECT_EQ(errors.empty(), is_allowed) << link << errors;
+    EXPECT_EQ(errors.find("loop") == std::string::npos, is_allowed) << link << errors;
+  }
+}
+
+TEST(Description, LinksUser_MayReadTheCopiesOfItsOwnTopics) {
+  const std::string text =
+      files_of(with_link("{from: central, to: edge, flows: [{topics: plans, mode: gather, archive: true}]}"),
+               "central");
+  EXPECT_THAT(text,
+              HasSubstr("link-to-eu-west, operations: [read, describe_configs], topic: eu-west.orders}"));
+  EXPECT_THAT(text, HasSubstr("link-to-eu-west, operations: [read], topic: '@archive:plans'}"));
+  EXPECT_THAT(text, Not(HasSubstr("link-to-eu-west, operations: [read, describe_configs], topic: us-east")));
+}
+
+TEST(Description, WhatMatchesNothing_GetsOneWarning) {
+  const std::tuple<const char*, const char*, int, const char*> mistakes[] = {
+      {"User:bidder", "User:biddr", 14, "did you mean \"bidder\""},
+      {"topic: bids}", "topic: bid}", 14, "did you mean \"bids\""},
+      {"topic: bids}", "topic: x, pattern: prefixed}", 14, "matches no topic"},
+      {"region: aws/eu-west-1", "quotas: [{user: biddr, producer_byte_rate: 1MiB}]", 16, "is not among"},
+      {"central: {", "central: {topics: {bid: {}}, ", 23, "into: bids is not declared"},
+      {"topics: orders", "topics: 'ordres.*'", 24, "matches no topic"},
+      {"topics: orders", "topics: orders, exclude: order", 24, "matches no topic"},
+      {"to: central", "to: central\n    groups: billing-*", 22, "write .* for any text"},
+      {"secrets:", "archive: {s3: {bucket: b}, topics: [bids, 'ordre.*']}\nsecrets:", 25, "matches no topic"},
+      {"secrets:", "archive: {hourly: {topics: '${BUCKET:+bid}'}}\nsecrets:", 25, "matches no topic"},
+      {"retention.ms: 3d", "retention.ms: 3", 9, "only 3 ms"},
+      {"retention.ms: 7d", "retention.ms: 604800", 12, "only 604800 ms"},
+      {"retention.ms: 7d", "retention.bytes: 100", 12, "write a unit"}};
+  for (const auto& [old, now, line, cause] : mistakes) {
+    const auto warnings = parsed(edited(kSmall, old, now)).warnings;
+    ASSERT_EQ(warnings.size(), 1U) << now << config::describe(warnings);
+    EXPECT_THAT(warnings[0].where, testing::StartsWith(fmt::format("platform.yaml:{}:", line))) << now;
+    EXPECT_THAT(warnings[0].text, HasSubstr(cause));
+  }
+}
+
+TEST(Description, GroupPattern_IsHeldAgainstTheRules) {
+  const std::string text = text_of_file(kTree / "config/platform.yaml");
+  EXPECT_EQ(config::describe(parsed(text).warnings), "");
+  EXPECT_THAT(config::describe(parsed(edited(text, "groups: billing", "groups: biling")).warnings),
+              HasSubstr("matches no group"));
+}
+
+TEST(Description, ManualsExample_HasNoMistake) {
+  const std::string page = text_of_file(kTree / "docs/platform.md");
+  const size_t begin = page.find("name: shop");
+  EXPECT_EQ(config::describe(parsed(page.substr(begin, page.find("```", begin) - begin)).warnings), "");
 }
 
 TEST(Description, OpenPlatform_MustBeAskedFor) {

@@ -4,6 +4,7 @@
 
 #include "descriptions.h"
 #include "tributary/base/clock.h"
+#include "tributary/transport/authority.h"
 
 namespace tributary::platform {
 namespace {
@@ -20,7 +21,7 @@ class Folders : public testing::Test {
   static std::string told(const Result<std::vector<FileChange>>& changes) {
     if (!changes) return changes.error().message;
     std::string text;
-    for (const auto& [path, action] : *changes) {
+    for (const auto& [path, action, removed, added] : *changes) {
       if (action != FileChange::Action::kUnchanged) text += fmt::format("{} {};", path, name_of(action));
     }
     return text;
@@ -129,6 +130,69 @@ TEST_F(Folders, BrokenSecrets_AreNamed) {
     EXPECT_THAT(faults(kSmall), testing::HasSubstr(path));
     std::ofstream(folder_ / path) << before;
   }
+}
+
+TEST_F(Folders, RenamedCluster_MustNameItsFormerName) {
+  write(render(parsed(kSmall)));
+  secrets(kSmall);
+  const std::string renamed = edited(kSmall, "eu-west: {", "emea: {");
+  const std::string with_id = edited(renamed, "emea: {", "emea: {id: DVnUkRoJU07pnxA69TMmIg, ");
+  EXPECT_THAT(secrets(with_id), testing::HasSubstr("formerly: eu-west"));
+  EXPECT_THAT(write(render(parsed(renamed))), testing::HasSubstr("regions/eu-west.yaml left-behind"));
+  EXPECT_THAT(write(render(parsed(with_id)), {.force = true}), testing::HasSubstr("left-behind"));
+  EXPECT_EQ(read("config/regions/emea.yaml") + read("stream/emea/node-password"), "");
+  const std::string named = edited(renamed, "emea: {", "emea: {formerly: eu-west, ");
+  EXPECT_EQ(secrets(named) + faults(named), "");
+  EXPECT_THAT(write(render(parsed(named))), testing::StartsWith("config/regions/eu-west.yaml updated;"));
+}
+
+TEST_F(Folders, MovedSecrets_AreNotCreatedAgain) {
+  secrets(kSmall);
+  EXPECT_THAT(secrets(edited(kSmall, "stream/{cluster}", "shop/{cluster}")),
+              testing::HasSubstr("move them there"));
+}
+
+TEST_F(Folders, ChangedLines_AreShownWithTheirKeys) {
+  write(render(parsed(kSmall)));
+  const auto changes =
+      write_files(folder_, render(parsed(edited(kSmall, "partitions: 6", "partitions: 9"))), {});
+  EXPECT_THAT(changes->front().removed, testing::ElementsAre("topics: bids: {partitions: 6}"));
+  EXPECT_THAT(changes->front().added, testing::ElementsAre("topics: bids: {partitions: 9}"));
+}
+
+TEST_F(Folders, OtherSetOfSecrets_IsRefused) {
+  const Description description = parsed(kSmall);
+  for (const char* owner : {"mine", "theirs"})
+    ASSERT_TRUE(create_secrets(folder_ / owner, description, false, SystemClock().wall_ms()));
+  EXPECT_TRUE(note_authorities(folder_, folder_ / "mine", description, {}));
+  EXPECT_FALSE(note_authorities(folder_, folder_ / "theirs", description, {}));
+  EXPECT_TRUE(note_authorities(folder_, folder_ / "mine", description, {}));
+  EXPECT_TRUE(note_authorities(folder_, folder_ / "theirs", description, {.force = true}));
+}
+
+// By the steps of docs/platform.md.
+TEST_F(Folders, Authority_CanBeChanged) {
+  const auto expect_working = [&] {
+    EXPECT_EQ(secrets(kSmall) + faults(kSmall), "");
+    EXPECT_TRUE(note_authorities(folder_, folder_, parsed(kSmall), {}));
+  };
+  const auto trust = [&](std::ios::openmode mode) {
+    for (const char* cluster : {"eu-west", "us-east", "central"})
+      std::ofstream(folder_ / "stream" / cluster / "truststore", mode) << read(".authority/ca.crt");
+  };
+  secrets(kSmall);
+  expect_working();
+  for (const char* file :
+       {"ca.crt", "ca.key", "cluster-eu-west.pem", "cluster-us-east.pem", "cluster-central.pem"})
+    std::filesystem::remove(folder_ / ".authority" / file);
+  ASSERT_TRUE(
+      transport::issue_certificates(folder_ / ".authority", {{"unused", {}}}, 1, SystemClock().wall_ms()));
+  trust(std::ios::app);
+  expect_working();
+  secrets(kSmall, true);
+  expect_working();
+  trust(std::ios::trunc);
+  expect_working();
 }
 
 TEST_F(Folders, RenamedPlatform_DoesNotChangeTheIdsInSilence) {
