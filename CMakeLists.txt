@@ -48,8 +48,9 @@ tributary_room(hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
 tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
 tributary_room(platform COLD LINKS tributary_link tributary_transport tributary_cloud nlohmann_json::nlohmann_json)
 tributary_room(ops COLD ALONE apply declared_.* described_.* TOGETHER activity activity_.* timeline timeline_.* LINKS tributary_archive tributary_client tributary_declared tributary_platform nlohmann_json::nlohmann_json)
+tributary_room(audit COLD LINKS tributary_ops)
 tributary_room(web COLD LINKS tributary_ops tributary_admin)
-tributary_room(cli COLD TOGETHER .*_commands completion daemon_arguments man_page program run LINKS tributary_ops tributary_platform rdkafka)
+tributary_room(cli COLD TOGETHER .*_commands completion daemon_arguments man_page program run LINKS tributary_ops tributary_audit tributary_platform rdkafka)
 tributary_room(net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 # Its folders too, lowest first; what stands in the room itself may include them all.
 tributary_room(broker FOLDERS shard security cluster controller partitions coordinators groups transactions replication activity links archive declarations api

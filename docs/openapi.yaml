@@ -1654,8 +1654,20 @@ components:
         gaps: {type: array, items: {$ref: '#/components/schemas/Gap'}}
     LinkState:
       type: object
-      required: [name, state, reason, cluster_id, failed, stalled, lag, lag_seconds, source, is_replay, position, kept]
+      required: [name, state, reason, cluster_id, failed, stalled, lag, lag_seconds, source, is_replay, position, kept, audit]
       properties:
+        audit:
+          description: The last result of `tributary platform verify`, or null if there is none. See verify.md.
+          type: [object, 'null']
+          required: [time_ms, from_ms, to_ms, deep, missing, doubled, unchecked]
+          properties:
+            time_ms: {type: integer}
+            from_ms: {type: [integer, 'null']}
+            to_ms: {type: [integer, 'null']}
+            deep: {type: boolean}
+            missing: {type: integer, description: 'Records, or offsets where they were not counted.'}
+            doubled: {type: integer}
+            unchecked: {type: integer, description: Findings.}
         name: {type: string}
         state: {type: string, description: See links.md#monitor.}
         reason: {type: string}

@@ -49,6 +49,16 @@ void add_platform_status(CLI::App& platform, Session& session) {
   command.add_flag("--strict", options.strict, "Also fail for each difference from the description");
 }
 
+void add_platform_verify(CLI::App& platform, Session& session) {
+  CLI::App& command = *platform.add_subcommand(
+      "verify", "Check that each record is once in its target and in the hourly files");
+  auto& options = bind(command, session, platform_verify);
+  add_platform_options(command, options, "Log in as admin with the secrets in this folder");
+  command.add_option("--from", options.from, "Begin with the records of this time")->type_name("TIME");
+  command.add_option("--to", options.to, "End before the records of this time")->type_name("TIME");
+  command.add_flag("--deep", options.deep, "Also read and compare all records and rows");
+}
+
 }  // namespace
 
 void add_platform_commands(CLI::App& program, Session& session) {
@@ -60,6 +70,7 @@ void add_platform_commands(CLI::App& program, Session& session) {
   add_platform_secrets(platform, session);
   add_platform_apply(platform, session);
   add_platform_status(platform, session);
+  add_platform_verify(platform, session);
 }
 
 }  // namespace tributary::cli

@@ -38,4 +38,11 @@ struct PlatformStatusOptions : PlatformOptions {
 };
 Status platform_status(Session& session, const PlatformStatusOptions& options);
 
+// Fails the run if records are missing or doubled, or cannot be checked.
+struct PlatformVerifyOptions : PlatformOptions {
+  std::string from, to;
+  bool deep = false;
+};
+Status platform_verify(Session& session, const PlatformVerifyOptions& options);
+
 }  // namespace tributary::cli

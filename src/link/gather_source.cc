@@ -167,6 +167,7 @@ SourcePosition GatherSource::stated() const {
           .first = next,
           .next = next,
           .epoch = epoch_,
+          .filter = flow_->filter_id,
           .kept = {},
           .origins = {},
           .rewind = rewind_,

@@ -2,6 +2,35 @@
 #include "tributary/ops/links.h"
 
 namespace tributary::ops {
+namespace {
+
+// Anybody who may change settings can have written it.
+Json parse_audit(const std::string& text) {
+  const Json stored = read_json<Json>(text);
+  if (!stored.is_object()) return nullptr;
+  Json audit = {{"deep", stored.value("deep", Json()) == true}};
+  for (const char* name : {"time_ms", "missing", "doubled", "unchecked", "from_ms", "to_ms"}) {
+    const Json number = stored.value(name, Json());
+    const bool may_be_null = std::string_view(name) == "from_ms" || std::string_view(name) == "to_ms";
+    if (!number.is_number_unsigned() && !(may_be_null && number.is_null())) return nullptr;
+    audit[name] = number;
+  }
+  return audit;
+}
+
+Status add_audits(Session& session, std::span<LinkStatus> links) {
+  if (links.empty()) return {};
+  std::vector<std::string> keys(links.size());
+  std::ranges::transform(links, keys.begin(), [](const LinkStatus& link) { return audit_key(link.name); });
+  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, {{ConfigResource::Type::kBroker, ""}}, keys));
+  for (const ConfigEntry& entry : lists.front()) {
+    const auto index = static_cast<size_t>(std::ranges::find(keys, entry.name) - keys.begin());
+    if (index < links.size()) links[index].audit = parse_audit(entry.value.value_or(""));
+  }
+  return {};
+}
+
+}  // namespace
 
 Json to_json(const LinkPartition& partition) {
   return {{"topic", partition.topic},
@@ -23,6 +52,7 @@ Json to_json(const LinkPartition& partition) {
 
 Json to_json(const LinkStatus& link) {
   Json json = summary_json(link);
+  json["audit"] = link.audit;
   json["definition"] = link.definition;
   json["partitions"] = to_json(link.partitions);
   json["refused_topics"] = Json::array();
@@ -49,7 +79,7 @@ Json summary_json(const LinkStatus& link) {
 
 Json to_json(const LinkList& list) {
   Json json = Json::array();
-  for (const LinkStatus& link : list.links) json.push_back(summary_json(link));
+  for (const LinkStatus& link : list.links) json.emplace_back(summary_json(link))["audit"] = link.audit;
   return json;
 }
 
@@ -57,6 +87,7 @@ Result<LinkList> link_list(Session& session, const LinkListOptions&) {
   std::optional<Error> unreached;
   TRIBUTARY_ASSIGN(auto links, read_links(session, &unreached));
   if (unreached) session.report.end_early(*unreached);
+  TRIBUTARY_TRY(add_audits(session, links));
   return LinkList{std::move(links)};
 }
 
@@ -64,6 +95,7 @@ Result<LinkStatus> link_describe(Session& session, const LinkDescribeOptions& op
   std::optional<Error> unreached;
   TRIBUTARY_ASSIGN(LinkStatus link, find_link(session, options.name, &unreached));
   if (unreached) session.report.end_early(*unreached);
+  TRIBUTARY_TRY(add_audits(session, {&link, 1}));
   return link;
 }
 

@@ -178,6 +178,8 @@ std::string rewind_key(std::string_view link, std::string_view flow) {
   return fmt::format("tributary.rewind.{}.{}", link, flow);
 }
 
+std::string audit_key(std::string_view link) { return fmt::format("tributary.audit.{}", link); }
+
 std::vector<std::string> gatherings_of(const LinkStatus& link) {
   std::vector<std::string> names;
   const Json flows = field_of(link.definition, "flows");
@@ -192,6 +194,7 @@ std::vector<std::string> gatherings_of(const LinkStatus& link) {
 std::vector<ConfigChange> removal_of(const LinkStatus& link) {
   std::vector<ConfigChange> changes{
       {ConfigOperation::kDelete, link_key(link.name), {}},
+      {ConfigOperation::kDelete, audit_key(link.name), {}},
       {ConfigOperation::kDelete, std::string(link::kLinkedConfigPrefix) + link.name, {}}};
   for (const std::string& flow : gatherings_of(link))
     changes.push_back({ConfigOperation::kDelete, rewind_key(link.name, flow), {}});

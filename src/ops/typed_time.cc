@@ -7,6 +7,7 @@
 
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
+#include "tributary/ops/typed_span.h"
 
 namespace tributary::ops {
 namespace {
@@ -120,6 +121,20 @@ Status check_past(std::string_view option, std::string_view text, TimestampMs ti
               fmt::format("{} {} means {} (UTC), which is in the future; {}", option, text, to_rfc3339(time),
                           is_duration ? fmt::format("for {0} ago, write {1} -{0}", text, option)
                                       : "a time without a zone, such as +0100, is in UTC"));
+}
+
+Result<TypedSpan> parse_typed_span(std::string_view from, std::string_view to, TimestampMs now) {
+  TypedSpan span;
+  if (!from.empty()) {
+    TRIBUTARY_ASSIGN(span.from, parse_typed_time(from, now));
+    TRIBUTARY_TRY(check_past("--from", from, *span.from, now));
+  }
+  if (!to.empty()) {
+    TRIBUTARY_ASSIGN(span.until, parse_typed_time(to, now));
+  }
+  if (span.until.value_or(INT64_MAX) <= span.from.value_or(0))
+    return fail(Errc::kInvalidArgument, "--to must be later than --from");
+  return span;
 }
 
 }  // namespace tributary::ops

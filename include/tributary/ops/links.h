@@ -39,6 +39,7 @@ struct LinkStatus {
   std::vector<LinkPartition> partitions;  // by topic, partition and source
   std::vector<LinkTopic> topics;
   std::vector<LinkReturn> returns;
+  Json audit;  // the last result of `platform verify`; only link_list() and link_describe() read it
 
   std::vector<std::string> source() const;  // the addresses in its definition
   size_t failed() const;
@@ -58,11 +59,12 @@ Json to_json(const LinkStatus& link);
 // Parses a JSON object. The error names line and column.
 Result<Json> parse_object(std::string_view text);
 
-// Return keys of records among the defaults of all brokers: of a mirror topic, of a link's definition, and of
-// the point to which a flow was rewound.
+// Return keys of records among the defaults of all brokers: of a mirror topic, of a link's definition, of the
+// point to which a flow was rewound, and of the last result of `platform verify`.
 std::string mirror_key(std::string_view topic);
 std::string link_key(std::string_view link);
 std::string rewind_key(std::string_view link, std::string_view flow);
+std::string audit_key(std::string_view link);
 
 // Returns all brokers as resources whose configuration can be read.
 Result<std::vector<ConfigResource>> every_broker(Session& session);
@@ -82,7 +84,7 @@ Result<bool> change_records(Session& session, const std::string& link,
 
 // Returns the names of flows that gather. A flow without a name has its number.
 std::vector<std::string> gatherings_of(const LinkStatus& link);
-// Returns what deletes the link's definition, and where its flows were rewound to.
+// Returns what deletes the link's definition, its audit, and where its flows were rewound to.
 std::vector<ConfigChange> removal_of(const LinkStatus& link);
 
 // Returns a number for the next rewind that is recorded under `key`. The brokers carry out each number only

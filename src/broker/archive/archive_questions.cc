@@ -6,11 +6,13 @@
 #include "archive/archive_status.h"
 #include "archive/archive_verifier.h"
 #include "archive/damaged_objects.h"
+#include "archive/hourly_writer.h"
 #include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "shard/within.h"
 #include "tributary/archive/verification.h"
 #include "tributary/control/current_settings.h"
+#include "tributary/formats/row_places.h"
 
 namespace tributary::broker {
 
@@ -101,7 +103,62 @@ void answer_repair(Shard& shard, const json& question, const TakeReport& done) {
       topics, [&shard, once = within(shard, kRepairWait, answer)] { shard.post(once); });
 }
 
+void answer_hourly(Shard& shard, const json&, const TakeReport& done) {
+  json rows = json::array();
+  shard.image()->for_each_topic([&](const control::TopicPtr& topic) {
+    if (shard.archive().is_hourly(topic->name)) rows.push_back(topic->name);
+  });
+  const auto& writer = shard.context<ArchiveContext>().hourly_writer;
+  if (!writer) return done(as_rows(json::array()));
+  const archive::HourlyTarget& target = writer->target();
+  done(in_parts({{"folder", target.folder},
+                 {"zone", target.options.zone.name()},
+                 {"is_in_bucket", target.is_in_bucket()}},
+                "items", rows));
+}
+
 // ---- what the store knows
+
+Result<ReportParts> tell_filed(ArchiveContext& context, const json& question) {
+  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(question));
+  TRIBUTARY_ASSIGN(const auto last, archive::last_decision(*context.archive_store, address));
+  const Offset until = !last ? 0 : last->is_done ? last->until : last->from;
+  return in_parts({{"until", until}, {"epoch", last ? raw(last->epoch) : 0}}, "items", json::array());
+}
+
+// A file that cannot be decoded is no fault of the request.
+Result<ReportParts> tell_rows(ArchiveContext& context, const json& question) {
+  constexpr size_t kNumbersInItem = 600, kMostRows = 1 << 21, kMostMemory = 256 << 20;
+  const std::string key = text_field(question, "key");
+  const auto size = static_cast<uint64_t>(number_field(question, "size"));
+  if (!context.hourly_writer || !key.starts_with(context.hourly_writer->target().folder) ||
+      size > 4 * kMostMemory)
+    return fail(Errc::kInvalidArgument, "the request names no hourly file");
+  TRIBUTARY_ASSIGN(const auto file, archive::get_in_ranges(*context.archive_store, key, size));
+  const int64_t partition = number_field(question, "partition");
+  const archive::OffsetRange wanted{number_field(question, "from"), number_field(question, "until")};
+  std::map<int32_t, std::pair<Offset, Offset>> spans;
+  json items = json::array();
+  size_t count = 0;
+  std::array<uint64_t, 2> before{};
+  const Status read = formats::read_row_places(file, kMostMemory, [&](const formats::RowPlace& row) {
+    if (spans.size() > kMostObjectsAsked) return;
+    auto& [first, last] = spans.try_emplace(row.partition, row.offset, row.offset).first->second;
+    first = std::min(first, row.offset);
+    last = std::max(last, row.offset);
+    if (row.partition != partition || row.offset < wanted.from || row.offset >= wanted.until) return;
+    if (++count > kMostRows) return;
+    if (items.empty() || items.back().size() == kNumbersInItem) items.push_back(json::array());
+    const std::array now{static_cast<uint64_t>(row.offset), static_cast<uint64_t>(row.timestamp)};
+    for (size_t i = 0; i < now.size(); ++i) items.back().push_back(static_cast<int64_t>(now[i] - before[i]));
+    before = now;
+  });
+  const bool is_too_much = spans.size() > kMostObjectsAsked || count > kMostRows;
+  if (!read || is_too_much)
+    return in_parts({{"damage", read ? "it has too many partitions or rows" : read.error().message}}, "items",
+                    json::array());
+  return in_parts({{"spans", spans}}, "items", items);
+}
 
 Result<ReportParts> list_page(ArchiveContext& context, const json& question) {
   TRIBUTARY_ASSIGN(
@@ -189,6 +246,9 @@ struct Question {
 constexpr Question kQuestions[] = {{"check", answer_check, true},
                                    {"chosen", answer_chosen},
                                    {"partitions", answer_partitions},
+                                   {"hourly", answer_hourly},
+                                   {"filed", answer_from_store<tell_filed>},
+                                   {"rows", answer_from_store<tell_rows>},
                                    {"list", answer_from_store<list_page>},
                                    {"read", answer_read},
                                    {"ends", answer_from_store<list_ends>},

@@ -13,6 +13,7 @@ import { Notice, Notices } from "../ui/Notice";
 import { Card, Panel } from "../ui/Panel";
 import { Column, Table } from "../ui/Table";
 import { TopicLink } from "../ui/View";
+import { AuditNotice } from "./audit";
 import { CancelPromotion, ChangeLink, DeleteLink, LinkAction } from "./dialogs";
 import { DescribedLink, Flow, isDone, isLocal, LinkPartition, LinkState, toneOf } from "./link";
 
@@ -113,6 +114,7 @@ function Details({ link }: { link: DescribedLink }) {
   return (
     <>
       {reason && <Notice tone={toneOf(state)} text={sentence(reason)} />}
+      {!isLocal(link) && <AuditNotice audit={link.audit} />}
       {isLocal(link) &&
         isDone(link) &&
         (partitions.some((one) => one.reason) ? (

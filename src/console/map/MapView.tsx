@@ -8,6 +8,7 @@ import { Card, Panel } from "../ui/Panel";
 import { Stat, Stats } from "../ui/Stats";
 import { Column } from "../ui/Table";
 import { NameLink, View } from "../ui/View";
+import { AuditStat, AuditState } from "./audit";
 import { isLocal, Link, LinkState } from "./link";
 import { LinkPanel } from "./LinkPanel";
 import { River } from "./River";
@@ -26,6 +27,7 @@ function Figures({ links }: { links: Link[] }) {
         value={`${integer(stuck)} of ${integer(sum(links, ({ partitions }) => partitions))}`}
         tone={stuck > 0 ? "warn" : undefined}
       />
+      <AuditStat links={links} />
     </Stats>
   );
 }
@@ -76,6 +78,7 @@ function LinkList({ title, prefix, links, ratesOf }: ListProps) {
       cell: ({ lag_seconds }) => seconds(lag_seconds),
     },
   ];
+  if (!links.some(isLocal)) columns.push({ title: "Verified", cell: ({ audit }) => <AuditState audit={audit} /> });
   if (links.some(({ reason }) => reason))
     columns.push({ title: "Reason", look: "prose", cell: ({ reason }) => sentence(reason ?? "") });
   if (links.length === 0) return null;

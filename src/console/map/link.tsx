@@ -2,7 +2,19 @@ import { Int } from "../api/json";
 import { words } from "../text/format";
 import { Status, Tone } from "../ui/Badge";
 
+/** The last result of `tributary platform verify`. */
+export interface Audit {
+  time_ms: Int;
+  from_ms: Int | null;
+  to_ms: Int | null;
+  deep: boolean;
+  missing: Int;
+  doubled: Int;
+  unchecked: Int;
+}
+
 export interface Link {
+  audit: Audit | null;
   name: string;
   state: string;
   reason: string | null;

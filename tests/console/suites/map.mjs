@@ -49,6 +49,24 @@ export const tests = {
     await shows(table(page, "Records"), "key-99");
   },
 
+  async "shows the last audit"({ cluster, open }) {
+    const page = await open(cluster.url("map"));
+    await becomes(() => column(table(page, "Links"), "Verified"), ["Never"]);
+    const audit = { time_ms: 1_800_000_000_000, from_ms: null, to_ms: null, deep: true, doubled: 0, unchecked: 0 };
+    for (const [missing, verdict] of [
+      [0, "clean"],
+      [12, "12 missing"],
+    ]) {
+      const setting = `tributary.audit.eu=${JSON.stringify({ ...audit, missing })}`;
+      await cluster.tool("config", "set", "--broker-defaults", setting);
+      await page.reload();
+      await becomes(() => column(table(page, "Links"), "Verified"), [`2027-01-15 08:00:00: ${verdict}`]);
+    }
+    await streamOf(page, "eu").click();
+    await shows(page.getByRole("main"), "Verified at 2027-01-15 08:00:00 with --deep", "12 missing");
+    await cluster.tool("config", "unset", "--broker-defaults", "tributary.audit.eu");
+  },
+
   async "pauses and resumes a link"({ cluster, open }) {
     const page = await open(cluster.url("map?link=eu"));
     for (const [verb, after, opposite] of [

@@ -1,0 +1,164 @@
+#include "copy.h"
+
+namespace tributary::audit {
+
+Copy::Copy(Route& route, const link::FlowDefinition& flow, Subject subject, Log log)
+    : route_(route),
+      flow_(flow),
+      subject_(std::move(subject)),
+      id_(subject_.topic, subject_.partition),
+      log_(std::move(log)) {}
+
+void Copy::look() {
+  const auto found = find_progress();
+  obstacle_ = found ? "" : found.error().message;
+  if (!found) return;
+  reached_ = found->reached < 0 ? log_.start : found->reached;
+  is_final_ = found->is_final;
+  progress_ = found->steps;
+  first_progress_ = std::min(first_progress_, progress_);
+}
+
+const ops::LinkPartition* Copy::status() const {
+  const auto found = std::ranges::find_if(route_.status.partitions, [this](const ops::LinkPartition& one) {
+    return one.topic == subject_.into && one.source_topic == id_.first && one.source_partition == id_.second;
+  });
+  return found == route_.status.partitions.end() ? nullptr : &*found;
+}
+
+void Copy::add_times(std::map<PartitionId, std::set<TimestampMs>>& times) const {
+  const auto here = route_.here.find(id_here());
+  if (here == route_.here.end() || !here->second) return;
+  for (const Log::Hour& hour : log_.hours) times[here->first].insert(hour.time);
+}
+
+std::optional<Offset> Copy::beginning_here(const Log::Hour& hour) const {
+  const auto found = route_.found_here.find({id_here(), hour.time});
+  return found == route_.found_here.end() ? std::nullopt : std::optional(found->second);
+}
+
+bool Copy::is_waited_for() const {
+  const ops::LinkPartition* partition = status();
+  const bool needs_operator =
+      route_.status.state == "paused" ||
+      (partition != nullptr && (partition->state == "failed" || partition->state == "paused"));
+  return !needs_operator && (!obstacle_.empty() || (!is_final_ && reached_ < log_.span.until));
+}
+
+std::string Copy::standstill() const {
+  const auto with_reason = [](std::string_view what, const auto& one) {
+    return fmt::format("the {} is {}{}{}", what, one.state, one.reason.empty() ? "" : ": ", one.reason);
+  };
+  const ops::LinkPartition* partition = status();
+  if (partition != nullptr && !partition->reason.empty()) return with_reason("partition", *partition);
+  const auto refused = std::ranges::find(route_.status.topics, subject_.into, &ops::LinkTopic::name);
+  if (refused != route_.status.topics.end()) return refused->reason;
+  if (route_.status.state != "running") return with_reason("link", route_.status);
+  return fmt::format("see 'tributary link describe {}'", subject_.link);
+}
+
+void Copy::report(Kind kind, Stage stage, Range offsets, std::string reason) {
+  route_.audit.findings.push_back({kind, stage, subject_, offsets, std::move(reason)});
+}
+
+void Copy::note_missed(Range offsets) {
+  const auto tally = std::ranges::upper_bound(tallies_, offsets.from, {},
+                                              [](const Tally& one) { return one.offsets.until; });
+  if (tally != tallies_.end()) tally->missed += offsets.size();
+}
+
+// The offsets that the link has not passed.
+void Copy::check_rest() {
+  if (is_final_) return;
+  if (!route_.scope.until) route_.audit.lag += Range{std::max(log_.stable, reached_), log_.end}.size();
+  const Range rest = reach().within({reached_, INT64_MAX});
+  const ops::LinkPartition* partition = status();
+  const bool has_failed = partition != nullptr && partition->state == "failed";
+  if (!has_failed && (rest.empty() || (has_moved() && is_waited_for()))) {
+    route_.audit.lag += rest.size();
+    return;
+  }
+  const Range gone = flow_.archive ? Range{} : rest.within({0, log_.start});
+  if (!gone.empty()) {
+    report(Kind::kMissing, Stage::kLink, gone, "the source has deleted them, and the link has not read them");
+    note_missed(gone);
+  }
+  const Range waiting{gone.empty() ? rest.from : gone.until, rest.until};
+  if (gone.empty() || !waiting.empty())
+    report(Kind::kUnchecked, Stage::kLink, waiting, "the link stands still; " + standstill());
+}
+
+// Retention deletes no record that is younger than it. A mirror also follows the start of its source, which
+// is therefore read after that of the target.
+Result<Range> Copy::not_expired(Range deleted) {
+  constexpr TimestampMs kClockSkewMs = 60'000;
+  deleted = deleted.within(judged());
+  if (deleted.empty() || cleanup_.expires_after_ms == 0) return Range{};
+  TRIBUTARY_ASSIGN(const Offset start, route_.source.look_up(id_, ops::kEarliest));
+  deleted.from = std::max(deleted.from, start);
+  if (!cleanup_.expires_after_ms) return deleted;
+  const TimestampMs oldest = route_.source.session().now() - *cleanup_.expires_after_ms + kClockSkewMs;
+  TRIBUTARY_ASSIGN(const Offset young, route_.source.look_up(id_, std::max<TimestampMs>(oldest, 0)));
+  return young < 0 ? Range{} : deleted.within({young, INT64_MAX});
+}
+
+Status Copy::owe_all(Range range, Debt debt, Ledger& ledger) {
+  return read_source().for_each(range, [&](const Record& record) -> Status {
+    ledger.owe(record.offset, debt);
+    return {};
+  });
+}
+
+void Copy::add(const Ledger& ledger) {
+  std::ranges::move(
+      ledger.findings(subject_, Stage::kLink, "the link has copied these records more than once"),
+      std::back_inserter(route_.audit.findings));
+}
+
+Status Copy::examine(Range range, const std::function<Status(Ledger&)>& owe, Finding rest) {
+  Ledger ledger(range.within({0, range.from + kQuickOffsets}));
+  TRIBUTARY_TRY(owe(ledger));
+  add(ledger);
+  rest.offsets = {ledger.window().until, range.until};
+  if (!rest.offsets.empty()) route_.audit.findings.push_back(std::move(rest));
+  return {};
+}
+
+Status Copy::check_passed() {
+  constexpr Offset kWindow = 1 << 24;
+  TRIBUTARY_ASSIGN(cleanup_, route_.target.cleanup(subject_.into));
+  TRIBUTARY_ASSIGN(const Range before_start, check_offsets());
+  TRIBUTARY_ASSIGN(const Range deleted, not_expired(before_start));
+  const auto owe = [&](Ledger& ledger) { return owe_deleted(deleted.within(ledger.window()), ledger); };
+  if (!route_.scope.is_deep) {
+    Finding rest = finding_of(Debt::kDeleted, subject_, {});
+    if (flow_.mode == link::FlowMode::kGather) {
+      rest.kind = Kind::kUnchecked;
+      rest.reason += "; --deep names the records";
+    }
+    for (const Range& part : without(deleted, read_again_)) TRIBUTARY_TRY(examine(part, owe, rest));
+    return {};
+  }
+  for (Range rest = judged(); !rest.empty(); rest.from += kWindow) {
+    Ledger ledger(rest.within({0, rest.from + kWindow}));
+    TRIBUTARY_TRY(owe(ledger));
+    TRIBUTARY_TRY(compare(ledger));
+    add(ledger);
+    for (Tally& tally : tallies_) ledger.add_to(tally);
+  }
+  return {};
+}
+
+void Copy::check() {
+  if (!obstacle_.empty())
+    return report(Kind::kUnchecked, Stage::kLink, log_.span, fmt::format("{}; {}", obstacle_, standstill()));
+  for (const Log::Hour& hour : log_.hours)
+    tallies_.push_back({subject_, archive::floor_to_hour(hour.time, {}), hour.offsets,
+                        hour.offsets.within(judged()).size()});
+  if (const Status checked = check_passed(); !checked)
+    report(Kind::kUnchecked, Stage::kCentre, judged(), checked.error().message);
+  check_rest();
+  std::ranges::move(tallies_, std::back_inserter(route_.audit.flows));
+}
+
+}  // namespace tributary::audit

@@ -1,0 +1,127 @@
+#include "gathered_log.h"
+
+#include "tributary/base/crc32c.h"
+
+namespace tributary::audit {
+namespace {
+
+// Several times what link::PositionKeeper lets pass between positions of all sources.
+constexpr uint64_t kShortLook = 4 << 20, kLongLook = 256 << 20, kLookForEachSource = 64 << 10;
+
+}  // namespace
+
+uint32_t digest_of(const wire::RecordView& record) {
+  return crc32c_extend(crc32c(record.key.value_or(ByteView{})), record.value.value_or(ByteView{}));
+}
+
+Result<std::optional<PositionReader::Entry>> PositionReader::next() {
+  std::optional<link::PositionBatch> awaiting;
+  Offset at = 0;
+  LeaderEpoch epoch = kNoLeaderEpoch;
+  for (;;) {
+    TRIBUTARY_ASSIGN(const auto batch, batches_.next());
+    if (!batch) return std::nullopt;
+    if (!batch->is_control()) {
+      const bool is_cleaned = awaiting && is_compacted_ && batch->leader_epoch() == epoch &&
+                              batch->last_offset() == at + awaiting->data_records;
+      const bool counts =
+          awaiting && batch->base_offset() == at + 1 && (is_cleaned || awaiting->speaks_of(*batch));
+      return counts ? Entry{at, std::move(awaiting->sources), batch} : Entry{batch->base_offset(), {}, batch};
+    }
+    TRIBUTARY_ASSIGN(awaiting, link::decode_position(*batch));
+    at = batch->base_offset();
+    epoch = batch->leader_epoch();
+    if (awaiting && awaiting->is_complete()) return Entry{at, std::move(awaiting->sources), std::nullopt};
+  }
+}
+
+Result<bool> GatheredLog::read_last(Offset from, uint64_t& bytes_left) {
+  bool names_all = false;
+  PositionReader reader = read(from);
+  while (reader.batches().bytes() < bytes_left || names_all) {
+    TRIBUTARY_ASSIGN(auto entry, reader.next());
+    if (!entry) break;
+    names_all |= !entry->data;
+    followed_ = entry->end();
+    for (link::SourcePosition& position : entry->sources) last_[position.source] = position;
+  }
+  bytes_left -= std::min(bytes_left, reader.batches().bytes());
+  return names_all;
+}
+
+// Under load, the log grows faster than it is worth reading, so each call begins at the end again.
+Status GatheredLog::follow(const Log& log, bool is_fed) {
+  if (range_.until == log.end && (!is_fed || is_complete_)) return {};
+  range_ = {log.start, log.end};
+  const Offset known = is_complete_ ? std::max(followed_, log.start) : log.start;
+  is_complete_ = false;
+  uint64_t bytes_left = is_fed || !last_.empty() ? kLongLook : kShortLook;
+  for (Offset step = 16; bytes_left > 0 && !is_complete_; step *= 2) {
+    const Offset from = std::max(log.end - step, known);
+    TRIBUTARY_ASSIGN(const bool names_all, read_last(from, bytes_left));
+    is_complete_ = names_all || (from == known && bytes_left > 0);
+  }
+  return {};
+}
+
+Result<const GatheredLog::Head*> GatheredLog::head() {
+  if (head_) return &*head_;
+  Head head;
+  const uint64_t look = std::clamp(last_.size() * kLookForEachSource, kShortLook, kLongLook);
+  std::vector<uint8_t> scratch;
+  std::vector<wire::RecordView> records;
+  PositionReader reader = read(range_.from);
+  for (bool is_first = true; reader.batches().bytes() < look; is_first = false) {
+    TRIBUTARY_ASSIGN(const auto entry, reader.next());
+    const Offset start = std::max(range_.from, reader.batches().log_start());
+    if (!entry || start == 0) break;
+    for (const link::SourcePosition& position : entry->sources) head.first.emplace(position.source, position);
+    if (!entry->data) break;
+    if (!is_first || !entry->sources.empty()) continue;
+    TRIBUTARY_TRY(read_records(*entry->data, scratch, records));
+    for (const wire::RecordView& record : records) {
+      if (entry->at + record.offset_delta >= start) head.nameless.insert(digest_of(record));
+    }
+  }
+  return &head_.emplace(std::move(head));
+}
+
+// Narrows `open`, the part of the log that can have positions between those of the crossing. It takes all
+// that has come with the first position of the source.
+Status GatheredLog::probe(const link::SourceKey& source, Offset offset, Offset from, Range& open,
+                          Crossing& crossing) {
+  PositionReader reader = read(from);
+  for (;;) {
+    if (open.from > from && reader.batches().needs_fetch()) return {};
+    TRIBUTARY_ASSIGN(const auto entry, reader.next());
+    if (!entry || entry->at >= open.until) break;
+    for (const link::SourcePosition& position : entry->sources) {
+      if (position.source != source) continue;
+      if (position.next > offset) {
+        crossing.behind = position;
+        open.until = from;
+        return {};
+      }
+      crossing.before = position;
+      crossing.at = entry->at;
+      open.from = entry->end();
+    }
+  }
+  open.until = from;
+  return {};
+}
+
+Result<GatheredLog::Crossing> GatheredLog::find(const link::SourceKey& source, Offset offset, Offset hint) {
+  Crossing crossing{.before = {}, .behind = {}, .at = range_.from};
+  Range open = range_;
+  for (Offset step = 64; !open.empty(); step = std::min(step * 4, range_.size())) {
+    const Offset middle = open.from + open.size() / 2;
+    const Offset from = hint <= open.from    ? std::min(open.from + step / 4, middle)
+                        : hint >= open.until ? std::max(open.until - step, middle)
+                                             : hint;
+    TRIBUTARY_TRY(probe(source, offset, from - open.from < 64 ? open.from : from, open, crossing));
+  }
+  return crossing;
+}
+
+}  // namespace tributary::audit

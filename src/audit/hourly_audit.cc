@@ -1,0 +1,266 @@
+// Compares the logs of a cluster with its hourly files. A row counts for a record if it has its partition,
+// offset and timestamp: earlier topics of the same name can have other rows at the same offsets.
+#include "hourly_listing.h"
+#include "ledger.h"
+#include "log_reader.h"
+#include "stages.h"
+#include "tributary/base/time_text.h"
+#include "tributary/ops/archives.h"
+
+namespace tributary::audit {
+namespace {
+
+constexpr TimestampMs kOverdueMs = 3 * archive::kMsPerHour;  // as in the alert HourlyFilesBehind
+constexpr int kHoursOfZones = 26;                            // the time zone may have been changed
+constexpr size_t kMostStrangers = 100;  // files with other names that the quick form reads
+
+struct Filed {
+  Offset until = 0;
+  LeaderEpoch epoch{};  // records of later leaders have replaced those in the files
+};
+
+struct HourlyPlace {
+  Side side;
+  const Scope& scope;
+  Audit& audit;
+  archive::TimeZone zone = {};
+  std::string folder = {};
+  ops::ArchiveStatus status = {};
+
+  void report(Kind kind, const Subject& subject, Range offsets, std::string reason) {
+    audit.findings.push_back({kind, Stage::kHourly, subject, offsets, std::move(reason)});
+  }
+};
+
+class FilesOfPartition {
+ public:
+  FilesOfPartition(HourlyPlace& place, Subject subject, const Log& log, Filed filed,
+                   std::vector<HourlyFile> files)
+      : place_(place), subject_(std::move(subject)), log_(log), filed_(filed), files_(std::move(files)) {
+    std::ranges::sort(files_, {},
+                      [](const HourlyFile& file) { return std::pair(file.hour, file.offsets.from); });
+  }
+
+  void check();
+
+ private:
+  Range judged() const { return log_.span.within({0, filed_.until}); }
+  std::span<const HourlyFile> files_of(const Log::Hour& hour) const;
+  Result<bool> compare(Range range, bool counts);
+  Status examine(Range range, bool is_overlap);
+  Status check_names();
+  void check_rest();
+
+  HourlyPlace& place_;
+  const Subject subject_;
+  const Log& log_;
+  const Filed filed_;
+  std::vector<HourlyFile> files_;
+  std::vector<Tally> tallies_;
+};
+
+std::span<const HourlyFile> FilesOfPartition::files_of(const Log::Hour& hour) const {
+  return std::ranges::equal_range(files_, archive::hour_of(hour.time, place_.zone), {}, &HourlyFile::hour);
+}
+
+// Returns whether all is well.
+Result<bool> FilesOfPartition::compare(Range range, bool counts) {
+  const size_t known = place_.audit.findings.size();
+  Ledger ledger(range);
+  std::vector<TimestampMs> times(static_cast<size_t>(range.size()));
+  RecordReader reader(place_.side, {subject_.topic, subject_.partition}, log_.stable);
+  TRIBUTARY_TRY(reader.for_each(range, [&](const Record& record) -> Status {
+    if (record.time < place_.scope.from.value_or(INT64_MIN) || record.epoch > filed_.epoch) return {};
+    ledger.owe(record.offset, Debt::kNoRow);
+    times[static_cast<size_t>(record.offset - range.from)] = record.time;
+    return {};
+  }));
+  const auto take_row = [&](Offset offset, TimestampMs time) {
+    if (ledger.is_record(offset) && times[static_cast<size_t>(offset - range.from)] == time)
+      ledger.see(offset);
+  };
+  for (const HourlyFile& file : files_) {
+    const Range part = file.offsets.within(range);
+    if (part.empty()) continue;
+    TRIBUTARY_ASSIGN(const FileContent content, read_hourly_file(place_.side, file, part, take_row));
+    if (content.damage.empty()) continue;
+    ledger.forgive(part);
+    place_.report(Kind::kUnchecked, subject_, part,
+                  fmt::format("{} cannot be read: {}", file.key, content.damage));
+  }
+  std::ranges::move(
+      ledger.findings(subject_, Stage::kHourly, "the hourly files have more than one row for each"),
+      std::back_inserter(place_.audit.findings));
+  for (Tally& tally : tallies_) {
+    if (counts) ledger.add_to(tally);
+  }
+  return place_.audit.findings.size() == known;
+}
+
+// Reads the beginning of a suspicious range. If that is well, files of other hours have the rest, or it has
+// the rows of another topic.
+Status FilesOfPartition::examine(Range range, bool is_overlap) {
+  const Range first = range.within({0, range.from + kQuickOffsets}), rest{first.until, range.until};
+  TRIBUTARY_ASSIGN(const bool is_well, compare(first, false));
+  std::vector<Range> named(files_.size());
+  std::ranges::transform(files_, named.begin(), &HourlyFile::offsets);
+  const std::vector<Range> bare = without(rest, std::move(named));
+  if (rest.empty() || (is_well && bare.empty())) return {};
+  if (!is_well && !is_overlap && bare == std::vector{rest}) {
+    place_.audit.findings.push_back(finding_of(Debt::kNoRow, subject_, rest));
+  } else {
+    place_.report(Kind::kUnchecked, subject_, rest,
+                  "the names of the files do not fit these offsets; --deep names the records");
+  }
+  return {};
+}
+
+// The name of a file has the offsets of its group. The files of an hour must cover its offsets, each once.
+Status FilesOfPartition::check_names() {
+  std::vector<Range> overlaps;
+  Offset end = 0;
+  for (size_t i = 0; i < files_.size(); ++i) {
+    if (i > 0 && files_[i].hour != files_[i - 1].hour) end = 0;
+    overlaps.push_back(files_[i].offsets.within({0, end}));
+    end = std::max(end, files_[i].offsets.until);
+  }
+  const std::vector<Range> single = without(judged(), std::move(overlaps));
+  const std::vector<Range> twice = without(judged(), single);
+  for (const Range& range : twice) TRIBUTARY_TRY(examine(range, true));
+  for (const Log::Hour& hour : log_.hours) {
+    std::vector<Range> known = twice;
+    for (const HourlyFile& file : files_of(hour)) known.push_back(file.offsets);
+    for (const Range& range : without(hour.offsets.within(judged()), std::move(known)))
+      TRIBUTARY_TRY(examine(range, false));
+  }
+  return {};
+}
+
+// The offsets that have not had their turn.
+void FilesOfPartition::check_rest() {
+  const Range rest = log_.span.within({filed_.until, INT64_MAX});
+  if (rest.empty()) return;
+  const ops::ArchiveStatus& status = place_.status;
+  const auto lag = std::ranges::find(status.topics, subject_.topic, &ops::ArchiveTopicLag::topic);
+  const TimestampMs complete = lag == status.topics.end() ? 0 : lag->hourly_complete.value_or(0);
+  const bool is_overdue = complete > 0 && place_.side.session().now() - complete > kOverdueMs;
+  if (status.faults.empty() && !is_overdue) return;
+  place_.report(Kind::kUnchecked, subject_, rest,
+                status.faults.empty()
+                    ? fmt::format("the files stand still since {}; see 'tributary archive status'",
+                                  to_rfc3339(complete))
+                    : "they have no files yet, and the archive reports: " + status.faults.front().reason);
+}
+
+void FilesOfPartition::check() {
+  constexpr Offset kWindow = 1 << 20;
+  for (const Log::Hour& hour : log_.hours) {
+    tallies_.push_back({subject_, archive::floor_to_hour(hour.time, place_.zone), hour.offsets,
+                        hour.offsets.within(judged()).size()});
+    tallies_.back().files = std::ssize(files_of(hour));
+  }
+  Status checked = place_.scope.is_deep ? Status{} : check_names();
+  Range rest = judged();
+  while (place_.scope.is_deep && checked && !rest.empty()) {
+    checked = compare(rest.within({0, rest.from + kWindow}), true).map([&](bool) { rest.from += kWindow; });
+  }
+  if (!checked) place_.report(Kind::kUnchecked, subject_, rest, checked.error().message);
+  check_rest();
+  std::ranges::move(tallies_, std::back_inserter(place_.audit.files));
+}
+
+// Returns the files by partition. If a name is not known or not believed, the rows tell where a file belongs.
+Result<std::map<int32_t, std::vector<HourlyFile>>> sort_files(HourlyPlace& place, const Subject& subject) {
+  const auto hour_of = [&](TimestampMs time) { return archive::hour_of(time, place.zone); };
+  const Scope& scope = place.scope;
+  const auto first =
+      scope.from ? std::optional(std::max(hour_of(*scope.from) - kHoursOfZones, hour_of(0))) : std::nullopt;
+  TRIBUTARY_ASSIGN(auto files, list_hourly_files(place.side, place.folder, subject.topic, first));
+  std::map<int32_t, std::vector<HourlyFile>> sorted;
+  size_t strangers = 0;
+  for (HourlyFile& file : files) {
+    const bool is_in_span =
+        file.hour >= hour_of(scope.from.value_or(0)) && (!scope.until || file.hour <= hour_of(*scope.until));
+    const bool is_stranger = file.partition < 0;
+    if (is_stranger && !scope.is_deep && ++strangers > kMostStrangers)
+      return fail(
+          Errc::kTooLarge,
+          fmt::format("{} and many other files are not named as brokers name them; use --deep", file.key));
+    FileContent content{"", {{file.partition, file.offsets}}};
+    if (is_stranger || (scope.is_deep && is_in_span)) {
+      TRIBUTARY_ASSIGN(content, read_hourly_file(place.side, file, {}, [](Offset, TimestampMs) {}));
+    }
+    if (!content.damage.empty() && is_stranger)
+      place.report(Kind::kUnchecked, subject, {},
+                   fmt::format("{} cannot be read: {}", file.key, content.damage));
+    if (!content.damage.empty()) content.spans = {{file.partition, file.offsets}};
+    for (const auto& [partition, offsets] : content.spans)
+      sorted[partition].push_back({file.key, file.size, file.hour, partition, offsets});
+  }
+  return sorted;
+}
+
+// The files are listed after the notes that say how far they are.
+Status check_topic(HourlyPlace& place, Subject subject, const Logs& logs) {
+  std::map<int32_t, Filed> filed;
+  const client::TopicInfo* topic = place.side.topic(subject.topic);
+  if (topic == nullptr) return fail(Errc::kNotFound, "the cluster does not show the topic");
+  subject.topic_id = topic->id;
+  for (const client::PartitionInfo& partition : topic->partitions) {
+    const ops::Json question = {{"ask", "filed"},
+                                {"cluster", subject.cluster_id},
+                                {"topic", topic->name},
+                                {"topic_id", topic->id.to_string()},
+                                {"partition", partition.index}};
+    TRIBUTARY_ASSIGN(const auto answer, ops::ask_archive(place.side.session(), question));
+    filed[partition.index] = {answer.head.value("until", Offset{0}),
+                              LeaderEpoch{answer.head.value("epoch", 0)}};
+  }
+  TRIBUTARY_ASSIGN(auto files, sort_files(place, subject));
+  for (const auto& [index, how_far] : filed) {
+    subject.partition = index;
+    const Result<Log>& log = logs.at({subject.topic, index});
+    if (!log) place.report(Kind::kUnchecked, subject, {}, log.error().message);
+    if (log) FilesOfPartition(place, subject, *log, how_far, std::move(files[index])).check();
+  }
+  return {};
+}
+
+Status check_cluster(HourlyPlace& place, Subject subject) {
+  TRIBUTARY_TRY(place.side.refresh());
+  std::optional<Error> unreached;
+  TRIBUTARY_ASSIGN(place.status, ops::read_archive_status(place.side.session(), &unreached));
+  if (place.status.cluster_id.empty()) return {};
+  const auto answer = ops::ask_archive(place.side.session(), {{"ask", "hourly"}});
+  const auto is_hourly = [](const ops::ArchiveTopicLag& topic) { return topic.hourly_complete.has_value(); };
+  const bool is_too_old = !answer && answer.error().code == Errc::kUnsupported && place.status.faults.empty();
+  if (is_too_old && std::ranges::none_of(place.status.topics, is_hourly)) return {};
+  if (!answer) return tl::unexpected(answer.error());
+  const auto topics = answer->rows.get<std::set<std::string>>();
+  if (topics.empty()) return {};
+  place.folder = answer->head.value("folder", "");
+  TRIBUTARY_ASSIGN(place.zone, archive::load_zone(answer->head.value("zone", "")));
+  Logs logs = place.side.logs(topics);
+  place.side.cut_into_hours(logs, place.scope, place.zone);
+  for (const std::string& topic : topics) {
+    subject.topic = subject.into = topic;
+    const Status checked = answer->head.value("is_in_bucket", false)
+                               ? check_topic(place, subject, logs)
+                               : fail(Errc::kUnsupported, "its files are in HDFS, which brokers do not read");
+    if (!checked) place.report(Kind::kUnchecked, subject, {}, checked.error().message);
+  }
+  return {};
+}
+
+}  // namespace
+
+Audit audit_hourly_files(const Place& place, const Scope& scope) {
+  Audit audit;
+  HourlyPlace files{Side(place), scope, audit};
+  const Subject subject{place.name, "", "", place.name, place.id};
+  if (const Status checked = check_cluster(files, subject); !checked)
+    files.report(Kind::kUnchecked, subject, {}, checked.error().message);
+  return audit;
+}
+
+}  // namespace tributary::audit

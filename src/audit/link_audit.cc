@@ -1,0 +1,192 @@
+#include "copy.h"
+#include "stages.h"
+#include "tributary/link/plan.h"
+#include "tributary/ops/archive_hold.h"
+
+namespace tributary::audit {
+namespace {
+
+// A gathering writes its position within five seconds. A link that moves is not waited for as long.
+constexpr std::chrono::seconds kStandstill{15}, kCatchingUp{2};
+
+class LinkAudit {
+ public:
+  LinkAudit(const Place& source, const Place& target, const Scope& scope, Audit& audit,
+            std::set<std::string>& into)
+      : route_{Side(source), Side(target), scope, audit},
+        subject_{target.name, source.name, "", source.name, source.id},
+        into_(into) {}
+
+  Status run();
+  void leave_unchecked(Subject subject, std::string why) {
+    route_.audit.findings.push_back({Kind::kUnchecked, Stage::kLink, std::move(subject), {}, std::move(why)});
+  }
+  const Subject& subject() const { return subject_; }
+
+ private:
+  Status read_link();
+  std::vector<link::ChosenTopic> choose_topics();
+  bool came_from_target(const std::string& topic) const;
+  std::string mirror_of(const link::ChosenTopic& chosen) const;
+  void add_copies(const link::ChosenTopic& chosen, const Logs& logs);
+  Status wait_for_copies();
+  void find_hours_here();
+
+  Route route_;
+  const Subject subject_;
+  std::set<std::string>& into_;
+  link::LinkDefinition definition_;
+  std::vector<std::unique_ptr<Copy>> copies_;
+};
+
+Status LinkAudit::read_link() {
+  TRIBUTARY_TRY(route_.target.refresh());
+  std::optional<Error> unreached;
+  TRIBUTARY_ASSIGN(route_.status, ops::find_link(route_.target.session(), subject_.link, &unreached));
+  return {};
+}
+
+std::vector<link::ChosenTopic> LinkAudit::choose_topics() {
+  link::SourceCatalog catalog;
+  for (const client::TopicInfo& topic : route_.source.metadata().topics) {
+    if (!topic.internal) catalog.topics[topic.name];
+  }
+  std::vector<link::ChosenTopic> chosen = link::choose_topics(definition_, catalog);
+  std::set<std::string> left_out = route_.target.place().links.at(subject_.link);
+  for (const auto& [name, record] : route_.target.mirrors()) {
+    if (record.link == subject_.link && link::is_copied(record.state) && route_.target.topic(name) != nullptr)
+      left_out.insert(record.topic);
+  }
+  for (const link::ChosenTopic& one : chosen) left_out.erase(one.topic);
+  for (const std::string& topic : left_out) {
+    Subject subject = subject_;
+    subject.topic = topic;
+    leave_unchecked(subject,
+                    catalog.topics.contains(topic)
+                        ? "no flow of the running link selects the topic; see 'tributary platform status'"
+                        : "the source does not have the topic");
+  }
+  std::erase_if(chosen, [this](const link::ChosenTopic& one) { return came_from_target(one.topic); });
+  return chosen;
+}
+
+bool LinkAudit::came_from_target(const std::string& topic) const {
+  const link::MirrorTopic* record = route_.source.mirror(topic);
+  const std::string& target = route_.target.place().id;
+  return record != nullptr && record->state != link::MirrorTopicState::kPromoted && !record->is_restoring() &&
+         (record->cluster_id == target || std::ranges::count(record->origins, target) > 0);
+}
+
+// After a failback, the mirror has its old name, whatever the flow says.
+std::string LinkAudit::mirror_of(const link::ChosenTopic& chosen) const {
+  const auto copies_it = [&](const link::MirrorTopic* record) {
+    return record != nullptr && record->link == subject_.link && record->topic == chosen.topic;
+  };
+  if (copies_it(route_.target.mirror(chosen.into))) return chosen.into;
+  for (const auto& [name, record] : route_.target.mirrors()) {
+    if (copies_it(&record) && record.flow == definition_.flows[chosen.flow].name) return name;
+  }
+  return chosen.into;
+}
+
+void LinkAudit::add_copies(const link::ChosenTopic& chosen, const Logs& logs) {
+  const link::FlowDefinition& flow = definition_.flows[chosen.flow];
+  const bool is_mirror = flow.mode == link::FlowMode::kMirror;
+  const client::TopicInfo& topic = *route_.source.topic(chosen.topic);
+  Subject subject = subject_;
+  subject.flow = flow.name;
+  subject.topic = topic.name;
+  subject.topic_id = topic.id;
+  subject.into = is_mirror ? mirror_of(chosen) : chosen.into;
+  into_.insert(subject.into);
+  if (topic.partitions.empty()) leave_unchecked(subject, "the source does not tell its partitions");
+  for (const client::PartitionInfo& partition : topic.partitions) {
+    if (!flow.partitions.empty() && std::ranges::count(flow.partitions, partition.index) == 0) continue;
+    subject.partition = partition.index;
+    const Result<Log>& log = logs.at({topic.name, partition.index});
+    if (!log) leave_unchecked(subject, log.error().message);
+    if (log)
+      copies_.push_back((is_mirror ? make_mirror_copy : make_gathered_copy)(route_, flow, subject, *log));
+  }
+}
+
+// The records of the mirrors are read on both sides of their offsets, so that their shifts fit these.
+Status LinkAudit::wait_for_copies() {
+  const auto begun = std::chrono::steady_clock::now();
+  for (bool waits = true; waits;) {
+    const auto mirrors = route_.target.mirrors();
+    route_.here = route_.target.logs(into_);
+    const client::Metadata before = route_.target.metadata();
+    TRIBUTARY_TRY(read_link());
+    const auto shape = [](const client::TopicInfo& topic) {
+      return std::pair(topic.id, topic.partitions.size());
+    };
+    const bool is_steady =
+        mirrors == route_.target.mirrors() &&
+        std::ranges::equal(before.topics, route_.target.metadata().topics, {}, shape, shape);
+    bool is_behind = !is_steady, stands_still = !is_steady;
+    for (const auto& copy : copies_) {
+      if (is_steady) copy->look();
+      is_behind |= copy->is_waited_for();
+      stands_still |= copy->is_waited_for() && !copy->has_moved();
+    }
+    waits = is_behind && client::Cluster::pause(begun + (stands_still ? kStandstill : kCatchingUp));
+    if (!waits && !is_steady)
+      return fail(Errc::kBusy, "the topics of the target keep changing; verify again");
+  }
+  return {};
+}
+
+// A request can have one time for each partition.
+void LinkAudit::find_hours_here() {
+  std::map<PartitionId, std::set<TimestampMs>> wanted;
+  for (const auto& copy : copies_) copy->add_times(wanted);
+  while (!wanted.empty()) {
+    Side::Times times;
+    for (auto& [id, all] : wanted) times[id] = all.extract(all.begin()).value();
+    for (const auto& [id, found] : route_.target.look_up(times, ops::Isolation::kReadUncommitted)) {
+      if (found && found->offset >= 0) route_.found_here[{id, times.at(id)}] = found->offset;
+      if (!found || wanted.at(id).empty()) wanted.erase(id);
+    }
+  }
+}
+
+Status LinkAudit::run() {
+  const auto of = [](const Side& side) {
+    return [&side](const Error& error) {
+      return Error{error.code, fmt::format("{}: {}", side.place().name, error.message)};
+    };
+  };
+  TRIBUTARY_TRY(route_.source.refresh().map_error(of(route_.source)));
+  TRIBUTARY_TRY(read_link().map_error(of(route_.target)));
+  for (Side* side : {&route_.source, &route_.target}) {
+    const std::string hold = ops::read_hold(side->session()).value_or("");
+    if (!hold.empty()) return fail(Errc::kBusy, fmt::format("{}: {}", side->place().name, hold));
+  }
+  auto definition = link::parse_link(subject_.link, json_text(route_.status.definition));
+  if (!definition)
+    return fail(Errc::kBusy, fmt::format("the link is {}: {}", route_.status.state, route_.status.reason));
+  definition_ = std::move(*definition);
+
+  const std::vector<link::ChosenTopic> chosen = choose_topics();
+  std::set<std::string> topics;
+  for (const link::ChosenTopic& one : chosen) topics.insert(one.topic);
+  Logs logs = route_.source.logs(topics);
+  route_.source.cut_into_hours(logs, route_.scope, {});
+  for (const link::ChosenTopic& one : chosen) add_copies(one, logs);
+  TRIBUTARY_TRY(wait_for_copies().map_error(of(route_.target)));
+  find_hours_here();
+  for (const auto& copy : copies_) copy->check();
+  return {};
+}
+
+}  // namespace
+
+Audit audit_link(const Place& source, const Place& target, const Scope& scope, std::set<std::string>& into) {
+  Audit audit;
+  LinkAudit link(source, target, scope, audit, into);
+  if (const Status done = link.run(); !done) link.leave_unchecked(link.subject(), done.error().message);
+  return audit;
+}
+
+}  // namespace tributary::audit

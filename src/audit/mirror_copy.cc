@@ -1,0 +1,174 @@
+// A mirror has the source's records at the same offsets, or shifted ones, so its start and its end say what
+// it has. A promoted mirror has them up to where it has left its source.
+#include "copy.h"
+#include "tributary/link/start_points.h"
+
+namespace tributary::audit {
+namespace {
+
+class MirrorCopy final : public Copy {
+ public:
+  using Copy::Copy;
+
+ private:
+  Offset common_end(const link::Lineage& lineage) const;
+  Result<Progress> find_progress() override;
+  Result<Offset> beginning();
+  void check_gaps(Offset start);
+  Status compare_hours(Range held);
+  Result<Range> check_offsets() override;
+  Status owe_deleted(Range range, Ledger& ledger) override { return owe_all(range, Debt::kDeleted, ledger); }
+  Status compare(Ledger& ledger) override;
+
+  const PartitionId id_here_{subject_.into, id_.second};
+  Log here_;
+  link::OffsetShifts shifts_;
+  std::optional<Offset> left_at_;  // if it is promoted
+};
+
+// Returns up to where the source has the records of such a topic.
+Offset MirrorCopy::common_end(const link::Lineage& lineage) const {
+  const auto index = static_cast<size_t>(id_.second);
+  const auto ends = link::common_ends(route_.source.lineage(id_.first), lineage, index + 1);
+  return ends ? ends->back() : -1;
+}
+
+Result<Copy::Progress> MirrorCopy::find_progress() {
+  using State = link::MirrorTopicState;
+  const auto obstacle = [this](std::string_view why) {
+    return fail(Errc::kNotFound, fmt::format("{} in {} {}", subject_.into, subject_.target, why));
+  };
+  const client::TopicInfo* topic = route_.target.topic(subject_.into);
+  const link::MirrorTopic* record = route_.target.mirror(subject_.into);
+  if (topic == nullptr) return obstacle("does not exist");
+  if (record == nullptr || record->link != subject_.link || !record->describes(topic->id))
+    return obstacle("is no mirror of this link");
+  if (record->state == State::kReturning || record->state == State::kRejoining ||
+      record->state == State::kDetaching)
+    return obstacle(fmt::format("is {}", link::name_of(record->state)));
+  const bool is_promoted = record->state == State::kPromoted;
+  const bool has_no_ids = record->topic_id.is_zero() && record->topic == id_.first;
+  const Offset fork =
+      has_no_ids ? INT64_MAX : common_end(link::descend({"", "", record->topic_id}, record->ancestors));
+  if (fork < 0) return obstacle("is the copy of another topic than the source has now");
+  if (route_.here.contains(id_here_)) {
+    TRIBUTARY_ASSIGN(here_, Result<Log>(route_.here.at(id_here_)));
+  } else if (!is_promoted) {
+    return obstacle("lacks the partition");
+  }
+  shifts_ = record->shifts_of(id_.second);
+  if (!is_promoted)
+    return Progress{here_.end == 0 ? -1 : std::min(shifts_.there(here_.stable), fork), here_.end};
+
+  if (std::ranges::count(record->ends, -1) > 0)
+    return obstacle("was promoted, and does not know at which offsets");
+  left_at_ = std::min(shifts_.there(link::common_end(*record, id_.second)), fork);
+  // After a failback, the source has copied this topic in turn.
+  const Offset copied_back = common_end(route_.target.lineage(subject_.into));
+  if (copied_back > *left_at_ || (!shifts_.all.empty() && copied_back > shifts_.all.front().from)) {
+    left_at_ = copied_back;
+    shifts_ = {};
+  }
+  return Progress{std::min(*left_at_, shifts_.there(here_.stable)), here_.end, true};
+}
+
+// Returns the first offset that the flow takes. INT64_MAX: not known.
+Result<Offset> MirrorCopy::beginning() {
+  using Start = link::StartAt::Kind;
+  if (flow_.start.kind == Start::kTime)
+    return route_.source.look_up(id_, flow_.start.time_ms).map([](Offset at) {
+      return at < 0 ? INT64_MAX : at;
+    });
+  if (flow_.start.kind != Start::kLatest) return 0;
+  const ops::Json noted = read_json<ops::Json>(route_.target.setting(
+      fmt::format("{}{}.{}.{}", link::kStartConfigPrefix, subject_.link, flow_.name, id_.first)));
+  const ops::Json ends = noted.is_object() ? noted.value("ends", ops::Json()) : ops::Json();
+  const auto index = static_cast<size_t>(id_.second);
+  const bool is_known = ends.is_array() && index < ends.size() && ends[index].is_number_unsigned();
+  return is_known ? ends[index].get<Offset>() : INT64_MAX;
+}
+
+// A mirror that skips deleted records begins anew behind them. Only its present leader knows of that.
+void MirrorCopy::check_gaps(Offset start) {
+  const int64_t lost = status() != nullptr ? status()->lost : 0;
+  const Range skipped = Range{start - lost, start}.within(reach());
+  if (lost > start) {
+    report(Kind::kMissing, Stage::kLink, {},
+           fmt::format("the link has skipped {} offsets that the source lacked", lost));
+  } else if (!skipped.empty()) {
+    report(Kind::kMissing, Stage::kLink, skipped, "the source deleted them before the link could read them");
+    note_missed(skipped);
+  }
+  const client::PartitionInfo* partition = route_.target.topic(subject_.into)->find(id_.second);
+  const Range unknown = Range{0, std::min(start, log_.start)}.within(reach());
+  if (lost == 0 && flow_.lost == link::Lost::kGap && !unknown.empty() && partition != nullptr &&
+      partition->epoch > 0)
+    report(Kind::kUnchecked, Stage::kLink, unknown,
+           "both clusters have deleted them, and an earlier leader of the mirror may have skipped some; "
+           "choose a later span with --from");
+}
+
+// Both logs must have the first record of an hour at the same offset.
+Status MirrorCopy::compare_hours(Range held) {
+  TRIBUTARY_ASSIGN(const Cleanup source, route_.source.cleanup(id_.first));
+  if (route_.scope.is_deep || source.is_compacted || cleanup_.is_compacted || !shifts_.all.empty()) return {};
+  for (const Log::Hour& hour : log_.hours) {
+    const Offset first = hour.offsets.from;
+    if (hour.offsets.empty() || !held.contains(first) || first == std::max(held.from, log_.start)) continue;
+    const Offset found = beginning_here(hour).value_or(-1);
+    if (found == first || (found >= 0 && found < log_.start)) continue;
+    const Finding rest{Kind::kUnchecked,
+                       Stage::kCentre,
+                       subject_,
+                       {},
+                       "the hour begins at another offset in the target; --deep names the records"};
+    TRIBUTARY_TRY(
+        examine(hour.offsets.within(judged()), [this](Ledger& ledger) { return compare(ledger); }, rest));
+  }
+  return {};
+}
+
+Result<Range> MirrorCopy::check_offsets() {
+  const Offset start = shifts_.there(here_.start);
+  const Range held = judged().within({start, INT64_MAX});
+  TRIBUTARY_ASSIGN(const Offset began, beginning());
+  for (Tally& tally : tallies_) {
+    tally.kept = tally.offsets.within(judged()).within({std::min(began, start), INT64_MAX}).size();
+    tally.held = tally.offsets.within(held).size();
+  }
+  check_gaps(start);
+  TRIBUTARY_TRY(compare_hours(held));
+  if (const Range rest = reach().within({left_at_.value_or(INT64_MAX), INT64_MAX}); !rest.empty()) {
+    if (rest.from < log_.start)
+      route_.audit.findings.push_back(finding_of(Debt::kNotCopied, subject_, rest.within({0, log_.start})));
+    const auto owe = [this](Ledger& ledger) { return owe_all(ledger.window(), Debt::kNotCopied, ledger); };
+    TRIBUTARY_TRY(examine(rest.within(log_.span), owe, finding_of(Debt::kNotCopied, subject_, {})));
+  }
+  return Range{began, start};
+}
+
+// The cleaner of the mirror may be ahead of that of the source.
+Status MirrorCopy::compare(Ledger& ledger) {
+  RecordReader mirror(route_.target, id_here_, here_.stable);
+  const Range range = ledger.window().within({shifts_.there(here_.start), INT64_MAX});
+  return read_source().for_each(range, [&](const Record& record) -> Status {
+    const Offset here = shifts_.here(record.offset);
+    TRIBUTARY_ASSIGN(const Record* copy, mirror.first_in({here, here + 1}));
+    ledger.note(record.offset);
+    if (copy != nullptr && copy->time == record.time && is_copy(copy->view, record.view)) {
+      ledger.see(record.offset);
+    } else if (copy != nullptr || (!cleanup_.is_compacted && here >= mirror.log_start())) {
+      ledger.owe(record.offset, copy != nullptr ? Debt::kDiffers : Debt::kAbsent);
+    }
+    return {};
+  });
+}
+
+}  // namespace
+
+std::unique_ptr<Copy> make_mirror_copy(Route& route, const link::FlowDefinition& flow, Subject subject,
+                                       Log log) {
+  return std::make_unique<MirrorCopy>(route, flow, std::move(subject), std::move(log));
+}
+
+}  // namespace tributary::audit
