@@ -100,10 +100,18 @@ Result<bool> FilesOfPartition::compare(Range range, bool counts) {
 // Reads the beginning of a suspicious range. If that is well, files of other hours have the rest, or it has
 // the rows of another topic.
 Status FilesOfPartition::examine(Range range, bool is_overlap) {
-  const Range first = range.within({0, range.from + kQuickOffsets}), rest{first.until, range.until};
-  TRIBUTARY_ASSIGN(const bool is_well, compare(first, false));
+  constexpr Offset kGlance = 1'000;
   std::vector<Range> named(files_.size());
   std::ranges::transform(files_, named.begin(), &HourlyFile::offsets);
+  if (range.size() > kGlance && without(range, named).empty()) {
+    std::vector<Finding>& findings = place_.audit.findings;
+    const auto known = std::ssize(findings);
+    TRIBUTARY_ASSIGN(const bool begins_well, compare({range.from, range.from + kGlance}, false));
+    if (begins_well) return {};
+    findings.erase(findings.begin() + known, findings.end());
+  }
+  const Range first = range.within({0, range.from + kQuickOffsets}), rest{first.until, range.until};
+  TRIBUTARY_ASSIGN(const bool is_well, compare(first, false));
   const std::vector<Range> bare = without(rest, std::move(named));
   if (rest.empty() || (is_well && bare.empty())) return {};
   if (!is_well && !is_overlap && bare == std::vector{rest}) {
