@@ -114,6 +114,34 @@ void counts_each_hour(Site& site) {
   EXPECT(says(platform.run("verify", "--from -1h --to -2h"), 2, {"--to must be later"}));
 }
 
+// The two regions write 24 MB into one partition.
+void quick_form_reads_little(Site& site) {
+  Audited platform(site, {"eu", "us"});
+  platform.use_archive("bids");
+  platform.begin();
+  for (int part = 0; part < 120; ++part) {
+    std::string lines;
+    for (int i = 0; i < 100; ++i) lines += fmt::format("{} {:01000}\n", hour(part / 40), i);
+    for (const char* region : {"eu", "us"})
+      platform.at(region).feed(lines).tool(R"(produce bids -p 0 -f '%d %v\n')");
+  }
+  platform.wait_until_archived("central");
+  const auto bytes_read_by = [&](const char* options) {
+    const auto sent = [&] {
+      double sum = 0;
+      for (const int node : site.running())
+        sum += site.metric(node, "kafka_server_brokertopicmetrics_bytesout_total");
+      return sum;
+    };
+    const double before = sent();
+    const Json audit = platform.verify(options);
+    EXPECT(audit.at("clean") == true && sum_of(audit.at("flows"), "bids", "held") == 24'000);
+    say("verify {} has read {} bytes", options, sent() - before);
+    return sent() - before;
+  };
+  EXPECT(bytes_read_by("") < 6e6 && bytes_read_by("--deep") > 48e6);
+}
+
 void transactions_are_aborted_and_open(Site& site) {
   Audited platform(site);
   platform.use_archive("bids|.*orders");
@@ -500,16 +528,26 @@ void losses_are_too_long_to_read(Site& site) {
   EXPECT(platform.findings("--deep") == Words{"missing centre bids-0 0-119999", files});
 }
 
-const Subject kSubject("verify",
-                       {SCENARIO(counts_each_hour), SCENARIO(transactions_are_aborted_and_open),
-                        SCENARIO(compaction_and_retention), SCENARIO(flows_begin_late_and_change),
-                        SCENARIO(records_do_not_go_back), SCENARIO(clusters_are_restored),
-                        SCENARIO(under_load), SCENARIO(link_is_behind), SCENARIO(losses_are_too_long_to_read),
-                        SCENARIO(link_skips_a_gap), SCENARIO(link_skips_more_gaps_than_a_position_has),
-                        SCENARIO(link_stops_or_is_cut_off), SCENARIO(link_is_rewound),
-                        SCENARIO(mirror_fails_over_and_back), SCENARIO(centre_deletes_records),
-                        SCENARIO(centre_has_other_records), SCENARIO(avro_files_differ),
-                        SCENARIO(parquet_files_differ), SCENARIO(one_file_of_a_group_is_lost)});
+const Subject kSubject("verify", {SCENARIO(counts_each_hour),
+                                  SCENARIO(quick_form_reads_little),
+                                  SCENARIO(transactions_are_aborted_and_open),
+                                  SCENARIO(compaction_and_retention),
+                                  SCENARIO(flows_begin_late_and_change),
+                                  SCENARIO(records_do_not_go_back),
+                                  SCENARIO(clusters_are_restored),
+                                  SCENARIO(under_load),
+                                  SCENARIO(link_is_behind),
+                                  SCENARIO(losses_are_too_long_to_read),
+                                  SCENARIO(link_skips_a_gap),
+                                  SCENARIO(link_skips_more_gaps_than_a_position_has),
+                                  SCENARIO(link_stops_or_is_cut_off),
+                                  SCENARIO(link_is_rewound),
+                                  SCENARIO(mirror_fails_over_and_back),
+                                  SCENARIO(centre_deletes_records),
+                                  SCENARIO(centre_has_other_records),
+                                  SCENARIO(avro_files_differ),
+                                  SCENARIO(parquet_files_differ),
+                                  SCENARIO(one_file_of_a_group_is_lost)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::verify_platform
