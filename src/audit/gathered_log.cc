@@ -35,32 +35,33 @@ Result<std::optional<PositionReader::Entry>> PositionReader::next() {
   }
 }
 
-Result<bool> GatheredLog::read_last(Offset from, uint64_t& bytes_left) {
-  bool names_all = false;
-  PositionReader reader = read(from);
-  while (reader.batches().bytes() < bytes_left || names_all) {
-    TRIBUTARY_ASSIGN(auto entry, reader.next());
-    if (!entry) break;
-    names_all |= !entry->data;
-    followed_ = entry->end();
-    for (link::SourcePosition& position : entry->sources) last_[position.source] = position;
-  }
-  bytes_left -= std::min(bytes_left, reader.batches().bytes());
-  return names_all;
-}
-
-// Under load, the log grows faster than it is worth reading, so each call begins at the end again.
+// Reads backward in growing pieces, until a position names all sources or the known ones begin.
 Status GatheredLog::follow(const Log& log, bool is_fed) {
   if (range_.until == log.end && (!is_fed || is_complete_)) return {};
-  range_ = {log.start, log.end};
   const Offset known = is_complete_ ? std::max(followed_, log.start) : log.start;
-  is_complete_ = false;
   uint64_t bytes_left = is_fed || !last_.empty() ? kLongLook : kShortLook;
-  for (Offset step = 16; bytes_left > 0 && !is_complete_; step *= 2) {
-    const Offset from = std::max(log.end - step, known);
-    TRIBUTARY_ASSIGN(const bool names_all, read_last(from, bytes_left));
-    is_complete_ = names_all || (from == known && bytes_left > 0);
+  range_ = {log.start, log.end};
+  is_complete_ = false;
+  Positions newer;
+  for (Offset until = log.end, step = 16; !is_complete_ && bytes_left > 0; step += step / 2) {
+    const Offset from = std::max(until - step, known);
+    Positions piece;
+    PositionReader reader = read(from);
+    for (Offset next = from; next < until;) {
+      TRIBUTARY_ASSIGN(const auto entry, reader.next());
+      if (!entry) break;
+      next = entry->end();
+      followed_ = std::max(followed_, next);
+      is_complete_ |= !entry->data;
+      for (const link::SourcePosition& position : entry->sources) piece[position.source] = position;
+    }
+    newer.merge(piece);
+    bytes_left -= std::min(bytes_left, reader.batches().bytes());
+    is_complete_ |= from == known;
+    until = from;
   }
+  newer.merge(last_);
+  last_ = std::move(newer);
   return {};
 }
 
@@ -71,10 +72,10 @@ Result<const GatheredLog::Head*> GatheredLog::head() {
   std::vector<uint8_t> scratch;
   std::vector<wire::RecordView> records;
   PositionReader reader = read(range_.from);
-  for (bool is_first = true; reader.batches().bytes() < look; is_first = false) {
+  for (bool is_first = true; range_.from > 0 && reader.batches().bytes() < look; is_first = false) {
     TRIBUTARY_ASSIGN(const auto entry, reader.next());
     const Offset start = std::max(range_.from, reader.batches().log_start());
-    if (!entry || start == 0) break;
+    if (!entry) break;
     for (const link::SourcePosition& position : entry->sources) head.first.emplace(position.source, position);
     if (!entry->data) break;
     if (!is_first || !entry->sources.empty()) continue;

@@ -59,8 +59,6 @@ class GatheredLog {
   Result<Crossing> find(const link::SourceKey& source, Offset offset, Offset hint);
 
  private:
-  // Returns whether a position has named all sources.
-  Result<bool> read_last(Offset from, uint64_t& bytes_left);
   Status probe(const link::SourceKey& source, Offset offset, Offset from, Range& open, Crossing& crossing);
 
   Side& side_;

@@ -114,32 +114,33 @@ void counts_each_hour(Site& site) {
   EXPECT(says(platform.run("verify", "--from -1h --to -2h"), 2, {"--to must be later"}));
 }
 
-// The two regions write 24 MB into one partition.
-void quick_form_reads_little(Site& site) {
+// The two regions write into one partition: three hours with 6 MB, and three with 36 MB.
+void quick_form_does_not_grow(Site& site) {
   Audited platform(site, {"eu", "us"});
   platform.use_archive("bids");
   platform.begin();
-  for (int part = 0; part < 120; ++part) {
-    std::string lines;
-    for (int i = 0; i < 100; ++i) lines += fmt::format("{} {:01000}\n", hour(part / 40), i);
-    for (const char* region : {"eu", "us"})
-      platform.at(region).feed(lines).tool(R"(produce bids -p 0 -f '%d %v\n')");
-  }
-  platform.wait_until_archived("central");
-  const auto bytes_read_by = [&](const char* options) {
-    const auto sent = [&] {
-      double sum = 0;
-      for (const int node : site.running())
-        sum += site.metric(node, "kafka_server_brokertopicmetrics_bytesout_total");
-      return sum;
-    };
+  const auto sent = [&] {
+    double sum = 0;
+    for (const int node : site.running())
+      sum += site.metric(node, "kafka_server_brokertopicmetrics_bytesout_total");
+    return sum;
+  };
+  const auto bytes_to_verify = [&](int first_hour, int parts) {
+    for (int part = 0; part < 3 * parts; ++part) {
+      std::string lines;
+      for (int i = 0; i < 100; ++i) lines += fmt::format("{} {:01000}\n", hour(first_hour + part / parts), i);
+      for (const char* region : {"eu", "us"})
+        platform.at(region).feed(lines).tool(R"(produce bids -p 0 -f '%d %v\n')");
+    }
+    os::sleep(10 * kSecond);
     const double before = sent();
-    const Json audit = platform.verify(options);
-    EXPECT(audit.at("clean") == true && sum_of(audit.at("flows"), "bids", "held") == 24'000);
-    say("verify {} has read {} bytes", options, sent() - before);
+    const Json audit = platform.verify(fmt::format("--from {}", hour(first_hour)));
+    EXPECT(audit.at("clean") == true && sum_of(audit.at("flows"), "bids", "held") == 600 * parts);
+    say("verify has read {} bytes", sent() - before);
     return sent() - before;
   };
-  EXPECT(bytes_read_by("") < 6e6 && bytes_read_by("--deep") > 48e6);
+  const double few = bytes_to_verify(0, 10);
+  EXPECT(few > 0 && bytes_to_verify(3, 60) < 2 * few);
 }
 
 void transactions_are_aborted_and_open(Site& site) {
@@ -529,7 +530,7 @@ void losses_are_too_long_to_read(Site& site) {
 }
 
 const Subject kSubject("verify", {SCENARIO(counts_each_hour),
-                                  SCENARIO(quick_form_reads_little),
+                                  SCENARIO(quick_form_does_not_grow),
                                   SCENARIO(transactions_are_aborted_and_open),
                                   SCENARIO(compaction_and_retention),
                                   SCENARIO(flows_begin_late_and_change),
