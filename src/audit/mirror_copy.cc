@@ -1,5 +1,7 @@
 // A mirror has the source's records at the same offsets, or shifted ones, so its start and its end say what
 // it has. A promoted mirror has them up to where it has left its source.
+#include <re2/re2.h>
+
 #include "copy.h"
 #include "tributary/link/start_points.h"
 
@@ -88,17 +90,27 @@ Result<Offset> MirrorCopy::beginning() {
   return is_known ? ends[index].get<Offset>() : INT64_MAX;
 }
 
-// A mirror that skips deleted records begins anew behind them. Only its present leader knows of that.
+// A mirror that skips deleted records begins anew behind them. Only its present leader knows of that, and
+// it names only the last gap.
 void MirrorCopy::check_gaps(Offset start) {
   const int64_t lost = status() != nullptr ? status()->lost : 0;
-  const Range skipped = Range{start - lost, start}.within(reach());
-  if (lost > start) {
-    report(Kind::kMissing, Stage::kLink, {},
-           fmt::format("the link has skipped {} offsets that the source lacked", lost));
-  } else if (!skipped.empty()) {
+  const std::string reason = status() != nullptr ? status()->reason : "";
+  static const re2::RE2 kLastGap(R"(the source deleted offsets (\d{1,18}) to (\d{1,18}))");
+  Range last;
+  if (re2::RE2::FullMatch(reason, kLastGap, &last.from, &last.until)) ++last.until;
+  if (const Range skipped = last.within(reach()); !skipped.empty()) {
     report(Kind::kMissing, Stage::kLink, skipped, "the source deleted them before the link could read them");
     note_missed(skipped);
   }
+  const Offset others_until = !last.empty() ? last.from : reason.empty() ? log_.start : INT64_MAX;
+  if (lost > last.size() && reach().from < others_until)
+    route_.audit.findings.push_back(
+        {Kind::kMissing,
+         Stage::kLink,
+         subject_,
+         {},
+         "the mirror has skipped offsets that the source lacked; the log of its leader names them",
+         lost - last.size()});
   const client::PartitionInfo* partition = route_.target.topic(subject_.into)->find(id_.second);
   const Range unknown = Range{0, std::min(start, log_.start)}.within(reach());
   if (lost == 0 && flow_.lost == link::Lost::kGap && !unknown.empty() && partition != nullptr &&

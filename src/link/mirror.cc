@@ -192,8 +192,8 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
     return fail(fmt::format("the source deleted offsets {} to {} before they were copied", here, start - 1));
   counters_.lost_offsets.add_unshared(static_cast<uint64_t>(start - here));
   source_epoch_ = kNoLeaderEpoch;
-  return {Kind::kStartAt, shifts().here(start),
-          fmt::format("the source deleted offsets {} to {}", here, start - 1)};
+  last_gap = fmt::format("the source deleted offsets {} to {}", here, start - 1);  // an audit reads this
+  return {Kind::kStartAt, shifts().here(start), last_gap};
 }
 
 FetchAction MirrorPartition::begin_at(Offset source_start, Offset source_end, Offset at_time) {

@@ -343,8 +343,12 @@ void link_skips_a_gap(Site& site) {
   EXPECT(says(platform.run("verify"), 1, {"link eu -> central, bids-0: missing offsets 100 to 199"}));
   EXPECT(platform.centre.json("link describe eu").at("audit").at("missing") == 200);
   EXPECT(platform.is_clean(fmt::format("--from {}", hour(3))));
+  platform.trim_region(300);
+  EVENTUALLY(platform.centre.partition("eu.orders").start == 300);
+  EXPECT(platform.finds({"missing link bids-0 100-199", "missing link orders-0 100-199"}));
+  os::sleep(kMinute);  // until the start of the log is on the disks
   platform.deploy("central");
-  EXPECT(platform.finds({"missing link bids-0 100-199", "unchecked link orders-0 0-199"}));
+  EXPECT(platform.finds({"missing link bids-0 100-199", "unchecked link orders-0 0-299"}));
 }
 
 void link_skips_more_gaps_than_a_position_has(Site& site) {
