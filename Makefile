@@ -92,9 +92,10 @@ suite: $(if $(NAME),build,tools)    ## the suite NAME, with OPTIONS for its prog
 	@set -f; tests/run $(NAME) -- $(OPTIONS)
 
 bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS, BROKERS and PAIRS choose what, who and how often
-	@$(if $(filter security verify,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
+	@$(if $(filter security recover verify,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out security,$(ROWS)),,tests/bench/security $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out verify,$(ROWS)),,tests/bench/verify $(OPTIONS))
+	@$(if $(filter-out recover,$(ROWS)),,tests/bench/recover $(OPTIONS))
 
 tools:
 	@.ci/install

@@ -257,6 +257,8 @@ SUITES = [
     interop(8, "archive-demo", 400, needs="store"),
     Suite(10, "platform", 500, "build/python/bin/python tests/platform/run", "platform", DEPLOYMENT),
     Suite(10, "platform-cut", 600, "build/python/bin/python tests/platform/run --seconds 90 --cut 45 --shards 3", "platform namespaces"),
+    Suite(10, "platform-disaster", 500, "build/python/bin/python tests/platform/run --disaster --regions 2 --rate 400 --seconds 20",
+          "platform", "src/ops/recover src/ops/set_aside"),
     Suite(2, "console", 600, "tests/console/run", "console", rooms("console", "web", "admin")),
 
     # Deployments

@@ -111,7 +111,9 @@ void add_restore(CLI::App& group, Session& session) {
       ->type_name("REGEX");
   command.add_option("--cluster", options.cluster, "Id of the cluster that archived them; default: this one")
       ->type_name("ID");
-  command.add_option("--since", options.since, "Leave out offsets committed before; default: 7 days ago")
+  command
+      .add_option("--since", options.since,
+                  "Leave out offsets committed before; default: 7 days before the last")
       ->type_name("TIME");
 }
 

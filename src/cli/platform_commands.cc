@@ -1,4 +1,5 @@
 #include "commands.h"
+#include "platform_recover.h"
 #include "platform_verbs.h"
 
 namespace tributary::cli {
@@ -20,6 +21,20 @@ void add_platform_render(CLI::App& platform, Session& session) {
   command.add_option("--dir", options.directory, "Folder for the files")->type_name("DIR")->required();
   command.add_flag("--check", options.check, "Write nothing, and fail if the folder differs");
   command.add_flag("--force", options.force, "Replace files that were edited by hand");
+}
+
+void add_platform_recover(CLI::App& platform, Session& session) {
+  CLI::App& command =
+      *platform.add_subcommand("recover", "Bring a lost cluster back from the archive, and then its links");
+  auto& options = bind(command, session, platform_recover);
+  add_platform_options(command, options, "Log in as admin with the secrets in this folder");
+  command.add_option("name", options.name, "The cluster, which has started empty")
+      ->type_name("NAME")
+      ->required();
+  command.add_option("--cluster", options.cluster, "Id that the lost cluster had; default: the same")
+      ->type_name("ID");
+  command.add_flag("-d,--dry,--dry-run", options.dry_run,
+                   "Only show what would be restored, and what is lost");
 }
 
 void add_platform_secrets(CLI::App& platform, Session& session) {
@@ -69,6 +84,7 @@ void add_platform_commands(CLI::App& program, Session& session) {
   add_platform_render(platform, session);
   add_platform_secrets(platform, session);
   add_platform_apply(platform, session);
+  add_platform_recover(platform, session);
   add_platform_status(platform, session);
   add_platform_verify(platform, session);
 }

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "offsets.h"
+#include "tributary/wire/deleted_topic_offsets.h"
 
 namespace tributary::group {
 
@@ -57,6 +58,18 @@ std::vector<Record> take_all(Group& group, const std::vector<TopicPartition>& ke
   std::vector<Record> tombstones;
   for (const TopicPartition& key : keys) take(group, {key.topic, key.partition}, tombstones);
   return tombstones;
+}
+
+// The same for an offset of a deleted topic. Before the tombstone comes a record that tells its reason.
+void take_with_topic(Group& group, const TopicPartition& key, std::vector<Record>& records) {
+  const auto known = group.offsets.find(key);
+  CommittedOffset last = known == group.offsets.end() ? CommittedOffset{} : known->second;
+  last.metadata = wire::kOffsetOfDeletedTopic;
+  std::vector<Record> tombstone;
+  take(group, {key.topic, key.partition}, tombstone);
+  if (tombstone.empty()) return;
+  records.push_back(offset_commit_record(group.id, key, last));
+  records.push_back(std::move(tombstone.front()));
 }
 
 // The time from which the retention of the group's offsets counts. There is none while the group's offsets
@@ -168,17 +181,16 @@ void Offsets::expire(Group& group) {
 }
 
 void Offsets::forget_topics(Group& group, const std::vector<std::string>& topics) {
-  std::vector<Record> tombstones;
+  std::vector<Record> records;
   for (const std::string& topic : topics) {
     // If there is a new topic of the same name, the offsets that were committed for it stay.
     const Uuid now = groups_.environment().topic_id(topic);
     const auto gone = [&](const TopicPartition& key, const CommittedOffset& commit) {
       return key.topic == topic && (now.is_zero() || commit.topic_id != now);
     };
-    auto taken = take_all(group, select(group, gone));
-    std::ranges::move(taken, std::back_inserter(tombstones));
+    for (const TopicPartition& key : select(group, gone)) take_with_topic(group, key, records);
   }
-  write_deletions(group, std::move(tombstones), [](ErrorCode) {});
+  write_deletions(group, std::move(records), [](ErrorCode) {});
 }
 
 }  // namespace tributary::group

@@ -239,7 +239,7 @@ void Groups::append_in_pieces(Group& group, std::vector<Record> records,
   for (auto from = records.begin(); from != records.end();) {
     size_t bytes = 0;
     const auto piece_end = std::find_if(from, records.end(), [&](const Record& record) {
-      return (bytes += record.key.size() + 32) > kPieceBytes;
+      return (bytes += record.key.size() + (record.value ? record.value->size() : 0) + 32) > kPieceBytes;
     });
     const auto to = piece_end == from ? from + 1 : piece_end;
     const bool last = to == records.end();

@@ -2,6 +2,7 @@
 
 #include "tributary/ops/batches.h"
 #include "tributary/wire/control_record.h"
+#include "tributary/wire/deleted_topic_offsets.h"
 #include "tributary/wire/records/group.h"
 
 namespace tributary::ops {
@@ -10,6 +11,11 @@ namespace {
 constexpr int16_t kOffsetCommitKeys = 1;  // of higher types are the groups' members
 
 }  // namespace
+
+void ArchivedOffsets::begin_log() {
+  newest_.clear();
+  open_.clear();
+}
 
 Status ArchivedOffsets::take(const wire::BatchView& batch) {
   std::vector<uint8_t> scratch;
@@ -34,15 +40,16 @@ std::optional<ArchivedOffsets::Change> ArchivedOffsets::read(const wire::BatchVi
   if (key.read_int16() > kOffsetCommitKeys) return std::nullopt;
   wire::group::OffsetCommitKey of;
   if (!of.decode(key, 0)) return std::nullopt;
-  Change change{
-      std::string(of.group), {std::string(of.topic), of.partition}, std::nullopt, batch.base_offset()};
+  Change change{std::string(of.group), {std::string(of.topic), of.partition}, batch.base_offset()};
   if (!record.value) return change;
   wire::Reader value(*record.value);
   const int16_t version = value.read_int16();
   wire::group::OffsetCommitValue committed;
   if (version > wire::group::OffsetCommitValue::kMaxVersion || !committed.decode(value, version))
     return std::nullopt;
-  change.offset = committed.offset;
+  change.commit = {committed.offset, committed.commit_timestamp};
+  change.topic_id = committed.topic_id;
+  change.is_of_deleted_topic = committed.metadata == wire::kOffsetOfDeletedTopic;
   return change;
 }
 
@@ -53,14 +60,15 @@ void ArchivedOffsets::end_transaction(const wire::BatchView& batch, const wire::
 }
 
 void ArchivedOffsets::apply(const Change& change) {
-  Offset& newest = written_at_[{change.group, change.partition}];
-  if (change.written_at < newest) return;
-  newest = change.written_at;
-  Positions& positions = groups_[change.group];
-  if (change.offset) {
-    positions[change.partition] = *change.offset;
-  } else {
-    positions.erase(change.partition);
+  Newest& newest = newest_[{change.group, change.partition}];
+  if (change.written_at < newest.written_at) return;
+  newest.written_at = change.written_at;
+  Group& group = groups_[change.group];
+  if (change.commit) {
+    newest.is_of_deleted_topic = change.is_of_deleted_topic;
+    if (change.commit->offset >= 0) group[change.partition][change.topic_id] = *change.commit;
+  } else if (!newest.is_of_deleted_topic) {
+    group.erase(change.partition);
   }
 }
 

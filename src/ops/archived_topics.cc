@@ -77,6 +77,7 @@ void add_finding(const Json& item, ArchivedTopic& topic) {
   if (item.contains("damage")) topic.damage.emplace_back(text_in(item, "damage"));
   if (const auto offsets = item.find("offsets"); offsets != item.end()) {
     topic.ends.push_back(offsets->at(1).get<Offset>());
+    topic.end_times.push_back(item.value("latest_ms", TimestampMs{0}));
     topic.offsets += topic.ends.back() - offsets->at(0).get<Offset>();
   }
 }
@@ -101,6 +102,10 @@ Status inspect_span(Session& session, const ArchiveSource& source, ArchivedTopic
 
 }  // namespace
 
+std::string choose_archived(const Json& found) {
+  return std::string(text_in(*choose(found, ""), "topic_id"));
+}
+
 Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource& source,
                                           const std::string& name, const std::string& id) {
   TRIBUTARY_ASSIGN(const Json found,
@@ -120,11 +125,11 @@ Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource&
                       chosen->value("partitions", 0),
                       chosen->value("stored_until_ms", TimestampMs{0}),
                       chosen->value("deleted_ms", TimestampMs{0}),
-                      chosen != found.rbegin(),
+                      source.names_namesakes && chosen != found.rbegin(),
                       chosen->value("has_manifest", true)};
   topic.record = text_in(*chosen, "record");
   topic.layout = text_in(*chosen, "layout");
-  note_others(session, name, found, topic.id);
+  if (source.names_namesakes) note_others(session, name, found, topic.id);
   if (const std::string_view origin = text_in(*chosen, "unfinished_copy_of"); !origin.empty())
     session.report.failure(
         name, fmt::format("the archive has only an unfinished restore of it, which may lack records. Restore "

@@ -12,6 +12,7 @@ namespace tributary::ops {
 struct ArchiveSource {
   std::string cluster;
   TimestampMs from = 0, until = INT64_MAX;
+  bool names_namesakes = true;  // false: the caller knows them, and has chosen among them
 
   bool has_span() const { return from > 0 || until < INT64_MAX; }
 };
@@ -27,14 +28,18 @@ struct ArchivedTopic {
   std::string record = {}, layout = {};  // see archive::TopicManifest
 
   // What the span has. Older brokers do not tell; `ends` is then empty.
-  std::vector<Offset> ends = {};  // by partition
-  int64_t offsets = 0;            // with those of the gaps
+  std::vector<Offset> ends = {};            // by partition
+  std::vector<TimestampMs> end_times = {};  // of the last objects; 0: not known
+  int64_t offsets = 0;                      // with those of the gaps
   PartitionGaps gaps = {};
   std::vector<std::string> damage = {};  // of objects
   std::vector<int32_t> open_ends = {};   // partitions that have no mark where their logs ended
 
   bool is_known_to_be_empty() const { return !ends.empty() && offsets == 0 && damage.empty(); }
 };
+
+// `found` is what the archive has of a name. Returns the id of the topic that a restore takes by default.
+std::string choose_archived(const Json& found);
 
 // Finds the topic with this id, or else the newest one with records. Notes the other topics of that name.
 Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource& source,

@@ -1,6 +1,6 @@
 // A new cluster creates its declared topics at once. A restore takes their place while they are unused.
 #pragma once
-#include "tributary/ops/session.h"
+#include "tributary/ops/topics.h"
 
 namespace tributary::ops {
 
@@ -8,7 +8,9 @@ namespace tributary::ops {
 Result<bool> are_unused_declared(Session& session, const Metadata& topics);
 
 // Deletes the only topic of `topics` when all brokers know the record that keeps clients from writing to it.
-// Returns false, and deletes nothing, if it is no longer unused then.
-Result<bool> delete_unused(Session& session, const Metadata& topics, const std::string& record);
+// Returns false, and deletes nothing, if it is no longer unused then. With `saved`, it may have records up to
+// these ends.
+Result<bool> delete_unused(Session& session, const Metadata& topics, const std::string& record,
+                           const Positions* saved);
 
 }  // namespace tributary::ops

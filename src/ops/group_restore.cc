@@ -1,181 +1,269 @@
-// The archive has the committed offsets as the records of __consumer_offsets. They are restored into a topic
-// with another name, read from there and committed as by any client.
+// The archive has the committed offsets as the records of __consumer_offsets. Each names its topic by id. It
+// holds for a topic here as far as that has the same records, and is committed as by any client.
+#include "group_restore.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <map>
 #include <set>
 
-#include "archived_offsets.h"
+#include "declared_facts.h"
+#include "offset_logs.h"
 #include "peer_json.h"
-#include "restore_wait.h"
-#include "restores.h"
+#include "tributary/archive/hourly_topic.h"
 #include "tributary/archive/offsets_copy.h"
+#include "tributary/base/crc32c.h"
 #include "tributary/base/name_patterns.h"
-#include "tributary/ops/archive_verbs.h"
-#include "tributary/ops/batches.h"
-#include "tributary/ops/configs.h"
+#include "tributary/link/hold.h"
+#include "tributary/link/lineage.h"
+#include "tributary/link/mirror_topic.h"
 #include "tributary/ops/groups.h"
 #include "tributary/ops/links.h"
-#include "tributary/ops/topics.h"
-#include "tributary/wire/messages/delete_topics.h"
 
 namespace tributary::ops {
 namespace {
 
-constexpr const char* kOffsets = "__consumer_offsets";
-constexpr const char* kCopy = archive::kOffsetsCopy;
-
-Result<ArchivedOffsets> read_copy(Cluster& cluster) {
-  TRIBUTARY_ASSIGN(const Metadata copy, cluster.metadata(std::vector<std::string>{kCopy}));
-  TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(cluster, copy, kEarliest));
-  TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(cluster, copy, kLatest));
-  ArchivedOffsets offsets;
-  for (const PartitionInfo& partition : copy.topics.front().partitions) {
-    const PartitionId id{kCopy, partition.index};
-    for (const wire::ErrorCode error : {starts.at(id).error, ends.at(id).error}) {
-      if (error != wire::ErrorCode::kNone)
-        return fail(Errc::kBusy, fmt::format("cannot read {} partition {}: {}", kCopy, id.second,
-                                             wire::error_name(error)));
-    }
-    TRIBUTARY_TRY(read_batches(cluster, {id, partition.leader, starts.at(id).offset, ends.at(id).offset},
-                               [&](const wire::BatchView& batch) { return offsets.take(batch); }));
-  }
-  return offsets;
-}
-
-Status delete_copy(Session& session) {
-  Cluster& cluster = session.cluster();
-  wire::DeleteTopicsRequest request;
-  request.timeout_ms = cluster.timeout_ms();
-  request.topics.emplace_back().name = kCopy;
-  request.topic_names.emplace_back(kCopy);
-  const auto code_of = [](const auto& response) {
-    return response.responses.empty() ? wire::ErrorCode::kNone : response.responses.front().error_code;
-  };
-  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_controller<wire::DeleteTopicsResponse>(request, code_of));
-  if (const wire::ErrorCode code = code_of(*answer); code != wire::ErrorCode::kNone) {
-    session.report.failure(fmt::format("cannot delete the temporary topic {}", kCopy), code);
-    return {};
-  }
-  TRIBUTARY_TRY(change_records(session, kCopy, {{ConfigOperation::kDelete, mirror_key(kCopy), {}}}));
-  return {};
-}
-
-// An interrupted command leaves its copy behind. The brokers learn of the deletion a moment later.
-Status delete_earlier_copy(Session& session) {
-  const auto has_copy = [&] {
-    return session.cluster().metadata(std::vector<std::string>{kCopy}).map([](const Metadata& found) {
-      return found.find(kCopy) != nullptr && found.find(kCopy)->error == wire::ErrorCode::kNone;
-    });
-  };
-  TRIBUTARY_ASSIGN(const bool exists, has_copy());
-  TRIBUTARY_ASSIGN(const Json record, read_restore_record(session.cluster(), kCopy));
-  if (!exists || record.is_null()) return {};
-  TRIBUTARY_TRY(delete_copy(session));
-  const Deadline end = session.cluster().deadline();
-  while (has_copy().value_or(false) && Cluster::pause(end)) {
-  }
-  return {};
-}
-
-// Returns null if a broker has refused, which is reported then.
-Result<std::optional<ArchivedOffsets>> read_archived_offsets(Session& session,
-                                                             const GroupRestoreOptions& options) {
-  RestoreOptions copy;
-  copy.cluster = options.cluster;
-  copy.into = kCopy;
-  copy.from = options.since;
-  copy.configs = {"cleanup.policy=delete", "retention.ms=-1"};
-  TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, copy, "--since"));
-  TRIBUTARY_TRY(delete_earlier_copy(session));
-  TRIBUTARY_ASSIGN(auto order, plan_restore(session, copy, source, kOffsets));
-  if (!order) return std::nullopt;
-  report_findings(session.report, order->archived);
-  if (order->archived.is_known_to_be_empty())
-    return fail(Errc::kNotFound,
-                "the archive has no offsets that were committed in this span; try an earlier --since");
-  TRIBUTARY_ASSIGN(const bool begun, begin_restore(session, copy, source, *order));
-  if (!begun) return std::nullopt;
-  session.report.close_with(
-      "no offsets are restored; repeat the command, with a longer --timeout if it needs more time");
-  TRIBUTARY_TRY(wait_until_restored(session, {&*order, 1}, session.cluster().deadline()));
-  TRIBUTARY_TRY(count_restored(session, *order));
-  TRIBUTARY_ASSIGN(ArchivedOffsets offsets, read_copy(session.cluster()));
-  session.report.close_with(
-      order->archived.gaps.empty() ? "" : "because of the gaps, groups may lack offsets or have older ones");
-  TRIBUTARY_TRY(delete_copy(session));
-  return offsets;
-}
+// A topic of this cluster for which groups may get offsets.
+struct GroupTopic {
+  TopicInfo info;
+  link::Lineage lineage;  // the topic itself, and its ancestors of the same name
+  bool is_restoring = false, is_restored = false;
+  OffsetList starts = {}, ends = {};  // are read when a group needs them
+};
+using GroupTopics = std::map<std::string, GroupTopic>;
 
 // Archived offsets that are not restored.
 struct LeftOut {
   size_t committed = 0;  // the group has one already
-  std::set<std::string> unknown_topics;
-  std::map<std::string, bool> is_restoring;  // by topic
+  std::set<std::string> unknown_topics, namesakes, restoring;
 };
 
-// A group would get the present end of such a topic, and read the rest twice.
-Status find_restoring(Session& session, const Metadata& topics, LeftOut& left_out) {
-  for (const TopicInfo& topic : topics.topics) {
-    if (left_out.is_restoring.contains(topic.name)) continue;
-    TRIBUTARY_ASSIGN(const Json record, read_restore_record(session.cluster(), topic.name));
-    const bool is_restoring = !record.is_null() && record.value("state", "") != "promoted";
-    left_out.is_restoring[topic.name] = is_restoring;
-    if (is_restoring)
-      session.report.failure(
-          topic.name, "its restore has not ended, so no group gets offsets for it; repeat the command then");
+// A topic that has become a mirror again descends from its source. But groups have read the lost mirrors.
+Status add_lost_mirrors(Session& session, link::MirrorTopic record, link::Lineage& lineage) {
+  std::vector<Offset> ends;
+  while (const auto mirror = archive::HourlyTopic::parse(record.is_restored ? record.predecessor : "")) {
+    const auto archived =
+        find_archived_topic(session, {.cluster = mirror->cluster_id, .names_namesakes = false}, mirror->name,
+                            mirror->id.to_string());
+    if (!archived && archived.error().code == Errc::kNotFound) break;  // it has expired
+    if (!archived) return tl::unexpected(archived.error());
+    lineage.push_back(
+        link::cut({{mirror->cluster_id, mirror->name, mirror->id, archived->ends}}, ends).front());
+    ends = lineage.back().ends;
+    record = link::parse_mirror_topic(archived->record).value_or(link::MirrorTopic{});
   }
   return {};
 }
 
+Result<GroupTopics> read_group_topics(Session& session,
+                                      const std::optional<std::vector<std::string>>& names) {
+  TRIBUTARY_ASSIGN(const Metadata all, session.cluster().metadata(names));
+  TRIBUTARY_ASSIGN(const auto defaults, read_broker_defaults(session));
+  const auto records = link::MirrorTopics::read(&defaults, {});
+  GroupTopics topics;
+  for (const TopicInfo& info : all.topics) {
+    if (info.error != wire::ErrorCode::kNone) continue;
+    GroupTopic& topic = topics[info.name] = {info, {{all.cluster_id, info.name, info.id}}};
+    const link::MirrorTopic* record = records->find(info.name);
+    if (record == nullptr || !record->describes(info.id)) continue;
+    topic.is_restoring = record->is_restoring();
+    TRIBUTARY_TRY(add_lost_mirrors(session, *record, topic.lineage));
+    for (link::Ancestor& one : record->lineage_of(info.name, info.id, info.partitions.size()))
+      if (one.topic == info.name) topic.lineage.push_back(std::move(one));
+    topic.is_restored =
+        topic.lineage.size() > 1 && (record->is_restored || record->link == link::kArchiveLink);
+  }
+  return topics;
+}
+
+// Returns the clusters from which the topics were restored, and then `last`.
+std::vector<std::string> clusters_of(const GroupTopics& topics, const std::string& last) {
+  std::set<std::string> others;
+  for (const auto& [name, topic] : topics)
+    if (topic.is_restored && topic.lineage[1].cluster_id != last) others.insert(topic.lineage[1].cluster_id);
+  std::vector clusters(others.begin(), others.end());
+  clusters.push_back(last);
+  return clusters;
+}
+
+class GroupRestorer {
+ public:
+  GroupRestorer(Session& session, GroupTopics topics) : session_(session), topics_(std::move(topics)) {}
+
+  Status restore(const std::string& group, const ArchivedOffsets::Group& archived) {
+    const auto is_here = [&](const auto& one) { return topics_.contains(one.first.first); };
+    CommittedOffsets committed;
+    if (std::ranges::any_of(archived, is_here)) {
+      TRIBUTARY_ASSIGN(committed, committed_offsets(session_.cluster(), group));
+    }
+    Positions missing;
+    for (const auto& [id, commits] : archived) {
+      if (committed.contains(id)) {
+        ++left_out.committed;
+        continue;
+      }
+      TRIBUTARY_ASSIGN(const auto offset, offset_here(group, id, commits));
+      if (offset) missing[id] = *offset;
+    }
+    return missing.empty() ? Status{} : commit(group, missing);
+  }
+
+  std::vector<RestoredOffset> restored;
+  LeftOut left_out;
+
+ private:
+  struct Found {
+    Offset offset, same_until;
+  };
+
+  // Some versions of Apache Kafka store no topic id. Such a commit counts if no other topic can be meant.
+  Result<bool> is_of(const link::Ancestor& ancestor, const ArchivedOffsets::Commit& commit) {
+    auto known = namesakes_.find(ancestor.topic);
+    if (known == namesakes_.end()) {
+      TRIBUTARY_ASSIGN(Json found,
+                       read_archive_contents(session_, ancestor.cluster_id + "/" + ancestor.topic));
+      known = namesakes_.emplace(ancestor.topic, std::move(found)).first;
+    }
+    if (known->second.size() != 1) return false;
+    const TimestampMs deleted = known->second.front().value("deleted_ms", TimestampMs{0});
+    return deleted == 0 || commit.time <= deleted;
+  }
+
+  // The nearest ancestor has the latest commit.
+  Result<std::optional<Found>> find(const link::Lineage& lineage, int32_t partition,
+                                    const ArchivedOffsets::Commits& commits) {
+    const auto index = static_cast<size_t>(partition);
+    for (const link::Ancestor& ancestor : lineage) {
+      if (const auto commit = commits.find(ancestor.topic_id); commit != commits.end())
+        return Found{commit->second.offset, ancestor.end(index)};
+    }
+    const auto nameless = commits.find(Uuid{});
+    if (nameless == commits.end() || lineage.size() != 2) return std::nullopt;
+    TRIBUTARY_ASSIGN(const bool counts, is_of(lineage.back(), nameless->second));
+    if (!counts) return std::nullopt;
+    return Found{nameless->second.offset, lineage.back().end(index)};
+  }
+
+  Status read_bounds(GroupTopic& topic) {
+    if (!topic.ends.empty()) return {};
+    Metadata one;
+    one.topics = {topic.info};
+    TRIBUTARY_ASSIGN(topic.starts, list_offsets(session_.cluster(), one, kEarliest));
+    TRIBUTARY_ASSIGN(topic.ends, list_offsets(session_.cluster(), one, kLatest));
+    return {};
+  }
+
+  // Behind the end of a restore come other records than the group has read. And outside of the log, a
+  // consumer would follow its auto.offset.reset.
+  Result<std::optional<Offset>> offset_here(const std::string& group, const PartitionId& id,
+                                            const ArchivedOffsets::Commits& commits) {
+    const auto leave_out = [&](std::set<std::string>& topics) {
+      topics.insert(id.first);
+      return std::nullopt;
+    };
+    const auto known = topics_.find(id.first);
+    if (known == topics_.end() || known->second.info.find(id.second) == nullptr)
+      return leave_out(left_out.unknown_topics);
+    GroupTopic& topic = known->second;
+    if (topic.is_restoring) return leave_out(left_out.restoring);
+    TRIBUTARY_ASSIGN(const auto found, find(topic.lineage, id.second, commits));
+    if (!found) return leave_out(left_out.namesakes);
+    TRIBUTARY_TRY(read_bounds(topic));
+    const ListedOffset &start = topic.starts[id], &end = topic.ends[id];
+    const std::string what = fmt::format("{}: {}-{}", group, id.first, id.second);
+    if (const auto error = end.error != wire::ErrorCode::kNone ? end.error : start.error;
+        error != wire::ErrorCode::kNone) {
+      session_.report.failure(what, error);
+      return std::nullopt;
+    }
+    const Offset last = std::clamp<Offset>(found->same_until, 0, end.offset);
+    if (found->offset > last)
+      session_.report.note(
+          fmt::format("{} was restored up to offset {}, so the group gets that instead of {}", what, last,
+                      found->offset));
+    return std::max(std::min(found->offset, last), start.offset);
+  }
+
+  Status commit(const std::string& group, const Positions& offsets) {
+    TRIBUTARY_ASSIGN(const auto codes, commit_offsets(session_.cluster(), group, offsets));
+    for (const auto& [id, offset] : offsets) {
+      const wire::ErrorCode code = codes.at(id);
+      const std::string advice =
+          code == wire::ErrorCode::kUnknownMemberId
+              ? fmt::format("the group has members. Stop them, and give it offset {} with 'group seek'",
+                            offset)
+              : "";
+      if (code != wire::ErrorCode::kNone)
+        session_.report.failure(fmt::format("{}: {}-{}", group, id.first, id.second), code, advice);
+      restored.push_back({group, id, offset, code});
+    }
+    return {};
+  }
+
+  Session& session_;
+  GroupTopics topics_;
+  std::map<std::string, Json> namesakes_;  // what the archive has, by name
+};
+
 void report_left_out(Session& session, const GroupRestoreOptions& options, const LeftOut& left_out,
                      bool has_restored) {
+  for (const std::string& topic : left_out.restoring)
+    session.report.failure(
+        topic, "its restore has not ended, so no group gets offsets for it; repeat the command then");
   if (left_out.committed > 0)
     session.report.note(fmt::format(
         "{} offsets stay as they are, because their groups have committed them here", left_out.committed));
   const bool has_any = has_restored || left_out.committed > 0;
-  if (left_out.unknown_topics.empty()) {
-    if (has_any || session.report.failed()) return;
-    return options.groups.names.empty()
-               ? session.report.note("the archive has no group with offsets")
-               : session.report.failure("no offsets are restored", "the archive has none of such a group");
-  }
-  const std::string text = fmt::format(
-      "this cluster lacks these topics, or partitions of them: {}. Restore them, and repeat the command",
-      fmt::join(left_out.unknown_topics, ", "));
-  has_any ? session.report.note("some offsets are left out, because " + text)
-          : session.report.failure("no offsets are restored", text);
+  const auto say = [&](const std::string& cause, const std::set<std::string>& topics) {
+    if (topics.empty()) return;
+    const std::string text =
+        fmt::format("{}: {}. Restore them, and repeat the command", cause, fmt::join(topics, ", "));
+    has_any ? session.report.note("some offsets are left out, because " + text)
+            : session.report.failure("no offsets are restored", text);
+  };
+  say("this cluster lacks these topics, or partitions of them", left_out.unknown_topics);
+  say("they were committed for other topics with these names", left_out.namesakes);
+  if (has_any || session.report.failed()) return;
+  options.groups.names.empty()
+      ? session.report.note("the archive has no group with offsets")
+      : session.report.failure("no offsets are restored", "the archive has none of such a group");
 }
 
-// Returns the offsets of the partitions that exist here and that the group has none for, at most their ends.
-Result<Positions> missing_offsets(Session& session, const std::string& group, const Positions& archived,
-                                  LeftOut& left_out) {
-  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(session.cluster(), group));
-  std::vector<std::string> names;
-  for (const auto& [id, offset] : archived)
-    if (names.empty() || names.back() != id.first) names.push_back(id.first);
-  TRIBUTARY_ASSIGN(Metadata topics, session.cluster().metadata(names));
-  std::erase_if(topics.topics, [](const TopicInfo& topic) { return topic.error != wire::ErrorCode::kNone; });
-  TRIBUTARY_TRY(find_restoring(session, topics, left_out));
-  TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), topics, kLatest));
-  Positions missing;
-  for (const auto& [id, offset] : archived) {
-    const auto end = ends.find(id);
-    if (committed.contains(id)) {
-      ++left_out.committed;
-    } else if (end == ends.end()) {
-      left_out.unknown_topics.insert(id.first);
-    } else if (end->second.error != wire::ErrorCode::kNone) {
-      session.report.failure(fmt::format("{}: {}-{}", group, id.first, id.second), end->second.error);
-    } else if (!left_out.is_restoring[id.first]) {
-      missing[id] = std::min(offset, end->second.offset);
-      if (offset > end->second.offset)
-        session.report.note(fmt::format("{}: {}-{} ends at offset {}, so the group gets that instead of {}",
-                                        group, id.first, id.second, end->second.offset, offset));
-    }
-  }
-  return missing;
+Result<std::optional<std::vector<RestoredOffset>>> restore_named_groups(Session& session,
+                                                                        const GroupRestoreOptions& options) {
+  TRIBUTARY_ASSIGN(const NamePatterns wanted,
+                   NamePatterns::compile(options.groups.names.empty() ? std::vector<std::string>{".*"}
+                                                                      : options.groups.names));
+  RestoreOptions span;
+  span.cluster = options.cluster;
+  span.from = options.since;
+  TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, span, "--since"));
+  TRIBUTARY_ASSIGN(GroupTopics topics, read_group_topics(session, std::nullopt));
+  TRIBUTARY_ASSIGN(const std::string own, archiving_cluster(session, ""));
+  const OffsetLogs logs{
+      .clusters = clusters_of(options.cluster.empty() ? topics : GroupTopics{}, source.cluster),
+      .with_own_log = source.cluster == own,
+      .since = options.since.empty() ? std::nullopt : std::optional(source.from),
+      .copy = archive::kOffsetsCopy};
+  session.report.close_with(
+      "no offsets are restored; repeat the command, with a longer --timeout if it needs more time");
+  TRIBUTARY_ASSIGN(const auto read, read_offset_logs(session, logs));
+  if (!read) return std::nullopt;
+  session.report.close_with(read->has_gaps ? "because of the gaps, groups may lack offsets or have older ones"
+                                           : "");
+  // This fails, and names the clusters that the archive has.
+  if (!read->is_archived && !read->has_records)
+    TRIBUTARY_TRY(find_archived_topic(session, source, kGroupOffsetsTopic, ""));
+  if (!read->has_records)
+    return fail(Errc::kNotFound,
+                "the archive has no offsets that were committed in this span; try an earlier --since");
+  GroupRestorer restorer(session, std::move(topics));
+  for (const auto& [group, archived] : read->offsets.groups())
+    if (wanted.match(group)) TRIBUTARY_TRY(restorer.restore(group, archived));
+  session.report.begin_footnotes();
+  report_left_out(session, options, restorer.left_out, !restorer.restored.empty());
+  return std::move(restorer.restored);
 }
 
 }  // namespace
@@ -190,29 +278,39 @@ Json to_json(const RestoredOffset& restored) {
 
 Result<std::optional<std::vector<RestoredOffset>>> group_restore(Session& session,
                                                                  const GroupRestoreOptions& options) {
-  TRIBUTARY_ASSIGN(const NamePatterns wanted,
-                   NamePatterns::compile(options.groups.names.empty() ? std::vector<std::string>{".*"}
-                                                                      : options.groups.names));
-  TRIBUTARY_ASSIGN(const auto offsets,
-                   reading_peer_json([&] { return read_archived_offsets(session, options); }));
-  if (!offsets) return std::nullopt;
-  std::vector<RestoredOffset> restored;
-  LeftOut left_out;
-  for (const auto& [group, archived] : offsets->groups()) {
-    if (!wanted.match(group) || archived.empty()) continue;
-    TRIBUTARY_ASSIGN(const Positions missing, missing_offsets(session, group, archived, left_out));
-    if (missing.empty()) continue;
-    TRIBUTARY_ASSIGN(const auto codes, commit_offsets(session.cluster(), group, missing));
-    for (const auto& [id, offset] : missing) {
-      const auto code = codes.at(id);
-      if (code != wire::ErrorCode::kNone)
-        session.report.failure(fmt::format("{}: {}-{}", group, id.first, id.second), code);
-      restored.push_back({group, id, offset, code});
-    }
+  return reading_peer_json([&] { return restore_named_groups(session, options); });
+}
+
+Status restore_groups(Session& session, const ArchiveSource& source, std::span<const RestoreOrder> orders) {
+  OffsetLogs logs{.clusters = {source.cluster}, .is_patient = true};
+  std::vector<std::string> names;
+  for (const RestoreOrder& order : orders) {
+    if (order.into != order.archived.name) continue;
+    names.push_back(order.into);
+    if (order.archived.deleted > 0) logs.end = std::min(logs.end, order.archived.deleted);
   }
-  session.report.begin_footnotes();
-  report_left_out(session, options, left_out, !restored.empty());
-  return restored;
+  if (names.empty()) return {};
+  TRIBUTARY_ASSIGN(GroupTopics topics, read_group_topics(session, names));
+  TRIBUTARY_ASSIGN(const std::string own, archiving_cluster(session, ""));
+  logs.with_own_log = source.cluster == own;
+  // Restores of other topics may run meanwhile. A repeated command finds what it has left behind.
+  logs.copy = fmt::format("{}offsets_{:08x}", link::kSideTopicPrefix,
+                          crc32c(as_bytes(fmt::format("{}", fmt::join(names, "/")))));
+  TRIBUTARY_ASSIGN(const auto read, read_offset_logs(session, logs));
+  if (!read) return fail(Errc::kUnsupported, "cannot read the offsets of consumer groups");
+  if (read->has_gaps) session.report.note("because of the gaps, groups may lack offsets or have older ones");
+  GroupRestorer restorer(session, std::move(topics));
+  for (const auto& [group, archived] : read->offsets.groups())
+    TRIBUTARY_TRY(restorer.restore(group, archived));
+  std::set<std::string_view> groups;
+  for (const RestoredOffset& one : restorer.restored)
+    if (one.error == wire::ErrorCode::kNone) groups.insert(one.group);
+  if (!groups.empty()) {
+    session.report.note(fmt::format("consumer groups that have their offsets again: {}", groups.size()));
+  } else if (!read->is_archived) {
+    session.report.note("the archive has no offsets of consumer groups; 'group seek' sets them");
+  }
+  return {};
 }
 
 }  // namespace tributary::ops

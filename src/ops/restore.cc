@@ -1,14 +1,18 @@
+#include "restore.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 
+#include "group_restore.h"
 #include "peer_json.h"
 #include "restore_wait.h"
 #include "restored_settings.h"
-#include "restores.h"
+#include "set_aside.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/ops/archive_hold.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/topics.h"
 #include "tributary/ops/wait_notes.h"
@@ -75,12 +79,21 @@ Status await_last_uploads(Session& session, const ArchiveSource& source) {
 
 // Asks everything before anything is changed. A span without records must not look like a restored topic.
 Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& options,
-                                    const ArchiveSource& source, const std::vector<std::string>& topics) {
+                                    const ArchiveSource& source, const TopicChoice& topics, bool is_held,
+                                    size_t& refused) {
+  std::vector<std::string> names;
+  for (const auto& [topic, id] : topics) names.push_back(topic);
+  TRIBUTARY_ASSIGN(const auto aside, options.all ? find_set_aside(session, names) : std::set<std::string>{});
   RestoreOrders orders;
-  for (const std::string& topic : topics) {
-    if (options.all && topic.starts_with("__")) continue;  // internal topics belong to each cluster
-    TRIBUTARY_ASSIGN(auto order, plan_restore(session, options, source, topic));
-    if (!order) continue;
+  RestoreOptions one = options;
+  for (const auto& [topic, id] : topics) {
+    one.topic_id = id;
+    one.sets_aside = is_held || aside.contains(topic);
+    TRIBUTARY_ASSIGN(auto order, plan_restore(session, one, source, topic));
+    if (!order) {
+      ++refused;
+      continue;
+    }
     const ArchivedTopic& archived = order->archived;
     report_findings(session.report, archived);
     TRIBUTARY_TRY(note_later_records(session, source, archived));
@@ -123,7 +136,8 @@ void note_groups(Session& session, const std::vector<std::string>& archived, con
   if (std::ranges::find(archived, "__consumer_offsets") == archived.end())
     return session.report.note("the archive has no offsets of consumer groups; 'group seek' sets them");
   session.report.note(
-      fmt::format("this restores no offsets of consumer groups. When all records are restored, and before "
+      fmt::format("only --wait also restores the offsets of consumer groups. Or, when all records are "
+                  "restored, and before "
                   "consumers start, run 'tributary group restore --cluster {}'",
                   cluster));
 }
@@ -158,19 +172,17 @@ std::vector<RestoredTopic> describe_restores(const RestoreOptions& options, cons
                                 : options.dry_run ? "VALID"
                                                   : "RESTORING",
                       .gaps = topic.gaps,
-                      .records = counts.empty() ? std::nullopt : std::optional(counts[i])});
+                      .records = counts.empty() ? std::nullopt : std::optional(counts[i]),
+                      .ends = {}});
+    for (size_t partition = 0; partition < topic.ends.size(); ++partition)
+      topics.back().ends.push_back({topic.ends[partition], topic.end_times[partition]});
   }
   return topics;
 }
 
 // The summary is the last line of the command.
-Result<std::vector<RestoredRecords>> await_restores(Session& session, RestoreOrders& orders) {
-  int64_t offsets = 0, missing = 0;
-  for (const RestoreOrder& order : orders) offsets += order.archived.offsets;
-  session.report.note(fmt::format("waiting for the brokers; offsets to restore: {}", offsets));
-  session.report.close_with("the brokers go on; 'link describe @archive' shows the progress");
-  TRIBUTARY_TRY(wait_until_restored(session, orders, Deadline::max()));
-  session.report.close_with("");
+Result<std::vector<RestoredRecords>> count_restores(Session& session, RestoreOrders& orders) {
+  int64_t missing = 0;
   std::vector<RestoredRecords> counts;
   RestoredRecords all;
   for (RestoreOrder& order : orders) {
@@ -184,6 +196,25 @@ Result<std::vector<RestoredRecords>> await_restores(Session& session, RestoreOrd
   if (missing > 0) summary += fmt::format("; {} offsets are missing in the archive", missing);
   if (all.transactions_in_doubt > 0)
     summary += fmt::format("; transactions in doubt: {}", all.transactions_in_doubt);
+  session.report.close_with(summary);
+  return counts;
+}
+
+// Clients wait while their records are aside, so those come back before the groups do.
+Result<std::vector<RestoredRecords>> await_restores(Session& session, const RestoreOptions& options,
+                                                    const ArchiveSource& source, RestoreOrders& orders) {
+  int64_t offsets = 0;
+  for (const RestoreOrder& order : orders) offsets += order.archived.offsets;
+  session.report.note(fmt::format("waiting for the brokers; offsets to restore: {}", offsets));
+  session.report.close_with(options.all ? "the brokers go on; repeat the command to finish the restore"
+                                        : "the brokers go on; 'link describe @archive' shows the progress");
+  TRIBUTARY_TRY(wait_until_restored(session, orders, Deadline::max()));
+  session.report.close_with("");
+  TRIBUTARY_ASSIGN(auto counts, count_restores(session, orders));
+  const std::string summary = session.report.summary();
+  session.report.close_with(summary + "; repeat the command to finish the restore");
+  if (options.all) TRIBUTARY_TRY(put_back(session, orders));
+  TRIBUTARY_TRY(restore_groups(session, source, orders));
   session.report.close_with(summary);
   return counts;
 }
@@ -204,37 +235,89 @@ void note_next_steps(Session& session, const RestoreOptions& options, const Rest
         "the topics have their retention again, which deletes older records that the archive has");
 }
 
-Result<std::vector<RestoredTopic>> restore_topics(Session& session, const RestoreOptions& options) {
-  TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, options));
-  TRIBUTARY_TRY(await_last_uploads(session, source));
-  TRIBUTARY_ASSIGN(const auto topics,
-                   options.all ? list_archived_topics(session, source.cluster) : options.topics);
-  TRIBUTARY_ASSIGN(RestoreOrders planned, plan_restores(session, options, source, topics));
-  // Before the topics, whose retention may depend on them.
-  if (options.all) TRIBUTARY_TRY(restore_settings(session, options, source.cluster));
+// Returns the orders that the brokers have accepted.
+Result<RestoreOrders> begin_restores(Session& session, const RestoreOptions& options,
+                                     const ArchiveSource& source, RestoreOrders planned) {
+  const std::string summary = session.report.summary();
+  session.report.close_with("repeat the command to restore the rest");
+  if (!options.dry_run) TRIBUTARY_TRY(set_aside(session, planned));
   RestoreOrders orders;
   for (RestoreOrder& order : planned) {
-    const auto begun = begin_restore(session, options, source, order);
-    if (!begun) {
-      session.report.close_with("repeat the command to restore the rest");
-      return tl::unexpected<Error>(begun.error());
-    }
-    if (!*begun) continue;
+    TRIBUTARY_ASSIGN(const bool begun, begin_restore(session, options, source, order));
+    if (!begun) continue;
     note_deletion(session, options, order);
     orders.push_back(std::move(order));
   }
+  session.report.close_with(summary);
+  return orders;
+}
+
+// Links would take a topic that is not restored for a new one.
+Status end_hold_after(Session& session, const RestoreOptions& options, size_t refused) {
+  if (refused > 0) {
+    session.report.failure("the cluster stays held",
+                           "some topics are not restored. Remove the cause and repeat the command, or do "
+                           "without them: 'tributary archive resume'");
+    return {};
+  }
+  TRIBUTARY_ASSIGN(const bool has_ended, end_hold(session, options.dry_run));
+  if (has_ended)
+    session.report.note(options.dry_run ? "the hold would end"
+                                        : "the hold has ended, so links and uploads go on");
+  return {};
+}
+
+Result<std::vector<RestoredTopic>> restore_topics(Session& session, const RestoreOptions& options) {
+  TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, options));
+  TRIBUTARY_TRY(await_last_uploads(session, source));
+  TRIBUTARY_ASSIGN(const auto names,
+                   options.all ? list_archived_topics(session, source.cluster) : options.topics);
+  TopicChoice topics;
+  for (const std::string& name : names) {
+    // Internal topics belong to each cluster.
+    if (!options.all || !name.starts_with("__")) topics.emplace_back(name, options.topic_id);
+  }
+  TRIBUTARY_ASSIGN(auto restored, restore_chosen(session, options, source, topics));
+  if (options.all && !options.wait && !restored.empty() && !restored.front().records)
+    note_groups(session, names, source.cluster);
+  return restored;
+}
+
+}  // namespace
+
+Result<std::vector<RestoredTopic>> restore_chosen(Session& session, RestoreOptions options,
+                                                  const ArchiveSource& source, const TopicChoice& topics) {
+  TRIBUTARY_ASSIGN(const std::string hold, options.all ? read_hold(session) : "");
+  const bool is_held = !hold.empty();
+  size_t refused = 0;
+  TRIBUTARY_ASSIGN(RestoreOrders planned, plan_restores(session, options, source, topics, is_held, refused));
+  options.wait |= is_held || std::ranges::any_of(planned, &RestoreOrder::sets_aside);
+  // Before the topics, whose retention may depend on them.
+  if (options.all) TRIBUTARY_TRY(restore_settings(session, options, source.cluster, is_held));
+  const size_t wanted = planned.size();
+  TRIBUTARY_ASSIGN(RestoreOrders orders, begin_restores(session, options, source, std::move(planned)));
   const bool has_begun = !options.dry_run && !orders.empty();
   std::vector<RestoredRecords> counts;
   if (has_begun && options.wait) {
-    TRIBUTARY_ASSIGN(counts, await_restores(session, orders));
+    TRIBUTARY_ASSIGN(counts, await_restores(session, options, source, orders));
   }
+  if (is_held) TRIBUTARY_TRY(end_hold_after(session, options, refused + wanted - orders.size()));
   session.report.begin_footnotes();
-  if (options.all && !orders.empty()) note_groups(session, topics, source.cluster);
   if (has_begun) note_next_steps(session, options, orders);
   return describe_restores(options, source, orders, counts);
 }
 
-}  // namespace
+Result<std::vector<RestoredTopic>> recall_restores(Session& session, const ArchiveSource& source,
+                                                   const TopicChoice& topics) {
+  RestoreOrders orders;
+  for (const auto& [name, id] : topics) {
+    TRIBUTARY_ASSIGN(ArchivedTopic archived, find_archived_topic(session, source, name, id));
+    report_findings(session.report, archived);
+    orders.push_back({.archived = std::move(archived), .into = name, .stage = RestoreOrder::Stage::kDone});
+  }
+  TRIBUTARY_ASSIGN(const auto counts, count_restores(session, orders));
+  return describe_restores({}, source, orders, counts);
+}
 
 Json to_json(const RestoredTopic& topic) {
   const auto time = [](const std::string& text) { return text.empty() ? Json(nullptr) : Json(text); };

@@ -39,10 +39,11 @@ Status set_for_all(Session& session, const ConfigChange& change, Commitment comm
 }
 
 // Topics that are here already may rely on the defaults: a shorter retention would delete their records.
-Status restore_configs(Session& session, const std::vector<ConfigChange>& changes, Commitment commitment) {
+Status restore_configs(Session& session, const std::vector<ConfigChange>& changes, Commitment commitment,
+                       bool is_held) {
   TRIBUTARY_ASSIGN(Metadata metadata, session.cluster().metadata(std::nullopt));
   std::erase_if(metadata.topics, [](const TopicInfo& topic) { return topic.name.starts_with("__"); });
-  TRIBUTARY_ASSIGN(const bool is_new, are_unused_declared(session, metadata));
+  TRIBUTARY_ASSIGN(const bool is_new, is_held ? true : are_unused_declared(session, metadata));
   TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
   if (brokers.empty()) return fail(Errc::kBusy, "the cluster lists no broker");
   for (const ConfigChange& change : changes) {
@@ -62,7 +63,8 @@ Status restore_configs(Session& session, const std::vector<ConfigChange>& change
 
 }  // namespace
 
-Status restore_settings(Session& session, const RestoreOptions& options, const std::string& cluster) {
+Status restore_settings(Session& session, const RestoreOptions& options, const std::string& cluster,
+                        bool is_held) {
   const auto items = read_archived_settings(session, cluster);
   if (!items && items.error().code == Errc::kCancelled) return tl::unexpected<Error>(items.error());
   if (!items) {
@@ -82,8 +84,8 @@ Status restore_settings(Session& session, const RestoreOptions& options, const s
           {ConfigOperation::kSet, std::string(text_in(item, "name")), std::string(text_in(item, "value"))});
   }
   if (!changes.empty())
-    TRIBUTARY_TRY(
-        restore_configs(session, changes, options.dry_run ? Commitment::kDryRun : Commitment::kReally));
+    TRIBUTARY_TRY(restore_configs(session, changes,
+                                  options.dry_run ? Commitment::kDryRun : Commitment::kReally, is_held));
   return restore_users(session, options, cluster, *items);
 }
 

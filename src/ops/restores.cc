@@ -181,7 +181,8 @@ Result<bool> create_paused(Session& session, const RestoreOptions& options, cons
   if (order.replaces) {
     TRIBUTARY_ASSIGN(
         const bool is_gone,
-        delete_unused(session, *order.replaces, record_of(order, source, link::MirrorTopicState::kPaused)));
+        delete_unused(session, *order.replaces, record_of(order, source, link::MirrorTopicState::kPaused),
+                      order.sets_aside ? &order.saved : nullptr));
     if (!is_gone) {
       refuse_existing(session, order.into, Json());
       TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));
@@ -244,10 +245,13 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
     TRIBUTARY_ASSIGN(record, read_restore_record(session.cluster(), order.into));
     const auto stage = earlier_stage(record, options, source, topic, *here);
     const bool may_replace = stage ? stage == Stage::kCreated : record.is_null();
-    TRIBUTARY_ASSIGN(const bool is_unused, may_replace ? are_unused_declared(session, existing) : false);
+    TRIBUTARY_ASSIGN(const bool is_unused, may_replace && !options.sets_aside
+                                               ? are_unused_declared(session, existing)
+                                               : may_replace);
     if (!stage && !is_unused) return refuse_existing(session, order.into, record);
     if (is_unused) {
       order.replaces = existing;
+      order.sets_aside = options.sets_aside;
     } else {
       order.stage = *stage;
       order.id = here->id;
@@ -283,8 +287,9 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
                            RestoreOrder& order) {
   if (order.stage > Stage::kCreated || (order.stage == Stage::kCreated && options.dry_run)) return true;
   if (order.replaces) {
-    session.report.note(fmt::format(
-        "{}: the declared topic has never had a record, so the restored one takes its place", order.into));
+    session.report.note(fmt::format("{}: {}, so the restored one takes its place", order.into,
+                                    order.sets_aside ? "new records of this topic are set aside"
+                                                     : "the declared topic has never had a record"));
     if (options.dry_run) return true;
   }
   if (options.dry_run)
@@ -294,8 +299,10 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
   if (order.stage == Stage::kNew) {
     // The plan is some time old, and the record of another command must not be replaced.
     TRIBUTARY_ASSIGN(const auto existing, find_existing(session, order.into));
-    if (existing) {
-      TRIBUTARY_ASSIGN(auto again, plan_restore(session, options, source, order.archived.name));
+    if (existing && !(order.sets_aside && existing->id == order.replaces->topics.front().id)) {
+      RestoreOptions same = options;
+      same.topic_id = order.archived.id;
+      TRIBUTARY_ASSIGN(auto again, plan_restore(session, same, source, order.archived.name));
       if (!again) return false;
       order = std::move(*again);
       if (order.stage > Stage::kCreated) return true;

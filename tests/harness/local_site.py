@@ -4,6 +4,7 @@ import dataclasses
 import json
 import os
 import pathlib
+import shutil
 import ssl
 import subprocess
 import urllib.request
@@ -31,18 +32,19 @@ class Broker:
 
 
 class Site:
-    """Each broker has an address on loopback, or with `separate` a network namespace."""
+    """Each broker has an address on loopback, or with `separate` a network namespace. With `regions`, only so many of them run."""
 
-    def __init__(self, directory: pathlib.Path, separate: bool = False) -> None:
+    def __init__(self, directory: pathlib.Path, separate: bool = False, regions: int | None = None) -> None:
         self.directory, self.file, self.secrets = directory, directory / "platform.yaml", directory / "secrets"
         self.description = yaml.safe_load((ROOT / "config/platform.yaml").read_text())
+        self.regions = [name for name in self.description["clusters"] if name != CENTRE][:regions]
+        self.description["clusters"] = {name: self.description["clusters"][name] for name in (*self.regions, CENTRE)}
         self.brokers: list[Broker] = []
         for name, cluster in self.description["clusters"].items():
             for zone in cluster["zones"]:
                 number = len(self.brokers) + 1
                 self.brokers.append(Broker(name, number, zone, address(number) if separate else f"127.0.34.{number}"))
             cluster["hosts"] = [broker.host for broker in self.brokers_of(name)]
-        self.regions = [name for name in self.description["clusters"] if name != CENTRE]
         self.network = Network([broker.number for broker in self.brokers]) if separate else None
         host = address(HUB) if separate else "127.0.0.1"
         self.bucket = Bucket(Cluster(directory), host=host)
@@ -72,9 +74,9 @@ class Site:
         assert done.returncode == 0, f"tributary platform {verb}:\n{done.stdout}{done.stderr}"
         return done.stdout
 
-    def login(self, cluster: str) -> list[str]:
-        return ["-X", f"{self.brokers_of(cluster)[0].host}:9092", "--user", "admin",
-                "--password-file", str(self.secret(cluster, "admin-password")), "--tls-ca", str(self.secret(cluster, "truststore"))]
+    def login(self, cluster: str, user: str = "admin") -> list[str]:
+        return ["-X", f"{self.brokers_of(cluster)[0].host}:9092", "--user", user,
+                "--password-file", str(self.secret(cluster, f"{user}-password")), "--tls-ca", str(self.secret(cluster, "truststore"))]
 
     def console(self, cluster: str) -> str:
         return f"https://{self.brokers_of(cluster)[0].host}:9644/"
@@ -128,6 +130,12 @@ class Site:
         for process in (broker.process for broker in brokers if broker.process):
             process.kill()
             process.wait()
+
+    def destroy(self, cluster: str) -> None:
+        """Kills its brokers, and deletes their data."""
+        self.kill(self.brokers_of(cluster))
+        for broker in self.brokers_of(cluster):
+            shutil.rmtree(self.directory / "data" / f"{cluster}-{broker.number}")
 
     def set_cut(self, region: str, is_cut: bool) -> None:
         """Packets between that region and the centre are lost without an error."""

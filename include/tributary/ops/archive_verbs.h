@@ -98,6 +98,8 @@ struct RestoreOptions {
   int16_t replicas = -1;             // -1: the cluster's default
   bool dry_run = false;
   bool wait = false;  // until all records are here, which can take any time
+  // A topic of the name that clients have written to makes room, too. Its records must be set aside first.
+  bool sets_aside = false;
   // If this cluster enforces no access rules, `save_file` gets them for this file. Empty: they are not saved.
   std::string acl_file;
   std::function<Status(const std::string& path, const std::string& text)> save_file;
@@ -110,6 +112,10 @@ struct RestoredRecords {
   bool is_exact = true;  // otherwise a leader has changed, and the offsets of its partition were counted
   int64_t transactions_in_doubt = 0;  // these are aborted, but may have been committed
 };
+struct ArchivedEnd {
+  Offset offset = 0;
+  TimestampMs time = 0;  // of the newest record in the last object; 0: not known
+};
 struct RestoredTopic {
   std::string name;  // here
   int32_t partitions = 0;
@@ -118,6 +124,7 @@ struct RestoredTopic {
   std::string status;                  // VALID, RESTORING or RESTORED
   PartitionGaps gaps;
   std::optional<RestoredRecords> records;  // only after a wait
+  std::vector<ArchivedEnd> ends;           // by partition
 };
 Json to_json(const RestoredTopic& topic);
 // Creates topics with the records, offsets and settings that the archive has. They are read-only until all
@@ -125,9 +132,9 @@ Json to_json(const RestoredTopic& topic);
 Result<std::vector<RestoredTopic>> restore(Session& session, const RestoreOptions& options);
 
 struct GroupRestoreOptions {
-  GroupNames groups;          // regular expressions; if empty, all
-  std::string cluster;        // that archived them; empty: this one
-  std::string since = "-7d";  // older offsets have expired
+  GroupNames groups;    // regular expressions; if empty, all
+  std::string cluster;  // that archived them; empty: this one
+  std::string since;    // empty: seven days before the last commit; older offsets had expired
 };
 struct RestoredOffset {
   std::string group;

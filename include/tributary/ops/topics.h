@@ -45,6 +45,8 @@ using OffsetList = std::map<PartitionId, ListedOffset>;
 Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,
                                 Isolation isolation = Isolation::kReadUncommitted,
                                 Reach reach = Reach::kTopic);
+// Where the leaders' logs end, with the records that their followers lack.
+Result<OffsetList> list_log_ends(Cluster& cluster, const Metadata& topics);
 
 // topic:0,1 chooses partitions, topic chooses all of them.
 struct PartitionChoice {

@@ -7,6 +7,7 @@
 #include <ranges>
 
 #include "tributary/archive/cluster_manifest.h"
+#include "tributary/archive/fullest_copy.h"
 #include "tributary/archive/segment_object.h"
 #include "tributary/archive/span_reader.h"
 #include "tributary/archive/topic_manifest.h"
@@ -68,7 +69,10 @@ Status add_span(archive::SpanReader& reader, const archive::RecordedEnds& record
   for (const archive::OffsetRange& gap : reader.gaps())
     items.push_back({{"partition", partition}, {"gap", {gap.from, gap.until}}});
   if (reader.has_open_end()) items.push_back({{"partition", partition}, {"open_end", true}});
-  items.push_back({{"partition", partition}, {"offsets", {reader.begin(), reader.end()}}});
+  const auto pieces = reader.timeline().pieces();
+  items.push_back({{"partition", partition},
+                   {"offsets", {reader.begin(), reader.end()}},
+                   {"latest_ms", pieces.empty() ? 0 : pieces.back().object.latest}});
   return {};
 }
 
@@ -84,7 +88,8 @@ Result<json> spans_of(archive::ObjectStore& store, const std::vector<std::string
   const auto end = std::chrono::steady_clock::now() + kTimeForSpans;
   json items = json::array();
   for (int32_t partition = *first; partition < *partitions; ++partition) {
-    archive::SpanReader reader(store, {parts[0], parts[1], *id, partition}, {*from, *until});
+    TRIBUTARY_ASSIGN(const auto address, archive::fullest_copy(store, {parts[0], parts[1], *id, partition}));
+    archive::SpanReader reader(store, address, {*from, *until});
     TRIBUTARY_TRY(add_span(reader, recorded, partition, items));
     if (std::chrono::steady_clock::now() >= end) break;
   }

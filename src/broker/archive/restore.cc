@@ -5,6 +5,7 @@
 #include "archive/archive_cache.h"
 #include "archive/archive_context.h"
 #include "archive/shard_archive.h"
+#include "tributary/archive/fullest_copy.h"
 
 namespace tributary::broker {
 
@@ -14,14 +15,19 @@ constexpr std::chrono::seconds kRestoreRetry{5}, kRestoreWatchEvery{2}, kRestore
 constexpr std::chrono::milliseconds kArchivePause{250};
 constexpr size_t kMostInDoubt = 1'000;
 
-Result<archive::RestoreReader::Part> read_span(ArchiveCache& cache, const std::string& cluster_id,
-                                               archive::RestoreReader& reader, Offset from,
+Result<archive::RestoreReader::Part> read_span(ArchiveCache& cache, const archive::PartitionAddress& source,
+                                               archive::TimeSpan span,
+                                               std::optional<archive::RestoreReader>& reader, Offset from,
                                                std::span<const storage::ActiveProducer> open) {
-  if (!reader.span().is_located()) {
-    TRIBUTARY_ASSIGN(const auto recorded, cache.recorded_ends(cluster_id));
-    TRIBUTARY_TRY(reader.span().locate(*recorded));
+  if (!reader) {
+    TRIBUTARY_ASSIGN(const auto address, archive::fullest_copy(cache.store(), source));
+    reader.emplace(cache.store(), address, span);
   }
-  return reader.read(from, open);
+  if (!reader->span().is_located()) {
+    TRIBUTARY_ASSIGN(const auto recorded, cache.recorded_ends(source.cluster_id));
+    TRIBUTARY_TRY(reader->span().locate(*recorded));
+  }
+  return reader->read(from, open);
 }
 
 }  // namespace
@@ -30,9 +36,8 @@ Restore::Restore(Shard& shard, replica::Partition& partition, const link::Mirror
     : shard_(shard),
       partition_(partition),
       source_{source.cluster_id, source.topic, source.topic_id, partition.name().partition},
-      reader_(std::make_shared<archive::RestoreReader>(*shard.context<ArchiveContext>().archive_store,
-                                                       source_,
-                                                       archive::TimeSpan{source.from_ms, source.until_ms})),
+      span_{source.from_ms, source.until_ms},
+      reader_(std::make_shared<std::optional<archive::RestoreReader>>()),
       problem_(shard.context<ArchiveContext>().archive_problems, ArchiveTrouble::kRestore) {
   if (partition.log().start_offset() == partition.log().end_offset()) progress_.notes.restored_records = 0;
   read_next();
@@ -51,11 +56,12 @@ void Restore::read_next() {
                                        partition_.topic_id(), partition_.name().partition};
   watch_store(kRestoreWatchEvery);
   cache.run([&shard = shard_, &cache, reader = reader_, from = partition_.log().end_offset(), copy,
-             cluster_id = source_.cluster_id, is_tiered = partition_.log().config().remote_storage,
+             source = source_, times = span_, is_tiered = partition_.log().config().remote_storage,
              open = archive::open_transactions_of(partition_.log()),
              take = while_alive_([this](Found found) { this->take(std::move(found)); })] {
-    auto part = read_span(cache, cluster_id, *reader, from, open);
-    const archive::SpanReader& span = reader->span();
+    auto part = read_span(cache, source, times, *reader, from, open);
+    if (!*reader) return shard.post([take, part] { take(Found{part}); });
+    const archive::SpanReader& span = (*reader)->span();
     if (part && is_tiered && from == 0 && span.begin() > 0) {
       const Status hidden = archive::delete_until(cache.store(), copy, span.begin());
       if (!hidden) part = tl::unexpected<Error>(hidden.error());

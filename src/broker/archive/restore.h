@@ -38,7 +38,9 @@ class Restore {
   Shard& shard_;
   replica::Partition& partition_;
   const archive::PartitionAddress source_;
-  const std::shared_ptr<archive::RestoreReader> reader_;  // used by one thread at a time
+  const archive::TimeSpan span_;
+  // Is used by one thread at a time. The first read makes it.
+  const std::shared_ptr<std::optional<archive::RestoreReader>> reader_;
   ShardLinks::Restored progress_;
   archive::CommittedRecords records_;
   std::set<Offset> in_doubt_;  // see RestoreReader::Part; at most kMostInDoubt

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "tributary/wire/control_record.h"
+#include "tributary/wire/deleted_topic_offsets.h"
 #include "tributary/wire/records/group.h"
 
 namespace tributary::ops {
@@ -27,6 +28,7 @@ class ArchivedOffsetsTest : public testing::Test {
     wire::BatchBuilder builder(options);
     wire::group::OffsetCommitValue value;
     value.offset = offset.value_or(0);
+    value.metadata = metadata_;
     const auto key = encoded(wire::group::OffsetCommitKey{group, "t", 3});
     const auto content = encoded(value);
     builder.append(1, key, offset ? std::optional<ByteView>(content) : std::nullopt);
@@ -36,8 +38,14 @@ class ArchivedOffsetsTest : public testing::Test {
     take(wire::end_txn_batch({ProducerId{producer}, 0, commits, 0}, 1));
   }
   void take(const std::vector<uint8_t>& batch) { ASSERT_TRUE(offsets_.take(*wire::BatchView::parse(batch))); }
-  Positions found() const { return offsets_.groups().empty() ? Positions{} : offsets_.groups().at("g"); }
+  Positions found() const {
+    Positions positions;
+    if (offsets_.groups().empty()) return positions;
+    for (const auto& [id, commits] : offsets_.groups().at("g")) positions[id] = commits.at(Uuid{}).offset;
+    return positions;
+  }
 
+  std::string_view metadata_;
   ArchivedOffsets offsets_;
 };
 
@@ -46,6 +54,19 @@ TEST_F(ArchivedOffsetsTest, LastOneCounts) {
   commit(7);
   commit(9, -1, "other");
   EXPECT_EQ(found(), (Positions{{{"t", 3}, 7}}));
+  commit(std::nullopt);
+  EXPECT_TRUE(found().empty());
+}
+
+TEST_F(ArchivedOffsetsTest, TombstoneOfADeletedTopic_DoesNotCount) {
+  metadata_ = wire::kOffsetOfDeletedTopic;
+  commit(7);
+  commit(std::nullopt);
+  EXPECT_EQ(found(), (Positions{{{"t", 3}, 7}}));
+  commit(-1);  // of a later topic, for which the group had only an open transaction
+  commit(std::nullopt);
+  EXPECT_EQ(found(), (Positions{{{"t", 3}, 7}}));
+  offsets_.begin_log();
   commit(std::nullopt);
   EXPECT_TRUE(found().empty());
 }

@@ -1,0 +1,20 @@
+// The records that clients have written to a held cluster's topic are set aside in another topic, while the
+// restored one takes its place. As long as that other topic exists, clients must wait with further records.
+#pragma once
+#include <string>
+#include <string_view>
+
+#include "tributary/base/crc32c.h"
+#include "tributary/link/hold.h"
+
+namespace tributary::link {
+
+// Writes the name of that other topic into `name`, and returns it.
+inline const std::string& aside_of(std::string_view topic, std::string& name) {
+  constexpr size_t kWhole = 220;  // leaves room for the prefix and a checksum
+  name.assign(kSideTopicPrefix).append("aside_").append(topic.substr(0, kWhole));
+  if (topic.size() > kWhole) name.append(std::to_string(crc32c(as_bytes(topic))));
+  return name;
+}
+
+}  // namespace tributary::link

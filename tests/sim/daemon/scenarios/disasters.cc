@@ -1,0 +1,418 @@
+// Two regions and a centre. The seed loses, recovers, cuts, fails over and fails back whole clusters, and
+// adds partitions, in any order. A record may only be missing if it was in no archive and in no other cluster
+// when its cluster was lost, or if `platform verify` names it.
+#include "os/network.h"
+#include "scenarios/archived.h"
+#include "scenarios/clients.h"
+#include "scenarios/platform.h"
+
+namespace tributary::sim::daemon::disasters {
+namespace {
+
+constexpr const char* kCentre = "central";
+constexpr int kSteps = 10, kKeys = 5;
+
+int below(int bound) { return static_cast<int>(os::chance().below(static_cast<uint64_t>(bound))); }
+std::string value_of(int number) { return fmt::format("<value-{}>", number); }
+
+struct Sent {
+  std::string region, topic;  // `topic` is bids or orders
+  int partition = 0;
+  std::string home;  // the cluster that must have it, and whose loss may lose it
+  bool is_owed = true;
+  bool is_archived = false;   // by its home
+  bool is_forbidden = false;  // its transaction was not committed
+  bool is_read = false;       // by the group, in its region
+  bool is_trimmed = false;    // a restore brings it back to its region, but not to the centre
+  Offset offset = -1;         // in its region; known for some bids
+  std::string in_centre() const { return topic == "bids" ? topic : region + ".orders"; }
+};
+
+struct State {
+  bool is_held = false;
+  bool is_failed_over = false;  // of a region: its orders are written in the centre
+  int partitions = 2;           // of bids
+};
+
+class Story {
+ public:
+  explicit Story(Site& site) : site_(site), platform_(site, {"eu", "us"}) {
+    site.settings["log.cleaner.backoff.ms"] = "2000";
+    for (const char* name : {"eu", "us"})
+      platform_.cluster(name)["topics"]["budgets"] = {
+          {"partitions", 1},
+          {"config",
+           {{"cleanup.policy", "compact"}, {"segment.ms", 3000}, {"min.cleanable.dirty.ratio", 0.01}}}};
+    platform_.link()["flows"][1]["topics"] = {"orders", "budgets"};
+    platform_.link()["flows"][0]["lost"] = "gap";
+    platform_.link()["groups"] = "billing";
+    platform_.link()["group_sync_ms"] = 1000;
+    platform_.use_archive("bids|.*orders");
+  }
+
+  void play() {
+    using Step = void (Story::*)(const std::string&);
+    constexpr Step kAll[] = {&Story::lose,       &Story::lose_centre, &Story::recover,
+                             &Story::cut,        &Story::change_role, &Story::add_partitions,
+                             &Story::move_group, &Story::kill_broker, &Story::archive,
+                             &Story::trim};
+    platform_.begin();
+    for (const char* region : {"eu", "us"}) {
+      at(region).tool("group seek billing --to-offset 0 -t bids -t orders");
+      archive_and_stop(region);
+    }
+    admit_all();
+    for (int step = 0; step < kSteps; ++step) {
+      for (const char* region : {"eu", "us"}) write(region);
+      (this->*kAll[below(std::size(kAll))])(below(2) == 0 ? "eu" : "us");
+    }
+    heal();
+    for (const char* name : below(2) == 0 ? std::array{"eu", "us", kCentre} : std::array{kCentre, "us", "eu"})
+      recover_cluster(name);
+    for (const char* region : {"eu", "us"}) {
+      if (states_[region].is_failed_over) fail_back(region);
+      write(region);
+    }
+    judge();
+  }
+
+ private:
+  Operator at(const std::string& name) const { return platform_.at(name); }
+
+  // ---- records
+
+  int note(const std::string& region, const std::string& topic, int partition, const std::string& home) {
+    sent_.push_back({region, topic, partition, home});
+    return static_cast<int>(sent_.size()) - 1;
+  }
+
+  void write(const std::string& region) {
+    const State& state = states_[region];
+    for (const std::string topic : {"bids", "orders"}) {
+      const bool is_away = topic == "orders" && state.is_failed_over;
+      if (is_away && states_[kCentre].is_held) continue;
+      const int partition = topic == "bids" ? below(state.is_held ? 2 : state.partitions) : 0;
+      Words values(topic == "bids" ? 1 : 0, "loss");
+      for (int count = 1 + below(5); count > 0; --count)
+        values.push_back(value_of(note(region, topic, partition, is_away ? kCentre : region)));
+      at(is_away ? kCentre : region).produce(is_away ? region + ".orders" : topic, values, partition);
+    }
+    at(region).produce_with_keys("budgets", Words(kKeys, std::to_string(sent_.size())));
+    if (below(4) > 0) return;
+    const bool commits = below(2) == 0;
+    const std::unique_ptr<Teller> teller = begin_transaction(region, !commits);
+    commits ? teller->commit() : teller->abort();
+  }
+
+  std::unique_ptr<Teller> begin_transaction(const std::string& region, bool is_forbidden) {
+    auto teller =
+        std::make_unique<Teller>(site_, fmt::format("teller-{}", sent_.size()), Platform::nodes(region)[0]);
+    for (const std::string topic : {"bids", "orders"}) {
+      if (topic == "orders" && states_[region].is_failed_over) continue;
+      teller->send(topic, note(region, topic, 0, region));
+      sent_.back().is_forbidden = is_forbidden;
+      sent_.back().is_owed = !is_forbidden;
+    }
+    return teller;
+  }
+
+  std::set<int> numbers_at(const std::string& name, const Words& topics) const {
+    std::set<int> numbers;
+    for (const std::string& topic : topics) {
+      for (const std::string& value : platform_.values(name, topic))
+        for (const int number : numbers_in(value)) numbers.insert(number);
+    }
+    return numbers;
+  }
+
+  // ---- steps
+
+  void archive(const std::string& region) {
+    const std::string name = below(3) == 0 ? kCentre : region;
+    if (states_[name].is_held) return;
+    admit_all();
+    platform_.wait_until_archived(name);
+    for (Sent& one : sent_) one.is_archived |= one.home == name;
+  }
+
+  // A cluster whose archive has nothing is not lost, but new.
+  void destroy(const std::string& name) {
+    EVENTUALLY(!keys_with({platform_.id_of(name) + "/bids/", "/topic-"}).empty());
+    platform_.lose(name);
+    admit_all();
+    states_[name].is_held = true;
+    platform_.start(name);
+    EVENTUALLY(at(name).partitions("bids").size() >= 2);
+  }
+
+  void lose(const std::string& region) {
+    if (!states_[region].is_held && below(2) == 0) {
+      archive_and_stop(region);
+      write(region);
+      os::sleep(below(2) * kSecond);
+    }
+    if (below(3) == 0) std::ignore = begin_transaction(region, true).release();
+    const std::set<int> copied =
+        states_[kCentre].is_held ? std::set<int>{} : numbers_at(kCentre, {"bids", region + ".orders"});
+    for (int number = 0; number < std::ssize(sent_); ++number) {
+      Sent& one = sent_[static_cast<size_t>(number)];
+      if (one.home != region || one.is_archived) continue;
+      one.home = kCentre;
+      one.is_owed &= copied.contains(number);
+    }
+    destroy(region);
+    if (below(2) == 0) recover_cluster(region);
+  }
+
+  void archive_and_stop(const std::string& name) {
+    admit_all();
+    platform_.wait_until_archived(name);
+    for (Sent& one : sent_) one.is_archived |= one.home == name;
+    deny("PUT", platform_.id_of(name));
+  }
+
+  void lose_centre(const std::string& region) {
+    if (!states_[kCentre].is_held) {
+      archive_and_stop(kCentre);
+      if (below(2) == 0) admit_all();
+      write(region);
+      os::sleep(below(1000) * kMillisecond);
+    }
+    for (Sent& one : sent_) one.is_owed &= one.home != kCentre || one.is_archived;
+    destroy(kCentre);
+    if (below(2) == 0) recover_cluster(kCentre);
+  }
+
+  void recover(const std::string& region) { recover_cluster(states_[kCentre].is_held ? kCentre : region); }
+
+  // The command ends with 1 if it knows of a loss, or if other clusters keep links from running.
+  void recover_cluster(const std::string& name) {
+    if (!states_[name].is_held) return;
+    heal();
+    const std::string options = name + " --timeout 20s";
+    if (below(3) == 0) platform_.run("recover", options, below(4000) * kMillisecond);
+    EXPECT(platform_.run("recover", options).code <= 1);
+    EXPECT(at(name).json("archive resume --dry-run").at("was_held") == false);
+    states_[name].is_held = false;
+    states_[name].partitions = static_cast<int>(at(name).partitions("bids").size());
+  }
+
+  void cut(const std::string& region) {
+    for (const int from : Platform::nodes(region))
+      for (const int to : Platform::nodes(kCentre)) site_.cut(from, to);
+  }
+
+  void learn_offsets(const std::string& region, int partition) {
+    for (const std::string& line :
+         lines_of(at(region).tool(R"(consume bids -p {} -o :end -f '%o %v\n')", partition)))
+      for (const int number : numbers_in(line))
+        sent_.at(static_cast<size_t>(number)).offset = std::stoll(line);
+  }
+
+  // The region deletes bids that the link may not have read.
+  void trim(const std::string& region) {
+    if (states_[region].is_held) return;
+    if (below(2) == 0) cut(region);
+    write(region);
+    archive_and_stop(region);
+    admit_all();
+    learn_offsets(region, 0);
+    for (Sent& one : sent_) one.is_trimmed |= one.region == region && one.offset >= 0;
+    at(region).tool("topic trim-prefix bids -p 0 -o end --no-confirm");
+  }
+
+  void heal() const {
+    os::heal_network();
+    admit_all();
+  }
+
+  void kill_broker(const std::string& region) {
+    const std::string name = below(2) == 0 ? kCentre : region;
+    const int node = Platform::nodes(name).at(static_cast<size_t>(below(3)));
+    site_.kill({node});
+    os::sleep(below(3000) * kMillisecond);
+    site_.start({node});
+    at(name).wait_until_healthy();
+  }
+
+  void add_partitions(const std::string& region) {
+    const std::string name = below(2) == 0 ? kCentre : region;
+    if (states_[name].is_held) return;
+    at(name).tool("topic add-partitions bids --num 1");
+    const size_t count = static_cast<size_t>(++states_[name].partitions);
+    EVENTUALLY(at(name).partitions("bids").size() == count);
+  }
+
+  // The group reads a part of partition 0 of both topics.
+  void move_group(const std::string& region) {
+    if (states_[region].is_held) return;
+    for (const std::string topic : {"bids", "orders"}) {
+      if (topic == "orders" && states_[region].is_failed_over) continue;
+      const int offset = below(static_cast<int>(at(region).partition(topic).end) + 1);
+      for (const int number : numbers_in(at(region).tool("consume {} -p 0 -o :{} -f %v", topic, offset)))
+        sent_.at(static_cast<size_t>(number)).is_read = true;
+      at(region).tool("group seek billing --to-offset {} -t {}:0", offset, topic);
+    }
+  }
+
+  void change_role(const std::string& region) {
+    recover_cluster(region);
+    recover_cluster(kCentre);
+    states_[region].is_failed_over ? fail_back(region) : fail_over(region);
+  }
+
+  void await_state(const std::string& name, const std::string& topic, const char* state) const {
+    const std::string wanted = fmt::format(R"("state":"{}")", state);
+    EVENTUALLY(has(at(name).tool("config get --broker-defaults tributary.mirror.{}", topic), wanted));
+    os::sleep(200 * kMillisecond);
+  }
+
+  void fail_over(const std::string& region) {
+    const std::string topic = region + ".orders";
+    const bool is_planned = below(2) == 0;
+    if (is_planned) {
+      heal();
+      await_copies(region, "orders");
+    }
+    await_state(kCentre, topic, "mirror");
+    at(kCentre).tool("link {} {} --topic {}", is_planned ? "promote" : "failover", region, topic);
+    await_state(kCentre, topic, "promoted");
+    states_[region].is_failed_over = true;
+    archive_and_stop(kCentre);  // else its loss would undo the failover
+    admit_all();
+    const std::set<int> copied = numbers_at(kCentre, {topic});
+    for (int number = 0; number < std::ssize(sent_); ++number) {
+      Sent& one = sent_[static_cast<size_t>(number)];
+      if (one.in_centre() != topic) continue;
+      one.is_owed &= copied.contains(number);  // the failback deletes the others
+      one.home = kCentre;
+      one.is_archived = true;
+    }
+  }
+
+  void fail_back(const std::string& region) {
+    const std::string topic = region + ".orders";
+    heal();
+    at(region).tool("link create central --source {} --topic {} --into orders",
+                    site_.address(Platform::nodes(kCentre)[0]), topic);
+    EVENTUALLY(at(region).attempt("link failback central --topic orders"));
+    await_state(region, "orders", "mirror");
+    at(region).tool("link promote central");
+    await_state(region, "orders", "promoted");
+    at(region).tool("link delete central");
+    os::sleep(2 * kSecond);
+    EVENTUALLY(at(kCentre).attempt("link failback {} --topic {}", region, topic));
+    await_state(kCentre, topic, "mirror");
+    states_[region].is_failed_over = false;
+    for (Sent& one : sent_) {
+      if (one.in_centre() == topic) one.home = region;
+    }
+    for (const std::string name : {kCentre, region.c_str()}) archive_and_stop(name);
+    admit_all();
+  }
+
+  // ---- the end of the story
+
+  void await_copies(const std::string& region, const std::string& topic) const {
+    const std::set<int> there = numbers_at(region, {topic});
+    wait_until("the centre has all records of the region", kPatience, [&] {
+      Ids missing;
+      std::ranges::set_difference(there, numbers_at(kCentre, {topic == "bids" ? topic : region + ".orders"}),
+                                  std::back_inserter(missing));
+      std::erase_if(missing, [&](int number) { return sent_.at(static_cast<size_t>(number)).is_trimmed; });
+      if (!missing.empty()) unmet(fmt::format("it lacks {} of {} in {}", missing, topic, region));
+      return true;
+    });
+  }
+
+  void judge_partition(const std::string& topic, int partition, Ids& all) const {
+    const Offset committed = at(kCentre).committed("billing", topic, partition);
+    const std::set<int> in_regions = [&] {
+      std::set<int> both = numbers_at("eu", {"bids", "orders"});
+      both.merge(numbers_at("us", {"bids", "orders"}));
+      return both;
+    }();
+    std::map<std::pair<std::string, int>, int> last;
+    for (const std::string& line : lines_of(at(kCentre).tool(
+             R"(consume {} -p {} -o :end --read-committed -f '%o %v\n')", topic, partition))) {
+      const int number = all.emplace_back(numbers_in(line).at(0));
+      const Sent& one = sent_.at(static_cast<size_t>(number));
+      if (one.is_forbidden) found("uncommitted", "{} has {}", topic, line);
+      if (std::exchange(last[{one.region, one.partition}], number) > number)
+        found("reordered", "{}: {}", topic, line);
+      if (std::stoll(line) < committed && in_regions.contains(number) && !one.is_read)
+        found("skipped", "the group is at {} of {}-{}, and has not read {}", committed, topic, partition,
+              line);
+    }
+  }
+
+  void judge() {
+    for (const std::string region : {"eu", "us"}) {
+      for (const char* topic : {"bids", "orders"}) await_copies(region, topic);
+      const auto latest = [&](const std::string& name, const std::string& topic) {
+        const Words values = at(name).read(topic);
+        return Words(values.end() - std::min<ptrdiff_t>(std::ssize(values), kKeys), values.end());
+      };
+      EVENTUALLY(latest(kCentre, region + ".budgets") == latest(region, "budgets"));
+    }
+    os::sleep(3 * kSecond);  // for the group's offsets
+    Ids all;
+    for (int partition = 0; partition < states_[kCentre].partitions; ++partition)
+      judge_partition("bids", partition, all);
+    for (const char* topic : {"eu.orders", "us.orders"}) judge_partition(topic, 0, all);
+    std::ranges::sort(all);
+    if (const auto twice = std::ranges::adjacent_find(all); twice != all.end())
+      found("doubled", "{}", *twice);
+    platform_.wait_until_archived(kCentre);
+    for (const char* region : {"eu", "us"}) learn_offsets(region, 0);
+    for (const char* options : {"", "--deep"}) judge_audit(options, all);
+    judge_hourly_files(all);
+  }
+
+  // Only trimmed bids can be missing. `all` has the records of the centre.
+  void judge_audit(const std::string& options, const Ids& all) const {
+    const Outcome audit = platform_.run("verify", options + " --output json");
+    const Json findings = audit.json().at("findings");
+    EXPECT(audit.code == (findings.empty() ? 0 : 1));
+    for (const Json& finding : findings) {
+      if (finding.at("kind") != "missing" || finding.at("topic") != "bids" || finding.at("partition") != 0)
+        found("broken promise", "verify {} has the wrong finding {}", options, finding.dump());
+    }
+    for (int number = 0; number < std::ssize(sent_); ++number) {
+      const Sent& one = sent_[static_cast<size_t>(number)];
+      const bool is_there = std::ranges::binary_search(all, number);
+      const bool is_named = std::ranges::any_of(findings, [&](const Json& finding) {
+        return finding.at("cluster") == one.region && finding.at("first_offset") <= one.offset &&
+               finding.at("last_offset") >= one.offset;
+      });
+      if (is_there && is_named)
+        found("broken promise", "verify {} names {}, which is there", options, number);
+      if (one.is_owed && !is_there && !is_named)
+        found("lost", "{} of {} in {}, and verify {} does not name it", number, one.topic, one.region,
+              options);
+    }
+  }
+
+  // The files of a deleted topic do not wait for the end of the hour.
+  void judge_hourly_files(const Ids& all) const {
+    for (const char* region : {"eu", "us"}) at(kCentre).tool("link pause {}", region);
+    at(kCentre).tool("topic delete bids eu.orders us.orders");
+    EVENTUALLY(std::ranges::includes(hourly_rows(), all));
+    os::sleep(2 * kSecond);
+    const Ids rows = hourly_rows();
+    if (const auto twice = std::ranges::adjacent_find(rows); twice != rows.end())
+      found("doubled", "{} has two rows in the hourly files", *twice);
+  }
+
+  Site& site_;
+  Platform platform_;
+  std::map<std::string, State> states_;
+  std::vector<Sent> sent_;  // by number
+};
+
+void in_any_order(Site& site) { Story(site).play(); }
+
+const Subject kSubject("disasters", {SCENARIO(in_any_order)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::disasters

@@ -1,0 +1,186 @@
+// `platform recover` brings a lost cluster back, whatever clients have written to it meanwhile and wherever
+// it is interrupted, and it names what is lost.
+#include "scenarios/archived.h"
+#include "scenarios/clients.h"
+#include "scenarios/platform.h"
+
+namespace tributary::sim::daemon::platform_recover {
+namespace {
+
+Words joined(Words one, const Words& other) {
+  one.insert(one.end(), other.begin(), other.end());
+  return one;
+}
+
+// `eu` has the orders and bids 0 to 99 in its archive and in the centre.
+void begin_with_records(Platform& platform) {
+  platform.use_archive();
+  platform.begin();
+  for (const char* topic : {"orders", "bids"}) platform.at("eu").produce(topic, Range{0, 100});
+  for (const char* topic : {"eu.orders", "bids"}) EVENTUALLY(platform.values("central", topic).size() == 100);
+  platform.wait_until_archived("eu");
+}
+
+void start_empty(Site& site, const Platform& platform, const std::string& name) {
+  platform.lose(name);
+  admit_all();
+  site.start(Platform::nodes(name));
+  EVENTUALLY(platform.at(name).attempt("topic describe bids --timeout 2s"));
+}
+
+void expect_no_leftovers(const Platform& platform) {
+  EXPECT(!has(platform.at("eu").tool("topic list --internal"), "__tributary_"));
+  EVENTUALLY(!has(platform.at("eu").tool("link list"), "aside-"));
+  EXPECT(keys_with({"__tributary_"}).empty());
+}
+
+void region(Site& site) {
+  Platform platform(site);
+  platform.cluster("eu")["archive"]["topics"] = "bids,orders,notes,gone,__consumer_offsets";
+  platform.cluster("eu")["topics"]["clicks"] = {{"partitions", 1}};
+  begin_with_records(platform);
+  const Operator eu = platform.at("eu");
+  says(platform.run("recover", "eu"), 1, {"nothing to recover"});
+  says(platform.run("recover", "asia"), 2, {"no cluster asia"});
+  eu.tool("topic create notes gone -p 1");
+  for (const char* topic : {"notes", "gone"}) eu.produce(topic, Range{0, 5});
+  eu.tool("group seek billing --to-offset 70 --topics orders");
+  eu.tool("config set --broker-defaults log.retention.ms=864000000");
+  platform.wait_until_archived("eu");
+  eu.tool("topic delete gone");
+  platform.wait_until_archived("eu");
+  deny("PUT");
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{100, 120});
+  for (const char* topic : {"eu.orders", "bids"}) EVENTUALLY(platform.values("central", topic).size() == 120);
+  start_empty(site, platform, "eu");
+  eu.produce("orders", Range{500, 510});
+  const Words losses{"do not come back: gone", "begin empty: clicks"};
+  const Outcome dry = platform.run("recover", "eu --dry-run");
+  says(dry, 0, losses);
+  EXPECT(has(dry.output, "central/eu.orders: offsets 100 to 119") &&
+         has(dry.output, "central/bids: offsets 100 to 119"));
+  EXPECT(eu.read("orders") == Words(Range{500, 510}) &&
+         has(eu.attempt("archive status").errors, "started empty"));
+  const Outcome done = platform.run("recover", "eu --output json");
+  says(done, 0, joined(losses, {"the link eu -> central runs"}));
+  const Json last = done.json().at("partitions").back();
+  EXPECT(last.at("topic") == "orders" && last.at("end_offset") == 100 &&
+         last.at("archived_until").is_string());
+  EXPECT(last.at("later_copies").at(0).at("end_offset") == 120);
+  EXPECT(eu.read("orders") == joined(Range{0, 100}, Range{500, 510}) &&
+         eu.read("notes") == Words(Range{0, 5}));
+  EXPECT(!eu.attempt("topic describe gone") && has(eu.tool("config list --broker-defaults"), "864000000"));
+  EXPECT(eu.json("group describe billing").at(0).at("offsets").at(0).at("committed_offset") == 70);
+  platform.at("central").expect_records("eu.orders", joined(Range{0, 120}, Range{500, 510}));
+  expect_no_leftovers(platform);
+  platform.wait_until_archived("eu");
+  says(platform.run("recover", "eu"), 0, {"an earlier command has restored"});
+}
+
+// Each attempt lives a little longer. All the while a producer writes, and its records keep their order.
+void interrupted_under_load(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  start_empty(site, platform, "eu");
+  EVENTUALLY(platform.at("eu").attempt("topic describe orders"));
+  const Handle producer = open_client(RD_KAFKA_PRODUCER, site, 1, {{"enable.idempotence", "true"}});
+  int next = 100;
+  const auto send = [&] {
+    for (const char* topic : {"orders", "bids"})
+      send_record(producer, {topic, 0}, {}, std::to_string(next), hour(1));
+    ++next;
+  };
+  while (next < 110) send();
+  EXPECT(rd_kafka_flush(producer.get(), 10'000) == 0);
+  for (Nanos life = 20 * kMillisecond; !platform.run("recover", "eu", life); life += life / 8) {
+    EXPECT(life < kMinute);
+    send();
+  }
+  EXPECT(rd_kafka_flush(producer.get(), 60'000) == 0);
+  for (const char* topic : {"orders", "bids"}) platform.at("eu").expect_records(topic, Range{0, next});
+  EXPECT(platform.at("eu").tool(R"(consume orders -o 105 -n 1 -f %d)") == std::to_string(hour(1)));
+  for (const char* topic : {"eu.orders", "bids"})
+    EVENTUALLY(platform.values("central", topic) == sorted(Words(Range{0, next})));
+  expect_no_leftovers(platform);
+}
+
+void open_transaction_in_the_held_region(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  start_empty(site, platform, "eu");
+  Teller teller(site, "teller");
+  teller.send("bids", 1).abort();
+  teller.send("bids", 2);
+  says(platform.run("recover", "eu", 8 * kSecond), 137, {"open transaction"});
+  teller.commit();
+  says(platform.run("recover", "eu"), 0);
+  EVENTUALLY(platform.values("central", "bids") == sorted(joined(Range{0, 100}, {"<value-2>"})));
+}
+
+// First during the recovery. Then before the archive has all of the restored topic, but with new records.
+void lost_again(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  const Operator eu = platform.at("eu");
+  start_empty(site, platform, "eu");
+  platform.run("recover", "eu", os::between(100 * kMillisecond, kSecond));
+  start_empty(site, platform, "eu");
+  deny("PUT", "/0/0");
+  says(platform.run("recover", "eu"), 0);
+  eu.produce("bids", Range{100, 110}, 1);
+  wait_for_upload("bids", 10, 1);
+  start_empty(site, platform, "eu");
+  says(platform.run("recover", "eu"), 0);
+  eu.produce("bids", Range{110, 120});
+  EXPECT(platform.values("eu", "bids") == sorted(Words(Range{0, 120})) &&
+         eu.read("orders") == Words(Range{0, 100}));
+  EVENTUALLY(platform.values("central", "bids") == sorted(Words(Range{0, 120})));
+}
+
+void centre(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  const Operator eu = platform.at("eu"), central = platform.at("central");
+  central.tool("group seek billing --to-offset 70 --topics eu.orders");
+  platform.wait_until_archived("central");
+  platform.lose("central");
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{100, 120});
+  start_empty(site, platform, "central");
+  central.produce("bids", {"own"});
+  says(platform.run("recover", "central"), 0, {"the link eu -> central runs"});
+  central.expect_records("eu.orders", Range{0, 120});
+  EVENTUALLY(platform.values("central", "bids") == sorted(joined(Range{0, 120}, {"own"})));
+  EXPECT(central.json("group describe billing").at(0).at("offsets").at(0).at("committed_offset") == 70);
+}
+
+void centre_whose_source_has_deleted_records(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  platform.wait_until_archived("central");
+  platform.lose("central");
+  platform.at("eu").produce("bids", Range{100, 120});
+  platform.at("eu").tool("topic trim-prefix bids -p 0 -o 110 --no-confirm");
+  start_empty(site, platform, "central");
+  says(platform.run("recover", "central"), 1, {"eu no longer has offsets 100 to 109 of bids partition 0"});
+}
+
+void another_id(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  const std::string lost = platform.id_of("eu");
+  platform.cluster("eu")["id"] = "EOOK7ipRRr6F0uyLkdVAqA";
+  platform.render();
+  start_empty(site, platform, "eu");
+  says(platform.run("recover", "eu"), 1, {lost});
+  says(platform.run("recover", "eu --cluster=" + lost), 0);
+  platform.at("eu").produce("orders", Range{100, 110});
+  platform.at("central").expect_records("eu.orders", Range{0, 110});
+}
+
+const Subject kSubject("platform-recover",
+                       {SCENARIO(region), SCENARIO(interrupted_under_load),
+                        SCENARIO(open_transaction_in_the_held_region), SCENARIO(lost_again), SCENARIO(centre),
+                        SCENARIO(centre_whose_source_has_deleted_records), SCENARIO(another_id)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::platform_recover
