@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tributary/ops/links.h"
 #include "tributary/ops/wait_notes.h"
 
 namespace tributary::ops {
@@ -66,22 +67,6 @@ void report_missed(Session& session, const AwaitedLink& awaited, const LinkStatu
 }
 
 }  // namespace
-
-Result<Readers> read_readers(Session& session, const RecoverOptions& options) {
-  Readers readers;
-  for (const Neighbour& other : options.neighbours) {
-    if (!other.is_target) continue;
-    auto link = find_link(*other.session, options.name);
-    if (link) {
-      readers.emplace(other.name, std::move(*link));
-      continue;
-    }
-    if (link.error().code == Errc::kCancelled) return tl::unexpected(link.error());
-    session.report.note(fmt::format("{} does not tell what it has copied from {}: {}", other.name,
-                                    options.name, link.error().message));
-  }
-  return readers;
-}
 
 Status await_links(Session& session, const RecoverOptions& options) {
   const Deadline end = session.cluster().deadline();

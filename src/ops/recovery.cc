@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "copied_offsets.h"
 #include "peer_json.h"
 #include "recovered_links.h"
 #include "restore.h"
@@ -87,30 +88,44 @@ Result<bool> is_recovered(Session& session, const RecoverOptions& options, const
                   options.name));
 }
 
-std::vector<LaterCopy> later_copies(const RecoverOptions& options, const Readers& readers,
-                                    const PartitionId& id, Offset archived_end) {
-  std::vector<LaterCopy> copies;
-  for (const Neighbour& other : options.neighbours) {
-    if (!other.is_target) continue;
-    const auto link = readers.find(other.name);
-    if (link == readers.end()) {
-      copies.push_back({other.name, "", std::nullopt});
-      continue;
-    }
-    for (const LinkPartition& one : link->second.partitions) {
-      if (PartitionId(one.source_topic, one.source_partition) == id &&
-          one.position.value_or(INT64_MAX) > archived_end)
-        copies.push_back({other.name, one.topic, one.position});
-    }
-  }
-  return copies;
+// Links that have gone on no longer tell where they were.
+Result<CopiedOffsets> find_copied(Session& session, const RecoverOptions& options, const LostTopics& topics,
+                                  bool may_have_gone_on) {
+  std::vector<std::string> names = options.declared_topics;
+  for (const auto& [name, id] : topics.to_restore) names.push_back(name);
+  if (!may_have_gone_on) return read_copied_offsets(session, options, names);
+  CopiedOffsets unknown;
+  for (const Neighbour& other : options.neighbours)
+    if (other.is_target) unknown.silent.push_back(other.name);
+  return unknown;
 }
 
-std::vector<std::string> unarchived_topics(const RecoverOptions& options, const Readers& readers,
+std::vector<RecoveredPartition> recovered_partitions(const std::vector<RestoredTopic>& topics,
+                                                     const CopiedOffsets& copied) {
+  std::multimap<PartitionId, const CopiedOffset*> copies;
+  for (const CopiedOffset& one : copied.known) copies.emplace(one.source, &one);
+  std::vector<RecoveredPartition> partitions;
+  for (const RestoredTopic& topic : topics) {
+    for (size_t i = 0; i < topic.ends.size(); ++i) {
+      RecoveredPartition partition{{topic.name, static_cast<int32_t>(i)}, topic.ends[i], {}};
+      for (auto [at, end] = copies.equal_range(partition.id); at != end; ++at) {
+        const CopiedOffset& one = *at->second;
+        const bool is_meant = one.source_id.empty() || one.source_id == topic.source_topic_id;
+        if (is_meant && one.copy.end.value_or(INT64_MAX) > partition.archived.offset)
+          partition.copies.push_back(one.copy);
+      }
+      for (const std::string& cluster : copied.silent)
+        partition.copies.push_back({cluster, "", std::nullopt});
+      partitions.push_back(std::move(partition));
+    }
+  }
+  return partitions;
+}
+
+std::vector<std::string> unarchived_topics(const RecoverOptions& options, const CopiedOffsets& copied,
                                            const LostTopics& topics) {
   std::set names(options.declared_topics.begin(), options.declared_topics.end());
-  for (const auto& [target, link] : readers)
-    for (const LinkPartition& one : link.partitions) names.insert(one.source_topic);
+  for (const CopiedOffset& one : copied.known) names.insert(one.source.first);
   for (const auto& [name, id] : topics.to_restore) names.erase(name);
   for (const std::string& name : topics.deleted) names.erase(name);
   return {names.begin(), names.end()};
@@ -144,9 +159,8 @@ Result<Recovery> recover_cluster(Session& session, const RecoverOptions& options
   TRIBUTARY_TRY(check_archiving_cluster(session, source.cluster));
   TRIBUTARY_ASSIGN(const LostTopics topics, find_lost_topics(session, source.cluster));
   TRIBUTARY_ASSIGN(const bool is_done, is_recovered(session, options, source.cluster, topics));
-  // Links that have gone on tell their positions in the restored topics.
   const bool may_have_gone_on = is_done || (source.cluster != options.id && !topics.restored.empty());
-  TRIBUTARY_ASSIGN(const Readers readers, may_have_gone_on ? Readers{} : read_readers(session, options));
+  TRIBUTARY_ASSIGN(const CopiedOffsets copied, find_copied(session, options, topics, may_have_gone_on));
   Recovery recovery{.cluster = source.cluster, .deleted_topics = topics.deleted};
   RestoreOptions all;
   all.all = all.wait = true;
@@ -155,16 +169,9 @@ Result<Recovery> recover_cluster(Session& session, const RecoverOptions& options
   TRIBUTARY_ASSIGN(recovery.topics, is_done ? recall_restores(session, source, topics.restored)
                                             : restore_chosen(session, all, source, topics.to_restore));
   session.report.pass_footnotes();
-  TRIBUTARY_ASSIGN(const std::string hold, read_hold(session));
-  if (!options.dry_run && hold.empty()) TRIBUTARY_TRY(await_links(session, options));
-  for (const RestoredTopic& topic : recovery.topics) {
-    for (size_t i = 0; i < topic.ends.size(); ++i) {
-      const PartitionId id{topic.name, static_cast<int32_t>(i)};
-      recovery.partitions.push_back(
-          {id, topic.ends[i], later_copies(options, readers, id, topic.ends[i].offset)});
-    }
-  }
-  recovery.unarchived_topics = unarchived_topics(options, readers, topics);
+  if (!options.dry_run) TRIBUTARY_TRY(await_links(session, options));
+  recovery.partitions = recovered_partitions(recovery.topics, copied);
+  recovery.unarchived_topics = unarchived_topics(options, copied, topics);
   session.report.begin_footnotes();
   note_losses(session.report, recovery);
   return recovery;

@@ -254,16 +254,15 @@ Result<RestoreOrders> begin_restores(Session& session, const RestoreOptions& opt
 
 // Links would take a topic that is not restored for a new one.
 Status end_hold_after(Session& session, const RestoreOptions& options, size_t refused) {
-  if (refused > 0) {
-    session.report.failure("the cluster stays held",
-                           "some topics are not restored. Remove the cause and repeat the command, or do "
-                           "without them: 'tributary archive resume'");
-    return {};
-  }
+  if (refused > 0)
+    return fail(
+        Errc::kExists,
+        "the cluster stays held, because some topics are not restored. Remove the cause and repeat the "
+        "command, or do without them: 'tributary archive resume'");
   TRIBUTARY_ASSIGN(const bool has_ended, end_hold(session, options.dry_run));
-  if (has_ended)
-    session.report.note(options.dry_run ? "the hold would end"
-                                        : "the hold has ended, so links and uploads go on");
+  if (!has_ended) return fail(Errc::kBusy, "the cluster stays held; repeat the command");
+  session.report.note(options.dry_run ? "the hold would end"
+                                      : "the hold has ended, so links and uploads go on");
   return {};
 }
 

@@ -142,7 +142,7 @@ void groups_before_records(Site& site) {
   site.tool("{} orders", restore);
   says(site.attempt("group {}", restore), 1, {"its restore has not ended"});
   admit_all();
-  site.tool("{} orders --wait", restore);
+  EVENTUALLY(!has(site.tool("link list"), "@archive"));
   const Json offsets = site.json("group {}", restore);
   EXPECT(offsets.size() == 1 && offsets[0].at("offset") == 200);
   says(site.attempt("group {}", restore), 0, {"1 offsets stay as they are"});

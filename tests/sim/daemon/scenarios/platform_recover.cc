@@ -1,5 +1,7 @@
 // `platform recover` brings a lost cluster back, whatever clients have written to it meanwhile and wherever
 // it is interrupted, and it names what is lost.
+#include <csignal>
+
 #include "scenarios/archived.h"
 #include "scenarios/clients.h"
 #include "scenarios/platform.h"
@@ -111,7 +113,7 @@ void open_transaction_in_the_held_region(Site& site) {
   Teller teller(site, "teller");
   teller.send("bids", 1).abort();
   teller.send("bids", 2);
-  says(platform.run("recover", "eu", 8 * kSecond), 137, {"open transaction"});
+  says(platform.run("recover", "eu", 8 * kSecond), -SIGKILL, {"open transaction"});
   teller.commit();
   says(platform.run("recover", "eu"), 0);
   EVENTUALLY(platform.values("central", "bids") == sorted(joined(Range{0, 100}, {"<value-2>"})));
