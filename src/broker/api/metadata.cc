@@ -15,6 +15,7 @@
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/link/aside_topic.h"
 
 namespace tributary::broker {
 namespace {
@@ -175,6 +176,15 @@ void fill_cluster(wire::MetadataResponse& response, Request& request, const cont
   response.controller_id = controller_for_clients(image, listener, request.context().node_id);
 }
 
+// A topic whose records are aside is about to be restored. librdkafka would give up its waiting records if it
+// heard that the topic is unknown.
+ErrorCode why_missing(const control::Image& image, std::string_view topic) {
+  if (control::topic_name_fault(topic)) return ErrorCode::kInvalidTopicException;
+  std::string name;
+  return image.find_topic(link::aside_of(topic, name)) ? ErrorCode::kLeaderNotAvailable
+                                                       : ErrorCode::kUnknownTopicOrPartition;
+}
+
 void fill_topics(wire::MetadataResponse& response, const Request& request, const control::Image& image,
                  const wire::MetadataRequest& message, std::string_view listener) {
   const int16_t version = request.version();
@@ -210,9 +220,7 @@ void fill_topics(wire::MetadataResponse& response, const Request& request, const
       response.topics.push_back(describe(*topic, nodes));
       continue;
     }
-    const ErrorCode unknown = control::topic_name_fault(*asked.name) ? ErrorCode::kInvalidTopicException
-                                                                     : ErrorCode::kUnknownTopicOrPartition;
-    response.topics.push_back(missing(asked.name, {}, unknown));
+    response.topics.push_back(missing(asked.name, {}, why_missing(image, *asked.name)));
   }
 }
 
