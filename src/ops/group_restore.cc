@@ -37,6 +37,7 @@ using GroupTopics = std::map<std::string, GroupTopic>;
 struct LeftOut {
   size_t committed = 0;  // the group has one already
   std::set<std::string> unknown_topics, namesakes, restoring;
+  std::set<std::string> groups_ahead;  // their offsets here are later than the archived ones
 };
 
 // A topic that has become a mirror again descends from its source. But groups have read the lost mirrors.
@@ -99,8 +100,10 @@ class GroupRestorer {
     }
     Positions missing;
     for (const auto& [id, commits] : archived) {
-      if (committed.contains(id)) {
+      if (const auto here = committed.find(id); here != committed.end()) {
         ++left_out.committed;
+        const auto is_passed = [&](const auto& one) { return one.second.offset < here->second.offset; };
+        if (std::ranges::any_of(commits, is_passed)) left_out.groups_ahead.insert(group);
         continue;
       }
       TRIBUTARY_ASSIGN(const auto offset, offset_here(group, id, commits));
@@ -302,6 +305,11 @@ Status restore_groups(Session& session, const ArchiveSource& source, std::span<c
   GroupRestorer restorer(session, std::move(topics));
   for (const auto& [group, archived] : read->offsets.groups())
     TRIBUTARY_TRY(restorer.restore(group, archived));
+  if (const auto& ahead = restorer.left_out.groups_ahead; !ahead.empty())
+    session.report.note(fmt::format(
+        "these groups keep the later offsets that they have committed here: {}. If their consumers ran "
+        "during the restore, they may have skipped records; 'group seek' takes them back",
+        fmt::join(ahead, ", ")));
   std::set<std::string_view> groups;
   for (const RestoredOffset& one : restorer.restored)
     if (one.error == wire::ErrorCode::kNone) groups.insert(one.group);

@@ -212,7 +212,9 @@ Result<std::vector<RestoredRecords>> await_restores(Session& session, const Rest
   session.report.close_with("");
   TRIBUTARY_ASSIGN(auto counts, count_restores(session, orders));
   const std::string summary = session.report.summary();
-  session.report.close_with(summary + "; repeat the command to finish the restore");
+  session.report.close_with(summary + (options.all
+                                           ? "; repeat the command to finish the restore"
+                                           : "; 'tributary group restore' gives the groups their offsets"));
   if (options.all) TRIBUTARY_TRY(put_back(session, orders));
   TRIBUTARY_TRY(restore_groups(session, source, orders));
   session.report.close_with(summary);

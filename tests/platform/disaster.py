@@ -72,7 +72,7 @@ def wins_of(numbers: Numbers | range) -> set[int]:
 
 def expect(what: str, found: Numbers, wanted: set[int]) -> None:
     doubled, missing = [number for number, count in found.items() if count > 1], wanted - set(found)
-    assert not doubled and not missing, f"{what}: {len(doubled)} doubled, such as {doubled[:3]}; {len(missing)} missing: {sorted(missing)[:3]}"
+    assert not doubled and not missing, f"{what}: {len(doubled)} doubled: {doubled[:3]}; {len(missing)} missing: {sorted(missing)[:3]}"
 
 
 def in_centre(site: Site, region: str) -> dict[str, Numbers]:

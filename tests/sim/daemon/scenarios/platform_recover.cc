@@ -155,6 +155,41 @@ void centre(Site& site) {
   EXPECT(central.json("group describe billing").at(0).at("offsets").at(0).at("committed_offset") == 70);
 }
 
+// The archive gets only one partition of the first recovery's gathered topic, and nothing of its mirror.
+void centre_lost_twice(Site& site) {
+  const auto values = [](int first, int end) {
+    Words all;
+    for (int number = first; number < end; ++number) all.push_back(fmt::format("<value-{}>", number));
+    return all;
+  };
+  Platform platform(site);
+  platform.use_archive("bids,eu.orders");
+  platform.begin();
+  const auto send = [&](int first, int partition) {
+    for (const int offset : {0, 100}) {
+      std::string lines;
+      for (const std::string& value : values(first + offset, first + offset + 10))
+        lines += fmt::format("{} {}\n", hour(1), value);
+      platform.at("eu").feed(lines).tool(R"(produce {} -p {} -f '%d %v\n')", offset == 0 ? "bids" : "orders",
+                                         offset == 0 ? partition : 0);
+    }
+  };
+  send(0, 0);
+  EVENTUALLY(hourly_rows().size() == 20);
+  start_empty(site, platform, "central");
+  deny("PUT", "/0/0");
+  says(platform.run("recover", "central"), 0);
+  send(10, 1);
+  EVENTUALLY(hourly_rows().size() == 30);
+  start_empty(site, platform, "central");
+  says(platform.run("recover", "central"), 0);
+  send(20, 0);
+  EVENTUALLY(platform.values("central", "bids") == sorted(values(0, 30)));
+  platform.at("central").expect_records("eu.orders", values(100, 130));
+  EVENTUALLY(hourly_rows().size() >= 60);
+  THROUGHOUT(5 * kSecond, hourly_rows().size() == 60);
+}
+
 void centre_whose_source_has_deleted_records(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
@@ -182,7 +217,8 @@ void another_id(Site& site) {
 const Subject kSubject("platform-recover",
                        {SCENARIO(region), SCENARIO(interrupted_under_load),
                         SCENARIO(open_transaction_in_the_held_region), SCENARIO(lost_again), SCENARIO(centre),
-                        SCENARIO(centre_whose_source_has_deleted_records), SCENARIO(another_id)});
+                        SCENARIO(centre_lost_twice), SCENARIO(centre_whose_source_has_deleted_records),
+                        SCENARIO(another_id)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::platform_recover

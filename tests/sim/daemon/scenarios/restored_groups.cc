@@ -86,6 +86,19 @@ void shorter_topic_with_new_records(Site& site) {
   EXPECT(offset_of(site, "ahead") == 100 && offset_of(site, "behind") == 30);
 }
 
+void consumers_that_ran_meanwhile(Site& site) {
+  start_with_orders(site, "orders,__consumer_offsets", 1);
+  for (const char* group : {"early", "running"}) seek(site, group, 40);
+  site.tool("topic delete orders");
+  site.tool("topic create other");
+  site.begin("consume other -g running");
+  EVENTUALLY(has(site.attempt("group describe running").output, "Stable"));
+  site.tool("restore orders");
+  EVENTUALLY(!has(site.tool("link list"), "@archive"));
+  seek(site, "early", 100);
+  says(site.attempt("restore orders --wait"), 1, {"give it offset 40", "committed here: early"});
+}
+
 // The second cluster is lost before "early" has got its offset again.
 void two_losses(Site& site) {
   start_with_orders(site, "orders,__consumer_offsets", 1);
@@ -108,7 +121,8 @@ void two_losses(Site& site) {
 
 const Subject kSubject("restored-groups",
                        {SCENARIO(deleted_by_mistake), SCENARIO(offsets_that_are_not_archived),
-                        SCENARIO(namesakes), SCENARIO(shorter_topic_with_new_records), SCENARIO(two_losses)});
+                        SCENARIO(namesakes), SCENARIO(shorter_topic_with_new_records),
+                        SCENARIO(consumers_that_ran_meanwhile), SCENARIO(two_losses)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::restored_groups
