@@ -190,10 +190,16 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
   }
   if (lost_ == Lost::kStop)
     return fail(fmt::format("the source deleted offsets {} to {} before they were copied", here, start - 1));
+  // A mirror with its own retention keeps what it has, with a hole behind it.
+  const auto keeps = terms_.has_own_retention ? end_transactions_before(shifts().here(start)) : false;
+  if (!keeps) return {Kind::kBackOff, -1, keeps.error().message};
   counters_.lost_offsets.add_unshared(static_cast<uint64_t>(start - here));
   source_epoch_ = kNoLeaderEpoch;
   last_gap = fmt::format("the source deleted offsets {} to {}", here, start - 1);  // an audit reads this
-  return {Kind::kStartAt, shifts().here(start), last_gap};
+  if (!*keeps) return {Kind::kStartAt, shifts().here(start), last_gap};
+  skipped_until_ = start;
+  enter(MirrorState::kMirroring);
+  return {};
 }
 
 FetchAction MirrorPartition::begin_at(Offset source_start, Offset source_end, Offset at_time) {

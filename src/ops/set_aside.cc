@@ -12,11 +12,6 @@
 namespace tributary::ops {
 namespace {
 
-std::string aside_name(std::string_view topic) {
-  std::string name;
-  return link::aside_of(topic, name);
-}
-
 // One link copies the records there, and then back.
 std::string aside_link(const std::string& topic) {
   constexpr size_t kMostOfTopic = 75;
@@ -122,7 +117,7 @@ Status make_copies(Session& session, std::vector<WholeCopy>& copies) {
 // An interrupted restore may have marked the topic as its own. Links do not read such a topic.
 Status close_topic(Session& session, const TopicInfo& topic) {
   TopicCreateOptions aside;
-  aside.topics.names = {aside_name(topic.name)};
+  aside.topics.names = {link::aside_of(topic.name)};
   aside.partitions = static_cast<int32_t>(topic.partitions.size());
   aside.replicas = static_cast<int16_t>(topic.replication_factor());
   aside.configs = {"cleanup.policy=delete", "retention.ms=-1", "retention.bytes=-1",
@@ -147,7 +142,7 @@ Result<std::map<std::string, TopicInfo>> find_asides(Session& session,
   TRIBUTARY_ASSIGN(const Metadata all, session.cluster().metadata(std::nullopt));
   std::map<std::string, TopicInfo> asides;
   for (const std::string& topic : topics)
-    if (const TopicInfo* aside = all.find(aside_name(topic))) asides.emplace(topic, *aside);
+    if (const TopicInfo* aside = all.find(link::aside_of(topic))) asides.emplace(topic, *aside);
   return asides;
 }
 
@@ -196,7 +191,7 @@ Status set_aside(Session& session, std::span<RestoreOrder> orders) {
     if (!order.sets_aside) continue;
     const TopicInfo& topic = order.replaces->topics.front();
     TRIBUTARY_TRY(close_topic(session, topic));
-    copies.push_back({aside_link(topic.name), topic, aside_name(topic.name)});
+    copies.push_back({aside_link(topic.name), topic, link::aside_of(topic.name)});
   }
   TRIBUTARY_TRY(make_copies(session, copies));
   auto copy = copies.begin();

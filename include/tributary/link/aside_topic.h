@@ -9,10 +9,10 @@
 
 namespace tributary::link {
 
-// Writes the name of that other topic into `name`, and returns it.
-inline const std::string& aside_of(std::string_view topic, std::string& name) {
+inline std::string aside_of(std::string_view topic) {
   constexpr size_t kWhole = 220;  // leaves room for the prefix and a checksum
-  name.assign(kSideTopicPrefix).append("aside_").append(topic.substr(0, kWhole));
+  std::string name(kSideTopicPrefix);
+  name.append("aside_").append(topic.substr(0, kWhole));
   if (topic.size() > kWhole) name.append(std::to_string(crc32c(as_bytes(topic))));
   return name;
 }

@@ -180,9 +180,8 @@ void fill_cluster(wire::MetadataResponse& response, Request& request, const cont
 // heard that the topic is unknown.
 ErrorCode why_missing(const control::Image& image, std::string_view topic) {
   if (control::topic_name_fault(topic)) return ErrorCode::kInvalidTopicException;
-  std::string name;
-  return image.find_topic(link::aside_of(topic, name)) ? ErrorCode::kLeaderNotAvailable
-                                                       : ErrorCode::kUnknownTopicOrPartition;
+  return image.find_topic(link::aside_of(topic)) ? ErrorCode::kLeaderNotAvailable
+                                                 : ErrorCode::kUnknownTopicOrPartition;
 }
 
 void fill_topics(wire::MetadataResponse& response, const Request& request, const control::Image& image,

@@ -14,7 +14,6 @@
 #include "transactions/shard_transactions.h"
 #include "tributary/base/countdown.h"
 #include "tributary/control/topic_names.h"
-#include "tributary/link/aside_topic.h"
 #include "tributary/net/connection.h"
 
 namespace tributary::broker {
@@ -65,16 +64,8 @@ std::optional<storage::AppendError> fault_of(const std::optional<ByteView>& reco
   return std::nullopt;
 }
 
-// Those come first, so a restore has not ended until they are back.
-bool has_records_aside(Shard& owner, const replica::Partition& partition) {
-  thread_local std::string name;
-  return owner.context<BrokerContext>().has_archive &&
-         owner.image()->find_topic(link::aside_of(partition.name().topic, name)) != nullptr;
-}
-
-std::optional<storage::AppendError> refuse_topic(Shard& owner, const replica::Partition& partition,
-                                                 bool allowed) {
-  if (partition.is_restoring || has_records_aside(owner, partition)) {  // producers try again
+std::optional<storage::AppendError> refuse_topic(const replica::Partition& partition, bool allowed) {
+  if (partition.is_restoring) {  // producers try again
     return storage::AppendError{
         ErrorCode::kNotEnoughReplicas,
         fmt::format("{} is being restored: clients can write when all records are there",
@@ -97,7 +88,7 @@ std::optional<storage::AppendError> refuse_topic(Shard& owner, const replica::Pa
 
 std::optional<storage::AppendError> refuse_append(Shard& owner, const replica::Partition& partition,
                                                   bool may_write_internal) {
-  if (auto fault = refuse_topic(owner, partition, may_write_internal)) return fault;
+  if (auto fault = refuse_topic(partition, may_write_internal)) return fault;
   if (owner.replicas().is_replaced() || owner.replicas().may_be_replaced(partition))
     return storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}};
   if (!partition.is_leader() || owner.context<PartitionsContext>().full_disks->has_room(partition.log()))
@@ -274,7 +265,7 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
   void verify_and_stage() {
     if (!order_.range || !order_.range->is_transactional) return stage();
     const replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
-    if (partition == nullptr || refuse_topic(owner_, *partition, order_.may_write_internal))
+    if (partition == nullptr || refuse_topic(*partition, order_.may_write_internal))
       return stage();  // it refuses
     const SequenceRange& range = *order_.range;
     txn::Append append{order_.transactional_id,

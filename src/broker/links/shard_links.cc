@@ -2,6 +2,7 @@
 
 #include "links/links.h"
 #include "shard/shard.h"
+#include "tributary/link/aside_topic.h"
 #include "tributary/link/promotion.h"
 
 namespace tributary::broker {
@@ -446,12 +447,15 @@ void ShardLinks::say_step(const replica::Partition& partition, const link::Mirro
   }
 }
 
-void ShardLinks::on_added(replica::Partition& partition) { note_origin(partition); }
+void ShardLinks::on_added(replica::Partition& partition) { note_origin(partition, shard_.image()); }
 
-void ShardLinks::note_origin(replica::Partition& partition) const {
+// Records that are aside come first, so a restore has not ended until they are back.
+void ShardLinks::note_origin(replica::Partition& partition, const control::ImagePtr& image) {
   const auto& [topic, index] = partition.name();
   partition.is_mirror = is_mirror(topic);
-  partition.is_restoring = partition.is_mirror && mirror_of(topic)->is_restoring();
+  const bool is_aside = mirror_of(topic) != nullptr && image && image->find_topic(link::aside_of(topic));
+  has_records_aside_ |= is_aside;
+  partition.is_restoring = is_aside || (partition.is_mirror && mirror_of(topic)->is_restoring());
   partition.log().set_copied_end(copied_end(mirror_of(topic), index));
 }
 
@@ -460,10 +464,10 @@ void ShardLinks::on_image(const control::ImagePtr& before, const control::ImageP
     return of ? of->find_config(control::ResourceType::kBroker, "") : nullptr;
   };
   // Revisions share the parts that did not change, so it is enough to compare pointers.
-  if (defaults_of(before) == defaults_of(image)) return;
+  if (!std::exchange(has_records_aside_, false) && defaults_of(before) == defaults_of(image)) return;
   mirrors_ = link::MirrorTopics::read(defaults_of(image), *mirrors_);
-  shard_.for_each_partition([this](replica::Partition& partition) {
-    note_origin(partition);
+  shard_.for_each_partition([&](replica::Partition& partition) {
+    note_origin(partition, image);
     if (partition.is_leader()) take_step(partition);
     keep_positions(partition);
   });

@@ -12,6 +12,7 @@ namespace {
 constexpr int64_t kSourceWatchTimeoutMs = 30'000;
 constexpr milliseconds kShortestRest{100};
 constexpr milliseconds kWhileHeld{1'000};
+constexpr size_t kFewTopics = 500;  // it is cheap to ask each time whether they have become copies
 constexpr milliseconds kDetailsEvery{30'000};
 
 std::vector<Endpoint> addresses_of(const link::LinkDefinition& link, const link::SourceCatalog* source) {
@@ -114,7 +115,8 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
       topic.ends = known->ends;
     }
     if (configs_wanted_ && (all || !topic.configs)) wanted.configs.push_back(chosen.topic);
-    if (all || known == nullptr || topic.mirror) wanted.mirrors.push_back(chosen.topic);
+    if (all || known == nullptr || topic.mirror || topics_.size() <= kFewTopics)
+      wanted.mirrors.push_back(chosen.topic);
     if (ends_wanted_.contains(chosen.topic) && !topic.ends) wanted.ends.push_back(chosen.topic);
   }
   if (topics_.empty()) next_.hold.reset();  // it is asked for with the topics

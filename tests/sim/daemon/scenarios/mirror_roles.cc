@@ -189,6 +189,24 @@ void mirror_fills_a_gap_from_the_archive(Site& site) {
   centre.expect_records("orders", Range{0, 200});
 }
 
+void mirror_keeps_its_records_before_a_gap(Site& site) {
+  site.settings["log.retention.check.interval.ms"] = "1000";
+  begin(site, "-c retention.ms=5000");
+  const Operator eu = site.via(kEu), centre = site.via(kCentre);
+  link(site, kCentre, "eu", kEu, R"({"topics": "orders", "lost": "gap", "retention_ms": -1})");
+  centre.expect_records("orders", Range{0, 100});
+  centre.tool("link pause eu");
+  eu.produce("orders", Range{500, 600});
+  EVENTUALLY(eu.partition("orders").start == 200);
+  centre.tool("link resume eu");
+  eu.produce("orders", Range{100, 110});
+  centre.expect_records("orders", Range{0, 110});
+  EXPECT(centre.partition("orders").end == 210);
+  site.stop({kCentre});
+  site.start_alone(kCentre);
+  centre.expect_records("orders", Range{0, 110});
+}
+
 void gathering_shows_what_it_waits_for(Site& site) {
   begin(site);
   const Operator eu = site.via(kEu), centre = site.via(kCentre);
@@ -212,6 +230,7 @@ const Subject kSubject("mirror-roles",
                         SCENARIO(mirror_outlives_the_retention_of_its_source),
                         SCENARIO(mirror_gets_the_defaults_of_its_source),
                         SCENARIO(mirror_fills_a_gap_from_the_archive),
+                        SCENARIO(mirror_keeps_its_records_before_a_gap),
                         SCENARIO(gathering_shows_what_it_waits_for)});
 
 }  // namespace
