@@ -42,6 +42,7 @@ class RestoreDryRun : public testing::Test {
                                    : key.ends_with("/t")            ? topic_
                                    : key.ends_with("/@settings")    ? kSettings
                                    : key.ends_with("/")             ? topics_
+                                   : key == "tributary.hold"        ? ""
                                                                     : "1";
                     response.encode(out, version);
                     return true;
