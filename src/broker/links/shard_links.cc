@@ -447,14 +447,13 @@ void ShardLinks::say_step(const replica::Partition& partition, const link::Mirro
   }
 }
 
-void ShardLinks::on_added(replica::Partition& partition) { note_origin(partition, shard_.image()); }
+void ShardLinks::on_added(replica::Partition& partition) { note_origin(partition); }
 
 // Records that are aside come first, so a restore has not ended until they are back.
-void ShardLinks::note_origin(replica::Partition& partition, const control::ImagePtr& image) {
+void ShardLinks::note_origin(replica::Partition& partition) const {
   const auto& [topic, index] = partition.name();
   partition.is_mirror = is_mirror(topic);
-  const bool is_aside = mirror_of(topic) != nullptr && image && image->find_topic(link::aside_of(topic));
-  has_records_aside_ |= is_aside;
+  const bool is_aside = with_side_topics_ && with_side_topics_->find_topic(link::aside_of(topic));
   partition.is_restoring = is_aside || (partition.is_mirror && mirror_of(topic)->is_restoring());
   partition.log().set_copied_end(copied_end(mirror_of(topic), index));
 }
@@ -463,11 +462,14 @@ void ShardLinks::on_image(const control::ImagePtr& before, const control::ImageP
   const auto defaults_of = [](const control::ImagePtr& of) {
     return of ? of->find_config(control::ResourceType::kBroker, "") : nullptr;
   };
+  const control::TopicPtr side = image->topic_at_or_after(link::kSideTopicPrefix);
+  const bool has_side_topics = side && side->name.starts_with(link::kSideTopicPrefix);
+  const bool had_side_topics = std::exchange(with_side_topics_, has_side_topics ? image : nullptr) != nullptr;
   // Revisions share the parts that did not change, so it is enough to compare pointers.
-  if (!std::exchange(has_records_aside_, false) && defaults_of(before) == defaults_of(image)) return;
+  if (!had_side_topics && !has_side_topics && defaults_of(before) == defaults_of(image)) return;
   mirrors_ = link::MirrorTopics::read(defaults_of(image), *mirrors_);
   shard_.for_each_partition([&](replica::Partition& partition) {
-    note_origin(partition, image);
+    note_origin(partition);
     if (partition.is_leader()) take_step(partition);
     keep_positions(partition);
   });

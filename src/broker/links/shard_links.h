@@ -161,7 +161,7 @@ class ShardLinks final : public ShardPart {
   const link::MirrorTopic* mirror_of(std::string_view topic) const { return mirrors_->find(topic); }
 
  private:
-  void note_origin(replica::Partition& partition, const control::ImagePtr& image);
+  void note_origin(replica::Partition& partition) const;
   void end_copies(replica::Partition& partition);
   void take_step(replica::Partition& partition);
   void keep_positions(replica::Partition& partition);
@@ -174,7 +174,7 @@ class ShardLinks final : public ShardPart {
   Shard& shard_;
   Gatherings gatherings_;
   LogCuts cuts_;
-  bool has_records_aside_ = false;  // of a partition of this shard; see link/aside_topic.h
+  control::ImagePtr with_side_topics_;  // the newest image, if it has any; see link/aside_topic.h
   std::map<std::string, ShardLink> links_;
   std::map<std::pair<Uuid, int32_t>, Restored> restored_;
   std::shared_ptr<const link::GatheredTopics> gathered_ = std::make_shared<const link::GatheredTopics>();

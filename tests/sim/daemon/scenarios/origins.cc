@@ -222,11 +222,24 @@ void deleted_targets_get_no_second_rows(Site& site) {
   expect_all_rows(centre, {1, 2, 3, 4});
 }
 
+void producers_wait_while_records_are_aside(Site& site) {
+  site.start_alone();
+  site.tool("topic create orders -p 1");
+  const Write write{{{"orders", 0}}};
+  Line line(site, 1);
+  EXPECT(line.produce_one(write) == ErrorCode::kNone);
+  site.tool("topic create __tributary_aside_orders -p 1");
+  EXPECT(line.produce_one(write) == ErrorCode::kNotEnoughReplicas);
+  site.tool("topic delete __tributary_aside_orders");
+  EVENTUALLY(line.produce_one(write) == ErrorCode::kNone);
+}
+
 const Subject kSubject(
     "origins", {SCENARIO(region_is_ahead_of_the_centre), SCENARIO(region_is_shorter_than_the_centre),
                 SCENARIO(mirror_ends_a_lost_transaction), SCENARIO(centre_is_held_until_it_is_restored),
                 SCENARIO(empty_region_starts_anew), SCENARIO(link_keeps_away_from_an_unrelated_cluster),
-                SCENARIO(partitions_are_added_on_both_sides), SCENARIO(deleted_targets_get_no_second_rows)});
+                SCENARIO(partitions_are_added_on_both_sides), SCENARIO(deleted_targets_get_no_second_rows),
+                SCENARIO(producers_wait_while_records_are_aside)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::origins
