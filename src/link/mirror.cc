@@ -272,8 +272,11 @@ FetchAction MirrorPartition::append(const Answer& answer) {
       return {Kind::kBackOff, -1,
               batch ? "the source sent a batch with a wrong checksum" : batch.error().message};
     }
+    const bool is_left_out = shifts().there(shifts().here(batch->base_offset())) != batch->base_offset();
+    if (is_left_out && known < whole) break;
+    if (is_left_out) skipped_until_ = batch->next_offset();
     whole += batch->size();
-    if (batch->last_offset() < end) {
+    if (batch->last_offset() < end || is_left_out) {
       known = whole;
       continue;
     }

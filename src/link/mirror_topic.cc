@@ -44,14 +44,18 @@ Status read_ancestors(const json* list, Lineage& ancestors) {
 Status read_shifts(const json* list, std::map<int32_t, OffsetShifts>& shifts) {
   if (list == nullptr) return {};
   const auto malformed = wrong("shifts", "expected a list of [PARTITION, FROM, BY] in ascending order");
-  const auto fits = [](const json& one) { return one.is_number_unsigned() && one < INT64_MAX / 4; };
+  const auto fits = [](const json& one) {
+    return one.is_number_integer() && one < INT64_MAX / 4 && one > INT64_MIN / 4;
+  };
   if (!list->is_array()) return malformed;
   for (const json& item : *list) {
-    if (!item.is_array() || item.size() != 3 || !std::ranges::all_of(item, fits) || item[0] > INT32_MAX)
+    if (!item.is_array() || item.size() != 3 || !std::ranges::all_of(item, fits) || item[0] < 0 ||
+        item[0] > INT32_MAX)
       return malformed;
     auto& all = shifts[item[0].get<int32_t>()].all;
     const OffsetShifts::Shift shift{item[1].get<Offset>(), item[2].get<Offset>()};
-    if (!all.empty() && (shift.from <= all.back().from || shift.by < all.back().by)) return malformed;
+    const OffsetShifts::Shift last = all.empty() ? OffsetShifts::Shift{-1, 0} : all.back();
+    if (shift.from <= last.from || shift.from + shift.by <= last.from + last.by) return malformed;
     all.push_back(shift);
   }
   return {};
@@ -109,7 +113,7 @@ Lineage MirrorTopic::lineage_of(std::string_view name, const Uuid& id, size_t pa
   if (same.empty() && !shifts.empty()) same.resize(partitions, kAllOffsets);
   for (size_t i = 0; i < same.size(); ++i) {
     const OffsetShifts moved = shifts_of(static_cast<int32_t>(i));
-    if (!moved.all.empty()) same[i] = std::min(same[i], moved.all.front().from);
+    for (const auto& [from, by] : moved.all) same[i] = std::min({same[i], from, from + by});
   }
   return cut(descend({cluster_id, topic, topic_id}, ancestors), same);
 }

@@ -123,7 +123,9 @@ void Planner::leave_out(const std::string& into) {
                                    "it is still a mirror in the source cluster; promote it there first"));
   const MirrorTopic* record = here_.mirrors.find(into);
   if (record != nullptr && record->link == link_.name && is_copied(record->state))
-    refuse(into, "the source's topic is itself a copy of this cluster's");
+    refuse(into,
+           "the source's topic is itself a copy of this cluster's; run 'tributary link failover' in the "
+           "cluster that has the newer records");
 }
 
 // The most likely reason is a mistake in a pattern.

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 
 #include "planner.h"
 #include "topic_settings.h"
@@ -25,6 +26,50 @@ std::optional<std::vector<Offset>> forks_of(const MirrorTopic& record, const Pla
                                             size_t partitions) {
   return common_ends(descend({record.cluster_id, record.topic, record.topic_id}, record.ancestors),
                      whole_lineage(planned), partitions);
+}
+
+// How much of a topic here stays if it becomes a mirror, and the shifts of that mirror.
+struct WayBack {
+  std::vector<Offset> ends;
+  std::map<int32_t, OffsetShifts> shifts = {};
+};
+
+// Returns the lineage of a promoted mirror with shifts, in the offsets of its source. Empty for other topics.
+Lineage before_shifts(const MirrorTopic* record, const Uuid& id) {
+  if (record == nullptr || !record->describes(id) || record->state != MirrorTopicState::kPromoted ||
+      record->shifts.empty() || record->ends.empty() || record->ends.front() < 0)
+    return {};
+  std::vector<Offset> ends = record->ends;
+  for (size_t i = 0; i < ends.size(); ++i)
+    ends[i] = record->shifts_of(static_cast<int32_t>(i)).there(ends[i]);
+  return cut(descend({record->cluster_id, record->topic, record->topic_id}, record->ancestors), ends);
+}
+
+// Either topic may have the other's records at shifted offsets. Returns the way that keeps the most. A
+// compacted topic leaves no records out, because they may have replaced others.
+std::optional<WayBack> find_way_back(const PlannedTopic& planned, const control::TopicImage& topic,
+                                     const Lineage& ours, const MirrorTopic* record, bool is_compacted) {
+  const size_t count = topic.partitions.size();
+  const MirrorTopic* theirs = planned.there.mirror ? &*planned.there.mirror : nullptr;
+  std::vector<WayBack> ways;
+  if (auto ends = common_ends(ours, whole_lineage(planned), count)) ways.push_back({std::move(*ends)});
+  if (auto ends = common_ends(before_shifts(record, topic.id), whole_lineage(planned), count)) {
+    WayBack& way = ways.emplace_back(WayBack{std::move(*ends), record->shifts});
+    for (auto& [partition, shifts] : way.shifts) {
+      if (static_cast<size_t>(partition) >= count) continue;
+      Offset& end = way.ends[static_cast<size_t>(partition)];
+      const Offset fork = std::exchange(end, shifts.here(end));
+      std::erase_if(shifts.all, [fork](const OffsetShifts::Shift& shift) { return shift.from > fork; });
+    }
+  }
+  if (auto ends = common_ends(ours, before_shifts(theirs, planned.there.id), count); ends && !is_compacted) {
+    WayBack& way = ways.emplace_back(WayBack{std::move(*ends)});
+    for (const auto& [partition, shifts] : theirs->shifts) way.shifts[partition] = shifts.inverse();
+  }
+  const auto kept = [](const WayBack& way) {
+    return std::accumulate(way.ends.begin(), way.ends.end(), 0.0L);
+  };
+  return ways.empty() ? std::nullopt : std::optional(std::ranges::max(ways, {}, kept));
 }
 
 }  // namespace
@@ -69,7 +114,12 @@ void Planner::mirror(const PlannedTopic& planned) {
   if (there.configs) {
     const bool may_keep_more = source_.hold.has_value() || wanted.has_own_retention;
     settings = mirror_settings(link_.flows[planned.flow], there, here_.defaults, may_keep_more);
-    wanted.has_own_retention = settings->has_own_retention;
+    wanted.has_own_retention |= settings->has_own_retention;
+    // A topic that has failed back will be the original again, on disks that were made for its retention.
+    if (topic && !planned.lineage.empty() && planned.lineage.back().cluster_id == here_.cluster_id) {
+      settings->values.erase("retention.ms");
+      if (auto own = own_setting(planned.into, "retention.ms")) settings->values["retention.ms"] = *own;
+    }
   }
   if (!is_ours || wanted != *record) plan_.records.emplace(planned.into, wanted);
   if (!is_ours || !is_copied(record->state)) return;
@@ -105,12 +155,17 @@ MirrorTopic Planner::record_for(const PlannedTopic& planned, MirrorTopic record)
 
 void Planner::offer_return(const PlannedTopic& planned, const control::TopicImage& topic) {
   const SourceTopic& there = planned.there;
-  const Lineage ours = lineage_here(topic);
-  const auto common = common_ends(ours, whole_lineage(planned), topic.partitions.size());
+  const MirrorTopic* before = here_.mirrors.find(topic.name);
+  const bool is_compacted =
+      own_setting(topic.name, "cleanup.policy")
+          .value_or(here_.defaults.contains("cleanup.policy") ? here_.defaults.at("cleanup.policy").value
+                                                              : "")
+          .find("compact") != std::string::npos;
+  auto way = find_way_back(planned, topic, lineage_here(topic), before, is_compacted);
   const auto no = [&](std::string why) {
     plan_.returns.emplace(topic.name, fail(Errc::kInvalidArgument, std::move(why)));
   };
-  if (!common) {
+  if (!way) {
     if (!there.mirror || there.mirror->cluster_id != here_.cluster_id) return;
     return no(there.mirror->topic_id == topic.id
                   ? "the source does not know up to which offset both clusters have the same records"
@@ -122,8 +177,10 @@ void Planner::offer_return(const PlannedTopic& planned, const control::TopicImag
                           there.partitions.size()));
   MirrorTopic record = record_for(planned, {});
   record.state = MirrorTopicState::kReturning;
-  record.ends = *common;
-  if (const MirrorTopic* before = here_.mirrors.find(topic.name)) {
+  record.ends = std::move(way->ends);
+  record.shifts = std::move(way->shifts);
+  record.has_own_retention = source_.hold.has_value();  // it may have older records than the source
+  if (before != nullptr) {
     record.predecessor = before->predecessor_of(topic.id);
     const bool is_copy_of_ours = std::ranges::count(planned.lineage, topic.id, &Ancestor::topic_id) > 0;
     if (before->link == link_.name && !is_copy_of_ours)
@@ -139,9 +196,11 @@ std::string Planner::fault_of(const MirrorTopic* record, const PlannedTopic& pla
   const bool is_foreign = record != nullptr && record->link != link_.name;
   const bool is_own = record == nullptr || (is_foreign && record->state == MirrorTopicState::kPromoted);
   if (is_own && exists)
-    return fmt::format(
-        "a topic of this name exists here and is not a mirror{}",
-        may_return ? fmt::format("; 'tributary link failback {}' makes it one", link_.name) : "");
+    return fmt::format("a topic of this name exists here and is not a mirror{}",
+                       may_return ? fmt::format("; 'tributary link failback {} --dry-run' shows which of its "
+                                                "records it would lose by becoming one",
+                                                link_.name)
+                                  : "");
   if (record == nullptr) return control::target_name_fault(planned.into).value_or("");
   if (record->link.empty()) return record->reason;
   if (record->is_restoring()) return "waiting until it is restored from the archive";
@@ -170,21 +229,25 @@ void Planner::rejoin(const MirrorTopic& record, const PlannedTopic& planned,
   if (record.state != MirrorTopicState::kMirror) return;
   MirrorTopic next = record_for(planned, record);
   next.state = MirrorTopicState::kRejoining;
+  next.has_own_retention |= source_.hold.has_value();
   next.ends = forks_of(record, planned, topic.partitions.size()).value();
   plan_.records.emplace(planned.into, std::move(next));
 }
 
-void Planner::follow_configs(const std::string& topic, const std::map<std::string, std::string>& settings) {
+// In its normal form, because the controller changes nothing if only the form differs.
+std::optional<std::string> Planner::own_setting(const std::string& topic, std::string_view name) const {
   const control::ConfigMap* own = here_.image.find_config(control::ResourceType::kTopic, topic);
+  if (own == nullptr || !own->contains(name)) return std::nullopt;
+  const std::string& value = own->find(name)->second;
+  return config::normalize_topic_config(name, value).value_or(value);
+}
+
+void Planner::follow_configs(const std::string& topic, const std::map<std::string, std::string>& settings) {
   for (const std::string_view name : mirrored_configs()) {
-    const auto value_in = [&](const auto& configs) {
-      const auto at = configs.find(std::string(name));
-      return at == configs.end() ? std::nullopt : std::optional(at->second);
-    };
-    auto wanted = value_in(settings), present = own != nullptr ? value_in(*own) : std::nullopt;
-    // Compares the normal forms, because the controller changes nothing if only the form differs.
-    if (present) present = config::normalize_topic_config(name, *present).value_or(*present);
-    if (wanted != present) plan_.configs.push_back({topic, std::string(name), std::move(wanted)});
+    const auto found = settings.find(std::string(name));
+    auto wanted = found == settings.end() ? std::nullopt : std::optional(found->second);
+    if (wanted != own_setting(topic, name))
+      plan_.configs.push_back({topic, std::string(name), std::move(wanted)});
   }
 }
 
@@ -204,7 +267,7 @@ void Planner::feed_mirror(const PlannedTopic& planned, const control::TopicImage
         planned.flow, planned.topic, there.id, index, there.partitions[i].leader, there.partitions[i].epoch,
         topic.id, index, record.state == MirrorTopicState::kPromoting, planned.start->of(i)});
     feed.shifts = record.shifts_of(index);
-    feed.has_own_retention = record.has_own_retention;
+    feed.has_own_retention = record.has_own_retention || link_.flows[planned.flow].retention_ms;
   }
 }
 

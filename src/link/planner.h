@@ -36,6 +36,7 @@ class Planner {
   void offer_return(const PlannedTopic& planned, const control::TopicImage& topic);
   std::string fault_of(const MirrorTopic* record, const PlannedTopic& planned, bool exists) const;
   void rejoin(const MirrorTopic& record, const PlannedTopic& planned, const control::TopicImage& topic);
+  std::optional<std::string> own_setting(const std::string& topic, std::string_view name) const;
   void follow_configs(const std::string& topic, const std::map<std::string, std::string>& settings);
   void feed_mirror(const PlannedTopic& planned, const control::TopicImage& topic, const MirrorTopic& record);
 

@@ -70,6 +70,8 @@ TEST(OffsetShifts, EveryRecordOfTheSourceKeepsItsPlaceInTheMirror) {
       source.resize(random.below(source.size() + 1));
       shifts.rejoin(std::ssize(source), std::ssize(mirror));
       ASSERT_TRUE(std::ranges::is_sorted(mirror, std::less_equal<>())) << seed;
+      for (Offset offset = 0; offset <= std::ssize(mirror); ++offset)
+        ASSERT_EQ(shifts.inverse().here(offset), shifts.there(offset));
       for (Offset offset = 0; offset < shifts.there(std::ssize(mirror)); ++offset)
         ASSERT_EQ(mirror.at(static_cast<size_t>(shifts.here(offset))),
                   source.at(static_cast<size_t>(offset)));

@@ -162,6 +162,11 @@ void mirror_outlives_the_retention_of_its_source(Site& site) {
   eu.produce("orders", Range{100, 110});
   centre.expect_records("eu.orders", Range{30, 110});
   EXPECT(setting_of(centre, "eu.orders", "retention.ms") == "2592000000");
+  centre.tool("link failover eu");
+  wait_until_writable(centre, "eu.orders", "own");
+  EVENTUALLY(centre.attempt("link failback eu --topic eu.orders"));
+  eu.produce("orders", Range{110, 120});
+  centre.expect_records("eu.orders", Range{30, 120});
 }
 
 void mirror_gets_the_defaults_of_its_source(Site& site) {

@@ -100,6 +100,57 @@ void region_is_shorter_than_the_centre(Site& site) {
   expect_in_centre(platform, joined(all, Range{3000, 3010}));
 }
 
+void await_role(const Operator& site, const char* topic, const char* state) {
+  EVENTUALLY(has(site.tool("config get --broker-defaults tributary.mirror.{}", topic),
+                 fmt::format(R"("state":"{}")", state)));
+  os::sleep(2 * kSecond);  // the other cluster learns of it
+}
+
+// The centre has 20 records more than the region, and a history that the region no longer has.
+void shifted_mirror_fails_over_and_back(Site& site) {
+  Platform platform(site);
+  platform.cluster("eu")["settings"]["log.retention.ms"] = "3d";
+  platform.cluster("central")["settings"]["log.retention.ms"] = "30d";
+  platform.link()["flows"].push_back(
+      {{"name", "sales"}, {"topics", "orders"}, {"mode", "gather"}, {"into", "sales"}});
+  begin_with_records(platform, 120);
+  restore(platform, "eu");
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  Words in_centre = Range{0, 120}, in_region = Range{0, 100};
+  const auto write = [&](const Operator& at, const char* topic, Range values) {
+    at.produce(topic, values);
+    in_centre = joined(in_centre, values);
+    in_region = joined(in_region, values);
+    centre.expect_records("eu.orders", in_centre);
+  };
+  const auto fail_over = [&] {
+    centre.tool("link failover eu");
+    await_role(centre, "eu.orders", "promoted");
+  };
+  write(eu, "orders", {1000, 1010});
+  fail_over();
+  centre.produce("eu.orders", {"given up"});
+  centre.tool("link failback eu --topic eu.orders");
+  for (const int first : {2000, 3000}) {
+    write(eu, "orders", {first, first + 10});
+    fail_over();
+    write(centre, "eu.orders", {first + 100, first + 110});
+    eu.tool("link create central --source {} --topic eu.orders", site.address(4));
+    EVENTUALLY(eu.attempt("link failback central"));
+    await_role(eu, "orders", "mirror");
+    eu.tool("link promote central");
+    await_role(eu, "orders", "promoted");
+    eu.tool("link delete central");
+    centre.tool("link failback eu");
+    await_role(centre, "eu.orders", "mirror");
+  }
+  write(eu, "orders", {4000, 4010});
+  eu.expect_records("orders", in_region);
+  centre.expect_records("sales", in_centre);
+  EXPECT(has(eu.tool("config get --topic orders retention.ms"), " 259200000 "));
+  EXPECT(says(platform.run("verify", "--deep"), 0));
+}
+
 // The mirror has the beginning of a transaction whose end no cluster will ever write.
 void mirror_ends_a_lost_transaction(Site& site) {
   Platform platform(site);
@@ -235,11 +286,12 @@ void producers_wait_while_records_are_aside(Site& site) {
 }
 
 const Subject kSubject(
-    "origins", {SCENARIO(region_is_ahead_of_the_centre), SCENARIO(region_is_shorter_than_the_centre),
-                SCENARIO(mirror_ends_a_lost_transaction), SCENARIO(centre_is_held_until_it_is_restored),
-                SCENARIO(empty_region_starts_anew), SCENARIO(link_keeps_away_from_an_unrelated_cluster),
-                SCENARIO(partitions_are_added_on_both_sides), SCENARIO(deleted_targets_get_no_second_rows),
-                SCENARIO(producers_wait_while_records_are_aside)});
+    "origins",
+    {SCENARIO(region_is_ahead_of_the_centre), SCENARIO(region_is_shorter_than_the_centre),
+     SCENARIO(shifted_mirror_fails_over_and_back), SCENARIO(mirror_ends_a_lost_transaction),
+     SCENARIO(centre_is_held_until_it_is_restored), SCENARIO(empty_region_starts_anew),
+     SCENARIO(link_keeps_away_from_an_unrelated_cluster), SCENARIO(partitions_are_added_on_both_sides),
+     SCENARIO(deleted_targets_get_no_second_rows), SCENARIO(producers_wait_while_records_are_aside)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::origins
