@@ -1,5 +1,6 @@
 // Compares the logs of a cluster with its hourly files. A row counts for a record if it has its partition,
-// offset and timestamp: earlier topics of the same name can have other rows at the same offsets.
+// offset and timestamp: earlier topics of the same name can have other rows at the same offsets. So can
+// a log that was cut. Its rows are no doubles, but they count for records that came again and got no new row.
 #include "hourly_listing.h"
 #include "ledger.h"
 #include "log_reader.h"
@@ -37,6 +38,7 @@ class FilesOfPartition {
   FilesOfPartition(HourlyPlace& place, Subject subject, const Log& log, Filed filed,
                    std::vector<HourlyFile> files)
       : place_(place), subject_(std::move(subject)), log_(log), filed_(filed), files_(std::move(files)) {
+    find_cuts(files_, subject_.topic_id);
     std::ranges::sort(files_, {},
                       [](const HourlyFile& file) { return std::pair(file.hour, file.offsets.from); });
   }
@@ -75,18 +77,22 @@ Result<bool> FilesOfPartition::compare(Range range, bool counts) {
     times[static_cast<size_t>(record.offset - range.from)] = record.time;
     return {};
   }));
-  const auto take_row = [&](Offset offset, TimestampMs time) {
-    if (ledger.is_record(offset) && times[static_cast<size_t>(offset - range.from)] == time)
-      ledger.see(offset);
-  };
+  std::vector<Offset> cut_rows;
   for (const HourlyFile& file : files_) {
     const Range part = file.offsets.within(range);
     if (part.empty()) continue;
+    const auto take_row = [&](Offset offset, TimestampMs time) {
+      if (!ledger.is_record(offset) || times[static_cast<size_t>(offset - range.from)] != time) return;
+      offset < file.cut_at ? ledger.see(offset) : cut_rows.push_back(offset);
+    };
     TRIBUTARY_ASSIGN(const FileContent content, read_hourly_file(place_.side, file, part, take_row));
     if (content.damage.empty()) continue;
     ledger.forgive(part);
     place_.report(Kind::kUnchecked, subject_, part,
                   fmt::format("{} cannot be read: {}", file.key, content.damage));
+  }
+  for (const Offset offset : cut_rows) {
+    if (!ledger.is_seen(offset)) ledger.see(offset);
   }
   std::ranges::move(
       ledger.findings(subject_, Stage::kHourly, "the hourly files have more than one row for each"),
@@ -203,7 +209,7 @@ Result<std::map<int32_t, std::vector<HourlyFile>>> sort_files(HourlyPlace& place
                    fmt::format("{} cannot be read: {}", file.key, content.damage));
     if (!content.damage.empty()) content.spans = {{file.partition, file.offsets}};
     for (const auto& [partition, offsets] : content.spans)
-      sorted[partition].push_back({file.key, file.size, file.hour, partition, offsets});
+      sorted[partition].push_back({file.key, file.size, file.hour, partition, offsets, file.tag});
   }
   return sorted;
 }

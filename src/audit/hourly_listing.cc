@@ -2,6 +2,8 @@
 
 #include <re2/re2.h>
 
+#include <ranges>
+
 #include "tributary/ops/archives.h"
 
 namespace tributary::audit {
@@ -9,7 +11,7 @@ namespace tributary::audit {
 std::optional<HourlyFile> parse_hourly_file(std::string_view path, std::string_view topic) {
   static const re2::RE2 kHidden(R"((?:^|/)[_.][^/]*/|/[_.][^/]*$|/$)");
   static const re2::RE2 kFolder(R"((?:hourly/|dt=)(\d{4})[/-](\d\d)[/-](\d\d)/(?:hr=)?(\d\d)/(.*))");
-  static const re2::RE2 kName(R"((.*)\.(\d{1,9})\.(\d{1,18})\.(\d{1,18})\.[0-9a-f]{8}\.(?:avro|parquet))");
+  static const re2::RE2 kName(R"((.*)\.(\d{1,9})\.(\d{1,18})\.(\d{1,18})\.([0-9a-f]{8})\.(?:avro|parquet))");
   HourlyFile file;
   int year = 0, month = 0, day = 0, hour = 0;
   std::string name, named_topic;
@@ -18,13 +20,45 @@ std::optional<HourlyFile> parse_hourly_file(std::string_view path, std::string_v
     return std::nullopt;
   file.hour = archive::Hour(year, month, day, hour);
   Offset last = 0;
-  if (re2::RE2::FullMatch(name, kName, &named_topic, &file.partition, &file.offsets.from, &last) &&
+  uint32_t tag = 0;
+  if (re2::RE2::FullMatch(name, kName, &named_topic, &file.partition, &file.offsets.from, &last,
+                          re2::RE2::Hex(&tag)) &&
       named_topic == topic) {
     file.offsets.until = last + 1;
+    file.tag = tag;
   } else {
     file.partition = -1;
   }
   return file;
+}
+
+// A tag is the beginning of the topic's id, plus all offsets that had files and were cut. So after a cut it
+// rises by the overlap of the files, and by the offsets around it that have no file. Tags of other topics are
+// far away; the files of this topic's first log would have had the tag of its id.
+void find_cuts(std::span<HourlyFile> files, const Uuid& topic_id) {
+  constexpr Offset kMostWithoutFile = 1 << 24;
+  struct FiledLog {
+    Offset from = INT64_MAX, until = 0, cut_at = INT64_MAX;
+  };
+  std::map<uint32_t, FiledLog> logs;
+  for (const HourlyFile& file : files) {
+    if (!file.tag) continue;
+    FiledLog& log = logs[*file.tag];
+    log.from = std::min(log.from, file.offsets.from);
+    log.until = std::max(log.until, file.offsets.until);
+  }
+  const auto own = load_be<uint32_t>(topic_id.bytes.data());
+  for (auto& [tag, log] : std::views::reverse(logs)) {
+    for (const auto& [later_tag, later] : logs) {
+      const Offset most = std::max<Offset>(log.until - later.from, 0) + kMostWithoutFile;
+      const auto is_cut = [most](uint32_t rise) { return rise > 0 && rise <= most; };
+      if (is_cut(later_tag - tag) || (is_cut(later_tag - own) && !is_cut(tag - own)))
+        log.cut_at = std::min({log.cut_at, later.from, later.cut_at});
+    }
+  }
+  for (HourlyFile& file : files) {
+    if (file.tag) file.cut_at = logs.at(*file.tag).cut_at;
+  }
 }
 
 // The layout may have been changed.

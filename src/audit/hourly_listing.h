@@ -10,7 +10,12 @@ struct HourlyFile {
   archive::Hour hour;      // of its folder
   int32_t partition = -1;  // -1: its name does not tell
   Range offsets;
+  std::optional<uint32_t> tag = {};  // in its name
+  Offset cut_at = INT64_MAX;         // its rows from here on are those of a log that was cut
 };
+
+// Sets `cut_at` in the files of one partition.
+void find_cuts(std::span<HourlyFile> files, const Uuid& topic_id);
 
 // Takes the part of the key behind the topic's folder. Returns null for names that Hadoop skips.
 std::optional<HourlyFile> parse_hourly_file(std::string_view path, std::string_view topic);

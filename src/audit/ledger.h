@@ -18,6 +18,7 @@ class Ledger {
   const Range& window() const { return window_; }
   void note(Offset offset) { at(offset).is_record = true; }
   bool is_record(Offset offset) const { return window_.contains(offset) && at(offset).is_record; }
+  bool is_seen(Offset offset) const { return at(offset).copies > 0; }
   void owe(Offset offset, Debt debt);
   void see(Offset offset);
   void forgive(Range range);

@@ -28,6 +28,8 @@ class LinkAudit {
   std::vector<link::ChosenTopic> choose_topics();
   bool came_from_target(const std::string& topic) const;
   std::string mirror_of(const link::ChosenTopic& chosen) const;
+  Subject subject_of(const link::ChosenTopic& chosen) const;
+  std::string why_it_waits(const link::ChosenTopic& chosen) const;
   void add_copies(const link::ChosenTopic& chosen, const Logs& logs);
   Status wait_for_copies();
   void find_hours_here();
@@ -66,6 +68,10 @@ std::vector<link::ChosenTopic> LinkAudit::choose_topics() {
                         ? "no flow of the running link selects the topic; see 'tributary platform status'"
                         : "the source does not have the topic");
   }
+  for (const link::ChosenTopic& one : chosen) {
+    std::string why = came_from_target(one.topic) ? why_it_waits(one) : "";
+    if (!why.empty()) leave_unchecked(subject_of(one), std::move(why));
+  }
   std::erase_if(chosen, [this](const link::ChosenTopic& one) { return came_from_target(one.topic); });
   return chosen;
 }
@@ -89,15 +95,51 @@ std::string LinkAudit::mirror_of(const link::ChosenTopic& chosen) const {
   return chosen.into;
 }
 
-void LinkAudit::add_copies(const link::ChosenTopic& chosen, const Logs& logs) {
+Subject LinkAudit::subject_of(const link::ChosenTopic& chosen) const {
   const link::FlowDefinition& flow = definition_.flows[chosen.flow];
-  const bool is_mirror = flow.mode == link::FlowMode::kMirror;
   const client::TopicInfo& topic = *route_.source.topic(chosen.topic);
   Subject subject = subject_;
   subject.flow = flow.name;
   subject.topic = topic.name;
   subject.topic_id = topic.id;
-  subject.into = is_mirror ? mirror_of(chosen) : chosen.into;
+  subject.into = flow.mode == link::FlowMode::kMirror ? mirror_of(chosen) : chosen.into;
+  return subject;
+}
+
+// No link copies a topic that came from its target. Returns why that keeps records from the target; empty if
+// it is by design, as on the way back.
+std::string LinkAudit::why_it_waits(const link::ChosenTopic& chosen) const {
+  const Place &source = route_.source.place(), &target = route_.target.place();
+  if (definition_.flows[chosen.flow].mode == link::FlowMode::kMirror) {
+    const std::string into = mirror_of(chosen);
+    const link::MirrorTopic* here = route_.target.mirror(into);
+    if (here == nullptr || here->link != subject_.link || link::has_left_its_source(here->state) ||
+        route_.target.topic(into) == nullptr)
+      return {};
+    return fmt::format(
+        "{0} in {1} and {2} in {3} are mirrors of each other, so both stand still. Make the one with more "
+        "records writable: 'tributary link failover {3} --topic {0}' in {1}, or 'tributary link failover {1} "
+        "--topic {2}' in {3}",
+        into, target.name, chosen.topic, source.name);
+  }
+  const link::MirrorTopic& record = *route_.source.mirror(chosen.topic);
+  const bool has_returned = std::ranges::any_of(record.ancestors, [&](const link::Ancestor& one) {
+    return one.cluster_id != target.id && one.topic == chosen.topic;
+  });
+  const auto back = source.links.find(target.name);
+  if (!has_returned || (back != source.links.end() && back->second.contains(record.topic))) return {};
+  return fmt::format(
+      "the topic is in a failback, so {} gets none of its new records. The flow goes on after 'tributary "
+      "link "
+      "promote {} --topic {}' in {}",
+      chosen.into, record.link, chosen.topic, source.name);
+}
+
+void LinkAudit::add_copies(const link::ChosenTopic& chosen, const Logs& logs) {
+  const link::FlowDefinition& flow = definition_.flows[chosen.flow];
+  const bool is_mirror = flow.mode == link::FlowMode::kMirror;
+  const client::TopicInfo& topic = *route_.source.topic(chosen.topic);
+  Subject subject = subject_of(chosen);
   into_.insert(subject.into);
   if (topic.partitions.empty()) leave_unchecked(subject, "the source does not tell its partitions");
   for (const client::PartitionInfo& partition : topic.partitions) {

@@ -100,18 +100,31 @@ Result<CopiedOffsets> find_copied(Session& session, const RecoverOptions& option
   return unknown;
 }
 
+bool is_copy_of(const CopiedOffset& one, const RestoredTopic& topic) {
+  return one.source.first == topic.name && (one.source_id.empty() || one.source_id == topic.source_topic_id);
+}
+
+// Other clusters may know of partitions that were added after the last upload.
+size_t lost_partitions(const RestoredTopic& topic, const CopiedOffsets& copied) {
+  size_t count = topic.ends.size();
+  for (const CopiedOffset& one : copied.known)
+    if (is_copy_of(one, topic)) count = std::max(count, static_cast<size_t>(one.source.second) + 1);
+  return count;
+}
+
 std::vector<RecoveredPartition> recovered_partitions(const std::vector<RestoredTopic>& topics,
                                                      const CopiedOffsets& copied) {
   std::multimap<PartitionId, const CopiedOffset*> copies;
   for (const CopiedOffset& one : copied.known) copies.emplace(one.source, &one);
   std::vector<RecoveredPartition> partitions;
   for (const RestoredTopic& topic : topics) {
-    for (size_t i = 0; i < topic.ends.size(); ++i) {
-      RecoveredPartition partition{{topic.name, static_cast<int32_t>(i)}, topic.ends[i], {}};
+    std::vector<ArchivedEnd> ends = topic.ends;
+    ends.resize(lost_partitions(topic, copied));
+    for (size_t i = 0; i < ends.size(); ++i) {
+      RecoveredPartition partition{{topic.name, static_cast<int32_t>(i)}, ends[i], {}};
       for (auto [at, end] = copies.equal_range(partition.id); at != end; ++at) {
         const CopiedOffset& one = *at->second;
-        const bool is_meant = one.source_id.empty() || one.source_id == topic.source_topic_id;
-        if (is_meant && one.copy.end.value_or(INT64_MAX) > partition.archived.offset)
+        if (is_copy_of(one, topic) && one.copy.end.value_or(INT64_MAX) > partition.archived.offset)
           partition.copies.push_back(one.copy);
       }
       for (const std::string& cluster : copied.silent)
@@ -131,10 +144,21 @@ std::vector<std::string> unarchived_topics(const RecoverOptions& options, const 
   return {names.begin(), names.end()};
 }
 
-void note_losses(Report& report, const Recovery& recovery) {
+void note_losses(Report& report, const Recovery& recovery, const CopiedOffsets& copied) {
   report.note(
       "the archive has nothing of a partition from its END-OFFSET on. Later records are lost, unless another "
       "cluster has copied them, or a link brings them again");
+  if (std::ranges::any_of(recovery.partitions, [](const auto& one) { return !one.copies.empty(); }))
+    report.note(
+        "consumer groups of this cluster never get the records that only another cluster has "
+        "(COPIED-BEYOND-THAT), and their copied offsets pass them. Process those records there");
+  for (const RestoredTopic& topic : recovery.topics) {
+    if (const size_t count = lost_partitions(topic, copied); count > topic.ends.size())
+      report.note(fmt::format(
+          "{0} had {1} partitions, but the archive knows only {2}. If the topic lacks the others now, "
+          "'tributary topic add-partitions {0} -p {1}' adds them, empty",
+          topic.name, count, topic.ends.size()));
+  }
   if (!recovery.unarchived_topics.empty())
     report.note(fmt::format("the archive has nothing of these topics, so they begin empty: {}",
                             fmt::join(recovery.unarchived_topics, ", ")));
@@ -173,7 +197,7 @@ Result<Recovery> recover_cluster(Session& session, const RecoverOptions& options
   recovery.partitions = recovered_partitions(recovery.topics, copied);
   recovery.unarchived_topics = unarchived_topics(options, copied, topics);
   session.report.begin_footnotes();
-  note_losses(session.report, recovery);
+  note_losses(session.report, recovery, copied);
   return recovery;
 }
 

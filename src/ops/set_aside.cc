@@ -41,6 +41,20 @@ std::string whole_copy_definition(const WholeCopy& copy, const Metadata& source)
                         {.topic = copy.from.name, .into = copy.into, .source = source, .definition = replay});
 }
 
+// Compaction needs keys. Without it, retention would delete the old records.
+std::string way_out(const WholeCopy& copy, const std::string& reason) {
+  if (reason.find("max.message.bytes") != std::string::npos)
+    return fmt::format("Raise it with 'tributary topic alter-config {}', and repeat the command", copy.into);
+  if (reason.find("has no key") == std::string::npos) return "Remove that cause, and repeat the command";
+  return fmt::format(
+      "To keep all records, run 'tributary topic alter-config {} -s cleanup.policy=delete -s retention.ms=-1 "
+      "-s "
+      "retention.bytes=-1', and repeat the command. Send the records without a key again with one, before "
+      "you "
+      "turn compaction on again: it drops them",
+      copy.into);
+}
+
 // Returns what the link still has to do; empty if nothing.
 Result<std::string> rest_of_copy(const WholeCopy& copy, const std::vector<LinkStatus>& links) {
   const auto link = std::ranges::find(links, copy.link, &LinkStatus::name);
@@ -50,10 +64,9 @@ Result<std::string> rest_of_copy(const WholeCopy& copy, const std::vector<LinkSt
     const auto end = left.find({one.source_topic, one.source_partition});
     if (end == left.end()) continue;
     if (one.state == "failed")
-      return fail(
-          Errc::kUnsupported,
-          fmt::format("cannot copy {} partition {} into {}: {}. Remove the cause, and repeat the command",
-                      one.source_topic, one.source_partition, copy.into, one.reason));
+      return fail(Errc::kUnsupported,
+                  fmt::format("cannot copy {} partition {} into {}: {}. {}", one.source_topic,
+                              one.source_partition, copy.into, one.reason, way_out(copy, one.reason)));
     // The last offset counts only when the copy is committed.
     end->second = std::max<Offset>(end->second - one.position.value_or(0), one.state == "done" ? 0 : 1);
   }
@@ -93,19 +106,26 @@ Result<std::string> advance_copy(Session& session, WholeCopy& copy, const std::v
   return "the brokers begin";
 }
 
-// The copies go on while brokers fail, and so does this.
-Status make_copies(Session& session, std::vector<WholeCopy>& copies) {
+// Gets each copy as soon as it is done, or cannot go on.
+using CopyEnded = std::function<Status(const WholeCopy&, const Status& outcome)>;
+
+// The copies go on while brokers fail, and so does this. Brokers try a failed copy again, so a failure whose
+// cause was just removed does not last.
+Status make_copies(Session& session, std::vector<WholeCopy>& copies, const CopyEnded& ended) {
+  const Deadline patience = std::chrono::steady_clock::now() + std::chrono::seconds(5);
   std::set<std::string> done;
   for (WaitNotes notes(session.report); done.size() < copies.size(); Cluster::pause(Deadline::max())) {
     const auto links = read_links(session);
     for (WholeCopy& copy : copies) {
       if (done.contains(copy.link)) continue;
       const auto rest = links.and_then([&](const auto& all) { return advance_copy(session, copy, all); });
-      if (!rest && rest.error().code != Errc::kIo && rest.error().code != Errc::kBusy)
+      const bool has_failed = !rest && rest.error().code == Errc::kUnsupported;
+      if (!rest && !has_failed && rest.error().code != Errc::kIo && rest.error().code != Errc::kBusy)
         return tl::unexpected<Error>(rest.error());
-      if (rest && rest->empty()) {
+      if (rest ? rest->empty() : has_failed && std::chrono::steady_clock::now() > patience) {
         done.insert(copy.link);
-      } else {
+        TRIBUTARY_TRY(ended(copy, rest.map([](const std::string&) {})));
+      } else if (!has_failed) {
         notes.say(fmt::format("copying {} into {}: {}", copy.from.name, copy.into,
                               rest ? *rest : rest.error().message));
       }
@@ -193,7 +213,8 @@ Status set_aside(Session& session, std::span<RestoreOrder> orders) {
     TRIBUTARY_TRY(close_topic(session, topic));
     copies.push_back({aside_link(topic.name), topic, link::aside_of(topic.name)});
   }
-  TRIBUTARY_TRY(make_copies(session, copies));
+  TRIBUTARY_TRY(
+      make_copies(session, copies, [](const WholeCopy&, const Status& outcome) { return outcome; }));
   auto copy = copies.begin();
   for (RestoreOrder& order : orders)
     if (order.sets_aside) order.saved = std::move((copy++)->ends);
@@ -221,14 +242,20 @@ Status put_back(Session& session, std::span<const RestoreOrder> orders) {
     if (!is_mirror) TRIBUTARY_TRY(widen(session, name, aside));
     copies.push_back({aside_link(name), aside, name});
   }
-  TRIBUTARY_TRY(make_copies(session, copies));
-  for (const WholeCopy& copy : copies) {
+  const auto open_topic = [&](const WholeCopy& copy, const Status& outcome) -> Status {
+    if (!outcome) {
+      session.report.failure(copy.into, "its producers still wait; " + outcome.error().message);
+      std::erase(names, copy.into);
+      return {};
+    }
     TRIBUTARY_TRY(delete_aside(session, copy));
     if (std::ranges::any_of(copy.ends, [](const auto& end) { return end.second > 0; }))
       session.report.note(fmt::format(
           "{}: the records that clients wrote before the restore follow the restored ones, with new offsets",
           copy.into));
-  }
+    return {};
+  };
+  TRIBUTARY_TRY(make_copies(session, copies, open_topic));
   return delete_aside_links(session, names);
 }
 

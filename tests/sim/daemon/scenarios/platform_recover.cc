@@ -56,7 +56,7 @@ void region(Site& site) {
   for (const char* topic : {"eu.orders", "bids"}) EVENTUALLY(platform.values("central", topic).size() == 120);
   start_empty(site, platform, "eu");
   eu.produce("orders", Range{500, 510});
-  const Words losses{"do not come back: gone", "begin empty: clicks"};
+  const Words losses{"do not come back: gone", "begin empty: clicks", "their copied offsets pass them"};
   const Outcome dry = platform.run("recover", "eu --dry-run");
   says(dry, 0, losses);
   EXPECT(has(dry.output, "central/eu.orders: offsets 100 to 119") &&
@@ -201,6 +201,60 @@ void centre_whose_source_has_deleted_records(Site& site) {
   says(platform.run("recover", "central"), 1, {"eu no longer has offsets 100 to 109 of bids partition 0"});
 }
 
+void way_back_copies_nothing(Site& site) {
+  Platform platform(site);
+  platform.description["links"].push_back(Json::parse(R"({"from": "central", "to": "eu",
+      "flows": [{"name": "back", "topics": "{cluster}.orders", "into": "{link}.{topic}"}]})"));
+  begin_with_records(platform);
+  for (const char* name : {"eu", "central"}) {
+    platform.wait_until_archived(name);
+    start_empty(site, platform, name);
+    says(platform.run("recover", name), 0, {"central -> eu runs, and copies nothing until a failback"});
+  }
+}
+
+void record_without_a_key_in_a_compacted_topic(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  eu.tool("topic alter-config bids -s cleanup.policy=compact");
+  for (const char* topic : {"orders", "bids"}) eu.produce_with_keys(topic, Range{0, 10});
+  platform.wait_until_archived("eu");
+  start_empty(site, platform, "eu");
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{10, 20});
+  const std::string way_out =
+      "topic alter-config bids -s cleanup.policy=delete -s retention.ms=-1 -s retention.bytes=-1";
+  says(platform.run("recover", "eu"), 1, {way_out, "the hold has ended"});
+  eu.produce("orders", Range{20, 30});
+  platform.at("central").expect_records("eu.orders", Range{0, 30});
+  says(platform.run("recover", "eu"), 1, {way_out});
+  eu.tool("{}", way_out);
+  says(platform.run("recover", "eu"), 0);
+  eu.produce("bids", Range{20, 30});
+  for (const char* name : {"eu", "central"})
+    EVENTUALLY(platform.values(name, "bids") == sorted(Words(Range{0, 30})));
+  expect_no_leftovers(platform);
+}
+
+void partition_is_not_archived(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  const Operator eu = platform.at("eu");
+  deny("PUT");
+  eu.tool("topic add-partitions orders -p 2");
+  eu.produce("orders", Range{100, 110}, 1);
+  EVENTUALLY(platform.values("central", "eu.orders").size() == 110);
+  start_empty(site, platform, "eu");
+  const Outcome done = platform.run("recover", "eu --timeout 10s");
+  says(done, 1, {"orders had 2 partitions", "Run 'tributary topic add-partitions orders -p 2' in eu"});
+  EXPECT(has(done.output, "central/eu.orders: offsets 0 to 9"));
+  eu.tool("topic add-partitions orders -p 2");
+  says(platform.run("recover", "eu"), 0);
+  eu.produce("orders", Range{110, 120}, 1);
+  EVENTUALLY(platform.values("central", "eu.orders") == sorted(Words(Range{0, 120})));
+}
+
 void another_id(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
@@ -218,7 +272,9 @@ const Subject kSubject("platform-recover",
                        {SCENARIO(region), SCENARIO(interrupted_under_load),
                         SCENARIO(open_transaction_in_the_held_region), SCENARIO(lost_again), SCENARIO(centre),
                         SCENARIO(centre_lost_twice), SCENARIO(centre_whose_source_has_deleted_records),
-                        SCENARIO(another_id)});
+                        SCENARIO(way_back_copies_nothing),
+                        SCENARIO(record_without_a_key_in_a_compacted_topic),
+                        SCENARIO(partition_is_not_archived), SCENARIO(another_id)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::platform_recover

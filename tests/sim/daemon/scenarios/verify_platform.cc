@@ -287,6 +287,44 @@ void mirror_fails_over_and_back(Site& site) {
   EXPECT(platform.is_clean());
 }
 
+// The centre is lost during the failback, and its archive is from before the failover.
+void flows_stand_still_in_a_failback(Site& site) {
+  Audited platform(site);
+  platform.use_archive();
+  platform.cluster("central")["topics"]["all"] = {{"partitions", 1}};
+  platform.link()["flows"].push_back(
+      {{"name", "all"}, {"topics", "orders"}, {"mode", "gather"}, {"into", "all"}});
+  platform.description["links"].push_back(
+      Json::parse(R"({"from": "central", "to": "eu", "metadata_refresh_ms": 1000,
+      "flows": [{"name": "back", "topics": "{cluster}.orders", "into": "{link}.{topic}"}]})"));
+  platform.begin();
+  platform.write({0, 100});
+  platform.arrives(100);
+  EXPECT(platform.is_clean());
+  platform.wait_until_archived("central");
+  deny("PUT", platform.id_of("central"));
+  platform.centre.tool("link failover eu");
+  EVENTUALLY(platform.centre.feed("own\n").attempt("produce eu.orders"));
+  EVENTUALLY(platform.eu.attempt("link failback central"));
+  EVENTUALLY(platform.values("eu", "orders").size() == 101);
+  const std::string waits = "unchecked link orders-null null-null";
+  EXPECT(platform.finds({waits}));
+  EXPECT(says(platform.run("verify"), 1, {"link promote central --topic orders' in eu"}));
+
+  platform.lose("central");
+  admit_all();
+  platform.start("central");
+  const Outcome recovered = platform.run("recover", "central --timeout 10s");
+  const std::string way_out = "link failover central --topic orders' in eu";
+  EXPECT(says(recovered, 1, {way_out}) && !has(recovered.errors, "by itself"));
+  EXPECT(platform.finds({waits, waits, "unchecked link eu.orders-null null-null"}));
+  EXPECT(says(platform.run("verify"), 1, {way_out}));
+  platform.eu.tool("link failover central --topic orders");
+  platform.arrives(100, 101);
+  EVENTUALLY(platform.values("central", "all").size() == 101);
+  EXPECT(platform.is_clean());
+}
+
 // Records keep coming, retention deletes them on both sides, and brokers fail.
 void under_load(Site& site) {
   Audited platform(site);
@@ -514,6 +552,27 @@ void one_file_of_a_group_is_lost(Site& site) {
   }
 }
 
+// The records that are cut have the offsets and timestamps of those that take their place.
+void files_have_rows_of_a_cut_log(Site& site) {
+  Audited platform(site);
+  platform.use_archive("eu.orders");
+  platform.begin();
+  platform.write_hours({0});
+  platform.arrives(100);
+  platform.centre.tool("link failover eu");
+  std::string own;
+  for (int i = 0; i < 50; ++i) own += fmt::format("{} own\n", hour(1) + i);
+  EVENTUALLY(platform.centre.feed(own).attempt(R"(produce eu.orders -p 0 -f '%d %v\n')"));
+  EVENTUALLY(sum_of(platform.verify().at("hourly_files"), "eu.orders", "filed") == 150);
+  platform.write_hours({1});
+  EVENTUALLY(platform.centre.attempt("link failback eu --topic eu.orders"));
+  EVENTUALLY(sum_of(platform.verify().at("hourly_files"), "eu.orders", "filed") == 200);
+  EXPECT(keys_with({"/eu.orders.0.100."}).size() == 2 && platform.is_clean());
+  const std::string file = keys_with({"/eu.orders.0.100.199."}).at(0);
+  put_back({{file + ".copy", object_at(file)}});
+  EXPECT(platform.finds({"doubled hourly eu.orders-0 100-199"}));
+}
+
 void losses_are_too_long_to_read(Site& site) {
   Audited platform(site);
   platform.use_archive("eu.orders");
@@ -548,6 +607,8 @@ const Subject kSubject("verify", {SCENARIO(counts_each_hour),
                                   SCENARIO(link_stops_or_is_cut_off),
                                   SCENARIO(link_is_rewound),
                                   SCENARIO(mirror_fails_over_and_back),
+                                  SCENARIO(flows_stand_still_in_a_failback),
+                                  SCENARIO(files_have_rows_of_a_cut_log),
                                   SCENARIO(centre_deletes_records),
                                   SCENARIO(centre_has_other_records),
                                   SCENARIO(avro_files_differ),
