@@ -101,14 +101,15 @@ void Planner::mirror(const PlannedTopic& planned) {
   if (is_ours && has_left_its_source(record->state)) return;
   if (topic && has_other_source(*record, planned)) return rejoin(*record, planned, *topic);
 
-  // The record is written before the topic exists, so that no client writes to it. Its id follows later.
+  // The record is written before the topic exists, so that no client writes to it. The id of an archived one
+  // follows later, for the hourly files of the next mirror with this name.
   MirrorTopic wanted = record_for(planned, is_ours ? *record : MirrorTopic{});
   if (!topic && !wanted.own_id.is_zero()) {
     wanted.predecessor = fmt::format("{}/{}/{}", here_.cluster_id, planned.into, wanted.own_id.to_string());
     wanted.is_restored = false;
     wanted.shifts.clear();
   }
-  wanted.own_id = topic ? topic->id : Uuid{};
+  if (!topic || here_.is_archived(planned.into)) wanted.own_id = topic ? topic->id : Uuid{};
   const SourceTopic& there = planned.there;
   std::optional<MirrorSettings> settings;
   if (there.configs) {

@@ -122,9 +122,10 @@ class _Writer:
         while unread:
             assert time.monotonic() < end, f"cannot read the partitions {sorted(unread)} of {self.topic} to their ends"
             for record in consumer.consume(1000, 0.2):
-                if not record.error() and record.key() == self.key:
-                    yield int(record.value())
-                elif record.error() and record.error().code() == self.kafka.KafkaError._PARTITION_EOF:
+                error = record.error()
+                if not error and record.key() == self.key:
+                    yield int(record.value() or b"")
+                elif error and error.code() == self.kafka.KafkaError._PARTITION_EOF:
                     unread.discard(record.partition())
         consumer.close()
 

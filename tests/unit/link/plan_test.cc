@@ -60,13 +60,6 @@ class PlanTest : public testing::Test {
     return make_plan(*link, source_, choose_topics(*link, source_), {*image, *mirrors, "centre", NodeId{1}});
   }
 
-  // Once the topic exists.
-  MirrorTopic settled() const {
-    MirrorTopic mirror = mirror_;
-    mirror.own_id = test_id(50);
-    return mirror;
-  }
-
   const MirrorTopic mirror_{"eu", "all", "edge", "t", test_id(1), MirrorTopicState::kMirror, ""};
   std::string definition_{kDefinition};
   SourceCatalog source_;
@@ -217,14 +210,13 @@ TEST_F(PlanTest, SettingsThatAreNotAllowedHere_HoldUpNoOthers) {
   EXPECT_THAT(make.remarks.at("t"), testing::AllOf(testing::HasSubstr("compression.type=brotli"),
                                                    testing::HasSubstr("segment.bytes is 1048576")));
   make_here("t", {1, 1});
-  record("t", settled());
   configure(ResourceType::kTopic, "t", "retention.ms", "5");
   configure(ResourceType::kTopic, "t", "segment.bytes", "1048576");
   EXPECT_FALSE(plan().wants_changes()) << "it is not set again and again";
 }
 
 TEST_F(PlanTest, SettingTypedAnotherWayAtTheSource_IsNotSetAgainAndAgain) {
-  record("t", settled());
+  record("t", mirror_);
   make_here("t", {1, 1});
   (*source_.topics["t"].configs)["cleanup.policy"] = "delete, compact";
   configure(ResourceType::kTopic, "t", "cleanup.policy", "delete,compact");
@@ -239,7 +231,7 @@ TEST_F(PlanTest, SourceThatGotTopicIds_HasThemRecorded) {
   record("t", old);
   make_here("t", {1, 1});
   const Plan step = plan();
-  EXPECT_THAT(step.records, ElementsAre(Pair("t", settled())));
+  EXPECT_THAT(step.records, ElementsAre(Pair("t", mirror_)));
   EXPECT_EQ(step.feeds.size(), 2u);
 }
 
@@ -403,7 +395,7 @@ TEST_F(PlanTest, TopicThatTheSourceHasMadeItsOwn_CanGoBack) {
 
 TEST_F(PlanTest, Returning_IsNotFed) {
   make_here("t", {1, 1});
-  MirrorTopic mirror = settled();
+  MirrorTopic mirror = mirror_;
   mirror.state = MirrorTopicState::kReturning;
   record("t", mirror);
   EXPECT_THAT(plan().feeds, IsEmpty());
