@@ -87,14 +87,15 @@ bool changes_links(const Access&,
   return std::ranges::any_of(resource.configs, [](const auto& config) { return steers_links(config.name); });
 }
 
-// This request also removes the settings that it does not name.
+// This request also removes the settings that it does not name. The end of a hold is noted again if needed.
 bool changes_links(const Access& access, const wire::AlterConfigsRequest::AlterConfigsResource& resource) {
   const control::ConfigMap* present =
       access.image()->find_config(ResourceType::kBroker, resource.resource_name);
   return std::ranges::any_of(resource.configs,
                              [](const auto& config) { return steers_links(config.name); }) ||
-         (present != nullptr &&
-          std::ranges::any_of(*present, [](const auto& config) { return steers_links(config.first); }));
+         (present != nullptr && std::ranges::any_of(*present, [](const auto& config) {
+            return steers_links(config.first) && config.first != link::kNoHoldKey;
+          }));
 }
 
 template <typename Resource>
