@@ -12,7 +12,8 @@ class ThriftInput : public CheckedInput {
 
   // `read` gets the id of each field. If it returns false, it has not read the field, which is then skipped.
   void read_struct(const std::function<bool(int id)>& read, int depth = 0) {
-    for (int id = 0; const uint64_t head = take_little_endian(1);) {
+    int id = 0;
+    for (uint64_t head = take_little_endian(1); head != 0; head = take_little_endian(1)) {
       id = head >> 4 == 0 ? static_cast<int16_t>(take_long()) : static_cast<int16_t>(id + (head >> 4));
       if (!read(id)) skip(static_cast<Type>(head & 0x0f), depth);
     }
