@@ -104,7 +104,17 @@ class Restores final : public Workload {
 
   void restore(const Cluster& cluster, const Topic& topic, bool is_whole) {
     const std::string target = fmt::format("restored{}", ++count_);
-    day_.insist(cluster, "restore {} --into {} --cluster {} --wait", topic.name, target, cluster_id_);
+    // If the archive has grown since the restore ended, the command refuses to call it done, and says what to
+    // do.
+    day_.eventually("failed command", [&] {
+      const std::string line =
+          fmt::format("restore {} --into {} --cluster {} --wait", topic.name, target, cluster_id_);
+      const Outcome done = run_tool(cluster.command(line), {}, 20 * kMinute);
+      if (done.code < 0) found("no way out", "tributary {} does not end: {}", line, done.errors);
+      if (!is_whole && done.errors.find("the topic exists; give") != std::string::npos)
+        cluster.tool("topic delete {}", target);
+      return done.complaint();
+    });
     day_.eventually(
         "broken promise",
         [&] {
