@@ -147,6 +147,11 @@ Result<std::vector<ListedQuota>> quota_show(Session& session, const QuotaShowOpt
     if (const auto match = table.find(kind, options.user, options.client_id))
       counting.push_back({match->set_for, kind, match->value});
   }
+  const auto is_default = [](const StoredQuota& quota) {
+    return quota.entity.user.value_or("").empty() && quota.entity.client_id.value_or("").empty();
+  };
+  if (std::ranges::any_of(counting, is_default))
+    session.report.footnote("a default does not count for the user as which the nodes log in");
   return list_quotas(session.report, counting);
 }
 

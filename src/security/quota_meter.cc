@@ -43,10 +43,6 @@ int64_t RateMeter::try_add(double amount, double per_second, int64_t now_ms) {
   return 0;
 }
 
-double RateMeter::capacity(double per_second) const {
-  return per_second * static_cast<double>((window_.samples - 1) * window_.sample_ms) / 1000;
-}
-
 bool RateMeter::is_idle(int64_t now_ms) {
   expire(now_ms);
   return samples_.empty();
@@ -71,6 +67,35 @@ int64_t TokenBucket::pause_ms(double per_second, int64_t now_ms) {
 
 bool TokenBucket::is_idle(int64_t now_ms) const {
   return used_ <= per_second_ * static_cast<double>(now_ms - refilled_ms_) / 1000;
+}
+
+FairBucket::FairBucket(QuotaWindow window)
+    : burst_ms_((window.samples - 1) * window.sample_ms), bucket_({window.samples - 1, window.sample_ms}) {}
+
+int64_t FairBucket::take(Share& share, double amount, double per_second, int64_t now_ms) {
+  if (amount <= 0) return 0;
+  if (!share.covered_ms) ++shares_;
+  bucket_.take(amount, per_second, now_ms);
+  const int64_t from_ms = std::max(share.covered_ms.value_or(now_ms), now_ms - burst_ms_);
+  const double own_ms = std::ceil(amount * static_cast<double>(shares_) * 1000 / per_second);
+  const int64_t pause = std::min(bucket_.pause_ms(per_second, now_ms),
+                                 whole_pause(static_cast<double>(from_ms - now_ms) + own_ms));
+  share.covered_ms = now_ms + pause;
+  return pause;
+}
+
+int64_t FairBucket::try_take(Share& share, double amount, double per_second, int64_t now_ms) {
+  if (const int64_t left_ms = share.covered_ms.value_or(now_ms) - now_ms; left_ms > 0) return left_ms;
+  const double lacking = amount - share.reserved;
+  if (lacking < 0) bucket_.give_back(-lacking);
+  const int64_t pause = take(share, lacking, per_second, now_ms);
+  share.reserved = pause > 0 ? amount : 0;
+  return pause;
+}
+
+void FairBucket::leave(const Share& share) {
+  if (share.covered_ms) --shares_;
+  bucket_.give_back(share.reserved);
 }
 
 }  // namespace tributary::security

@@ -88,13 +88,14 @@ wire::DeleteTopicsResponse MutationCharge::take_throttled(wire::DeleteTopicsRequ
 
 MutationQuotas::MutationQuotas(const config::Values& values)
     : window_{values.get_long("controller.quota.window.num"),
-              values.get_long("controller.quota.window.size.seconds") * 1000} {}
+              values.get_long("controller.quota.window.size.seconds") * 1000},
+      own_users_(values) {}
 
 MutationCharge MutationQuotas::charge_of(const control::ImagePtr& image, const security::Principal& principal,
                                          std::string_view client_id, int64_t now_ms) {
   if (!image_ || !control::have_same_quotas(*image_, *image)) table_ = control::read_quotas(*image);
   image_ = image;
-  auto match = table_.find(security::QuotaKind::kMutations, principal.name(), client_id);
+  auto match = own_users_.find_quota(table_, security::QuotaKind::kMutations, principal.name(), client_id);
   if (!match) return {};
   if (buckets_.size() >= sweep_at_) {
     std::erase_if(buckets_, [&](const auto& entry) { return entry.second->is_idle(now_ms); });

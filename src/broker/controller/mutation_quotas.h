@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 
+#include "shard/quota_meters.h"
 #include "tributary/config/values.h"
 #include "tributary/control/image.h"
 #include "tributary/security/principal.h"
@@ -53,6 +54,7 @@ class MutationQuotas {
 
  private:
   const security::QuotaWindow window_;
+  const OwnUsers own_users_;
   control::ImagePtr image_;  // that the table was read from
   security::QuotaTable table_;
   std::map<security::QuotaGroup, std::shared_ptr<security::TokenBucket>> buckets_;

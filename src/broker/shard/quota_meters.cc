@@ -1,5 +1,9 @@
 #include "shard/quota_meters.h"
 
+#include "tributary/config/resolve.h"
+#include "tributary/sasl/client.h"
+#include "tributary/security/authorizer.h"
+
 namespace tributary::broker {
 namespace {
 
@@ -24,14 +28,74 @@ std::string as_label(const std::optional<std::string>& name) {
   return quoted.substr(1, quoted.size() - 2);
 }
 
+std::vector<std::string> own_users_at(const config::Values& values, const std::string& listener,
+                                      config::SecurityProtocol protocol, const std::string& mechanism) {
+  if (config::has_sasl(protocol)) {
+    const auto context = sasl::server_context(values, listener, mechanism);
+    if (!context || context->modules.empty()) return {};
+    if (const auto login = sasl::password_login(mechanism, *context); login && !login->by_token)
+      return {login->user};
+  } else if (!config::has_tls(protocol)) {
+    return {};
+  }
+  std::vector<std::string> names;
+  const security::Authorizer authorizer(values.get_string("super.users"), false);
+  for (const std::string& text : authorizer.super_users()) {
+    if (const security::Principal principal{text}; text.starts_with("User:") && !principal.is_anonymous())
+      names.emplace_back(principal.name());
+  }
+  return names;
+}
+
 }  // namespace
 
+ByteQuota::~ByteQuota() {
+  if (quota.meter) quota.meter->use([&](auto& meters) { return meters.bytes.leave(share_), 0; });
+}
+
+int64_t ByteQuota::take(size_t bytes, int64_t now_ms) const {
+  if (!quota.meter) return 0;
+  return quota.meter->use([&](auto& meters) {
+    return meters.bytes.take(share_, static_cast<double>(bytes), quota.per_second, now_ms);
+  });
+}
+
+int64_t ByteQuota::try_take(size_t bytes, int64_t now_ms) const {
+  if (!quota.meter) return 0;
+  return quota.meter->use([&](auto& meters) {
+    return meters.bytes.try_take(share_, static_cast<double>(bytes), quota.per_second, now_ms);
+  });
+}
+
+// Nodes work for their operators at the brokers' listener, which a node that is only a controller may not
+// know.
+OwnUsers::OwnUsers(const config::Values& values) {
+  const auto listeners = config::resolve_listeners(values);
+  if (!listeners) return;
+  auto names = own_users_at(values, listeners->inter_broker, listeners->inter_broker_protocol,
+                            values.get_string("sasl.mechanism.inter.broker.protocol"));
+  if (names.empty() && !config::has_role(values, "broker") && !listeners->controller.empty())
+    names = own_users_at(values, listeners->controller.front(), listeners->controller_protocol,
+                         values.get_string("sasl.mechanism.controller.protocol"));
+  names_.insert(names.begin(), names.end());
+}
+
+std::optional<security::QuotaTable::Match> OwnUsers::find_quota(const security::QuotaTable& table,
+                                                                QuotaKind kind, std::string_view user,
+                                                                std::string_view client_id) const {
+  auto match = table.find(kind, user, client_id);
+  const auto is_name = [](const std::optional<std::string>& part) { return part && !part->empty(); };
+  if (!match || is_name(match->set_for.user) || is_name(match->set_for.client_id)) return match;
+  return kind != QuotaKind::kConnections && names_.contains(user) ? std::nullopt : std::move(match);
+}
+
 QuotaMeters::QuotaMeters(const config::Values& values)
-    : window_{values.get_long("quota.window.num"), values.get_long("quota.window.size.seconds") * 1000} {}
+    : window_{values.get_long("quota.window.num"), values.get_long("quota.window.size.seconds") * 1000},
+      own_users_(values) {}
 
 Quota QuotaMeters::find(const security::QuotaTable& table, QuotaKind kind, std::string_view user,
                         std::string_view client_id, int64_t now_ms) {
-  auto match = table.find(kind, user, client_id);
+  auto match = own_users_.find_quota(table, kind, user, client_id);
   if (!match) return {};
   security::QuotaGroup& group = match->group;
   shorten(group.user);
@@ -50,7 +114,9 @@ void QuotaMeters::forget_idle(int64_t now_ms) {
   std::erase_if(meters_, [&](const auto& entry) {
     bool is_idle = false;
     if (entry.second.use_count() == 1)
-      entry.second->use([&](auto& meter) { return is_idle = meter.is_idle(now_ms), 0; });
+      entry.second->use([&](auto& meters) {
+        return is_idle = meters.rate.is_idle(now_ms) && meters.bytes.is_idle(now_ms), 0;
+      });
     return is_idle;
   });
 }

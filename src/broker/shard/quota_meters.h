@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 
 #include "tributary/base/metrics.h"
 #include "tributary/net/connection.h"
@@ -14,13 +15,20 @@ namespace tributary::broker {
 
 class SharedMeter {
  public:
-  explicit SharedMeter(security::QuotaWindow window) : meter_(window) {}
+  // A kind of quota uses one of them.
+  struct Meters {
+    security::RateMeter rate;
+    security::FairBucket bytes;
+  };
 
-  // Calls act(security::RateMeter&), which returns a pause.
+  explicit SharedMeter(security::QuotaWindow window)
+      : meters_{security::RateMeter(window), security::FairBucket(window)} {}
+
+  // Calls act(Meters&), which returns a pause.
   template <typename Act>
   int64_t use(Act act) {
     const std::lock_guard lock(mutex_);
-    const int64_t pause_ms = act(meter_);
+    const int64_t pause_ms = act(meters_);
     if (pause_ms > 0) pauses.add(), paused_ms.add(static_cast<uint64_t>(pause_ms));
     return pause_ms;
   }
@@ -29,7 +37,7 @@ class SharedMeter {
 
  private:
   std::mutex mutex_;
-  security::RateMeter meter_;
+  Meters meters_;
 };
 
 // A quota that counts for a client.
@@ -38,12 +46,46 @@ struct Quota {
   std::shared_ptr<SharedMeter> meter;  // null: there is no quota
 };
 
+// One connection's share of a quota of bytes. On its shard. Pauses are in milliseconds.
+class ByteQuota {
+ public:
+  ByteQuota() = default;
+  ByteQuota(const ByteQuota&) = delete;
+  ByteQuota& operator=(const ByteQuota&) = delete;
+  ~ByteQuota();
+
+  int64_t take(size_t bytes, int64_t now_ms) const;
+  int64_t try_take(size_t bytes, int64_t now_ms) const;
+  double reserved() const { return share_.reserved; }
+
+  Quota quota;
+
+ private:
+  mutable security::FairBucket::Share share_;
+};
+
 // What a connection remembers from one request to the next.
 struct ClientQuotas final : net::Connection::Note {
   std::shared_ptr<const security::QuotaTable> table;
   std::string client_id;
   security::Principal principal;
-  Quota produce, fetch, time;
+  ByteQuota produce, fetch;
+  Quota time;
+};
+
+// The users as which nodes log in, for replays, the console and the like. A quota that is only a default does
+// not count for them. A password's user is in this node's file. Certificates, tickets and tokens may give
+// each node another name, so then all super users count.
+class OwnUsers {
+ public:
+  explicit OwnUsers(const config::Values& values);
+
+  std::optional<security::QuotaTable::Match> find_quota(const security::QuotaTable& table,
+                                                        security::QuotaKind kind, std::string_view user,
+                                                        std::string_view client_id) const;
+
+ private:
+  std::set<std::string, std::less<>> names_;
 };
 
 class QuotaMeters {
@@ -59,6 +101,7 @@ class QuotaMeters {
   void forget_idle(int64_t now_ms);
 
   const security::QuotaWindow window_;
+  const OwnUsers own_users_;
   mutable std::mutex mutex_;
   std::map<security::QuotaGroup, std::shared_ptr<SharedMeter>> meters_;
   int64_t swept_ms_ = 0;

@@ -22,25 +22,11 @@ std::shared_ptr<const ClientQuotas> quotas_of(Shard& shard, net::Connection& con
   found->table = shard.quotas();
   found->client_id = client_id;
   found->principal = principal;
-  found->produce = find(QuotaKind::kProduce);
-  found->fetch = find(QuotaKind::kFetch);
+  found->produce.quota = find(QuotaKind::kProduce);
+  found->fetch.quota = find(QuotaKind::kFetch);
   found->time = find(QuotaKind::kRequestTime);
   connection.quotas = found;
   return found;
-}
-
-int64_t charge(const Quota& quota, double amount, int64_t now_ms) {
-  if (!quota.meter) return 0;
-  return quota.meter->use([&](security::RateMeter& meter) {
-    meter.add(amount, now_ms);
-    return meter.pause_ms(quota.per_second, now_ms);
-  });
-}
-
-int64_t try_charge(const Quota& quota, double amount, int64_t now_ms) {
-  if (!quota.meter) return 0;
-  return quota.meter->use(
-      [&](security::RateMeter& meter) { return meter.try_add(amount, quota.per_second, now_ms); });
 }
 
 }  // namespace
@@ -49,7 +35,7 @@ RequestQuota::RequestQuota(Shard& shard, net::Connection& connection, std::strin
     : connection_(connection) {
   if (!shard.quotas() || connection.listener().for_controllers) return;
   quotas_ = quotas_of(shard, connection, client_id);
-  if (!quotas_->produce.meter && !quotas_->fetch.meter && !quotas_->time.meter) exempt();
+  if (!quotas_->produce.quota.meter && !quotas_->fetch.quota.meter && !quotas_->time.meter) exempt();
 }
 
 int64_t RequestQuota::now_ms() const { return connection_.thread().now_ns() / 1'000'000; }
@@ -62,29 +48,34 @@ void RequestQuota::pause(int64_t ms) {
 
 // The pause begins now and not with the response, so that it holds back the requests that are pipelined.
 void RequestQuota::charge_produce(size_t bytes) {
-  if (applies()) pause(charge(quotas_->produce, static_cast<double>(bytes), now_ms()));
+  if (applies()) pause(quotas_->produce.take(bytes, now_ms()));
 }
 
 bool RequestQuota::try_charge_fetch(size_t bytes) {
-  const int64_t ms = applies() ? try_charge(quotas_->fetch, static_cast<double>(bytes), now_ms()) : 0;
+  const int64_t ms = applies() ? quotas_->fetch.try_take(bytes, now_ms()) : 0;
   pause(ms);
   return ms == 0;
 }
 
 void RequestQuota::charge_scan(size_t bytes) {
-  if (applies()) pause(charge(quotas_->fetch, static_cast<double>(bytes), now_ms()));
+  if (applies()) pause(quotas_->fetch.take(bytes, now_ms()));
 }
 
+// One sample's worth keeps the pauses short. After a pause, more than the reserved bytes would need another.
 size_t RequestQuota::largest_fetch() const {
-  if (!applies() || !quotas_->fetch.meter) return SIZE_MAX;
-  const security::RateMeter empty(static_cast<Shard&>(connection_.thread()).context().quota_meters->window());
-  return static_cast<size_t>(std::min(empty.capacity(quotas_->fetch.per_second), double{INT32_MAX}));
+  if (!applies() || !quotas_->fetch.quota.meter) return SIZE_MAX;
+  const ByteQuota& fetch = quotas_->fetch;
+  const int64_t sample_ms =
+      static_cast<Shard&>(connection_.thread()).context().quota_meters->window().sample_ms;
+  const double of_sample = fetch.quota.per_second * static_cast<double>(sample_ms) / 1000;
+  return static_cast<size_t>(
+      std::clamp(fetch.reserved() > 0 ? fetch.reserved() : of_sample, 1.0, double{INT32_MAX}));
 }
 
 void RequestQuota::charge_time(int64_t ns) {
   if (!applies() || !quotas_->time.meter) return;
   quotas_->time.meter->use(
-      [&](security::RateMeter& meter) { return meter.add(static_cast<double>(ns) / 1e6, now_ms()), 0; });
+      [&](auto& meters) { return meters.rate.add(static_cast<double>(ns) / 1e6, now_ms()), 0; });
 }
 
 // As in Kafka, a pause for time is at most one sample long: a single slow request is not the client's fault.
@@ -93,8 +84,8 @@ int32_t RequestQuota::settle(int32_t controllers_pause_ms) {
   if (applies() && quotas_->time.meter) {
     const int64_t longest =
         static_cast<Shard&>(connection_.thread()).context().quota_meters->window().sample_ms;
-    pause(quotas_->time.meter->use([&](security::RateMeter& meter) {
-      return std::min(meter.pause_ms(quotas_->time.per_second, now_ms()), longest);
+    pause(quotas_->time.meter->use([&](auto& meters) {
+      return std::min(meters.rate.pause_ms(quotas_->time.per_second, now_ms()), longest);
     }));
   }
   return static_cast<int32_t>(pause_ms_);
@@ -145,7 +136,8 @@ int64_t charge_connection(Shard& shard, std::string_view host) {
   const int64_t now_ms = shard.now_ns() / 1'000'000;
   const Quota quota = shard.context().quota_meters->find(*shard.quotas(), security::QuotaKind::kConnections,
                                                          host, "", now_ms);
-  return try_charge(quota, 1, now_ms);
+  if (!quota.meter) return 0;
+  return quota.meter->use([&](auto& meters) { return meters.rate.try_add(1, quota.per_second, now_ms); });
 }
 
 }  // namespace tributary::broker

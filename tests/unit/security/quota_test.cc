@@ -67,6 +67,76 @@ TEST(RateMeter, AmountAboveTheCapacity_PassesAfterItsPause) {
   EXPECT_GT(meter.try_add(1, 10'000, 3000), 0);
 }
 
+// A connection that obeys its pauses. It has `size` bytes for each request, or else what has arrived by then.
+struct QuotaClient {
+  double size;
+  double arriving_per_ms = 0;
+  FairBucket::Share share = {};
+  double used = 0;
+  int64_t due_ms = 0, longest_pause_ms = 0;
+};
+
+// Returns the kB per second of each client, at a quota of 100 kB/s.
+std::vector<double> share_quota(std::vector<QuotaClient>& clients, bool fetches) {
+  constexpr int64_t kEndMs = 1'000'000;
+  FairBucket bucket({});
+  for (int64_t now = 0; now < kEndMs; now += 10) {
+    for (QuotaClient& one : clients) {
+      if (now < one.due_ms) continue;
+      const double waiting = one.arriving_per_ms * static_cast<double>(now) - one.used;
+      const double most = one.share.reserved > 0 ? one.share.reserved : one.size;
+      const double amount = one.arriving_per_ms > 0 ? std::min(most, waiting) : most;
+      const int64_t pause = fetches ? bucket.try_take(one.share, amount, 100'000, now)
+                                    : bucket.take(one.share, amount, 100'000, now);
+      if (!fetches || pause == 0) one.used += amount;
+      one.due_ms = now + pause;
+      one.longest_pause_ms = std::max(one.longest_pause_ms, pause);
+    }
+  }
+  std::vector<double> rates;
+  rates.reserve(clients.size());
+  for (const QuotaClient& one : clients) rates.push_back(one.used / kEndMs);
+  return rates;
+}
+
+TEST(FairBucket, LiveClient_KeepsUp_AndOneThatIsBehindGetsTheRest) {
+  for (const bool fetches : {true, false}) {
+    for (const double size : {1000.0, 100'000.0, 1e6, 3e6}) {
+      std::vector<QuotaClient> clients{{100'000, 20}, {size}};
+      const auto rates = share_quota(clients, fetches);
+      EXPECT_NEAR(rates[0], 20, 0.1) << size;
+      EXPECT_NEAR(rates[1], 80, 4.1) << size;
+      EXPECT_LT(clients[0].longest_pause_ms, 100) << size;
+    }
+  }
+}
+
+TEST(FairBucket, ClientsThatAreBehind_GetEqualSharesOfAnySize) {
+  for (const bool fetches : {true, false}) {
+    std::vector<QuotaClient> clients{{5000}, {100'000}, {100'000}, {1e6}};
+    double sum = 0;
+    for (const double rate : share_quota(clients, fetches)) {
+      EXPECT_GE(rate, 24.9);
+      sum += rate;
+    }
+    EXPECT_LE(sum, 100 + 1 + 4) << "the quota, a window's worth, and the largest request for each client";
+  }
+}
+
+TEST(FairBucket, NewConnections_GetNothingAboveTheQuota_AndLeaveNoDebt) {
+  FairBucket bucket({});
+  FairBucket::Share first;
+  EXPECT_EQ(bucket.try_take(first, 100'000, 10'000, 0), 0);
+  bucket.leave(first);
+  for (int i = 0; i < 100; ++i) {
+    FairBucket::Share next;
+    EXPECT_EQ(bucket.try_take(next, 30'000, 10'000, 0), 3000);
+    EXPECT_EQ(bucket.try_take(next, 30'000, 10'000, 0), 3000);
+    bucket.leave(next);
+  }
+  EXPECT_TRUE(bucket.is_idle(10'000));
+}
+
 TEST(TokenBucket, OneTaker_MayOverdrawIt) {
   TokenBucket bucket({});
   bucket.take(11, 1, 1000);
