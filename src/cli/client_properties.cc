@@ -60,7 +60,7 @@ Result<std::string> read_pem_files(const std::string& path) {
   std::string all;
   for (const auto& file : std::filesystem::directory_iterator(path, error)) {
     const std::string text = read_text_file(file.path()).value_or("");
-    if (text.find("-----BEGIN CERTIFICATE-----") != std::string::npos) all += text + "\n";
+    if (text.find("CERTIFICATE-----") != std::string::npos) all += text + "\n";
   }
   if (all.empty()) return fail(Errc::kInvalidArgument, fmt::format("{} contains no certificate", path));
   return all;
@@ -73,6 +73,8 @@ Status add_pem(const ClientProperties& properties, const std::string& name, std:
   const std::string path = value_of(properties, name + ".location");
   if (text.empty() && !path.empty() && path != "probe") {  // "probe" means the system's authorities
     TRIBUTARY_ASSIGN(text, read_pem_files(path));
+    if (text.empty())
+      return fail(Errc::kInvalidArgument, fmt::format("{} ({}.location) is empty", path, name));
   }
   if (text.empty()) return {};
   settings.set(key, std::move(text));

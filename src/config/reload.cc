@@ -3,6 +3,7 @@
 #include <set>
 
 #include "collect.h"
+#include "secret_files.h"
 
 namespace tributary::config {
 namespace {
@@ -24,7 +25,9 @@ Changes changes_between(const Values& before, const Values& after) {
     if (!setting || before.find(name) == after.find(name)) continue;
     if (before.origin(name).source == Source::kMachine && !after.is_set(name))
       continue;  // a reload does not ask the machine again
-    (is_reloadable(name) ? changes.reloadable : changes.need_restart).emplace_back(name);
+    const std::string file = store_file_of(name, before.origin(name));
+    const bool is_watched = !file.empty() && file == store_file_of(name, after.origin(name));
+    (is_reloadable(name) || is_watched ? changes.reloadable : changes.need_restart).emplace_back(name);
   }
   return changes;
 }

@@ -1,16 +1,22 @@
 #include "tributary/config/security_settings.h"
 
+#include "secret_files.h"
 #include "text.h"
 #include "tributary/config/setting.h"
 
 namespace tributary::config {
 
+// If a store's KEY was read from a file, KEY_file has its path.
 SecuritySettings::SecuritySettings(const Values& values, std::vector<std::string> prefixes)
     : first_prefix_(prefixes.front()) {
   const auto& all = values.explicit_values();
   for (const std::string& prefix : prefixes) {
-    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix); ++at)
-      entries_.try_emplace(at->first.substr(prefix.size()), Entry{at->first, at->second.value});
+    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix); ++at) {
+      const std::string key = at->first.substr(prefix.size()), suffix(kFileSuffix);
+      if (!entries_.try_emplace(key, Entry{at->first, at->second.value}).second) continue;
+      if (std::string file = store_file_of(at->first, at->second.origin); !file.empty())
+        entries_.try_emplace(key + suffix, Entry{at->first + suffix, std::move(file)});
+    }
   }
 }
 
@@ -38,6 +44,7 @@ std::string SecuritySettings::name_of(std::string_view key) const {
 }
 
 void SecuritySettings::set(std::string_view key, std::string value) {
+  entries_.erase(fmt::format("{}{}", key, kFileSuffix));
   entries_.insert_or_assign(std::string(key), Entry{first_prefix_ + std::string(key), std::move(value)});
 }
 

@@ -5,6 +5,7 @@
 
 #include "collect.h"
 #include "listeners.h"
+#include "secret_files.h"
 #include "security.h"
 #include "substitute.h"
 #include "text.h"
@@ -16,7 +17,6 @@
 namespace tributary::config {
 namespace {
 
-constexpr std::string_view kFileSuffix = "_file";
 constexpr std::string_view kProtocolMap = "listener.security.protocol.map";
 constexpr std::string_view kLinks = "links.";
 
@@ -261,7 +261,7 @@ class YamlLoader {
     if (!file) return;
     const auto secret = read_text(*file, surroundings_);
     if (!secret) return error(value.position, secret.error().message);
-    collector_.assign(plain_name, setting, *secret, Syntax::kUnits, origin(value.position));
+    collector_.assign(plain_name, setting, *secret, Syntax::kUnits, read_from(origin(value.position), *file));
   }
 
   struct Protocol {

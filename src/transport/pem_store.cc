@@ -102,8 +102,14 @@ Result<StoreEntries> decode_pem(std::string_view text, const StoreAccess& access
   for (size_t at = 0; (at = text.find(kPemBegin)) != std::string_view::npos;) {
     text.remove_prefix(at + kPemBegin.size());
     TRIBUTARY_ASSIGN(PemBlock block, take_block(text));
-    if (block.label == "CERTIFICATE" || block.label == "X509 CERTIFICATE") {
-      entries.certificates.push_back(std::move(block.der));
+    const bool is_bundle =
+        block.label == "PKCS7" || block.label == "CMS" || block.label == "PKCS #7 SIGNED DATA";
+    if (is_bundle || block.label == "CERTIFICATE" || block.label == "X509 CERTIFICATE" ||
+        block.label == "TRUSTED CERTIFICATE") {
+      // Windows calls a bundle CERTIFICATE, too.
+      const auto bundle = decode_pkcs7(block.der);
+      if (is_bundle && !bundle) return fail(Errc::kCorruption, "has a damaged PKCS7 block");
+      std::ranges::move(bundle.value_or(std::vector{block.der}), std::back_inserter(entries.certificates));
     } else if (block.label.ends_with("PRIVATE KEY") && access.key) {
       TRIBUTARY_ASSIGN(std::string key, key_of_block(std::move(block), *access.key));
       entries.keys.push_back(std::move(key));

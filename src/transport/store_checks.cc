@@ -154,10 +154,13 @@ std::vector<CertificateInUse> certificates_in_use(const Stores& stores) {
 
 std::optional<std::string> expiry_warning(const CertificateInUse& certificate, TimestampMs now) {
   if (certificate.expires - now > kExpiryWarningMs) return std::nullopt;
-  return fmt::format("{} in {} {} on {}; {}", shown(certificate.subject), certificate.source,
-                     certificate.expires <= now ? "expired" : "expires", to_rfc3339(certificate.expires),
-                     certificate.is_own ? "put a new certificate there, which needs no restart"
-                                        : "replace this authority, or remove it if nobody needs it");
+  const bool is_text = certificate.source.ends_with("ssl.keystore.certificate.chain");
+  const std::string_view renewal = is_text ? "set a new certificate there, and restart the node"
+                                           : "put a new certificate there, which needs no restart";
+  return fmt::format(
+      "{} in {} {} on {}; {}", shown(certificate.subject), certificate.source,
+      certificate.expires <= now ? "expired" : "expires", to_rfc3339(certificate.expires),
+      certificate.is_own ? renewal : "replace this authority, or remove it if nobody needs it");
 }
 
 TlsFindings check_listener(const ListenerToCheck& listener, TimestampMs now) {

@@ -1,4 +1,4 @@
-// Decodes key stores and trust stores: PEM, PKCS12 and JKS. The content tells the format.
+// Decodes key stores and trust stores: PEM, PKCS7, PKCS12 and JKS. The content tells the format.
 #pragma once
 #include <optional>
 #include <string>
@@ -31,6 +31,8 @@ struct StoreEntries {
 // An error continues a sentence that names the store: "is cut short".
 Result<StoreEntries> decode_store(std::string_view bytes, const StoreAccess& access);
 
+// Returns the certificates of a PKCS7 bundle, or null if the bytes are none.
+std::optional<std::vector<std::string>> decode_pkcs7(std::string_view der);
 Result<StoreEntries> decode_pem(std::string_view text, const StoreAccess& access);
 Result<StoreEntries> decode_pkcs12(std::string_view bytes, const StoreAccess& access);
 Result<StoreEntries> decode_jks(std::string_view bytes, const StoreAccess& access);

@@ -5,7 +5,9 @@
 
 #include "certificate.h"
 #include "store_formats.h"
+#include "tributary/base/clock.h"
 #include "tributary/base/descriptor.h"
+#include "tributary/base/text_input.h"
 #include "tributary/transport/tls_context.h"
 
 namespace tributary::transport {
@@ -17,6 +19,10 @@ constexpr off_t kLargestStore = 16 << 20;
 constexpr std::string_view kKeyFile = "ssl.keystore.location", kKeyText = "ssl.keystore.key",
                            kChainText = "ssl.keystore.certificate.chain",
                            kTrustFile = "ssl.truststore.location", kTrustText = "ssl.truststore.certificates";
+constexpr std::string_view kKeyStorePassword = "ssl.keystore.password", kKeyPassword = "ssl.key.password",
+                           kTrustPassword = "ssl.truststore.password";
+constexpr std::string_view kSecrets[] = {kKeyText,          kChainText,   kTrustText,
+                                         kKeyStorePassword, kKeyPassword, kTrustPassword};
 
 Result<std::string> read_store_file(const std::string& path) {
   const auto failure = [] {
@@ -33,6 +39,29 @@ Result<std::string> read_store_file(const std::string& path) {
   if (size < 0) return failure();
   bytes.resize(static_cast<size_t>(size));
   return bytes;
+}
+
+std::string file_key_of(std::string_view key) { return fmt::format("{}_file", key); }
+
+// Returns the file from which a setting was read, or an empty text. A pipe cannot be read again.
+std::string secret_file(const SecuritySettings& settings, std::string_view key) {
+  std::string path = settings.get(file_key_of(key));
+  struct stat status{};
+  return !path.empty() && ::stat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode) ? "" : path;
+}
+
+// Returns what the file has now, in the form that the configuration would give it.
+Result<std::string> read_secret_file(const std::string& path) {
+  constexpr std::string_view kBlanks = " \t\r\n\f\v";
+  TRIBUTARY_ASSIGN(const std::string bytes, read_store_file(path));
+  TRIBUTARY_ASSIGN(std::string text, decode_text(as_bytes(bytes)));
+  text.erase(text.find_last_not_of(kBlanks) + 1);
+  return text.erase(0, text.find_first_not_of(kBlanks));
+}
+
+// A file counts also while it is empty. Otherwise the system's authorities would stand in for it.
+bool is_given(const SecuritySettings& settings, std::string_view key) {
+  return !settings.get(key).empty() || settings.is_set(file_key_of(key));
 }
 
 // The decoded content of one setting.
@@ -57,13 +86,17 @@ Result<Store> fill_store(Store store, const Result<std::string>& bytes, const St
       return store.fault("has a key that is damaged or of an unknown kind");
   }
   for (const std::string& der : entries->certificates) {
-    if (!store.certificates.emplace_back(from_der(d2i_X509, der)))
+    if (!store.certificates.emplace_back(from_der(d2i_X509_AUX, der)))
       return store.fault("has a damaged certificate");
   }
   return store;
 }
 
 Result<Store> open_store(const SecuritySettings& settings, std::string_view key, const StoreAccess& access) {
+  if (const std::string path = secret_file(settings, key); !path.empty()) {
+    return fill_store({path, fmt::format("{} ({})", path, settings.name_of(file_key_of(key))), {}, {}},
+                      read_secret_file(path), access);
+  }
   const std::string value = settings.get(key), name = settings.name_of(key);
   if (!key.ends_with(".location")) return fill_store({name, name, {}, {}}, value, access);
   if (value.find("-----BEGIN") != std::string::npos)
@@ -76,20 +109,31 @@ Result<Store> open_plain_file(const std::string& path) {
   return fill_store({path, path, {}, {}}, read_store_file(path), {none, none});
 }
 
-Password password_of(const SecuritySettings& settings, std::string_view key) {
-  std::string text = settings.get(key);
-  return {text.empty() ? std::nullopt : std::optional(std::move(text)), settings.name_of(key)};
+Result<Password> password_of(const SecuritySettings& settings, std::string_view key) {
+  const std::string path = secret_file(settings, key);
+  const std::string name = path.empty() ? settings.name_of(key) : settings.name_of(file_key_of(key));
+  auto text = path.empty() ? Result<std::string>(settings.get(key)) : read_secret_file(path);
+  if (!text) return fail(Errc::kInvalidArgument, fmt::format("{} ({}) {}", path, name, text.error().message));
+  return Password{text->empty() ? std::nullopt : std::optional(*std::move(text)), name};
 }
 
-// Removes and returns the first certificate that fits, or null.
+// A valid certificate goes before one that is not, and a renewed one before its predecessor.
+bool is_better(const X509* one, const X509* other, TimestampMs now) {
+  if (time_fault(one, now)) return false;
+  return time_fault(other, now) ||
+         (X509_subject_name_cmp(one, other) == 0 && X509_issuer_name_cmp(one, other) == 0 &&
+          valid_until(one) > valid_until(other));
+}
+
+// Returns the first certificate that fits, unless a later one is better. Null if none fits.
 template <typename Fits>
-Certificate take_certificate(std::vector<Certificate>& from, Fits fits) {
-  const auto found = std::ranges::find_if(from, [&](const Certificate& one) { return fits(one.get()); });
+Certificate* find_certificate(std::vector<Certificate>& among, TimestampMs now, Fits fits) {
+  Certificate* best = nullptr;
+  for (Certificate& one : among) {
+    if (one && fits(one.get()) && (best == nullptr || is_better(one.get(), best->get(), now))) best = &one;
+  }
   ERR_clear_error();
-  if (found == from.end()) return nullptr;
-  Certificate taken = std::move(*found);
-  from.erase(found);
-  return taken;
+  return best;
 }
 
 Status choose_key(Store& keys, Store& chain, Stores& stores) {
@@ -98,29 +142,36 @@ Status choose_key(Store& keys, Store& chain, Stores& stores) {
   if (chain.certificates.empty())
     return chain.fault("has no certificate; a key store needs the key and its certificate in one file");
   stores.chain_source = chain.source;
+  const TimestampMs now = SystemClock().wall_ms();
+  Certificate* next = nullptr;
+  Key* chosen = nullptr;
   for (Key& key : keys.keys) {
-    Certificate next = take_certificate(
-        chain.certificates, [&](X509* one) { return X509_check_private_key(one, key.get()) == 1; });
-    if (!next) continue;
-    stores.key = std::move(key);
-    while (next) {
-      X509* last = stores.chain.emplace_back(std::move(next)).get();
-      next = take_certificate(chain.certificates, [&](X509* one) {
-        return X509_self_signed(last, 0) != 1 && X509_check_issued(one, last) == X509_V_OK;
-      });
-    }
-    return {};
+    Certificate* own = find_certificate(
+        chain.certificates, now, [&](X509* one) { return X509_check_private_key(one, key.get()) == 1; });
+    if (own == nullptr || (next != nullptr && !is_better(own->get(), next->get(), now))) continue;
+    next = own;
+    chosen = &key;
   }
-  return fail(
-      Errc::kInvalidArgument,
-      fmt::format("the key in {} does not fit its certificate {}; put the key and the certificate that "
-                  "was issued for it into {}",
-                  keys.source, shown(subject_of(chain.certificates.front().get())), chain.title));
+  if (chosen == nullptr) {
+    return fail(
+        Errc::kInvalidArgument,
+        fmt::format("the key in {} does not fit its certificate {}; put the key and the certificate that "
+                    "was issued for it into {}",
+                    keys.source, shown(subject_of(chain.certificates.front().get())), chain.title));
+  }
+  stores.key = std::move(*chosen);
+  while (next != nullptr) {
+    X509* last = stores.chain.emplace_back(std::move(*next)).get();
+    next = find_certificate(chain.certificates, now, [&](X509* one) {
+      return X509_self_signed(last, 0) != 1 && X509_check_issued(one, last) == X509_V_OK;
+    });
+  }
+  return {};
 }
 
 // Returns true if the text counts and not the file. If both are set, the one with the longer prefix counts.
 Result<bool> uses_text(const SecuritySettings& settings, std::string_view text, std::string_view file) {
-  if (settings.get(text).empty() || settings.get(file).empty()) return !settings.get(text).empty();
+  if (!is_given(settings, text) || !is_given(settings, file)) return is_given(settings, text);
   const auto prefix_size = [&](std::string_view key) { return settings.name_of(key).size() - key.size(); };
   if (prefix_size(text) != prefix_size(file)) return prefix_size(text) > prefix_size(file);
   return fail(Errc::kInvalidArgument, fmt::format("{} and {} are both set; remove one of them",
@@ -128,8 +179,9 @@ Result<bool> uses_text(const SecuritySettings& settings, std::string_view text, 
 }
 
 Status load_key_store(const SecuritySettings& settings, Stores& stores) {
-  StoreAccess access{password_of(settings, "ssl.keystore.password"),
-                     password_of(settings, "ssl.key.password")};
+  StoreAccess access;
+  TRIBUTARY_ASSIGN(access.store, password_of(settings, kKeyStorePassword));
+  TRIBUTARY_ASSIGN(access.key, password_of(settings, kKeyPassword));
   if (!access.key->text && access.store.text) {
     access.key = {access.store.text,
                   fmt::format("{} ({} is not set)", access.store.setting, access.key->setting)};
@@ -139,7 +191,7 @@ Status load_key_store(const SecuritySettings& settings, Stores& stores) {
     TRIBUTARY_ASSIGN(Store file, open_store(settings, kKeyFile, access));
     return choose_key(file, file, stores);
   }
-  if (is_text == settings.get(kChainText).empty()) {
+  if (is_text != is_given(settings, kChainText)) {
     return fail(Errc::kInvalidArgument,
                 fmt::format("{} and {} must be set together", settings.name_of(kKeyText),
                             settings.name_of(kChainText)));
@@ -153,7 +205,8 @@ Status load_key_store(const SecuritySettings& settings, Stores& stores) {
 Status load_trust_store(const SecuritySettings& settings, Stores& stores) {
   TRIBUTARY_ASSIGN(const bool is_text, uses_text(settings, kTrustText, kTrustFile));
   if (!is_text && settings.get(kTrustFile).empty()) return {};
-  const StoreAccess access{password_of(settings, "ssl.truststore.password"), std::nullopt};
+  StoreAccess access;
+  TRIBUTARY_ASSIGN(access.store, password_of(settings, kTrustPassword));
   TRIBUTARY_ASSIGN(Store store, open_store(settings, is_text ? kTrustText : kTrustFile, access));
   if (store.certificates.empty()) return store.fault("has no certificate");
   stores.trusted = std::move(store.certificates);
@@ -184,11 +237,15 @@ Result<Certificate> read_certificate(const std::string& path) {
 
 std::string stamp_of_files(const SecuritySettings& settings) {
   std::string stamp;
-  for (const std::string_view key : {kKeyFile, kTrustFile}) {
+  const auto add = [&](const std::string& path) {
     struct stat file{};
-    if (const std::string path = settings.get(key); !path.empty()) ::stat(path.c_str(), &file);
+    if (!path.empty()) ::stat(path.c_str(), &file);
     stamp += fmt::format("{} {} {} {}.{};", file.st_dev, file.st_ino, file.st_size, file.st_ctim.tv_sec,
                          file.st_ctim.tv_nsec);
+  };
+  for (const std::string_view key : {kKeyFile, kTrustFile}) add(settings.get(key));
+  for (const std::string_view key : kSecrets) {
+    if (const std::string path = secret_file(settings, key); !path.empty()) add(path);
   }
   return stamp;
 }
@@ -198,7 +255,15 @@ Result<PemStores> read_as_pem(const SecuritySettings& settings) {
   PemStores pem;
   if (stores.key) pem.key = to_pem(stores.key.get());
   for (const Certificate& certificate : stores.chain) pem.chain += to_pem(certificate.get());
-  for (const Certificate& certificate : stores.trusted) pem.trusted += to_pem(certificate.get());
+  // Plain PEM cannot say for what a certificate is trusted.
+  for (const Certificate& certificate : stores.trusted) {
+    if (X509_check_trust(certificate.get(), X509_TRUST_SSL_SERVER, 0) != X509_TRUST_REJECTED)
+      pem.trusted += to_pem(certificate.get());
+  }
+  if (pem.trusted.empty() && !stores.trusted.empty())
+    return fail(
+        Errc::kInvalidArgument,
+        fmt::format("{} trusts no certificate for servers; add the servers' authority", stores.trust_source));
   return pem;
 }
 

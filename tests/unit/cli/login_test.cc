@@ -56,9 +56,10 @@ TEST(ClientProperties, JavasAndLibrdkafkasKeys_MeanTheSame) {
 }
 
 TEST(ClientProperties, WhatWouldNotBeEnforced_IsRefused) {
-  for (const char* file : {"ssl.crl.location=x", "enable.ssl.certificate.verification=false",
-                           "config.providers=file\nssl.key.password=${file:x:y}",
-                           "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN"})
+  for (const char* file :
+       {"ssl.crl.location=x", "security.protocol=SSL\nssl.ca.location=/dev/null",
+        "enable.ssl.certificate.verification=false", "config.providers=file\nssl.key.password=${file:x:y}",
+        "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN"})
     EXPECT_FALSE(settings_from(file)) << file;
 }
 

@@ -1,4 +1,5 @@
 #include "fixture.h"
+#include "tributary/config/load.h"
 #include "tributary/transport/tls_checks.h"
 
 namespace tributary::transport {
@@ -62,6 +63,38 @@ TEST_F(ReloadTest, KeepsTheOldStoresUntilTheNewOnesAreUsable) {
   }
   EXPECT_EQ(tls->refresh(now_ + 2 * kDay), true);
   EXPECT_EQ(tls->failure(), std::nullopt);
+}
+
+TEST_F(ReloadTest, FollowsEveryFileOfTheStores) {
+  const auto locked = [&](const Party& party, const std::string& password) {
+    const Bio out(BIO_new_file((directory_ / "key").c_str(), "w"));
+    PEM_write_bio_PKCS8PrivateKey(out.get(), party.key.get(), EVP_aes_128_cbc(), password.data(),
+                                  static_cast<int>(password.size()), nullptr, nullptr);
+    return directory_ / "key";
+  };
+  const std::string yaml = fmt::format(
+      "listener.name.one.ssl: {{keystore.key_file: {}, keystore.certificate.chain_file: {}, "
+      "key.password_file: {}}}\n"
+      "ssl.truststore.certificates_file: {}\n",
+      locked(node_, "first").string(), point_to(node_.crt()), write("password", "first\n"),
+      write("trust", ca_.crt()));
+  const auto loaded = config::load({{write("node.yaml", yaml)}, {}, {}}, config::real_surroundings());
+  ASSERT_EQ(describe(loaded.errors), "");
+  const auto tls =
+      ReloadableTls::open(Side::kServer, config::SecuritySettings::of_listener(loaded.values, "ONE")).value();
+  const Party next = make_party("node", &ca_);
+  point_to(next.crt());
+  EXPECT_THAT(error_of(settle(*tls)), HasSubstr("does not fit"));
+  locked(next, "second");
+  EXPECT_THAT(error_of(settle(*tls)), HasSubstr("listener.name.one.ssl.key.password_file"));
+  write("password", "second\n");
+  EXPECT_EQ(settle(*tls), true);
+  EXPECT_TRUE(shows(*tls, next));
+  write("trust", "");
+  EXPECT_THAT(error_of(settle(*tls)), HasSubstr("trust (ssl.truststore.certificates_file) is empty"));
+  write("trust", ca_.crt() + make_authority("Other").crt());
+  EXPECT_EQ(settle(*tls), true);
+  EXPECT_EQ(tls->certificates().size(), 3U);
 }
 
 TEST_F(ReloadTest, OtherSettingsMustKeepSubjectAndNames) {

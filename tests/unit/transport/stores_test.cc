@@ -89,6 +89,61 @@ TEST_F(StoresTest, ReadsTrustStoresOfKeytool) {
   EXPECT_THAT(trusted("trust.jks", "wrong"), HasSubstr("another password"));
 }
 
+TEST_F(StoresTest, ReadsBundlesAndCertificatesWithTrustSettings) {
+  const auto trusted = [&](const std::string& bytes) {
+    const auto found = read_as_pem(settings_of({{"ssl.truststore.location", write("trust", bytes)}}));
+    return found ? found->trusted : found.error().message;
+  };
+  const auto block = [&](const char* label, const std::string& der) {
+    const Bio out(BIO_new_file((directory_ / "block").c_str(), "w"));
+    PEM_write_bio(out.get(), label, "", as_bytes(der).data(), std::ssize(der));
+    BIO_ctrl(out.get(), BIO_CTRL_FLUSH, 0, nullptr);
+    return read("block");
+  };
+  const Party other = make_authority("Other");
+  const Owned<PKCS7, PKCS7_free> bundle(PKCS7_new());
+  PKCS7_set_type(bundle.get(), NID_pkcs7_signed);
+  PKCS7_content_new(bundle.get(), NID_pkcs7_data);
+  for (const Party* one : {&ca_, &other}) PKCS7_add_certificate(bundle.get(), one->certificate.get());
+  const std::string der = to_der(i2d_PKCS7, bundle.get());
+  for (const std::string& bytes : {der, block("PKCS7", der), block("CERTIFICATE", der)})
+    EXPECT_EQ(trusted(bytes), ca_.crt() + other.crt());
+  for (size_t size = 1; size < der.size(); ++size)
+    ASSERT_THAT(trusted(block("PKCS7", der.substr(0, size))), HasSubstr("has a damaged PKCS7 block"));
+
+  const auto with_settings = [&](auto add) {
+    const Certificate copy(X509_dup(ca_.certificate.get()));
+    add(copy.get(), OBJ_nid2obj(NID_server_auth));
+    return block("TRUSTED CERTIFICATE", to_der(i2d_X509_AUX, copy.get()));
+  };
+  const std::string trusting = with_settings(X509_add1_trust_object),
+                    rejecting = with_settings(X509_add1_reject_object);
+  EXPECT_EQ(trusted(trusting), ca_.crt());
+  EXPECT_EQ(trusted(rejecting + other.crt()), other.crt());
+  EXPECT_THAT(trusted(rejecting), HasSubstr("trusts no certificate for servers"));
+  EXPECT_TRUE(Link(*server(), *client({{"ssl.truststore.certificates", trusting}})).works());
+  EXPECT_FALSE(Link(*server(), *client({{"ssl.truststore.certificates", rejecting}})).works());
+}
+
+TEST_F(StoresTest, OfSeveralCertificatesTheValidOneCounts) {
+  const Party issuer = make_authority("Issuer", &ca_), leaf = make_party("node", &issuer);
+  const auto again = [](const Party& party, const Party& signer, int from_day, int until_day) {
+    const bool is_authority = X509_check_ca(party.certificate.get()) != 0;
+    const CertificateOrder order{is_authority ? "Issuer" : "node", is_authority,
+                                 is_authority ? "" : "serverAuth", {},
+                                 real_time() + from_day * kDay,    real_time() + until_day * kDay};
+    return to_pem(
+        issue_certificate(order, party.key.get(), signer.certificate.get(), signer.key.get()).value().get());
+  };
+  const std::string good = leaf.pem() + issuer.crt();
+  for (const std::string& other :
+       {again(leaf, issuer, -9, -1), again(leaf, issuer, 1, 200), again(leaf, issuer, -9, 5),
+        again(issuer, ca_, -9, -1), make_party("old", &issuer, {.from_day = -9, .until_day = -1}).pem()}) {
+    EXPECT_EQ(key_file(write("before", other + good)).value().chain, leaf.crt() + issuer.crt());
+    EXPECT_EQ(key_file(write("after", good + other)).value().chain, leaf.crt() + issuer.crt());
+  }
+}
+
 TEST_F(StoresTest, NamesWhatIsWrongButNoSecret) {
   const Pairs wrong = {{"ssl.keystore.password", "wrong-secret"}};
   ::mkfifo((directory_ / "pipe").c_str(), 0600);
