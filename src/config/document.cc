@@ -4,6 +4,7 @@
 
 #include "collect.h"
 #include "tributary/config/setting.h"
+#include "unsupported.h"
 
 namespace tributary::config {
 namespace {
@@ -84,18 +85,27 @@ std::string type_cell(const Row& row) {
   return escape_bars(text);
 }
 
+// The table has Kafka's scopes, but this broker refuses some of those changes.
+std::string_view change_by_request(const Setting& setting) {
+  const bool is_of_store = is_dynamic_store_setting(fmt::format("listener.name.any.{}", setting.name));
+  if (is_of_store) return "per listener";
+  return setting.only_at_start || check_dynamic_update(setting.name, false) ? "" : scope_name(setting.scope);
+}
+
 std::string change_cell(const Setting& setting) {
-  if (setting.only_at_start) return std::string(scope_name(Scope::kReadOnly));
-  if (!setting.reloadable) return std::string(scope_name(setting.scope));
-  return setting.scope == Scope::kReadOnly ? "SIGHUP" : fmt::format("{}, SIGHUP", scope_name(setting.scope));
+  if (setting.standing != Standing::kActive) return "";
+  const std::string_view by_request = change_by_request(setting);
+  if (by_request.empty()) return setting.reloadable ? "SIGHUP" : "restart";
+  return fmt::format("{}{}", by_request, setting.reloadable ? ", SIGHUP" : "");
 }
 
 std::string broker_table(auto keep) {
   std::string text = "| Setting | Type | Default | Change | |\n|---|---|---|---|---|\n";
   for (const Setting& setting : broker_settings())
     if (keep(setting))
-      text += fmt::format("| `{}` | {} | {} | {} | {} |\n", setting.name, type_cell(setting),
-                          default_cell(setting), change_cell(setting), setting.doc);
+      text += fmt::format("| `{}` | {} | {} | {} | {}{} |\n", setting.name, type_cell(setting),
+                          default_cell(setting), change_cell(setting), setting.doc,
+                          is_for_each_listener(setting) ? " *Also for one listener.*" : "");
   return text;
 }
 
@@ -152,9 +162,10 @@ inter.broker.listener.name: INTERNAL
   Kafka: `INTERNAL://[::1]:9192`.
 - `${NAME}` and `${NAME:-default}` in YAML values stand for environment variables. `${NAME:+text}` is `text` if
   the variable has a value, and empty otherwise. `$${` is a literal `${`.
-- A secret can be read from a file: add `_file` to its key and give the path.
-- `listener.name.<listener>.<setting>`, a setting for one listener, is accepted as in Kafka, but has no effect yet. The log
-  warns of it.
+- A secret can be read from a file: in YAML, add `_file` to its key and give the path. The files of key stores and trust stores
+  are [watched](tls.md#replace-certificates).
+- `listener.name.<listener>.<setting>`, with the listener in lower case, counts for that listener only. The table marks the
+  settings that allow it with *Also for one listener*; the start warns of any other.
 - `links` is a map of links to other clusters; [regions.md](regions.md) shows examples. Each becomes a setting
   `tributary.link.NAME` with JSON as its value, which can also be set directly.
 - `topics`, `users`, `acls` and `quotas` [declare what the cluster has](declarations.md).
@@ -165,7 +176,8 @@ inter.broker.listener.name: INTERNAL
   With the address of one other controller the start fails; set `process.roles=broker` to join it.
 
 The column *Change* tells how to change a setting while the broker runs: `restart` means not at all, `per broker` and `cluster-wide`
-through Kafka's configuration requests, and `SIGHUP` by editing the file and sending that signal.
+through Kafka's configuration requests, `per listener` likewise with a listener's prefix, and `SIGHUP` by editing the file and sending
+that signal.
 )";
 
 }  // namespace
@@ -205,11 +217,10 @@ std::string config_docs_markdown() {
       "set counts.\n\n" +
       topic_table();
   text += "\n## Brokers\n\n" + with_standing(Standing::kActive);
-  text +=
-      "\n## No effect yet\n\nThese settings belong to features that do not exist yet. They are accepted, and "
-      "the start warns "
-      "if they change a default.\n\n" +
-      with_standing(Standing::kUnbuilt);
+  text += fmt::format(
+      "\n## No effect yet\n\nThe broker does not read these settings. They are accepted, and the start warns "
+      "if they change a default, except for `{}*`.\n\n{}",
+      kShareTopicPrefix, with_standing(Standing::kUnbuilt));
   text +=
       "\n## Security settings that are not supported\n\nThe start fails if one of these settings has another "
       "value than its default, because the protection would not exist.\n\n" +

@@ -11,15 +11,8 @@
 namespace tributary::config {
 namespace {
 
-// Settings of internal topics that do not exist yet. They cause no warning, as Kafka's own files set them.
-constexpr std::string_view kFutureTopics[] = {"transaction.state.log.", "share.coordinator.state.topic."};
-
-bool belongs_to_future_topic(std::string_view name) {
-  return std::ranges::any_of(kFutureTopics,
-                             [&](std::string_view prefix) { return name.starts_with(prefix); });
-}
-
-bool is_for_each_listener(std::string_view key) { return key.starts_with("ssl.") || is_for_logins(key); }
+// Kafka's own files set these, so they cause no warning.
+bool is_in_kafkas_files(std::string_view name) { return name.starts_with(kShareTopicPrefix); }
 
 // Brokers that used to find each other through ZooKeeper would each start their own cluster.
 std::optional<std::string> refuse_zookeeper(std::string_view servers) {
@@ -33,6 +26,11 @@ std::optional<std::string> refuse_zookeeper(std::string_view servers) {
 
 }  // namespace
 
+bool is_for_each_listener(const Setting& setting) {
+  return setting.standing == Standing::kActive &&
+         (setting.name.starts_with("ssl.") || is_for_logins(setting.name));
+}
+
 std::optional<std::string> unsupported_refusal(std::string_view name, std::string_view value) {
   if (name == "zookeeper.connect") return refuse_zookeeper(value);
   return std::nullopt;
@@ -42,9 +40,9 @@ std::optional<std::string> no_effect_warning(std::string_view name, std::string_
   const Setting* setting = setting_of(name);
   if (!setting) return std::nullopt;
   const std::string_view base = listener_override_base(name);
-  if (!base.empty() && setting->standing == Standing::kActive && !is_for_each_listener(base))
+  if (!base.empty() && setting->standing == Standing::kActive && !is_for_each_listener(*setting))
     return fmt::format("{} has no effect yet: set {}, which applies to all listeners", name, base);
-  if (setting->default_value == value || belongs_to_future_topic(name)) return std::nullopt;
+  if (setting->default_value == value || is_in_kafkas_files(name)) return std::nullopt;
   if (setting->standing == Standing::kIgnored)
     return fmt::format("{} has no meaning in this broker and is ignored", name);
   if (setting->standing == Standing::kUnbuilt) return fmt::format("{} has no effect yet", name);

@@ -5,7 +5,14 @@
 #include <string>
 #include <string_view>
 
+#include "tributary/config/setting.h"
+
 namespace tributary::config {
+
+inline constexpr std::string_view kShareTopicPrefix = "share.coordinator.state.topic.";
+
+// Returns true if the setting has an effect with the prefix listener.name.<l>.
+bool is_for_each_listener(const Setting& setting);
 
 // Returns why the start must fail with this value, or null. The name need not be in the table.
 std::optional<std::string> unsupported_refusal(std::string_view name, std::string_view value);

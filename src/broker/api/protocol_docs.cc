@@ -32,9 +32,15 @@ std::string protocol_docs_markdown() {
   }
   text +=
       "\n\\* Only in a [cluster](clusters.md), whether its controllers are Tributary's or Apache Kafka's."
-      "\n\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED without `authorizer.class.name`."
-      "\nProduce is advertised from version 0, as Apache Kafka does for old librdkafka (KAFKA-18659), and "
-      "served from 3.\n[differences.md](differences.md) lists the answers that differ from Kafka's.\n";
+      "\n\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED without `authorizer.class.name`.";
+  for (const Api& api : api_table().rows()) {
+    if (api.advertised_min == api.min_version) continue;
+    text += fmt::format(
+        "\n{} is advertised from version {}, as Apache Kafka does for old librdkafka (KAFKA-18659), and "
+        "served from {}.",
+        wire::api_name(api.key), api.advertised_min, api.min_version);
+  }
+  text += "\n[differences.md](differences.md) lists the answers that differ from Kafka's.\n";
   return text;
 }
 

@@ -2,9 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "surroundings.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/setting.h"
+#include "tributary/config/validate.h"
 
 namespace tributary::config {
 namespace {
@@ -36,6 +39,39 @@ TEST(Document, ConfigurationPage_IsInStepWithTheTable) {
   const auto page = real_surroundings().read_file(kRoot + "/docs/configuration.md");
   ASSERT_TRUE(page) << page.error().message;
   EXPECT_TRUE(*page == config_docs_markdown()) << "make it anew with tributaryd --print-config-docs";
+}
+
+TEST(Document, WhatARowPromises_IsAccepted) {
+  const std::string page = config_docs_markdown();
+  for (const Setting& setting : broker_settings()) {
+    if (setting.standing != Standing::kActive) continue;
+    const size_t start = page.rfind(fmt::format("\n| `{}` |", setting.name)) + 1;
+    const std::string row = page.substr(start, page.find('\n', start) - start);
+    const auto says = [&](std::string_view text) { return row.find(text) != std::string::npos; };
+    const std::string prefixed = fmt::format("listener.name.one.{}", setting.name);
+    const auto takes_effect = [](std::string_view name, bool cluster_default) {
+      return !check_dynamic_update(name, cluster_default) && !dynamic_update_warning(name, "other");
+    };
+    EXPECT_EQ(says("| cluster-wide"), takes_effect(setting.name, true)) << row;
+    EXPECT_EQ(says("| cluster-wide") || says("| per broker"), takes_effect(setting.name, false)) << row;
+    EXPECT_EQ(says("| per listener"), is_dynamic_store_setting(prefixed)) << row;
+    EXPECT_EQ(says("Also for one listener"), !dynamic_update_warning(prefixed, "other")) << row;
+    EXPECT_FALSE(says("Has no effect")) << row;
+  }
+}
+
+// The rooms config and cli may name any setting: to refuse it, or as one of librdkafka.
+TEST(Document, SettingsWithoutEffect_AreReadNowhere) {
+  for (const auto& file : std::filesystem::recursive_directory_iterator(kRoot + "/src")) {
+    const std::string room = file.path().parent_path().filename();
+    if (file.path().extension() != ".cc" || room == "config" || room == "cli") continue;
+    const std::string code = real_surroundings().read_file(file.path()).value();
+    for (const Setting& setting : broker_settings()) {
+      if (setting.standing != Standing::kUnbuilt && setting.standing != Standing::kIgnored) continue;
+      EXPECT_EQ(code.find(fmt::format("\"{}\"", setting.name)), std::string::npos)
+          << file << " reads " << setting.name;
+    }
+  }
 }
 
 TEST(Document, ExampleOnThePage_Loads) {
