@@ -178,6 +178,7 @@ Status Broker::Impl::open_directories() {
   if (!context.is_single_node)
     find = [this](const auto& path, const auto& known) { return find_cluster(path, known); };
   TRIBUTARY_ASSIGN(directories, NodeDirectories::open(fs, values, random, !context.is_single_node, find));
+  close_metadata_to_others(directories.metadata_path);
   context.cluster_id = directories.cluster_id;
   context.node_id = directories.node_id;
   context.log_dir_failures = std::make_unique<LogDirFailures>(context, *disk, directories, on_fault);
@@ -450,6 +451,8 @@ void Broker::Impl::follow_metadata() {
     declarations.follow(image);
     silent_leaders.follow(image);
     find_shared_addresses(*image, context.node_id, context.problems);
+    if (!config::has_role(values, "broker"))
+      find_stranded_replicas(*image, context.node_id, context.problems);
   });
 }
 
@@ -553,6 +556,8 @@ Status Broker::start() {
   impl.archive_services.start(*image);
   impl.declarations.start(options_.declarations, image);
   impl.admin_access.follow(image);
+  if (!config::has_role(impl.values, "broker"))
+    find_stranded_replicas(*image, impl.context.node_id, impl.context.problems);
   impl.follow_metadata();
   impl.context.log_dir_failures->start();
   impl.context.full_disks->start();

@@ -16,6 +16,10 @@ constexpr size_t kMostKnown = 1000;
 
 std::string promise_path(const std::string& directory) { return directory + "/founders.json"; }
 
+std::string log_path(const std::string& directory) {
+  return fmt::format("{}/{}", directory, kMetadataDirectory);
+}
+
 // The name of a DNS service has no port.
 std::string address(const Endpoint& endpoint) {
   return endpoint.port == 0 ? endpoint.host : join_address(endpoint.host, endpoint.port);
@@ -77,7 +81,15 @@ Result<std::optional<Promise>> read_promise(storage::FileSystem& fs, const std::
   } catch (const nlohmann::json::exception&) {
     // Reported below.
   }
-  return fail(Errc::kCorruption, path + " is malformed");
+  const auto files = fs.list(log_path(directory));
+  return fail(
+      Errc::kCorruption,
+      fmt::format(
+          "{} is malformed. {}", path,
+          files && !files->empty()
+              ? "The metadata log names the controllers, so delete the file and start this node again"
+              : "If the other controllers run, start this node with empty data directories; that "
+                "also deletes its partitions. If the cluster has never run, empty them on all nodes"));
 }
 
 Status write_promise(storage::FileSystem& fs, const std::string& directory, const Promise& promise) {
@@ -88,10 +100,6 @@ Status write_promise(storage::FileSystem& fs, const std::string& directory, cons
                                 {"founders", nlohmann::ordered_json::array()}};
   for (const Voter& founder : promise.set.founders) object["founders"].push_back(to_json(founder));
   return storage::write_file_atomically(fs, promise_path(directory), json_text(object, 2) + "\n");
-}
-
-std::string log_path(const std::string& directory) {
-  return fmt::format("{}/{}", directory, kMetadataDirectory);
 }
 
 // Refuses a node that has lost its log. If it began again under its old directory id, it could vote twice in

@@ -93,6 +93,9 @@ Status RaftNodeImpl::check_loss() {
 Status RaftNodeImpl::read_state() {
   const auto read = read_quorum_state(*options_.store.fs, store_.directory());
   const bool is_replaceable = !read && read.error().code == Errc::kCorruption && proof_.had_other_voters();
+  if (!read && !is_replaceable && read.error().code == Errc::kCorruption && is_surely_alone())
+    return fail(Errc::kCorruption,
+                read.error().message + ". No other node votes, so delete the file and start this node again");
   if (!read && !is_replaceable) return advise(read.error());
   state_ = read.value_or(QuorumState{});
   // If the file is missing, the log still says which epoch was the last.

@@ -31,10 +31,13 @@ int open_flags(OpenMode mode) {
   return O_RDONLY | O_CLOEXEC;
 }
 
+// The metadata log, its snapshots and its copies can hold passwords.
+bool is_private(std::string_view path) { return path.find("/__cluster_metadata-") != std::string_view::npos; }
+
 Result<int> open_descriptor(const std::string& path, int flags) {
   int descriptor = -1;
   do {
-    descriptor = ::open(path.c_str(), flags, 0644);
+    descriptor = ::open(path.c_str(), flags, is_private(path) ? 0600 : 0644);
   } while (descriptor < 0 && errno == EINTR);
   if (descriptor < 0) return system_error("open", path);
   return descriptor;
@@ -94,7 +97,7 @@ class PosixFileSystem final : public FileSystem {
   }
 
   Status create_directories(const std::string& path) override {
-    if (::mkdir(path.c_str(), 0755) == 0) return {};
+    if (::mkdir(path.c_str(), is_private(path) ? 0700 : 0755) == 0) return {};
     std::error_code error;
     std::filesystem::create_directories(path, error);
     errno = error.value();

@@ -78,7 +78,8 @@ void ObserverSource::take(const Response* response) {
     if (std::exchange(talks_to_founder_, false) && observer_->end_offset() > 0) introduce_cluster();
   }
   events_.on_log_fault(observer_->take_fault());
-  if (observer_->caught_up()) check_role();
+  // Without this node's vote there may be no controller to catch up with.
+  if (response == nullptr || observer_->caught_up()) check_role();
   events_.on_progress();
   follow();
 }

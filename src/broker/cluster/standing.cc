@@ -44,6 +44,19 @@ void find_shared_addresses(const control::Image& image, NodeId self, HealthProbl
   replace_problems(problems, kSharedAddress, std::move(found));
 }
 
+void find_stranded_replicas(const control::Image& image, NodeId self, HealthProblems& problems) {
+  constexpr const char* kStranded = "stranded_replicas";
+  const int64_t replicas = image.load(self).replicas;
+  if (replicas == 0) return problems.clear(kStranded);
+  problems.raise(
+      {kStranded, "",
+       fmt::format("node {0} has {1} replica(s), but cannot serve them without the role broker. Set "
+                   "process.roles=broker,controller and restart it. To take the role away, first run: "
+                   "tributary broker decommission {0}",
+                   raw(self), replicas),
+       HealthProblem::Severity::kWarning});
+}
+
 std::string why_fenced(ClusterContext& context) {
   if (!context.may_lead(context.clock.monotonic_ns()))
     return "fenced: no controller confirms that this broker may lead";

@@ -11,6 +11,8 @@ inline constexpr std::string_view kCutOff = "cut_off";
 
 // Raises a problem for each advertised address that another running broker has, too.
 void find_shared_addresses(const control::Image& image, NodeId self, HealthProblems& problems);
+// For a node without the role broker: raises a problem while the cluster assigns replicas to it.
+void find_stranded_replicas(const control::Image& image, NodeId self, HealthProblems& problems);
 
 // Returns why this broker, which has started, may not lead partitions. Empty if it may. Admin thread.
 std::string why_fenced(ClusterContext& context);

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
+#include <filesystem>
+
 #include "tributary/config/resolve.h"
 #include "tributary/quorum/quorum.h"
 
@@ -205,6 +207,26 @@ Result<NodeDirectories> NodeDirectories::open(storage::FileSystem& fs, const con
                                               Random& random, bool member,
                                               const FindIdentity& find_identity) {
   return Opener(fs, values, random, member, find_identity).run();
+}
+
+void close_metadata_to_others(const std::string& directory) {
+  namespace files = std::filesystem;
+  const auto close = [](const files::directory_entry& entry) {
+    constexpr files::perms kOthers = files::perms::group_all | files::perms::others_all;
+    std::error_code error;
+    if ((entry.status(error).permissions() & kOthers) == files::perms::none) return;
+    files::permissions(entry, kOthers, files::perm_options::remove, error);
+    if (error)
+      spdlog::warn("other users may read passwords in {}: {}; give it to this user (chown)",
+                   entry.path().string(), error.message());
+  };
+  std::error_code unlisted;  // opening the log reports that
+  for (const auto& entry : files::directory_iterator(directory, unlisted)) {
+    const std::string name = entry.path().filename();
+    if (!name.starts_with(quorum::kMetadataDirectory) && name != "bootstrap.checkpoint") continue;
+    close(entry);
+    for (const auto& file : files::directory_iterator(entry, unlisted)) close(file);
+  }
 }
 
 }  // namespace tributary::broker

@@ -44,4 +44,8 @@ struct NodeDirectories {
                                       bool member, const FindIdentity& find_identity = nullptr);
 };
 
+// Apache Kafka and older versions let everybody read the metadata, which can hold passwords. This closes the
+// log, its snapshots and its copies in a real directory to all but their owner.
+void close_metadata_to_others(const std::string& directory);
+
 }  // namespace tributary::broker

@@ -394,7 +394,8 @@ TEST(Founding, MalformedPromise_IsNamed) {
     ASSERT_TRUE(storage::write_file_atomically(fs, "/d/founders.json", text));
     const auto read = read_founding_set(fs, "/d");
     ASSERT_FALSE(read);
-    EXPECT_EQ(read.error().message, "/d/founders.json is malformed");
+    EXPECT_TRUE(
+        read.error().message.starts_with("/d/founders.json is malformed. If the other controllers run"));
   }
 }
 
