@@ -155,9 +155,10 @@ Result<Access> Access::from(const config::Values& values, std::vector<std::strin
   if (role == "operate") access.anonymous_ = Role::kOperate;
   access.trusts_remote_ = values.get_bool("admin.anonymous.remote");
   access.exports_ = values.get_bool("admin.export.enable");
-  // Without access rules, nothing would keep the login of a scraper from reading all records.
-  const bool has_rules = !values.get_string("authorizer.class.name").empty();
-  const std::string reader = values.find("admin.records.role").value_or(has_rules ? "view" : "operate");
+  // With an authorizer, a viewer needs a rule that names it. Without, a scraper's login would read all
+  // records.
+  const bool has_authorizer = !values.get_string("authorizer.class.name").empty();
+  const std::string reader = values.find("admin.records.role").value_or(has_authorizer ? "view" : "operate");
   if (reader != "nobody") access.reads_records_ = reader == "view" ? Role::kView : Role::kOperate;
   std::ranges::copy(values.get_list("admin.hosts"), std::back_inserter(own_names));
   own_names.emplace_back("localhost");

@@ -1,8 +1,29 @@
 #include "admin_access.h"
 
+#include "shard/access_control.h"
 #include "tributary/security/host_address.h"
 
 namespace tributary::broker {
+namespace {
+
+bool has_own_rule(const security::Rules& rules, const security::Caller& caller, AclOperation operation,
+                  std::string_view topic) {
+  bool found = false;
+  rules.for_each_match({.resource_type = security::AclResourceType::kTopic,
+                        .resource_name = topic,
+                        .pattern = security::AclPattern::kMatch,
+                        .principal = caller.principal.text,
+                        .permission = security::AclPermission::kAllow},
+                       [&](const security::Rules::Entry& entry) {
+                         const security::Rule& rule = entry.rule;
+                         found |= rule.principal != security::kEveryUser &&
+                                  (rule.operation == operation || rule.operation == AclOperation::kAll) &&
+                                  (rule.host == caller.host || rule.host == security::kWildcard);
+                       });
+  return found;
+}
+
+}  // namespace
 
 void AdminAccess::follow(control::ImagePtr image) {
   const std::lock_guard lock(mutex_);
@@ -10,7 +31,7 @@ void AdminAccess::follow(control::ImagePtr image) {
 }
 
 bool AdminAccess::allows(const security::Principal& principal, std::string_view host, AclOperation operation,
-                         std::string_view topic) const {
+                         std::string_view topic, bool only_by_name) const {
   std::unique_lock lock(mutex_);
   const control::ImagePtr image = image_;
   lock.unlock();
@@ -18,7 +39,15 @@ bool AdminAccess::allows(const security::Principal& principal, std::string_view 
   const std::string address(host.substr(0, host.find('%')));
   const security::Caller caller{principal, security::address_text(address).value_or(address)};
   const auto api = operation == AclOperation::kWrite ? wire::ApiKey::kProduce : wire::ApiKey::kFetch;
-  return Access(control_, image.get(), caller, api).authorize(operation, AclResource::topic(topic));
+  const AclResource resource = AclResource::topic(topic);
+  if (!only_by_name || !control_.authorizer)
+    return Access(control_, image.get(), caller, api).authorize(operation, resource);
+  const security::Rules* rules = image ? &image->rules() : nullptr;
+  security::Decision decision = control_.authorizer->decide_by_rules(rules, caller, operation, resource);
+  if (decision.allowed && rules != nullptr && has_own_rule(*rules, caller, operation, topic)) return true;
+  if (decision.allowed) decision = {};
+  control_.audit.note_decision({caller, api, operation, resource}, decision);
+  return false;
 }
 
 }  // namespace tributary::broker

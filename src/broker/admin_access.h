@@ -13,7 +13,7 @@ class AdminAccess {
 
   void follow(control::ImagePtr image);
   bool allows(const security::Principal& principal, std::string_view host, AclOperation operation,
-              std::string_view topic) const;
+              std::string_view topic, bool only_by_name) const;
 
  private:
   AccessControl& control_;

@@ -29,8 +29,8 @@ constexpr Setting kRows[] = {
             "value disables it."},
     {.name = "admin.records.role", .type = kString, .allowed = "view|operate|nobody", .reloadable = true, .own = true,
      .listed = false,
-     .doc = "The role that may read records on the admin port, as far as the access rules allow it. The default is "
-            "view if the node has an authorizer, and else operate."},
+     .doc = "The role that may read records on the admin port, as far as the access rules allow it; a viewer "
+            "needs a rule that names it. The default is view if the node has an authorizer, and else operate."},
     {.name = "admin.ssl.cipher.suites", .type = kList, .default_value = "", .own = true, .listed = false,
      .doc = "Cipher suites of the admin port; empty means the library's default."},
     {.name = "admin.ssl.enabled.protocols", .type = kList, .default_value = "TLSv1.2,TLSv1.3", .own = true,

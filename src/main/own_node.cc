@@ -25,7 +25,7 @@ bool OwnNode::allows(const admin::HttpRequest& request, security::AclOperation o
                      std::string_view topic) const {
   const std::string& user = request.caller.user;
   return broker_.allows(user.empty() ? security::Principal() : security::Principal::of_user(user),
-                        split_address(request.peer).host, operation, topic);
+                        split_address(request.peer).host, operation, topic, !request.caller.may_operate);
 }
 
 }  // namespace tributary

@@ -22,9 +22,10 @@ Status check_right(const Call& call, AclOperation operation) {
   return fail(
       Errc::kDenied,
       fmt::format("User:{} lacks {} on the topic {}; an administrator grants it with: tributary acl add {} "
-                  "--topic {} --operation {}",
+                  "--topic {} --operation {}{}",
                   user, reads ? "READ" : "WRITE", call.name(), shell_word(user), shell_word(call.name()),
-                  reads ? "read" : "write"));
+                  reads ? "read" : "write",
+                  caller.may_operate ? "" : "\nA viewer needs a rule that names it."));
 }
 
 Status check_export(const Call& call) {

@@ -23,7 +23,7 @@ class Node {
   // Fails with the reason why there is no broker to ask.
   virtual Result<client::ClusterOptions> cluster() const = 0;
   virtual NodeFacts facts() const = 0;
-  // Decides as for a Kafka client with the caller's name and address.
+  // Decides as for a Kafka client with the caller's name and address. A viewer needs a rule that names it.
   virtual bool allows(const admin::HttpRequest& request, security::AclOperation operation,
                       std::string_view topic) const = 0;
 };

@@ -98,6 +98,25 @@ def rights_on_topics(cluster: Cluster) -> None:
         expect_own_right_for_archive(cluster, anna)
 
 
+def viewers_need_their_own_rule(cluster: Cluster) -> None:
+    close(cluster)
+    cluster.settings |= {"admin.users.view": "prom:look admin:look", "admin.users.operate": "ops:change", "allow.everyone.if.no.acl.found": True}
+    start_alone(cluster)
+    viewer, namesake, operator = Api(cluster).of("prom", "look"), Api(cluster).of("admin", "look"), Api(cluster).of("ops", "change")
+    for topic in ("without-rules", "for-all", "own"):
+        cluster.tool("topic", "create", topic, "-p", 1)
+        cluster.produce(topic, [1])
+    cluster.tool("acl", "add", "User:*", "--topic", "for-all", "--topic", "own", "--operation", "read")
+    cluster.tool("acl", "add", "prom", "--topic", "for-all", "--operation", "describe")
+    cluster.tool("acl", "add", "prom", "--topic", "own", "--operation", "read")
+    for request, options in (READS | EXPORTS).items():
+        viewer.answer(request % "own", **options)
+        for topic in ("without-rules", "for-all"):
+            operator.answer(request % topic, **options)
+            for api in (viewer, namesake):  # the second has the name of a super user
+                api.refuses(403, "a rule that names it", request % topic, **options)
+
+
 def expect_own_right_for_archive(cluster: Cluster, anna: Api) -> None:
     """Records that the topic has deleted need READ on its archive."""
     cursor = anna.ask("POST topics/orders/search", order="oldest", limit=1)["cursor"]
@@ -163,4 +182,4 @@ def large_bodies(cluster: Cluster) -> None:
             assert statuses == expected
 
 
-SCENARIOS = (roles, rights_on_topics, without_logins, foreign_pages, large_bodies)
+SCENARIOS = (roles, rights_on_topics, viewers_need_their_own_rule, without_logins, foreign_pages, large_bodies)
