@@ -35,9 +35,10 @@ Target target_of(std::string_view url) {
 }
 
 std::string request_of(const std::string& method, const Target& target, const std::string& header) {
-  return fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n{}{}{}\r\n", method, target.path,
-                     target.authority, method == "GET" ? "" : "Content-Length: 0\r\n", header,
-                     header.empty() ? "" : "\r\n");
+  return fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: tributary/" TRIBUTARY_VERSION
+                     "\r\nAccept: */*\r\nConnection: close\r\n{}{}{}\r\n",
+                     method, target.path, target.authority, method == "GET" ? "" : "Content-Length: 0\r\n",
+                     header, header.empty() ? "" : "\r\n");
 }
 
 // One request and its response. The io_context must have stopped before this object is destroyed.

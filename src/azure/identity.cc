@@ -8,6 +8,8 @@ namespace tributary::azure {
 namespace {
 
 constexpr const char* kResource = "https://storage.azure.com/";
+// The machine's service answers so while Azure updates it, and while a new identity is on its way.
+constexpr long kUpdateStatuses[] = {404, 410};
 
 std::string address_in(const cloud::Surroundings& surroundings, const char* variable,
                        const std::string& usual) {
@@ -43,17 +45,19 @@ Result<cloud::Token> ask_for_managed_identity(const std::string& metadata_servic
     query.emplace_back("client_id", std::move(client));
   http::Request request{.origin = surroundings.variable("IDENTITY_ENDPOINT")};
   const std::string proof = surroundings.variable("IDENTITY_HEADER");
+  cloud::Service service = cloud::kLocalService;
   if (!request.origin.empty() && !proof.empty()) {
     request.headers["x-identity-header"] = proof;
     query.emplace_back("api-version", "2019-08-01");
   } else {
     request.origin = address_in(surroundings, "AZURE_POD_IDENTITY_AUTHORITY_HOST", metadata_service);
+    service.passing_statuses = kUpdateStatuses;
     request.path = "/metadata/identity/oauth2/token";
     request.headers["metadata"] = "true";
     query.emplace_back("api-version", "2018-02-01");
   }
   request.query = http::encode_query(query);
-  return cloud::ask_for_token(cloud::kLocalService, request,
+  return cloud::ask_for_token(service, request,
                               "give this machine a managed identity; if it has several, set AZURE_CLIENT_ID");
 }
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "tributary/http/policy.h"
+
 namespace tributary::cloud {
 namespace {
 
@@ -52,8 +54,7 @@ Remedy remedy_for(long status) {
   // Stores report some wrong or expired keys with 400. The same keys are not sent again, so that costs
   // little.
   if (status == 400 || status == 401 || status == 403) return Remedy::kNewKeys;
-  const bool passes = status == 408 || status == 429 || (status >= 500 && status != 501);
-  return passes ? Remedy::kWait : Remedy::kNone;
+  return http::is_passing_status(status) ? Remedy::kWait : Remedy::kNone;
 }
 
 Failure refusal(long status, std::string_view code, std::string_view details, std::string_view advice,

@@ -4,6 +4,8 @@
 
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
+#include "tributary/http/policy.h"
 
 namespace tributary::cloud {
 namespace {
@@ -23,12 +25,13 @@ Result<http::Answer> ask_service(const Service& service, const http::Request& re
   http::Connection connection({.connect_timeout = service.connect_timeout,
                                .stall_timeout = service.answer_timeout,
                                .use_proxy = service.use_proxy});
-  return connection.exchange(
-      request, std::chrono::steady_clock::now() + service.connect_timeout + service.answer_timeout);
+  return http::exchange_with_redirects(
+      connection, request,
+      std::chrono::steady_clock::now() + service.connect_timeout + service.answer_timeout);
 }
 
 Errc code_of_refusal(const http::Answer& answer) {
-  return remedy_for(answer.status) == Remedy::kWait ? Errc::kIo : Errc::kInvalidArgument;
+  return http::is_passing_status(answer.status) ? Errc::kIo : Errc::kInvalidArgument;
 }
 
 http::Request form_request(const std::string& url, const std::string& form) {
@@ -45,14 +48,29 @@ std::string json_field(const nlohmann::json& object, const char* name) {
   return found->is_string() ? found->get<std::string>() : "";
 }
 
+bool is_passing_oauth_fault(const http::Answer& answer) {
+  // RFC 6749 has the first two. Google adds the third, and may put any of them into the description.
+  constexpr std::string_view kPassing[] = {"server_error", "temporarily_unavailable", "internal_failure"};
+  const nlohmann::json document = read_json(as_text(answer.body));
+  return http::is_passing_status(answer.status) ||
+         std::ranges::count(kPassing, json_field(document, "error")) > 0 ||
+         std::ranges::count(kPassing, json_field(document, "error_description")) > 0;
+}
+
+std::string error_description(const nlohmann::json& error) {
+  constexpr size_t kLongestDescription = 600;
+  const std::string text = json_field(error, "error_description");
+  return printable(text.substr(0, std::min(text.find_first_of("\r\n"), kLongestDescription)));
+}
+
 Result<Token> parse_token(const http::Answer& answer, Time now, std::string_view advice) {
   const nlohmann::json document = read_json(as_text(answer.body));
   if (!answer.is_success()) {
-    const Errc code = code_of_refusal(answer);
+    const Errc code = is_passing_oauth_fault(answer) ? Errc::kIo : Errc::kInvalidArgument;
     std::string message = fmt::format("it answered {}", answer.status);
     if (const std::string error = json_field(document, "error"); !error.empty()) message += " " + error;
-    if (const std::string details = json_field(document, "error_description"); !details.empty())
-      message += fmt::format(" ({})", details.substr(0, details.find_first_of("\r\n")));
+    if (const std::string details = error_description(document); !details.empty())
+      message += fmt::format(" ({})", details);
     return fail(code, code == Errc::kIo ? message : fmt::format("{}: {}", message, advice));
   }
   Token token{json_field(document, "access_token"), expiry_of(document, now)};
@@ -64,7 +82,11 @@ Result<Token> parse_token(const http::Answer& answer, Time now, std::string_view
 Result<Token> ask_for_token(const Service& service, const http::Request& request, std::string_view advice) {
   const Time now = std::chrono::system_clock::now();
   auto token = ask_service(service, request).and_then([&](const http::Answer& answer) {
-    return parse_token(answer, now, advice);
+    auto parsed = parse_token(answer, now, advice);
+    // The advice stays, because such a status can also last.
+    if (!parsed && std::ranges::count(service.passing_statuses, answer.status) > 0)
+      parsed.error().code = Errc::kIo;
+    return parsed;
   });
   if (token) return token;
   return fail(token.error().code,

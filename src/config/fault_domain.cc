@@ -80,15 +80,15 @@ Result<FaultDomain> by_agent(const Neighbours& neighbours) {
 // The names have the same form as those of detect_fault_domain, so that all brokers agree on them.
 
 // By default, the response with the token may take only one network hop, so it does not reach a container.
-// Instances that do not require a token also answer without one.
+// Some proxies refuse the request. Instances that do not require a token also answer without one.
 Result<FaultDomain> by_amazon(const Neighbours& neighbours) {
   const auto token = neighbours.ask({"PUT", fmt::format("{}/latest/api/token", neighbours.metadata_service),
                                      "X-aws-ec2-metadata-token-ttl-seconds: 60"});
-  if (!token && token.error().code == Errc::kNotFound) return tl::unexpected(token.error());
+  const bool is_silent = !token && token.error().code != Errc::kNotFound;
   const auto body = neighbours.ask(
       {"GET", fmt::format("{}/latest/dynamic/instance-identity/document", neighbours.metadata_service),
        token ? fmt::format("X-aws-ec2-metadata-token: {}", *token) : ""});
-  if (!body && !token && body.error().code == Errc::kNotFound)
+  if (!body && is_silent && body.error().code == Errc::kNotFound)
     return fail(Errc::kUnsupported,
                 "the metadata service of AWS requires a token, which does not reach this container: set the "
                 "instance's "

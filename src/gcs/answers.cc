@@ -24,6 +24,15 @@ const nlohmann::json& member(const nlohmann::json& object, const char* name) {
   return found == object.end() ? kNull : *found;
 }
 
+// Google reports some limits of rates with 403.
+bool has_passing_reason(const nlohmann::json& document) {
+  constexpr std::string_view kReasons[] = {"rateLimitExceeded", "userRateLimitExceeded", "backendError",
+                                           "internalError"};
+  return std::ranges::any_of(member(member(document, "error"), "errors"), [&](const nlohmann::json& error) {
+    return std::ranges::count(kReasons, json_field(error, "reason")) > 0;
+  });
+}
+
 std::string_view advice_on(Verb verb, long status) {
   if (status == 401) return "check the service account and its key";
   if (status == 404) return "create the bucket, or correct its name or the endpoint";
@@ -78,6 +87,8 @@ cloud::Failure explain_error(Verb verb, const http::Answer& answer) {
   if (answer.status == 404 && is_about_object) return cloud::no_such_object();
   if (answer.status == 412 && verb == Verb::kPutNew) return cloud::object_exists();
   if (answer.status == 416 && verb == Verb::kGet) return cloud::range_behind_end();
+  if (has_passing_reason(document))
+    return cloud::refusal(answer.status, "", details, "", cloud::Remedy::kWait);
   return cloud::refusal(answer.status, "", details, advice_on(verb, answer.status),
                         cloud::remedy_for(answer.status));
 }

@@ -6,6 +6,7 @@
 #include "tributary/base/json.h"
 #include "tributary/http/delays.h"
 #include "tributary/http/pauses.h"
+#include "tributary/http/policy.h"
 
 namespace tributary::hdfs {
 namespace {
@@ -54,6 +55,9 @@ Status Client::Impl::create(const std::string& path, ByteView content, http::Dea
                    cluster.ask({"PUT", path, {{"op", "CREATE"}, {"overwrite", "true"}}}, deadline));
   const std::string address = answer.header("location");
   if (address.empty()) return fail(Errc::kIo, "the name node has named no data node");
+  // The address may have a token, and the content is not for everybody's eyes.
+  const auto target = http::redirect_target(cluster.active_node(), address);
+  if (!target) return fail(target.error().code, "the name node: " + target.error().message);
   return cluster.upload(address, content, deadline);
 }
 

@@ -24,6 +24,7 @@ class Cluster {
   // Asks the active name node. If a name node cannot answer, the next one is asked.
   Result<http::Answer> ask(const Operation& operation, http::Deadline deadline);
   // Sends a file to the address that a name node has given for it.
+  const std::string& active_node() const { return options_.name_nodes.at(active_); }
   Status upload(const std::string& address, ByteView content, http::Deadline deadline);
 
   const ClientOptions& options() const { return options_; }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/base/json.h"
+#include "tributary/http/policy.h"
 
 namespace tributary::hdfs {
 namespace {
@@ -41,7 +42,7 @@ KnownError known_error(const std::string& exception, long status) {
   for (const KnownError& known : kKnownErrors)
     if (exception.find(known.mark) != std::string::npos) return known;
   if (status == 401) return {"", Errc::kInvalidArgument, kLogin};
-  const bool passes = status == 408 || status == 429 || status >= 500;
+  const bool passes = http::is_passing_status(status);
   if (passes || !exception.empty()) return {"", passes ? Errc::kIo : Errc::kInvalidArgument};
   return {"", Errc::kInvalidArgument, "is this the web address of a name node?"};
 }

@@ -4,12 +4,13 @@
 
 namespace tributary::http {
 
-bool Pauses::wait_after(const Error& failure) {
+bool Pauses::wait_after(const Error& failure, std::chrono::milliseconds at_least) {
   using std::chrono::milliseconds;
   constexpr milliseconds kSlice{50};
   if (cause_.message.empty() || std::chrono::steady_clock::now() < deadline_) cause_ = failure;
   longest_ = std::min(2 * longest_, milliseconds(20'000));
-  milliseconds time(random_.below(static_cast<uint64_t>(longest_.count())));
+  milliseconds time =
+      std::max(at_least, milliseconds(random_.below(static_cast<uint64_t>(longest_.count()))));
   if (std::chrono::steady_clock::now() + time >= deadline_) return false;
   for (; time > milliseconds(0) && !(cancelled_ && *cancelled_); time -= kSlice)
     ::poll(nullptr, 0, static_cast<int>(std::min(time, kSlice).count()));

@@ -4,16 +4,30 @@
 
 #include "tributary/admin/http_client.h"
 #include "tributary/config/load.h"
+#include "tributary/http/pauses.h"
+#include "tributary/http/policy.h"
 
 namespace tributary {
 namespace {
 
 constexpr std::chrono::seconds kPatience{1};
 
+// Azure's service answers 410 for up to 70 s while it is updated, and the last pause may take 20 s.
+constexpr std::chrono::seconds kPatienceForFaults{3}, kPatienceForUpdates{90};
+
 Result<std::string> ask(const config::HttpQuestion& question) {
-  TRIBUTARY_ASSIGN(auto answer, admin::ask_http(question.method, question.url, question.header, kPatience));
-  if (answer.status == 200) return std::move(answer.body);
-  return fail(Errc::kNotFound, fmt::format("{} answered {}", question.url, answer.status));
+  const auto now = std::chrono::steady_clock::now();
+  http::Pauses of_faults(now + kPatienceForFaults, nullptr), of_updates(now + kPatienceForUpdates, nullptr);
+  for (bool has_told = false;;) {
+    TRIBUTARY_ASSIGN(auto answer, admin::ask_http(question.method, question.url, question.header, kPatience));
+    if (answer.status == 200) return std::move(answer.body);
+    const Error refusal{Errc::kNotFound, fmt::format("{} answered {}", question.url, answer.status)};
+    const bool is_updated = answer.status == 410;
+    if (is_updated && !std::exchange(has_told, true))
+      std::fputs(fmt::format("{}; waiting for the end of its update\n", refusal.message).c_str(), stderr);
+    const bool passes = is_updated || http::is_passing_status(answer.status);
+    if (!passes || !(is_updated ? of_updates : of_faults).wait_after(refusal)) return tl::unexpected(refusal);
+  }
 }
 
 }  // namespace

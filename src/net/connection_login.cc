@@ -87,9 +87,19 @@ bool Connection::passes_login(uint64_t sequence, ByteView frame, const BufferPtr
   lane_ = 0;
   MemoryShare memory = std::move(reserved_);
   if (route.kind == Kind::kLogin) {
-    compute([session = session_, frame, owner, memory = std::move(memory),
-             &thread = thread_] { return session->take(frame, thread.now_ns()); },
-            [this, sequence](auto step) { take_login_step(sequence, std::move(step)); });
+    // A login that has to wait keeps its frame, and leaves the worker to others.
+    const auto held = std::make_shared<std::pair<BufferPtr, MemoryShare>>(owner, std::move(memory));
+    const auto attempt = [this, sequence, frame, held](const auto& again) -> void {
+      compute([session = session_, frame, held,
+               &thread = thread_] { return session->take(frame, thread.now_ns()); },
+              [this, sequence, again](sasl::ServerSession::Step step) {
+                if (!step.failure.empty() || step.delay_ms == 0)
+                  return take_login_step(sequence, std::move(step));
+                pause_ = thread_.timers().after(std::chrono::milliseconds(step.delay_ms),
+                                                [again] { again(again); });
+              });
+    };
+    attempt(attempt);
     return false;
   }
   note_refusal(route.why);

@@ -63,10 +63,22 @@ Result<std::optional<ArchiveAnswer>> read_answer(Session& session, const ConfigR
   return answer;
 }
 
+// A broker tells of a passing fault of the store after some seconds. This asks again until --timeout is near.
+Result<std::optional<ArchiveAnswer>> await_answer(Session& session, const ConfigResource& broker,
+                                                  const std::string& key) {
+  using Steady = std::chrono::steady_clock;
+  for (const auto deadline = Steady::now() + session.cluster().options().timeout;;) {
+    const auto asked = Steady::now();
+    auto answer = read_answer(session, broker, key);
+    const bool may_pass = answer && *answer && (*answer)->head.value("may_pass", false);
+    if (!may_pass || Steady::now() + (Steady::now() - asked) >= deadline) return answer;
+  }
+}
+
 Result<ArchiveAnswer> read_first_answer(Session& session, const std::string& key) {
   TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
   for (const ConfigResource& broker : brokers) {
-    TRIBUTARY_ASSIGN(auto answer, read_answer(session, broker, key));
+    TRIBUTARY_ASSIGN(auto answer, await_answer(session, broker, key));
     if (!answer) continue;
     if (answer->fault.empty()) return std::move(*answer);
     return fail(Errc::kUnsupported, fmt::format("{} (as broker {} reports)", answer->fault, answer->broker));

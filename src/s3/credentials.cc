@@ -56,4 +56,13 @@ std::string environment_region(const cloud::Surroundings& surroundings) {
   return region.empty() ? aws_setting(surroundings, "AWS_DEFAULT_REGION", "region") : region;
 }
 
+cloud::Surroundings with_default_region(cloud::Surroundings surroundings, std::string region) {
+  if (!environment_region(surroundings).empty()) return surroundings;
+  surroundings.environment = [others = std::move(surroundings.environment),
+                              region = std::move(region)](const std::string& name) {
+    return name == "AWS_REGION" ? std::optional(region) : others(name);
+  };
+  return surroundings;
+}
+
 }  // namespace tributary::s3

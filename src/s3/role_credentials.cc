@@ -14,8 +14,7 @@ namespace {
 // A container waits in vain for the machine's token, so this timeout is short.
 constexpr cloud::Service kRoleService{std::chrono::seconds(1), std::chrono::seconds(2), false};
 
-Result<std::string> ask_service(const http::Request& request) {
-  const auto answer = cloud::ask_service(kRoleService, request);
+Result<std::string> text_of_answer(const http::Request& request, const Result<http::Answer>& answer) {
   const std::string url = request.origin + request.path;
   if (!answer) return fail(answer.error().code, fmt::format("{}: {}", url, answer.error().message));
   if (answer->is_success()) return std::string(as_text(answer->body));
@@ -24,19 +23,27 @@ Result<std::string> ask_service(const http::Request& request) {
       fmt::format("{} answered {}: does this machine or container have a role?", url, answer->status));
 }
 
+Result<std::string> ask_service(const http::Request& request) {
+  return text_of_answer(request, cloud::ask_service(kRoleService, request));
+}
+
 // By default, the answer with the token may take only one network hop, so it does not reach a container.
-// Machines that do not require a token also answer without one.
-Result<std::string> ask_machine(const std::string& service) {
+// Proxies such as kube2iam refuse the request. Machines that do not require a token also answer without one.
+Result<std::string> ask_machine(const std::string& service, bool needs_token) {
   const std::string roles = "/latest/meta-data/iam/security-credentials/";
-  auto token = ask_service({.method = "PUT",
-                            .origin = service,
-                            .path = "/latest/api/token",
-                            .headers = {{"x-aws-ec2-metadata-token-ttl-seconds", "60"}}});
-  if (!token && token.error().code != Errc::kIo) return token;
+  const http::Request for_token{.method = "PUT",
+                                .origin = service,
+                                .path = "/latest/api/token",
+                                .headers = {{"x-aws-ec2-metadata-token-ttl-seconds", "60"}}};
+  const auto answer = cloud::ask_service(kRoleService, for_token);
+  auto token = text_of_answer(for_token, answer);
+  const bool has_no_tokens = answer && answer->status >= 403 && answer->status <= 405;
+  if (!token && (needs_token || (!has_no_tokens && token.error().code != Errc::kIo))) return token;
   http::Headers headers;
   if (token) headers["x-aws-ec2-metadata-token"] = *token;
   auto role = ask_service({.origin = service, .path = roles, .headers = headers});
-  if (!role && !token && role.error().code == Errc::kInvalidArgument)
+  if (!role && answer && !token && !has_no_tokens) return token;  // the token service is busy
+  if (!role && !answer && role.error().code == Errc::kInvalidArgument)
     return fail(Errc::kInvalidArgument,
                 fmt::format("{} If the instance requires a token, set its HttpPutResponseHopLimit to 2, so "
                             "that the token reaches containers",
@@ -76,7 +83,9 @@ Result<std::string> ask_for_keys(const RoleServices& services, const cloud::Surr
         "found no role: AWS_EC2_METADATA_DISABLED forbids asking the machine, and the environment names "
         "no role of a container or service account");
   TRIBUTARY_ASSIGN(const http::Origin machine, http::parse_origin(machine_service(services, surroundings)));
-  return ask_machine(machine.scheme + "://" + machine.host);
+  const std::string needs_token =
+      aws_setting(surroundings, "AWS_EC2_METADATA_V1_DISABLED", "ec2_metadata_v1_disabled");
+  return ask_machine(machine.scheme + "://" + machine.host, http::lower_case(needs_token) == "true");
 }
 
 Result<Credentials> parse_role_keys(const std::string& text) {

@@ -36,9 +36,7 @@ constexpr KnownError kKnownErrors[] = {
     {"NoSuchBucket", Remedy::kNone, "create the bucket, or correct its name"},
     {"NoSuchKey", Remedy::kNone, "the endpoint must not have the name of the bucket in it"},
     {"OperationAborted", Remedy::kWait},
-    {"RequestTimeout", Remedy::kWait},
     {"SignatureDoesNotMatch", Remedy::kNewKeys, "check the secret access key"},
-    {"SlowDown", Remedy::kWait},
     {"TokenRefreshRequired", Remedy::kNewKeys, "renew the session token"},
     {"XAmzContentChecksumMismatch", Remedy::kWait},
     {"XAmzContentSHA256Mismatch", Remedy::kWait},
@@ -46,6 +44,7 @@ constexpr KnownError kKnownErrors[] = {
 
 // The status decides if the code is unknown, or the answer comes from a proxy and has none.
 KnownError known_error(std::string_view code, long status) {
+  if (is_passing_code(code)) return {code, Remedy::kWait};
   const auto* const known = std::ranges::find(kKnownErrors, code, &KnownError::code);
   return known != std::end(kKnownErrors) ? *known : KnownError{code, cloud::remedy_for(status)};
 }
@@ -67,6 +66,15 @@ std::string_view permission_for(const RefusedRequest& request) {
 }
 
 }  // namespace
+
+bool is_passing_code(std::string_view code) {
+  constexpr std::string_view kCodes[] = {"BandwidthLimitExceeded",  "PriorRequestNotComplete",
+                                         "RequestLimitExceeded",    "RequestTimeout",
+                                         "RequestTimeoutException", "SlowDown",
+                                         "TooManyRequestsException"};
+  // There are many of the kind Throttling, RequestThrottled and KMS.ThrottlingException.
+  return std::ranges::count(kCodes, code) > 0 || code.find("Throttl") != std::string_view::npos;
+}
 
 StoreError::StoreError(const http::Answer& answer)
     : status_(answer.status), date_(answer.header("date")), region_(answer.header("x-amz-bucket-region")) {

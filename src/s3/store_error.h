@@ -14,6 +14,9 @@ struct RefusedRequest {
   bool is_google = false;
 };
 
+// Returns true for the codes by which any service of AWS asks for another attempt, often with the status 400.
+bool is_passing_code(std::string_view code);
+
 class StoreError {
  public:
   // The status of `answer` is not a success.

@@ -5,6 +5,7 @@
 #include <pugixml.hpp>
 
 #include "signer.h"
+#include "store_error.h"
 #include "tributary/base/time_text.h"
 #include "tributary/cloud/digest.h"
 #include "tributary/cloud/identity.h"
@@ -23,9 +24,13 @@ Result<Credentials> parse_keys(const http::Answer& answer, const std::string& ac
   document.load_buffer(answer.body.data(), answer.body.size());
   if (!answer.is_success()) {
     const pugi::xml_node error = document.child("ErrorResponse").child("Error");
-    return fail(cloud::code_of_refusal(answer),
+    // It answers so if it cannot get the keys of the token's issuer.
+    const std::string_view code = error.child_value("Code");
+    const bool passes =
+        code == "IDPCommunicationError" || code == "InvalidIdentityToken" || is_passing_code(code);
+    return fail(passes ? Errc::kIo : cloud::code_of_refusal(answer),
                 fmt::format("it answered {} {} ({}): may this identity take the role {}?", answer.status,
-                            error.child_value("Code"), error.child_value("Message"), role.arn));
+                            code, error.child_value("Message"), role.arn));
   }
   const pugi::xml_node keys =
       document.child((action + "Response").c_str()).child((action + "Result").c_str()).child("Credentials");

@@ -39,6 +39,7 @@ using KeySet = std::vector<SigningKey>;
 
 // Leaves out keys that are not for signatures, of unknown kinds, or too short.
 Result<KeySet> parse_key_set(std::string_view text);
+bool is_signature_algorithm(std::string_view name);
 // Fails with kNotFound if the set does not have the token's key.
 Status verify_signature(const Jwt& token, const KeySet& keys);
 

@@ -122,6 +122,10 @@ Result<KeySet> parse_key_set(std::string_view text) {
   return usable;
 }
 
+bool is_signature_algorithm(std::string_view name) {
+  return std::ranges::count(kJwsAlgorithms, name, &JwsAlgorithm::name) > 0;
+}
+
 Status verify_signature(const Jwt& token, const KeySet& keys) {
   const auto* algorithm = std::ranges::find(kJwsAlgorithms, token.algorithm, &JwsAlgorithm::name);
   if (algorithm == std::end(kJwsAlgorithms))

@@ -5,13 +5,41 @@
 namespace tributary::sasl {
 namespace {
 
+Result<GssCredential> service_credential(const std::string& principal, const std::string& keytab) {
+  GssName name;
+  if (principal != "*") {
+    TRIBUTARY_ASSIGN(name, import_principal(principal));
+  }
+  gss_key_value_element_desc file{"keytab", keytab.c_str()};
+  const gss_key_value_set_desc store{keytab.empty() ? 0U : 1U, &file};
+  gss_OID_set_desc only_kerberos{1, gss_mech_krb5};
+  GssCredential credential;
+  OM_uint32 minor = 0;
+  const OM_uint32 major =
+      gss_acquire_cred_from(&minor, name.handle, GSS_C_INDEFINITE, &only_kerberos, GSS_C_ACCEPT,
+                            keytab.empty() ? nullptr : &store, &credential.handle, nullptr, nullptr);
+  if (major == GSS_S_COMPLETE) return credential;
+  return gss_failure(fmt::format("cannot read the key of {} from {}", principal,
+                                 keytab.empty() ? "the default keytab" : keytab),
+                     major, minor);
+}
+
 // The library reads the keytab for each login, so new keys count at once. It never asks the KDC.
 class KerberosServer final : public Mechanism {
  public:
-  KerberosServer(GssCredential credential, KerberosRules rules)
-      : credential_(std::move(credential)), rules_(std::move(rules)) {}
+  KerberosServer(GssCredential credential, KerberosRules rules, const JaasModule& module)
+      : credential_(std::move(credential)),
+        rules_(std::move(rules)),
+        service_(module.option("principal")),
+        keytab_(module.option("keyTab")) {}
 
   std::unique_ptr<ServerExchange> begin() const override { return std::make_unique<Exchange>(*this); }
+
+  std::optional<Trouble> trouble() const override {
+    const auto credential = service_credential(service_, keytab_);
+    if (credential) return std::nullopt;
+    return Trouble{Trouble::Kind::kAdmitsNobody, credential.error().message + "; repair the keytab"};
+  }
 
  private:
   class Exchange final : public ServerExchange {
@@ -63,6 +91,7 @@ class KerberosServer final : public Mechanism {
 
   const GssCredential credential_;
   const KerberosRules rules_;
+  const std::string service_, keytab_;
 };
 
 Result<std::string> default_realm() {
@@ -72,25 +101,6 @@ Result<std::string> default_realm() {
   std::string name = realm;
   krb5_free_default_realm(library.get(), realm);
   return name;
-}
-
-Result<GssCredential> service_credential(const std::string& principal, const std::string& keytab) {
-  GssName name;
-  if (principal != "*") {
-    TRIBUTARY_ASSIGN(name, import_principal(principal));
-  }
-  gss_key_value_element_desc file{"keytab", keytab.c_str()};
-  const gss_key_value_set_desc store{keytab.empty() ? 0U : 1U, &file};
-  gss_OID_set_desc only_kerberos{1, gss_mech_krb5};
-  GssCredential credential;
-  OM_uint32 minor = 0;
-  const OM_uint32 major =
-      gss_acquire_cred_from(&minor, name.handle, GSS_C_INDEFINITE, &only_kerberos, GSS_C_ACCEPT,
-                            keytab.empty() ? nullptr : &store, &credential.handle, nullptr, nullptr);
-  if (major == GSS_S_COMPLETE) return credential;
-  return gss_failure(fmt::format("cannot read the key of {} from {}", principal,
-                                 keytab.empty() ? "the default keytab" : keytab),
-                     major, minor);
 }
 
 }  // namespace
@@ -112,7 +122,7 @@ Result<MechanismPtr> make_kerberos_server(const LoginContext& context,
                 fmt::format("{}: {}", settings.name_of(kRulesKey), rules.error().message));
   TRIBUTARY_ASSIGN(GssCredential credential,
                    service_credential(module->option("principal"), module->option("keyTab")));
-  return std::make_shared<KerberosServer>(std::move(credential), std::move(*rules));
+  return std::make_shared<KerberosServer>(std::move(credential), std::move(*rules), *module);
 }
 
 }  // namespace tributary::sasl

@@ -2,6 +2,7 @@
 
 #include <condition_variable>
 
+#include "saved_keys.h"
 #include "settings.h"
 
 namespace tributary::sasl {
@@ -13,39 +14,52 @@ class LastKeys {
   LastKeys(KeySource& source, std::string name, const ServerOptions& options)
       : source_(source), name_(std::move(name)), warn_(options.on_warning) {}
 
-  Status parse(const Result<std::string>& text) {
-    if (!text) return tl::unexpected(text.error());
-    if (*text == text_ && !text_.empty()) return {};
-    auto parsed = parse_key_set(*text);
+  Status parse(const Result<std::string>& next) {
+    if (!next) return tl::unexpected(next.error());
+    if (*next == text && !text.empty()) return {};
+    auto parsed = parse_key_set(*next);
     if (!parsed) return fail(Errc::kInvalidArgument, fmt::format("{}: {}", name_, parsed.error().message));
-    if (parsed->empty())
-      warn_(fmt::format(
-          "the JWKS {} has no key for signatures (RSA keys need 2048 bits), so all tokens are refused",
-          name_));
-    text_ = *text;
+    if (parsed->empty()) warn_(lack_of_keys());
+    text = *next;
     source_.key_count.set(static_cast<int64_t>(parsed->size()));
     keys = std::make_shared<const KeySet>(std::move(*parsed));
     return {};
   }
 
-  bool update(const Result<std::string>& text) {
-    const Status parsed = parse(text);
+  // `fallback` counts if `next` fails, and there never were any keys.
+  bool update(const Result<std::string>& next, const Result<std::string>& fallback = std::string()) {
+    const Status parsed = parse(next);
     if (!parsed) source_.faults.add();
-    if (!parsed && !is_failing_)
+    if (!parsed && text.empty()) (void)parse(fallback);
+    if (!parsed && fault.empty())
       warn_(fmt::format("cannot read the keys for OAUTHBEARER; {} keys from before stay in use: {}",
                         keys->size(), parsed.error().message));
-    is_failing_ = !parsed;
-    return !is_failing_;
+    fault = parsed ? "" : parsed.error().message;
+    return fault.empty();
+  }
+
+  // Returns null if there are keys.
+  std::optional<Trouble> emptiness() const {
+    if (!keys->empty()) return std::nullopt;
+    const std::string why = !fault.empty()
+                                ? fault + "; check the provider, and sasl.oauthbearer.jwks.endpoint.url"
+                            : text.empty() ? "it waits for " + name_
+                                           : lack_of_keys();
+    return Trouble{Trouble::Kind::kAdmitsNobody, "it has no keys of the identity provider: " + why};
   }
 
   std::shared_ptr<const KeySet> keys = std::make_shared<const KeySet>();
+  std::string text;   // of the keys
+  std::string fault;  // of the last reading
 
  private:
+  std::string lack_of_keys() const {
+    return fmt::format("the JWKS {} has no key for signatures (RSA keys need 2048 bits); add one", name_);
+  }
+
   KeySource& source_;
   const std::string name_;
   const std::function<void(const std::string&)> warn_;
-  std::string text_;
-  bool is_failing_ = false;
 };
 
 // Reads the file for each login, which costs less than checking a signature, and parses it if it has changed.
@@ -55,14 +69,16 @@ class FileKeys final : public KeySource {
       : address_(std::move(address)), last_(*this, address_.name(), options) {}
 
   Status open() { return last_.parse(address_.read_file()); }
-  std::shared_ptr<const KeySet> keys() override {
+  Keys keys(Time) override {
     const std::lock_guard lock(mutex_);
-    last_.update(address_.read_file());
-    return last_.keys;
+    const bool is_fresh = last_.update(address_.read_file());
+    return {last_.keys, is_fresh};
   }
-  std::shared_ptr<const KeySet> keys_after_miss() override {
+  void note_miss(Time) override {}
+  std::optional<Trouble> trouble() override {
     const std::lock_guard lock(mutex_);
-    return last_.keys;
+    if (last_.update(address_.read_file()) || last_.keys->empty()) return last_.emptiness();
+    return Trouble{Trouble::Kind::kNoRestart, "its keys are only in memory; repair the file: " + last_.fault};
   }
 
  private:
@@ -71,7 +87,8 @@ class FileKeys final : public KeySource {
   LastKeys last_;
 };
 
-// A thread fetches the keys at intervals, and when a token has an unknown one.
+// A thread fetches the keys at intervals, and when a token has an unknown one. Saved keys count only after a
+// fetch has failed, because the provider may have withdrawn some of them.
 class FetchedKeys final : public KeySource {
  public:
   FetchedKeys(ProviderAddress address, const config::SecuritySettings& settings, const ServerOptions& options)
@@ -79,6 +96,8 @@ class FetchedKeys final : public KeySource {
         interval_(pause_of(settings, "sasl.oauthbearer.jwks.endpoint.refresh.ms")),
         first_backoff_(pause_of(settings, "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms")),
         last_backoff_(pause_of(settings, "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms")),
+        on_change_(options.on_change),
+        saved_(options.key_folder, address_),
         last_(*this, address_.name(), options) {
     if (!options.only_checks) thread_ = std::thread([this] { run(); });
   }
@@ -91,32 +110,38 @@ class FetchedKeys final : public KeySource {
     if (thread_.joinable()) thread_.join();
   }
 
-  std::shared_ptr<const KeySet> keys() override {
+  Keys keys(Time since) override {
     const std::lock_guard lock(mutex_);
-    return last_.keys;
+    return {last_.keys, fresh_at_ >= since};
   }
 
-  // Strangers can make up key ids. So they cause one fetch in kMissPause, and hold threads for kPatience of
-  // it.
-  std::shared_ptr<const KeySet> keys_after_miss() override {
+  // Strangers can make up key ids. So they cause one fetch in kMissPause.
+  void note_miss(Time since) override {
+    const std::lock_guard lock(mutex_);
+    const bool is_first_fetch = last_.text.empty() && last_.fault.empty();
+    if (is_first_fetch || (is_fetching_ && begun_at_ >= since) || fresh_at_ >= since) return;
+    has_miss_ = true;
+    changed_.notify_all();
+  }
+
+  std::optional<Trouble> trouble() override {
     std::unique_lock lock(mutex_);
-    const Time now = Steady::now();
-    if (now >= next_miss_) {
-      next_miss_ = now + kMissPause;
-      wait_end_ = now + kPatience;
-      due_ = now;
-      awaited_ = begun_ + 1;
-      changed_.notify_all();
-    }
-    changed_.wait_until(lock, Time(wait_end_), [&] { return finished_ >= awaited_; });
-    return last_.keys;
+    if (last_.fault.empty() || last_.keys->empty()) return last_.emptiness();
+    const std::string fault = last_.fault, text = last_.text;
+    lock.unlock();
+    const Status saved = saved_.save(text);  // somebody may have deleted the file
+    if (saved)
+      return Trouble{Trouble::Kind::kOldKeys,
+                     "it uses saved keys, and learns of no new ones; check the identity provider: " + fault};
+    return Trouble{Trouble::Kind::kNoRestart,
+                   fmt::format("{}, and the identity provider fails: {}", saved.error().message, fault)};
   }
 
  private:
   using Steady = std::chrono::steady_clock;
-  using Time = Steady::time_point;
   using Pause = std::chrono::milliseconds;
-  static constexpr Pause kMissPause{5000}, kPatience{500};
+  // Without saved keys, a restart needs the provider. Then health must soon know if that fails.
+  static constexpr Pause kMissPause{5000}, kUnsavedInterval{10'000};
 
   static Pause pause_of(const config::SecuritySettings& settings, std::string_view key) {
     return Pause(std::clamp<int64_t>(number_of(settings, key), 100, INT32_MAX));
@@ -124,33 +149,48 @@ class FetchedKeys final : public KeySource {
 
   void run() {
     Pause backoff = first_backoff_;
+    Time due, next_miss;
     for (std::unique_lock lock(mutex_); !stops_;) {
-      if (Steady::now() < due_) {
-        changed_.wait_until(lock, Time(due_));
+      if (const Time next = has_miss_ ? std::min(due, next_miss) : due; Steady::now() < next) {
+        changed_.wait_until(lock, next);
         continue;
       }
-      due_ = Time::max();
-      ++begun_;
+      begun_at_ = Steady::now();
+      if (std::exchange(has_miss_, false)) next_miss = begun_at_ + kMissPause;
+      is_fetching_ = true;
       lock.unlock();
-      const auto text = address_.get(stops_);
+      const std::optional<Pause> interval = fetch();
       lock.lock();
-      if (stops_) return;
-      const bool is_good = last_.update(text);
-      due_ = std::min(due_, Steady::now() + (is_good ? interval_ : backoff));
-      backoff = is_good ? first_backoff_ : std::min(2 * backoff, last_backoff_);
-      ++finished_;
-      changed_.notify_all();
+      due = Steady::now() + interval.value_or(backoff);
+      backoff = interval ? first_backoff_ : std::min(2 * backoff, last_backoff_);
     }
+  }
+
+  // Returns for how long the keys are good enough, or null if it fails.
+  std::optional<Pause> fetch() {
+    const auto text = address_.get(stops_), before = saved_.load();
+    std::unique_lock lock(mutex_);
+    if (stops_) return std::nullopt;
+    const bool is_good = last_.update(text, before), has_keys = !last_.keys->empty();
+    if (is_good) fresh_at_ = begun_at_;
+    is_fetching_ = false;
+    lock.unlock();
+    const bool is_saved = is_good && saved_.save(*text);
+    if (on_change_) on_change_();
+    if (!is_good || !has_keys) return std::nullopt;
+    return is_saved ? interval_ : std::min(interval_, kUnsavedInterval);
   }
 
   const ProviderAddress address_;
   const Pause interval_, first_backoff_, last_backoff_;
+  const std::function<void()> on_change_;
+  SavedKeys saved_;
   std::atomic<bool> stops_ = false;
   std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;
   LastKeys last_;
-  Time due_, next_miss_, wait_end_;
-  uint64_t begun_ = 0, finished_ = 0, awaited_ = 0;  // numbers of fetches
+  Time begun_at_, fresh_at_ = Time::min();  // when the last fetch began, and the last good one
+  bool is_fetching_ = false, has_miss_ = false;
   std::thread thread_;
 };
 

@@ -7,10 +7,18 @@ namespace tributary::sasl {
 
 class KeySource {
  public:
+  using Time = std::chrono::steady_clock::time_point;
+  struct Keys {
+    std::shared_ptr<const KeySet> set;
+    bool is_fresh = false;  // the provider has no others
+  };
+
   virtual ~KeySource() = default;
-  virtual std::shared_ptr<const KeySet> keys() = 0;
-  // A token names a key that keys() did not have. It may wait a moment for new ones.
-  virtual std::shared_ptr<const KeySet> keys_after_miss() = 0;
+  // They are fresh if they were read after `since`. Neither method waits for the provider.
+  virtual Keys keys(Time since) = 0;
+  // A token has come at `since` with a key that keys() did not have.
+  virtual void note_miss(Time since) = 0;
+  virtual std::optional<Trouble> trouble() = 0;
 
   Counter faults;
   Gauge key_count;

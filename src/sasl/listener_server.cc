@@ -46,6 +46,21 @@ class ConfiguredServer final : public ListenerServer {
     }
   }
 
+  bool can_have_troubles() const override {
+    return std::ranges::any_of(offers_->all, [](const Offer& offer) {
+      return offer.name == "OAUTHBEARER" || offer.name == "GSSAPI";
+    });
+  }
+
+  std::vector<Trouble> troubles() const override {
+    std::vector<Trouble> found;
+    for (const Offer& offer : offers_->all) {
+      if (auto trouble = offer.mechanism()->trouble())
+        found.emplace_back(std::move(*trouble)).mechanism = offer.name;
+    }
+    return found;
+  }
+
  private:
   Result<MechanismPtr> make(const std::string& name, const LoginContext& context,
                             const config::SecuritySettings& settings) const {

@@ -17,6 +17,7 @@ struct Turn {
   std::optional<std::string> challenge;  // null: a client with bare tokens gets no frame
   std::optional<Login> login = {};       // set in the last turn
   std::string failure = {};              // the challenge tells the client that it is refused, for this cause
+  std::string awaited = {};  // the token cannot be judged without this; step() is called with it again
 };
 
 struct Refusal {
@@ -55,6 +56,7 @@ class Mechanism {
   virtual ~Mechanism() = default;
   virtual std::unique_ptr<ServerExchange> begin() const = 0;
   virtual void report(MetricSink&, std::string_view /*listener*/) const {}
+  virtual std::optional<Trouble> trouble() const { return std::nullopt; }
 };
 using MechanismPtr = std::shared_ptr<const Mechanism>;
 

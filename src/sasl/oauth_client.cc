@@ -67,8 +67,10 @@ Result<BearerTokens::Fetch> tokens_of_endpoint(ProviderAddress endpoint, const J
           &clock](const std::atomic<bool>& cancelled) -> Result<BearerTokens::Fetched> {
     TRIBUTARY_ASSIGN(const std::string text, endpoint.post(headers, form, cancelled));
     const nlohmann::json answer = read_json(text);
+    // Some providers write the number as a text.
+    const int64_t seconds = parse_number<int32_t>(text_member(answer, "expires_in")).value_or(3600);
     return with_lifetime(text_member(answer, "access_token"),
-                         time_claim(answer, "expires_in").value_or(3'600'000), clock);
+                         time_claim(answer, "expires_in").value_or(1000 * seconds), clock);
   };
 }
 

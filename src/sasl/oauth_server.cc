@@ -70,6 +70,8 @@ class OAuthServer final : public Mechanism {
                {{"listener", listener}}, static_cast<double>(keys_->key_count.value()));
   }
 
+  std::optional<Trouble> trouble() const override { return keys_ ? keys_->trouble() : std::nullopt; }
+
  private:
   struct Exchange final : ServerExchange {
     explicit Exchange(const OAuthServer& oauth) : server(oauth) {}
@@ -79,7 +81,11 @@ class OAuthServer final : public Mechanism {
       if (refusal) return tl::unexpected(*refusal);
       const auto message = parse_bearer_message(token);
       if (!message) return refuse("the message is malformed");
-      auto login = server.check(message->token, now);
+      if (!since) since = std::chrono::steady_clock::now();
+      const auto claims = server.trusted_claims(message->token, *since);
+      if (!claims && claims.error().code == Errc::kWouldBlock)
+        return Turn{.challenge = std::nullopt, .awaited = claims.error().message};
+      auto login = server.check(claims, now);
       if (!login) {
         refusal = login.error();
         return Turn{refusal->answer, std::nullopt, refusal->cause};
@@ -95,23 +101,37 @@ class OAuthServer final : public Mechanism {
 
     const OAuthServer& server;
     std::optional<Refusal> refusal;
+    std::optional<KeySource::Time> since;  // when the token came
   };
 
-  Result<nlohmann::json> trusted_claims(std::string_view text) const {
+  // Clients give up if they hear that their token is invalid. So a key counts as unknown only if the provider
+  // has answered since the token came. Until then this fails with kWouldBlock.
+  Status verify(const Jwt& token, KeySource::Time since) const {
+    const KeySource::Keys keys = keys_->keys(since);
+    Status verified = verify_signature(token, *keys.set);
+    if (verified || (keys.is_fresh && !keys.set->empty())) return verified;
+    // A token that names no key may be signed by a new one, too.
+    const bool is_miss = verified.error().code == Errc::kNotFound ||
+                         (token.key_id.empty() && is_signature_algorithm(token.algorithm));
+    if (!is_miss) return verified;
+    keys_->note_miss(since);
+    return fail(Errc::kWouldBlock,
+                keys.set->empty()
+                    ? "the keys of the identity provider"
+                    : fmt::format("the identity provider's word on the key {}", shown(token.key_id)));
+  }
+
+  Result<nlohmann::json> trusted_claims(std::string_view text, KeySource::Time since) const {
     TRIBUTARY_ASSIGN(const Jwt token, parse_jwt(text));
     if (keys_) {
-      Status verified = verify_signature(token, *keys_->keys());
-      if (!verified && verified.error().code == Errc::kNotFound)
-        verified = verify_signature(token, *keys_->keys_after_miss());
-      TRIBUTARY_TRY(verified);
+      TRIBUTARY_TRY(verify(token, since));
     } else if (token.algorithm != "none" || !token.signature.empty()) {
       return fail(Errc::kDenied, fmt::format("the token is signed, but this listener has no {}", kJwksKey));
     }
     return token.claims();
   }
 
-  tl::expected<Login, Refusal> check(std::string_view token, TimestampMs now) const {
-    const auto claims = trusted_claims(token);
+  tl::expected<Login, Refusal> check(const Result<nlohmann::json>& claims, TimestampMs now) const {
     if (!claims) return refuse(claims.error().message, std::string(kInvalidToken));
     auto login = check_claims(*claims, rules_, now);
     if (!login) return refuse(login.error().message, std::string(kInvalidToken));

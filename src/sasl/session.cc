@@ -14,6 +14,7 @@ using wire::ErrorCode;
 constexpr int64_t kNever = INT64_MAX;
 constexpr int64_t kNsPerMs = 1'000'000;
 constexpr int64_t kRenewalPauseNs = 1000 * kNsPerMs;
+constexpr int64_t kLongestWaitMs = 10'000;  // clients wait 30 s for a response
 
 bool has_key(ByteView frame, wire::ApiKey key) {
   return frame.size() >= 2 && load_be<int16_t>(frame.data()) == static_cast<int16_t>(key);
@@ -146,12 +147,14 @@ class Session final : public ServerSession {
     }
     has_bare_tokens_ = asked->header.api_version == 0;
     state_ = State::kTokens;
+    waits_since_ns_.reset();
     return {asked->answer(response), {}, 0, {}};
   }
 
   Step take_bare_token(ByteView token, int64_t now_ns) {
     const Outcome outcome = exchange(token);
     if (!outcome) return fail_with(std::nullopt, outcome.error().cause);
+    if (!outcome->awaited.empty()) return wait_for(outcome->awaited, now_ns);
     Step step;
     if (outcome->challenge) step.response.emplace(outcome->challenge->begin(), outcome->challenge->end());
     if (outcome->login) admit(*outcome->login, now_ns, step);
@@ -171,11 +174,22 @@ class Session final : public ServerSession {
       response.error_message = outcome.error().answer.empty() ? general : outcome.error().answer;
       return fail_with(asked->answer(response), outcome.error().cause);
     }
+    if (!outcome->awaited.empty()) return wait_for(outcome->awaited, now_ns);
     Step step;
     if (outcome->challenge) response.auth_bytes = as_bytes(*outcome->challenge);
     if (outcome->login) response.session_lifetime_ms = admit(*outcome->login, now_ns, step);
     step.response = asked->answer(response);
     return step;
+  }
+
+  // In the end the connection is closed without a response, so that the client tries again.
+  Step wait_for(const std::string& awaited, int64_t now_ns) {
+    if (!waits_since_ns_) waits_since_ns_ = now_ns;
+    const int64_t waited_ms = (now_ns - *waits_since_ns_) / kNsPerMs;
+    if (waited_ms < kLongestWaitMs)
+      return {std::nullopt, {}, std::clamp<int64_t>(waited_ms / 2, 20, 500), {}};
+    return fail_with(std::nullopt, fmt::format("it has waited {} s for {}; the client may try again",
+                                               waited_ms / 1000, awaited));
   }
 
   Outcome exchange(ByteView token) {
@@ -243,6 +257,7 @@ class Session final : public ServerSession {
   bool has_bare_tokens_ = false;  // after a handshake of version 0
   int64_t end_ns_ = kNever;
   int64_t next_renewal_ns_ = INT64_MIN;
+  std::optional<int64_t> waits_since_ns_;
   const std::shared_ptr<Offers> offers_;
   Offer* offer_ = nullptr;  // of the first handshake
   MechanismPtr mechanism_;

@@ -14,6 +14,9 @@ namespace tributary::stores {
 namespace {
 
 constexpr const char* kContainerService = "http://169.254.170.2";  // of ECS
+// An update of Azure's service for identities takes up to 70 s, and the last attempt must begin after that.
+// Pauses take up to 20 s, and a failure is remembered for 5 s.
+constexpr std::chrono::seconds kPatienceForAzureIdentity{100};
 
 // Makes the client for the settings tributary.archive.KIND.*.
 class Opener {
@@ -73,9 +76,11 @@ cloud::Client Opener::open_s3() const {
   options.checksum = checksum_named(setting("checksum"));
   options.encryption = setting("encryption");
   options.encryption_key = setting("kms.key");
+  const cloud::Surroundings surroundings =
+      options.region_is_guess ? surroundings_ : s3::with_default_region(surroundings_, options.region);
   options.credentials = setting("credentials") == "role"
-                            ? s3::role_credentials({metadata_service_, kContainerService}, surroundings_)
-                            : s3::environment_credentials(surroundings_);
+                            ? s3::role_credentials({metadata_service_, kContainerService}, surroundings)
+                            : s3::environment_credentials(surroundings);
   return s3::Client(options);
 }
 
@@ -84,9 +89,10 @@ cloud::Client Opener::open_azure() const {
   options.container = setting("container");
   options.account = setting("account");
   if (options.account.empty()) options.account = surroundings_.variable("AZURE_STORAGE_ACCOUNT");
-  options.credentials = setting("credentials") == "identity"
-                            ? azure::identity_credentials(metadata_service_, surroundings_)
-                            : azure::secret_credentials(setting("credentials.file"), surroundings_);
+  const bool has_identity = setting("credentials") == "identity";
+  options.credentials = has_identity ? azure::identity_credentials(metadata_service_, surroundings_)
+                                     : azure::secret_credentials(setting("credentials.file"), surroundings_);
+  if (has_identity) options.patience = kPatienceForAzureIdentity;
   return azure::Client(options);
 }
 

@@ -3,6 +3,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <span>
 #include <string>
 
 #include "tributary/cloud/api.h"
@@ -14,12 +15,13 @@ struct Service {
   std::chrono::milliseconds connect_timeout;
   std::chrono::milliseconds answer_timeout;
   bool use_proxy;
+  std::span<const long> passing_statuses = {};  // besides those of all services
 };
 // A service of the machine itself accepts a connection at once, or is not there.
 constexpr Service kLocalService{std::chrono::seconds(1), std::chrono::seconds(5), false};
 constexpr Service kRemoteService{std::chrono::seconds(3), std::chrono::seconds(5), true};
 
-// Makes one attempt. An answer with any status is a success.
+// Makes one attempt, and follows safe redirects. An answer with any status is a success.
 Result<http::Answer> ask_service(const Service& service, const http::Request& request);
 // Returns kIo if the service may give a better answer later, or else kInvalidArgument.
 Errc code_of_refusal(const http::Answer& answer);
@@ -36,6 +38,10 @@ using TokenSource = std::function<Result<Token>()>;
 // `advice` ends the error message if the service refuses.
 Result<Token> ask_for_token(const Service& service, const http::Request& request, std::string_view advice);
 Result<Token> parse_token(const http::Answer& answer, Time now, std::string_view advice);
+// Returns whether a token endpoint may give a better answer later. Some say so only in the body.
+bool is_passing_oauth_fault(const http::Answer& answer);
+// Returns the first line of an OAuth error's description, fit for the log.
+std::string error_description(const nlohmann::json& error);
 
 // Returns a member of a JSON object that is a string or a whole number, as text. Returns "" for all else.
 std::string json_field(const nlohmann::json& object, const char* name);

@@ -16,7 +16,7 @@ class Pauses {
       : deadline_(deadline), cancelled_(cancelled) {}
 
   // Returns false at once if the next attempt would begin too late. Ends early if the client is cancelled.
-  bool wait_after(const Error& failure);
+  bool wait_after(const Error& failure, std::chrono::milliseconds at_least = {});
   // Why the attempts failed. One that the deadline has cut short tells less than the one before it.
   const Error& cause() const { return cause_; }
 

@@ -27,6 +27,8 @@ CredentialSource environment_credentials(cloud::Surroundings surroundings);
 
 // Returns AWS_REGION, or else AWS_DEFAULT_REGION, or else the region of the profile, or else "".
 std::string environment_region(const cloud::Surroundings& surroundings);
+// Returns surroundings that name `region` if they named none. The token service is asked there.
+cloud::Surroundings with_default_region(cloud::Surroundings surroundings, std::string region);
 
 // Addresses of the services that know the keys of roles: http://address[:port].
 struct RoleServices {

@@ -38,6 +38,20 @@ struct ServerOptions {
   std::shared_ptr<const ScramUsers> users;
   std::function<void(const std::string&)> on_warning;  // any thread
   bool only_checks = false;                            // starts no thread, and asks no other host
+  std::string key_folder = {};           // for copies of an identity provider's keys; empty: none are made
+  std::function<void()> on_change = {};  // troubles() may have another answer now; any thread
+};
+
+// What a mechanism lacks.
+struct Trouble {
+  enum class Kind : uint8_t {
+    kAdmitsNobody,
+    kNoRestart,  // it works with what it has in memory
+    kOldKeys,    // it works, also after a restart, until the provider signs with a new key
+  };
+  Kind kind;
+  std::string text;  // the cause and the next step
+  std::string mechanism = {};
 };
 
 class ListenerServer : public Server {
@@ -45,6 +59,8 @@ class ListenerServer : public Server {
   // Reads the login modules again. Nothing changes if it fails. One thread at a time.
   virtual Status reload(const config::Values& values) = 0;
   virtual void report(MetricSink& sink) const = 0;
+  virtual bool can_have_troubles() const = 0;
+  virtual std::vector<Trouble> troubles() const = 0;  // reads files; any thread
 };
 
 Result<std::shared_ptr<ListenerServer>> make_server(const config::Values& values, const std::string& listener,

@@ -34,7 +34,10 @@ class SlowReport : public std::enable_shared_from_this<SlowReport> {
     const archive::ObjectStore& store = *shard_.context<ArchiveContext>().archive_store;
     const std::string delay = store.delay();
     if (delay.empty()) return look_after(kStoreWaitStep);
-    answer(as_fault(fmt::format("{} does not work: {}", store.name(), delay)));
+    nlohmann::json fault =
+        read_json(as_fault(fmt::format("{} does not work: {}", store.name(), delay)).front());
+    fault["may_pass"] = true;  // so the client may ask again
+    answer({json_text(fault)});
   }
 
   Shard& shard_;

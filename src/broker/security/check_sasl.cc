@@ -7,10 +7,6 @@
 namespace tributary::broker {
 namespace {
 
-std::string_view own_mechanism_key(bool of_controllers) {
-  return of_controllers ? "sasl.mechanism.controller.protocol" : "sasl.mechanism.inter.broker.protocol";
-}
-
 class SaslCheck {
  public:
   SaslCheck(config::LoadResult& loaded, config::Listeners listeners)
@@ -104,6 +100,10 @@ class SaslCheck {
 };
 
 }  // namespace
+
+std::string_view own_mechanism_key(bool of_controllers) {
+  return of_controllers ? "sasl.mechanism.controller.protocol" : "sasl.mechanism.inter.broker.protocol";
+}
 
 Result<OwnLogin> own_login(const config::Values& values, const std::string& listener, bool of_controllers) {
   const std::string_view key = own_mechanism_key(of_controllers);

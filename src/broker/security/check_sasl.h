@@ -11,6 +11,7 @@ struct OwnLogin {
   sasl::LoginContext context;
   std::shared_ptr<const sasl::Client> client;
 };
+std::string_view own_mechanism_key(bool of_controllers);
 Result<OwnLogin> own_login(const config::Values& values, const std::string& listener, bool of_controllers);
 
 void check_sasl(config::LoadResult& loaded);

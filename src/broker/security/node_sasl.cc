@@ -3,8 +3,10 @@
 #include <spdlog/spdlog.h>
 
 #include "security/check_sasl.h"
+#include "security/login_watch.h"
 #include "security/node_users.h"
 #include "shard/access_control.h"
+#include "shard/state_directory.h"
 #include "tributary/sasl/java_classes.h"
 
 namespace tributary::broker {
@@ -184,6 +186,7 @@ struct NodeSasl::Impl {
   std::map<std::tuple<sasl::ScramHash, std::string, std::string>, sasl::ScramCredential> hashed_passwords =
       {};
   std::vector<std::string> dynamic_names = {};
+  std::unique_ptr<LoginWatch> watch = std::make_unique<LoginWatch>(context.problems);
 };
 
 NodeSasl::NodeSasl(ShardContext& context) : impl_(std::make_unique<Impl>(Impl{context})) {}
@@ -198,8 +201,15 @@ Result<std::shared_ptr<const sasl::Server>> NodeSasl::server(const config::Liste
   const auto warn = [name = listener.name](const std::string& text) {
     spdlog::warn("listener {}: {}", name, text);
   };
-  TRIBUTARY_ASSIGN(served.server,
-                   sasl::make_server(values, listener.name, {impl_->context.clock, served.users, warn}));
+  sasl::ServerOptions options{impl_->context.clock, served.users, warn};
+  options.on_change = impl_->watch->waker();
+  // Saved keys would not help a node that needs a token itself to come back.
+  const bool is_for_nodes = served.for_controllers || listener.name == listeners.inter_broker;
+  if (impl_->context.is_single_node || !is_for_nodes ||
+      values.get_string(own_mechanism_key(served.for_controllers)) != "OAUTHBEARER")
+    options.key_folder = fmt::format("{}/jwks/{}", state_directory(values), listener.name);
+  TRIBUTARY_ASSIGN(served.server, sasl::make_server(values, listener.name, std::move(options)));
+  impl_->watch->add(listener.name, served.server);
   return impl_->served.emplace_back(std::move(served)).server;
 }
 

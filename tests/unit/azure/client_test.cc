@@ -139,6 +139,15 @@ TEST(Blobs, AnyAnswerThatIsCutShort_IsAnError) {
   }
 }
 
+TEST(Identity, UpdateOfTheMachinesService_Passes) {
+  for (const auto& [status, code] : {std::pair("410 Gone", Errc::kIo),
+                                     {"404 Not Found", Errc::kIo},
+                                     {"400 Bad Request", Errc::kInvalidArgument}}) {
+    FakeServer machine({answer_text(status)});
+    EXPECT_EQ(identity_credentials(machine.url(), cloud::surroundings_of({}))().error().code, code) << status;
+  }
+}
+
 TEST(Identity, AppAndServicePrincipal_AskTheirServices) {
   FakeServer service({answer_text("200 OK", R"({"access_token": "t"})")}),
       machine({answer_text("400 Bad Request")});

@@ -52,6 +52,8 @@ TEST(Token, OtherAnswers_AreErrors) {
   EXPECT_EQ(
       token_in(400, R"({"error": "invalid_grant", "error_description": "no\r\nTrace"})").error().message,
       "it answered 400 invalid_grant (no): advice");
+  EXPECT_EQ(token_in(400, R"({"error": "temporarily_unavailable"})").error().code, Errc::kIo);
+  EXPECT_EQ(token_in(400, R"({"error_description": "internal_failure"})").error().code, Errc::kIo);
   EXPECT_EQ(token_in(503, "").error().code, Errc::kIo);
   for (const char* body : {"", "[]", "{}", R"({"access_token": "a\r\nb: c"})"})
     EXPECT_FALSE(token_in(200, body)) << body;

@@ -91,6 +91,9 @@ TEST(FaultDomain, AmazonsTokenThatDoesNotArrive_IsDoneWithout) {
 TEST(FaultDomain, EachCloud_IsKnown) {
   FakeNeighbours world;
   world.answers[kAmazonToken] = "404";
+  world.answers[kAmazon] = R"({"region": "eu-west-1", "availabilityZone": "eu-west-1c"})";
+  EXPECT_EQ(world.find(), "aws/eu-west-1 aws/eu-west-1c the cloud") << "a proxy gives no tokens";
+  world.answers[kAmazon] = "404";
   world.answers[kAzure] = R"({"location": "westeurope", "zone": "2", "platformFaultDomain": "0"})";
   EXPECT_EQ(world.find(), "azure/westeurope azure/2 the cloud");
   world.answers[kAzure] = R"({"location": "westeurope", "zone": "", "platformFaultDomain": "1"})";

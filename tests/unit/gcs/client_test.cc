@@ -49,6 +49,13 @@ TEST(Client, OnlyAMissingObject_IsNotFound) {
 }
 
 // A part of an answer must not look like the end of a listing.
+TEST(Client, LimitOfRatesWithTheStatus403_Passes) {
+  const ByteView body =
+      as_bytes(std::string_view(R"({"error": {"errors": [{"reason": "rateLimitExceeded"}]}})"));
+  EXPECT_EQ(explain_error(cloud::Verb::kPut, {403, {}, {body.begin(), body.end()}}).remedy,
+            cloud::Remedy::kWait);
+}
+
 TEST(Objects, AnyAnswerThatIsCutShort_IsAnError) {
   Random random(1);
   for (int round = 0; round < 200; ++round) {

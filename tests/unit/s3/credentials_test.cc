@@ -69,6 +69,15 @@ TEST(RoleCredentials, MachineWhoseTokenDoesNotArrive_IsAskedWithoutOne) {
   EXPECT_EQ(requests[2].header("x-aws-ec2-metadata-token"), "");
 }
 
+TEST(RoleCredentials, ProxyThatGivesNoTokens_IsAskedWithoutOneUnlessThatIsForbidden) {
+  for (const char* status : {"403 Forbidden", "404 Not Found", "405 Method Not Allowed"}) {
+    FakeStore service({http(status), http(status), http("200 OK", "archiver"), http("200 OK", kRoleKeys)});
+    EXPECT_FALSE(
+        role_credentials({service.url(), ""}, surroundings_of({{"AWS_EC2_METADATA_V1_DISABLED", "true"}}))());
+    EXPECT_EQ(text_of(role_credentials({service.url(), ""}, surroundings_of({}))()), "AK SK T") << status;
+  }
+}
+
 TEST(RoleCredentials, MachineThatRequiresTheToken_SaysWhatToSet) {
   FakeStore service({std::string(kSilence), http("401 Unauthorized")});
   const auto keys = role_credentials({service.url(), ""}, surroundings_of({}))();
@@ -129,14 +138,30 @@ TEST(RoleCredentials, ServiceAccountWithoutTheRole_IsTold) {
                                "role arn:aws:iam::1:role/archiver?");
 }
 
+TEST(RoleCredentials, PassingFaultsOfTheTokenService_AreKnownByTheirCodes) {
+  for (const char* code : {"IDPCommunicationError", "InvalidIdentityToken", "Throttling"}) {
+    FakeStore service(
+        {http("400 Bad Request",
+              fmt::format("<ErrorResponse><Error><Code>{}</Code></Error></ErrorResponse>", code))});
+    EXPECT_EQ(role_credentials({"", ""}, service_account(service))().error().code, Errc::kIo) << code;
+  }
+}
+
+TEST(EnvironmentCredentials, RegionOfTheBucket_CountsIfThereIsNoOther) {
+  EXPECT_EQ(environment_region(with_default_region(surroundings_of({}), "cn-north-1")), "cn-north-1");
+  EXPECT_EQ(environment_region(with_default_region(surroundings_of({{"AWS_DEFAULT_REGION", "a"}}), "b")),
+            "a");
+}
+
 TEST(RoleCredentials, Errors_NameTheService) {
-  FakeStore service({http("404 Not Found"), http("200 OK", "[]")});
+  FakeStore service({http("404 Not Found"), http("404 Not Found"), http("200 OK", "[]")});
   const auto source = role_credentials({service.url(), ""}, surroundings_of({}));
   const auto missing = source();
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().code, Errc::kInvalidArgument);
-  EXPECT_EQ(missing.error().message,
-            service.url() + "/latest/api/token answered 404: does this machine or container have a role?");
+  EXPECT_EQ(missing.error().message, service.url() +
+                                         "/latest/meta-data/iam/security-credentials/ answered 404: does "
+                                         "this machine or container have a role?");
   EXPECT_EQ(text_of(source()), "the service for roles answered without keys");
 }
 

@@ -27,6 +27,12 @@ TEST(StoreError, WrongClock_IsMeasured) {
                   .ends_with("this machine's clock is 3600 s behind the store's: set it"));
 }
 
+TEST(StoreError, ThrottlingWithTheStatus400_Passes) {
+  const ByteView body = as_bytes(std::string_view("<Error><Code>KMS.ThrottlingException</Code></Error>"));
+  EXPECT_EQ(StoreError({400, {}, {body.begin(), body.end()}}).failure({cloud::Verb::kPut, "", kNow}).remedy,
+            cloud::Remedy::kWait);
+}
+
 TEST(StoreError, WrongRegion_IsCorrected) {
   EXPECT_TRUE(message_of(301, "<Code>PermanentRedirect</Code>", {{"x-amz-bucket-region", "eu-west-1"}})
                   .ends_with(": set the region to eu-west-1 instead of us-east-1"));

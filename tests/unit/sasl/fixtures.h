@@ -83,10 +83,11 @@ class ListenerTest : public testing::Test {
   // Returns the error, if any.
   std::string open(const Settings& settings) {
     session_.reset();
-    auto made = make_server(values_of(settings), "L", {clock_, users_, [this](const std::string& text) {
-                                                         const std::lock_guard lock(mutex_);
-                                                         warnings_ += text;
-                                                       }});
+    const auto warn = [this](const std::string& text) {
+      const std::lock_guard lock(mutex_);
+      warnings_ += text;
+    };
+    auto made = make_server(values_of(settings), "L", {clock_, users_, warn, false, key_folder_});
     if (!made) return made.error().message;
     server_ = *made;
     connect();
@@ -135,7 +136,7 @@ class ListenerTest : public testing::Test {
 
   ManualClock clock_;
   std::mutex mutex_;
-  std::string warnings_, why_;
+  std::string warnings_, why_, key_folder_;
   std::shared_ptr<FakeUsers> users_ = std::make_shared<FakeUsers>();
   std::shared_ptr<ListenerServer> server_;
   std::unique_ptr<ServerSession> session_;

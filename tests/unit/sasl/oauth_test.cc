@@ -1,11 +1,7 @@
-#include <openssl/core_names.h>
-#include <openssl/ec.h>
-#include <openssl/evp.h>
-#include <openssl/rsa.h>
-
 #include "fixtures.h"
 #include "jwt.h"
 #include "renewed.h"
+#include "signer.h"
 #include "tributary/base/json.h"
 #include "tributary/base/random.h"
 #include "unit/http/fake_server.h"
@@ -15,79 +11,6 @@ namespace {
 
 using nlohmann::json;
 using testing::HasSubstr;
-
-std::string number_bytes(const BIGNUM* number, int size) {
-  std::vector<uint8_t> bytes(static_cast<size_t>(size));
-  BN_bn2binpad(number, bytes.data(), size);
-  return std::string(as_text(bytes));
-}
-
-// A private key, whose id is its kind.
-class Signer {
- public:
-  explicit Signer(const std::string& kind)
-      : kind_(kind),
-        key_(kind == "RSA"       ? EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", size_t{2048})
-             : kind == "Ed25519" ? EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519")
-                                 : EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", kind.c_str()),
-             EVP_PKEY_free) {}
-
-  json public_key() const {
-    if (kind_ == "RSA")
-      return {{"kid", kind_}, {"kty", "RSA"}, {"n", part(OSSL_PKEY_PARAM_RSA_N)}, {"e", "AQAB"}};
-    if (kind_ != "Ed25519")
-      return {{"kid", kind_},
-              {"kty", "EC"},
-              {"crv", kind_},
-              {"x", part(OSSL_PKEY_PARAM_EC_PUB_X)},
-              {"y", part(OSSL_PKEY_PARAM_EC_PUB_Y)}};
-    std::array<uint8_t, 32> point;
-    size_t size = point.size();
-    EVP_PKEY_get_raw_public_key(key_.get(), point.data(), &size);
-    return {{"kid", kind_}, {"kty", "OKP"}, {"crv", kind_}, {"x", to_base64url(as_text(point))}};
-  }
-
-  std::string token(const std::string& algorithm, const json& claims) const {
-    const std::string text = to_base64url(json_text(json{{"alg", algorithm}, {"kid", kind_}})) + "." +
-                             to_base64url(json_text(claims));
-    const std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> context(EVP_MD_CTX_new(), EVP_MD_CTX_free);
-    EVP_PKEY_CTX* of_key = nullptr;
-    const std::string hash = "SHA" + algorithm.substr(2);
-    EVP_DigestSignInit_ex(context.get(), &of_key, algorithm == "EdDSA" ? nullptr : hash.c_str(), nullptr,
-                          nullptr, key_.get(), nullptr);
-    if (algorithm.starts_with("PS")) {
-      EVP_PKEY_CTX_set_rsa_padding(of_key, RSA_PKCS1_PSS_PADDING);
-      EVP_PKEY_CTX_set_rsa_pss_saltlen(of_key, RSA_PSS_SALTLEN_DIGEST);
-    }
-    std::array<uint8_t, 256> signature;
-    size_t size = signature.size();
-    EVP_DigestSign(context.get(), signature.data(), &size, as_bytes(text).data(), text.size());
-    if (!algorithm.starts_with("ES")) return text + "." + to_base64url(as_text({signature.data(), size}));
-    const uint8_t* encoded = signature.data();
-    const std::unique_ptr<ECDSA_SIG, void (*)(ECDSA_SIG*)> pair(
-        d2i_ECDSA_SIG(nullptr, &encoded, static_cast<long>(size)), ECDSA_SIG_free);
-    return text + "." +
-           to_base64url(number_bytes(ECDSA_SIG_get0_r(pair.get()), bytes()) +
-                        number_bytes(ECDSA_SIG_get0_s(pair.get()), bytes()));
-  }
-
- private:
-  int bytes() const { return (EVP_PKEY_get_bits(key_.get()) + 7) / 8; }
-  std::string part(const char* name) const {
-    BIGNUM* number = nullptr;
-    EVP_PKEY_get_bn_param(key_.get(), name, &number);
-    const std::string text = to_base64url(number_bytes(number, bytes()));
-    BN_free(number);
-    return text;
-  }
-
-  std::string kind_;
-  std::shared_ptr<EVP_PKEY> key_;
-};
-
-std::string key_set_of(const Signer& signer) {
-  return json_text(json{{"keys", json::array({signer.public_key()})}});
-}
 
 class OAuthTest : public ListenerTest {
  protected:
@@ -100,10 +23,33 @@ class OAuthTest : public ListenerTest {
     return all;
   }
   int64_t now() const { return clock_.wall_ms() / 1000; }
+  Verdict send_bearer(const std::string& token) {
+    return send("n,,\1auth=Bearer " + token + "\1other=1\1\1");
+  }
+  static bool waits(const Verdict& verdict) {
+    return verdict.step.failure.empty() && verdict.step.delay_ms > 0;
+  }
+  // Returns the cause with which the connection is closed when the login has waited long enough.
+  std::string bearer_that_waits(const std::string& token) {
+    connect();
+    take(handshake_frame("OAUTHBEARER"));
+    EXPECT_TRUE(waits(send_bearer(token)));
+    clock_.advance_ms(10'000);
+    const Verdict last = send_bearer(token);
+    EXPECT_FALSE(last.step.response) << "the client hears that its token is invalid";
+    return last.step.failure;
+  }
+  void await_trouble(Trouble::Kind kind, const std::string& words) {
+    for (;; std::this_thread::yield()) {
+      const auto found = server_->troubles();
+      if (!found.empty() && found[0].kind == kind && found[0].text.find(words) != std::string::npos) return;
+    }
+  }
   Verdict bearer(const std::string& token) {
     connect();
     take(handshake_frame("OAUTHBEARER"));
-    const Verdict first = send("n,,\1auth=Bearer " + token + "\1other=1\1\1");
+    Verdict first = send_bearer(token);
+    for (; waits(first); first = send_bearer(token)) std::this_thread::yield();
     if (first.bytes.empty()) return first;
     EXPECT_EQ(first.error, wire::ErrorCode::kNone);
     Verdict last = send("\1");
@@ -146,7 +92,72 @@ TEST_F(OAuthTest, BrokenFile_LeavesTheKeys) {
   keys_.write("{\"keys\": [");
   EXPECT_EQ(bearer(signer_.token("ES256", claims())).lifetime_ms, 600'000);
   EXPECT_THAT(warnings(), HasSubstr("not a JWKS"));
+  EXPECT_EQ(server_->troubles().at(0).kind, Trouble::Kind::kNoRestart);
+  EXPECT_THAT(bearer_that_waits(Signer("P-384").token("ES384", claims())), HasSubstr("the key \"P-384\""));
   EXPECT_THAT(open(settings_), HasSubstr("not a JWKS"));
+}
+
+TEST_F(OAuthTest, WithoutKeys_ALoginWaitsAndIsNeverRefused) {
+  std::atomic<bool> is_up = false;
+  http::FakeServer provider([&](const http::Recorded&) {
+    return is_up ? http::answer_text("200 OK", key_set_of(signer_)) : http::answer_text("503 Down");
+  });
+  settings_[kUrl] = provider.url() + "/keys";
+  ASSERT_EQ(open(settings_), "");
+  await_trouble(Trouble::Kind::kAdmitsNobody, "status 503");
+  EXPECT_THAT(bearer_that_waits(signer_.token("ES256", claims())), HasSubstr("waited 10 s for the keys"));
+  is_up = true;
+  EXPECT_EQ(bearer(signer_.token("ES256", claims())).user(), "User:ann");
+  EXPECT_TRUE(server_->troubles().empty());
+  EXPECT_THAT(provider.requests().at(0).header("accept"), HasSubstr("application/jwk-set+json"));
+}
+
+TEST_F(OAuthTest, UnknownKey_IsRefusedOnlyOnTheProvidersWord) {
+  const Signer next("P-384"), stranger("P-521");
+  http::FakeServer provider({http::answer_text("200 OK", key_set_of(signer_)), http::answer_text("503 Down"),
+                             http::answer_text("200 OK", key_set_of(next))});
+  settings_[kUrl] = provider.url();
+  ASSERT_EQ(open(settings_), "");
+  EXPECT_EQ(bearer(signer_.token("ES256", claims())).user(), "User:ann");
+  EXPECT_EQ(bearer(next.token("ES384", claims())).user(), "User:ann");
+  ASSERT_EQ(open(settings_), "");
+  EXPECT_THAT(bearer(stranger.token("ES512", claims())).user(), HasSubstr("the JWKS has no key"));
+}
+
+TEST_F(OAuthTest, ProviderThatFails_EndangersARestartUnlessTheKeysAreSaved) {
+  std::atomic<bool> is_up = true;
+  http::FakeServer provider([&](const http::Recorded&) {
+    return is_up ? http::answer_text("200 OK", key_set_of(signer_)) : http::answer_text("503 Down");
+  });
+  settings_[kUrl] = provider.url();
+  settings_["sasl.oauthbearer.jwks.endpoint.refresh.ms"] = "100";
+  for (const auto kind : {Trouble::Kind::kNoRestart, Trouble::Kind::kOldKeys}) {
+    // The first folder cannot be made, because a file has that name.
+    key_folder_ = kind == Trouble::Kind::kNoRestart ? keys_.path : keys_.path + ".saved";
+    is_up = true;
+    ASSERT_EQ(open(settings_), "");
+    EXPECT_EQ(bearer(signer_.token("ES256", claims())).user(), "User:ann");
+    is_up = false;
+    await_trouble(kind, "status 503");
+  }
+  ASSERT_EQ(open(settings_), "");
+  EXPECT_EQ(bearer(signer_.token("ES256", claims())).user(), "User:ann");
+  settings_[kUrl] += "/of-another-realm";
+  ASSERT_EQ(open(settings_), "");
+  await_trouble(Trouble::Kind::kAdmitsNobody, "status 503");
+  std::filesystem::remove_all(key_folder_);
+}
+
+TEST_F(OAuthTest, Client_RepeatsAfterPassingFaultsAndShowsOthers) {
+  http::FakeServer provider(
+      {http::answer_text("503 Down"), http::answer_text("400 No", R"({"error":"temporarily_unavailable"})"),
+       http::answer_text("400 No", R"({"error":"invalid_scope","error_description":"add /.default"})")});
+  const auto asking =
+      client({{"sasl.oauthbearer.token.endpoint.url", provider.url()},
+              {"sasl.login.retry.backoff.max.ms", "600000"},
+              {"sasl.jaas.config", fmt::format("{} required clientId=a clientSecret=b;", kOAuthModule)}});
+  EXPECT_THAT(asking->begin("", true).error().message, HasSubstr("\"invalid_scope\" (add /.default)"));
+  EXPECT_EQ(provider.requests().size(), 3U);
 }
 
 TEST_F(OAuthTest, Claims_AreChecked) {

@@ -1,0 +1,78 @@
+#include "security/login_watch.h"
+
+#include <fmt/format.h>
+#include <pthread.h>
+
+namespace tributary::broker {
+namespace {
+
+constexpr std::chrono::seconds kLoginWatchInterval{5};
+
+HealthProblem problem_of_listener(const std::string& listener, const sasl::Trouble& trouble) {
+  using enum sasl::Trouble::Kind;
+  if (trouble.kind == kAdmitsNobody)
+    return {"listener_admits_nobody", listener,
+            fmt::format("listener {} admits nobody by {}: {}", listener, trouble.mechanism, trouble.text)};
+  if (trouble.kind == kNoRestart)
+    return {"start_check", listener,
+            fmt::format("do not restart this node, or listener {} admits nobody by {}: {}", listener,
+                        trouble.mechanism, trouble.text),
+            HealthProblem::Severity::kWarning};
+  return {"identity_provider", listener, fmt::format("listener {}: {}", listener, trouble.text),
+          HealthProblem::Severity::kWarning};
+}
+
+}  // namespace
+
+LoginWatch::~LoginWatch() {
+  {
+    const std::lock_guard lock(signals_->mutex);
+    signals_->stops = true;
+  }
+  signals_->changed.notify_all();
+  if (thread_.joinable()) thread_.join();
+}
+
+void LoginWatch::add(const std::string& listener, std::shared_ptr<const sasl::ListenerServer> server) {
+  if (!server->can_have_troubles()) return;
+  const std::lock_guard lock(mutex_);
+  watched_.push_back({listener, std::move(server)});
+  look_at(watched_.back());
+  if (!thread_.joinable()) thread_ = std::thread([this] { run(); });
+}
+
+std::function<void()> LoginWatch::waker() const {
+  return [signals = signals_] {
+    const std::lock_guard lock(signals->mutex);
+    signals->is_due = true;
+    signals->changed.notify_all();
+  };
+}
+
+void LoginWatch::run() {
+  pthread_setname_np(pthread_self(), "login-watch");
+  for (Signals& signals = *signals_;;) {
+    {
+      std::unique_lock lock(signals.mutex);
+      signals.changed.wait_for(lock, kLoginWatchInterval, [&] { return signals.stops || signals.is_due; });
+      if (signals.stops) return;
+      signals.is_due = false;
+    }
+    const std::lock_guard lock(mutex_);
+    for (Watched& watched : watched_) look_at(watched);
+  }
+}
+
+// New problems come before old ones go, so that health is never green in between.
+void LoginWatch::look_at(Watched& watched) {
+  std::map<std::string, HealthProblem> found;
+  for (const sasl::Trouble& trouble : watched.server->troubles()) {
+    const HealthProblem problem = problem_of_listener(watched.listener, trouble);
+    if (found.try_emplace(problem.kind, problem).second) problems_.raise(problem);
+  }
+  for (const auto& [kind, problem] : watched.raised)
+    if (!found.contains(kind)) problems_.clear(kind, problem.subject);
+  watched.raised = std::move(found);
+}
+
+}  // namespace tributary::broker

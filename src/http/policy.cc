@@ -1,0 +1,93 @@
+#include "tributary/http/policy.h"
+
+#include <fmt/format.h>
+
+#include "tributary/base/parse_number.h"
+#include "tributary/http/text.h"
+
+namespace tributary::http {
+namespace {
+
+constexpr int kMostRedirects = 5;
+
+class Url {
+ public:
+  // A relative text is resolved against the address so far.
+  bool go_to(const std::string& text) {
+    return curl_url_set(handle_.get(), CURLUPART_URL, text.c_str(), CURLU_PATH_AS_IS) == CURLUE_OK;
+  }
+  std::string part(CURLUPart which) const {
+    char* text = nullptr;
+    if (curl_url_get(handle_.get(), which, &text, 0) != CURLUE_OK) return "";
+    std::string copy = text;
+    curl_free(text);
+    return copy;
+  }
+  // Without the port if that is the scheme's usual one.
+  std::string authority() const {
+    const std::string port = part(CURLUPART_PORT), host = lower_case(part(CURLUPART_HOST));
+    const bool is_usual = port.empty() || port == (part(CURLUPART_SCHEME) == "https" ? "443" : "80");
+    return is_usual ? host : host + ":" + port;
+  }
+
+ private:
+  const std::unique_ptr<CURLU, void (*)(CURLU*)> handle_{curl_url(), curl_url_cleanup};
+};
+
+std::string authority_of(const std::string& address) {
+  Url url;
+  return url.go_to(address) ? url.authority() : "";
+}
+
+bool is_redirect(const Answer& answer) {
+  const long status = answer.status;
+  return ((status >= 301 && status <= 303) || status == 307 || status == 308) &&
+         !answer.header("location").empty();
+}
+
+bool has_secrets(const Request& request) {
+  return !request.content.empty() || request.negotiates ||
+         request.headers.size() > request.headers.count("accept");
+}
+
+}  // namespace
+
+bool is_passing_status(long status) {
+  return status == 408 || status == 429 || (status >= 500 && status != 501);
+}
+
+std::chrono::seconds wanted_pause(const Answer& answer) {
+  return std::chrono::seconds(parse_number<uint16_t>(trimmed(answer.header("retry-after"))).value_or(0));
+}
+
+Result<std::string> redirect_target(const std::string& url, const std::string& location) {
+  Url place;
+  const bool was_plain = place.go_to(url) && place.part(CURLUPART_SCHEME) == "http";
+  if (!place.go_to(location)) return fail(Errc::kInvalidArgument, "it redirects to a malformed address");
+  const std::string scheme = place.part(CURLUPART_SCHEME);
+  if (scheme == "https" || (scheme == "http" && was_plain)) return place.part(CURLUPART_URL);
+  return fail(Errc::kInvalidArgument,
+              fmt::format("it redirects to {}://{}, which is not HTTPS; correct that server or its proxy",
+                          scheme, place.authority()));
+}
+
+Result<Answer> exchange_with_redirects(Connection& connection, Request request, Deadline deadline) {
+  for (int redirects = 0; redirects <= kMostRedirects; ++redirects) {
+    auto answer = connection.exchange(request, deadline);
+    if (!answer || !is_redirect(*answer)) return answer;
+    const std::string url = request.origin + request.path;
+    TRIBUTARY_ASSIGN(std::string target, redirect_target(url, answer->header("location")));
+    if (has_secrets(request) && authority_of(target) != authority_of(url))
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("it redirects to {}, and secrets are not sent to another host; if you trust "
+                              "that one, configure its address",
+                              authority_of(target)));
+    // Only 303 asks for another method. A token endpoint that has moved still takes nothing but a POST.
+    if (answer->status == 303) request.method = "GET";
+    request.origin = std::move(target);
+    request.path = request.query = "";
+  }
+  return fail(Errc::kInvalidArgument, fmt::format("it redirects more than {} times", kMostRedirects));
+}
+
+}  // namespace tributary::http
