@@ -1043,6 +1043,8 @@ components:
         413: the body is too large.
         503: a broker does not answer, or too many requests wait.
         500: anything else.
+      headers:
+        X-Tributary-Logins: {schema: {type: string}, description: 'If the port itself refuses: its ways to log in, as in Session.'}
       content:
         application/json: {schema: {$ref: '#/components/schemas/Error'}}
   schemas:
@@ -1105,11 +1107,12 @@ components:
         dry_run: {type: boolean, default: false, description: 'Changes nothing, and returns what would be done.'}
     Session:
       type: object
-      required: [user, role, has_logins, node, version, region, can_export, has_access_rules]
+      required: [user, role, has_logins, logins, node, version, region, can_export, has_access_rules]
       properties:
         user: {type: [string, 'null']}
         role: {type: string, enum: [view, operate]}
         has_logins: {type: boolean}
+        logins: {type: array, items: {type: string, enum: [password, sign-on]}, description: The ways to log in.}
         node: {type: integer}
         version: {type: string}
         region: {type: [string, 'null']}

@@ -13,6 +13,7 @@
 #include "tributary/base/bytes.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 
 namespace tributary::admin {
 namespace {
@@ -20,8 +21,13 @@ namespace {
 constexpr std::string_view kViewers = "admin.users.view", kOperators = "admin.users.operate";
 constexpr std::string_view kProbes[] = {"/healthz", "/readyz", "/servingz"};
 constexpr size_t kLongestHost = 255;
-// They are POSTs only because filters and cursors can be too long for a URL.
-constexpr std::string_view kSearches[] = {"/v1/topics/*/search", "/v1/topics/*/export"};
+// What people need before they can sign on. The console's files have no data.
+constexpr std::string_view kWayToSignOn[] = {"/",         "/console.js", "/console.css",
+                                             "/icon.svg", "/auth/login", "/auth/callback"};
+// A browser forgets a password only if it is refused. The console asks for that by this cookie.
+constexpr std::string_view kForgetCookie = "tributary_forget";
+// Searches are POSTs only because filters and cursors can be too long for a URL.
+constexpr std::string_view kHarmlessPosts[] = {"/v1/topics/*/search", "/v1/topics/*/export", "/auth/logout"};
 // Never add to this list.
 constexpr std::pair<std::string_view, std::string_view> kOlderRoutes[] = {
     {"GET", "/metrics"},
@@ -95,13 +101,17 @@ bool is_from_this_machine(const HttpRequest& request) {
          std::ranges::none_of(kProxyHeaders, [&](auto name) { return request.header(name).has_value(); });
 }
 
+bool asks_to_forget(const HttpRequest& request) {
+  return request.path == "/" && !cookie_of(request, kForgetCookie).empty();
+}
+
 std::string_view name_of(Role role) { return role == Role::kView ? "view" : "operate"; }
 
 }  // namespace
 
 bool is_change(const HttpRequest& request) {
   if (request.method != "POST") return request.method != "GET";
-  return std::ranges::none_of(kSearches,
+  return std::ranges::none_of(kHarmlessPosts,
                               [&](auto path) { return match_path(path, request.path).has_value(); });
 }
 
@@ -130,6 +140,16 @@ std::optional<std::string> basic_credentials(std::string_view header) {
   return pair;
 }
 
+std::string_view cookie_of(const HttpRequest& request, std::string_view name) {
+  for (std::string_view rest = request.header("cookie").value_or(""); !rest.empty();) {
+    const std::string_view pair = rest.substr(0, rest.find_first_of(";, "));
+    rest.remove_prefix(std::min(pair.size() + 1, rest.size()));
+    if (pair.starts_with(name) && pair.substr(name.size()).starts_with('='))
+      return pair.substr(name.size() + 1);
+  }
+  return {};
+}
+
 std::optional<std::string> host_of(std::string_view header) {
   auto [host, port] = split_address(header);
   if (port && !parse_number<uint16_t>(*port)) return std::nullopt;
@@ -149,7 +169,9 @@ Result<Access> Access::from(const config::Values& values, std::vector<std::strin
   TRIBUTARY_TRY(access.add_users(values, kViewers, Role::kView));
   TRIBUTARY_TRY(access.add_users(values, kOperators, Role::kOperate));
   // A list of users that is empty by accident must not open the port.
-  const bool knows_logins = values.is_set(kViewers) || values.is_set(kOperators);
+  const bool knows_logins =
+      values.is_set(kViewers) || values.is_set(kOperators) || values.is_set("admin.oidc.issuer");
+  access.signs_on_ = !values.get_string("admin.oidc.issuer").empty();
   const std::string role = values.find("admin.anonymous.role").value_or(knows_logins ? "none" : "operate");
   if (role == "view") access.anonymous_ = Role::kView;
   if (role == "operate") access.anonymous_ = Role::kOperate;
@@ -162,6 +184,8 @@ Result<Access> Access::from(const config::Values& values, std::vector<std::strin
   if (reader != "nobody") access.reads_records_ = reader == "view" ? Role::kView : Role::kOperate;
   std::ranges::copy(values.get_list("admin.hosts"), std::back_inserter(own_names));
   own_names.emplace_back("localhost");
+  if (const auto parts = split(values.get_string("admin.oidc.console.url"), '/'); parts.size() > 1)
+    own_names.push_back(parts[1]);
   for (const std::string& name : own_names) access.hosts_.push_back(host_of(name).value_or(name));
   return access;
 }
@@ -223,7 +247,20 @@ bool Access::is_from_another_page(const HttpRequest& request) const {
 
 Caller Access::caller_with(std::string user, Role role) const {
   const bool reads = reads_records_ && role >= *reads_records_;
-  return {std::move(user), role == Role::kOperate, reads, reads && exports_, has_users()};
+  return {std::move(user), role == Role::kOperate, reads, reads && exports_, logins()};
+}
+
+std::vector<std::string> Access::logins() const {
+  std::vector<std::string> ways;
+  if (has_users()) ways.emplace_back("password");
+  if (signs_on_) ways.emplace_back("sign-on");
+  return ways;
+}
+
+Verdict Access::judge_user(const std::string& name, Role role, Role needed) const {
+  role = std::max(role, anonymous_);
+  if (role >= needed) return {caller_with(name, role), std::nullopt};
+  return {{name}, Refusal{Refusal::Kind::kRole, fmt::format("{} lacks the role {}", name, name_of(needed))}};
 }
 
 Verdict Access::judge_anonymous(const HttpRequest& request, Role needed) const {
@@ -235,15 +272,18 @@ Verdict Access::judge_anonymous(const HttpRequest& request, Role needed) const {
   if (trusts_remote_ || predates_console(request) || is_from_this_machine(request))
     return {caller_with("", anonymous_), std::nullopt};
   return {{},
-          Refusal{has_users() ? kNoLogin : kRemote,
+          Refusal{logins().empty() ? kRemote : kNoLogin,
                   "without a login, this works only on the broker's own machine and without a proxy; set "
                   "admin.users.operate, or admin.anonymous.remote=true to show records to everybody"}};
 }
 
-Verdict Access::judge(const HttpRequest& request) const {
+Verdict Access::judge(const HttpRequest& request, const std::optional<SignedOn>& session) const {
   using enum Refusal::Kind;
   const Role needed = role_needed_by(request);
   if (needed == Role::kNone) return {};
+  if (asks_to_forget(request) && has_users() && request.header("authorization"))
+    return {{}, Refusal{kNoLogin, "you have logged out"}};
+  if (signs_on_ && request.method == "GET" && std::ranges::count(kWayToSignOn, request.path) > 0) return {};
   // A page whose name was made to point here passes for this site, but it still sends its own name.
   const auto host = request.header("host");
   const bool is_scrape =
@@ -254,20 +294,30 @@ Verdict Access::judge(const HttpRequest& request) const {
         Refusal{kHost, fmt::format(
                            "{:?} is not a name of this node; use its address, or add the name to admin.hosts",
                            host->substr(0, kLongestHost))}};
-  if (request.method != "GET" && is_from_another_page(request))
+  // A browser adds its cookies to the requests of any page, but not this header.
+  const bool uses_cookie = session && !(has_users() && request.header("authorization"));
+  if (request.method != "GET" &&
+      (is_from_another_page(request) || (uses_cookie && !request.header(kBrowserHeader))))
     return {{},
             Refusal{kOrigin,
                     "web pages may not change anything, unless they come from this address and send "
                     "X-Tributary-Request; a proxy has to pass on the header Host"}};
+  if (uses_cookie) return judge_user(session->user, session->role, needed);
   // A proxy may pass its own logins on to a port that has none.
   const auto authorization =
       has_users() || anonymous_ < needed ? request.header("authorization") : std::nullopt;
   if (!authorization) return judge_anonymous(request, needed);
   const User* user = find_user(*authorization);
   if (user == nullptr) return {{}, Refusal{kWrongLogin, "the user name or the password is wrong"}};
-  const Role role = std::max(user->role, anonymous_);
-  if (role >= needed) return {caller_with(user->name, role), std::nullopt};
-  return {{user->name}, Refusal{kRole, fmt::format("{} lacks the role {}", user->name, name_of(needed))}};
+  return judge_user(user->name, user->role, needed);
+}
+
+HttpResponse Access::response_to(const HttpRequest& request, const Refusal& refusal) const {
+  HttpResponse response = refusal.to_response();
+  if (request.path.starts_with("/v1/")) response = error_response(response.status, refusal.why);
+  response.headers["X-Tributary-Logins"] = fmt::format("{}", fmt::join(logins(), ","));
+  if (asks_to_forget(request)) response.headers["Set-Cookie"] = fmt::format("{}=; Max-Age=0", kForgetCookie);
+  return response;
 }
 
 }  // namespace tributary::admin

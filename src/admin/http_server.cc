@@ -44,7 +44,7 @@ struct Routes {
   std::map<std::pair<std::string, std::string>, HttpServer::Handler> whole;  // by method and path
   std::map<std::string, SlowRoute> below;                                    // by how the path begins
   // By Lane. Most reads and tails only wait, so there are more threads than cores.
-  std::array<LaneState, 3> lanes{{{{1, 0}}, {{32, 0}}, {{16, kScanNiceness}}}};
+  std::array<LaneState, 4> lanes{{{{1, 0}}, {{32, 0}}, {{16, kScanNiceness}}, {{4, 0}}}};
   HttpServer::Guard guard = [](HttpRequest&) { return std::nullopt; };
   std::shared_ptr<const transport::TlsServer> tls;
   HttpServer::HandshakeFailed on_failed_handshake;

@@ -95,17 +95,21 @@ std::string summary_of(const admin::HttpRequest& request) {
       "{:?}", (request.method + " " + request.path + name_in_query(request)).substr(0, kLongestLoggedPath));
 }
 
-// No log level hides these lines, because a caller can change the level. The first is there even if the
-// change never ends. Bodies are left out: they may have a secret by mistake.
+// No log level hides these lines, because a caller can change the level.
+void audit(const std::string& text) {
+  const auto log = spdlog::default_logger()->clone("admin");
+  log->set_level(spdlog::level::info);
+  log->info("audit: admin port: {}", text);
+}
+
+// The first line is there even if the change never ends. Bodies are left out: they may have a secret by
+// mistake.
 admin::HttpResponse run_and_log(const admin::HttpServer::Handler& handler,
                                 const admin::HttpRequest& request) {
   if (!admin::is_change(request)) return handler(request);
-  const auto log = spdlog::default_logger()->clone("admin");
-  log->set_level(spdlog::level::info);
-  log->info("audit: admin port: {} asks for {}", caller_of(request), summary_of(request));
+  audit(fmt::format("{} asks for {}", caller_of(request), summary_of(request)));
   admin::HttpResponse response = handler(request);
-  log->info("audit: admin port: {} of {} ended with {}", summary_of(request), caller_of(request),
-            response.status);
+  audit(fmt::format("{} of {} ended with {}", summary_of(request), caller_of(request), response.status));
   return response;
 }
 
@@ -118,6 +122,9 @@ void check_admin_port(config::LoadResult& loaded) {
   const auto tls = tls_of_admin_port(values);
   if (!access) loaded.errors.push_back({"admin port", access.error().message});
   if (!tls) loaded.errors.push_back({"admin port", tls.error().message});
+  const SystemClock clock;
+  if (const auto sign_on = web::SingleSignOn::from(values, clock, nullptr); !sign_on)
+    loaded.errors.push_back({"admin port", sign_on.error().message});
   if (!access || !tls) return;
   if (std::string doubt = doubt_about_admin_port(values, *access, *tls != nullptr); !doubt.empty())
     loaded.warnings.push_back(std::move(doubt));
@@ -135,18 +142,33 @@ AdminPort::AdminPort(broker::Broker& broker, const Clock& clock, std::string reg
       http_.route(route.method, route.path, std::move(logged));
     }
   }
+  http_.route_below(
+      "/auth/", [this](const admin::HttpRequest& request) { return sign_on(request); },
+      [](const admin::HttpRequest&) { return admin::Treatment{admin::Lane::kSignOns}; });
   http_.guard([this](admin::HttpRequest& request) { return guard(request); });
+}
+
+Result<std::shared_ptr<const AdminPort::Logins>> AdminPort::read_logins(const config::Values& values) const {
+  const auto before = logins();
+  TRIBUTARY_ASSIGN(admin::Access access, admin::Access::from(values, own_names_));
+  TRIBUTARY_ASSIGN(auto next,
+                   web::SingleSignOn::from(values, clock_, before ? before->sign_on.get() : nullptr));
+  return std::make_shared<const Logins>(Logins{std::move(access), std::move(next)});
+}
+
+std::shared_ptr<const AdminPort::Logins> AdminPort::logins() const {
+  const std::lock_guard lock(mutex_);
+  return logins_;
 }
 
 Status AdminPort::start(const config::Values& values) {
   const std::string address = values.get_string("admin.listen");
   if (address.empty()) return {};
   own_names_ = names_of_this_node(values);
-  TRIBUTARY_ASSIGN(admin::Access access, admin::Access::from(values, own_names_));
-  if (!access.has_users() && access.anonymous_role() == admin::Role::kNone)
+  TRIBUTARY_ASSIGN(logins_, read_logins(values));
+  if (logins_->access.logins().empty() && logins_->access.anonymous_role() == admin::Role::kNone)
     spdlog::info(
         "admin port: only the probes answer, because admin.users.view and admin.users.operate name no user");
-  access_ = std::make_shared<const admin::Access>(std::move(access));
   TRIBUTARY_ASSIGN(const auto tls, tls_of_admin_port(values));
   if (tls) broker_.watch_certificates(tls);
   http_.use_tls(tls, [this](const std::string& peer, const Error& error) {
@@ -162,28 +184,42 @@ Status AdminPort::start(const config::Values& values) {
   return {};
 }
 
+void AdminPort::stop() {
+  stops_ = true;
+  http_.stop();
+}
+
 void AdminPort::reload(const config::Values& values) {
-  auto access = admin::Access::from(values, own_names_);
-  if (!access) return spdlog::error("admin port: the users stay as they were: {}", access.error().message);
+  auto next = read_logins(values);
+  if (!next) return spdlog::error("admin port: the users stay as they were: {}", next.error().message);
   const std::lock_guard lock(mutex_);
-  if (access_ && access_->anonymous_role() < access->anonymous_role())
+  if (logins_ && logins_->access.anonymous_role() < (*next)->access.anonymous_role())
     spdlog::warn("admin port: from now on it allows more without a login; see admin.anonymous.role");
-  access_ = std::make_shared<const admin::Access>(std::move(*access));
+  logins_ = std::move(*next);
 }
 
 std::optional<admin::HttpResponse> AdminPort::guard(admin::HttpRequest& request) {
-  const auto access = [&] {
-    const std::lock_guard lock(mutex_);
-    return access_;
-  }();
-  const admin::Verdict verdict = access->judge(request);
+  const auto now = logins();
+  const admin::Verdict verdict =
+      now->access.judge(request, now->sign_on ? now->sign_on->session_of(request) : std::nullopt);
   request.caller = verdict.caller;
   if (!verdict.refusal) return std::nullopt;
   ++refused_.at(static_cast<size_t>(verdict.refusal->kind));
   log_refusal(caller_of(request), fmt::format("{}: {}", summary_of(request), verdict.refusal->why));
-  admin::HttpResponse response = verdict.refusal->to_response();
-  if (!request.path.starts_with("/v1/")) return response;
-  return admin::error_response(response.status, verdict.refusal->why);
+  return now->access.response_to(request, *verdict.refusal);
+}
+
+admin::HttpResponse AdminPort::sign_on(const admin::HttpRequest& request) {
+  const auto now = logins();
+  if (!now->sign_on)
+    return {.status = 404, .body = "this node has no single sign-on; see admin.oidc.issuer\n"};
+  web::SingleSignOn::Outcome outcome = now->sign_on->answer(request, stops_);
+  if (!outcome.event.empty()) audit(outcome.event);
+  if (!outcome.failure.empty()) {
+    ++failed_sign_ons_;
+    log_refusal("the single sign-on from " + request.peer, outcome.failure);
+  }
+  return std::move(outcome.response);
 }
 
 void AdminPort::log_refusal(std::string_view peer, std::string_view why) {
@@ -201,6 +237,7 @@ std::string AdminPort::metrics() const {
                    static_cast<double>(refusals));
     };
     count("tls", failed_handshakes_);
+    count("sign_on", failed_sign_ons_);
     for (size_t kind = 0; kind < refused_.size(); ++kind) count(kRefusalNames[kind], refused_[kind]);
   });
 }

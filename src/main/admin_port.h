@@ -2,6 +2,7 @@
 // all methods.
 #pragma once
 #include <array>
+#include <atomic>
 #include <memory>
 #include <mutex>
 
@@ -11,6 +12,7 @@
 #include "tributary/base/clock.h"
 #include "tributary/broker/broker.h"
 #include "tributary/config/load.h"
+#include "tributary/web/single_sign_on.h"
 
 namespace tributary {
 
@@ -23,26 +25,37 @@ class AdminPort {
 
   // Does nothing if admin.listen is empty. The values have passed check_admin_port().
   Status start(const config::Values& values);
-  // Takes over the users and the host names.
+  // Takes over the users, the single sign-on and the host names.
   void reload(const config::Values& values);
-  void stop() { http_.stop(); }
+  void stop();
 
  private:
+  struct Logins {
+    admin::Access access;
+    std::shared_ptr<const web::SingleSignOn> sign_on;  // may be null
+  };
+
+  Result<std::shared_ptr<const Logins>> read_logins(const config::Values& values) const;
   // These run on the server's thread.
   std::optional<admin::HttpResponse> guard(admin::HttpRequest& request);
-  void log_refusal(std::string_view peer, std::string_view why);
   std::string metrics() const;
+  // These run on any thread.
+  std::shared_ptr<const Logins> logins() const;
+  admin::HttpResponse sign_on(const admin::HttpRequest& request);
+  void log_refusal(std::string_view peer, std::string_view why);
 
   broker::Broker& broker_;
   const Clock& clock_;
   const OwnNode node_;
   const web::HttpApi api_{node_};
   std::vector<std::string> own_names_;
-  std::mutex mutex_;  // for access_
-  std::shared_ptr<const admin::Access> access_;
+  mutable std::mutex mutex_;  // for logins_
+  std::shared_ptr<const Logins> logins_;
   std::array<uint64_t, 6> refused_{};  // by Refusal::Kind
   uint64_t failed_handshakes_ = 0;
-  int64_t quiet_until_ns_ = 0;
+  std::atomic<uint64_t> failed_sign_ons_ = 0;
+  std::atomic<int64_t> quiet_until_ns_ = 0;
+  std::atomic<bool> stops_ = false;
   admin::HttpServer http_;  // the last member, so that it stops first
 };
 

@@ -12,10 +12,15 @@ Reply get_session(Call& call) {
   const admin::Caller& caller = call.request.caller;
   const NodeFacts node = call.node.facts();
   const auto unless_empty = [](const std::string& text) { return text.empty() ? Json(nullptr) : Json(text); };
-  return Json{{"user", unless_empty(caller.user)}, {"role", caller.may_operate ? "operate" : "view"},
-              {"has_logins", caller.can_log_in},   {"node", node.id},
-              {"version", node.version},           {"region", unless_empty(node.region)},
-              {"can_export", caller.may_export},   {"has_access_rules", node.has_access_rules}};
+  return Json{{"user", unless_empty(caller.user)},
+              {"role", caller.may_operate ? "operate" : "view"},
+              {"has_logins", !caller.logins.empty()},
+              {"logins", caller.logins},
+              {"node", node.id},
+              {"version", node.version},
+              {"region", unless_empty(node.region)},
+              {"can_export", caller.may_export},
+              {"has_access_rules", node.has_access_rules}};
 }
 
 Reply get_activity(Call& call) {

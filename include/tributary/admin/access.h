@@ -22,6 +22,12 @@ struct Refusal {
   HttpResponse to_response() const;
 };
 
+// Whom an identity provider has vouched for.
+struct SignedOn {
+  std::string user;
+  Role role = Role::kNone;
+};
+
 struct Verdict {
   Caller caller;
   std::optional<Refusal> refusal;
@@ -32,10 +38,14 @@ class Access {
   // Reads the admin.* settings. `own_names` are the host names of this node.
   static Result<Access> from(const config::Values& values, std::vector<std::string> own_names);
 
-  Verdict judge(const HttpRequest& request) const;
+  // `session` is that of the request's cookie.
+  Verdict judge(const HttpRequest& request, const std::optional<SignedOn>& session = {}) const;
+  // Also tells the console how it can log in.
+  HttpResponse response_to(const HttpRequest& request, const Refusal& refusal) const;
 
   Role anonymous_role() const { return anonymous_; }
   bool has_users() const { return !users_.empty(); }
+  std::vector<std::string> logins() const;  // see Caller
 
  private:
   struct User {
@@ -49,17 +59,19 @@ class Access {
   bool is_own_host(std::string_view header) const;
   bool is_from_another_page(const HttpRequest& request) const;
   Verdict judge_anonymous(const HttpRequest& request, Role needed) const;
+  Verdict judge_user(const std::string& name, Role role, Role needed) const;
   Caller caller_with(std::string user, Role role) const;
 
   std::vector<User> users_;
   Role anonymous_ = Role::kNone;
   bool trusts_remote_ = false;
+  bool signs_on_ = false;
   std::optional<Role> reads_records_;  // the lowest role that does; null: none
   bool exports_ = true;
   std::vector<std::string> hosts_;  // in lower case
 };
 
-// Returns false for requests that change nothing: each GET, and searches.
+// Returns false for requests that change nothing: each GET, searches, and logging out.
 bool is_change(const HttpRequest& request);
 // Returns true for the routes that are older than the console. They show no records, so other machines may
 // use them without a login if the anonymous role allows it.
@@ -67,6 +79,8 @@ bool predates_console(const HttpRequest& request);
 
 // Returns name:password of an Authorization header with the scheme Basic, or null for all others.
 std::optional<std::string> basic_credentials(std::string_view header);
+// Returns the value of the first cookie with this name, or an empty text.
+std::string_view cookie_of(const HttpRequest& request, std::string_view name);
 // Returns the host of a Host header in lower case, without port, brackets and a last dot. Returns null if the
 // header is malformed.
 std::optional<std::string> host_of(std::string_view header);

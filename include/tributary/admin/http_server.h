@@ -24,7 +24,7 @@ struct Caller {
   bool may_operate = false;
   bool may_read_records = false;  // if the topic's access rules agree
   bool may_export = false;
-  bool can_log_in = false;  // the port has users
+  std::vector<std::string> logins = {};  // the ways that the port offers: "password", "sign-on"
 };
 
 struct HttpRequest {
@@ -56,7 +56,8 @@ HttpResponse error_response(unsigned status, std::string_view why);
 enum class Lane : uint8_t {
   kInOrder,  // one request after another
   kReads,
-  kScans,  // with low priority
+  kScans,    // with low priority
+  kSignOns,  // strangers can ask for them, and they wait for an identity provider
 };
 
 struct Treatment {

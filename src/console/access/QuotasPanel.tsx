@@ -1,11 +1,11 @@
 import { useState } from "react";
 import { Page } from "../api/cluster";
 import { useResource, useSteady } from "../api/resource";
+import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { bytesPerSecond, perSecond, UNKNOWN } from "../text/format";
 import { visible } from "../text/Text";
 import { Badge } from "../ui/Badge";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
 import { Row, Select, TextField } from "../ui/fields";
@@ -114,20 +114,20 @@ const COLUMNS: Column<Quota>[] = [
     look: "actions",
     cell: (old) => (
       <>
-        <Button
+        <ChangeButton
           kind="quiet"
           label={visible(`Edit ${old.quota} of ${nameOf(old)}`)}
           onClick={() => openDialog(<SetQuota old={old} />)}
         >
           Edit
-        </Button>
-        <Button
+        </ChangeButton>
+        <ChangeButton
           kind="quiet"
           label={visible(`Remove ${old.quota} of ${nameOf(old)}`)}
           onClick={() => openDialog(<RemoveQuota old={old} />)}
         >
           Remove
-        </Button>
+        </ChangeButton>
       </>
     ),
   },
@@ -147,9 +147,9 @@ export function QuotasPanel() {
       of={quotas}
       lead={<SearchBox label="Search quotas" listing={listing} />}
       tools={
-        <Button kind="primary" icon="plus" onClick={() => openDialog(<SetQuota />)}>
+        <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<SetQuota />)}>
           Set quota
-        </Button>
+        </ChangeButton>
       }
     >
       {(page) => <PagedTable label="Quotas" page={page} listing={listing} columns={COLUMNS} empty={empty} />}

@@ -1,5 +1,6 @@
 import { Page, useSession } from "../api/cluster";
 import { useResource, useSteady } from "../api/resource";
+import { ChangeButton } from "../change/ChangeButton";
 import { words } from "../text/format";
 import { Text, visible } from "../text/Text";
 import { Badge } from "../ui/Badge";
@@ -42,13 +43,13 @@ const COLUMNS: Column<Rule>[] = [
     look: "actions",
     cell: (rule) =>
       isNameable(rule.resource_type) && (
-        <Button
+        <ChangeButton
           kind="quiet"
           label={visible(`Remove the rule ${rule.principal} ${rule.operation} ${rule.resource_name}`)}
           onClick={() => openDialog(<RemoveRule rule={rule} />)}
         >
           Remove
-        </Button>
+        </ChangeButton>
       ),
   },
 ];
@@ -72,9 +73,9 @@ export function RulesPanel() {
   const tools = (
     <>
       <Button onClick={() => openDialog(<CheckAccess />)}>Check access</Button>
-      <Button kind="primary" icon="plus" onClick={() => openDialog(<AddRule />)}>
+      <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<AddRule />)}>
         Add rule
-      </Button>
+      </ChangeButton>
     </>
   );
   return (

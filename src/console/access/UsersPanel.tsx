@@ -4,10 +4,11 @@ import { Page } from "../api/cluster";
 import { isObject } from "../api/json";
 import { useResource, useSteady } from "../api/resource";
 import { href } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { Text, visible } from "../text/Text";
 import { Badge } from "../ui/Badge";
-import { Button, CopyButton } from "../ui/Button";
+import { CopyButton } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
 import { Check, TextField } from "../ui/fields";
@@ -110,16 +111,20 @@ const COLUMNS: Column<User>[] = [
         >
           Rules
         </a>
-        <Button
+        <ChangeButton
           kind="quiet"
           label={`Change the password of ${visible(name)}`}
           onClick={() => openDialog(<SetPassword user={name} />)}
         >
           Password
-        </Button>
-        <Button kind="quiet" label={`Delete ${visible(name)}`} onClick={() => openDialog(<DeleteUser name={name} />)}>
+        </ChangeButton>
+        <ChangeButton
+          kind="quiet"
+          label={`Delete ${visible(name)}`}
+          onClick={() => openDialog(<DeleteUser name={name} />)}
+        >
           Delete
-        </Button>
+        </ChangeButton>
       </>
     ),
   },
@@ -140,9 +145,9 @@ export function UsersPanel() {
       of={users}
       lead={<SearchBox label="Search users" listing={listing} />}
       tools={
-        <Button kind="primary" icon="plus" onClick={() => openDialog(<SetPassword />)}>
+        <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<SetPassword />)}>
           Create user
-        </Button>
+        </ChangeButton>
       }
     >
       {(page) => (

@@ -1,5 +1,5 @@
 import { isObject, parseExact } from "./json";
-import { askForLogin, currentAuthorization } from "./login";
+import { askForLogin, currentAuthorization, Way } from "./login";
 
 export interface Report<T> {
   result: T;
@@ -101,7 +101,7 @@ function errorOf({ status, body }: Answer): ApiError {
   return new ApiError(detail || `The broker, or a proxy before it, answered with status ${status}.`, status);
 }
 
-const LACKS_ROLE = /^\S+ lacks the role /;
+const LACKS_ROLE = / lacks the role (view|operate)$/;
 
 const needsLogin = ({ status, message }: ApiError) => status === 401 || (status === 403 && LACKS_ROLE.test(message));
 
@@ -116,8 +116,19 @@ export async function send(call: Call, options: CallOptions = {}): Promise<Answe
     if (used !== currentAuthorization()) continue;
     const reason =
       error.status === 401 ? "The broker needs a login. If you had one, it is no longer valid." : error.message;
-    if (!(await askForLogin(reason, isFirst && Boolean(options.isPoll)))) throw error;
+    const ways = (answer.headers.get("X-Tributary-Logins") ?? "password").split(",") as Way[];
+    if (!(await askForLogin(reason, ways, isFirst && Boolean(options.isPoll)))) throw error;
   }
+}
+
+/** The reload drops what the page has shown. The cookie makes the broker refuse a password that the browser keeps. */
+export async function logOut(ways: Way[]): Promise<void> {
+  if (ways.includes("sign-on")) {
+    const answer = await exchange({ method: "POST", path: "auth/logout" }, {});
+    if (answer.status >= 300 && answer.status !== 401) throw errorOf(answer);
+  }
+  if (ways.includes("password")) document.cookie = "tributary_forget=1; Max-Age=10; SameSite=Strict";
+  location.reload();
 }
 
 export async function request<T>(call: Call, options: CallOptions = {}): Promise<Report<T>> {

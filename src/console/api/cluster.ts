@@ -1,5 +1,6 @@
 // What several views want to know about the cluster.
 import { Int } from "./json";
+import { Way } from "./login";
 import { useResource } from "./resource";
 
 export interface Page<T> {
@@ -11,7 +12,7 @@ export interface Page<T> {
 export interface Session {
   user: string | null;
   role: "view" | "operate";
-  has_logins: boolean;
+  logins: Way[];
   node: number;
   version: string;
   region: string | null;
@@ -100,6 +101,7 @@ export interface Activity {
 }
 
 export const useSession = () => useResource<Session>("v1/session", 30_000);
+export const useMayOperate = () => useSession().data?.role === "operate";
 export const useCluster = () => useResource<Cluster>("v1/cluster", 15_000);
 export const useHealth = () => useResource<Health>("v1/health", 8000);
 export const useBrokers = () => useResource<Broker[]>("v1/brokers");

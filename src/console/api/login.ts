@@ -1,8 +1,11 @@
 import { toBase64, utf8 } from "../text/bytes";
 import { Store } from "./store";
 
+export type Way = "password" | "sign-on";
+
 export interface LoginPrompt {
   reason: string;
+  ways: Way[];
   /** Ends the prompt: with the value of an Authorization header that the broker has accepted, or with null. */
   answer: (authorization: string | null) => void;
 }
@@ -18,7 +21,7 @@ export const currentAuthorization = () => authorization;
 export const basic = (user: string, password: string) => `Basic ${toBase64(utf8(`${user}:${password}`))}`;
 
 /** Tells whether the person has logged in. After a refusal, only what the person does asks again; polls do not. */
-export function askForLogin(reason: string, isPoll: boolean): Promise<boolean> {
+export function askForLogin(reason: string, ways: Way[], isPoll: boolean): Promise<boolean> {
   if (isPoll && wasDeclined && !pending) return Promise.resolve(false);
   pending ??= new Promise((resolve) => {
     const answer = (accepted: string | null) => {
@@ -28,7 +31,7 @@ export function askForLogin(reason: string, isPoll: boolean): Promise<boolean> {
       loginPrompt.set(null);
       resolve(accepted !== null);
     };
-    loginPrompt.set({ reason, answer });
+    loginPrompt.set({ reason, ways, answer });
   });
   return pending;
 }

@@ -6,12 +6,15 @@ import { Button } from "../ui/Button";
 import { Dialog } from "../ui/Dialog";
 import { Form, TextField } from "../ui/fields";
 import { Notice } from "../ui/Notice";
+import { rememberView } from "./route";
 
 export function LoginDialog({ prompt }: { prompt: LoginPrompt }) {
   const [user, setUser] = useState("");
   const [password, setPassword] = useState("");
   const [error, setError] = useState("");
   const cancel = () => prompt.answer(null);
+  const signsOn = prompt.ways.includes("sign-on");
+  const hasPassword = prompt.ways.includes("password") || !signsOn;
 
   async function logIn() {
     const authorization = basic(user, password);
@@ -30,22 +33,33 @@ export function LoginDialog({ prompt }: { prompt: LoginPrompt }) {
       <Form onSubmit={() => void logIn()}>
         <div className="dialog-body">
           <Notice tone="info" text={prompt.reason} />
-          <TextField label="User" value={user} onChange={setUser} autoComplete="username" />
-          <TextField
-            label="Password"
-            value={password}
-            onChange={setPassword}
-            type="password"
-            autoComplete="current-password"
-            hint="This login lasts until you reload the page. After that, the browser uses the login from its own prompt again."
-          />
+          {signsOn && (
+            <a className="button primary" href="auth/login" onClick={rememberView}>
+              Log in with single sign-on
+            </a>
+          )}
+          {hasPassword && (
+            <>
+              <TextField label="User" value={user} onChange={setUser} autoComplete="username" />
+              <TextField
+                label="Password"
+                value={password}
+                onChange={setPassword}
+                type="password"
+                autoComplete="current-password"
+                hint="This login lasts until you reload the page. After that, the browser uses the login from its own prompt again."
+              />
+            </>
+          )}
           {error && <Notice tone="bad" text={error} />}
         </div>
         <footer>
           <Button onClick={cancel}>Cancel</Button>
-          <Button kind="primary" type="submit" disabled={!user}>
-            Log in
-          </Button>
+          {hasPassword && (
+            <Button kind={signsOn ? undefined : "primary"} type="submit" disabled={!user}>
+              Log in
+            </Button>
+          )}
         </footer>
       </Form>
     </Dialog>

@@ -1,4 +1,5 @@
 import { useState } from "react";
+import { asApiError, logOut } from "../api/client";
 import { Session, useHealth, useSession } from "../api/cluster";
 import { askForLogin } from "../api/login";
 import { useStore } from "../api/store";
@@ -81,16 +82,35 @@ function HealthWord() {
   return <Status tone={data.healthy ? "good" : "bad"}>{data.healthy ? "Healthy" : "Not healthy"}</Status>;
 }
 
-function Login({ session: { user, role } }: { session: Session }) {
+function Login({ session: { user, role, logins } }: { session: Session }) {
   const isRefused = useHealth().error?.status === 401;
+  const [failure, setFailure] = useState("");
+  const isIn = user && !isRefused;
+  const leave = () => void logOut(logins).catch((error: unknown) => setFailure(asApiError(error).message));
   return (
     <>
       <span>{isRefused ? "Your login has ended" : <Text>{`${user ?? "Anonymous"} may ${role}`}</Text>}</span>
       <span>
-        <button className="link" onClick={() => void askForLogin("Log in as a user of the admin port.", false)}>
-          {user && !isRefused ? "Switch user" : "Log in"}
-        </button>
+        {(!isIn || logins.includes("password")) && (
+          <button
+            className="link"
+            onClick={() => void askForLogin("Log in as a user of the admin port.", logins, false)}
+          >
+            {isIn ? "Switch user" : "Log in"}
+          </button>
+        )}
+        {isIn && logins.includes("password") && " · "}
+        {isIn && (
+          <button className="link" onClick={leave}>
+            Log out
+          </button>
+        )}
       </span>
+      {failure && (
+        <span role="alert">
+          <Text>{`You are still logged in. ${failure}`}</Text>
+        </span>
+      )}
     </>
   );
 }
@@ -105,7 +125,7 @@ function Whereabouts() {
           Node {session.node} · version <Text>{session.version}</Text>
         </span>
       )}
-      {session?.has_logins && <Login session={session} />}
+      {session && session.logins.length > 0 && <Login session={session} />}
     </div>
   );
 }

@@ -20,6 +20,24 @@ function read(): Route {
   return { path: path.split("/").filter(Boolean).map(decode), query: new URLSearchParams(query.join("?")) };
 }
 
+const RETURN_KEY = "view-before-sign-on";
+
+/** The identity provider sends the browser back without the part after the #. */
+export function rememberView(): void {
+  sessionStorage.setItem(RETURN_KEY, location.hash);
+}
+
+function returnToView(): void {
+  try {
+    const view = sessionStorage.getItem(RETURN_KEY);
+    sessionStorage.removeItem(RETURN_KEY);
+    if (view && !location.hash) history.replaceState(null, "", view);
+  } catch {
+    // The browser forbids storage.
+  }
+}
+
+returnToView();
 const route = new Store(read());
 window.addEventListener("hashchange", () => route.set(read()));
 

@@ -1,5 +1,6 @@
 import { useState } from "react";
 import { href, setParams, useParam } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { isComplete } from "../records/scan";
 import { ScanStatus } from "../records/ScanStatus";
 import { FILTER_EXAMPLE } from "../records/SearchForm";
@@ -51,14 +52,14 @@ function Copies({ topic, timeline, selection }: Pick<Props, "topic" | "timeline"
   return (
     <div className="tools">
       {archived_bytes > 0 && (
-        <Button kind={exists ? undefined : "primary"} icon="archive" onClick={restore}>
+        <ChangeButton kind={exists ? undefined : "primary"} icon="archive" onClick={restore}>
           Restore
-        </Button>
+        </ChangeButton>
       )}
       {exists && (
-        <Button kind="primary" icon="replay" onClick={replay}>
+        <ChangeButton kind="primary" icon="replay" onClick={replay}>
           Replay
-        </Button>
+        </ChangeButton>
       )}
     </div>
   );

@@ -2,6 +2,7 @@ import { useState } from "react";
 import { asApiError, request } from "../api/client";
 import { Broker, useActivity, useBrokers } from "../api/cluster";
 import { isObject } from "../api/json";
+import { ChangeButton } from "../change/ChangeButton";
 import { SettingsPanel } from "../settings/SettingsPanel";
 import { bytes, bytesPerSecond, integer, sentence } from "../text/format";
 import { Text } from "../text/Text";
@@ -67,13 +68,15 @@ function Actions({ broker: { id, state } }: { broker: Broker }) {
   return (
     <>
       {state !== "DRAINED" && (
-        <Button onClick={() => openDialog(<ChangeBroker id={id} action="drain" />)}>Drain</Button>
+        <ChangeButton onClick={() => openDialog(<ChangeBroker id={id} action="drain" />)}>Drain</ChangeButton>
       )}
       {state !== "RUNNING" && (
-        <Button onClick={() => openDialog(<ChangeBroker id={id} action="undrain" />)}>Undrain</Button>
+        <ChangeButton onClick={() => openDialog(<ChangeBroker id={id} action="undrain" />)}>Undrain</ChangeButton>
       )}
-      <Button onClick={() => openDialog(<ReplaceBroker id={id} />)}>Replace</Button>
-      <Button onClick={() => openDialog(<ChangeBroker id={id} action="decommission" />)}>Decommission</Button>
+      <ChangeButton onClick={() => openDialog(<ReplaceBroker id={id} />)}>Replace</ChangeButton>
+      <ChangeButton onClick={() => openDialog(<ChangeBroker id={id} action="decommission" />)}>
+        Decommission
+      </ChangeButton>
     </>
   );
 }

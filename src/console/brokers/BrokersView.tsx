@@ -1,7 +1,7 @@
 import { Broker, useActivity, useBrokers } from "../api/cluster";
 import { href } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { bytes, bytesPerSecond, integer, UNKNOWN } from "../text/format";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { LocalTable, useListing } from "../ui/lists";
 import { Panel } from "../ui/Panel";
@@ -49,8 +49,8 @@ export function BrokersView() {
       <a className="button" href={href(["brokers", "defaults"])}>
         Settings of all brokers
       </a>
-      <Button onClick={() => openDialog(<ElectLeaders />)}>Elect leaders</Button>
-      <Button onClick={() => openDialog(<Reassign />)}>Reassign replicas</Button>
+      <ChangeButton onClick={() => openDialog(<ElectLeaders />)}>Elect leaders</ChangeButton>
+      <ChangeButton onClick={() => openDialog(<Reassign />)}>Reassign replicas</ChangeButton>
     </>
   );
   return (

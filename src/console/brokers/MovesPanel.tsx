@@ -1,6 +1,6 @@
 import { useResource } from "../api/resource";
+import { ChangeButton } from "../change/ChangeButton";
 import { bytes, plural, sentence, sum, words } from "../text/format";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { LocalTable, useListing } from "../ui/lists";
 import { Panel } from "../ui/Panel";
@@ -42,13 +42,13 @@ const COLUMNS: Column<Move>[] = [
     title: "Actions",
     look: "actions",
     cell: ({ topic, partition }) => (
-      <Button
+      <ChangeButton
         kind="quiet"
         label={`Cancel the move of ${topic}-${partition}`}
         onClick={() => openDialog(<CancelMoves topic={topic} partition={partition} />)}
       >
         Cancel
-      </Button>
+      </ChangeButton>
     ),
   },
 ];
@@ -69,7 +69,9 @@ export function MovesPanel({ broker }: { broker?: number }) {
       detail={count > 0 && `${plural(count, "partition")} · ${copied} copied`}
       tools={
         count > 0 &&
-        broker === undefined && <Button onClick={() => openDialog(<CancelMoves />)}>Cancel all moves</Button>
+        broker === undefined && (
+          <ChangeButton onClick={() => openDialog(<CancelMoves />)}>Cancel all moves</ChangeButton>
+        )
       }
     >
       {() => (

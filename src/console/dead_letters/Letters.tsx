@@ -1,6 +1,7 @@
 import { useState } from "react";
 import { hrefWith, href, setParams, useParam } from "../app/route";
 import { ReplayDialog } from "../archive/dialogs";
+import { ChangeButton } from "../change/ChangeButton";
 import { RecordDetail } from "../records/RecordDetail";
 import { isComplete, LetterGroup } from "../records/scan";
 import { ScanStatus } from "../records/ScanStatus";
@@ -53,9 +54,9 @@ function Reason({ group, most, ...scope }: Props & { group: LetterGroup; most: n
           <a className="button quiet" href={href(["topics", scope.topic, "records"], { filter, from: scope.from })}>
             Records
           </a>
-          <Button icon="replay" label={`Send back: ${visible(reason)}`} onClick={() => sendBack(scope, [group])}>
+          <ChangeButton icon="replay" label={`Send back: ${visible(reason)}`} onClick={() => sendBack(scope, [group])}>
             Send back
-          </Button>
+          </ChangeButton>
         </div>
       </div>
       {isOpen && <RecordDetail topic={scope.topic} record={example} />}
@@ -103,9 +104,9 @@ export function Letters({ topic }: { topic: string }) {
       {[...new Set(groups.map((group) => group.topic))].map((origin) => {
         const own = groups.filter((group) => group.topic === origin);
         const all = own.length > 1 && (
-          <Button kind="primary" icon="replay" onClick={() => sendBack(scope, own)}>
+          <ChangeButton kind="primary" icon="replay" onClick={() => sendBack(scope, own)}>
             Send all back
-          </Button>
+          </ChangeButton>
         );
         return (
           <Card

@@ -1,9 +1,9 @@
 import { pathOf } from "../api/client";
 import { Resource, useResource } from "../api/resource";
+import { ChangeButton } from "../change/ChangeButton";
 import { LineChart, Series } from "../charts/LineChart";
 import { compact, integer, largest, plural, seconds, UNKNOWN } from "../text/format";
 import { Text } from "../text/Text";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { LocalTable, SearchBox, useListing } from "../ui/lists";
 import { Panel } from "../ui/Panel";
@@ -105,12 +105,12 @@ export function GroupView({ group, tab = "offsets" }: { group: string; tab?: str
     `${plural(data.members.length, "member")} · ${plural(data.offsets.length, "partition")} · ${data.type} protocol · coordinated by broker ${data.coordinator}`;
   const actions = (
     <>
-      <Button icon="trash" onClick={() => openDialog(<DeleteGroup group={group} />)}>
+      <ChangeButton icon="trash" onClick={() => openDialog(<DeleteGroup group={group} />)}>
         Delete
-      </Button>
-      <Button kind="primary" icon="replay" onClick={() => openDialog(<ResetOffsets group={group} />)}>
+      </ChangeButton>
+      <ChangeButton kind="primary" icon="replay" onClick={() => openDialog(<ResetOffsets group={group} />)}>
         Reset offsets
-      </Button>
+      </ChangeButton>
     </>
   );
   return (

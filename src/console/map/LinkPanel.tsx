@@ -2,10 +2,10 @@ import { useEffect, useRef } from "react";
 import { pathOf } from "../api/client";
 import { useResource } from "../api/resource";
 import { href } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { capital, integer, largest, seconds, sentence, sum, UNKNOWN } from "../text/format";
 import { Text } from "../text/Text";
 import { Badge } from "../ui/Badge";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Icon } from "../ui/Icon";
 import { LocalTable, SearchBox, useListing } from "../ui/lists";
@@ -87,7 +87,7 @@ function Flows({ link: { definition, partitions } }: { link: DescribedLink }) {
 function Actions({ link }: { link: DescribedLink }) {
   const { name, state, partitions, definition } = link;
   const button = (action: LinkAction, text: string) => (
-    <Button onClick={() => openDialog(<ChangeLink name={name} action={action} />)}>{text}</Button>
+    <ChangeButton onClick={() => openDialog(<ChangeLink name={name} action={action} />)}>{text}</ChangeButton>
   );
   const hasMirrors = state === "deleted" || definition?.flows?.some(({ mode }) => mode !== "gather");
   const isHeld = state === "paused" || partitions.some((one) => one.state === "paused");
@@ -98,11 +98,15 @@ function Actions({ link }: { link: DescribedLink }) {
       {state !== "paused" && state !== "deleted" && button("pause", "Pause")}
       {isHeld && button("resume", "Resume")}
       {promoting.length > 0 && (
-        <Button onClick={() => openDialog(<CancelPromotion name={name} topics={promoting} />)}>Cancel promotion</Button>
+        <ChangeButton onClick={() => openDialog(<CancelPromotion name={name} topics={promoting} />)}>
+          Cancel promotion
+        </ChangeButton>
       )}
       {hasMirrors && state !== "deleted" && button("promote", "Promote")}
       {hasMirrors && button("failover", "Fail over")}
-      {state !== "deleted" && <Button onClick={() => openDialog(<DeleteLink name={name} />)}>Delete</Button>}
+      {state !== "deleted" && (
+        <ChangeButton onClick={() => openDialog(<DeleteLink name={name} />)}>Delete</ChangeButton>
+      )}
     </>
   );
 }

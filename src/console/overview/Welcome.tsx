@@ -1,7 +1,7 @@
 import { Cluster } from "../api/cluster";
 import { href } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { CreateTopic } from "../topics/dialogs";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Command } from "../ui/Empty";
 import { Icon } from "../ui/Icon";
@@ -20,9 +20,9 @@ export function Welcome({ cluster }: { cluster: Cluster }) {
       <h2>Welcome to Tributary</h2>
       <p>The cluster runs, and has no topic yet. Create one, send it a record, and watch it arrive here.</p>
       <div className="actions">
-        <Button kind="primary" icon="plus" onClick={() => openDialog(<CreateTopic />)}>
+        <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<CreateTopic />)}>
           Create your first topic
-        </Button>
+        </ChangeButton>
         <a className="button" href={href(["map"])}>
           <Icon name="map" />
           Copy from another cluster

@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from "react";
 import { pathOf, withQuery } from "../api/client";
 import { useResource } from "../api/resource";
 import { setParams } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Loaded } from "../ui/Panel";
@@ -45,9 +46,9 @@ export function ChosenRecord({ topic, id, listed }: { topic: string; id: string;
         <h2>Record</h2>
         <div className="tools">
           {record && (
-            <Button icon="replay" onClick={() => openDialog(<ProduceDialog topic={topic} original={record} />)}>
+            <ChangeButton icon="replay" onClick={() => openDialog(<ProduceDialog topic={topic} original={record} />)}>
               Send again
-            </Button>
+            </ChangeButton>
           )}
           <Button kind="quiet" icon="close" label="Close the record" onClick={close} />
         </div>

@@ -2,6 +2,7 @@ import { KeyboardEvent, memo, useState } from "react";
 import { useSession } from "../api/cluster";
 import { useStore } from "../api/store";
 import { setParams, useParam } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { integer } from "../text/format";
 import { preciseTime } from "../text/time";
 import { Button } from "../ui/Button";
@@ -96,13 +97,13 @@ function NoRecords({ topic, options, scan }: { topic: string; options: SearchOpt
     );
   }
   const action = (
-    <Button icon="send" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
+    <ChangeButton icon="send" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
       Send the first record
-    </Button>
+    </ChangeButton>
   );
   return (
     <Empty icon="topics" title="This topic has no records" action={action}>
-      Any Kafka client can write to it, and so can this page.
+      Any Kafka client can write to it, and so can an operator on this page.
     </Empty>
   );
 }
@@ -113,7 +114,7 @@ export function RecordsPanel({ topic }: { topic: string }) {
   const sent = useStore(produced);
   const scan = useScan(topic, options, round + (options.tail ? 0 : sent));
   const chosen = useParam("record");
-  const canExport = useSession().data?.can_export && !options.tail;
+  const canExport = useSession().data?.can_export && !options.tail && scan.error?.status !== 403;
   const { records, matched } = scan;
   return (
     <div className={chosen ? "split" : undefined}>

@@ -1,11 +1,11 @@
 import { useState } from "react";
 import { useResource } from "../api/resource";
 import { useParam } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { bytes, milliseconds, UNKNOWN, words } from "../text/format";
 import { Text } from "../text/Text";
 import { Badge } from "../ui/Badge";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { TextField } from "../ui/fields";
 import { LocalTable, ParamCheck, SearchBox, useListing } from "../ui/lists";
@@ -92,21 +92,21 @@ function columnsOf(target: Target): Column<Setting>[] {
   const actions = (setting: Setting) => (
     <>
       {setting.source === target.ownSource && (
-        <Button
+        <ChangeButton
           kind="quiet"
           label={`Reset ${setting.name}`}
           onClick={() => openDialog(<ResetSetting target={target} name={setting.name} />)}
         >
           Reset
-        </Button>
+        </ChangeButton>
       )}
-      <Button
+      <ChangeButton
         kind="quiet"
         label={`Edit ${setting.name}`}
         onClick={() => openDialog(<SetSetting target={target} setting={setting} />)}
       >
         Edit
-      </Button>
+      </ChangeButton>
     </>
   );
   return [
@@ -144,9 +144,9 @@ export function SettingsPanel(target: Target) {
       lead={lead}
       of={useResource<Setting[]>(target.path, 15_000)}
       tools={
-        <Button icon="plus" onClick={() => openDialog(<SetSetting target={target} />)}>
+        <ChangeButton icon="plus" onClick={() => openDialog(<SetSetting target={target} />)}>
           Set a value
-        </Button>
+        </ChangeButton>
       }
     >
       {(settings) => (

@@ -4,10 +4,10 @@ import { Int } from "../api/json";
 import { useResource, useSteady } from "../api/resource";
 import { href, useParam } from "../app/route";
 import { ElectLeaders, Reassign } from "../brokers/dialogs";
+import { ChangeButton } from "../change/ChangeButton";
 import { bytes, integer } from "../text/format";
 import { Text } from "../text/Text";
 import { Badge, Status } from "../ui/Badge";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { PagedTable, ParamCheck, useListing } from "../ui/lists";
 import { Panel } from "../ui/Panel";
@@ -88,11 +88,11 @@ export function PartitionsPanel({ topic }: { topic: string }) {
   const count = partitions.data?.topic.partitions;
   const tools = count !== undefined && (
     <>
-      <Button onClick={() => openDialog(<ElectLeaders topic={topic} />)}>Elect leaders</Button>
-      <Button onClick={() => openDialog(<Reassign topic={topic} />)}>Reassign replicas</Button>
-      <Button icon="plus" onClick={() => openDialog(<AddPartitions topic={topic} now={count} />)}>
+      <ChangeButton onClick={() => openDialog(<ElectLeaders topic={topic} />)}>Elect leaders</ChangeButton>
+      <ChangeButton onClick={() => openDialog(<Reassign topic={topic} />)}>Reassign replicas</ChangeButton>
+      <ChangeButton icon="plus" onClick={() => openDialog(<AddPartitions topic={topic} now={count} />)}>
         Add partitions
-      </Button>
+      </ChangeButton>
     </>
   );
   return (

@@ -3,11 +3,11 @@ import { useRates } from "../api/rates";
 import { useResource } from "../api/resource";
 import { href } from "../app/route";
 import { TimelinePanel } from "../archive/TimelinePanel";
+import { ChangeButton } from "../change/ChangeButton";
 import { ProduceDialog } from "../records/ProduceDialog";
 import { RecordsPanel } from "../records/RecordsPanel";
 import { SettingsPanel } from "../settings/SettingsPanel";
 import { bytes, compact, perSecond, plural } from "../text/format";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
 import { Tabs, View } from "../ui/View";
@@ -42,12 +42,12 @@ export function TopicView({ topic, tab = "records" }: { topic: string; tab?: str
   }
   const actions = (
     <>
-      <Button icon="trash" onClick={() => openDialog(<DeleteTopic topic={topic} />)}>
+      <ChangeButton icon="trash" onClick={() => openDialog(<DeleteTopic topic={topic} />)}>
         Delete
-      </Button>
-      <Button kind="primary" icon="send" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
+      </ChangeButton>
+      <ChangeButton kind="primary" icon="send" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
         Produce
-      </Button>
+      </ChangeButton>
     </>
   );
   return (

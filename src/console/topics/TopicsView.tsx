@@ -1,9 +1,9 @@
 import { useRates } from "../api/rates";
 import { useParam } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { Sparkline } from "../charts/Sparkline";
 import { bytes, bytesPerSecond, compact, integer, perSecond, plural } from "../text/format";
 import { Badge } from "../ui/Badge";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
 import { PagedTable, ParamCheck, SearchBox, useListing, usePagePath, usePageWithActivity } from "../ui/lists";
@@ -51,9 +51,9 @@ export function TopicsView() {
   );
   const ratesOf = useRates(topics.data, ({ items }) => items.flatMap(countersOf));
   const create = (
-    <Button kind="primary" icon="plus" onClick={() => openDialog(<CreateTopic />)}>
+    <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<CreateTopic />)}>
       Create topic
-    </Button>
+    </ChangeButton>
   );
   const empty = (
     <Empty icon="topics" title="No topics yet" command="tributary topic create orders -p 6">

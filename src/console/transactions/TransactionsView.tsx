@@ -1,11 +1,11 @@
 import { Int } from "../api/json";
 import { useResource } from "../api/resource";
 import { href } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { integer, milliseconds, UNKNOWN } from "../text/format";
 import { Text, visible } from "../text/Text";
 import { Status } from "../ui/Badge";
-import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
 import { LocalTable, SearchBox, useListing } from "../ui/lists";
@@ -43,9 +43,9 @@ function abortButton(name: string, about: string, body: Record<string, unknown>)
     />
   );
   return (
-    <Button kind="quiet" label={`Abort the transaction of ${visible(name)}`} onClick={() => openDialog(dialog)}>
+    <ChangeButton kind="quiet" label={`Abort the transaction of ${visible(name)}`} onClick={() => openDialog(dialog)}>
       Abort
-    </Button>
+    </ChangeButton>
   );
 }
 

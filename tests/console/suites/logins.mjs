@@ -76,21 +76,48 @@ export const tests = {
     assert.equal(await dialog(page).count(), 0);
   },
 
-  async "a viewer's change asks for an operator"({ cluster, open, allowStatus }) {
-    allowStatus(403, /v1\/topics\?/);
+  async "a viewer sees no button that changes something"({ cluster, open }) {
+    const page = await open(cluster.url("topics"), as("vera", "viewing"));
+    const changes =
+      /^(Create|Delete|Produce|Send|Add|Remove|Set|Edit|Reset|Elect|Reassign|Drain|Replace|Decommission)\b/;
+    for (const [view, words] of [
+      ["topics", "secret"],
+      ["topics/public", "a public value"],
+      ["topics/public/partitions", "In sync"],
+      ["topics/public/settings", "retention.ms"],
+      ["brokers", "127.0.0.1"],
+      ["brokers/1", "Check now"],
+      ["access/rules", "User:vera"],
+    ]) {
+      await page.goto(cluster.url(view));
+      await shows(page.getByRole("banner"), "vera may view");
+      await shows(page.getByRole("main"), words);
+      assert.deepEqual(await page.getByRole("button", { name: changes }).allTextContents(), [], view);
+    }
+  },
+
+  async "logging out makes the browser forget a password"({ cluster, open, allowStatus }) {
+    allowStatus(401, /./);
+    const page = await open(`${cluster.url()}healthz`);
+    await page.goto(cluster.url().replace("//", "//vera:viewing@"));
+    await page.goto(cluster.url("topics"));
+    await shows(page.getByRole("banner"), "vera may view");
+    const refusal = page.waitForResponse((answer) => answer.request().isNavigationRequest());
+    await press(page, "Log out");
+    assert.equal((await refusal).status(), 401);
+    await assert.rejects(page.goto(`${cluster.url()}v1/session`), /ERR_INVALID_AUTH_CREDENTIALS/);
+  },
+
+  async "a viewer switches to an operator"({ cluster, open, allowStatus }) {
     allowStatus(401, AFTER_WRONG_LOGIN);
     const page = await open(cluster.url("topics"), as("vera", "viewing"));
-    await press(page, "Create topic");
-    await fill(dialog(page), { Name: "wanted" });
-    await press(page, "Preview");
-    await shows(dialog(page, "Log in"), "vera lacks the role operate");
-    await press(dialog(page, "Log in"), "Cancel");
-    await shows(dialog(page).getByRole("alert"), "This is not allowed", "Nothing was changed");
-
-    await press(page, "Preview");
+    await press(page, "Switch user");
     await logIn(page, "otto", "a guess");
     await shows(dialog(page, "Log in").getByRole("alert"), "The user or the password is wrong");
     await logIn(page, "otto", "operating");
+    await press(page, "Create topic");
+    await fill(dialog(page), { Name: "wanted" });
+    await preview(page);
     await apply(page, "Create topic");
     assert((await cluster.topics()).includes("wanted"));
     await shows(page.getByRole("banner"), "otto");

@@ -100,7 +100,8 @@ def rights_on_topics(cluster: Cluster) -> None:
 
 def viewers_need_their_own_rule(cluster: Cluster) -> None:
     close(cluster)
-    cluster.settings |= {"admin.users.view": "prom:look admin:look", "admin.users.operate": "ops:change", "allow.everyone.if.no.acl.found": True}
+    cluster.settings |= {"admin.users.view": "prom:look admin:look", "admin.users.operate": "ops:change",
+                         "allow.everyone.if.no.acl.found": True}
     start_alone(cluster)
     viewer, namesake, operator = Api(cluster).of("prom", "look"), Api(cluster).of("admin", "look"), Api(cluster).of("ops", "change")
     for topic in ("without-rules", "for-all", "own"):

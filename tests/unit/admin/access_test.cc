@@ -58,6 +58,25 @@ TEST(AdminAccess, Roles_DecideByMethodAndPath) {
   }
 }
 
+TEST(AdminAccess, SingleSignOn_ClosesThePortAndItsCookieChangesNothingAlone) {
+  const Access access = *access_with({{"admin.oidc.issuer", "https://login.example"},
+                                      {"admin.oidc.console.url", "https://console.example/"}});
+  for (const char* path : {"/", "/console.js", "/auth/login"})
+    EXPECT_EQ(status_of(access, "GET", path), 200u);
+  for (const char* path : {"/metrics", "/v1/session", "/auth/other"})
+    EXPECT_EQ(status_of(access, "GET", path), 401u);
+  const auto may_change = [&](Role role, Texts headers) {
+    headers["host"] = "console.example";
+    return !access.judge({"/v1/topics", "", "", "POST", std::move(headers)}, SignedOn{"ann", role}).refusal;
+  };
+  EXPECT_TRUE(
+      may_change(Role::kOperate, {{"x-tributary-request", "1"}, {"origin", "https://console.example"}}));
+  EXPECT_FALSE(
+      may_change(Role::kOperate, {{"x-tributary-request", "1"}, {"origin", "https://other.example"}}));
+  EXPECT_FALSE(may_change(Role::kOperate, {}));
+  EXPECT_FALSE(may_change(Role::kView, {{"x-tributary-request", "1"}}));
+}
+
 TEST(AdminAccess, Login_MustBeExact) {
   const Access access = access_with(kUsers).value();
   EXPECT_EQ(access.judge({"/metrics", "", "", "GET", {{"authorization", basic("prom:next")}}}).caller.user,

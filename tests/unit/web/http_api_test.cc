@@ -52,7 +52,7 @@ class ApiOfQuorum : public testing::Test {
   ops::test::FakeBroker broker_;
   FakeNode node_;
   HttpApi api_{node_};
-  admin::Caller caller_{"anna", true, true, true, true};
+  admin::Caller caller_{"anna", true, true, true, {"password"}};
 };
 
 TEST_F(ApiOfQuorum, Command_ReturnsItsJson) {
