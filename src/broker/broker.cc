@@ -49,6 +49,7 @@
 #include "security/node_security.h"
 #include "security/node_users.h"
 #include "shard/shard.h"
+#include "shard/state_directory.h"
 #include "transactions/producer_ids.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/random.h"

@@ -7,9 +7,6 @@
 
 namespace tributary::broker {
 
-// Returns the directory for caches.
-std::string state_directory(const config::Values& values);
-
 class Coordinators {
  public:
   struct Kind {
