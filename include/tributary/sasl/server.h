@@ -28,6 +28,7 @@ class ServerSession {
     std::optional<std::vector<uint8_t>> response;
     // If this is not empty, the response is sent after `delay_ms`, and the connection is closed. For the log.
     std::string failure;
+    // Without a failure, a delay means that the login waits: give take() the same frame after it.
     int64_t delay_ms = 0;
     std::optional<security::Principal> principal;  // set once, when the first login has succeeded
   };
