@@ -53,9 +53,9 @@ tributary_room(web COLD LINKS tributary_ops tributary_admin)
 tributary_room(cli COLD TOGETHER .*_commands completion daemon_arguments man_page program run LINKS tributary_ops tributary_audit tributary_platform rdkafka)
 tributary_room(net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 # Its folders too, lowest first; what stands in the room itself may include them all.
-tributary_room(broker FOLDERS shard security cluster controller partitions coordinators groups transactions replication activity links archive declarations api
+tributary_room(broker FOLDERS shard security cluster health controller partitions coordinators groups transactions replication activity links archive declarations api
                LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_archive tributary_admin tributary_net tributary_declared
-               COLD_FOLDERS archive cluster controller declarations partitions links security)
+               COLD_FOLDERS archive cluster controller declarations health partitions links security)
 
 tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_web tributary_cli tributary_config nlohmann_json::nlohmann_json)
 target_compile_definitions(tributaryd PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")

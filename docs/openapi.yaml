@@ -118,7 +118,9 @@ paths:
     get:
       operationId: canStop
       tags: [brokers]
-      summary: Whether this node can stop without harm
+      summary: Whether this node can stop without harm, and would come back
+      parameters:
+        - {name: no_start_check, in: query, description: Do not ask whether it would come back., schema: {type: boolean}}
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/StopVerdict'}}}}
         '409': {description: It cannot., content: {application/json: {schema: {$ref: '#/components/schemas/StopVerdict'}}}}

@@ -1,7 +1,5 @@
 #include "tributary/broker/broker.h"
 
-#include <unistd.h>
-
 #include <boost/asio/steady_timer.hpp>
 #include <future>
 #include <thread>
@@ -29,10 +27,12 @@
 #include "declarations/declaration_keeper.h"
 #include "groups/group_lag.h"
 #include "groups/shard_groups.h"
+#include "health/node_checks.h"
 #include "links/links.h"
 #include "machine_shares.h"
 #include "make_shard.h"
 #include "metrics.h"
+#include "node_listeners.h"
 #include "partitions/bounded_file_system.h"
 #include "partitions/directory_cordons.h"
 #include "partitions/full_disks.h"
@@ -48,17 +48,15 @@
 #include "replication/shard_replicas.h"
 #include "security/node_security.h"
 #include "security/node_users.h"
+#include "shard/health_report.h"
 #include "shard/shard.h"
 #include "shard/state_directory.h"
 #include "transactions/producer_ids.h"
-#include "tributary/base/endpoint.h"
 #include "tributary/base/random.h"
 #include "tributary/config/reload.h"
 #include "tributary/control/access_rules.h"
 #include "tributary/control/adoption.h"
-#include "tributary/control/current_settings.h"
 #include "tributary/control/inodes.h"
-#include "tributary/net/listener.h"
 #include "tributary/storage/watched_file_system.h"
 
 namespace tributary::broker {
@@ -71,12 +69,6 @@ constexpr int64_t kStrayCheckMs = 10'000;
 constexpr size_t kBytesOfSessionPartition = 1024;  // about a quarter of that with a short name
 constexpr std::string_view kNotReloaded = "not_reloaded";
 constexpr std::string_view kScrubRate = "log.scrub.max.bytes.per.second";
-
-std::string local_host_name() {
-  char name[256] = "localhost";
-  gethostname(name, sizeof name - 1);
-  return name;
-}
 
 // A broken disk under the metadata log is a fault of its directory, and of the quorum.
 std::function<void(const Error&)> only_first(std::function<void(const Error&)> on_fault) {
@@ -118,21 +110,13 @@ struct Broker::Impl {
       if (context.log_dir_failures) context.log_dir_failures->on_io_error(path, error);
     });
   }
-  Status resolve_listeners();
   Status open_directories();
-  Status fill_hosts(std::vector<config::Listener>& advertised) const;
-  Status bind_listeners();
-  void log_listeners() const;
-  net::Acceptor::Hooks accept_hooks(const net::BoundListener& listener);
-  std::vector<control::EndpointImage> client_endpoints() const;
   Status open_membership();
   Result<std::unique_ptr<MetadataSource>> open_observer_source();
   Result<std::unique_ptr<MetadataSource>> open_quorum_node();
   void stand_alone(QuorumNodeOptions& options);
   Status find_other_voters(QuorumNodeOptions& options);
   Result<NodeIdentity> find_cluster(const std::string& metadata_path, const NodeIdentity& configured);
-  std::vector<Endpoint> controller_endpoints() const;
-  Status start_acceptors(bool for_controllers);
   Status begin_serving();
   void hand_over_quorum();
   void run_control();
@@ -163,11 +147,11 @@ struct Broker::Impl {
   ArchiveServices archive_services{context, values};
   DeclarationKeeper declarations{context};
   SilentLeaders silent_leaders{context};
-  config::Listeners listeners;
   NodeDirectories directories;
-  std::vector<std::unique_ptr<net::Acceptor>> acceptors;
+  NodeListeners listeners{context, values, security};
   std::thread control_thread;
   ClusterMembership membership{context, on_fault};
+  std::unique_ptr<NodeChecks> checks;
   std::vector<std::shared_ptr<boost::asio::steady_timer>> timers;
   bool stopped = false;
 };
@@ -188,117 +172,6 @@ Status Broker::Impl::open_directories() {
   return {};
 }
 
-// An address that is not given is the machine's name.
-Status Broker::Impl::fill_hosts(std::vector<config::Listener>& advertised) const {
-  for (config::Listener& listener : advertised) {
-    if (!listener.host.empty()) continue;
-    listener.host = local_host_name();
-    if (!config::is_reachable(values, listener.host))
-      return fail(
-          Errc::kInvalidArgument,
-          fmt::format("set advertised.listeners: clients on other machines cannot reach this one as {}",
-                      listener.host));
-  }
-  return {};
-}
-
-Status Broker::Impl::resolve_listeners() {
-  TRIBUTARY_ASSIGN(listeners, config::resolve_listeners(values));
-  TRIBUTARY_TRY(fill_hosts(listeners.advertised));
-  TRIBUTARY_TRY(fill_hosts(listeners.controller_advertised));
-  context.inter_broker_listener = listeners.inter_broker;
-  return security.open(listeners);
-}
-
-Status Broker::Impl::bind_listeners() {
-  const auto is_controller = [&](const std::string& name) {
-    return std::find(listeners.controller.begin(), listeners.controller.end(), name) !=
-           listeners.controller.end();
-  };
-  for (const config::Listener& bound : listeners.bind) {
-    const bool for_controllers = is_controller(bound.name);
-    if (for_controllers && !config::is_cluster_controller(values))
-      continue;  // there is no peer that could use it
-    context.listeners.push_back(security.protect(bound, for_controllers));
-  }
-  for (net::BoundListener& listener : context.listeners) {
-    auto acceptor = std::make_unique<net::Acceptor>(*context.shards[0], listener, accept_hooks(listener));
-    TRIBUTARY_TRY(acceptor->bind(listener.host, listener.port));
-    listener.port = acceptor->port();
-    acceptors.push_back(std::move(acceptor));
-  }
-  return {};
-}
-
-// On the first shard. Other brokers have a limit of their own where they have a listener of their own, so
-// that clients that take all connections do not keep them out.
-net::Acceptor::Hooks Broker::Impl::accept_hooks(const net::BoundListener& listener) {
-  net::Acceptor::Hooks hooks;
-  hooks.limits = [this, &listener, &here = *context.shards[0]] {
-    // The other controllers come before there is an image.
-    if (listener.for_controllers) return net::Acceptor::ConnectionLimits{SIZE_MAX, SIZE_MAX, INT32_MAX};
-    const auto limit = [&](std::string_view name) {
-      return control::broker_number(*here.image(), here.values(), context.node_id, name);
-    };
-    const bool for_brokers = context.listeners.size() > 1 && listener.name == context.inter_broker_listener;
-    const size_t most =
-        for_brokers ? SIZE_MAX
-                    : std::min(static_cast<size_t>(limit("max.connections")), context.limits.max_connections);
-    return net::Acceptor::ConnectionLimits{most, static_cast<size_t>(limit("max.connections.per.ip")),
-                                           limit("max.connection.creation.rate")};
-  };
-  hooks.hand_over = [this, &listener, next = size_t{0}](Descriptor socket, const auto& peer,
-                                                        net::ConnectionCounts::Place place) mutable {
-    context.shards[0]->submit(
-        next, [peer, &listener, socket = std::move(socket), place = std::move(place)](Shard& shard) mutable {
-          shard.accept(std::move(socket), peer, listener, std::move(place));
-        });
-    next = (next + 1) % context.shards.size();
-  };
-  return hooks;
-}
-
-// Most trouble with a new broker is an advertised address that clients cannot reach.
-void Broker::Impl::log_listeners() const {
-  const auto advertised = client_endpoints();
-  for (const net::BoundListener& listener : context.listeners) {
-    const auto at = std::ranges::find(advertised, listener.name, &control::EndpointImage::listener);
-    std::string told =
-        at == advertised.end() ? "not advertised" : "advertised as " + join_address(at->host, at->port);
-    if (listener.for_controllers) told = "for controllers and brokers";
-    spdlog::info("listener {}: listening on {}, {}", listener.name,
-                 listening_address(listener.host, listener.port), told);
-    if (listener.protocol == config::SecurityProtocol::kPlaintext && !is_loopback(listener.host) &&
-        values.get_string("authorizer.class.name").empty()) {
-      spdlog::warn(
-          "listener {} has no authentication: everyone who can reach port {} can read, write and delete all "
-          "data; see docs/security.md, or listen on 127.0.0.1 only",
-          listener.name, listener.port);
-    }
-  }
-}
-
-std::vector<control::EndpointImage> Broker::Impl::client_endpoints() const {
-  std::vector<control::EndpointImage> endpoints;
-  for (const config::Listener& advertised : listeners.advertised) {
-    const auto bound =
-        std::find_if(context.listeners.begin(), context.listeners.end(),
-                     [&](const net::BoundListener& one) { return one.name == advertised.name; });
-    if (bound == context.listeners.end()) continue;
-    const uint16_t port = advertised.port != 0 ? advertised.port : bound->port;
-    endpoints.push_back({advertised.name, advertised.host, port, static_cast<int16_t>(advertised.protocol)});
-  }
-  return endpoints;
-}
-
-std::vector<Endpoint> Broker::Impl::controller_endpoints() const {
-  std::vector<Endpoint> endpoints;
-  endpoints.reserve(listeners.controller_advertised.size());
-  for (const config::Listener& one : listeners.controller_advertised)
-    endpoints.push_back({one.name, one.host, one.port});
-  return endpoints;
-}
-
 // Called on the first start, before the listeners are open.
 Result<NodeIdentity> Broker::Impl::find_cluster(const std::string& metadata_path,
                                                 const NodeIdentity& configured) {
@@ -311,7 +184,7 @@ Result<NodeIdentity> Broker::Impl::find_cluster(const std::string& metadata_path
   options.self = {configured.node_id, configured.metadata_id, {}};
   if (!configured.cluster_id.empty()) options.cluster_id = configured.cluster_id;
   options.random = &random;
-  TRIBUTARY_ASSIGN(const auto found, founding.run(context, listeners, std::move(options)));
+  TRIBUTARY_ASSIGN(const auto found, founding.run(context, listeners.configured(), std::move(options)));
   spdlog::info("this is node {} of {} cluster {}", raw(found.self.id),
                found.founders.empty() ? "the existing" : "the new", found.cluster_id);
   return NodeIdentity{found.cluster_id, found.self.id, found.self.directory_id};
@@ -341,7 +214,7 @@ void Broker::Impl::stand_alone(QuorumNodeOptions& options) {
 }
 
 Status Broker::Impl::find_other_voters(QuorumNodeOptions& options) {
-  options.raft.listener = listeners.controller.front();
+  options.raft.listener = listeners.configured().controller.front();
   TRIBUTARY_ASSIGN(const Seeds seeds, Seeds::from(values));
   options.raft.bootstrap = seeds.look_up().servers;
   TRIBUTARY_ASSIGN(const auto founded, quorum::read_founding_set(fs, directories.metadata_path));
@@ -357,7 +230,7 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_quorum_node() {
   options.raft.store.fs = &fs;
   options.raft.store.log_dir = directories.metadata_path;
   options.raft.store.now = context.clock.wall_ms();
-  options.raft.self = {context.node_id, directories.metadata_id, controller_endpoints()};
+  options.raft.self = {context.node_id, directories.metadata_id, listeners.controller_endpoints()};
   options.raft.cluster_id = options.controller.cluster_id = context.cluster_id;
   if (context.is_single_node) {
     stand_alone(options);
@@ -365,9 +238,9 @@ Result<std::unique_ptr<MetadataSource>> Broker::Impl::open_quorum_node() {
     TRIBUTARY_TRY(find_other_voters(options));
   }
   options.rack = values.get_string("broker.rack");
-  options.inter_broker_listener = listeners.inter_broker;
+  options.inter_broker_listener = listeners.configured().inter_broker;
   options.to_brokers = context.to_brokers;
-  options.protocol = listeners.controller_protocol;
+  options.protocol = listeners.configured().controller_protocol;
   options.raft.random = options.controller.random = &random;
   options.controller.node_id = context.node_id;
   options.controller.values = context.values;
@@ -393,7 +266,7 @@ Status Broker::Impl::open_membership() {
   options.life.cluster_id = context.cluster_id;
   options.life.random = &random;
   options.life.incarnation = Uuid::generate(random);
-  options.life.endpoints = client_endpoints();
+  options.life.endpoints = listeners.client_endpoints();
   if (const std::string rack = values.get_string("broker.rack"); !rack.empty()) options.life.rack = rack;
   options.life.log_directories = directories.ids;
   options.life.previous_epoch = directories.clean_epoch();
@@ -404,20 +277,13 @@ Status Broker::Impl::open_membership() {
   return membership.open(std::move(options), std::move(source));
 }
 
-Status Broker::Impl::start_acceptors(bool for_controllers) {
-  for (size_t i = 0; i < acceptors.size(); ++i) {
-    if (context.listeners[i].for_controllers == for_controllers) TRIBUTARY_TRY(acceptors[i]->start());
-  }
-  return {};
-}
-
 // In a cluster, an answer at this address tells the controller that the registered process lives, and others
 // connect as soon as it is unfenced. The clients of a single node have no other broker to ask, so the first
 // of them must find it unfenced.
 Status Broker::Impl::begin_serving() {
   TRIBUTARY_TRY(context.is_single_node ? membership.wait_until_running()
                                        : membership.wait_until_registered());
-  TRIBUTARY_TRY(start_acceptors(false));
+  TRIBUTARY_TRY(listeners.start(false));
   membership.wait_until_reached();
   return membership.wait_until_running();
 }
@@ -513,10 +379,10 @@ Status Broker::start() {
   Impl& impl = *impl_;
   TRIBUTARY_TRY(impl.context.shard_threads->open());
   TRIBUTARY_ASSIGN(impl.context.limits.max_connections_of, net::connection_overrides_of(impl.values));
-  TRIBUTARY_TRY(impl.resolve_listeners());
+  TRIBUTARY_TRY(impl.listeners.resolve());
   TRIBUTARY_TRY(impl.open_directories());
   TRIBUTARY_TRY(impl.context.coordinators.check_directories());
-  TRIBUTARY_TRY(impl.bind_listeners());
+  TRIBUTARY_TRY(impl.listeners.bind());
   TRIBUTARY_TRY(impl.open_membership());
   impl.context.rack = impl.values.get_string("broker.rack");
   impl.context.knows_cluster = true;
@@ -539,9 +405,11 @@ Status Broker::start() {
   impl.context.replica_moves = std::make_unique<ReplicaMoves>(impl.context);
   impl.context.links = std::make_unique<Links>(impl.context);
   TRIBUTARY_TRY(impl.archive_services.open(options_, state_directory(impl.values) + "/archive"));
+  impl.checks = std::make_unique<NodeChecks>(impl.context, impl.listeners.configured(), options_.load_files);
   impl.context.shard_threads->start();
   impl.run_control();
-  TRIBUTARY_TRY(impl.start_acceptors(true));
+  impl.checks->start();
+  TRIBUTARY_TRY(impl.listeners.start(true));
   TRIBUTARY_ASSIGN(const control::ImagePtr image, impl.membership.join());
   // Only now: a cluster that is refused keeps its marker, and its logs need no recovery where it goes back
   // to.
@@ -566,7 +434,7 @@ Status Broker::start() {
   TRIBUTARY_TRY(impl.begin_serving());
   if (!impl.context.is_single_node && config::has_role(impl.values, "broker"))
     net::post(impl.context.control, [&impl] { impl.context.producer_ids->stock_up(); });
-  impl.log_listeners();
+  impl.listeners.log();
   impl.catch_up.begin(config::has_role(impl.values, "controller"));
   state_ = BrokerState::kServing;
   return {};
@@ -588,7 +456,7 @@ Status Broker::stop() {
   const bool served = state_.exchange(BrokerState::kStopping) == BrokerState::kServing;
   if (served) impl.membership.leave();
   if (impl.context.quorum_node != nullptr && served) impl.hand_over_quorum();
-  for (auto& acceptor : impl.acceptors) acceptor->stop();
+  impl.listeners.stop();
   if (impl.context.scrubber) impl.context.scrubber->stop();
   impl.archive_services.stop();
   impl.stop_control(served);
@@ -746,6 +614,9 @@ std::string Broker::describe_state() const {
       const std::string missing = impl_->catch_up.missing();
       if (!missing.empty() && !coordinators.has_closed_view()) return "serving, but " + missing;
       if (const std::string fault = coordinators.fault(); !fault.empty()) return "serving, but " + fault;
+      if (const std::string refusal = first_problem(impl_->context.problems, kPeerConnection);
+          !refusal.empty())
+        return "serving, but " + refusal;
       const bool has_lease = impl_->context.may_lead(impl_->context.clock.monotonic_ns());
       return has_lease ? "serving" : "serving, but no controller answers: stop no other node";
     }
@@ -773,16 +644,7 @@ std::string Broker::describe_partition(const std::string& topic, int32_t index) 
   return text.wait_for(std::chrono::seconds(1)) == std::future_status::ready ? text.get() : "";
 }
 
-std::string Broker::bootstrap() const {
-  const auto& all = impl_->context.listeners;
-  const auto own = std::ranges::find(all, impl_->context.inter_broker_listener, &net::BoundListener::name);
-  if (own == all.end()) return "";
-  // The certificate names the advertised host.
-  for (const auto& advertised : impl_->client_endpoints()) {
-    if (own->tls && advertised.listener == own->name) return join_address(advertised.host, advertised.port);
-  }
-  return join_address(is_every_interface(own->host) ? "127.0.0.1" : own->host, own->port);
-}
+std::string Broker::bootstrap() const { return impl_->listeners.own_address(); }
 
 const client::Security& Broker::own_security() const { return impl_->context.to_brokers; }
 const client::Security& Broker::own_controller_security() const { return impl_->context.to_controllers; }

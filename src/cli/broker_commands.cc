@@ -18,6 +18,8 @@ void add_can_stop(CLI::App& broker, Session& session) {
   add_id(command, "broker", options.broker, "Broker, or node that is only a controller");
   command.add_option("-w,--wait", options.wait, "Wait up to this long for a yes, such as 30s or 5m")
       ->type_name("DURATION");
+  command.add_flag("--no-start-check", options.no_start_check,
+                   "Do not ask whether it would come back with its files as they are now");
 }
 
 void add_drain_options(CLI::App& command, BrokerDrainOptions& options, const std::string& broker) {

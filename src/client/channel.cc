@@ -60,8 +60,10 @@ Result<Wait> Channel::advance(int64_t now_ms) {
 
 Result<Wait> Channel::shake_hands() {
   auto wait = transport_->handshake();
-  if (!wait)
-    return fail(wait.error().code == Errc::kCancelled ? Errc::kIo : Errc::kDenied, wait.error().message);
+  if (!wait) {
+    const bool is_lost = wait.error().code == Errc::kCancelled || wait.error().code == Errc::kIo;
+    return fail(is_lost ? Errc::kIo : Errc::kDenied, wait.error().message);
+  }
   is_secured_ = *wait == Wait::kNothing;
   if (is_secured_ && needs_handshake_) begin(Exchange::kHandshake, handshake_.begin());
   return wait;

@@ -48,9 +48,10 @@ struct Loaded : config::LoadResult {
 };
 
 // Also checks the definitions of links.
-Loaded load(const config::Sources& sources) {
+Loaded load(const config::Sources& sources,
+            const config::Surroundings& surroundings = config::real_surroundings()) {
   const auto declarations = std::make_shared<config::Declarations>();
-  Loaded loaded{config::load(sources, config::real_surroundings(), *declarations), declarations};
+  Loaded loaded{config::load(sources, surroundings, *declarations), declarations};
   for (auto& error : broker::check_links(loaded.values, *declarations))
     loaded.errors.push_back(std::move(error));
   if (loaded.errors.empty()) broker::check_security(loaded);
@@ -150,6 +151,10 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
                                 on_fault, say_waiting};
   choose_stores(values, options);
   options.declarations = loaded.declarations;
+  options.load_files = [sources = sources_of(arguments)](const config::Surroundings& surroundings) {
+    Loaded next = tributary::load(sources, surroundings);
+    return config::LoadResult{std::move(next.values), {}, std::move(next.errors)};
+  };
   broker::Broker broker(options);
   AdminPort admin_port(broker, clock, values.find("region").value_or(""));
   if (Status bound = admin_port.start(values); !bound) {

@@ -56,7 +56,7 @@ Result<StopVerdict> broker_can_stop(Session& session, const BrokerCanStopOptions
         std::ranges::count(survey->voters, id, &Voter::id) == 0)
       return fail(Errc::kNotFound,
                   fmt::format("there is no broker or voter {}; see: tributary broker list", id));
-    const StopCheck check = check_stop(*survey, id);
+    const StopCheck check = options.no_start_check ? check_stop(*survey, id) : check_restart(*survey, id);
     if (check.reasons.empty() || !Cluster::pause(end))
       return report_verdict(session.report, id, *survey, check);
     notes.say("waiting: " + check.reasons.front());

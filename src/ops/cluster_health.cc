@@ -27,7 +27,7 @@ struct Health : Survey {
 
 Json bytes_json(int64_t bytes) { return bytes < 0 ? Json(nullptr) : Json(bytes); }
 
-// Lists what clients notice, the worst first.
+// Lists the cause, and then what clients notice, the worst first.
 std::string faults_of(const Health& health) {
   std::vector<std::string> faults;
   if (!health.controller_fault.empty())
@@ -42,9 +42,15 @@ std::string faults_of(const Health& health) {
   add(health.failed_coordinators.size(), "brokers that cannot serve their consumer groups or transactions");
   add(health.count(PartitionState::kUnderReplicated), "under-replicated partitions");
   const auto problems = static_cast<size_t>(std::ranges::count_if(health.problems, &Problem::is_unhealthy));
-  if (problems == 1) faults.push_back(text_of(health.problems.front()));
-  if (problems > 1)
-    faults.push_back(fmt::format("{} problems, such as: {}", problems, text_of(health.problems.front())));
+  if (faults.empty() && problems == 0) return "";
+  const std::string cause = find_cause(health, health.problems);
+  if (problems > 0 && health.problems.front().text == cause) {
+    add(problems - 1, "other problems");
+  } else if (problems > 0) {
+    const std::string first = text_of(health.problems.front());
+    faults.push_back(problems == 1 ? first : fmt::format("{} problems, such as: {}", problems, first));
+  }
+  if (!cause.empty()) faults.insert(faults.begin(), cause);
   return fmt::format("{}", fmt::join(faults, ", "));
 }
 

@@ -23,6 +23,8 @@ void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
   if (!entry.is_object()) return;
   if (const auto size = entry.find("quorum_size"); size != entry.end() && size->is_number_unsigned())
     report.quorum_size = size->get<size_t>();
+  if (const auto offset = entry.find("metadata_offset"); offset != entry.end() && offset->is_number_integer())
+    report.metadata_offset = offset->get<int64_t>();
   const auto field = [&](const char* name) { return text_field(entry, name); };
   if (field("kind").empty()) return;
   const Severity severity = field("severity") == "warning" ? Severity::kWarning : Severity::kUnhealthy;
@@ -30,9 +32,9 @@ void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
 }
 
 // The request has a view of `node`.
-wire::DescribeConfigsRequest report_request(std::string_view node,
-                                            std::vector<std::string_view> keys = {
-                                                kHealthReport, kProcessRoles, kDefaultReplicationFactor}) {
+wire::DescribeConfigsRequest report_request(std::string_view node, bool with_check = false) {
+  std::vector<std::string_view> keys = {kHealthReport, kProcessRoles, kDefaultReplicationFactor};
+  if (with_check) keys.push_back(kCutReport);
   wire::DescribeConfigsRequest request;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(ConfigResource::Type::kBroker);
@@ -70,12 +72,12 @@ Result<NodeReport> ask_node_report(Cluster& cluster, int32_t node, const Address
   return to_node_report(node, *answer);
 }
 
-Result<std::vector<NetworkCut>> ask_cuts(const Cluster& cluster, int32_t node, const Address& address) {
+Result<NodeCheck> ask_node_check(const Cluster& cluster, int32_t node, const Address& address) {
   const std::string name = std::to_string(node);
-  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_at<wire::DescribeConfigsResponse>(
-                                          address, report_request(name, {kCutReport})));
+  TRIBUTARY_ASSIGN(const auto answer,
+                   cluster.ask_at<wire::DescribeConfigsResponse>(address, report_request(name, true)));
   TRIBUTARY_TRY(check_allowed(*answer));
-  return to_cuts(node, *answer);
+  return NodeCheck{to_node_report(node, *answer), to_cuts(node, *answer)};
 }
 
 std::vector<NetworkCut> to_cuts(int32_t node, const wire::DescribeConfigsResponse& response) {
@@ -87,7 +89,7 @@ std::vector<NetworkCut> to_cuts(int32_t node, const wire::DescribeConfigsRespons
       const auto to = entry.find("node");
       if (to == entry.end() || !to->is_number_integer()) continue;
       cuts.push_back({node, to->get<int32_t>(), text_field(entry, "role") == "controller",
-                      text_field(entry, "address")});
+                      text_field(entry, "address"), text_field(entry, "cause")});
     }
   }
   return cuts;

@@ -1,5 +1,3 @@
-// What a broker or a controller says about itself. Those of Apache Kafka, and earlier versions of Tributary,
-// tell their settings, but no problems.
 #pragma once
 #include <algorithm>
 #include <optional>
@@ -11,30 +9,44 @@
 
 namespace tributary::ops {
 
-struct NodeReport {
-  bool is_other_node = false;  // the node that answered has another id, and has told nothing
-  std::optional<bool> is_broker, is_controller;
-  std::optional<size_t> default_replication_factor;
-  std::optional<size_t> quorum_size;  // how many voters the cluster should have
-  std::vector<Problem> problems;
-};
-
 // Node `from` cannot connect to node `to`.
 struct NetworkCut {
   int32_t from = -1, to = -1;
   bool to_controller = false;  // else to its listener for other brokers
   std::string address = {};
+  std::string cause = {};  // if the network carries the connection, and it fails later
 
   bool separates(int32_t a, int32_t b) const { return std::minmax(from, to) == std::minmax(a, b); }
 };
+
+// What a broker or a controller says about itself. Those of Apache Kafka, and earlier versions of Tributary,
+// tell their settings, but no problems.
+struct NodeReport {
+  bool is_other_node = false;  // the node that answered has another id, and has told nothing
+  std::optional<bool> is_broker, is_controller;
+  std::optional<size_t> default_replication_factor;
+  std::optional<size_t> quorum_size;  // how many voters the cluster should have
+  int64_t metadata_offset = -1;       // of the last record that it has applied
+  std::vector<Problem> problems;
+};
+
+struct NodeCheck {
+  NodeReport report;
+  std::vector<NetworkCut> cuts;
+};
+
+// Kinds of problems. The first has a subject such as "broker 3": the node that refuses, or is refused.
+inline constexpr std::string_view kPeerConnection = "peer_connection", kStartCheck = "start_check",
+                                  kStartNotChecked = "start_not_checked";
 
 // Asks a broker that the metadata lists.
 Result<NodeReport> ask_broker_report(Cluster& cluster, int32_t broker);
 // Asks the node at this address, which may be that of a controller.
 Result<NodeReport> ask_node_report(Cluster& cluster, int32_t node, const Address& address);
 
-// Lets the node at this address connect to the others now. That takes a second or two if there is a cut.
-Result<std::vector<NetworkCut>> ask_cuts(const Cluster& cluster, int32_t node, const Address& address);
+// Lets the node at this address check its files and connect to the others now. That takes a second or two if
+// there is a cut.
+Result<NodeCheck> ask_node_check(const Cluster& cluster, int32_t node, const Address& address);
 
 // These skip entries that they do not understand. Pure.
 NodeReport to_node_report(int32_t node, const wire::DescribeConfigsResponse& response);

@@ -183,6 +183,19 @@ std::string fault_of(const Voter& voter, const Survey& survey) {
   return "";
 }
 
+std::string find_cause(const Survey& survey, const std::vector<Problem>& problems) {
+  if (const auto refusal = std::ranges::find(problems, kPeerConnection, &Problem::kind);
+      refusal != problems.end())
+    return refusal->text;
+  std::vector<int32_t> down;
+  for (const RegisteredBroker& broker : survey.brokers) {
+    if (!survey.reports.contains(broker.id)) down.push_back(broker.id);
+  }
+  if (down.empty()) return "";
+  return down.size() == 1 ? fmt::format("broker {} does not answer", down.front())
+                          : fmt::format("the brokers {} do not answer", join(down, ","));
+}
+
 std::vector<Problem> explain_cuts(const std::vector<NetworkCut>& cuts) {
   Problems problems;
   std::set<std::pair<int32_t, int32_t>> named;
@@ -190,9 +203,10 @@ std::vector<Problem> explain_cuts(const std::vector<NetworkCut>& cuts) {
     if (!named.emplace(std::min(cut.from, cut.to), std::max(cut.from, cut.to)).second) continue;
     problems.push_back(
         {cut.from, "network_cut", Severity::kUnhealthy,
-         fmt::format("node {} cannot connect to {} {} at {}. Check the network between them in "
-                     "both directions",
-                     cut.from, cut.to_controller ? "controller" : "broker", cut.to, cut.address),
+         fmt::format("node {} cannot connect to {} {} at {}{}", cut.from,
+                     cut.to_controller ? "controller" : "broker", cut.to, cut.address,
+                     cut.cause.empty() ? ". Check the network between them in both directions"
+                                       : fmt::format(" ({}). See the logs of both", cut.cause)),
          cut.address});
   }
   return problems;
@@ -208,10 +222,13 @@ std::vector<Problem> find_problems(const Survey& survey) {
   add_missing_voters(survey, problems);
   add_broker_problems(survey, problems);
   add_missing_brokers(survey, problems);
-  Problems sorted, warnings;
-  for (Problem& problem : problems)
-    (problem.is_unhealthy() ? sorted : warnings).push_back(std::move(problem));
-  sorted.insert(sorted.end(), warnings.begin(), warnings.end());
+  const auto urgency = [](const Problem& one) {
+    return one.kind == kPeerConnection ? 0 : one.is_unhealthy() ? 1 : 2;
+  };
+  Problems sorted;
+  for (const int next : {0, 1, 2})
+    std::ranges::copy_if(problems, std::back_inserter(sorted),
+                         [&](const Problem& one) { return urgency(one) == next; });
   return sorted;
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <set>
 
 #include "problems.h"
@@ -11,12 +12,20 @@
 namespace tributary::ops {
 namespace {
 
+// These say what a new connection or a new process would meet, not what the node does now.
+bool is_about_the_future(const Problem& problem) {
+  return problem.kind == kPeerConnection || problem.kind == kStartCheck;
+}
+
 std::set<int32_t> reliable_brokers(const Survey& survey, int32_t node) {
+  const auto holds_up = [](const Problem& problem) {
+    return problem.is_unhealthy() && !is_about_the_future(problem);
+  };
   std::set<int32_t> reliable;
   for (const RegisteredBroker& broker : survey.brokers) {
     const NodeReport& report = survey.report_of(broker.id);
     if (broker.alive && survey.reports.contains(broker.id) && !survey.silent_brokers.contains(broker.id) &&
-        !report.is_other_node && std::ranges::none_of(report.problems, &Problem::is_unhealthy))
+        !report.is_other_node && std::ranges::none_of(report.problems, holds_up))
       reliable.insert(broker.id);
   }
   for (const LogDir& log_dir : survey.log_dirs) {
@@ -87,10 +96,54 @@ void check_majority(const Survey& survey, int32_t node, StopCheck& check) {
   }
 }
 
+bool concerns(const Problem& refusal, int32_t node) {
+  return refusal.node == node || refusal.subject.ends_with(fmt::format(" {}", node));
+}
+
+// New leaders need new connections. Of those between two nodes, one is enough to name.
+std::vector<std::string> refusals_of(const Survey& survey,
+                                     const std::function<bool(const Problem&)>& counts) {
+  constexpr size_t kMostNamed = 3;
+  std::vector<std::string> texts;
+  for (const auto& [id, report] : survey.reports) {
+    const auto first = std::ranges::find_if(report.problems, [&](const Problem& problem) {
+      return problem.kind == kPeerConnection && counts(problem);
+    });
+    if (first != report.problems.end() && texts.size() < kMostNamed) texts.push_back(first->text);
+  }
+  return texts;
+}
+
+// Another node loads changed stores by itself within a second, so its files count too.
+void add_start_faults(const Survey& survey, int32_t node, std::vector<std::string>& reasons) {
+  for (const auto& [id, report] : survey.reports) {
+    for (const Problem& problem : report.problems) {
+      const bool is_fault = problem.kind == kStartCheck && problem.is_unhealthy();
+      const bool is_doubt = problem.kind == kStartCheck || problem.kind == kStartNotChecked;
+      if (is_fault || (is_doubt && id == node))
+        reasons.push_back(fmt::format("node {}: {}", id, problem.text));
+    }
+  }
+  const auto voter = std::ranges::find(survey.voters, node, &Voter::id);
+  const bool votes = voter != survey.voters.end() && voter->state == Voter::State::kWorking;
+  if (const auto silent = survey.silent_controllers.find(node);
+      votes && silent != survey.silent_controllers.end())
+    reasons.push_back(
+        fmt::format("it cannot be asked from here whether it would start again ({}). Give "
+                    "--controller-config if its listener "
+                    "needs another login, or ask a broker's admin port; --no-start-check skips this",
+                    silent->second));
+  if (const auto silent = survey.silent_brokers.find(node);
+      survey.reports.contains(node) && silent != survey.silent_brokers.end())
+    reasons.push_back(fmt::format(
+        "it has not told whether it would start again ({}); --no-start-check skips this", silent->second));
+}
+
 }  // namespace
 
 StopCheck check_stop(const Survey& survey, int32_t node) {
   StopCheck check;
+  check.reasons = refusals_of(survey, [&](const Problem& refusal) { return !concerns(refusal, node); });
   if (!survey.controller_fault.empty()) {
     check.reasons.push_back(fmt::format("no other broker could take over: there is no active controller ({})",
                                         survey.controller_fault));
@@ -100,6 +153,15 @@ StopCheck check_stop(const Survey& survey, int32_t node) {
   check_majority(survey, node, check);
   if (check.reasons.empty()) return check;
   for (const Problem& cut : explain_cuts(survey.cuts)) check.reasons.push_back(cut.text);
+  return check;
+}
+
+StopCheck check_restart(const Survey& survey, int32_t node) {
+  StopCheck check = check_stop(survey, node);
+  std::vector<std::string> reasons =
+      refusals_of(survey, [&](const Problem& refusal) { return concerns(refusal, node); });
+  add_start_faults(survey, node, reasons);
+  check.reasons.insert(check.reasons.begin(), reasons.begin(), reasons.end());
   return check;
 }
 

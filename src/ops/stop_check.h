@@ -17,6 +17,8 @@ struct StopCheck {
 // Does not count on in-sync replicas whose brokers do not answer, or are not healthy themselves.
 StopCheck check_stop(const Survey& survey, int32_t node);
 
+// The same, and the node must come back: its files pass a start, and it and the others admit each other.
+StopCheck check_restart(const Survey& survey, int32_t node);
 // For a broker that was told to stop. If all that run were, the whole cluster stops, and nobody waits.
 StopTurn decide_stop_turn(Survey survey, int32_t broker);
 

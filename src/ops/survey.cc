@@ -86,14 +86,20 @@ Status add_coordinator(Cluster& cluster, int32_t broker, Survey& survey) {
   return {};
 }
 
+Status add_check(const Cluster& cluster, int32_t node, const Address& address, Survey& survey) {
+  TRIBUTARY_ASSIGN(NodeCheck check, ask_node_check(cluster, node, address));
+  survey.reports[node] = std::move(check.report);
+  survey.cuts = std::move(check.cuts);
+  return {};
+}
+
 Status add_running_broker(Cluster& cluster, const BrokerInfo& broker, Survey& survey) {
   TRIBUTARY_ASSIGN(NodeReport report, ask_broker_report(cluster, broker.id));
   if ((survey.reports[broker.id] = std::move(report)).is_other_node) return {};
   TRIBUTARY_TRY(add_log_dirs(cluster, broker.id, survey));
   if (is_drained(cluster, broker.id)) survey.drained.push_back(broker.id);
   TRIBUTARY_TRY(add_coordinator(cluster, broker.id, survey));
-  TRIBUTARY_ASSIGN(survey.cuts, ask_cuts(cluster, broker.id, broker.address));
-  return {};
+  return add_check(cluster, broker.id, broker.address, survey);
 }
 
 Status add_node_at(Cluster& cluster, int32_t node, const Address& address, Survey& survey) {
@@ -106,8 +112,7 @@ Status add_node_at(Cluster& cluster, int32_t node, const Address& address, Surve
 Status add_controller(const Cluster& brokers, int32_t node, const Address& address, Survey& survey) {
   Cluster cluster = brokers.for_controllers();
   TRIBUTARY_TRY(add_node_at(cluster, node, address, survey));
-  TRIBUTARY_ASSIGN(survey.cuts, ask_cuts(cluster, node, address));
-  return {};
+  return add_check(cluster, node, address, survey);
 }
 
 // Returns when a step must end, so that it leaves time for those after it.
@@ -247,6 +252,32 @@ Status add_controllers(Cluster& cluster, NodeQuestions& nodes, Deadline end, Vot
   return watch_voters(impatient, first, std::min(fetched, end_of_step(kVoterPatience, end)), proof, survey);
 }
 
+// The broker that was asked first may have been cut off until a moment ago. So a replica counts as in sync
+// only if the broker with the newest metadata agrees.
+void confirm_replicas(Cluster& cluster, Survey& survey) {
+  const auto age = [&](const BrokerInfo& broker) {
+    return survey.silent_brokers.contains(broker.id) ? -1 : survey.report_of(broker.id).metadata_offset;
+  };
+  const auto newest = std::ranges::max_element(survey.metadata.brokers, {}, age);
+  if (survey.brokers.size() < 2 || newest == survey.metadata.brokers.end() || age(*newest) < 0) return;
+  wire::MetadataRequest request;
+  request.topics = std::nullopt;
+  const auto answer = cluster.ask<wire::MetadataResponse>(newest->id, request);
+  // The search for a controller may have taken all the time.
+  if (!answer && survey.controller_fault.empty()) survey.silent_brokers[newest->id] = answer.error().message;
+  if (!answer) return;
+  std::map<std::string, TopicInfo> later;
+  for (TopicInfo& topic : client::to_metadata(**answer).topics) later[topic.name] = std::move(topic);
+  for (TopicInfo& topic : survey.metadata.topics) {
+    const std::vector<PartitionInfo>& partitions = later[topic.name].partitions;
+    for (size_t i = 0; i < std::min(topic.partitions.size(), partitions.size()); ++i) {
+      PartitionInfo& first = topic.partitions[i];
+      std::erase_if(first.isr, [&](int32_t id) { return std::ranges::count(partitions[i].isr, id) == 0; });
+      if (partitions[i].leader < 0) first.leader = -1;
+    }
+  }
+}
+
 // Nobody can connect to a node that is down, but the network is not the cause.
 bool leads_to_working_node(const NetworkCut& cut, const Survey& survey) {
   if (cut.to_controller) {
@@ -291,6 +322,7 @@ Result<Survey> take_survey(const Cluster& asked, VoterProof proof) {
     survey.voters.clear();
     survey.controller_fault = told.error().message;
   }
+  confirm_replicas(cluster, survey);
   std::erase_if(survey.cuts, [&](const NetworkCut& cut) { return !leads_to_working_node(cut, survey); });
   return survey;
 }

@@ -68,6 +68,7 @@ Result<std::shared_ptr<const Context>> ReloadableTls::load_next(const config::Se
   // If the old stores are no better, they must not stand in the way of the new ones.
   if (Status usable = check_usable(*next, use_, now); !usable && check_usable(*old, use_, now))
     return tl::unexpected(std::move(usable).error());
+  TRIBUTARY_TRY(check_keeps_name(*old, *next, kept_names_));
   if (!advertised_host_.empty()) TRIBUTARY_TRY(check_keeps_host(*old, *next, advertised_host_));
   return next;
 }
@@ -102,6 +103,10 @@ Result<bool> ReloadableTls::refresh(TimestampMs now) {
 Status ReloadableTls::check_change(const config::SecuritySettings& settings, TimestampMs now) const {
   TRIBUTARY_ASSIGN(const auto next, load_next(settings, now));
   return check_same_names(*current(), *next);
+}
+
+Status ReloadableTls::check_server(std::string_view chain, const std::string& host) const {
+  return check_server_chain(*current(), chain, host);
 }
 
 std::optional<std::string> ReloadableTls::failure() const {

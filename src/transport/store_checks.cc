@@ -1,6 +1,9 @@
 #include "store_checks.h"
 
+#include <openssl/pem.h>
+
 #include "certificate.h"
+#include "tls_errors.h"
 #include "tributary/base/time_text.h"
 #include "tributary/transport/tls_checks.h"
 
@@ -71,6 +74,12 @@ Status check_time(const Stores& stores, TimestampMs now) {
                                                   own_name(stores, stores.chain.front().get()), *fault));
 }
 
+std::optional<std::string> user_name_of(const Context& context) {
+  const auto rules = PrincipalRules::parse(context.settings.get("ssl.principal.mapping.rules"));
+  if (!rules || !context.stores.key) return std::nullopt;
+  return rules->apply(subject_of(context.stores.chain.front().get()));
+}
+
 void add_warnings(const ListenerToCheck& listener, const Context& context, TimestampMs now,
                   TlsFindings& found) {
   X509* leaf = context.stores.chain.front().get();
@@ -135,6 +144,41 @@ Status check_keeps_host(const Context& old, const Context& next, const std::stri
   return fail(Errc::kInvalidArgument,
               fmt::format("clients would refuse {}, because it names {}, but not the advertised host {}",
                           own_name(next.stores, after), shown_hosts(after), host));
+}
+
+Status check_keeps_name(const Context& old, const Context& next, const std::set<std::string>& names) {
+  const auto before = user_name_of(old), after = user_name_of(next);
+  if (!before || !names.contains(*before) || (after && names.contains(*after))) return {};
+  return fail(
+      Errc::kInvalidArgument,
+      fmt::format("nodes would refuse each other, because the new certificate gives {}, which is not in "
+                  "super.users; keep the name {}, or add the new one on all nodes and restart them first",
+                  after ? shown("User:" + *after) : "no user name", shown("User:" + *before)));
+}
+
+Status check_server_chain(const Context& client, std::string_view pem, const std::string& host) {
+  const Bio text(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
+  std::vector<Certificate> certificates;
+  const Owned<STACK_OF(X509), free_list> chain(sk_X509_new_null());
+  const auto no_password = [](char*, int, int, void*) { return 0; };
+  while (X509* one = PEM_read_bio_X509(text.get(), nullptr, no_password, nullptr))
+    sk_X509_push(chain.get(), certificates.emplace_back(one).get());
+  ERR_clear_error();
+  if (certificates.empty()) return fail(Errc::kInvalidArgument, "it shows no certificate");
+  const Owned<X509_STORE_CTX, X509_STORE_CTX_free> check(X509_STORE_CTX_new());
+  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(client.openssl.get()), certificates.front().get(),
+                      chain.get());
+  X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_PARTIAL_CHAIN);
+  X509_STORE_CTX_set_purpose(check.get(), X509_PURPOSE_SSL_SERVER);
+  if (client.checks_host && !host.empty()) demand_host(X509_STORE_CTX_get0_param(check.get()), host);
+  const bool good = X509_verify_cert(check.get()) == 1;
+  ERR_clear_error();
+  return good ? Status{} : fail(Errc::kDenied, explain_refused_chain(client, check.get(), host));
+}
+
+std::optional<std::string> own_user_name(const config::SecuritySettings& settings) {
+  const auto context = make_context(Side::kClient, settings);
+  return context ? user_name_of(**context) : std::nullopt;
 }
 
 std::vector<CertificateInUse> certificates_in_use(const Stores& stores) {

@@ -31,7 +31,9 @@ Reply get_activity(Call& call) {
 
 Reply get_can_stop(Call& call) {
   ops::BrokerCanStopOptions options;
-  return call.node_id(options.broker).run(ops::broker_can_stop, options);
+  return call.node_id(options.broker)
+      .take("no_start_check", options.no_start_check)
+      .run(ops::broker_can_stop, options);
 }
 
 template <auto kOperation>

@@ -10,6 +10,7 @@
 #include "tributary/base/clock.h"
 #include "tributary/base/result.h"
 #include "tributary/client/security.h"
+#include "tributary/config/load.h"
 #include "tributary/config/machine.h"
 #include "tributary/config/values.h"
 #include "tributary/security/principal.h"
@@ -46,6 +47,8 @@ struct BrokerOptions {
   std::function<std::unique_ptr<archive::FileStore>(NodeId node, const std::atomic<bool>& cancelled)>
       open_hourly_store = nullptr;
   std::shared_ptr<const config::Declarations> declarations = nullptr;
+  // Loads and checks the configuration as a start does, on a thread of the broker. Null: it has no files.
+  std::function<config::LoadResult(const config::Surroundings&)> load_files = nullptr;
 };
 
 class Broker {

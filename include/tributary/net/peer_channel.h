@@ -47,9 +47,14 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
             int16_t max_version = Request::kMaxVersion) {
     Call made{to, Request::kKey, min_version, max_version, timeout_ms, {}, {}};
     made.encode = [&request](wire::Writer& out, int16_t version) { request.encode(out, version); };
-    made.done = [done = std::move(done)](wire::Reader* in, int16_t version) {
+    made.done = [this, done = std::move(done)](wire::Reader* in, int16_t version) {
       Response response;
       const bool whole = in != nullptr && response.decode(*in, version);
+      // A connection keeps its principal. A new one may have a mended certificate or login.
+      if constexpr (requires { response.error_code; }) {
+        if (whole && response.error_code == decltype(response.error_code)::kClusterAuthorizationFailed)
+          connected_to_.reset();
+      }
       done(whole ? &response : nullptr);
       return whole || in == nullptr;
     };

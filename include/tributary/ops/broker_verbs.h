@@ -23,8 +23,9 @@ Json to_json(const ListedBroker& listed);
 Result<std::vector<ListedBroker>> broker_list(Session& session, const BrokerListOptions& options);
 
 struct BrokerCanStopOptions {
-  int32_t broker = -1;  // or a node that is only a controller
-  std::string wait;     // how long it may take until the answer is yes
+  int32_t broker = -1;          // or a node that is only a controller
+  std::string wait;             // how long it may take until the answer is yes
+  bool no_start_check = false;  // the node need not come back as it is
 };
 struct VoterFault {
   int32_t id = -1;

@@ -5,6 +5,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -52,6 +53,11 @@ class ReloadableTls final : public TlsServer, public TlsClient {
   // Reads files. Says why these settings must not replace the current ones, by Kafka's rules.
   Status check_change(const config::SecuritySettings& settings, TimestampMs now) const;
 
+  // A client says why it would refuse a server at `host` that shows these certificates, in PEM.
+  Status check_server(std::string_view chain, const std::string& host) const;
+  // From now on, the user name of the own certificate stays one of `names` if it is one. Before refresh().
+  void keep_name_among(std::set<std::string> names) { kept_names_ = std::move(names); }
+
   // Why the last reload has failed, until one succeeds.
   std::optional<std::string> failure() const;
   std::vector<CertificateInUse> certificates() const;
@@ -67,6 +73,7 @@ class ReloadableTls final : public TlsServer, public TlsClient {
 
   const NodeUse use_;
   const std::string advertised_host_;
+  std::set<std::string> kept_names_;
   mutable std::mutex mutex_;  // for the next four
   std::shared_ptr<const Context> context_;
   config::SecuritySettings wanted_;

@@ -23,6 +23,9 @@ struct TlsFindings {
 // Reads files.
 TlsFindings check_listener(const ListenerToCheck& listener, TimestampMs now);
 
+// Returns the user name that a listener with these settings gives to its own certificate. Reads files.
+std::optional<std::string> own_user_name(const config::SecuritySettings& settings);
+
 // Returns a warning from 30 days before the certificate expires.
 std::optional<std::string> expiry_warning(const CertificateInUse& certificate, TimestampMs now);
 

@@ -5,7 +5,9 @@
 #include "api/api_table.h"
 #include "api/handlers.h"
 #include "cluster/supported_features.h"
+#include "health/node_checks.h"
 #include "shard/shard.h"
+#include "tributary/wire/own_tags.h"
 #include "tributary/wire/software_name.h"
 
 namespace tributary::broker {
@@ -41,10 +43,25 @@ void add_apis(wire::ApiVersionsResponse& response, bool in_cluster,
   }
 }
 
+// The request must be released on its own shard.
+void answer_probe(RequestPtr request, std::string_view question) {
+  auto& context = request->context<ClusterContext>();
+  request->quota().exempt();
+  net::post(context.control, [&context, question, request = std::move(request)]() mutable {
+    std::string answer =
+        context.checks->answer(question, request->caller(), request->connection().listener());
+    Shard& home = request->shard();
+    home.post([request = std::move(request), answer = std::move(answer)] {
+      wire::ApiVersionsResponse response;
+      response.unknown_tags.add(wire::kOwnTag, as_bytes(request->arena().keep(answer)));
+      request->respond(response);
+    });
+  });
+}
+
 }  // namespace
 
-void api_versions(RequestPtr taken) {
-  const RequestPtr request = std::move(taken);
+void api_versions(RequestPtr request) {
   wire::ApiVersionsResponse response;
   const int16_t version = request->version();
   if (version < request->api().min_version || version > request->api().max_version) {
@@ -60,6 +77,8 @@ void api_versions(RequestPtr taken) {
     request->count_error();
     return request->respond(response);
   }
+  if (const auto probe = wire::find_own_tag(message.unknown_tags))
+    return answer_probe(std::move(request), as_text(*probe));
   add_apis(response, !request->context().is_single_node, request->shard().controller_apis().get());
   add_features(response, *request->shard().image(), version, request->context().is_single_node);
   request->respond(response);

@@ -4,8 +4,8 @@
 #include "api/broker_logger.h"
 #include "api/handlers.h"
 #include "archive/archive_report.h"
-#include "cluster/cut_report.h"
 #include "cluster/name_check.h"
+#include "health/node_checks.h"
 #include "links/link_report.h"
 #include "security/denied_items.h"
 #include "shard/audit_log.h"
@@ -138,8 +138,8 @@ wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeCon
                                             context.node_id, message, request.version(), request.arena());
   describe_hold(context.hold, message, request.arena(), response);
   describe_log_levels(message, context.node_id, request.arena(), response);
-  describe_health(context.problems, request.shard().values(), context.node_id, message, request.arena(),
-                  response);
+  describe_health(context.problems, request.shard().values(), context.node_id,
+                  request.shard().image()->offset(), message, request.arena(), response);
   return response;
 }
 
@@ -169,7 +169,7 @@ void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message)
         });
       };
   if (is_activity) return ask_activity(here, *report, std::move(answer));
-  if (*report == kCutsKey) return ask_cuts(context, std::move(answer));
+  if (*report == kCutsKey) return context.checks->check_now(std::move(answer));
   if (report->starts_with(kReachKey)) return try_to_reach(context, *report, std::move(answer));
   if (*report != kLinksKey) return ask_archive(context, *report, std::move(answer));
   ask_links(context,

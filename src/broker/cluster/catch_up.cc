@@ -8,6 +8,7 @@
 #include "cluster/metadata_source.h"
 #include "cluster/name_check.h"
 #include "cluster/standing.h"
+#include "shard/health_report.h"
 #include "shard/shard.h"
 #include "tributary/control/successors.h"
 
@@ -122,8 +123,14 @@ std::string CatchUp::missing() {
     done_ = false;
     since_ns_ = context_.clock.monotonic_ns();
   }
-  if (std::string cause = context_.metadata_source->health().hindrance(); !cause.empty()) return cause;
-  if (!text.empty() || done_) return text;
+  if (std::string cause = context_.metadata_source->health().hindrance(); !cause.empty())
+    text = std::move(cause);
+  if (text.empty()) text = first_problem(context_.problems, kAdmitsNobody);
+  if (text.empty() && done_) return text;
+  // Alone it does not end the readiness of a node that has caught up: it may be the same on all nodes.
+  if (std::string refusal = first_problem(context_.problems, kPeerConnection); !refusal.empty())
+    return text.empty() ? refusal : fmt::format("{}. Also, {}", refusal, text);
+  if (!text.empty()) return text;
   const control::ImagePtr image = current_image();
   if (!image) return "a thread does not answer";
   text = missing_member(*image);
@@ -160,10 +167,9 @@ std::string CatchUp::missing_member(const control::Image& image) const {
 }
 
 std::string CatchUp::describe_start(const std::string& step) const {
-  for (const HealthProblem& problem : context_.problems.list()) {
-    if (problem.kind == kUnreached) return problem.text;
-  }
-  const std::string text = context_.metadata_source->health().hindrance();
+  if (std::string text = first_problem(context_.problems, kUnreached); !text.empty()) return text;
+  std::string text = first_problem(context_.problems, kPeerConnection);
+  if (text.empty()) text = context_.metadata_source->health().hindrance();
   return text.empty() ? step : step + ", but " + text;
 }
 

@@ -11,6 +11,7 @@ class ControllerAccess;
 class DirectoryReports;
 class IsrProposals;
 class MetadataSource;
+class NodeChecks;
 class PeerSurvey;
 class RemoteController;
 
@@ -22,6 +23,7 @@ struct ClusterContext : ShardContext {
   std::unique_ptr<DirectoryReports> directory_reports;
   std::unique_ptr<PeerSurvey> peer_survey;
   ControllerAccess* metadata = nullptr;  // `remote_controller`
+  NodeChecks* checks = nullptr;          // defined in the next folder
   // Runs its argument when the shards have the newest image and its new logs are open. Control thread.
   std::function<void(std::function<void()>)> when_applied;
   // The epoch of this process's registration with the controllers; -1: none. It is never that of another

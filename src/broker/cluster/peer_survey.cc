@@ -152,8 +152,9 @@ void PeerSurvey::report(const replica::Standing& standing) {
         "other brokers; check the network between it and the controllers in both directions";
   } else if (!standing.silent.empty()) {
     text = fmt::format(
-        "this broker reaches no active controller, and these brokers do not answer: {}; check their machines "
-        "and the network to them",
+        "this broker reaches no active controller, and these brokers do not answer: {}; start them if they "
+        "are down. If they run, "
+        "look at their logs and at the way to them",
         fmt::join(node_numbers(standing.silent), ", "));
   }
   if (text.empty()) return context_.problems.clear(kCutOff);

@@ -71,10 +71,7 @@ std::string why_fenced(ClusterContext& context) {
 
 std::string why_left_behind(const ClusterContext& context) {
   if (context.leads_until_ms == 0) return kFencedByController;
-  for (HealthProblem& problem : context.problems.list()) {
-    if (problem.kind == kCutOff) return std::move(problem.text);
-  }
-  return "";
+  return first_problem(context.problems, kCutOff);
 }
 
 }  // namespace tributary::broker

@@ -8,6 +8,8 @@ namespace tributary::broker {
 
 // The problem of a broker that reaches no active controller, while other brokers may have taken over.
 inline constexpr std::string_view kCutOff = "cut_off";
+// The problem of a node whose new connections to another one fail for a certificate, a login or a right.
+inline constexpr std::string_view kPeerConnection = "peer_connection";
 
 // Raises a problem for each advertised address that another running broker has, too.
 void find_shared_addresses(const control::Image& image, NodeId self, HealthProblems& problems);

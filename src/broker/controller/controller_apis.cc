@@ -2,10 +2,10 @@
 
 #include <array>
 
-#include "cluster/cut_report.h"
 #include "cluster/supported_features.h"
 #include "controller/introductions.h"
 #include "controller/quorum_node.h"
+#include "health/node_checks.h"
 #include "security/denied_items.h"
 #include "security/no_login_due.h"
 #include "security/token_rights.h"
@@ -46,7 +46,8 @@ struct Asked {
   std::string client_id;
   control::ImagePtr image;  // with the rules of `access`; null until they are loaded
   Access access;
-  ClusterContext* context = nullptr;  // of this node; null inside an envelope
+  ClusterContext* context = nullptr;             // of this node; null inside an envelope
+  const net::BoundListener* listener = nullptr;  // null without a connection
 };
 using AskedPtr = std::shared_ptr<Asked>;
 
@@ -221,12 +222,13 @@ void describe_configs(QuorumNode& node, const AskedPtr& asked) {
     const config::Values& values = node.active_controller().values();
     auto response = control::describe_configs(image ? *image : control::Image{}, values, self, request,
                                               asked->version, asked->arena);
-    describe_health(asked->context->problems, values, self, request, asked->arena, response);
+    describe_health(asked->context->problems, values, self, image ? image->offset() : -1, request,
+                    asked->arena, response);
     add_report(kCutsKey, cuts, self, response);
     respond(*asked, joined(std::move(response), denied));
   };
   if (!asks_for_report(*message, kCutsKey, self)) return answer({});
-  ask_cuts(*asked->context, answer);
+  asked->context->checks->check_now(answer);
 }
 
 void api_versions(QuorumNode& node, const AskedPtr& asked);
@@ -372,6 +374,14 @@ void api_versions(QuorumNode& node, const AskedPtr& asked) {
     response.api_keys.push_back({static_cast<int16_t>(api.key), api.advertised_min, api.max_version, {}});
   const control::ImagePtr image = node.follower().image();
   add_features(response, image ? *image : control::Image{}, asked->version);
+  wire::ApiVersionsRequest message;
+  wire::Reader in(asked->body);
+  const auto probe =
+      message.decode(in, asked->version) ? wire::find_own_tag(message.unknown_tags) : std::nullopt;
+  if (probe && asked->caller && asked->listener != nullptr) {
+    std::string answer = asked->context->checks->answer(as_text(*probe), *asked->caller, *asked->listener);
+    response.unknown_tags.add(wire::kOwnTag, as_bytes(asked->arena.keep(std::move(answer))));
+  }
   respond(*asked, response);
 }
 
@@ -458,6 +468,7 @@ void answer_on_control_thread(RequestPtr request) {
     asked->caller = request->caller();
     asked->client_id = request->client_id();
     asked->context = &context;
+    asked->listener = &request->connection().listener();
     asked->respond = [request](std::vector<uint8_t> body) {
       const auto bytes = std::make_shared<const std::vector<uint8_t>>(std::move(body));
       request->shard().post([request, bytes] { request->respond_encoded(*bytes, bytes); });

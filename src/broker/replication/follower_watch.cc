@@ -82,7 +82,8 @@ void FollowerWatch::end_check(NodeId id, bool is_cut) {
     shard_.context().problems.raise(
         {std::string(kUnreachableFollower), subject_of(id),
          fmt::format("broker {0} sends no fetches to broker {1} and accepts no connection from it, so it "
-                     "cannot stay in sync; check the network between brokers {1} and {0} in both directions",
+                     "cannot stay in sync; start it if it is down, or else check the network between brokers "
+                     "{1} and {0} in both directions",
                      raw(id), raw(shard_.context().node_id))});
   }
   std::vector<NodeId> cut;

@@ -210,7 +210,10 @@ void PeerFetch::forget_names() {
 void PeerFetch::take_fetch(wire::FetchResponse& answer) {
   answered_ms_ = now_ms();
   failing_since_ms_.reset();
-  if (wire::find_own_tag(answer.unknown_tags, wire::kRefusalTag)) warn_of_lockout(answer.unknown_tags);
+  if (wire::find_own_tag(answer.unknown_tags, wire::kRefusalTag)) {
+    warn_of_lockout(answer.unknown_tags);
+    socket_->close();  // the next connection may have a mended certificate or login
+  }
   const std::string_view why = own_text(answer.unknown_tags);
   if (answer.error_code != ErrorCode::kNone)
     say(fmt::format("Fetch failed with {}{}{}", wire::error_name(answer.error_code), why.empty() ? "" : ": ",

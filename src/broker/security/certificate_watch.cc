@@ -3,6 +3,7 @@
 #include <pthread.h>
 #include <spdlog/spdlog.h>
 
+#include "shard/health_report.h"
 #include "tributary/transport/tls_checks.h"
 
 namespace tributary::broker {
@@ -43,17 +44,17 @@ void CertificateWatch::hurry() {
   changed_.wait_for(lock, kLongestHurry, [&] { return answered_ >= own; });
 }
 
-void CertificateWatch::add(const std::shared_ptr<ReloadableTls>& tls) {
+void CertificateWatch::add(const std::shared_ptr<ReloadableTls>& tls, const std::string& listener) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(watched_, [](const auto& one) { return one.expired(); });
-  watched_.push_back(tls);
+  std::erase_if(watched_, [](const auto& one) { return one.first.expired(); });
+  watched_.emplace_back(tls, listener);
 }
 
-std::vector<std::shared_ptr<ReloadableTls>> CertificateWatch::in_use() const {
-  std::vector<std::shared_ptr<ReloadableTls>> all;
+std::vector<std::pair<std::shared_ptr<ReloadableTls>, std::string>> CertificateWatch::in_use() const {
+  std::vector<std::pair<std::shared_ptr<ReloadableTls>, std::string>> all;
   const std::lock_guard lock(mutex_);
-  for (const auto& one : watched_) {
-    if (auto tls = one.lock()) all.push_back(std::move(tls));
+  for (const auto& [one, listener] : watched_) {
+    if (auto tls = one.lock()) all.emplace_back(std::move(tls), listener);
   }
   return all;
 }
@@ -81,7 +82,7 @@ void CertificateWatch::look() {
     found.try_emplace({problem.kind, problem.subject}, problem);
   };
   std::set<std::string> reloaded, failed;
-  for (const auto& tls : in_use()) {
+  for (const auto& [tls, listener] : in_use()) {
     const Result<bool> refreshed = tls->refresh(now);
     const std::string name = tls->name();
     if (!refreshed || *refreshed) (refreshed ? reloaded : failed).insert(name);
@@ -94,6 +95,10 @@ void CertificateWatch::look() {
     for (const transport::CertificateInUse& certificate : tls->certificates()) {
       if (auto text = transport::expiry_warning(certificate, now))
         note(expiry_problem(certificate, *std::move(text), now));
+      if (!listener.empty() && certificate.is_leaf && certificate.expires <= now)
+        note({std::string(kAdmitsNobody), listener + " certificate",
+              fmt::format("listener {} admits nobody, because its certificate in {} has expired; renew it",
+                          listener, certificate.source)});
     }
   }
   for (const std::string& name : reloaded) spdlog::info("reloaded the certificates of {}", name);
@@ -111,13 +116,16 @@ void CertificateWatch::publish(Problems found) {
       spdlog::warn("{}", same->second.text);  // raise() only logs the first text
     }
   }
-  for (const auto& [key, problem] : found) problems_.raise(problem);
+  for (const auto& [key, problem] : found) {
+    problems_.raise(problem);
+    if (!raised_.contains(key)) changed_problems_.add();
+  }
   raised_ = std::move(found);
 }
 
 void CertificateWatch::report(MetricSink& sink) const {
   std::set<transport::CertificateInUse> certificates;
-  for (const auto& tls : in_use()) {
+  for (const auto& [tls, listener] : in_use()) {
     for (auto& certificate : tls->certificates()) certificates.insert(std::move(certificate));
   }
   for (const auto& [source, subject, serial, expires, is_own, is_leaf] : certificates) {

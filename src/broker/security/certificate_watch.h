@@ -19,16 +19,17 @@ class CertificateWatch {
   explicit CertificateWatch(HealthProblems& problems);
   ~CertificateWatch();
 
-  // Watches it as long as somebody uses it. Any thread.
-  void add(const std::shared_ptr<transport::ReloadableTls>& tls);
+  // Watches it as long as somebody uses it. `listener` is the one whose server it is, if any. Any thread.
+  void add(const std::shared_ptr<transport::ReloadableTls>& tls, const std::string& listener = {});
   // Starts a round at once, and waits a moment for its end.
   void hurry();
   void report(MetricSink& sink) const;
+  uint64_t changes() const { return reloads_.value() + changed_problems_.value(); }
 
  private:
   using Problems = std::map<std::pair<std::string, std::string>, HealthProblem>;  // by kind and subject
 
-  std::vector<std::shared_ptr<transport::ReloadableTls>> in_use() const;
+  std::vector<std::pair<std::shared_ptr<transport::ReloadableTls>, std::string>> in_use() const;
   void run();
   void look();
   void publish(Problems found);
@@ -38,8 +39,9 @@ class CertificateWatch {
   Problems raised_;
   Counter reloads_;
   Counter failed_reloads_;
-  mutable std::mutex mutex_;  // for the next four
-  std::vector<std::weak_ptr<transport::ReloadableTls>> watched_;
+  Counter changed_problems_;
+  mutable std::mutex mutex_;                                                              // for the next four
+  std::vector<std::pair<std::weak_ptr<transport::ReloadableTls>, std::string>> watched_;  // with the listener
   uint64_t asked_ = 0;
   uint64_t answered_ = 0;
   bool stopping_ = false;

@@ -7,6 +7,7 @@
 #include "tributary/config/security_settings.h"
 #include "tributary/sasl/login_context.h"
 #include "tributary/security/rule_text.h"
+#include "tributary/transport/tls_checks.h"
 
 namespace tributary::broker {
 namespace {
@@ -31,7 +32,8 @@ std::optional<security::Principal> own_principal(const config::Values& values, c
     const auto settings = config::SecuritySettings::of_listener(values, listener.name);
     const bool is_bound = values.get_string("listeners").find(listener.name + "://") != std::string::npos;
     if (is_bound && settings.get("ssl.client.auth") == "none") return security::Principal{};
-    return std::nullopt;
+    const auto name = is_bound ? transport::own_user_name(settings) : std::nullopt;
+    return name ? std::optional(security::Principal::of_user(*name)) : std::nullopt;
   }
   const std::string mechanism = values.get_string(listener.mechanism_key);
   if (mechanism != "PLAIN" && !mechanism.starts_with("SCRAM-")) return std::nullopt;
@@ -60,7 +62,13 @@ void check_node_logins(config::LoadResult& loaded, const security::Authorizer& a
   if (!is_alone && !listeners->controller.empty()) {
     std::string fault = fault_on({listeners->controller.front(), listeners->controller_protocol,
                                   "sasl.mechanism.controller.protocol"});
-    if (!fault.empty() && config::has_role(values, "controller") && config::quorum_size(values) > 1) {
+    // Nodes with certificates of their own need only the names of the others.
+    const bool is_by_certificate =
+        listeners->controller_protocol == config::SecurityProtocol::kSsl &&
+        config::SecuritySettings::of_listener(values, listeners->controller.front()).get("ssl.client.auth") !=
+            "none";
+    if (!fault.empty() && !is_by_certificate && config::has_role(values, "controller") &&
+        config::quorum_size(values) > 1) {
       loaded.errors.push_back(error_in(values, kSuperUsersKey, fault));
     } else if (!fault.empty()) {
       loaded.warnings.push_back(std::move(fault));

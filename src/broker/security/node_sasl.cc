@@ -39,6 +39,12 @@ class ReloadedClient final : public sasl::Client {
     return {};
   }
 
+  // Returns the login that reload() would take.
+  Result<std::unique_ptr<ReloadedClient>> successor(const config::Values& values) const {
+    TRIBUTARY_ASSIGN(OwnLogin next, own_login(values, listener_, of_controllers_));
+    return std::make_unique<ReloadedClient>(listener_, of_controllers_, std::move(next));
+  }
+
   const std::string& listener() const { return listener_; }
   std::optional<sasl::PasswordLogin> password_login() const {
     const std::lock_guard lock(mutex_);
@@ -55,7 +61,9 @@ class ReloadedClient final : public sasl::Client {
     const sasl::JaasModule* plain = login_.context.find(sasl::kPlainModule);
     if (!login || mechanism_ != "PLAIN" || plain == nullptr) return false;
     const auto admitted = plain->options.find("user_" + login->user);
-    return admitted != plain->options.end() && admitted->second != login->password;
+    if (admitted != plain->options.end()) return admitted->second != login->password;
+    return std::ranges::any_of(plain->options,
+                               [](const auto& one) { return one.first.starts_with("user_"); });
   }
 
  private:
@@ -129,7 +137,8 @@ struct NodeSasl::Impl {
     const auto login = own.password_login();
     if (!login || login->by_token) return "";
     if (own.contradicts_plain_users())
-      return fmt::format("its option user_{} has another password; correct this node's file", login->user);
+      return fmt::format("its option user_{} is missing or has another password; correct this node's file",
+                         login->user);
     const auto hash = sasl::scram_hash_of(own.mechanism());
     const Match match = hash ? compare(*hash, login->user, login->password) : Match::kSame;
     if (match == Match::kOtherPassword)
@@ -139,6 +148,18 @@ struct NodeSasl::Impl {
     // Controllers also admit the login in their own file.
     if (match == Match::kSame || own.is_of_controllers()) return "";
     return "there is no such user; run: tributary user create " + login->user;
+  }
+
+  // Says why the logins in the files would lock this node out. If the present ones do, nothing can be lost.
+  std::string find_lockout() {
+    for (const auto& own : clients) {
+      const auto next = own->successor(*context.values);
+      const std::string fault = next && newest && fault_of(*own).empty() ? fault_of(**next) : "";
+      if (!fault.empty())
+        return fmt::format("this node would log in at listener {} as {}, but {}", own->listener(),
+                           (*next)->password_login()->user, fault);
+    }
+    return "";
   }
 
   // Connections that are open go on, so nothing else would show this before the next restart.
@@ -187,6 +208,7 @@ struct NodeSasl::Impl {
       {};
   std::vector<std::string> dynamic_names = {};
   std::unique_ptr<LoginWatch> watch = std::make_unique<LoginWatch>(context.problems);
+  bool is_reload_held = false;  // until the metadata has the login of the files
 };
 
 NodeSasl::NodeSasl(ShardContext& context) : impl_(std::make_unique<Impl>(Impl{context})) {}
@@ -227,6 +249,7 @@ void NodeSasl::reconfigure(const control::ImagePtr& image) {
   impl.newest = image;
   impl.check_initial_users();
   impl.warn_of_dynamic_settings(*image);
+  if (impl.is_reload_held && impl.find_lockout().empty()) reload();
   impl.check_own_logins();
 }
 
@@ -240,6 +263,9 @@ void NodeSasl::reload() {
                     "cannot reload logins, so the previous ones stay: " + done.error().message,
                     HealthProblem::Severity::kWarning});
   };
+  const std::string lockout = impl_->find_lockout();
+  impl_->is_reload_held = !lockout.empty();
+  if (impl_->is_reload_held) return note(fail(Errc::kInvalidArgument, lockout));
   for (const Impl::Served& one : impl_->served) {
     Status done = one.server->reload(values);
     if (done && one.for_controllers) done = one.users->read_logins(values, one.listener);

@@ -1,6 +1,7 @@
 #include "security/node_tls.h"
 
 #include "security/certificate_watch.h"
+#include "shard/access_control.h"
 #include "tributary/config/validate.h"
 #include "tributary/transport/tls_checks.h"
 #include "tributary/transport/tls_context.h"
@@ -80,6 +81,22 @@ void check_tls_listener(config::LoadResult& loaded, const config::Listeners& lis
   }
 }
 
+// Returns the super users, if nodes have their names from certificates on this listener.
+std::set<std::string> names_of_nodes(const config::Values& values, const std::string& listener) {
+  const auto listeners = config::resolve_listeners(values);
+  const auto authorizer = authorizer_of(values);
+  if (!listeners || !authorizer) return {};
+  constexpr auto kSsl = config::SecurityProtocol::kSsl;
+  const bool of_brokers = listener == listeners->inter_broker && listeners->inter_broker_protocol == kSsl;
+  const bool of_controllers = !listeners->controller.empty() && listener == listeners->controller.front() &&
+                              listeners->controller_protocol == kSsl;
+  std::set<std::string> names;
+  for (const std::string& user : authorizer->super_users()) {
+    if (of_brokers || of_controllers) names.emplace(security::Principal{user}.name());
+  }
+  return names;
+}
+
 }  // namespace
 
 struct NodeTls::Impl {
@@ -97,14 +114,17 @@ struct NodeTls::Impl {
     auto tls = transport::ReloadableTls::open(side, tls_settings(*values, listener, has_login), use,
                                               std::move(advertised_host));
     if (!tls) return fail(tls.error().code, fmt::format("listener {}: {}", listener, tls.error().message));
+    (*tls)->keep_name_among(names_of_nodes(*values, listener));
     sides.push_back({listener, has_login, *tls});
-    watch.add(*tls);
+    if (side == transport::Side::kClient) clients[listener] = *tls;
+    watch.add(*tls, side == transport::Side::kServer ? listener : "");
     return tls;
   }
 
   ShardContext& context;
   const std::shared_ptr<const config::Values> values;  // ssl.* in the files only changes with a restart
   std::vector<OfListener> sides;                       // fixed after the start
+  std::map<std::string, std::shared_ptr<transport::ReloadableTls>> clients;  // among them, by listener
   control::ConfigMap dynamic;
   CertificateWatch watch;
 };
@@ -162,6 +182,15 @@ Status NodeTls::check_change(const control::ConfigMap& dynamic,
     if (!good) return fail(good.error().code, fmt::format("listener {}: {}", listener, good.error().message));
   }
   return {};
+}
+
+uint64_t NodeTls::changes() const { return impl_->watch.changes(); }
+
+Status NodeTls::check_server(const std::string& listener, std::string_view chain,
+                             const std::string& host) const {
+  const auto client = impl_->clients.find(listener);
+  return chain.empty() || client == impl_->clients.end() ? Status{}
+                                                         : client->second->check_server(chain, host);
 }
 
 void NodeTls::report(MetricSink& sink) const { impl_->watch.report(sink); }

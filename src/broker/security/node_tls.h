@@ -31,7 +31,12 @@ class NodeTls {
 
   // Called on the control thread with each image, from the first one that this node replays.
   void reconfigure(const control::ImagePtr& image);
-  void report(MetricSink& sink) const;  // any thread
+  // These three on any thread.
+  void report(MetricSink& sink) const;
+  uint64_t changes() const;  // grows when stores are reloaded or refused, and when a certificate expires
+  // Says why this node would refuse a server on this listener that shows `chain`, in PEM. It has no say if
+  // the chain is empty, or if it makes no connections to that listener.
+  Status check_server(const std::string& listener, std::string_view chain, const std::string& host) const;
 
   // Says why `dynamic` must not become this node's dynamic configuration. It only looks at the listeners for
   // which `touched` has a setting. Reads files; any thread.

@@ -35,8 +35,10 @@ std::string problem_json(const HealthProblem& problem) {
                                   {"text", problem.text.substr(0, kLongestProblemText)}});
 }
 
-std::vector<std::string> health_entries(const HealthProblems& problems, const config::Values& values) {
-  std::vector entries = {json_text(nlohmann::json{{"version", TRIBUTARY_VERSION}})};
+std::vector<std::string> health_entries(const HealthProblems& problems, const config::Values& values,
+                                        Offset metadata_offset) {
+  std::vector entries = {
+      json_text(nlohmann::json{{"version", TRIBUTARY_VERSION}, {"metadata_offset", metadata_offset}})};
   if (config::is_cluster_controller(values))
     entries.push_back(json_text(nlohmann::json{{"quorum_size", config::quorum_size(values)}}));
   for (const auto& [key, group] : by_kind_and_severity(problems)) {
@@ -80,10 +82,10 @@ void add_report(std::string_view key, const std::vector<std::string>& texts, Nod
 }
 
 void describe_health(const HealthProblems& problems, const config::Values& values, NodeId self,
-                     const wire::DescribeConfigsRequest& request, wire::Arena& arena,
+                     Offset metadata_offset, const wire::DescribeConfigsRequest& request, wire::Arena& arena,
                      wire::DescribeConfigsResponse& response) {
   if (!asks_for_report(request, kHealthKey, self)) return;
-  for (std::string& text : health_entries(problems, values))
+  for (std::string& text : health_entries(problems, values, metadata_offset))
     add_report_entry(kHealthKey, arena.keep(std::move(text)), self, response);
 }
 
@@ -94,6 +96,13 @@ void collect_health(MetricSink& sink, const HealthProblems& problems) {
                {{"kind", key.first}, {"severity", severity_name(key.second)}},
                static_cast<double>(group.size()));
   }
+}
+
+std::string first_problem(const HealthProblems& problems, std::string_view kind) {
+  for (HealthProblem& problem : problems.list()) {
+    if (problem.kind == kind) return std::move(problem.text);
+  }
+  return "";
 }
 
 void replace_problems(HealthProblems& problems, std::string_view kind, std::vector<HealthProblem> found) {

@@ -15,20 +15,26 @@ namespace tributary::broker {
 // Clients get the report by asking a broker or a controller for its configuration with this name.
 inline constexpr std::string_view kHealthKey = "tributary.health";
 
+// The problem of a listener that refuses all clients, or all of one mechanism. The node is not ready then.
+inline constexpr std::string_view kAdmitsNobody = "listener_admits_nobody";
+
 // Returns whether the request names this key among the settings of this node.
 bool asks_for_report(const wire::DescribeConfigsRequest& request, std::string_view key, NodeId self);
 // Adds an entry for each text to the settings of this node. The response gets views of `key` and `texts`.
 void add_report(std::string_view key, const std::vector<std::string>& texts, NodeId self,
                 wire::DescribeConfigsResponse& response);
 
-// Adds the report to the response if the request names it. Each entry is a JSON object: a problem, or on a
-// controller the number of voters that the cluster should have. Of each kind, the first problems are listed
-// and the others counted.
+// Adds the report to the response if the request names it. Each entry is a JSON object: a problem, the last
+// record of the metadata that the node has applied, or on a controller the number of voters that the cluster
+// should have. Of each kind, the first problems are listed and the others counted.
 void describe_health(const HealthProblems& problems, const config::Values& values, NodeId self,
-                     const wire::DescribeConfigsRequest& request, wire::Arena& arena,
+                     Offset metadata_offset, const wire::DescribeConfigsRequest& request, wire::Arena& arena,
                      wire::DescribeConfigsResponse& response);
 
 void collect_health(MetricSink& sink, const HealthProblems& problems);
+
+// Returns the text of the first problem of this kind. Empty if there is none.
+std::string first_problem(const HealthProblems& problems, std::string_view kind);
 
 // Raises the problems in `found`, and clears all others of this kind.
 void replace_problems(HealthProblems& problems, std::string_view kind, std::vector<HealthProblem> found);

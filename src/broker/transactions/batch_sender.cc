@@ -64,6 +64,8 @@ Status BatchSender::choose_version(Lane& lane) const {
 
 void BatchSender::finish(NodeId broker, Lane& lane, const Status& status) {
   if (!status) lane.version = -1;
+  // The next connection may have a mended certificate or login.
+  if (!status && status.error().code == Errc::kDenied && lane.socket) lane.socket->close();
   if (!status && broker != kNoNode && failures_log_.allow(shard_.now_ns()))
     spdlog::warn("cannot send {} to broker {}: {}", wire::api_name(protocol_.key), raw(broker),
                  status.error().message);

@@ -130,6 +130,7 @@ void MarkerBatch::encode(wire::Writer& out, int16_t version) const {
 Status MarkerBatch::take(Result<ByteView>& response, int16_t version, int32_t correlation) {
   wire::WriteTxnMarkersResponse decoded;
   TRIBUTARY_TRY(net::decode_answer(response, decoded, version, correlation));
+  bool is_denied = false;
   for (const auto& result : decoded.markers) {
     const auto asked = transactions_.find(ProducerId{result.producer_id});
     if (asked == transactions_.end()) continue;
@@ -138,10 +139,11 @@ Status MarkerBatch::take(Result<ByteView>& response, int16_t version, int32_t co
         if (const auto waiting =
                 asked->second.partitions.extract({std::string(topic.name), one.partition_index}))
           waiting.mapped()(one.error_code);
+        is_denied = is_denied || one.error_code == ErrorCode::kClusterAuthorizationFailed;
       }
     }
   }
-  return {};
+  return is_denied ? tributary::fail(Errc::kDenied, "this broker lacks CLUSTER_ACTION there") : Status{};
 }
 
 void MarkerBatch::fail(ErrorCode error) {

@@ -25,7 +25,7 @@ target_link_libraries(daemon_world PUBLIC daemon_main sim_world)
 file(GLOB scenario_sources CONFIGURE_DEPENDS scenarios/*.cc)
 add_library(daemon_scenarios OBJECT)
 tributary_compile(daemon_scenarios 10 ${scenario_sources})
-target_include_directories(daemon_scenarios PRIVATE .)
+target_include_directories(daemon_scenarios PRIVATE . ${CMAKE_SOURCE_DIR}/src)
 target_link_libraries(daemon_scenarios PUBLIC daemon_world)
 
 foreach(target daemon_main daemon_world daemon_scenarios)

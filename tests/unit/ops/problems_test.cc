@@ -54,6 +54,24 @@ TEST(Problems, VoterThatDoesNotWork_KeepsTheOthersFromStopping) {
   }
 }
 
+TEST(Problems, DoubtAboutTheStart_StopsOnlyThatNode) {
+  for (const char* kind : {"start_check", "start_not_checked"}) {
+    Survey survey = sound_cluster();
+    survey.reports[1].problems.push_back({1, kind, Severity::kWarning, "why"});
+    EXPECT_EQ(check_restart(survey, 1).reasons, Kinds{"node 1: why"});
+    EXPECT_TRUE(check_stop(survey, 1).reasons.empty());
+    EXPECT_TRUE(check_restart(survey, 2).reasons.empty());
+  }
+}
+
+TEST(Problems, ControllerThatCannotBeAsked_MayNotRestart) {
+  Survey survey = sound_cluster();
+  survey.voters.push_back({4});
+  survey.silent_controllers[4] = "refused";
+  EXPECT_EQ(check_restart(survey, 4).reasons.size(), 1U);
+  EXPECT_TRUE(check_stop(survey, 4).reasons.empty());
+}
+
 TEST(Problems, VotersWithOneAddress_AreNotHealthy) {
   Survey survey = sound_cluster();
   survey.voters_at = {{"a:9093", {1}}, {"b:9093", {2, 3}}};

@@ -10,7 +10,6 @@ constexpr uint32_t kFirstAddress = 0x0a000001;
 
 std::vector<Machine*> machines;
 std::set<std::pair<uint32_t, uint32_t>> cuts;
-Nanos healed_at = -kHour;
 
 }  // namespace
 
@@ -40,16 +39,8 @@ Nanos delay_between(const Machine& from, const Machine& to) {
 
 void cut(const Machine& from, const Machine& to) { cuts.emplace(from.address, to.address); }
 
-void heal(const Machine& from, const Machine& to) {
-  cuts.erase({from.address, to.address});
-  healed_at = now();
-}
+void heal(const Machine& from, const Machine& to) { cuts.erase({from.address, to.address}); }
 
-void heal_network() {
-  cuts.clear();
-  healed_at = now();
-}
-
-Nanos last_healed() { return healed_at; }
+void heal_network() { cuts.clear(); }
 
 }  // namespace tributary::sim::os

@@ -18,6 +18,5 @@ Nanos delay_between(const Machine& from, const Machine& to);
 void cut(const Machine& from, const Machine& to);
 void heal(const Machine& from, const Machine& to);
 void heal_network();
-Nanos last_healed();
 
 }  // namespace tributary::sim::os

@@ -47,9 +47,8 @@ void check_replicas(const Cluster& cluster, const Nodes& dead, const Ends& ackno
       if (node == nullptr || std::ranges::count(dead, node) > 0)
         found("health lies", "healthy, but broker {}, a replica of {}, is dead", id, partition);
       if (const Replica replica = read_replica(*node, partition); replica.end < end && !replica.is_changing)
-        found("health lies", "healthy{}, but {} ends at {} on {}, and {} was acknowledged",
-              os::now() < os::last_healed() + kNotice ? " just after a cut" : "", partition, replica.end,
-              node->name(), end);
+        found("health lies", "healthy, but {} ends at {} on {}, and {} was acknowledged", partition,
+              replica.end, node->name(), end);
     }
   }
 }

@@ -1,0 +1,52 @@
+// Reads this node's files as its next start would: the configuration, and the secrets and stores that it
+// names. It reads files and may ask DNS, so it needs a thread that can wait.
+#pragma once
+#include <functional>
+#include <set>
+
+#include "health/peer_probes.h"
+#include "tributary/config/load.h"
+
+namespace tributary::broker {
+
+struct NextStart {
+  std::string fault = {};  // why the start would fail
+  // The fault may not be real: the next start can have another program, or other variables.
+  bool is_unsure = false;
+  // Null if there is a fault, or if nothing has changed since this process began.
+  std::shared_ptr<const config::Values> values = {};
+  PeerRoutes routes = {};
+  size_t stamp = 0;  // of the contents of all these files
+};
+
+class NextStartReader {
+ public:
+  using Load = std::function<config::LoadResult(const config::Surroundings&)>;
+
+  NextStartReader(Load load, std::shared_ptr<const config::Values> started);
+  // Returns null if no file has changed since the last call, unless it is `forced`.
+  std::optional<NextStart> read(bool is_forced);
+
+ private:
+  size_t stamp_of_files() const;
+  NextStart judge(config::LoadResult loaded, const std::set<std::string>& missing_variables) const;
+
+  const Load load_;
+  const std::shared_ptr<const config::Values> started_;
+  std::set<std::string> paths_;
+  std::optional<size_t> first_stamp_;
+  size_t stamp_ = 0;
+};
+
+// Another node, as it has last connected to this one.
+struct Visitor {
+  std::string listener;
+  std::string mechanism;
+  security::Caller caller;
+};
+
+// Says why a node that starts with `next` would shut out this visitor. Empty if it would not.
+std::string why_shut_out(const Visitor& visitor, const config::Values& running, const config::Values& next,
+                         const security::Rules* rules);
+
+}  // namespace tributary::broker

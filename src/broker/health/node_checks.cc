@@ -1,0 +1,229 @@
+#include "health/node_checks.h"
+
+#include "cluster/metadata_source.h"
+#include "cluster/standing.h"
+#include "health/shared_settings.h"
+#include "security/node_security.h"
+#include "shard/access_control.h"
+#include "shard/health_report.h"
+#include "tributary/base/json.h"
+#include "tributary/net/reachability.h"
+#include "tributary/security/rule_text.h"
+
+namespace tributary::broker {
+namespace {
+
+using ProbeOutcome = ProbedPeer::Outcome;
+
+constexpr std::chrono::seconds kCheckTick{4};
+constexpr uint64_t kTicksPerProbe = 4;
+constexpr std::chrono::milliseconds kCutPatience{1500};  // TCP sends two SYNs in this time
+// Beside the voters. The others have been tried since their last change, and only have to accept a
+// connection.
+constexpr size_t kBrokersOfRound = 6;
+// A load also depends on what no stamp shows, such as the time or a keytab.
+constexpr std::chrono::milliseconds kLoadAgeOfRound{5000}, kLoadAgeAfterFault{15'000}, kLoadAge{600'000};
+
+PeerRoutes running_routes(const ClusterContext& context, const config::Listeners& listeners) {
+  PeerRoutes routes;
+  if (context.is_single_node) return routes;
+  if (!listeners.controller.empty())
+    routes.to_controllers = PeerRoute{listeners.controller.front(), context.to_controllers};
+  if (config::has_role(*context.values, "broker"))
+    routes.to_brokers = PeerRoute{listeners.inter_broker, context.to_brokers};
+  return routes;
+}
+
+bool has_failed(PeerId, const ProbedPeer& peer) {
+  return peer.outcome == ProbeOutcome::kRefused || peer.outcome == ProbeOutcome::kUnanswered;
+}
+
+HealthProblem refusal_problem(NodeId self, PeerId id, const ProbedPeer& peer) {
+  const bool is_own_distrust = peer.cause.find("server's certificate") != std::string::npos;
+  const bool is_distrust =
+      is_own_distrust || peer.cause.find("the server does not trust") != std::string::npos;
+  return {
+      std::string(kPeerConnection), fmt::format("{} {}", id.role(), raw(id.node)),
+      fmt::format("node {} does not {} node {}, so new connections to {} {} fail: {}. Restart no node until "
+                  "that is mended",
+                  raw(is_own_distrust ? self : id.node), is_distrust ? "trust" : "admit",
+                  raw(is_own_distrust ? id.node : self), id.role(), raw(id.node), peer.cause)};
+}
+
+std::string cut_json(PeerId id, const Endpoint& address, std::string_view cause) {
+  return json_text(nlohmann::json{{"node", raw(id.node)},
+                                  {"role", id.role()},
+                                  {"address", join_address(address.host, address.port)},
+                                  {"cause", cause}});
+}
+
+}  // namespace
+
+NodeChecks::NodeChecks(ClusterContext& context, const config::Listeners& listeners,
+                       NextStartReader::Load load)
+    : context_(context),
+      probes_(std::make_shared<PeerProbes>(context, running_routes(context, listeners), false,
+                                           [this] { on_progress(); })),
+      start_check_(context, std::move(load), *probes_, [this] { on_progress(); }),
+      timer_(context.control),
+      values_(context.values),
+      settings_(shared_settings(*values_)) {
+  context.checks = this;
+}
+
+void NodeChecks::start() {
+  net::post(context_.control, [this] { tick(); });
+}
+
+void NodeChecks::each_probes(const std::function<void(PeerProbes&)>& work) {
+  work(*probes_);
+  if (PeerProbes* rehearsal = start_check_.rehearsal()) work(*rehearsal);
+}
+
+// Rules count only while this node depends on one.
+bool NodeChecks::have_credentials_changed() {
+  const control::ImagePtr image = context_.metadata_source->follower().image();
+  const uint64_t rules = image ? image->rules().fingerprint() : 0, tls = context_.security->tls().changes();
+  const bool has_other_rules =
+      std::exchange(rules_, rules) != rules &&
+      std::ranges::any_of(probes_->peers(), [](const auto& peer) { return peer.second.answer.is_by_rule; });
+  const bool was_reloaded = std::exchange(values_, context_.values) != context_.values;
+  if (was_reloaded) settings_ = shared_settings(*values_);
+  return std::exchange(tls_changes_, tls) != tls || was_reloaded || has_other_rules;
+}
+
+// A peer that does not answer is mostly down, and says so itself when it is back.
+void NodeChecks::tick() {
+  const bool has_changed = have_credentials_changed(), has_fault = start_check_.has_fault();
+  start_check_.read_files(has_changed ? std::chrono::milliseconds(0)
+                          : has_fault ? kLoadAgeAfterFault
+                                      : kLoadAge);
+  if (++ticks_ % kTicksPerProbe == 0) probes_->make_oldest_due(1);
+  probes_->make_due([](PeerId, const ProbedPeer& peer) { return peer.outcome == ProbeOutcome::kRefused; });
+  each_probes([&](PeerProbes& probes) {
+    probes.follow_cluster();
+    if (has_changed) probes.make_all_due();
+    if (has_fault) probes.make_due(has_failed);
+    probes.run();
+  });
+  on_progress();
+  timer_.expires_after(kCheckTick);
+  timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) tick();
+  });
+}
+
+void NodeChecks::check_now(Done done) {
+  net::post(context_.control, [this, done = std::move(done)]() mutable { begin_round(std::move(done)); });
+}
+
+void NodeChecks::begin_round(Done done) {
+  const bool has_changed = have_credentials_changed();
+  start_check_.read_files(has_changed ? std::chrono::milliseconds(0) : kLoadAgeOfRound);
+  each_probes([&](PeerProbes& probes) {
+    probes.follow_cluster();
+    if (has_changed) probes.make_all_due();
+    probes.make_due([](PeerId id, const ProbedPeer& peer) { return !id.is_broker || has_failed(id, peer); });
+    probes.make_oldest_due(kBrokersOfRound);
+    probes.run();
+  });
+  const auto round = rounds_.emplace_back(std::make_shared<Round>(
+      Round{std::move(done), boost::asio::steady_timer(context_.control, kCutPatience)}));
+  round->deadline.async_wait([this, round](const boost::system::error_code& error) {
+    round->is_overdue = true;
+    if (!error) on_progress();
+  });
+  for (const auto& [id, peer] : probes_->peers()) {
+    if (peer.address.host.empty()) continue;
+    ++round->open_connections;
+    net::check_for_cut(context_.control, peer.address, kCutPatience,
+                       [this, round, key = id, address = peer.address](bool is_cut) {
+                         if (is_cut) round->cuts.emplace(key, address);
+                         if (--round->open_connections == 0) on_progress();
+                       });
+  }
+  on_progress();
+}
+
+// A slow probe goes on after the round, and a later round has its outcome.
+std::vector<std::string> NodeChecks::cuts_of(const Round& round) const {
+  std::vector<std::string> cuts;
+  for (const auto& [id, peer] : probes_->peers()) {
+    if (raw(id.node) < 0) continue;
+    if (round.cuts.contains(id)) {
+      cuts.push_back(cut_json(id, peer.address, ""));
+    } else if (peer.outcome == ProbeOutcome::kUnanswered) {
+      cuts.push_back(cut_json(id, peer.address, peer.cause));
+    } else if (peer.outcome == ProbeOutcome::kUntried) {
+      cuts.push_back(cut_json(id, peer.address, "a new connection has got no answer yet"));
+    }
+  }
+  return cuts;
+}
+
+void NodeChecks::on_progress() {
+  publish_peers();
+  start_check_.publish();
+  const bool is_settled = probes_->is_settled() && start_check_.is_settled();
+  std::erase_if(rounds_, [&](const std::shared_ptr<Round>& round) {
+    if (round->open_connections > 0 || !(is_settled || round->is_overdue)) return false;
+    start_check_.note_delay();
+    round->deadline.cancel();
+    std::exchange(round->done, nullptr)(cuts_of(*round));
+    return true;
+  });
+}
+
+void NodeChecks::publish_peers() {
+  std::vector<HealthProblem> refusals;
+  std::map<NodeId, const SharedSettings*> settings;
+  std::map<NodeId, int64_t> told_ms;
+  for (const auto& [id, peer] : probes_->peers()) {
+    if (peer.outcome == ProbeOutcome::kRefused)
+      refusals.push_back(refusal_problem(context_.node_id, id, peer));
+    if (peer.outcome != ProbeOutcome::kAdmitted || raw(id.node) < 0 || peer.tried_ms < told_ms[id.node])
+      continue;
+    told_ms[id.node] = peer.tried_ms;
+    settings[id.node] = &peer.answer.settings;
+  }
+  replace_problems(context_.problems, kPeerConnection, std::move(refusals));
+  replace_problems(context_.problems, kSettingsDiffer, compare_settings(settings_, settings));
+}
+
+// It asks the authorizer directly, so the audit log does not hear of it.
+std::string NodeChecks::answer(std::string_view question, const security::Caller& caller,
+                               const net::BoundListener& listener) {
+  const auto asked = read_probe_question(question);
+  if (!asked || (listener.sasl && caller.principal.is_anonymous())) return "";
+  const control::ImagePtr image = context_.metadata_source->follower().image();
+  ProbeAnswer answer;
+  if (const auto& authorizer = context_.access_control->authorizer) {
+    if (!authorizer
+             ->decide(image ? &image->rules() : nullptr, caller, security::AclOperation::kClusterAction,
+                      security::AclResource::cluster())
+             .allowed) {
+      answer.refusal = fmt::format("this node logs in as {}, which is not in super.users of node {}",
+                                   security::shown(caller.principal.text), raw(context_.node_id));
+      return to_text(answer);
+    }
+    answer.is_by_rule = !authorizer->is_super_user(caller.principal);
+  }
+  answer.settings = settings_;
+  if (asked->is_rehearsal) {
+    const Status trusted = context_.security->tls().check_server(listener.name, asked->chain, asked->host);
+    if (!trusted) answer.refusal = "that node would not trust this one: " + trusted.error().message;
+    return to_text(answer);
+  }
+  if ((image && image->find_broker(asked->node)) || probes_->peers().contains({false, asked->node}))
+    start_check_.note_visitor({!listener.for_controllers, asked->node},
+                              {listener.name, asked->mechanism, caller});
+  if (asked->wants_probe) {
+    each_probes([&](PeerProbes& probes) {
+      probes.make_due([&](PeerId id, const ProbedPeer&) { return id.node == asked->node; });
+    });
+  }
+  start_check_.publish();
+  return to_text(answer);
+}
+
+}  // namespace tributary::broker

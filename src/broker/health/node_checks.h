@@ -1,0 +1,59 @@
+// Tries what the cluster will need at the next restart, and reports what fails as problems of this node.
+// A TLS handshake costs milliseconds, so an idle node tries one peer at a time. It tries all when its
+// credentials change, and then they try it. A question of `tributary cluster health` begins a round at once.
+#pragma once
+#include <list>
+
+#include "health/start_check.h"
+#include "tributary/config/resolve.h"
+
+namespace tributary::broker {
+
+// Clients begin a round by asking a broker or a controller for its configuration with this name.
+inline constexpr std::string_view kCutsKey = "tributary.cuts";
+
+class NodeChecks {
+ public:
+  using Done = std::function<void(std::vector<std::string>)>;
+
+  // Without `load`, the node has no files to check. The metadata source must be there.
+  NodeChecks(ClusterContext& context, const config::Listeners& listeners, NextStartReader::Load load);
+  void start();  // any thread
+
+  // `done` gets a JSON object for each peer that cannot be reached, on the control thread. The node's
+  // problems are up to date then. Any thread.
+  void check_now(Done done);
+  // Answers the probe of another node. Empty if it is none. Control thread.
+  std::string answer(std::string_view question, const security::Caller& caller,
+                     const net::BoundListener& listener);
+
+ private:
+  struct Round {
+    Done done;
+    boost::asio::steady_timer deadline;
+    std::map<PeerId, Endpoint> cuts = {};
+    size_t open_connections = 0;
+    bool is_overdue = false;
+  };
+
+  void tick();
+  bool have_credentials_changed();
+  void each_probes(const std::function<void(PeerProbes&)>& work);
+  void begin_round(Done done);
+  std::vector<std::string> cuts_of(const Round& round) const;
+  void on_progress();
+  void publish_peers();
+
+  ClusterContext& context_;
+  const std::shared_ptr<PeerProbes> probes_;
+  StartCheck start_check_;
+  boost::asio::steady_timer timer_;
+  uint64_t ticks_ = 0;
+  std::list<std::shared_ptr<Round>> rounds_;
+  // When they were last looked at:
+  uint64_t tls_changes_ = 0, rules_ = 0;
+  std::shared_ptr<const config::Values> values_;
+  SharedSettings settings_;
+};
+
+}  // namespace tributary::broker

@@ -1,0 +1,199 @@
+// In a closed cluster open connections outlast what new ones need. The nodes notice that by themselves,
+// health and `broker can-stop` name the cause, and one change mends it.
+#include <filesystem>
+
+#include "scenarios/closed_site.h"
+
+namespace tributary::sim::daemon::closed_health {
+namespace {
+
+constexpr Nanos kShowsWithin = 15 * kSecond;
+
+void expect_all_well(const ClosedSite& closed) {
+  WITHIN(kShowsWithin, closed.health());
+  for (const int node : closed.nodes) {
+    says(closed.can_stop(node), 0);
+    WITHIN(kShowsWithin, !closed.has_problem(node, "peer_connection"));
+  }
+}
+
+void trust_store_that_was_missed(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kScram);
+  for (const int node : {1, 2}) closed.trust(node, {0, 1});
+  closed.certify(1, {.authority = 1});
+  WITHIN(kShowsWithin, closed.has_problem(3, "peer_connection"));
+  EXPECT(closed.takes_writes(5 * kSecond));
+  says(closed.health(), 1, {"cluster: node 3 does not trust node 1"});
+  for (const int node : closed.nodes) says(closed.can_stop(node), 1, {"node 3 does not trust node 1"});
+  EXPECT(site.status(3) == 200 && has(site.readiness(3), "node 3 does not trust node 1"));
+  says(closed.tool("broker can-stop 1 --no-start-check"), 0);
+  says(closed.tool("broker can-stop 2 --no-start-check"), 1);
+  closed.trust(3, {0, 1});
+  expect_all_well(closed);
+}
+
+void authority_expires(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kPlain);
+  for (const int node : closed.nodes) closed.trust(node, {0}, 30 * kSecond);
+  os::sleep(30 * kSecond);
+  WITHIN(kShowsWithin, closed.has_problem(1, "peer_connection") && closed.has_problem(1, "start_check"));
+  says(closed.health(), 1, {"expired on"});
+  says(closed.can_stop(1), 1, {"expired on"});
+  for (const int node : closed.nodes) closed.trust(node, {0});
+  expect_all_well(closed);
+}
+
+void listener_with_expired_certificate(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kPlain);
+  closed.certify(2, {.lifetime = 10 * kSecond});
+  os::sleep(12 * kSecond);
+  EXPECT(site.status(2) == 503 && has(site.readiness(2), "admits nobody"));
+  EXPECT(site.status(1) == 200);
+  closed.certify(2, {});
+  site.wait_until_ready({2});
+  expect_all_well(closed);
+}
+
+void new_name_is_no_super_user(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kCertificate);
+  closed.certify(1, {.name = "other"});
+  WITHIN(kShowsWithin, closed.has_problem(1, "certificate_reload") && closed.has_problem(1, "start_check"));
+  EXPECT(!closed.has_problem(1, "peer_connection"));
+  says(closed.can_stop(1), 1, {"would not come back", "User:other, which is not in super.users"});
+  EXPECT(!has(site.log(2), "audit: denied"));
+  closed.certify(1, {});
+  expect_all_well(closed);
+}
+
+// Its connections have a principal without rights. They must not keep it.
+void refused_node_gets_the_right_certificate(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kCertificate, 4);
+  site.stop({4});
+  closed.certify(4, {.name = "other"});
+  site.start({4});
+  WITHIN(kShowsWithin, has(site.readiness(4), "User:other, which is not in super.users"));
+  closed.certify(4, {});
+  site.wait_until_ready({4});
+  expect_all_well(closed);
+}
+
+void files_that_would_not_start(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kPlain);
+  says(closed.tool("acl add User:app -o read -t orders"), 0);
+  const std::pair<std::function<void()>, const char*> mistakes[] = {
+      {[&] { closed.set(1, "log.retension.ms", "1"); }, "unknown setting"},
+      {[&] { closed.set(1, "node.id", "7"); }, "belongs to node 1"},
+      {[&] { closed.set(1, "authorizer.class.name", ""); }, "the cluster has ACLs"},
+      {[&] { std::filesystem::remove(closed.key_store(1)); }, "node1.pem"},
+      {[&] { closed.log_in_as(1, "node", "typo", "typo"); }, "refused the PLAIN login"},
+      {[&] { closed.log_in_as(1, "node", "node-secret", "typo"); }, "whose password listener"},
+      {[&] {
+         closed.set(1, "inter.broker.listener.name", "CLIENTS"), closed.set(1, "super.users", "User:admin");
+       },
+       "super.users"},
+      {[&] { closed.move_stores(1), closed.trust(1, {0, 1}), closed.certify(1, {.authority = 1}); },
+       "would not trust this one"}};
+  for (const auto& [make, cause] : mistakes) {
+    make();
+    closed.save(1);
+    says(closed.can_stop(1), 1, {"node 1: this node would not come back", cause});
+    says(closed.health(), 1, {cause});
+    EXPECT(site.status(1) == 200);
+    says(closed.tool("broker can-stop 1 --no-start-check"), 0);
+    closed.restore_files(1);
+    says(closed.can_stop(1), 0);
+  }
+}
+
+void variable_that_the_process_lacks(Site& site) {
+  site.form();
+  site[1].settings["broker.rack"] = "${RACK_OF_THE_NEXT_START}";
+  site[1].write_settings();
+  says(site.attempt("broker can-stop 1"), 1, {"cannot tell", "--check-config"});
+  EXPECT(has(site.tool("cluster health"), "RACK_OF_THE_NEXT_START"));
+  site.tool("broker can-stop 2");
+}
+
+void reload_with_a_wrong_password(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kScram);
+  for (const int node : closed.nodes) {
+    closed.log_in_as(node, "node", "next-secret");
+    site[node].reload();
+    EVENTUALLY(has(site.log(node), "the previous ones stay"));
+  }
+  says(closed.can_stop(1), 1, {"would not come back"});
+  EXPECT(!closed.has_problem(1, "peer_connection"));
+  says(closed.set_password("node", "next-secret"), 0);
+  expect_all_well(closed);
+}
+
+void one_node_left_open(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kPlain);
+  closed.set(3, "allow.everyone.if.no.acl.found", "true");
+  closed.set(3, "super.users", "User:admin;User:node");
+  site.stop({3});
+  site.start({3});
+  WITHIN(kShowsWithin, closed.has_problem(1, "settings_differ"));
+  EVENTUALLY(closed.health());  // or no rolling restart could change a setting
+  const std::string told = closed.health().output;
+  EXPECT(has(told, R"(allow.everyone.if.no.acl.found is "false" here, but "true" on node 3)"));
+  EXPECT(!has(told, "super.users"));
+  site.stop({3});
+  closed.restore_files(3);
+  site.start({3});
+  WITHIN(kShowsWithin, site.status(3) == 200 && !closed.has_problem(1, "settings_differ"));
+}
+
+void idle_nodes_try_one_peer_at_a_time(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kScram, 5);
+  const auto handshakes = [&] {
+    double sum = 0;
+    for (const int node : closed.nodes) sum += site.metric(node, "tributary_network_tls_handshakes_total");
+    return sum;
+  };
+  os::sleep(kMinute);
+  const double before = handshakes();
+  os::sleep(160 * kSecond);
+  const double made = handshakes() - before;
+  EXPECT(made >= 45 && made <= 55);
+  for (const int node : closed.nodes)
+    EXPECT(!has(site.log(node), "audit: denied") && !has(site.log(node), "audit: only"));
+}
+
+void dead_brokers_are_named_first(Site& site) {
+  site.form();
+  site.tool("topic create orders");
+  site.kill({3});
+  os::sleep(10 * kSecond);
+  says(site.attempt("cluster health"), 1, {"cluster: broker 3 does not answer, "});
+  site.kill({2});
+  os::sleep(10 * kSecond);
+  const Outcome health = site.attempt("cluster health");
+  says(health, 1, {"cluster: the brokers 2,3 do not answer, "});
+  EXPECT(!has(health.errors, "network") && !has(health.output, "; check the network"));
+}
+
+// It has not heard yet that it has left the in-sync replicas.
+void broker_with_old_metadata(Site& site) {
+  site.separate({4}, {1, 2, 3});
+  site.form({1, 2, 3, 4});
+  site.tool("topic create orders");
+  site.place("orders", {1, 2, 3});
+  site.cut(3, 1);
+  site.cut(3, 4);
+  site.via(1).produce("orders", Range{0, 10});
+  EXPECT(!is_in(3, site.via(1).partition("orders").isr));
+  EXPECT(!site.via(3).json("cluster health").at("partitions").empty());
+}
+
+const Subject kSubject("closed-health",
+                       {SCENARIO(trust_store_that_was_missed), SCENARIO(authority_expires),
+                        SCENARIO(listener_with_expired_certificate), SCENARIO(new_name_is_no_super_user),
+                        SCENARIO(refused_node_gets_the_right_certificate),
+                        SCENARIO(files_that_would_not_start), SCENARIO(variable_that_the_process_lacks),
+                        SCENARIO(reload_with_a_wrong_password), SCENARIO(one_node_left_open),
+                        SCENARIO(idle_nodes_try_one_peer_at_a_time), SCENARIO(dead_brokers_are_named_first),
+                        SCENARIO(broker_with_old_metadata)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::closed_health
