@@ -42,12 +42,14 @@ HealthProblem refusal_problem(NodeId self, PeerId id, const ProbedPeer& peer) {
   const bool is_own_distrust = peer.cause.find("server's certificate") != std::string::npos;
   const bool is_distrust =
       is_own_distrust || peer.cause.find("the server does not trust") != std::string::npos;
+  const std::string own = fmt::format("node {}", raw(self));
+  const std::string other = raw(id.node) < 0 ? "a controller" : fmt::format("node {}", raw(id.node));
   return {
       std::string(kPeerConnection), fmt::format("{} {}", id.role(), raw(id.node)),
-      fmt::format("node {} does not {} node {}, so new connections to {} {} fail: {}. Restart no node until "
-                  "that is mended",
-                  raw(is_own_distrust ? self : id.node), is_distrust ? "trust" : "admit",
-                  raw(is_own_distrust ? id.node : self), id.role(), raw(id.node), peer.cause)};
+      fmt::format(
+          "{} does not {} {}, so new connections to the {} fail: {}. Restart no node until that is mended",
+          is_own_distrust ? own : other, is_distrust ? "trust" : "admit", is_own_distrust ? other : own,
+          id.role(), peer.cause)};
 }
 
 std::string cut_json(PeerId id, const Endpoint& address, std::string_view cause) {

@@ -1,13 +1,14 @@
 #include "health/start_check.h"
 
 #include "cluster/metadata_source.h"
+#include "shard/health_report.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/access_rules.h"
 
 namespace tributary::broker {
 namespace {
 
-constexpr std::string_view kStartCheck = "start_check", kStartNotChecked = "start_not_checked";
+constexpr std::string_view kStartNotChecked = "start_not_checked";
 constexpr const char* kLateCheck = "late";
 constexpr int kMostReads = 2;  // one may have begun before the last change
 

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <pthread.h>
 
+#include "shard/health_report.h"
+
 namespace tributary::broker {
 namespace {
 
@@ -11,10 +13,10 @@ constexpr std::chrono::seconds kLoginWatchInterval{5};
 HealthProblem problem_of_listener(const std::string& listener, const sasl::Trouble& trouble) {
   using enum sasl::Trouble::Kind;
   if (trouble.kind == kAdmitsNobody)
-    return {"listener_admits_nobody", listener,
+    return {std::string(kAdmitsNobody), listener,
             fmt::format("listener {} admits nobody by {}: {}", listener, trouble.mechanism, trouble.text)};
   if (trouble.kind == kNoRestart)
-    return {"start_check", listener,
+    return {std::string(kStartCheck), listener,
             fmt::format("do not restart this node, or listener {} admits nobody by {}: {}", listener,
                         trouble.mechanism, trouble.text),
             HealthProblem::Severity::kWarning};

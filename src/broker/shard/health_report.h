@@ -18,6 +18,9 @@ inline constexpr std::string_view kHealthKey = "tributary.health";
 // The problem of a listener that refuses all clients, or all of one mechanism. The node is not ready then.
 inline constexpr std::string_view kAdmitsNobody = "listener_admits_nobody";
 
+// The problem of a node that would not come back after a restart.
+inline constexpr std::string_view kStartCheck = "start_check";
+
 // Returns whether the request names this key among the settings of this node.
 bool asks_for_report(const wire::DescribeConfigsRequest& request, std::string_view key, NodeId self);
 // Adds an entry for each text to the settings of this node. The response gets views of `key` and `texts`.
