@@ -16,7 +16,7 @@ namespace {
 using ProbeOutcome = ProbedPeer::Outcome;
 
 constexpr std::chrono::seconds kCheckTick{4};
-constexpr uint64_t kTicksPerProbe = 4;
+constexpr uint64_t kTicksPerProbe = 10;
 constexpr std::chrono::milliseconds kCutPatience{1500};  // TCP sends two SYNs in this time
 // Beside the voters. The others have been tried since their last change, and only have to accept a
 // connection.

@@ -153,7 +153,7 @@ void idle_nodes_try_one_peer_at_a_time(Site& site) {
   };
   os::sleep(kMinute);
   const double before = handshakes();
-  os::sleep(160 * kSecond);
+  os::sleep(400 * kSecond);
   const double made = handshakes() - before;
   EXPECT(made >= 45 && made <= 55);
   for (const int node : closed.nodes)
