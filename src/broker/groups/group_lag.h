@@ -43,7 +43,7 @@ class GroupLag {
 
   GroupsContext& context_;
   const int64_t interval_ms_;
-  std::map<std::pair<Uuid, int32_t>, PartitionLag> partitions_;
+  std::map<std::pair<Uuid, int32_t>, link::PartitionLag> partitions_;
   std::map<NodeId, LagProbe> probes_;
   int64_t fresh_until_ns_ = 0;
 

@@ -1,7 +1,7 @@
 // Asks one leader what a round of GroupLag needs to know, as a consumer would. So the leader may be of any
 // version, or Apache Kafka. Control thread.
 #pragma once
-#include "groups/partition_lag.h"
+#include "tributary/link/partition_lag.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/net/while_alive.h"
 #include "tributary/wire/messages/list_offsets.h"
@@ -11,10 +11,10 @@ namespace tributary::broker {
 class LagProbe {
  public:
   struct Partition {
-    PartitionLag* lag;
+    link::PartitionLag* lag;
     bool is_tiered;
     std::optional<Offset> local_start = {};
-    std::optional<PartitionLag::Read> read = {};  // in the present fetch
+    std::optional<link::PartitionLag::Read> read = {};  // in the present fetch
   };
   using Partitions = std::map<std::pair<std::string_view, int32_t>, Partition>;
 

@@ -1,8 +1,8 @@
-#include "groups/partition_lag.h"
+#include "tributary/link/partition_lag.h"
 
 #include <gtest/gtest.h>
 
-namespace tributary::broker {
+namespace tributary::link {
 namespace {
 
 std::optional<PartitionLag::Lag> lag_after_round(PartitionLag& lag, Offset committed,
@@ -59,4 +59,4 @@ TEST(PartitionLag, OffsetBeyondATruncatedLog_IsUnknown) {
 }
 
 }  // namespace
-}  // namespace tributary::broker
+}  // namespace tributary::link

@@ -1,11 +1,11 @@
-#include "groups/partition_lag.h"
+#include "tributary/link/partition_lag.h"
 
 #include <algorithm>
 
 #include "tributary/base/assert.h"
 #include "tributary/link/aborted_records.h"
 
-namespace tributary::broker {
+namespace tributary::link {
 
 void EndHistory::add(Offset end, TimestampMs now) {
   while (!samples_.empty() && samples_.back().end > end) samples_.pop_back();  // after an unclean election
@@ -95,7 +95,7 @@ std::optional<PartitionLag::Read> PartitionLag::next_read() const {
 void PartitionLag::take(const Read& read, const wire::FetchResponse::PartitionData& answer) {
   Position& position = positions_.at(read.committed);
   ++position.reads;
-  link::AbortedRecords aborted(answer);
+  AbortedRecords aborted(answer);
   for (ByteView rest = answer.records.value_or(ByteView{}); !position.is_found;) {
     const auto batch = wire::BatchView::parse(rest);
     if (!batch) break;  // the last one may be cut off
@@ -122,4 +122,4 @@ std::optional<PartitionLag::Lag> PartitionLag::lag_of(Offset committed, Timestam
   return Lag{records, ms > 0 ? std::optional(ms) : std::nullopt};
 }
 
-}  // namespace tributary::broker
+}  // namespace tributary::link

@@ -12,7 +12,7 @@
 #include "tributary/base/ids.h"
 #include "tributary/wire/messages/fetch.h"
 
-namespace tributary::broker {
+namespace tributary::link {
 
 // The ends that a partition has had. The older they are, the fewer are kept.
 class EndHistory {
@@ -81,4 +81,4 @@ class PartitionLag {
   EndHistory history_;
 };
 
-}  // namespace tributary::broker
+}  // namespace tributary::link
