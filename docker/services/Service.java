@@ -92,7 +92,7 @@ public final class Service {
         for (String part : List.of("key", "value")) settings.put(part + ".converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
         settings.put("group.id", "connect");
         settings.put("listeners", "http://0.0.0.0:" + port());
-        settings.put("rest.advertised.host.name", required("HOST"));
+        settings.put("rest.advertised.host.name", required("HOST").contains(":") ? "[" + required("HOST") + "]" : required("HOST"));
         settings.put("exactly.once.source.support", "enabled");
         settings.put("plugin.discovery", "service_load");
         settings.put("plugin.path", "/opt/plugins");

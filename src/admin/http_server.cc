@@ -11,7 +11,9 @@
 #include <ranges>
 #include <thread>
 
+#include <boost/asio/ip/v6_only.hpp>
 #include "http_parts.h"
+
 #include "tributary/base/assert.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/json.h"
@@ -29,6 +31,20 @@ constexpr size_t kMaxSlowRequests = 64;  // of a lane
 constexpr size_t kMaxHead = 64 * 1024;
 constexpr int kScanNiceness = 15;
 constexpr std::chrono::seconds kPatience{30};
+
+// With IPv6, if the machine has it.
+std::string_view every_interface(boost::asio::io_context& io) {
+  error_code error;
+  tcp::acceptor trial(io);
+  trial.open(tcp::v6(), error);
+  return error ? "0.0.0.0" : "::";
+}
+
+// A socket for both kinds gives IPv4 addresses in IPv6 form. Rules and logs need them in IPv4 form.
+boost::asio::ip::address without_mapping(const boost::asio::ip::address& address) {
+  if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address;
+  return make_address_v4(boost::asio::ip::v4_mapped, address.to_v6());
+}
 
 struct SlowRoute {
   HttpServer::Handler handler;
@@ -96,7 +112,7 @@ class Session : public std::enable_shared_from_this<Session> {
     socket_.non_blocking(true, ignored);
     socket_.set_option(tcp::no_delay(true), ignored);
     const tcp::endpoint peer = socket_.remote_endpoint(ignored);
-    peer_ = join_address(peer.address().to_string(), peer.port());
+    peer_ = join_address(without_mapping(peer.address()).to_string(), peer.port());
     Descriptor owned(socket_.native_handle());
     transport_ = routes_.tls ? routes_.tls->accept(std::move(owned)) : transport::plaintext(std::move(owned));
   }
@@ -348,7 +364,7 @@ void HttpServer::use_tls(std::shared_ptr<const transport::TlsServer> tls, Handsh
 Status HttpServer::start(const std::string& address) {
   const AddressParts parts = split_address(address);
   if (!parts.port) return fail(Errc::kInvalidArgument, "admin.listen: expected host:port, got " + address);
-  const std::string_view host = parts.host.empty() ? "0.0.0.0" : parts.host;
+  const std::string_view host = parts.host.empty() ? every_interface(impl_->io) : parts.host;
   error_code error;
   tcp::resolver resolver(impl_->io);
   const auto found = resolver.resolve(host, *parts.port, tcp::resolver::passive, error);
@@ -360,6 +376,8 @@ Status HttpServer::start(const std::string& address) {
   if (error) return complain(error != boost::asio::error::host_not_found_try_again);
   const tcp::endpoint endpoint = found.begin()->endpoint();
   impl_->acceptor.open(endpoint.protocol(), error);
+  if (!error && endpoint.protocol() == tcp::v6())
+    impl_->acceptor.set_option(boost::asio::ip::v6_only(false), error);
   if (!error) impl_->acceptor.set_option(tcp::acceptor::reuse_address(true), error);
   if (!error) impl_->acceptor.bind(endpoint, error);
   if (!error) impl_->acceptor.listen(boost::asio::socket_base::max_listen_connections, error);

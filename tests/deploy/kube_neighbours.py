@@ -47,7 +47,7 @@ def _scrape_job(cluster: Kubernetes, objects: dict[str, Any]) -> dict[str, Any]:
             "kubernetes_sd_configs": [{"role": "endpoints", "kubeconfig_file": cluster.variables["KUBECONFIG"],
                                        "selectors": [{"role": "endpoints", "label": labels}]}],
             "relabel_configs": [{"action": "keep", "source_labels": ["__meta_kubernetes_endpoint_port_name"], "regex": endpoint["port"]},
-                                *({"source_labels": one["sourceLabels"], "target_label": one["targetLabel"]}
+                                *({"source_labels": one["sourceLabels"], "separator": one["separator"], "target_label": one["targetLabel"]}
                                   for one in endpoint["relabelings"])]}
 
 

@@ -292,7 +292,7 @@ def outside_access(bed: Bed) -> None:
 
 
 def prometheus(bed: Bed) -> None:
-    pods = bed.region.pods().keys()
+    pods = {f"default/{pod}" for pod in bed.region.pods()}
     text = run("helm", "template", "eu-west", CHARTS / "tributary", "--values", VALUES, "--show-only=templates/monitoring.yaml",
                "--set=monitoring.serviceMonitor=true,monitoring.interval=2s",
                f"--set-file=monitoring.rules={image.ROOT}/docker/monitoring/rules.yaml").stdout

@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "tributary/admin/http_client.h"
+
 namespace tributary::admin {
 namespace {
 
@@ -59,6 +61,20 @@ TEST(HttpServerAddress, Unusable_IsAnError) {
   ASSERT_TRUE(first.start("127.0.0.1:0"));
   EXPECT_EQ(second.start("127.0.0.1:" + std::to_string(first.port())).error().code, Errc::kIo)
       << "the port may be free later";
+}
+
+TEST(HttpServerAddress, WithoutAHost_ServesBothFamilies) {
+  HttpServer server, trial;
+  server.route("GET", "/peer",
+               [](const HttpRequest& request) { return HttpResponse{200, "text/plain", request.peer}; });
+  ASSERT_TRUE(server.start(":0"));
+  const auto peer_at = [&](const std::string& host) {
+    const std::string url = "http://" + host + ":" + std::to_string(server.port()) + "/peer";
+    return ask_http("GET", url, "", std::chrono::seconds(20)).value().body;
+  };
+  EXPECT_TRUE(peer_at("127.0.0.1").starts_with("127.0.0.1:"));
+  if (!trial.start("[::1]:0")) GTEST_SKIP() << "this machine has no IPv6";
+  EXPECT_TRUE(peer_at("[::1]").starts_with("[::1]:"));
 }
 
 class HttpServerTest : public testing::Test {

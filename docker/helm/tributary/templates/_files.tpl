@@ -95,7 +95,7 @@ advertised.listeners:
 {{- if $ports.outside }}
   - {name: OUTSIDE, host: '${OUTSIDE_HOST}', port: '${OUTSIDE_PORT}'}
 {{- end }}
-admin.listen: 0.0.0.0:9644
+admin.listen: ':9644'
 admin.anonymous.role: {{ ternary "none" "view" $closed }}
 admin.ssl.keystore.location: {{ ternary "${TLS_KEYSTORE}" "''" $closed }}
 {{ end }}

@@ -13,8 +13,9 @@ spec:
   endpoints:
     - port: admin
       interval: {{ quote $monitoring.interval }}
-      # The address of a pod changes at each restart.
-      relabelings: [{action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}]
+      # The address of a pod changes at each restart, and its name may exist in another namespace, too.
+      relabelings:
+        - {action: replace, sourceLabels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_name], separator: /, targetLabel: instance}
       {{- if .Values.security.enabled }}
       {{- $tls := include "tributary.tls" . | fromYaml }}
       scheme: https
