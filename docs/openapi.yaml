@@ -1659,7 +1659,7 @@ components:
         gaps: {type: array, items: {$ref: '#/components/schemas/Gap'}}
     LinkState:
       type: object
-      required: [name, state, reason, cluster_id, failed, stalled, lag, lag_seconds, source, is_replay, position, kept, audit]
+      required: [name, state, reason, cluster_id, failed, stalled, lag, lag_seconds, source, is_replay, position, kept, late_topics, audit]
       properties:
         audit:
           description: The last result of `tributary platform verify`, or null if there is none. See verify.md.
@@ -1683,6 +1683,7 @@ components:
         lag_seconds: {type: [number, 'null']}
         source: {type: array, items: {type: string}}
         is_replay: {type: boolean, description: Its source is this cluster.}
+        late_topics: {type: array, items: {type: string}, description: 'Topics here that are stuck, over a minute behind, or whose lag is unknown.'}
         position: {type: [integer, 'null'], description: The sum of its positions in the source.}
         kept: {type: [integer, 'null']}
     LinkRow:
@@ -1766,8 +1767,9 @@ components:
     Lag:
       allOf: [{$ref: '#/components/schemas/LagPoint'}]
       type: object
-      required: [history]
+      required: [history, deleted_unread]
       properties:
+        deleted_unread: {type: [integer, 'null'], description: Offsets that were deleted before the group has read them.}
         history: {type: array, items: {$ref: '#/components/schemas/LagPoint'}, description: The oldest first.}
     GroupRow:
       type: object
@@ -1807,16 +1809,18 @@ components:
     GroupOffset:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
-      required: [committed_offset, end_offset, lag, member_id, error]
+      required: [committed_offset, start_offset, end_offset, lag, deleted_unread, member_id, error]
       properties:
         committed_offset: {type: [integer, 'null']}
+        start_offset: {type: [integer, 'null']}
+        deleted_unread: {type: [integer, 'null'], description: Offsets that were deleted before the group has read them.}
         end_offset: {type: [integer, 'null']}
         lag: {type: [integer, 'null']}
         member_id: {type: [string, 'null']}
         error: {$ref: '#/components/schemas/ErrorName'}
     Group:
       type: object
-      required: [group, coordinator, state, type, assignor, epoch, total_lag, members, offsets]
+      required: [group, coordinator, state, type, assignor, epoch, total_lag, total_deleted_unread, members, offsets]
       properties:
         group: {type: string}
         coordinator: {type: integer}
@@ -1824,7 +1828,8 @@ components:
         type: {type: string}
         assignor: {type: string}
         epoch: {type: [integer, 'null']}
-        total_lag: {type: integer}
+        total_lag: {type: [integer, 'null'], description: Null if the lag of a partition is unknown.}
+        total_deleted_unread: {type: [integer, 'null']}
         members: {type: array, items: {$ref: '#/components/schemas/Member'}}
         offsets: {type: array, items: {$ref: '#/components/schemas/GroupOffset'}}
     MovedOffset:

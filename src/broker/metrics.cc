@@ -254,7 +254,7 @@ void show_topics(MetricSink& sink, const std::vector<PartitionNumbers>& partitio
   struct Sums {
     uint64_t bytes_in = 0, messages_in = 0, bytes_out = 0;
   };
-  std::map<std::string, Sums> topics;
+  std::map<std::string, Sums> topics{{"", {}}};
   for (const auto& one : partitions) {
     for (Sums* sums : {&topics[one.name.topic], &topics[""]}) {
       sums->bytes_in += one.bytes_in;

@@ -16,14 +16,19 @@ std::string offset_or_dash(const std::optional<Offset>& offset) {
   return offset ? std::to_string(*offset) : "-";
 }
 
+std::string lag_cell(const std::optional<int64_t>& lag) { return lag ? std::to_string(*lag) : "unknown"; }
+
 void print_group_summary(Output& out, const DescribedGroup& d) {
-  out.print(to_lines({{"GROUP", d.group.name},
-                      {"COORDINATOR", std::to_string(d.group.coordinator)},
-                      {"STATE", d.group.state},
-                      {"TYPE", d.group.type},
-                      {"ASSIGNOR", d.group.assignor.empty() ? "-" : d.group.assignor},
-                      {"MEMBERS", std::to_string(d.group.members.size())},
-                      {"TOTAL-LAG", std::to_string(d.total_lag())}}));
+  std::vector<std::pair<std::string, std::string>> lines{
+      {"GROUP", d.group.name},
+      {"COORDINATOR", std::to_string(d.group.coordinator)},
+      {"STATE", d.group.state},
+      {"TYPE", d.group.type},
+      {"ASSIGNOR", d.group.assignor.empty() ? "-" : d.group.assignor},
+      {"MEMBERS", std::to_string(d.group.members.size())},
+      {"TOTAL-LAG", lag_cell(d.total.lag)}};
+  if (d.total.deleted_unread > 0) lines.emplace_back("DELETED-UNREAD", lag_cell(d.total.deleted_unread));
+  out.print(to_lines(lines));
 }
 
 void print_group_members(Output& out, const DescribedGroup& d) {
@@ -52,19 +57,25 @@ void print_group_offsets(Output& out, const DescribedGroup& d) {
   for (const GroupPartition& row : d.partitions) {
     const GroupMember& member = row.member ? d.group.members[*row.member] : nobody;
     table.add({row.id.first, std::to_string(row.id.second), offset_or_dash(row.committed),
-               offset_or_dash(row.end), offset_or_dash(row.lag()), member.id, member.client_id, member.host});
+               offset_or_dash(row.end), lag_cell(row.lag), member.id, member.client_id, member.host});
   }
   print_rows(out, table);
 }
 
 }  // namespace
 
-void print_group_list(Output& out, const std::vector<ListedGroup>& groups, const GroupListOptions&) {
+void print_group_list(Output& out, const std::vector<ListedGroup>& groups, const GroupListOptions& options) {
   const auto cell = [](const std::string& text) { return text.empty() ? "-" : text; };
-  Table table({"COORDINATOR", "GROUP", "STATE", "TYPE", "PROTOCOL"});
-  for (const ListedGroup& group : groups)
-    table.add({std::to_string(group.broker), group.name, cell(group.state), cell(group.type),
-               cell(group.protocol_type)});
+  std::vector<std::string> columns{"COORDINATOR", "GROUP", "STATE", "TYPE", "PROTOCOL"};
+  if (options.lag) columns.insert(columns.end(), {"LAG", "DELETED-UNREAD"});
+  Table table(std::move(columns));
+  for (const ListedGroup& group : groups) {
+    std::vector<std::string> row{std::to_string(group.broker), group.name, cell(group.state),
+                                 cell(group.type), cell(group.protocol_type)};
+    if (group.total)
+      row.insert(row.end(), {lag_cell(group.total->lag), lag_cell(group.total->deleted_unread)});
+    table.add(std::move(row));
+  }
   print_rows(out, table);
 }
 

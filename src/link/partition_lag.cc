@@ -1,6 +1,7 @@
 #include "tributary/link/partition_lag.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "tributary/base/assert.h"
 #include "tributary/link/aborted_records.h"
@@ -63,17 +64,26 @@ bool PartitionLag::drop_unused() {
   return positions_.empty();
 }
 
-void PartitionLag::set_bounds(const Bounds& bounds, TimestampMs now) {
+void PartitionLag::set_bounds(Bounds bounds, TimestampMs now) {
   TRIBUTARY_ASSERT(!positions_.empty());
+  // They come from several answers.
+  bounds.local_start = std::min(bounds.local_start, bounds.end);
+  bounds.start = std::min(bounds.start, bounds.local_start);
   bounds_ = bounds;
   history_.add(bounds.end, now);
-  history_.forget_before(positions_.begin()->first);
+  history_.forget_before(least_committed());
+  const bool has_more_again = bounds.start < std::exchange(last_start_, bounds.start);
   for (auto& [committed, position] : positions_) {
-    if (position.next > bounds.end) position.move_to(committed);
-    if (position.next >= bounds.local_start) continue;
-    // A fetch would load a whole object from the archive.
-    position.waits = bounds.is_tiered;
-    if (!bounds.is_tiered) position.move_to(std::min(bounds.local_start, bounds.end));
+    if (position.next > bounds.end || has_more_again) {
+      position.move_to(committed);
+      position.deleted = 0;
+    }
+    if (position.next < bounds.start) {
+      if (committed != kNoCommit) position.deleted += bounds.start - position.next;
+      position.move_to(bounds.start);
+    }
+    position.waits =
+        position.next < bounds.local_start;  // a fetch would load a whole object from the archive
   }
 }
 
@@ -115,11 +125,22 @@ std::optional<PartitionLag::Lag> PartitionLag::lag_of(Offset committed, Timestam
   if (!bounds_ || committed > bounds_->end) return std::nullopt;
   Position& position = positions_.at(committed);
   const int64_t records = bounds_->end - position.next;
-  if (records == 0) return Lag{0, 0};
+  if (records == 0) return Lag{0, 0, position.deleted};
   if (!position.arrival)
     position.arrival = history_.arrival_of(position.next);  // before the history gets thin
   const int64_t ms = now - position.arrival.value_or(history_.beginning());
-  return Lag{records, ms > 0 ? std::optional(ms) : std::nullopt};
+  return Lag{records, ms > 0 ? std::optional(ms) : std::nullopt, position.deleted};
+}
+
+void LagSum::add(const std::optional<PartitionLag::Lag>& lag) {
+  add(lag ? LagSum{lag->records, lag->ms.value_or(0), lag->deleted} : LagSum{.unknown = 1});
+}
+
+void LagSum::add(const LagSum& other) {
+  records += other.records;
+  ms = std::max(ms, other.ms);
+  deleted += other.deleted;
+  unknown += other.unknown;
 }
 
 }  // namespace tributary::link

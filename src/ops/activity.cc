@@ -164,6 +164,7 @@ Json to_json(const LagPoint& point) {
 
 Json to_json(const GroupActivity& activity) {
   Json json = to_json(activity.last);
+  json["deleted_unread"] = or_null(activity.deleted_unread);
   json["history"] = to_json(activity.history);
   return json;
 }

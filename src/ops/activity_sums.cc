@@ -55,6 +55,7 @@ GroupActivity to_group_activity(const std::vector<int64_t>& cells) {
     activity.history.push_back(
         {cells[i], cells[i + 1] < 0 ? std::nullopt : std::optional(cells[i + 1]), thousandths(cells[i + 2])});
   activity.last = activity.history.back();
+  if (cells.size() % 3 == 2 && cells.back() >= 0) activity.deleted_unread = cells.back();
   return activity;
 }
 

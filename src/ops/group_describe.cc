@@ -1,15 +1,17 @@
-#include <set>
+#include <fmt/ranges.h>
 
+#include <span>
+
+#include "group_lag.h"
+#include "tributary/client/kafka_error.h"
 #include "tributary/ops/group_verbs.h"
 #include "tributary/ops/groups.h"
 
 namespace tributary::ops {
 namespace {
 
-using Rows = std::map<PartitionId, GroupPartition>;
-
-Rows committed_and_assigned(const GroupInfo& group, const CommittedOffsets& committed) {
-  Rows rows;
+GroupRows committed_and_assigned(const GroupInfo& group, const CommittedOffsets& committed) {
+  GroupRows rows;
   for (const auto& [id, offset] : committed) rows[id].committed = offset.offset;
   for (size_t i = 0; i < group.members.size(); ++i) {
     for (const TopicPartitions& topic : group.members[i].assignment) {
@@ -19,48 +21,57 @@ Rows committed_and_assigned(const GroupInfo& group, const CommittedOffsets& comm
   return rows;
 }
 
-// Removes all other partitions from the metadata, so that only offsets of the rows are requested.
-Result<Metadata> topics_of(Cluster& cluster, const Rows& rows) {
-  std::set<std::string> names;
-  for (const auto& [id, row] : rows) names.insert(id.first);
-  TRIBUTARY_ASSIGN(Metadata topics, cluster.metadata(std::vector<std::string>(names.begin(), names.end())));
-  for (TopicInfo& topic : topics.topics) {
-    std::erase_if(topic.partitions,
-                  [&](const PartitionInfo& p) { return !rows.contains({topic.name, p.index}); });
+std::string named_partitions(const DescribedGroup& described, std::string (*say)(const GroupPartition&)) {
+  constexpr size_t kMostNamed = 3;
+  std::vector<std::string> texts;
+  for (const GroupPartition& row : described.partitions) {
+    if (const std::string text = say(row); !text.empty())
+      texts.push_back(fmt::format("{}-{} ({})", row.id.first, row.id.second, text));
   }
-  return topics;
+  if (texts.size() <= kMostNamed) return fmt::to_string(fmt::join(texts, ", "));
+  return fmt::format("{} and {} more", fmt::join(std::span(texts).first(kMostNamed), ", "),
+                     texts.size() - kMostNamed);
 }
 
-Result<DescribedGroup> read_group(Session& session, const std::string& name) {
-  DescribedGroup described;
-  TRIBUTARY_ASSIGN(described.group, describe_group(session.cluster(), name));
-  const GroupInfo& group = described.group;
-  if (group.error != wire::ErrorCode::kNone) return described;
-  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(session.cluster(), name));
-  Rows rows = committed_and_assigned(group, committed);
-  TRIBUTARY_ASSIGN(const Metadata topics, topics_of(session.cluster(), rows));
-  TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), topics, kLatest));
-  for (auto& [id, row] : rows) {
-    row.id = id;
-    const auto end = ends.find(id);
-    row.error = end == ends.end() ? wire::ErrorCode::kUnknownTopicOrPartition : end->second.error;
-    if (end != ends.end() && end->second.offset >= 0) row.end = end->second.offset;
-    described.partitions.push_back(std::move(row));
-  }
-  return described;
+std::string why_lag_is_unknown(const GroupPartition& row) {
+  if (row.error == wire::ErrorCode::kOffsetOutOfRange)
+    return "its offset is beyond the end; move it with 'tributary group seek'";
+  return row.lag ? "" : describe(row.error, {});
+}
+
+std::string deleted_offsets(const GroupPartition& row) {
+  if (row.deleted_unread.value_or(0) == 0) return {};
+  return fmt::format("offsets {} to {}", *row.committed, *row.committed + *row.deleted_unread - 1);
+}
+
+void note_unknown_and_deleted(Report& report, const DescribedGroup& described) {
+  const std::string& name = described.group.name;
+  if (const std::string some = named_partitions(described, why_lag_is_unknown); !some.empty())
+    report.footnote(fmt::format("the lag of group {} is unknown in {}", name, some));
+  if (const std::string some = named_partitions(described, deleted_offsets); !some.empty())
+    report.footnote(
+        fmt::format("records were deleted before group {} has read them, in {}; its consumers go on as their "
+                    "auto.offset.reset says",
+                    name, some));
 }
 
 }  // namespace
 
-std::optional<Offset> GroupPartition::lag() const {
-  if (!committed || !end) return std::nullopt;
-  return std::max<Offset>(0, *end - *committed);
-}
-
-Offset DescribedGroup::total_lag() const {
-  Offset total = 0;
-  for (const GroupPartition& partition : partitions) total += partition.lag().value_or(0);
-  return total;
+Result<DescribedGroup> read_group(Cluster& cluster, const std::string& name) {
+  DescribedGroup described;
+  TRIBUTARY_ASSIGN(described.group, describe_group(cluster, name));
+  const GroupInfo& group = described.group;
+  if (group.error != wire::ErrorCode::kNone) return described;
+  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(cluster, name));
+  GroupRows rows = committed_and_assigned(group, committed);
+  TRIBUTARY_ASSIGN(described.total, measure_lag(cluster, rows));
+  const auto subscribes = [](const GroupMember& member) { return !member.topics.empty(); };
+  if (rows.empty() && std::ranges::any_of(group.members, subscribes)) described.total.lag.reset();
+  for (auto& [id, row] : rows) {
+    row.id = id;
+    described.partitions.push_back(std::move(row));
+  }
+  return described;
 }
 
 Json to_json(const GroupMember& member) {
@@ -85,7 +96,8 @@ Json to_json(const DescribedGroup& described) {
                {"state", described.group.state},
                {"type", described.group.type},
                {"assignor", described.group.assignor},
-               {"total_lag", described.total_lag()},
+               {"total_lag", or_null(described.total.lag)},
+               {"total_deleted_unread", or_null(described.total.deleted_unread)},
                {"members", to_json(described.group.members)},
                {"offsets", Json::array()},
                {"epoch", or_null(described.group.epoch)}};
@@ -94,8 +106,10 @@ Json to_json(const DescribedGroup& described) {
         {{"topic", row.id.first},
          {"partition", row.id.second},
          {"committed_offset", or_null(row.committed)},
+         {"start_offset", or_null(row.start)},
          {"end_offset", or_null(row.end)},
-         {"lag", or_null(row.lag())},
+         {"lag", or_null(row.lag)},
+         {"deleted_unread", or_null(row.deleted_unread)},
          {"member_id", row.member ? Json(described.group.members[*row.member].id) : Json(nullptr)},
          {"error", error_json(row.error)}});
   }
@@ -106,7 +120,7 @@ Result<std::vector<DescribedGroup>> group_describe(Session& session, const Group
   TRIBUTARY_ASSIGN(const auto names, find_groups(session, options.groups.names, options.groups.regex));
   std::vector<DescribedGroup> groups;
   for (const std::string& name : names) {
-    auto described = read_group(session, name);
+    auto described = read_group(session.cluster(), name);
     if (!described && ends_the_run(described.error())) {
       if (groups.empty()) return tl::unexpected(described.error());
       session.report.end_early(described.error());
@@ -117,6 +131,7 @@ Result<std::vector<DescribedGroup>> group_describe(Session& session, const Group
     } else if (described->group.error != wire::ErrorCode::kNone) {
       session.report.failure(name, described->group.error, described->group.message);
     } else {
+      note_unknown_and_deleted(session.report, *described);
       groups.push_back(std::move(*described));
     }
   }

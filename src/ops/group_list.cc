@@ -6,15 +6,28 @@ namespace tributary::ops {
 
 Json to_json(const ListedGroup& group) {
   const auto if_known = [](const std::string& text) { return text.empty() ? Json(nullptr) : Json(text); };
-  return {{"group", group.name},
-          {"coordinator", group.broker},
-          {"state", if_known(group.state)},
-          {"type", if_known(group.type)},
-          {"protocol_type", group.protocol_type}};
+  Json json = {{"group", group.name},
+               {"coordinator", group.broker},
+               {"state", if_known(group.state)},
+               {"type", if_known(group.type)},
+               {"protocol_type", group.protocol_type}};
+  if (!group.total) return json;
+  json["total_lag"] = or_null(group.total->lag);
+  json["total_deleted_unread"] = or_null(group.total->deleted_unread);
+  return json;
 }
 
 Result<std::vector<ListedGroup>> group_list(Session& session, const GroupListOptions& options) {
-  return list_groups(session, {split(options.states, ','), split(options.types, ',')});
+  TRIBUTARY_ASSIGN(auto groups,
+                   list_groups(session, {split(options.states, ','), split(options.types, ',')}));
+  if (!options.lag) return groups;
+  for (ListedGroup& group : groups) {
+    const auto described = read_group(session.cluster(), group.name);
+    if (!described && client::is_final(described.error())) return tl::unexpected(described.error());
+    if (!described) session.report.failure(group.name, described.error().message);
+    group.total = described ? described->total : GroupLagTotal{};
+  }
+  return groups;
 }
 
 }  // namespace tributary::ops

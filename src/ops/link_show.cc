@@ -74,7 +74,8 @@ Json summary_json(const LinkStatus& link) {
           {"is_replay", link.is_replay},
           {"position", or_null(link.position())},
           {"kept", or_null(link.kept())},
-          {"stalled", link.stalled()}};
+          {"stalled", link.stalled()},
+          {"late_topics", link.late_topics()}};
 }
 
 Json to_json(const LinkList& list) {

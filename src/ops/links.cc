@@ -11,6 +11,7 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/link/plan.h"
+#include "tributary/link/promotion.h"
 
 namespace tributary::ops {
 namespace {
@@ -127,12 +128,27 @@ std::optional<int64_t> LinkStatus::position() const { return sum_of(partitions, 
 
 std::optional<int64_t> LinkStatus::kept() const { return sum_of(partitions, &LinkPartition::kept); }
 
-std::optional<int64_t> LinkStatus::lag() const { return sum_of(partitions, &LinkPartition::lag); }
+bool LinkPartition::lacks_lag() const { return !lag && state != link::kPromoted; }
+
+std::optional<int64_t> LinkStatus::lag() const {
+  if (is_partial || std::ranges::any_of(partitions, &LinkPartition::lacks_lag)) return std::nullopt;
+  return sum_of(partitions, &LinkPartition::lag);
+}
 
 std::optional<double> LinkStatus::lag_seconds() const {
   std::optional<double> longest;
   for (const LinkPartition& partition : partitions) longest = std::max(longest, partition.lag_seconds);
-  return longest;
+  return lag() || longest > 0 ? longest : std::nullopt;
+}
+
+std::set<std::string> LinkStatus::late_topics() const {
+  constexpr double kLateSeconds = 60;
+  std::set<std::string> late;
+  for (const LinkPartition& one : partitions) {
+    if (one.lacks_lag() || one.state == "stalled" || one.state == "failed" || one.lag_seconds > kLateSeconds)
+      late.insert(one.topic);
+  }
+  return late;
 }
 
 Result<std::vector<LinkStatus>> merge_links(const std::vector<BrokerLinks>& told) {
@@ -224,7 +240,10 @@ Result<std::vector<LinkStatus>> read_links(Session& session, std::optional<Error
     }
   }
   TRIBUTARY_ASSIGN(auto links, merge_links(told));
-  for (LinkStatus& link : links) link.is_replay = reads_own_cluster(link, metadata.cluster_id);
+  for (LinkStatus& link : links) {
+    link.is_replay = reads_own_cluster(link, metadata.cluster_id);
+    link.is_partial = unreached != nullptr && unreached->has_value();
+  }
   return links;
 }
 

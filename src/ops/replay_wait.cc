@@ -16,7 +16,8 @@ std::string progress_of(const Result<std::vector<LinkStatus>>& links, const std:
   if (!links) return links.error().message;
   const auto link = std::ranges::find(*links, name, &LinkStatus::name);
   if (link == links->end()) return fmt::format("the brokers do not know link {}, or not yet", name);
-  if (link->state == "running") return fmt::format("offsets left to read: {}", link->lag().value_or(0));
+  if (link->state == "running")
+    return "offsets left to read: " + (link->lag() ? std::to_string(*link->lag()) : "unknown");
   return fmt::format(
       "link {} is {}: {}{}", name, link->state, link->reason,
       link->state == "refused" ? "; a broker of an older version copies nothing until it is upgraded" : "");

@@ -1,9 +1,11 @@
-// Computes the lag of groups in rounds, from their offsets and from what the leaders answer. It does no IO.
+// The one definition of a group's lag, for the metrics, the console and the command line. It is computed in
+// rounds, from the group's offsets and from what the leaders answer. It does no IO.
 //
 // A group lags from the first record on that it would get: markers and aborted records before that do not
-// count. When that record arrived follows from the ends that its partition had in earlier rounds, because
-// producers may give records any timestamp. Only for records that are older than this history does the
-// timestamp count.
+// count. Without a commit it would get all records. What was deleted before the group has read it is no lag,
+// and is counted apart. When that first record arrived follows from the ends that its partition had in
+// earlier rounds, because producers may give records any timestamp. Only for records that are older than this
+// history does the timestamp count.
 #pragma once
 #include <map>
 #include <optional>
@@ -37,15 +39,19 @@ class EndHistory {
 // The lags in one partition. Groups with the same offset share the work.
 class PartitionLag {
  public:
+  static constexpr Offset kNoCommit = -1;  // the offset in a partition that is only assigned
+  // What a round may ask of one leader.
+  static constexpr size_t kMostFetches = 32, kMostFetchedBytes = 8 << 20;
+
   // A round calls these in this order. Without set_bounds(), its lags are unknown.
   void begin_round();
   void add_committed(Offset offset);
   bool drop_unused();  // returns true if no group is left
+  Offset least_committed() const { return positions_.begin()->first; }
   struct Bounds {
-    Offset local_start, end;
-    bool is_tiered;  // consumers also get records before local_start
+    Offset start, local_start, end;  // only the archive has the records before local_start
   };
-  void set_bounds(const Bounds& bounds, TimestampMs now);
+  void set_bounds(Bounds bounds, TimestampMs now);
 
   struct Read {
     Offset committed;
@@ -60,7 +66,9 @@ class PartitionLag {
   struct Lag {
     int64_t records;
     std::optional<int64_t> ms;
+    int64_t deleted = 0;  // offsets that the group has not read, and never will
   };
+  // Returns null if the lag is unknown: the leader has not answered, or the offset is beyond the end.
   std::optional<Lag> lag_of(Offset committed, TimestampMs now);
 
  private:
@@ -68,6 +76,7 @@ class PartitionLag {
     Offset next = 0;        // the group gets no record of the log between its offset and this one
     bool is_found = false;  // it gets this one
     std::optional<TimestampMs> arrival = {};
+    int64_t deleted = 0;
     bool is_new = true;
     bool is_used = true;
     int reads = 0;       // in this round
@@ -78,7 +87,19 @@ class PartitionLag {
 
   std::map<Offset, Position> positions_;  // by committed offset
   std::optional<Bounds> bounds_;
+  Offset last_start_ = 0;
   EndHistory history_;
+};
+
+// The lag of a group in several partitions.
+struct LagSum {
+  int64_t records = 0, ms = 0, deleted = 0;  // of those partitions whose lag is known
+  size_t unknown = 0;                        // the others
+
+  void add(const std::optional<PartitionLag::Lag>& lag);
+  void add(const LagSum& other);
+  // A sum that lacks a partition would look as if the group had caught up, so it counts as not known.
+  std::optional<int64_t> total() const { return unknown > 0 ? std::nullopt : std::optional(records); }
 };
 
 }  // namespace tributary::link

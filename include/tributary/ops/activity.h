@@ -67,10 +67,11 @@ struct LagPoint {
 
 struct GroupActivity {
   LagPoint last;
-  std::vector<LagPoint> history;  // the oldest first; it ends with `last`
+  std::vector<LagPoint> history;               // the oldest first; it ends with `last`
+  std::optional<int64_t> deleted_unread = {};  // empty: the coordinator's version does not tell it
 };
 
-// A group is left out if its lag has not been measured: it has no committed offsets, or it is new.
+// A group is left out if its lag has not been measured: it has no partitions, or it is new.
 Result<std::map<std::string, GroupActivity>> read_group_activity(Session& session,
                                                                  const std::vector<std::string>& groups,
                                                                  size_t most_points);

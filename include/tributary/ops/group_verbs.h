@@ -10,6 +10,7 @@ namespace tributary::ops {
 
 struct GroupListOptions {
   std::string states, types;  // lists with commas
+  bool lag = false;           // describes each group
 };
 Json to_json(const ListedGroup& group);
 Result<std::vector<ListedGroup>> group_list(Session& session, const GroupListOptions& options);
@@ -26,18 +27,19 @@ struct GroupDescribeOptions {
 // A partition with a committed offset, or with a member that reads it.
 struct GroupPartition {
   PartitionId id;
-  std::optional<Offset> committed, end;
-  wire::ErrorCode error{};       // says why the end is unknown
+  std::optional<Offset> committed, start, end;
+  wire::ErrorCode error{};       // says why the lag is unknown
   std::optional<size_t> member;  // its index in the group's members
-
-  std::optional<Offset> lag() const;
+  // As link/partition_lag.h defines them. Empty: unknown.
+  std::optional<int64_t> lag, deleted_unread;
 };
 struct DescribedGroup {
   GroupInfo group;
   std::vector<GroupPartition> partitions;
-
-  Offset total_lag() const;
+  GroupLagTotal total;
 };
+// Of one group. Its error is in the result, unless the cluster fails.
+Result<DescribedGroup> read_group(Cluster& cluster, const std::string& name);
 Json to_json(const GroupMember& member);
 Json to_json(const DescribedGroup& described);
 // If the cluster is lost after the first group, the report ends early.

@@ -48,12 +48,17 @@ Result<CommittedOffsets> committed_offsets(Cluster& cluster, const std::string& 
 Result<std::map<PartitionId, wire::ErrorCode>> commit_offsets(Cluster& cluster, const std::string& group,
                                                               const std::map<PartitionId, Offset>& offsets);
 
+struct GroupLagTotal {
+  std::optional<int64_t> lag, deleted_unread;  // empty: unknown
+};
+
 struct ListedGroup {
   std::string name;
   int32_t broker;  // its coordinator
   std::string protocol_type;
-  std::string state;  // empty if the broker does not say
-  std::string type;   // empty if the broker does not say
+  std::string state;                        // empty if the broker does not say
+  std::string type;                         // empty if the broker does not say
+  std::optional<GroupLagTotal> total = {};  // if it was asked for
 };
 struct GroupFilter {
   std::vector<std::string> states, types;

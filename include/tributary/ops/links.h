@@ -2,6 +2,7 @@
 // entry of its own. Operators' definitions are among the defaults of all brokers.
 #pragma once
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,8 @@ struct LinkPartition {
   std::optional<int64_t> kept, dropped;  // count records since this broker leads the partition
   std::optional<double> lag_seconds;
   int64_t lost = 0;  // offsets that the source no longer had, since then too
+
+  bool lacks_lag() const;  // it should be copied, and nobody knows what waits
 };
 
 struct LinkTopic {  // a topic that is not copied
@@ -35,6 +38,7 @@ struct LinkStatus {
   std::string state, reason;  // the worst that a broker reports
   std::string cluster_id;     // identifies the source; empty until it has answered
   bool is_replay = false;     // the source is this cluster
+  bool is_partial = false;    // a broker has not answered, so its partitions are missing
   Json definition;
   std::vector<LinkPartition> partitions;  // by topic, partition and source
   std::vector<LinkTopic> topics;
@@ -47,8 +51,11 @@ struct LinkStatus {
   // These three add up all partitions.
   std::optional<int64_t> position() const;
   std::optional<int64_t> kept() const;
-  std::optional<int64_t> lag() const;
-  std::optional<double> lag_seconds() const;  // belongs to the partition that is furthest behind
+  std::optional<int64_t> lag() const;  // null if it is unknown for one of them
+  // Belongs to the partition that is furthest behind. Null in place of 0 if the lag is unknown.
+  std::optional<double> lag_seconds() const;
+  // Topics here that are stuck, more than a minute behind, or whose lag is unknown.
+  std::set<std::string> late_topics() const;
 };
 
 // Returns the link as `link list` prints it.

@@ -238,7 +238,8 @@ ReportParts lag_rows(const GroupLag& lag, const std::vector<std::string>& groups
       const int64_t ms = point.seconds < 0 ? -1 : std::llround(point.seconds * 1e3);
       cells += fmt::format(",{},{},{}", int64_t{point.time} * 1000, point.records, ms);
     }
-    if (!points.empty()) rows.add(cells);
+    // Earlier versions of the tool ignore a cell behind the points.
+    if (!points.empty()) rows.add(fmt::format("{},{}", cells, lag.deleted_of(groups[i])));
   }
   return rows.finish();
 }

@@ -11,7 +11,8 @@
 //               the archive must have from, until, time until which hourly files are complete; for each of
 //               "times": offset and timestamp of the first record from then on]
 //   lag         the history of "groups" in at most "points" points, with "is_off" if lag is not measured:
-//               [place in "groups"; for each point: time, records, milliseconds]
+//               [place in "groups"; for each point: time, records, milliseconds; offsets that were deleted
+//               unread]
 #pragma once
 #include "archive/report_parts.h"
 #include "shard/shard.h"

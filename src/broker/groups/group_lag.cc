@@ -92,13 +92,7 @@ void GroupLag::publish() {
     if (all.empty()) continue;
     const Uuid topic = image_->find_topic(names.second)->id;
     Row row{names.first, names.second};
-    for (const auto& one : all) {
-      const auto lag = partitions_.at({topic, one.partition}).lag_of(one.offset, now_);
-      row.unknown += !lag;
-      if (!lag) continue;
-      row.records += lag->records;
-      row.ms = std::max(row.ms, lag->ms.value_or(0));
-    }
+    for (const auto& one : all) row.sum.add(partitions_.at({topic, one.partition}).lag_of(one.offset, now_));
     report.rows.push_back(std::move(row));
   }
   const auto lags = by_group(report.rows);
@@ -107,19 +101,21 @@ void GroupLag::publish() {
   report_ = std::make_shared<const Report>(std::move(report));
 }
 
-// A sum that lacks a partition would look as if the group had caught up, so it counts as not known.
 std::vector<LagHistory::Lag> GroupLag::by_group(const std::vector<Row>& rows) {
+  std::map<std::string_view, link::LagSum> sums;
+  for (const Row& row : rows) sums[row.group].add(row.sum);
   std::vector<LagHistory::Lag> lags;
-  for (const Row& row : rows) {
-    if (lags.empty() || lags.back().group != row.group) lags.push_back({row.group});
-    LagHistory::Lag& lag = lags.back();
-    lag.records = lag.records < 0 || row.unknown > 0 ? -1 : lag.records + row.records;
-    lag.ms = std::max(lag.ms, row.ms);
-  }
-  for (LagHistory::Lag& lag : lags) {
-    if (lag.records < 0 || (lag.records > 0 && lag.ms == 0)) lag.ms = -1;
+  lags.reserve(sums.size());
+  for (const auto& [group, sum] : sums) {
+    const bool has_time = sum.total() && (sum.records == 0 || sum.ms > 0);
+    lags.push_back({group, sum.total().value_or(-1), has_time ? sum.ms : -1, sum.deleted});
   }
   return lags;
+}
+
+int64_t GroupLag::deleted_of(std::string_view group) const {
+  const std::lock_guard lock(mutex_);
+  return history_.deleted_of(group);
 }
 
 std::vector<LagHistory::Point> GroupLag::history_of(std::string_view group, size_t most_points) const {
@@ -138,12 +134,17 @@ void GroupLag::show(MetricSink& sink) const {
   sink.gauge("tributary_consumergroup_lag_incomplete",
              "Partitions of __consumer_offsets with groups whose lag is not measured.", {},
              static_cast<double>(report->incomplete));
-  for (const Row& row : report->rows) {
-    const Labels labels = {{"consumergroup", row.group}, {"topic", row.topic}};
+  for (const auto& [group, topic, row] : report->rows) {
+    const Labels labels = {{"consumergroup", group}, {"topic", topic}};
     sink.gauge(
         "tributary_consumergroup_lag_unknown_partitions",
         "Partitions that the lag leaves out: their leader has not answered, or the offset is beyond the end.",
         labels, static_cast<double>(row.unknown));
+    if (row.deleted > 0 || row.unknown == 0)
+      sink.gauge(
+          "tributary_consumergroup_deleted_unread_offsets",
+          "Offsets that were deleted before the group has read them. They count until it commits again.",
+          labels, static_cast<double>(row.deleted));
     if (row.records == 0 && row.unknown > 0) continue;
     sink.gauge("kafka_consumergroup_lag_sum",
                "Offsets from the first record that the group has not read to the end, over all partitions.",

@@ -1,6 +1,6 @@
 // Measures the lag of the groups that this broker coordinates. Each round reads their offsets, asks all
 // leaders at the same time, and publishes the result for /metrics and the console. Control thread, except
-// interval_ms(), show() and history_of().
+// interval_ms(), show(), history_of() and deleted_of().
 #pragma once
 #include <mutex>
 
@@ -21,12 +21,12 @@ class GroupLag {
   void refresh();
   void show(MetricSink& sink) const;
   std::vector<LagHistory::Point> history_of(std::string_view group, size_t most_points) const;
+  int64_t deleted_of(std::string_view group) const;
 
  private:
   struct Row {
     std::string group, topic;
-    int64_t records = 0, ms = 0;
-    size_t unknown = 0;  // partitions
+    link::LagSum sum = {};
   };
   struct Report {
     std::vector<Row> rows;

@@ -45,6 +45,7 @@ void LagHistory::add(const std::vector<Lag>& lags, TimestampMs now, bool is_comp
     if (group == groups_.end()) group = groups_.emplace(lag.group, Group{}).first;
     const float seconds = lag.ms < 0 ? -1 : static_cast<float>(lag.ms) / 1000;
     add_lag_point(group->second.points, {lag.records, time, seconds}, most);
+    group->second.deleted = lag.deleted;
     group->second.is_in_round = true;
   }
   for (auto at = groups_.begin(); at != groups_.end();) {
@@ -63,6 +64,11 @@ std::vector<LagHistory::Point> LagHistory::of(std::string_view group, size_t mos
   LagPoints picked;
   for (size_t i = 0; i < most; ++i) picked.push_back(points[i * (points.size() - 1) / (most - 1)]);
   return picked;
+}
+
+int64_t LagHistory::deleted_of(std::string_view group) const {
+  const auto found = groups_.find(group);
+  return found == groups_.end() ? 0 : found->second.deleted;
 }
 
 }  // namespace tributary::broker

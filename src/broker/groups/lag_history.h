@@ -24,6 +24,7 @@ class LagHistory {
   struct Lag {
     std::string_view group;
     int64_t records = 0, ms = 0;  // -1: not known
+    int64_t deleted = 0;          // before the group has read them
   };
 
   // Takes the result of a round, and forgets the other groups. If the round was not complete, they stay for a
@@ -31,10 +32,12 @@ class LagHistory {
   void add(const std::vector<Lag>& lags, TimestampMs now, bool is_complete);
   // Returns the oldest first. Of more than `most` points it picks evenly, and always the last one.
   std::vector<Point> of(std::string_view group, size_t most) const;
+  int64_t deleted_of(std::string_view group) const;  // as of its last point
 
  private:
   struct Group {
     std::vector<Point> points;
+    int64_t deleted = 0;
     bool is_in_round = false;
   };
 

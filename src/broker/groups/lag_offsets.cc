@@ -2,8 +2,11 @@
 
 #include <set>
 
+#include "groups/assigned_partitions.h"
 #include "groups/shard_groups.h"
+#include "partitions/partition_manager.h"
 #include "tributary/base/json.h"
+#include "tributary/link/partition_lag.h"
 
 namespace tributary::broker {
 namespace {
@@ -14,8 +17,20 @@ bool is_fit_for_label(const std::string& id) {
   return id.size() <= kLongest && json_text(nlohmann::json(id)).find("\xEF\xBF\xBD") == std::string::npos;
 }
 
+std::map<group::TopicPartition, Offset> committed_or_assigned(const group::StoredGroup& group,
+                                                              const control::Image& image) {
+  std::map<group::TopicPartition, Offset> offsets;
+  for (const auto& [name, committed] : group.offsets) {
+    if (committed.offset >= 0) offsets.emplace_hint(offsets.end(), name, committed.offset);
+  }
+  for (group::TopicPartition& name : assigned_partitions(group, image))
+    offsets.try_emplace(std::move(name), link::PartitionLag::kNoCommit);
+  return offsets;
+}
+
 // Groups with members come first.
-Status read_offsets_of(group::View& view, int32_t partition, size_t limit, LagOffsets& found) {
+Status read_offsets_of(group::View& view, const control::Image& image, int32_t partition, size_t limit,
+                       LagOffsets& found) {
   constexpr size_t kLeastOfGroup = 10;  // to find a group costs as much as reading so many offsets
   TRIBUTARY_ASSIGN(std::vector<std::string> ids, view.active_ids(partition));
   const size_t most_groups = limit / kLeastOfGroup + 2;
@@ -32,11 +47,10 @@ Status read_offsets_of(group::View& view, int32_t partition, size_t limit, LagOf
       continue;
     }
     TRIBUTARY_ASSIGN(const group::StoredGroup group, view.load(partition, id));
-    taken += std::max(group.offsets.size(), kLeastOfGroup);
-    for (const auto& [name, committed] : group.offsets) {
-      if (committed.offset >= 0)
-        found.by_group_and_topic[{id, name.topic}].push_back({name.partition, committed.offset});
-    }
+    const auto offsets = committed_or_assigned(group, image);
+    taken += std::max({group.offsets.size(), offsets.size(), kLeastOfGroup});
+    for (const auto& [name, offset] : offsets)
+      found.by_group_and_topic[{id, name.topic}].push_back({name.partition, offset});
   }
   return {};
 }
@@ -45,7 +59,7 @@ Status read_offsets_of(group::View& view, int32_t partition, size_t limit, LagOf
 class LagOffsetsCollector {
  public:
   LagOffsetsCollector(GroupsContext& context, std::function<void(LagOffsets)> done)
-      : context_(context), done_(std::move(done)) {}
+      : image(context.partitions->image()), context_(context), done_(std::move(done)) {}
   ~LagOffsetsCollector() {
     net::post(context_.control,
               [done = std::move(done_), all = std::move(all_)]() mutable { done(std::move(all)); });
@@ -57,6 +71,8 @@ class LagOffsetsCollector {
     all_.incomplete += part.incomplete;
   }
 
+  const control::ImagePtr image;
+
  private:
   GroupsContext& context_;
   std::function<void(LagOffsets)> done_;
@@ -66,14 +82,14 @@ class LagOffsetsCollector {
 
 void ask_for_offsets(GroupHost& host, size_t limit, const std::shared_ptr<LagOffsetsCollector>& collector) {
   if (host.coordinator() == nullptr) return collector->add({{}, 1});
-  host.feed().ask(
-      [collector, limit, index = host.partition()](const Result<coordinator::View*>& view) -> ViewAnswer {
-        LagOffsets part;
-        if (!view || !read_offsets_of(static_cast<group::View&>(**view), index, limit, part))
-          part.incomplete = 1;
-        collector->add(std::move(part));
-        return [] {};
-      });
+  host.feed().ask([collector, limit,
+                   index = host.partition()](const Result<coordinator::View*>& view) -> ViewAnswer {
+    LagOffsets part;
+    if (!view || !read_offsets_of(static_cast<group::View&>(**view), *collector->image, index, limit, part))
+      part.incomplete = 1;
+    collector->add(std::move(part));
+    return [] {};
+  });
 }
 
 }  // namespace

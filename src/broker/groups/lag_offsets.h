@@ -1,4 +1,5 @@
-// Reads the committed offsets of the groups that this broker coordinates, for GroupLag.
+// Reads the committed offsets and the assigned partitions of the groups that this broker coordinates, for
+// GroupLag.
 #pragma once
 #include "groups/groups_context.h"
 
@@ -7,7 +8,7 @@ namespace tributary::broker {
 struct LagOffsets {
   struct Committed {
     int32_t partition;
-    Offset offset;
+    Offset offset;  // or PartitionLag::kNoCommit
   };
   std::map<std::pair<std::string, std::string>, std::vector<Committed>> by_group_and_topic;
   size_t incomplete = 0;  // partitions of __consumer_offsets with groups that are left out

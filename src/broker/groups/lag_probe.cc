@@ -3,10 +3,9 @@
 namespace tributary::broker {
 namespace {
 
-constexpr int64_t kAskEnd = -1, kAskLocalStart = -4;
+constexpr int64_t kAskEnd = -1, kAskStart = -2, kAskLocalStart = -4;
 constexpr int16_t kListsLocalStart = 8, kLastFetchByName = 12;
 constexpr int32_t kLagPatienceMs = 5'000;
-constexpr size_t kLagFetchesOfRound = 32, kLagBytesOfRound = 8 << 20;
 
 }  // namespace
 
@@ -30,9 +29,11 @@ void LagProbe::list(int64_t timestamp) {
   list_request_.timeout_ms = kLagPatienceMs;
   auto& topics = list_request_.topics;
   for (const auto& [name, partition] : partitions_) {
+    if (timestamp == kAskStart && !partition.needs_start()) continue;
     if (topics.empty() || topics.back().name != name.first) topics.emplace_back().name = name.first;
     topics.back().partitions.push_back({.partition_index = name.second, .timestamp = timestamp});
   }
+  if (topics.empty()) return fetch();
   channel_->call<wire::ListOffsetsResponse>(
       leader_, list_request_, kLagPatienceMs,
       while_alive_([this, timestamp](const wire::ListOffsetsResponse* answer) { take(answer, timestamp); }),
@@ -45,15 +46,22 @@ void LagProbe::take(const wire::ListOffsetsResponse* answer, int64_t timestamp) 
     for (const auto& one : topic.partitions) {
       const auto asked = partitions_.find({topic.name, one.partition_index});
       if (asked == partitions_.end() || one.error_code != wire::ErrorCode::kNone || one.offset < 0) continue;
-      Partition& partition = asked->second;
-      if (timestamp == kAskLocalStart) {
-        partition.local_start = one.offset;
-      } else if (partition.local_start) {
-        partition.lag->set_bounds({*partition.local_start, one.offset, partition.is_tiered}, now_);
-      }
+      take(asked->second, timestamp, one.offset);
     }
   }
-  timestamp == kAskLocalStart ? list(kAskEnd) : fetch();
+  timestamp == kAskStart ? fetch() : list(timestamp == kAskLocalStart ? kAskEnd : kAskStart);
+}
+
+void LagProbe::take(Partition& partition, int64_t timestamp, Offset offset) const {
+  if (timestamp == kAskLocalStart) {
+    partition.local_start = offset;
+  } else if (timestamp == kAskStart) {
+    if (partition.needs_start())
+      partition.lag->set_bounds({offset, *partition.local_start, *partition.end}, now_);
+  } else if (const auto local_start = partition.local_start) {
+    partition.end = offset;
+    if (!partition.needs_start()) partition.lag->set_bounds({*local_start, *local_start, offset}, now_);
+  }
 }
 
 void LagProbe::add_reads(bool are_urgent) {
@@ -70,7 +78,9 @@ void LagProbe::add_reads(bool are_urgent) {
 void LagProbe::fetch() {
   for (auto& [name, partition] : partitions_) partition.read = partition.lag->next_read();
   std::erase_if(partitions_, [](const auto& one) { return !one.second.read; });
-  if (partitions_.empty() || ++fetches_ > kLagFetchesOfRound || bytes_ >= kLagBytesOfRound) return finish();
+  if (partitions_.empty() || ++fetches_ > link::PartitionLag::kMostFetches ||
+      bytes_ >= link::PartitionLag::kMostFetchedBytes)
+    return finish();
   fetch_request_ = {};
   fetch_request_.max_bytes = 1 << 20;
   fetch_request_.isolation_level = 1;

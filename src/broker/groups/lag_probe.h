@@ -13,8 +13,11 @@ class LagProbe {
   struct Partition {
     link::PartitionLag* lag;
     bool is_tiered;
-    std::optional<Offset> local_start = {};
+    std::optional<Offset> local_start = {}, end = {};
     std::optional<link::PartitionLag::Read> read = {};  // in the present fetch
+
+    // Only then is it worth a question that may go to the archive.
+    bool needs_start() const { return is_tiered && end && lag->least_committed() < *local_start; }
   };
   using Partitions = std::map<std::pair<std::string_view, int32_t>, Partition>;
 
@@ -27,6 +30,7 @@ class LagProbe {
  private:
   void list(int64_t timestamp);
   void take(const wire::ListOffsetsResponse* answer, int64_t timestamp);
+  void take(Partition& partition, int64_t timestamp, Offset offset) const;
   void add_reads(bool are_urgent);
   void fetch();
   void take(const wire::FetchResponse* answer);

@@ -38,7 +38,11 @@ void ask_links(LinksContext& context, std::function<void(const LinksReport&)> do
     shard->post([&shard = *shard, take] {
       std::vector<CopyReport> mine;
       shard.links().report(mine);
-      take([&](LinksReport& report) { std::ranges::move(mine, std::back_inserter(report.copies)); });
+      const CountsByFlow counts = shard.links().counts();
+      take([&](LinksReport& report) {
+        std::ranges::move(mine, std::back_inserter(report.copies));
+        for (const auto& [flow, some] : counts) report.counts[flow].add(some);
+      });
     });
   }
 }
@@ -115,25 +119,25 @@ namespace {
 json known(Offset offset) { return offset < 0 ? json(nullptr) : json(offset); }
 
 json to_json(const CopyReport& copy) {
-  return {
-      {"flow", copy.flow},
-      {"mode", copy.gathers ? "gather" : "mirror"},
-      {"topic", copy.topic},
-      {"partition", copy.partition},
-      {"source_topic", copy.source_topic},
-      {"source_partition", copy.source_partition},
-      {"state", copy.state},
-      {"is_promoting", copy.is_promoting},
-      {"reason", copy.reason.empty() ? copy.last_gap : copy.reason},
-      {"position", known(copy.position)},
-      {"source_end", known(copy.source_end)},
-      {"lag", known(copy.lag())},
-      {"lag_seconds", copy.source_end < 0 ? json(nullptr) : json(static_cast<double>(copy.lag_ms) / 1000)},
-      {"records", copy.scanned},
-      {"kept", copy.kept},
-      {"dropped", copy.scanned - copy.kept},
-      {"bytes", copy.bytes},
-      {"lost_offsets", copy.lost_offsets}};
+  return {{"flow", copy.flow},
+          {"mode", copy.gathers ? "gather" : "mirror"},
+          {"topic", copy.topic},
+          {"partition", copy.partition},
+          {"source_topic", copy.source_topic},
+          {"source_partition", copy.source_partition},
+          {"state", copy.state},
+          {"is_promoting", copy.is_promoting},
+          {"reason", copy.reason.empty() ? copy.last_gap : copy.reason},
+          {"position", known(copy.position)},
+          {"source_end", known(copy.source_end)},
+          {"lag", known(copy.lag())},
+          {"lag_seconds", copy.lag() < 0 && copy.lag_ms == 0 ? json(nullptr)
+                                                             : json(static_cast<double>(copy.lag_ms) / 1000)},
+          {"records", copy.scanned},
+          {"kept", copy.kept},
+          {"dropped", copy.scanned - copy.kept},
+          {"bytes", copy.bytes},
+          {"lost_offsets", copy.lost_offsets}};
 }
 
 json to_json(const LinkReport& link) {
@@ -221,23 +225,55 @@ namespace {
 
 // The totals of all partitions of a topic into which a flow copies.
 struct FlowNumbers {
-  uint64_t scanned = 0, kept = 0, bytes = 0, lost = 0;
   Offset lag = 0;
   int64_t lag_ms = 0;
-  size_t partitions = 0, failed = 0, stalled = 0;
+  size_t partitions = 0, failed = 0, stalled = 0, unknown = 0;
 
   void add(const CopyReport& copy) {
-    scanned += copy.scanned;
-    kept += copy.kept;
-    bytes += copy.bytes;
-    lost += copy.lost_offsets;
     lag += std::max<Offset>(copy.lag(), 0);
     lag_ms = std::max(lag_ms, copy.lag_ms);
-    ++partitions;
+    partitions += copy.state != kStopped && copy.state != kPaused;
     failed += copy.state == "failed";
     stalled += copy.state == kStalled;
+    unknown += copy.lag() < 0;
   }
 };
+
+void show_flow_numbers(MetricSink& sink, const FlowName& name, const FlowNumbers& numbers) {
+  const auto& [link, flow, topic] = name;
+  const Labels labels = {{"link", link}, {"flow", flow}, {"topic", topic}};
+  const auto show = [&](std::string_view metric, std::string_view help, auto value) {
+    sink.gauge(metric, help, labels, static_cast<double>(value));
+  };
+  if (numbers.lag > 0 || numbers.unknown == 0)
+    show("tributary_link_lag_offsets", "Offsets of the source that are not copied yet.", numbers.lag);
+  if (numbers.lag_ms > 0 || numbers.unknown == 0)
+    show("tributary_link_lag_seconds",
+         "How long ago the oldest source end that is not reached yet was first seen.",
+         static_cast<double>(numbers.lag_ms) / 1000);
+  show("tributary_link_lag_unknown_partitions",
+       "Partitions that the lag leaves out, because the end of their source is not known.", numbers.unknown);
+  show("tributary_link_partitions", "Source partitions that this broker copies.", numbers.partitions);
+  show("tributary_link_failed_partitions", "Those of them that stopped and need an operator.",
+       numbers.failed);
+  show("tributary_link_stalled_partitions", "Those of them that are retried without success.",
+       numbers.stalled);
+}
+
+void show_flow_counts(MetricSink& sink, const FlowName& name, const FlowCounts& counts) {
+  const auto& [link, flow, topic] = name;
+  const Labels labels = {{"link", link}, {"flow", flow}, {"topic", topic}};
+  const auto count = [&](std::string_view metric, std::string_view help, uint64_t value) {
+    sink.counter(metric, help, labels, static_cast<double>(value));
+  };
+  count("tributary_link_records_scanned_total", "Records read from the source.", counts.scanned);
+  count("tributary_link_records_kept_total", "Records written to this cluster.", counts.kept);
+  count("tributary_link_records_dropped_total", "Records that a filter dropped.",
+        counts.scanned - counts.kept);
+  count("tributary_link_bytes_total", "Bytes fetched from the source.", counts.bytes);
+  count("tributary_link_lost_offsets_total", "Offsets that the source deleted before they were copied.",
+        counts.lost);
+}
 
 }  // namespace
 
@@ -253,39 +289,22 @@ void collect_links(MetricSink& sink, const LinksReport& report) {
     sink.counter("tributary_link_group_errors_total", "Errors while a link copied consumer group offsets.",
                  {{"link", link.name}}, static_cast<double>(link.groups.errors));
   }
-  std::map<std::tuple<std::string, std::string, std::string>, FlowNumbers> flows;
+  std::map<FlowName, FlowNumbers> flows;
+  CountsByFlow counts = report.counts;
   for (const CopyReport& copy : report.copies) {
-    const bool is_copied = copy.state != link::kPromoted && copy.state != kStopped && copy.state != kPaused;
-    if (is_copied) flows[{copy.link, copy.flow, copy.topic}].add(copy);
+    if (copy.state == link::kPromoted) continue;
+    const FlowName name{copy.link, copy.flow, copy.topic};
+    flows[name].add(copy);
+    // A restore knows all its gaps at once, and counts nothing.
+    counts[name].lost += copy.link == link::kArchiveLink ? copy.lost_offsets : 0;
   }
-  for (const auto& [key, numbers] : flows) {
-    const auto& [link, flow, topic] = key;
-    const Labels labels = {{"link", link}, {"flow", flow}, {"topic", topic}};
-    const auto count = [&](std::string_view name, std::string_view help, uint64_t value) {
-      sink.counter(name, help, labels, static_cast<double>(value));
-    };
-    const auto show = [&](std::string_view name, std::string_view help, double value) {
-      sink.gauge(name, help, labels, value);
-    };
-    count("tributary_link_records_scanned_total", "Records read from the source.", numbers.scanned);
-    count("tributary_link_records_kept_total", "Records written to this cluster.", numbers.kept);
-    count("tributary_link_records_dropped_total", "Records that a filter dropped.",
-          numbers.scanned - numbers.kept);
-    count("tributary_link_bytes_total", "Bytes fetched from the source.", numbers.bytes);
-    count("tributary_link_lost_offsets_total", "Offsets that the source deleted before they were copied.",
-          numbers.lost);
-    show("tributary_link_lag_offsets", "Offsets of the source that are not copied yet.",
-         static_cast<double>(numbers.lag));
-    show("tributary_link_lag_seconds",
-         "How long ago the oldest source end that is not reached yet was first seen.",
-         static_cast<double>(numbers.lag_ms) / 1000);
-    show("tributary_link_partitions", "Source partitions that this broker copies.",
-         static_cast<double>(numbers.partitions));
-    show("tributary_link_failed_partitions", "Those of them that stopped and need an operator.",
-         static_cast<double>(numbers.failed));
-    show("tributary_link_stalled_partitions", "Those of them that are retried without success.",
-         static_cast<double>(numbers.stalled));
+  for (const LinkReport& link : report.links) {  // it has its counters before it knows a topic
+    const auto first = counts.lower_bound({link.name, "", ""});
+    if (first == counts.end() || std::get<0>(first->first) != link.name)
+      counts.try_emplace({link.name, "", ""});
   }
+  for (const auto& [name, numbers] : flows) show_flow_numbers(sink, name, numbers);
+  for (const auto& [name, some] : counts) show_flow_counts(sink, name, some);
 }
 
 }  // namespace tributary::broker

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "links/links_context.h"
@@ -36,10 +37,28 @@ struct CopyReport {
   int64_t lag_ms = 0;
   uint64_t scanned = 0, kept = 0, bytes = 0, lost_offsets = 0;  // since it is led here
 
+  // -1: unknown. The last end that the source has told proves a lag, but only a source that still answers
+  // proves that there is none.
   Offset lag() const {
-    return position < 0 || source_end < 0 ? -1 : std::max<Offset>(source_end - position, 0);
+    if (position < 0 || source_end < 0) return state == kDone ? 0 : -1;
+    if (source_end > position) return source_end - position;
+    return lag_ms > 0 || state == kStalled || state == "failed" ? -1 : 0;
   }
 };
+
+// What a flow has copied into a topic since this broker started.
+struct FlowCounts {
+  uint64_t scanned = 0, kept = 0, bytes = 0, lost = 0;
+
+  void add(const FlowCounts& other) {
+    scanned += other.scanned;
+    kept += other.kept;
+    bytes += other.bytes;
+    lost += other.lost;
+  }
+};
+using FlowName = std::tuple<std::string, std::string, std::string>;  // link, flow and topic
+using CountsByFlow = std::map<FlowName, FlowCounts>;
 
 using SourcePartition = std::pair<std::string, int32_t>;
 
@@ -66,6 +85,7 @@ struct LinkReport {
 struct LinksReport {
   std::vector<LinkReport> links;
   std::vector<CopyReport> copies;
+  CountsByFlow counts;
 
   // To be called when everything has been collected. Says why mirrors are stopped, and whether each link
   // copies everything that it should.

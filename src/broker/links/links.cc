@@ -53,7 +53,7 @@ void Links::reconfigure(const control::ImagePtr& image) {
            (held.refusal.empty() && have_same_credentials(*held.values, *values_, held.credentials)));
       if (!is_current) define(name, text, held);
     }
-    tell_gathered(wanted);
+    tell_shards(wanted);
   }
   image_ = image;
   promotions_.follow(image_, mirrors_);
@@ -109,6 +109,11 @@ void Links::say_unused(const control::ConfigMap* defaults) const {
 void Links::define(const std::string& name, const std::string& text, Held& held) {
   held.text = text;
   held.values = values_;
+  if (held.agent) {
+    const GroupSyncReport groups = held.agent->report().groups;
+    held.group_offsets += groups.committed;
+    held.group_errors += groups.errors;
+  }
   held.agent.reset();
   held.refusal.clear();
   held.gathered = {};
@@ -132,13 +137,19 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
 }
 
 // Includes paused links: without the positions, they would copy the same records again when they continue.
-void Links::tell_gathered(const std::map<std::string, std::string>& definitions) const {
+void Links::tell_shards(const std::map<std::string, std::string>& definitions) const {
   const auto topics = std::make_shared<link::GatheredTopics>();
+  std::set<std::string> names;
   for (const auto& [name, text] : definitions) {
+    names.insert(name);
     if (const auto link = link::parse_link(name, text)) topics->add(*link);
   }
-  for (auto& shard : context_.shards)
-    shard->post([&shard = *shard, topics] { shard.links().set_gathered(topics); });
+  for (auto& shard : context_.shards) {
+    shard->post([&shard = *shard, topics, names] {
+      shard.links().set_gathered(topics);
+      shard.links().keep_counts_of(names);
+    });
+  }
 }
 
 void Links::request_metadata_refresh(const std::string& link) {
@@ -178,6 +189,8 @@ std::vector<LinkReport> Links::report() const {
     }
     report.name = name;
     report.definition = held.text;
+    report.groups.committed += held.group_offsets;
+    report.groups.errors += held.group_errors;
   }
   // Also reports deleted links that still have mirrors, because clients cannot write to these mirrors.
   std::set<std::string> gone;

@@ -41,13 +41,14 @@ class Links {
     std::unique_ptr<LinkAgent> agent;              // null: paused or refused
     std::string refusal;                           // what is wrong with the definition
     link::GatheredTopics gathered = {};
-    std::optional<NamePatterns> groups = {};  // null: it copies no offsets
+    std::optional<NamePatterns> groups = {};       // null: it copies no offsets
+    uint64_t group_offsets = 0, group_errors = 0;  // of its earlier agents
   };
 
   std::map<std::string, std::string> definitions(const control::ConfigMap* defaults) const;
   void say_unused(const control::ConfigMap* defaults) const;
   void define(const std::string& name, const std::string& text, Held& held);
-  void tell_gathered(const std::map<std::string, std::string>& definitions) const;
+  void tell_shards(const std::map<std::string, std::string>& definitions) const;
 
   LinksContext& context_;
   control::ImagePtr image_;

@@ -59,10 +59,11 @@ void Gatherings::clear() {
   by_partition_.clear();
 }
 
-ShardLink::ShardLink(Shard& shard, Gatherings& gatherings, LinkWorkPtr work)
-    : shard_(shard), gatherings_(gatherings), work_(std::move(work)) {}
+ShardLink::ShardLink(Shard& shard, Gatherings& gatherings, CountsByFlow& earlier, LinkWorkPtr work)
+    : shard_(shard), gatherings_(gatherings), earlier_(earlier), work_(std::move(work)) {}
 
 ShardLink::~ShardLink() {
+  add_counts(earlier_);
   for (auto& [key, copy] : copies_) end(*copy);
 }
 
@@ -82,12 +83,16 @@ void ShardLink::update(LinkWorkPtr work) {
     auto known = before.extract(key_of(feed));
     Copy& copy = known ? *copies_.insert(std::move(known)).position->second
                        : *copies_.emplace(key_of(feed), std::make_unique<Copy>()).first->second;
+    copy.flow = work_->link->flows[feed.flow].name;
     if (copy.partition != nullptr && copy.feed == feed) continue;
     end(copy);
     copy.feed = feed;
     changed.push_back(&copy);
   }
-  for (auto& [key, copy] : before) end(*copy);
+  for (auto& [key, copy] : before) {
+    add_counts(*copy, earlier_);
+    end(*copy);
+  }
   for (Copy* copy : changed) {
     replica::Partition* partition = shard_.find_partition(copy->feed.into, copy->feed.into_partition);
     if (partition != nullptr && partition->is_leader()) begin(*copy, *partition);
@@ -302,6 +307,22 @@ void ShardLink::report(std::vector<CopyReport>& copies) const {
   }
 }
 
+void ShardLink::add_counts(const Copy& copy, CountsByFlow& counts) const {
+  const control::TopicPtr topic = shard_.image() ? shard_.image()->find_topic(copy.feed.into) : nullptr;
+  if (!topic) return;
+  const link::MirrorCounters& mirrored = copy.mirrored;
+  const link::GatherCounters& gathered = copy.gathered;
+  FlowCounts& sum = counts[{work_->link->name, copy.flow, topic->name}];
+  sum.add({mirrored.records.value(), mirrored.records.value(), mirrored.bytes.value(),
+           mirrored.lost_offsets.value()});
+  sum.add({gathered.scanned.value(), gathered.kept.value(), gathered.bytes.value(),
+           gathered.lost_offsets.value()});
+}
+
+void ShardLink::add_counts(CountsByFlow& counts) const {
+  for (const auto& [key, copy] : copies_) add_counts(*copy, counts);
+}
+
 bool ShardLink::feeds(const replica::Partition& partition) const {
   const Uuid& topic = partition.topic_id();
   const int32_t index = partition.name().partition;
@@ -323,8 +344,20 @@ void ShardLinks::set(const std::string& name, LinkWorkPtr work) {
   if (!work) {
     links_.erase(name);
   } else {
-    links_.try_emplace(name, shard_, gatherings_, work).first->second.update(work);
+    links_.try_emplace(name, shard_, gatherings_, earlier_counts_, work).first->second.update(work);
   }
+  std::erase_if(earlier_counts_,
+                [&](const auto& one) { return !shard_.image()->find_topic(std::get<2>(one.first)); });
+}
+
+CountsByFlow ShardLinks::counts() const {
+  CountsByFlow counts = earlier_counts_;
+  for (const auto& [name, link] : links_) link.add_counts(counts);
+  return counts;
+}
+
+void ShardLinks::keep_counts_of(const std::set<std::string>& links) {
+  std::erase_if(earlier_counts_, [&](const auto& one) { return !links.contains(std::get<0>(one.first)); });
 }
 
 void ShardLinks::set_gathered(std::shared_ptr<const link::GatheredTopics> topics) {

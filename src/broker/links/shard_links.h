@@ -57,7 +57,8 @@ class Gatherings {
 
 class ShardLink {
  public:
-  ShardLink(Shard& shard, Gatherings& gatherings, LinkWorkPtr work);
+  // `earlier` gets the counts of the copies that the link drops.
+  ShardLink(Shard& shard, Gatherings& gatherings, CountsByFlow& earlier, LinkWorkPtr work);
   ~ShardLink();
 
   void update(LinkWorkPtr work);
@@ -70,6 +71,7 @@ class ShardLink {
   bool translate(link::SourceOffset& offset, std::function<void()> searched);
 
   void report(std::vector<CopyReport>& copies) const;
+  void add_counts(CountsByFlow& counts) const;  // also of the partitions that are not led here now
   // Returns whether the link copies anything into this partition.
   bool feeds(const replica::Partition& partition) const;
   const LinkWork& work() const { return *work_; }
@@ -87,6 +89,7 @@ class ShardLink {
   using Key = std::tuple<Uuid, int32_t, std::string, Uuid, int32_t>;
   struct Copy {
     link::Feed feed;
+    std::string flow;  // its name; the feed has only its place in a definition that may change
     replica::Partition* partition = nullptr;  // null while it is not led here
     link::MirrorCounters mirrored;
     std::unique_ptr<link::MirrorPartition> mirror;
@@ -109,6 +112,7 @@ class ShardLink {
   void gather(Copy& copy);
   void end(Copy& copy);
   void retry();
+  void add_counts(const Copy& copy, CountsByFlow& counts) const;
   CopyReport report_of(const Copy& copy) const;
   bool is_committed(const Copy& copy) const;
   CopyReport report_offline(const Copy& copy) const;
@@ -118,6 +122,7 @@ class ShardLink {
 
   Shard& shard_;
   Gatherings& gatherings_;
+  CountsByFlow& earlier_;
   LinkWorkPtr work_;
   FetchProbe fetches_;
   std::map<std::pair<SourceFetch::Way, size_t>, std::unique_ptr<SourceFetch>> lanes_;
@@ -140,6 +145,9 @@ class ShardLinks final : public ShardPart {
   void on_removing(replica::Partition& partition) override;
   void stop() override;
   void report(std::vector<CopyReport>& copies) const;
+  // They never fall while their link and their topic exist: not with a pause, nor with another leader.
+  CountsByFlow counts() const;
+  void keep_counts_of(const std::set<std::string>& links);
   void translate(const std::string& name, const std::shared_ptr<OffsetsToTranslate>& left);
 
   // Finds out which topics are mirrors, since only their links may write to them.
@@ -175,6 +183,7 @@ class ShardLinks final : public ShardPart {
   Gatherings gatherings_;
   LogCuts cuts_;
   control::ImagePtr with_side_topics_;  // the newest image, if it has any; see link/aside_topic.h
+  CountsByFlow earlier_counts_;         // it outlives the links
   std::map<std::string, ShardLink> links_;
   std::map<std::pair<Uuid, int32_t>, Restored> restored_;
   std::shared_ptr<const link::GatheredTopics> gathered_ = std::make_shared<const link::GatheredTopics>();

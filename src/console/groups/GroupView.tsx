@@ -6,16 +6,17 @@ import { compact, integer, largest, plural, seconds, UNKNOWN } from "../text/for
 import { Text } from "../text/Text";
 import { openDialog } from "../ui/Dialog";
 import { LocalTable, SearchBox, useListing } from "../ui/lists";
+import { Notice } from "../ui/Notice";
 import { Panel } from "../ui/Panel";
 import { Meter } from "../ui/Stats";
 import { Column } from "../ui/Table";
 import { Tabs, TopicLink, View } from "../ui/View";
 import { DeleteGroup, ResetOffsets } from "./dialogs";
-import { Group, GroupState, Lag, LagSample, Member, Offset } from "./group";
+import { DeletedUnread, Group, GroupState, Lag, LagSample, Member, Offset } from "./group";
 
 const RECORDS: Series<LagSample>[] = [{ label: "Now", color: "accent", valueOf: ({ lag }) => lag }];
 const SECONDS: Series<LagSample>[] = [{ label: "Now", color: "violet", valueOf: ({ lag_seconds }) => lag_seconds }];
-const NO_SAMPLES = "The chart begins after the group's first commits.";
+const NO_SAMPLES = "The chart begins when the group has partitions, and their lag is known.";
 
 function offsetColumns({ members, offsets }: Group): Column<Offset>[] {
   const most = largest(offsets, ({ lag }) => lag) ?? 0;
@@ -30,9 +31,10 @@ function offsetColumns({ members, offsets }: Group): Column<Offset>[] {
       look: "number",
       sort: "lag",
       by: ({ lag }) => lag,
-      cell: ({ lag, error }) =>
+      cell: ({ lag, deleted_unread, error }) =>
         error ?? (
           <div className="trend">
+            <DeletedUnread offsets={deleted_unread} />
             <Meter label="Share of the largest lag" share={Number(lag) / most} />
             <span>{integer(lag)}</span>
           </div>
@@ -121,6 +123,13 @@ export function GroupView({ group, tab = "offsets" }: { group: string; tab?: str
       summary={<Text>{summary ?? "\u00a0"}</Text>}
       actions={actions}
     >
+      {Number(data?.total_deleted_unread) > 0 && (
+        <Notice
+          tone="bad"
+          title={`${integer(data?.total_deleted_unread)} offsets were deleted before this group has read them`}
+          text="They are no part of its lag. Its consumers go on as their auto.offset.reset says."
+        />
+      )}
       <div className="halves">
         <Panel title="Lag in records" of={lag}>
           {(known) => (

@@ -7,7 +7,7 @@ import { PagedTable, SearchBox, useListing, usePagePath, usePageWithActivity } f
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { NameLink, View } from "../ui/View";
-import { GroupState, Lag } from "./group";
+import { DeletedUnread, GroupState, Lag } from "./group";
 
 interface ListedGroup {
   group: string;
@@ -27,6 +27,7 @@ const COLUMNS: Column<ListedGroup>[] = [
     look: "number",
     cell: ({ activity }) => (
       <div className="trend">
+        <DeletedUnread offsets={activity?.deleted_unread} />
         <Sparkline values={activity?.history.map(({ lag }) => lag) ?? []} />
         <span>{integer(activity?.lag)}</span>
       </div>

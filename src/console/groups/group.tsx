@@ -1,6 +1,7 @@
 import { Int } from "../api/json";
+import { integer } from "../text/format";
 import { Text } from "../text/Text";
-import { Status, Tone } from "../ui/Badge";
+import { Badge, Status, Tone } from "../ui/Badge";
 
 export interface LagSample {
   time: number;
@@ -8,7 +9,7 @@ export interface LagSample {
   lag_seconds: number | null;
 }
 
-export type Lag = LagSample & { history: LagSample[] };
+export type Lag = LagSample & { history: LagSample[]; deleted_unread: Int | null };
 
 export interface Member {
   member_id: string;
@@ -24,6 +25,7 @@ export interface Offset {
   committed_offset: Int | null;
   end_offset: Int | null;
   lag: Int | null;
+  deleted_unread: Int | null;
   member_id: string | null;
   error: string | null;
 }
@@ -34,8 +36,13 @@ export interface Group {
   state: string;
   type: string;
   total_lag: Int | null;
+  total_deleted_unread: Int | null;
   members: Member[];
   offsets: Offset[];
+}
+
+export function DeletedUnread({ offsets }: { offsets?: Int | null }) {
+  return Number(offsets) > 0 ? <Badge tone="bad">{integer(offsets)} deleted unread</Badge> : null;
 }
 
 const TONES: Record<string, Tone> = { Stable: "good", Empty: "plain", Dead: "plain" };

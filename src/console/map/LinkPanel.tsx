@@ -3,7 +3,7 @@ import { pathOf } from "../api/client";
 import { useResource } from "../api/resource";
 import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
-import { capital, integer, largest, seconds, sentence, sum, UNKNOWN } from "../text/format";
+import { capital, integer, seconds, sentence, UNKNOWN } from "../text/format";
 import { Text } from "../text/Text";
 import { Badge } from "../ui/Badge";
 import { openDialog } from "../ui/Dialog";
@@ -15,7 +15,7 @@ import { Column, Table } from "../ui/Table";
 import { TopicLink } from "../ui/View";
 import { AuditNotice } from "./audit";
 import { CancelPromotion, ChangeLink, DeleteLink, LinkAction } from "./dialogs";
-import { DescribedLink, Flow, isDone, isLocal, LinkPartition, LinkState, toneOf } from "./link";
+import { DescribedLink, Flow, isDone, isLocal, lagOf, LinkPartition, LinkState, toneOf } from "./link";
 
 const isStuck = ({ state }: LinkPartition) => state === "failed" || state === "stalled";
 const standsStill = (one: LinkPartition) => isStuck(one) || one.state === "stopped";
@@ -78,7 +78,7 @@ function Flows({ link: { definition, partitions } }: { link: DescribedLink }) {
     {
       title: "Lag",
       look: "number",
-      cell: (flow) => integer(largest(partsOf(flow), ({ lag }) => lag) && sum(partsOf(flow), ({ lag }) => lag)),
+      cell: (flow) => integer(lagOf(partsOf(flow))),
     },
   ];
   return flows.length > 0 ? <Table label="Flows" rows={flows} columns={columns} /> : null;

@@ -17,11 +17,14 @@ import { useLinks } from "./useLinks";
 function Figures({ links }: { links: Link[] }) {
   const running = links.filter(({ state }) => state === "running" || state === "degraded").length;
   const stuck = sum(links, ({ failed, stalled }) => failed + stalled);
+  const isKnown = links.every((link) => link.lag !== null || (link.state === "running" && !link.late_topics.length));
+  const longest = largest(links, ({ lag_seconds }) => lag_seconds);
+  const offsets = largest(links, ({ lag }) => lag) && sum(links, ({ lag }) => lag);
   return (
     <Stats>
       <Stat label="Links that copy" value={`${running} of ${links.length}`} />
-      <Stat label="Longest lag" value={seconds(largest(links, ({ lag_seconds }) => lag_seconds))} />
-      <Stat label="Offsets to copy" value={compact(largest(links, ({ lag }) => lag) && sum(links, ({ lag }) => lag))} />
+      <Stat label="Longest lag" value={seconds(isKnown || longest ? longest : null)} />
+      <Stat label="Offsets to copy" value={compact(isKnown ? offsets : null)} />
       <Stat
         label="Stuck partitions"
         value={`${integer(stuck)} of ${integer(sum(links, ({ partitions }) => partitions))}`}

@@ -1,5 +1,5 @@
 import { Int } from "../api/json";
-import { words } from "../text/format";
+import { sum, words } from "../text/format";
 import { Status, Tone } from "../ui/Badge";
 
 /** The last result of `tributary platform verify`. */
@@ -26,6 +26,7 @@ export interface Link {
   lag: Int | null;
   lag_seconds: number | null;
   position: Int | null;
+  late_topics: string[];
 }
 
 export interface LinkPartition {
@@ -68,6 +69,12 @@ export function isDone({ definition, partitions }: DescribedLink): boolean {
   const spreads = replay.by_headers || (replay.otherwise_by ?? "source") !== "source";
   const pairs = new Set(partitions.map((one) => `${one.source_partition} ${one.partition}`));
   return pairs.size >= replay.offsets.length * (spreads ? (replay.into_partitions ?? 1) : 1);
+}
+
+/** Null if it is unknown for one of the partitions. */
+export function lagOf(partitions: LinkPartition[]): number | null {
+  const copied = partitions.filter(({ state }) => state !== "promoted");
+  return copied.length === 0 || copied.some(({ lag }) => lag === null) ? null : sum(copied, ({ lag }) => lag);
 }
 
 const TONES: Record<string, Tone> = {

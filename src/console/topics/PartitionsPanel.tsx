@@ -14,7 +14,7 @@ import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { NameLink } from "../ui/View";
 import { AddPartitions } from "./dialogs";
-import { Topic } from "./topic";
+import { InSync, Topic } from "./topic";
 
 interface Partition {
   partition: number;
@@ -53,7 +53,7 @@ function Replicas({ partition: { leader, replicas, isr, offline_replicas } }: { 
   return <div className="chips">{replicas.map(chip)}</div>;
 }
 
-function State({ partition: { leader, replicas, isr, error } }: { partition: Partition }) {
+function State({ topic, partition: { leader, replicas, isr, error } }: { topic: string; partition: Partition }) {
   if (leader === null || leader < 0) return <Status tone="bad">Leaderless</Status>;
   if (error)
     return (
@@ -61,11 +61,7 @@ function State({ partition: { leader, replicas, isr, error } }: { partition: Par
         <Text>{error}</Text>
       </Status>
     );
-  return isr.length < replicas.length ? (
-    <Status tone="warn">Under-replicated</Status>
-  ) : (
-    <Status tone="good">In sync</Status>
-  );
+  return isr.length < replicas.length ? <Status tone="warn">Under-replicated</Status> : <InSync topic={topic} />;
 }
 
 export function PartitionsPanel({ topic }: { topic: string }) {
@@ -79,7 +75,7 @@ export function PartitionsPanel({ topic }: { topic: string }) {
         <NameLink to={href(["topics", topic, "records"], { partitions: partition })}>{String(partition)}</NameLink>
       ),
     },
-    { title: "State", cell: (partition) => <State partition={partition} /> },
+    { title: "State", cell: (partition) => <State topic={topic} partition={partition} /> },
     { title: "Replicas", cell: (partition) => <Replicas partition={partition} /> },
     { title: "Start offset", look: "number minor", cell: ({ start_offset }) => integer(start_offset) },
     { title: "End offset", look: "number", cell: ({ end_offset }) => integer(end_offset) },

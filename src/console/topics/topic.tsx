@@ -1,4 +1,6 @@
 import { Counter } from "../api/rates";
+import { useResource } from "../api/resource";
+import { Link } from "../map/link";
 import { integer } from "../text/format";
 import { Status } from "../ui/Badge";
 
@@ -30,8 +32,18 @@ export function countersOf({ name, activity }: Topic): Counter[] {
   ];
 }
 
-export function TopicState({ topic: { leaderless, under_replicated } }: { topic: Topic }) {
+/** The replicas of a mirror agree with each other also while its link is cut. */
+export function InSync({ topic }: { topic: string }) {
+  const { data: links = [] } = useResource<Link[]>("v1/links");
+  return links.some(({ late_topics }) => late_topics.includes(topic)) ? (
+    <Status tone="warn">Behind its source</Status>
+  ) : (
+    <Status tone="good">In sync</Status>
+  );
+}
+
+export function TopicState({ topic: { name, leaderless, under_replicated } }: { topic: Topic }) {
   if (leaderless > 0) return <Status tone="bad">{integer(leaderless)} leaderless</Status>;
   if (under_replicated > 0) return <Status tone="warn">{integer(under_replicated)} under-replicated</Status>;
-  return <Status tone="good">In sync</Status>;
+  return <InSync topic={name} />;
 }

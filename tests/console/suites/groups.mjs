@@ -36,6 +36,16 @@ export const tests = {
     await shows(region(page, "Lag in records"), /Now\s*0/);
   },
 
+  async "names the records that were deleted unread"({ cluster, open }) {
+    await createOrders(cluster, "trimmed", 100);
+    await cluster.tool("group", "seek", "late", "--topics", "trimmed", "--to-offset", 10);
+    await cluster.tool("topic", "trim-prefix", "trimmed", "-o", 60, "--no-confirm");
+    const page = await open(cluster.url("groups?q=late"));
+    await shows(row(page, "late"), "50 deleted unread");
+    await link(page, "late").click();
+    await shows(page.getByRole("alert"), "50 offsets were deleted before this group has read them");
+  },
+
   async "shows the members, and resets no offsets under them"({ cluster, open, allowStatus }) {
     allowStatus(409, /\/seek/);
     await cluster.join("busy", "orders", "billing-1");

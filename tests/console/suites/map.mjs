@@ -210,6 +210,17 @@ export const tests = {
     await shows(dialog(page), "would go on, too: held");
   },
 
+  async "does not call a mirror in sync while it is not copied"({ stage, cluster, open }) {
+    const source = await startCluster(stage);
+    await createOrders(source, "cut", 5);
+    await createLink(cluster, source, "cut", [{ topics: ["cut"] }]);
+    await arrives(cluster, "cut", 5);
+    const page = await open(cluster.url("topics?q=cut"));
+    await shows(row(page, "cut"), "In sync");
+    await cluster.tool("link", "pause", "cut");
+    await shows(row(page, "cut"), "Behind its source");
+  },
+
   async "says that a deleted link is gone after its failover"({ stage, cluster, open, allowStatus }) {
     allowStatus(404, /v1\/links\/left/);
     const source = await startCluster(stage);

@@ -27,35 +27,55 @@ TEST(EndHistory, OfAWeek_StaysSmallAndTellsAgesRoughly) {
 
 TEST(PartitionLag, RecordAfterAnIdleDay_IsYoung) {
   PartitionLag lag;
-  lag_after_round(lag, 5, {0, 5, false}, 0);
-  lag_after_round(lag, 5, {0, 5, false}, 86'400'000);
-  EXPECT_EQ(lag_after_round(lag, 5, {0, 6, false}, 86'430'000)->ms, 15'000);
+  lag_after_round(lag, 5, {0, 0, 5}, 0);
+  lag_after_round(lag, 5, {0, 0, 5}, 86'400'000);
+  EXPECT_EQ(lag_after_round(lag, 5, {0, 0, 6}, 86'430'000)->ms, 15'000);
 }
 
 TEST(PartitionLag, GroupThatMoves_CostsNoReadUntilItStandsStill) {
   PartitionLag lag;
-  EXPECT_FALSE(lag_after_round(lag, 0, {0, 100, false}, 1000)->ms);
+  EXPECT_FALSE(lag_after_round(lag, 0, {0, 0, 100}, 1000)->ms);
   EXPECT_TRUE(lag.next_read());
-  lag_after_round(lag, 150, {0, 200, false}, 2000);
+  lag_after_round(lag, 150, {0, 0, 200}, 2000);
   EXPECT_FALSE(lag.next_read());
-  lag_after_round(lag, 150, {0, 200, false}, 3000);
+  lag_after_round(lag, 150, {0, 0, 200}, 3000);
   ASSERT_TRUE(lag.next_read());
   lag.take(*lag.next_read(), {.error_code = wire::ErrorCode::kNotLeaderOrFollower});
   EXPECT_FALSE(lag.next_read());
   EXPECT_EQ(lag.lag_of(150, 3000)->records, 50);
 }
 
-TEST(PartitionLag, DeletedRecords_DoNotCount) {
+TEST(PartitionLag, DeletedRecords_AreCountedApart) {
   PartitionLag lag;
-  EXPECT_EQ(lag_after_round(lag, 0, {60, 100, false}, 1000)->records, 40);
-  EXPECT_EQ(lag_after_round(lag, 0, {100, 100, false}, 2000)->ms, 0);
+  const auto some = lag_after_round(lag, 10, {60, 60, 100}, 1000).value();
+  EXPECT_EQ(some.records, 40);
+  EXPECT_EQ(some.deleted, 50);
+  const auto all = lag_after_round(lag, 10, {100, 100, 100}, 2000).value();
+  EXPECT_EQ(all.ms, 0);
+  EXPECT_EQ(all.deleted, 90);
+  EXPECT_EQ(lag_after_round(lag, 10, {0, 0, 100}, 3000)->deleted, 0) << "another leader has them";
+}
+
+TEST(PartitionLag, RecordsInTheArchive_AreNeitherDeletedNorFetched) {
+  PartitionLag lag;
+  const auto found = lag_after_round(lag, 10, {5, 60, 100}, 1000).value();
+  EXPECT_EQ(found.records, 90);
+  EXPECT_EQ(found.deleted, 0);
+  EXPECT_FALSE(lag.next_read());
+}
+
+TEST(PartitionLag, WithoutACommit_AllRecordsWait) {
+  PartitionLag lag;
+  const auto found = lag_after_round(lag, PartitionLag::kNoCommit, {60, 60, 100}, 1000).value();
+  EXPECT_EQ(found.records, 40);
+  EXPECT_EQ(found.deleted, 0);
 }
 
 TEST(PartitionLag, OffsetBeyondATruncatedLog_IsUnknown) {
   PartitionLag lag;
-  lag_after_round(lag, 90, {0, 100, false}, 1000);
-  EXPECT_FALSE(lag_after_round(lag, 90, {0, 50, false}, 2000));
-  EXPECT_EQ(lag_after_round(lag, 90, {0, 95, false}, 3000)->records, 5);
+  lag_after_round(lag, 90, {0, 0, 100}, 1000);
+  EXPECT_FALSE(lag_after_round(lag, 90, {0, 0, 50}, 2000));
+  EXPECT_EQ(lag_after_round(lag, 90, {0, 0, 95}, 3000)->records, 5);
 }
 
 }  // namespace

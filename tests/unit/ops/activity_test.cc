@@ -57,7 +57,7 @@ TEST(ActivitySums, Group_GetsTheNewerHistory) {
   ASSERT_EQ(groups.size(), 1U);
   EXPECT_EQ(
       json_text(to_json(groups.at("b"))),
-      R"({"time":9000,"lag":null,"lag_seconds":null,"history":[{"time":1000,"lag":5,"lag_seconds":0.5},{"time":9000,"lag":null,"lag_seconds":null}]})");
+      R"({"time":9000,"lag":null,"lag_seconds":null,"deleted_unread":null,"history":[{"time":1000,"lag":5,"lag_seconds":0.5},{"time":9000,"lag":null,"lag_seconds":null}]})");
 }
 
 TEST(ActivityReports, Parts_AreJoined_AndMalformedOnesRefused) {

@@ -67,6 +67,16 @@ TEST(MergeLinks, LagNotKnownYet_IsNone) {
   EXPECT_EQ(links->front().partitions[0].position, std::nullopt);
 }
 
+TEST(MergeLinks, LagUnknownInOnePartition_IsNotZeroInTheSum) {
+  const auto links = merge_links({{1, R"({"links": [{"name": "eu", "state": "running", "flows": [
+      {"topic": "bids", "state": "mirroring", "lag": 0, "lag_seconds": 0},
+      {"topic": "old", "state": "promoted"}, {"topic": "wins", "state": "stopped"}]}]})"}});
+  ASSERT_TRUE(links) << links.error().message;
+  EXPECT_EQ(links->front().lag(), std::nullopt);
+  EXPECT_EQ(links->front().lag_seconds(), std::nullopt);
+  EXPECT_EQ(links->front().late_topics(), std::set<std::string>{"wins"});
+}
+
 TEST(ParseObject, Error_NamesLineAndColumn) {
   EXPECT_EQ(parse_object("{\"paused\": true}"), (Json{{"paused", true}}));
   EXPECT_EQ(parse_object("[]").error().message, "expected a JSON object");

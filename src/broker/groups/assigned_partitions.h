@@ -1,0 +1,13 @@
+// Finds the partitions that the members of a stored group read, in classic, consumer and streams groups.
+// Pure.
+#pragma once
+#include "tributary/control/image.h"
+#include "tributary/group/stored_group.h"
+
+namespace tributary::broker {
+
+// They come in no order, may repeat, and need not exist. An assignment that cannot be decoded is left out.
+std::vector<group::TopicPartition> assigned_partitions(const group::StoredGroup& group,
+                                                       const control::Image& image);
+
+}  // namespace tributary::broker
