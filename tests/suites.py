@@ -192,6 +192,7 @@ SUITES = [
 
     # The archive and object stores
     interop(8, "archive", 500, needs="store", paths=ARCHIVE),
+    interop(8, "alerts", 300, paths="docker/monitoring/ tests/sim/daemon/faults/ tests/sim/daemon/scenarios/alerts src/broker/metrics.cc"),
     interop(8, "monitoring", 500, needs="store", paths="docker/monitoring/"),
     store(9, "ceph", "store", "s3"),
     store(9, "minio", "minio", "s3"),

@@ -155,7 +155,7 @@ class Changes(unittest.TestCase):
     def test_on_a_branch_the_change_is_what_main_lacks(self) -> None:
         self.run_there("git", "switch", "--quiet", "--create", "other")
         self.commit(13, "docker/monitoring/a")
-        self.assertEqual(self.chosen(), ["monitoring"])
+        self.assertEqual(self.chosen(), ["alerts", "monitoring"])
 
     def test_chosen_suites_come_before_the_turn_and_once(self) -> None:
         stages = output(".ci/plan", BY_NAME["console"].turn, "src/console/a.tsx", "tests/interop/mixed.d/a.sh").splitlines()
