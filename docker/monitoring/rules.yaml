@@ -38,7 +38,7 @@ groups:
         expr: >-
           max by (namespace, region, cluster) (kafka_controller_kafkacontroller_activebrokercount
           * on (job, namespace, instance) group_left (region, cluster) topk by (job, namespace, instance) (1, tributary_node_info))
-          - count by (namespace, region, cluster) (kafka_server_replicamanager_leadercount
+          - count by (namespace, region, cluster) ((kafka_server_replicamanager_leadercount unless tributary_node_is_broker == 0)
           * on (job, namespace, instance) group_left (region, cluster) topk by (job, namespace, instance) (1, tributary_node_info)) > 0
         for: 10m
         labels: {severity: warning}

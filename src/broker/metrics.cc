@@ -414,6 +414,10 @@ void show_node(MetricSink& sink, const BrokerContext& context) {
              "1 if this node is the active controller.", {},
              context.quorum_node != nullptr && context.quorum_node->leads());
   if (context.is_single_node) return;
+  const auto& endpoints = context.member->endpoints();
+  sink.gauge(
+      "tributary_node_is_broker", "0 on a node that is only a controller, else 1.", {},
+      std::ranges::count(endpoints, context.inter_broker_listener, &control::EndpointImage::listener) > 0);
   show_member(sink, *context.member);
   if (context.quorum_node != nullptr) show_quorum(sink, context.quorum_node->probe(), context.node_id);
 }

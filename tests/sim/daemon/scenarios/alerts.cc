@@ -219,8 +219,7 @@ void stuck_consumers(Site& site) {
   site.tool("group seek readers --topics orders --to start");
   const Prometheus prometheus(site, {1});
   site.produce("orders", Range{0, 100});
-  os::sleep(10 * kSecond);
-  site[1].machine.wall_offset += 20 * kMinute;
+  os::sleep(16 * kMinute);
   prometheus.fires({"ConsumerGroupBehind"});
   site.tool("topic trim-prefix orders -o end --no-confirm");
   prometheus.fires({"ConsumerLostRecords"}, 30);
@@ -247,12 +246,14 @@ void open_transaction(Site& site) {
 
 void store_down(Site& site) {
   use_hourly_files(site, "orders");
+  site.settings["log.retention.check.interval.ms"] = "5000";
   site.start_alone();
   site.tool("topic create orders -c retention.ms=-1 -c segment.ms=1000");
   const Prometheus prometheus(site, {1});
   deny();
   write_hour(site, "orders", 0);
-  site[1].machine.wall_offset += 4 * kHour;
+  os::sleep(kHour + kMinute);
+  site[1].machine.wall_offset += 3 * kHour;
   prometheus.fires({"ArchiveDown", "ArchiveBehind", "HourlyFilesBehind"}, 12);
   site.tool("topic alter-config orders --set retention.ms=1000");
   prometheus.fires({"ArchiveLostRecords"});
