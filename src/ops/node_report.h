@@ -1,3 +1,4 @@
+// Asks a node for its problems, its roles and its checks, which have names like settings.
 #pragma once
 #include <algorithm>
 #include <optional>
