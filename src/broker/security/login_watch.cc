@@ -13,7 +13,7 @@ constexpr std::chrono::seconds kLoginWatchInterval{5};
 HealthProblem problem_of_listener(const std::string& listener, const sasl::Trouble& trouble) {
   using enum sasl::Trouble::Kind;
   if (trouble.kind == kAdmitsNobody)
-    return {std::string(kAdmitsNobody), listener,
+    return {std::string(broker::kAdmitsNobody), listener,
             fmt::format("listener {} admits nobody by {}: {}", listener, trouble.mechanism, trouble.text)};
   if (trouble.kind == kNoRestart)
     return {std::string(kStartCheck), listener,
