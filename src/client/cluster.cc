@@ -54,8 +54,10 @@ Result<BrokerConnection*> Cluster::connect(int32_t node) {
   return &connections_.emplace(node, std::move(*connection)).first->second;
 }
 
+// A refusal, too, may be that of one address: a port of another program, or a broker with an old certificate.
 Result<BrokerConnection*> Cluster::connect_any() {
   std::string reasons;
+  bool was_refused = false;
   // A server that never answers must leave time for the others.
   const size_t servers = options_.bootstrap.size();
   const auto share = options_.timeout / std::max<int64_t>(1, static_cast<int64_t>(servers));
@@ -65,11 +67,12 @@ Result<BrokerConnection*> Cluster::connect_any() {
         options_.bootstrap[next_bootstrap_],
         std::min(options_.end, std::chrono::steady_clock::now() + patience), options_.of_connections());
     if (connection) return &connections_.emplace(kAnyBroker, std::move(*connection)).first->second;
-    if (is_final(connection.error())) return tl::unexpected(connection.error());
+    if (connection.error().code == Errc::kCancelled) return tl::unexpected(connection.error());
+    was_refused = was_refused || connection.error().code == Errc::kDenied;
     reasons += (reasons.empty() ? "" : "; ") + connection.error().message;
   }
   next_bootstrap_ = 0;
-  return fail(Errc::kIo, "cannot reach a broker: " + reasons);
+  return was_refused ? fail(Errc::kDenied, reasons) : fail(Errc::kIo, "cannot reach a broker: " + reasons);
 }
 
 bool Cluster::drop(int32_t node) {
