@@ -878,7 +878,7 @@ paths:
       summary: Delete a user
       requestBody:
         content:
-          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+          application/json: {schema: {allOf: [{$ref: '#/components/schemas/Change'}, {$ref: '#/components/schemas/Force'}]}}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DeletedUser'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -894,7 +894,7 @@ paths:
       summary: Change a password
       requestBody:
         content:
-          application/json: {schema: {$ref: '#/components/schemas/Password'}}
+          application/json: {schema: {allOf: [{$ref: '#/components/schemas/Password'}, {$ref: '#/components/schemas/Force'}]}}
       responses:
         '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/ChangedUser'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -923,10 +923,11 @@ paths:
         content:
           application/json:
             schema:
-              allOf: [{$ref: '#/components/schemas/RuleChoice'}, {$ref: '#/components/schemas/Change'}]
+              allOf: [{$ref: '#/components/schemas/RuleChoice'}, {$ref: '#/components/schemas/Change'}, {$ref: '#/components/schemas/Force'}]
               type: object
               properties:
                 deny: {type: boolean}
+                as_used: {type: boolean, description: Also allow what the principals do with these resources only by `allow.everyone.if.no.acl.found`.}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Rule'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -941,7 +942,7 @@ paths:
         content:
           application/json:
             schema:
-              allOf: [{$ref: '#/components/schemas/RuleChoice'}, {$ref: '#/components/schemas/Change'}]
+              allOf: [{$ref: '#/components/schemas/RuleChoice'}, {$ref: '#/components/schemas/Change'}, {$ref: '#/components/schemas/Force'}]
               type: object
               properties:
                 allow: {type: boolean, description: Only rules that allow.}
@@ -1899,7 +1900,17 @@ components:
       type: object
       required: [items]
       properties:
-        items: {type: array, items: {$ref: '#/components/schemas/User'}}
+        items: {type: array, items: {$ref: '#/components/schemas/ListedUser'}}
+    ListedUser:
+      allOf: [{$ref: '#/components/schemas/User'}]
+      type: object
+      required: [used_by_nodes]
+      properties:
+        used_by_nodes: {type: [boolean, 'null'], description: Nodes log in as this user. Null if a broker does not tell.}
+    Force:
+      type: object
+      properties:
+        force: {type: boolean, description: Go on even if that locks the nodes' own user out.}
     Password:
       allOf: [{$ref: '#/components/schemas/Change'}]
       type: object
@@ -1959,8 +1970,10 @@ components:
     Verdict:
       allOf: [{$ref: '#/components/schemas/Right'}]
       type: object
-      required: [allowed, reason, rule]
+      required: [allowed, reason, rule, principal, brokers_disagree]
       properties:
+        principal: {type: string}
+        brokers_disagree: {type: boolean, description: 'Some brokers allow it and others do not. Then `allowed` is true.'}
         allowed: {type: boolean}
         reason: {type: string}
         rule: {anyOf: [{$ref: '#/components/schemas/Rule'}, {type: 'null'}], description: The one that decides.}

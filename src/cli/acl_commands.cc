@@ -29,7 +29,8 @@ void add_rule_parts(CLI::App& command, AclOptions& options) {
 
 CLI::Option* add_principals(CLI::App& command, AclOptions& options) {
   return command
-      .add_option("principal", options.principals, "User:anna, or just anna; '*' stands for all users")
+      .add_option("principal", options.principals,
+                  "User:anna, or just anna, also with colons in the name; '*' stands for all users")
       ->type_name("PRINCIPAL");
 }
 
@@ -54,7 +55,12 @@ void add_acl_commands(CLI::App& program, Session& session) {
   add_principals(add, added)->required();
   add_rule_parts(add, added);
   add.add_flag("--deny", added.deny, "Deny instead of allowing; a denial wins over all other rules");
-  add.add_flag("-d,--dry,--dry-run", added.dry_run, "Only show what would be added");
+  add.add_flag("--as-used", added.as_used,
+               "Also allow what these users do with the resources only by allow.everyone.if.no.acl.found");
+  add.add_flag("-d,--dry,--dry-run", added.dry_run,
+               "Only show what would be added, and who would be locked out");
+  add.add_flag("--force", added.force,
+               "Go on even if the nodes' own user loses rights, or a name has a comma");
 
   CLI::App& remove = *acl.add_subcommand("remove", "Remove the rules that have all the named parts")
                           ->alias("rm")
@@ -62,7 +68,9 @@ void add_acl_commands(CLI::App& program, Session& session) {
   AclOptions& removed = bind(remove, session, acl_remove, print_rules);
   add_selection(remove, removed);
   remove.add_flag("--all", removed.all, "Rules of all principals and resources");
-  remove.add_flag("-d,--dry,--dry-run", removed.dry_run, "Only show what would be removed");
+  remove.add_flag("-d,--dry,--dry-run", removed.dry_run,
+                  "Only show what would be removed, and who would be locked out");
+  remove.add_flag("--force", removed.force, "Go on even if the nodes' own user loses rights");
 
   CLI::App& check = *acl.add_subcommand("check", "Tell whether a user may do something, and by which rule");
   AclOptions& checked = bind(check, session, acl_check, print_acl_verdicts);

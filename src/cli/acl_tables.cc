@@ -24,8 +24,9 @@ void print_acl_verdicts(Output& out, const std::vector<AclVerdict>& verdicts, co
     const security::Rule& right = verdict.right;
     const std::string name =
         right.resource_name + (right.pattern == security::AclPattern::kPrefixed ? "..." : "");
+    const char* result = verdict.allowed ? "ALLOWED" : "DENIED";
     table.add({std::string(name_of(right.resource_type)), name, right.host,
-               std::string(name_of(right.operation)), verdict.allowed ? "ALLOWED" : "DENIED",
+               std::string(name_of(right.operation)), verdict.brokers_disagree ? "DIFFERS" : result,
                verdict.reason});
   }
   print_rows(out, table);

@@ -45,6 +45,8 @@ void add_apply_command(CLI::App& program, Session& session) {
       ->required();
   apply.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show the differences; change nothing");
   apply.add_flag("--passwords", options.passwords, "Also set the passwords of users that exist");
+  apply.add_flag("--force", options.force,
+                 "Go on even if the nodes' own user gets another password, or loses rights");
   apply.add_flag_callback(
       "--json", [&session] { session.options.output = "json"; }, "The same as --output json");
 }

@@ -46,7 +46,7 @@ void add_config_commands(CLI::App& program, Session& session) {
   set.add_option("settings,--add-config", setting.items, "Settings to change")
       ->type_name("KEY=VALUE")
       ->required();
-  set.add_flag("-d,--dry,--dry-run", setting.dry_run, "Only check the request; change nothing");
+  set.add_flag("-d,--dry,--dry-run", setting.dry_run, "Only show old and new values, and what would be lost");
 
   CLI::App& unset = *config.add_subcommand("unset", "Remove settings, so that their defaults apply");
   auto& unsetting = bind(unset, session, config_unset, print_config_changes);
@@ -54,7 +54,8 @@ void add_config_commands(CLI::App& program, Session& session) {
   unset.add_option("keys,--delete-config", unsetting.items, "Names of settings")
       ->type_name("KEY")
       ->required();
-  unset.add_flag("-d,--dry,--dry-run", unsetting.dry_run, "Only check the request; change nothing");
+  unset.add_flag("-d,--dry,--dry-run", unsetting.dry_run,
+                 "Only show old and new values, and what would be lost");
 }
 
 }  // namespace tributary::cli

@@ -56,6 +56,7 @@ class Printing {
         count_(count) {}
 
   void run() {
+    out_.make_stream();
     while (!finished()) {
       if (const KafkaMessage message = consumer_.poll()) {
         take(*message);

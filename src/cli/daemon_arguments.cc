@@ -1,6 +1,9 @@
 #include "tributary/cli/daemon_arguments.h"
 
-#include <CLI/CLI.hpp>
+#include <sstream>
+
+#include "repeats.h"
+#include "tributary/cli/streams.h"
 
 namespace tributary::cli {
 
@@ -12,7 +15,8 @@ Result<DaemonArguments> parse_daemon_arguments(int argc, char** argv) {
                  "YAML configuration file; several files are merged in order");
   app.add_option("--properties", arguments.properties_files,
                  "Java properties file, such as Kafka's server.properties");
-  app.add_option("--set", arguments.overrides, "set name=value; overrides configuration files");
+  app.add_option("--set", arguments.overrides,
+                 "set name=value; overrides configuration files, and an earlier --set");
   app.add_flag("--check-config", arguments.check_config, "check the configuration and exit");
   app.add_option("--adopt-check", arguments.adopt_check,
                  "check whether the broker can take over the data directory of a stopped Apache Kafka, and "
@@ -31,9 +35,10 @@ Result<DaemonArguments> parse_daemon_arguments(int argc, char** argv) {
   app.add_option("--ready-fd", arguments.ready_fd,
                  "write READY to this file descriptor when the broker is ready");
   try {
-    app.parse(argc, argv);
+    parse_command_line(app, argc, argv);
   } catch (const CLI::ParseError& error) {
-    const bool wrong = app.exit(error) != 0;
+    std::ostringstream help;
+    const bool wrong = app.exit(error, help) != 0 || !print_whole(help.str());
     return fail(wrong ? Errc::kInvalidArgument : Errc::kCancelled, error.what());
   }
   return arguments;

@@ -7,6 +7,7 @@
 #include <future>
 #include <thread>
 
+#include "tributary/cli/streams.h"
 #include "tributary/client/kafka_error.h"
 
 namespace tributary::cli {
@@ -48,11 +49,11 @@ void on_client_error(rd_kafka_t* client, int error, const char* reason, void* op
   if (!context.refusal) return;
   if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION || error == RD_KAFKA_RESP_ERR__SSL) {
     context.refusal = check_login(context, error, reason);
-    if (context.refusal) fmt::print(stderr, "tributary: {}; trying to reconnect\n", reason);
+    if (context.refusal) print_error(fmt::format("tributary: {}; trying to reconnect\n", reason));
   } else if (const auto fatal = rd_kafka_fatal_error(client, nullptr, 0); is_denial(fatal)) {
     context.refusal = fail(Errc::kDenied, describe(fatal));
   } else if (error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
-    fmt::print(stderr, "tributary: {}; trying to reconnect\n", reason);
+    print_error(fmt::format("tributary: {}; trying to reconnect\n", reason));
   }
 }
 
@@ -77,6 +78,18 @@ void on_token_needed(rd_kafka_t* client, const char*, void* opaque) {
     rd_kafka_oauthbearer_set_token_failure(client, lent.error().message.c_str());
 }
 
+// librdkafka would choose among the addresses at random, and wait long at one that does not work. So it gets
+// the one that has answered, and the brokers that run.
+Result<std::vector<client::Address>> working_addresses(client::Cluster& cluster) {
+  TRIBUTARY_ASSIGN(const auto metadata, cluster.metadata(std::vector<std::string>{}));
+  std::vector addresses{cluster.until(cluster.deadline()).bootstrap().front()};
+  if (cluster.bootstrap().size() == 1) return addresses;
+  for (const auto& broker : metadata.brokers) {
+    if (broker.address.to_string() != addresses.front().to_string()) addresses.push_back(broker.address);
+  }
+  return addresses;
+}
+
 bool needs_tokens(const KafkaContext& context) {
   return context.sasl != nullptr && context.sasl->mechanism() == "OAUTHBEARER";
 }
@@ -90,6 +103,7 @@ Result<KafkaConfig> make_config(Session& session,
   KafkaContext& context = *config.context;
   TRIBUTARY_ASSIGN(context.security, to_kafka_security(session.login.settings));
   context.cluster = session.cluster().options();
+  TRIBUTARY_ASSIGN(context.cluster.bootstrap, working_addresses(session.cluster()));
   context.sasl = session.login.to_brokers.sasl;
   rd_kafka_conf_set_opaque(conf, &context);
   if (!session.options.verbose)
@@ -100,7 +114,7 @@ Result<KafkaConfig> make_config(Session& session,
     rd_kafka_conf_enable_sasl_queue(conf, 1);
   }
   std::vector<std::pair<std::string, std::string>> all = {
-      {"bootstrap.servers", join(session.cluster().bootstrap())},
+      {"bootstrap.servers", join(context.cluster.bootstrap)},
       {"client.id", "tributary-cli"},
       {"reconnect.backoff.max.ms", "1000"}};
   all.insert(all.end(), context.security.settings.begin(), context.security.settings.end());

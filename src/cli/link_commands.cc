@@ -1,6 +1,7 @@
 #include "commands.h"
 #include "link_tables.h"
 #include "tributary/ops/text_file.h"
+#include "tributary/ops/typed_json.h"
 
 namespace tributary::cli {
 namespace {
@@ -14,7 +15,7 @@ Result<Json> read_link_definition(const LinkFileOptions& options) {
   if (!options.credentials.empty())
     return fail(Errc::kInvalidArgument, "with --file, write \"credentials\" into the definition");
   TRIBUTARY_ASSIGN(const std::string text, read_text_file(options.file));
-  auto definition = parse_object(text);
+  auto definition = parse_typed_object(text);
   if (!definition)
     return fail(Errc::kInvalidArgument, fmt::format("{}: {}", options.file, definition.error().message));
   return definition;

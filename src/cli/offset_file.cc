@@ -29,7 +29,10 @@ Result<std::map<std::pair<std::string, int32_t>, Offset>> parse_offset_file(std:
     const auto partition = parse_number<int32_t>(words[1]);
     const auto offset = parse_number<Offset>(words[2]);
     if (!partition || *partition < 0 || !offset || *offset < 0) return bad();
-    offsets[{words[0], *partition}] = *offset;
+    if (offsets.try_emplace({words[0], *partition}, *offset).first->second != *offset)
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("line {}: {} partition {} has another offset in an earlier line", number,
+                              words[0], *partition));
   }
   return offsets;
 }

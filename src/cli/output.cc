@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <cerrno>
+#include <csignal>
 #include <cstdio>
 #include <cstring>
 #include <utility>
 
 #include "tributary/base/text.h"
+#include "tributary/cli/streams.h"
 #include "tributary/client/kafka_error.h"
 
 namespace tributary::cli {
@@ -39,12 +41,17 @@ void Output::section(std::string_view title) {
   print(fmt::format("{}\n{}\n", title, std::string(title.size(), '=')));
 }
 
-// A reader that has read enough is not an error.
+// A reader that has left knows that, and needs no message.
 void Output::flush() {
   std::fflush(stdout);
-  if (std::ferror(stdout) == 0 || !std::exchange(writable_, false) || errno == EPIPE) return;
-  failed_ = true;
-  fmt::print(stderr, "tributary: standard output: {}\n", std::strerror(errno));
+  if (std::ferror(stdout) == 0 || !writable()) return;
+  error_ = errno != 0 ? errno : EIO;
+  if (error_ != EPIPE) print_error(fmt::format("tributary: standard output: {}\n", std::strerror(error_)));
+}
+
+int Output::exit_code() const {
+  if (error_ == EPIPE) return is_stream_ ? kExitOk : kExitSignal + SIGPIPE;
+  return writable() ? kExitOk : kExitFailed;
 }
 
 }  // namespace tributary::cli

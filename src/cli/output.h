@@ -33,16 +33,18 @@ class Output {
   // Prints a heading, with an empty line before it unless it is the first.
   void section(std::string_view title);
 
-  // Returns true if stdout could not be written, and not because its reader has left.
-  bool failed() const { return failed_; }
+  // For records without an end: a reader that leaves has read enough, and that is no failure.
+  void make_stream() { is_stream_ = true; }
+  // Is not 0 if a part of the result could not be written.
+  int exit_code() const;
   // Returns false once stdout cannot be written, for example because the reader of a pipe has left.
-  bool writable() const { return writable_; }
+  bool writable() const { return error_ == 0; }
   void flush();
 
  private:
   Form form_ = Form::kTable;
-  bool failed_ = false;
-  bool writable_ = true;
+  int error_ = 0;  // of the first write that has failed
+  bool is_stream_ = false;
   bool in_sections_ = false;
 };
 

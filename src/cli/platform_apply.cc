@@ -16,7 +16,7 @@ struct AppliedCluster {
   Login login;
   platform::Expected expected;
   std::vector<AppliedDifference> differences = {};
-  std::vector<std::string> failures = {};
+  std::vector<std::string> failures = {}, notes = {};
 };
 
 Status apply_in_session(Session& session, AppliedCluster& cluster, bool dry_run) {
@@ -34,9 +34,10 @@ void apply_to_cluster(const GlobalOptions& options, AppliedCluster& cluster, boo
   aim_at(session, options, *cluster.described, cluster.login);
   cluster.differences.clear();
   cluster.failures.clear();
+  cluster.notes.clear();
   const Status applied = apply_in_session(session, cluster, dry_run);
   for (const Remark& remark : session.report.remarks()) {
-    if (remark.is_failure) cluster.failures.push_back(remark.text);
+    (remark.is_failure ? cluster.failures : cluster.notes).push_back(remark.text);
   }
   if (!applied) cluster.failures.push_back(applied.error().message);
 }
@@ -99,6 +100,8 @@ Status platform_apply(Session& session, const PlatformApplyOptions& options) {
   }
   session.out.show(table, json);
   for (const AppliedCluster& cluster : clusters) {
+    for (const std::string& note : cluster.notes)
+      session.report.note(fmt::format("{}: {}", cluster.described->title, note));
     for (const std::string& failure : cluster.failures)
       session.report.failure(cluster.described->title, failure);
   }

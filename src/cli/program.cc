@@ -16,6 +16,7 @@ constexpr const char* kExitCodes =
     "  2    the command line is wrong\n"
     "  3    no broker could be reached, or a broker did not answer\n"
     "  130  interrupted by SIGINT (Ctrl-C)\n"
+    "  141  the reader of standard output left before the result was written\n"
     "  143  interrupted by SIGTERM";
 
 class HelpFormatter : public CLI::Formatter {

@@ -16,7 +16,7 @@ void add_quota_change(CLI::App& command, QuotaChangeOptions& options) {
       ->excludes(client);
   group.add_flag("--each-ip", target.default_ip, "Each address without a quota of its own")->excludes(ip);
   group.require_option();
-  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only check the request; change nothing");
+  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show old and new values");
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "commands.h"
 #include "record_verbs.h"
+#include "tributary/config/units.h"
 
 namespace tributary::cli {
 namespace {
@@ -45,8 +46,12 @@ void add_produce_command(CLI::App& program, Session& session) {
                    "Let the broker create a missing topic");
   command
       .add_option("--max-message-bytes", options.max_message_bytes,
-                  "Maximum size of a record; default: 100000000")
+                  "Maximum size of a record, such as 8MiB; default: 100MB")
       ->type_name("BYTES")
+      ->transform([](const std::string& text) {
+        const auto bytes = config::parse_with_unit(text, config::Unit::kBytes);
+        return bytes ? std::to_string(*bytes) : text;
+      })
       ->check(CLI::Range(1000, 1'000'000'000).description(""));
   command
       .add_option("--delivery-timeout", options.delivery_timeout,

@@ -2,10 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <sstream>
+
 #include "commands.h"
 #include "completion.h"
 #include "program.h"
+#include "repeats.h"
 #include "tributary/base/text.h"
+#include "tributary/cli/streams.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/groups.h"
 
@@ -35,15 +39,15 @@ Status log_in_and_run(Session& session) {
 
 int finish(Session& session, const std::string& command, const Status& status) {
   session.out.flush();
-  if (!status) fmt::print(stderr, "tributary: {}\n", printable(status.error().message));
+  if (!status) print_error(fmt::format("tributary: {}\n", printable(status.error().message)));
   MissingRights rights = session.report.missing_rights();
   if (!status) rights.notice(status.error().message);
   if (const std::string needed = rights.explain(command); !needed.empty()) session.report.note(needed);
   if (!session.report.summary().empty())
-    fmt::print(stderr, "tributary: {}\n", printable(session.report.summary()));
+    print_error(fmt::format("tributary: {}\n", printable(session.report.summary())));
   if (Interrupt::signal() != 0) return kExitSignal + Interrupt::signal();
   if (!status) return exit_code_of(status.error());
-  return session.report.failed() || session.out.failed() ? kExitFailed : kExitOk;
+  return session.report.failed() ? kExitFailed : session.out.exit_code();
 }
 
 Result<std::string> password_without_prompt(const std::string&) {
@@ -82,6 +86,15 @@ std::string explain(const CLI::App& program, const CLI::ParseError& error,
   return fmt::format("{}\nsee '{} --help'", text, wrong.command);
 }
 
+// For --help and --version.
+int print_help(const CLI::App& program, const CLI::ParseError& request, Output& out) {
+  std::ostringstream text;
+  program.exit(request, text);
+  out.print(text.str());
+  out.flush();
+  return out.exit_code();
+}
+
 // Completion must neither block nor print errors. If no broker returns the names quickly, none are offered.
 int run_completion(const CLI::App& program, Session& session, const std::vector<std::string>& words) {
   const Completion completion = complete(program, words);
@@ -103,10 +116,10 @@ int run(int argc, char** argv) {
     return run_completion(*program, session, std::vector<std::string>(argv + 2, argv + argc));
   }
   try {
-    program->parse(argc, argv);
+    parse_command_line(*program, argc, argv);
   } catch (const CLI::ParseError& error) {
-    if (error.get_exit_code() == 0) return program->exit(error);  // --help and --version
-    fmt::print(stderr, "tributary: {}\n", explain(*program, error, {argv + 1, argv + argc}));
+    if (error.get_exit_code() == 0) return print_help(*program, error, session.out);
+    print_error(fmt::format("tributary: {}\n", explain(*program, error, {argv + 1, argv + argc})));
     return kExitUsage;
   }
   Interrupt::install();

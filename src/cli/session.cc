@@ -1,13 +1,14 @@
 #include "session.h"
 
 #include "tributary/base/time_text.h"
+#include "tributary/cli/streams.h"
 
 namespace tributary::cli {
 
 Session::Session() {
   report.pass_to([this](std::string_view line) {
     out.flush();
-    fmt::print(stderr, "tributary: {}\n", line);
+    print_error(fmt::format("tributary: {}\n", line));
   });
 }
 

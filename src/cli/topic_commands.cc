@@ -75,7 +75,8 @@ void add_alter_config(CLI::App& topic, Session& session) {
   add_list(command, "--append", options.append, "KEY=VALUE", "Add a value to a setting that is a list");
   add_list(command, "--subtract", options.subtract, "KEY=VALUE",
            "Remove a value from a setting that is a list");
-  command.add_flag("--dry,--dry-run", options.dry_run, "Only check the request; change nothing");
+  command.add_flag("--dry,--dry-run", options.dry_run,
+                   "Only show old and new values, and what would be lost");
 }
 
 void add_add_partitions(CLI::App& topic, Session& session) {

@@ -75,14 +75,16 @@ void add_user_commands(CLI::App& program, Session& session) {
                            "Only this mechanism; default: both");
 
   CLI::App& passwd = *user.add_subcommand("passwd", "Change the password of a user");
-  add_new_password_options(passwd, bind(passwd, session, run_user_passwd),
-                           "Add this mechanism to those that the user has");
+  auto& changed = bind(passwd, session, run_user_passwd);
+  add_new_password_options(passwd, changed, "Add this mechanism to those that the user has");
+  passwd.add_flag("--force", changed.force, "Go on even if nodes log in as this user");
 
   bind(*user.add_subcommand("list", "List the users"), session, user_list, print_user_list);
 
   CLI::App& remove = *user.add_subcommand("delete", "Delete users; their open connections continue");
   auto& removed = bind(remove, session, user_delete, print_deleted_users);
-  remove.add_flag("-d,--dry,--dry-run", removed.dry_run, "Only check the request; change nothing");
+  remove.add_flag("-d,--dry,--dry-run", removed.dry_run, "Only show who would be locked out");
+  remove.add_flag("--force", removed.force, "Go on even if nodes log in as one of these users");
   remove.add_option("name", removed.names, "Names of the users")->type_name("NAME")->required();
 }
 

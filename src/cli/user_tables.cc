@@ -20,9 +20,10 @@ void print_changed_user(Output& out, const ChangedUser& user, const UserPassword
 }
 
 void print_user_list(Output& out, const std::vector<UserCredential>& credentials, const UserListOptions&) {
-  Table table({"USER", "MECHANISM", "ITERATIONS"});
-  for (const auto& [name, mechanism, iterations] : credentials)
-    table.add({name, mechanism, std::to_string(iterations)});
+  Table table({"USER", "MECHANISM", "ITERATIONS", "NOTE"});
+  for (const auto& [name, mechanism, iterations, used_by_nodes] : credentials)
+    table.add({name, mechanism, std::to_string(iterations),
+               used_by_nodes == true ? "nodes log in as this user" : "-"});
   print_rows(out, table);
 }
 

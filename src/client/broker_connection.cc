@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdio>
 
 #include "port_probe.h"
 #include "tributary/wire/api_versions_table.h"
@@ -13,6 +14,11 @@ namespace tributary::client {
 namespace {
 
 constexpr std::string_view kClientId = "tributary-cli";
+
+// fmt::print() would throw if standard error cannot be written.
+void trace_request(const Address& address, std::string_view request) {
+  std::fputs(fmt::format("{}: {}\n", address.to_string(), request).c_str(), stderr);
+}
 
 // If the answer to one of these requests is lost, the change may have been made or not.
 bool changes_something(wire::ApiKey key) {
@@ -59,7 +65,7 @@ Result<BrokerConnection> BrokerConnection::open_any(const Address& address, Dead
     TRIBUTARY_TRY(options.security.check_address({"", address.host, address.port}));
   TRIBUTARY_ASSIGN(Descriptor socket, connect_to(address, deadline));
   BrokerConnection connection(std::move(socket), address, options);
-  if (options.trace) fmt::print(stderr, "{}: ApiVersions\n", address.to_string());
+  if (options.trace) trace_request(address, "ApiVersions");
   if (Status greeted = connection.advance(deadline); !greeted)
     return tl::unexpected(connection.explain_failed_greeting(std::move(greeted.error()), options));
   return connection;
@@ -108,7 +114,7 @@ Result<int16_t> BrokerConnection::negotiate(wire::ApiKey key, VersionRange ours)
 
 Result<ByteView> BrokerConnection::exchange(wire::ApiKey key, int16_t version, wire::Writer& body,
                                             Deadline deadline) {
-  if (trace_) fmt::print(stderr, "{}: {} v{}\n", address().to_string(), wire::api_name(key), version);
+  if (trace_) trace_request(address(), fmt::format("{} v{}", wire::api_name(key), version));
   channel_->send(wire::frame_request(key, version, ++correlation_, kClientId,
                                      [&](wire::Writer& out) { out.write_raw(body.to_vector()); }));
   Status answered = advance(deadline);

@@ -231,8 +231,13 @@ void load_override(std::string_view assignment, Collector& collector) {
   const std::string_view name = trim(assignment.substr(0, equals));
   const Setting* setting = setting_of(name);
   if (!setting) return collector.error(where, collector.unknown_setting(name));
+  const Values& values = collector.values();
+  const auto earlier = values.origin(name).source == Source::kCommandLine ? values.find(name) : std::nullopt;
   collector.assign(name, *setting, assignment.substr(equals + 1), Syntax::kUnits,
                    {Source::kCommandLine, where});
+  // Orchestrators put an operator's settings behind their own, so this is no error.
+  if (earlier && earlier != values.find(name) && setting->standing != Standing::kIgnored)
+    collector.warn(where, fmt::format("{} is given more than once; only the last value counts", name));
 }
 
 Surroundings real_surroundings() { return {read_whole_file, real_variable, is_own_address}; }

@@ -1,5 +1,7 @@
 #include "tributary/config/units.h"
 
+#include <fmt/format.h>
+
 #include <charconv>
 
 #include "text.h"
@@ -54,6 +56,27 @@ std::optional<int64_t> factor_of(std::string_view suffix, Unit unit) {
   return found->factor;
 }
 
+std::string size_with_unit(int64_t bytes) {
+  const Suffix* unit = kSizes;
+  for (const Suffix& larger : std::span(kSizes).first(5)) {
+    if (bytes >= larger.factor) unit = &larger;
+  }
+  if (bytes % unit->factor == 0) return fmt::format("{}{}", bytes / unit->factor, unit->text);
+  return fmt::format("{:.1f}{}", static_cast<double>(bytes) / static_cast<double>(unit->factor), unit->text);
+}
+
+std::string duration_with_unit(int64_t ms) {
+  constexpr Suffix kShown[] = {{"d", 24 * kHour}, {"h", kHour}, {"min", kMinute}, {"s", kSecond}, {"ms", 1}};
+  for (size_t i = 0; i + 1 < std::size(kShown); ++i) {
+    const Suffix &large = kShown[i], &small = kShown[i + 1];
+    if (ms < large.factor) continue;
+    const int64_t rest = ms % large.factor / small.factor;
+    return fmt::format("{}{}{}", ms / large.factor, large.text,
+                       rest == 0 ? "" : fmt::format(" {}{}", rest, small.text));
+  }
+  return fmt::format("{}ms", ms);
+}
+
 }  // namespace
 
 std::optional<int64_t> parse_integer(std::string_view text) {
@@ -77,6 +100,28 @@ std::optional<int64_t> parse_with_unit(std::string_view text, Unit unit) {
   const int64_t divisor = milliseconds_of(unit);
   if (scaled % divisor != 0) return std::nullopt;
   return scaled / divisor;
+}
+
+std::optional<int64_t> parse_field_with_unit(std::string_view field, std::string_view text) {
+  if (field.ends_with("_bytes_per_second")) return parse_with_unit(text, Unit::kBytesPerSecond);
+  if (field.ends_with("_bytes")) return parse_with_unit(text, Unit::kBytes);
+  return field.ends_with("_ms") ? parse_with_unit(text, Unit::kMilliseconds) : std::nullopt;
+}
+
+Unit unit_of_setting(std::string_view name) {
+  if (const TopicSetting* of_topic = find_topic_setting(name)) return of_topic->unit;
+  const std::string_view base = listener_override_base(name);
+  const Setting* setting = find_setting(base.empty() ? name : base);
+  if (setting == nullptr) setting = find_setting(fmt::format("group.{}", name));
+  return setting == nullptr ? Unit::kNone : setting->unit;
+}
+
+std::string with_unit(int64_t number, Unit unit) {
+  int64_t ms = 0;
+  if (unit == Unit::kNone || __builtin_mul_overflow(number, milliseconds_of(unit), &ms))
+    return std::to_string(number);
+  if (is_time(unit)) return duration_with_unit(ms);
+  return size_with_unit(number) + (unit == Unit::kBytesPerSecond ? "/s" : "");
 }
 
 std::string_view unit_example(Unit unit) {

@@ -8,6 +8,7 @@
 #include "text.h"
 #include "tributary/config/units.h"
 #include "tributary/security/host_address.h"
+#include "tributary/security/typed_principal.h"
 
 namespace tributary::config {
 namespace {
@@ -222,8 +223,10 @@ class DeclarationReader {
     rule.permission = chooses(fields["permission"], "allow", "deny") ? security::AclPermission::kDeny
                                                                      : security::AclPermission::kAllow;
     rule.principal = text(*fields["principal"]).value_or(std::string(security::kEveryUser));
-    if (!RE2::FullMatch(rule.principal, kPrincipal) || rule.principal.starts_with("user:"))
+    if (!RE2::FullMatch(rule.principal, kPrincipal) || rule.principal.starts_with("user:") ||
+        rule.principal.starts_with("USER:"))
       error(fields["principal"]->position, "write a principal as User:NAME");
+    rule.principal = security::principal_meant(rule.principal);
     const YamlNode* host = fields["host"];
     rule.host = security::address_text(host ? text(*host).value_or("*") : "*").value_or("");
     if (rule.host.empty())

@@ -56,7 +56,10 @@ class Converter {
       const auto& [key, position] = node.keys[i];
       if (key.empty()) continue;  // already reported as an error
       if (fields.contains(key)) errors_.push_back({position, fmt::format("duplicate key \"{}\"", key)});
-      fields[key] = convert(node.items[i]);
+      Json& field = fields[key] = convert(node.items[i]);
+      if (!field.is_string()) continue;
+      if (const auto number = parse_field_with_unit(key, field.get_ref<const std::string&>()))
+        field = *number;
     }
     return fields;
   }

@@ -22,6 +22,7 @@
 #include "tributary/broker/protocol_docs.h"
 #include "tributary/broker/rebuild_quorum.h"
 #include "tributary/cli/daemon_arguments.h"
+#include "tributary/cli/streams.h"
 #include "tributary/config/archive_store.h"
 #include "tributary/config/document.h"
 #include "tributary/config/load.h"
@@ -183,6 +184,9 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
   return exit_code;
 }
 
+// Returns the exit code.
+int print_result(std::string_view text) { return cli::print_whole(text) ? 0 : 1; }
+
 // Checks the directory of --adopt-check. If log.dirs does not contain it, the directory replaces log.dirs.
 int check_adoption(const DaemonArguments& arguments) {
   config::Sources sources = sources_of(arguments);
@@ -194,49 +198,42 @@ int check_adoption(const DaemonArguments& arguments) {
     sources.overrides.push_back("log.dirs=" + directory);
     loaded = load(sources);
   }
-  for (const auto& warning : loaded.warnings) fmt::print("{:<14}{}\n", "setting", warning);
-  for (const auto& error : loaded.errors) fmt::print("{:<14}{}: {}\n", "refused", error.where, error.text);
+  std::string text;
+  for (const auto& warning : loaded.warnings) text += fmt::format("{:<14}{}\n", "setting", warning);
+  for (const auto& error : loaded.errors)
+    text += fmt::format("{:<14}{}: {}\n", "refused", error.where, error.text);
   const SystemClock clock;
   const auto check = broker::check_adoption(loaded.values, clock);
-  fmt::print("{}", check.text);
-  return check.accepted && loaded.errors.empty() ? 0 : config::kExitConfigError;
+  const int printed = print_result(text + check.text);
+  return check.accepted && loaded.errors.empty() ? printed : config::kExitConfigError;
 }
 
 int rebuild_quorum(const config::Values& values, bool dry_run) {
   const auto report = broker::rebuild_quorum(values, SystemClock(), dry_run);
-  fmt::print("{}", report.text);
-  if (report.outcome) return 0;
-  fmt::print(stderr, "tributaryd: cannot rebuild the quorum: {}\n", report.outcome.error().message);
+  const int printed = print_result(report.text);
+  if (report.outcome) return printed;
+  cli::print_error(
+      fmt::format("tributaryd: cannot rebuild the quorum: {}\n", report.outcome.error().message));
   return exit_code_of(report.outcome.error());
 }
 
 int configure_and_run(const DaemonArguments& arguments) {
-  if (arguments.print_defaults) {
-    fmt::print("{}", config::print_defaults());
-    return 0;
-  }
-  if (arguments.print_docs) {
-    fmt::print("{}", config::config_docs_markdown());
-    return 0;
-  }
-  if (arguments.print_protocol) {
-    fmt::print("{}", broker::protocol_docs_markdown());
-    return 0;
-  }
+  if (arguments.print_defaults) return print_result(config::print_defaults());
+  if (arguments.print_docs) return print_result(config::config_docs_markdown());
+  if (arguments.print_protocol) return print_result(broker::protocol_docs_markdown());
   if (!arguments.adopt_check.empty()) return check_adoption(arguments);
   auto loaded = load(sources_of(arguments));
   if (!loaded.errors.empty()) {
-    fmt::print(stderr, "tributaryd: configuration error\n{}", config::describe(loaded.errors));
+    cli::print_error(fmt::format("tributaryd: configuration error\n{}", config::describe(loaded.errors)));
     return config::kExitConfigError;
   }
   if (arguments.check_config) {
-    for (const auto& warning : loaded.warnings) fmt::print(stderr, "warning: {}\n", warning);
-    fmt::print("configuration is valid\n");
-    return 0;
+    for (const auto& warning : loaded.warnings) cli::print_error(fmt::format("warning: {}\n", warning));
+    return print_result("configuration is valid\n");
   }
   if (arguments.rebuild_quorum) return rebuild_quorum(loaded.values, arguments.dry_run);
   if (const Status located = config::locate(loaded.values, real_neighbours()); !located) {
-    fmt::print(stderr, "tributaryd: {}\n", located.error().message);
+    cli::print_error(fmt::format("tributaryd: {}\n", located.error().message));
     return exit_code_of(located.error());
   }
   set_up_logging(loaded.values);
@@ -249,6 +246,7 @@ int configure_and_run(const DaemonArguments& arguments) {
 }  // namespace tributary
 
 int main(int argc, char** argv) {
+  tributary::cli::reserve_standard_streams();
   tributary::block_signals();
   const auto arguments = tributary::cli::parse_daemon_arguments(argc, argv);
   if (arguments) return tributary::configure_and_run(*arguments);

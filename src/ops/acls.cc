@@ -70,10 +70,11 @@ Result<AccessRules> send_rules(Session& session, std::span<const Rule> rules,
 
 }  // namespace
 
-Result<AccessRules> list_rules(Cluster& cluster, std::span<const security::RuleFilter> filters) {
+Result<AccessRules> list_rules(Cluster& cluster, std::span<const security::RuleFilter> filters,
+                               int32_t broker) {
   const auto request =
       filter_fields<wire::DescribeAclsRequest>(filters.size() == 1 ? filters[0] : security::RuleFilter{});
-  TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeAclsResponse>(kAnyBroker, request));
+  TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeAclsResponse>(broker, request));
   TRIBUTARY_TRY(check_whole(*answer));
   if (answer->error_code != ErrorCode::kNone)
     return fail(Errc::kBusy, describe(answer->error_code, answer->error_message.value_or("")));

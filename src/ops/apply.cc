@@ -2,8 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <ranges>
+#include <set>
+
+#include "config_preview.h"
 #include "declared_facts.h"
+#include "lockouts.h"
+#include "own_user.h"
+#include "tributary/base/text.h"
 #include "tributary/declared/requests.h"
+#include "wording.h"
 
 namespace tributary::ops {
 namespace {
@@ -60,6 +68,55 @@ std::vector<AppliedDifference> report_applied(Report& report, const declared::Pl
   return differences;
 }
 
+// Fails before anything is changed if the nodes would be locked out. Returns who else would be.
+Result<std::vector<std::string>> foresee_applied_lockouts(Session& session,
+                                                          const std::vector<const Difference*>& chosen,
+                                                          const declared::Facts& facts,
+                                                          const ApplyOptions& options) {
+  RuleChange change{
+      .before = {facts.rules.begin(), facts.rules.end()}, .dry_run = options.dry_run, .force = options.force};
+  std::map<std::string, std::string> passwords;
+  for (const Difference* one : chosen) {
+    if (one->rule != nullptr) change.added.push_back(*one->rule);
+    if (one->step == declared::Step::kPassword && one->user->password)
+      passwords[one->name] = *one->user->password;
+  }
+  std::vector<std::string> sentences;
+  if (change.added.empty() && passwords.empty()) return sentences;
+  TRIBUTARY_ASSIGN(const auto brokers, read_broker_access(session.cluster(), OpenUses::kWith));
+  if (!change.added.empty()) {
+    TRIBUTARY_ASSIGN(sentences, foresee_lockouts(session, brokers, change));
+  }
+  std::vector<std::string> users;
+  for (const auto& [user, password] : passwords) {
+    TRIBUTARY_TRY(guard_own_user(session, brokers, user, password, options.force));
+    users.push_back(printable(user));
+  }
+  if (options.dry_run && !users.empty())
+    sentences.push_back(
+        fmt::format("clients of {} would be locked out if they have another password than the files",
+                    in_words(std::move(users))));
+  return sentences;
+}
+
+// The plan leaves such settings to the operator, who should know what they cost.
+void note_cost_of_settings(Session& session, const declared::Plan& plan) {
+  std::map<std::string, std::vector<ConfigChange>> by_topic;
+  std::set<std::string> risky;
+  for (const Difference& one : plan.differences) {
+    if (one.subject != declared::Subject::kSetting) continue;
+    by_topic[one.name].push_back({ConfigOperation::kSet, one.field, one.declared});
+    if (one.step == declared::Step::kManual) risky.insert(one.name);
+  }
+  constexpr size_t kMostCounted = 20;
+  for (const std::string& topic : risky | std::views::take(kMostCounted))
+    note_lost_records(session, {{ConfigResource::Type::kTopic, topic}}, by_topic[topic]);
+  if (risky.size() > kMostCounted)
+    session.report.footnote(
+        fmt::format("what {} more topics would lose is unknown; 'topic alter-config --dry-run' counts it",
+                    risky.size() - kMostCounted));
+}
+
 }  // namespace
 
 Json to_json(const AppliedDifference& difference) {
@@ -87,15 +144,18 @@ Result<std::vector<AppliedDifference>> apply_declarations(Session& session,
   std::vector<const Difference*> chosen;
   for (const Difference& one : plan.differences)
     if (options.passwords || one.step != declared::Step::kPassword) chosen.push_back(&one);
+  TRIBUTARY_ASSIGN(const auto lockouts, foresee_applied_lockouts(session, chosen, facts, options));
   AppliedSteps applied;
   const auto send = [&](auto& call) { return send_declared(session.cluster(), call, options.dry_run); };
   const Status sent = carry_out(
       chosen, [&](declared::AnyCall& call) { return std::visit(send, call); },
       [&](const Difference& one, const declared::Outcome& outcome) { applied[&one] = outcome; });
   auto differences = report_applied(session.report, plan, applied, options);
-  if (plan.differences.empty())
+  if (sent) add_footnotes(session.report, lockouts);
+  if (sent && options.dry_run) note_cost_of_settings(session, plan);
+  if (options.hints && plan.differences.empty())
     session.report.footnote(fmt::format("the cluster has all {} declarations", declarations.size()));
-  if (!options.passwords && !facts.users.empty())
+  if (options.hints && !options.passwords && !facts.users.empty())
     session.report.footnote(
         "only brokers can compare passwords: 'cluster health' names those that differ from their files, "
         "and --passwords sets them");

@@ -115,7 +115,8 @@ Result<std::vector<ConfigOutcome>> config_set(Session& session, const ConfigChan
   const auto& items = options.items;
   // This is rpk's form: set KEY VALUE
   if (items.size() == 2 && items[0].find('=') == std::string::npos) {
-    return change(session, options, {{ConfigOperation::kSet, items[0], items[1]}});
+    TRIBUTARY_ASSIGN(const auto one, parse_assignment(items[0] + "=" + items[1], ConfigOperation::kSet));
+    return change(session, options, {one});
   }
   TRIBUTARY_ASSIGN(const auto changes, parse_assignments(items, ConfigOperation::kSet));
   return change(session, options, changes);

@@ -4,11 +4,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 
+#include "config_preview.h"
 #include "local_records.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
+#include "tributary/config/units.h"
 #include "tributary/wire/messages/describe_configs.h"
 #include "tributary/wire/messages/incremental_alter_configs.h"
 
@@ -84,6 +87,18 @@ wire::IncrementalAlterConfigsRequest alter_request(const std::vector<ConfigResou
   return request;
 }
 
+// Whatever does not look like a number with a unit is left to the brokers.
+Result<std::string> plain_value(std::string_view name, std::string_view value) {
+  const config::Unit unit = config::unit_of_setting(name);
+  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  if (unit == config::Unit::kNone || value.empty() || !is_digit(value.front()) ||
+      std::isalpha(static_cast<unsigned char>(value.back())) == 0)
+    return std::string(value);
+  if (const auto number = config::parse_with_unit(value, unit)) return std::to_string(*number);
+  return fail(Errc::kInvalidArgument,
+              fmt::format("{}={}: expected a whole number, or {}", name, value, config::unit_example(unit)));
+}
+
 using AlterAnswer = Answer<wire::IncrementalAlterConfigsResponse>;
 
 Result<AlterAnswer> send_changes(Cluster& cluster, int32_t node,
@@ -137,17 +152,23 @@ Json to_json(const ConfigEntry& entry) {
 
 Result<std::vector<ConfigEntries>> describe_configs(Session& session,
                                                     const std::vector<ConfigResource>& resources,
-                                                    const std::vector<std::string>& keys) {
+                                                    const std::vector<std::string>& keys,
+                                                    std::optional<int32_t> via) {
   std::vector<ConfigEntries> lists(resources.size());
   for (const auto& [node, chosen] : by_node(resources)) {
     TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask<wire::DescribeConfigsResponse>(
-                                            node, describe_request(resources, chosen, keys)));
-    std::map<std::string_view, size_t> positions;
-    for (const size_t i : chosen) positions[resources[i].name] = i;
+                                            via.value_or(node), describe_request(resources, chosen, keys)));
+    std::multimap<std::string_view, size_t> positions;
+    for (const size_t i : chosen) positions.emplace(resources[i].name, i);
     for (const auto& result : answer->results) {
-      const auto found = positions.find(result.resource_name);
-      if (found == positions.end()) continue;
+      // A topic and a group may have one name.
+      auto [found, end] = positions.equal_range(result.resource_name);
+      if (found == end) continue;
+      while (std::next(found) != end &&
+             resources[found->second].type != ConfigResource::Type{result.resource_type})
+        ++found;
       const size_t index = found->second;
+      if (std::next(found) != end) positions.erase(found);
       // Callers would take an empty report for "no links" or "no archive".
       if (result.error_code == wire::ErrorCode::kClusterAuthorizationFailed)
         return fail(Errc::kDenied,
@@ -181,7 +202,8 @@ Result<ConfigChange> parse_assignment(std::string_view text, ConfigOperation ope
   if (equals == std::string_view::npos || equals == 0) {
     return fail(Errc::kInvalidArgument, fmt::format("'{}': expected KEY=VALUE", text));
   }
-  return ConfigChange{operation, std::string(text.substr(0, equals)), std::string(text.substr(equals + 1))};
+  TRIBUTARY_ASSIGN(std::string value, plain_value(text.substr(0, equals), text.substr(equals + 1)));
+  return ConfigChange{operation, std::string(text.substr(0, equals)), std::move(value)};
 }
 
 Result<std::vector<ConfigChange>> parse_assignments(const std::vector<std::string>& texts,
@@ -189,7 +211,15 @@ Result<std::vector<ConfigChange>> parse_assignments(const std::vector<std::strin
   std::vector<ConfigChange> changes;
   for (const std::string& text : texts) {
     TRIBUTARY_ASSIGN(ConfigChange change, parse_assignment(text, operation));
-    changes.push_back(std::move(change));
+    const auto earlier = std::ranges::find(changes, change.name, &ConfigChange::name);
+    if (earlier == changes.end()) {
+      changes.push_back(std::move(change));
+    } else if (operation != ConfigOperation::kSet) {
+      earlier->value += "," + change.value;
+    } else if (earlier->value != change.value) {
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("{} is given more than once; give it once", change.name));
+    }
   }
   return changes;
 }
@@ -223,8 +253,14 @@ Result<std::vector<ConfigOutcome>> alter_configs(Session& session,
   std::vector<ConfigOutcome> outcomes;
   const Status status = change_configs(session.cluster(), resources, changes, commitment, outcomes);
   if (!status && outcomes.empty()) return tl::unexpected(status.error());
+  std::vector<ConfigResource> valid;
   for (const auto& [resource, error, message] : outcomes) {
+    if (error == wire::ErrorCode::kNone) valid.push_back(resource);
     if (error != wire::ErrorCode::kNone) session.report.failure(resource.to_string(), error, message);
+  }
+  if (commitment == Commitment::kDryRun && status) {
+    note_old_and_new_values(session, valid, changes);
+    note_lost_records(session, valid, changes);
   }
   if (!status) {
     session.report.end_early(status.error());

@@ -88,7 +88,8 @@ Result<Comparison> compare_cluster(Session& session, const platform::Expected& e
 Result<std::vector<AppliedDifference>> apply_description(Session& session, const platform::Expected& expected,
                                                          bool dry_run) {
   TRIBUTARY_ASSIGN(const auto brokers, read_broker_facts(session, expected));
-  TRIBUTARY_ASSIGN(auto applied, apply_declarations(session, expected.declarations, {.dry_run = dry_run}));
+  TRIBUTARY_ASSIGN(auto applied,
+                   apply_declarations(session, expected.declarations, {.dry_run = dry_run, .hints = false}));
   for (const platform::ExpectedLink& described : expected.links) {
     const LinkComparison link = compare_link(brokers, described, expected.is_closed);
     const auto is_remark = [](const Deviation& one) { return one.weight == Weight::kRemark; };

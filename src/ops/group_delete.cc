@@ -2,36 +2,33 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 
 #include "tributary/base/text.h"
 #include "tributary/ops/group_verbs.h"
 #include "tributary/ops/groups.h"
+#include "tributary/ops/spans.h"
 #include "tributary/wire/messages/delete_groups.h"
 #include "tributary/wire/messages/offset_delete.h"
+#include "wording.h"
 
 namespace tributary::ops {
 namespace {
 
 // Returns the partitions that the choices name. A topic for which the group has no offsets is reported.
-std::map<std::string, std::vector<int32_t>> chosen_offsets(Session& session, const CommittedOffsets& offsets,
-                                                           const std::vector<PartitionChoice>& choices) {
-  std::map<std::string, std::vector<int32_t>> chosen;
-  for (const PartitionChoice& choice : choices) {
-    if (!choice.partitions.empty()) {
-      chosen[choice.topic] = choice.partitions;
-      continue;
-    }
+PartitionChoices chosen_offsets(Session& session, const CommittedOffsets& offsets, PartitionChoices chosen) {
+  for (auto& [topic, partitions] : chosen) {
+    if (!partitions.empty()) continue;
     for (const auto& [id, committed] : offsets) {
-      if (id.first == choice.topic) chosen[choice.topic].push_back(id.second);
+      if (id.first == topic) partitions.push_back(id.second);
     }
-    if (!chosen.contains(choice.topic))
-      session.report.failure(choice.topic, "the group has no offsets for this topic");
+    if (partitions.empty()) session.report.failure(topic, "the group has no offsets for this topic");
   }
+  std::erase_if(chosen, [](const auto& choice) { return choice.second.empty(); });
   return chosen;
 }
 
-wire::OffsetDeleteRequest to_request(const std::string& group,
-                                     const std::map<std::string, std::vector<int32_t>>& chosen) {
+wire::OffsetDeleteRequest to_request(const std::string& group, const PartitionChoices& chosen) {
   wire::OffsetDeleteRequest request;
   request.group_id = group;
   for (const auto& [name, partitions] : chosen) {
@@ -53,6 +50,28 @@ Result<wire::ErrorCode> delete_group(Cluster& cluster, const std::string& name) 
   return code_of(*answer);
 }
 
+// What happens then depends on auto.offset.reset of the consumers.
+std::string restart_text(Cluster& cluster, const CommittedOffsets& offsets) {
+  std::set<std::string> names;
+  for (const auto& [id, committed] : offsets) names.insert(id.first);
+  const auto spans =
+      cluster.metadata(std::vector(names.begin(), names.end())).and_then([&](const Metadata& topics) {
+        return list_spans(cluster, topics, {});
+      });
+  int64_t read = 0, unread = 0;
+  for (const auto& [id, committed] : offsets) {
+    if (!spans || !spans->contains(id) || spans->at(id).error != wire::ErrorCode::kNone)
+      return "how many records its consumers would then skip or read again is unknown";
+    const PartitionSpan& span = spans->at(id).span;
+    const Offset next = resolve({OffsetBound::Kind::kExact, committed.offset}, span);
+    read += next - span.start;
+    unread += span.end - next;
+  }
+  return fmt::format(
+      "its consumers would then skip {} with auto.offset.reset=latest, or read {} again with earliest",
+      number_of(unread, "record"), read);
+}
+
 // Returns what the coordinator would answer.
 Result<wire::ErrorCode> preview_group_deletion(Session& session, const std::string& name) {
   TRIBUTARY_ASSIGN(const GroupInfo group, describe_group(session.cluster(), name));
@@ -62,6 +81,7 @@ Result<wire::ErrorCode> preview_group_deletion(Session& session, const std::stri
   session.report.footnote(
       fmt::format("group {} would be deleted, with its committed offsets of {} partition{}", printable(name),
                   offsets.size(), offsets.size() == 1 ? "" : "s"));
+  if (!offsets.empty()) session.report.footnote(restart_text(session.cluster(), offsets));
   return wire::ErrorCode::kNone;
 }
 
@@ -98,11 +118,7 @@ Result<std::vector<DeletedGroup>> group_delete(Session& session, const GroupDele
 
 Result<std::vector<DeletedOffset>> group_offset_delete(Session& session,
                                                        const GroupOffsetDeleteOptions& options) {
-  std::vector<PartitionChoice> choices;
-  for (const std::string& text : options.topics) {
-    TRIBUTARY_ASSIGN(PartitionChoice choice, parse_partition_choice(text));
-    choices.push_back(std::move(choice));
-  }
+  TRIBUTARY_ASSIGN(const PartitionChoices choices, parse_partition_choices(options.topics));
   TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), options.group));
   const auto chosen = chosen_offsets(session, offsets, choices);
   std::vector<DeletedOffset> deleted;

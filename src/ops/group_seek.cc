@@ -11,6 +11,7 @@
 #include "tributary/ops/groups.h"
 #include "tributary/ops/spans.h"
 #include "typed_time.h"
+#include "wording.h"
 
 namespace tributary::ops {
 namespace {
@@ -67,13 +68,13 @@ Result<Target> target_of(Session& session, const GroupSeekOptions& options) {
   return Target{bound, {}, {}};
 }
 
-// A group with members would overwrite what is set here.
-Status refuse_active(Session& session, const std::string& group) {
+// A group with members would overwrite what is set here. Returns whether the group exists.
+Result<bool> refuse_active(Session& session, const std::string& group) {
   TRIBUTARY_ASSIGN(const GroupInfo info, describe_group(session.cluster(), group));
   if (info.error != wire::ErrorCode::kNone && info.error != wire::ErrorCode::kGroupIdNotFound) {
     return fail(Errc::kNotFound, fmt::format("group '{}': {}", group, describe(info.error, info.message)));
   }
-  if (info.members.empty()) return {};
+  if (info.members.empty()) return info.error == wire::ErrorCode::kNone;
   const bool is_one = info.members.size() == 1;
   return fail(Errc::kUnsupported,
               fmt::format("group '{}': NON_EMPTY_GROUP: it has {} member{} ({}); stop {} first", group,
@@ -83,11 +84,7 @@ Status refuse_active(Session& session, const std::string& group) {
 // Returns the partitions to move: those of --topics, else of the file or other group, else all with offsets.
 Result<Metadata> partitions_to_move(Session& session, const std::vector<std::string>& topics,
                                     const Target& target, const CommittedOffsets& committed) {
-  std::map<std::string, std::vector<int32_t>> chosen;
-  for (const std::string& text : topics) {
-    TRIBUTARY_ASSIGN(const PartitionChoice choice, parse_partition_choice(text));
-    chosen[choice.topic] = choice.partitions;
-  }
+  TRIBUTARY_ASSIGN(PartitionChoices chosen, parse_partition_choices(topics));
   if (topics.empty() && target.positions) {
     for (const auto& [id, offset] : *target.positions) chosen[id.first].push_back(id.second);
   } else if (topics.empty()) {
@@ -121,10 +118,8 @@ std::optional<Offset> next_offset(const Target& target, const PartitionId& id,
   return std::clamp(found->second, span.start, std::max(span.start, span.end));
 }
 
-Result<std::vector<MovedOffset>> plan(Session& session, const Metadata& topics, const Target& target,
-                                      const CommittedOffsets& committed) {
-  TRIBUTARY_ASSIGN(const Spans spans,
-                   list_spans(session.cluster(), topics, target.bound.value_or(OffsetBound{})));
+std::vector<MovedOffset> plan(Session& session, const Spans& spans, const Target& target,
+                              const CommittedOffsets& committed) {
   std::vector<MovedOffset> moves;
   for (const auto& [id, entry] : spans) {
     std::optional<Offset> prior;
@@ -137,6 +132,54 @@ Result<std::vector<MovedOffset>> plan(Session& session, const Metadata& topics, 
     }
   }
   return moves;
+}
+
+// Setting the offsets of a new group is a use of this verb, but so is a slip in the name.
+std::string new_group_text(Session& session, const GroupSeekOptions& options) {
+  Session side;
+  side.open(session.cluster().with_timeout(std::chrono::seconds(2)).options());
+  std::vector<std::string> names;
+  for (const ListedGroup& group : list_groups(side, {}).value_or(std::vector<ListedGroup>()))
+    names.push_back(group.name);
+  std::erase(names, options.group);
+  const auto similar = nearest(options.group, names);
+  return printable(fmt::format(
+      "group '{}' {}{}", options.group,
+      options.dry_run ? "does not exist, and would be created" : "did not exist, and is created now",
+      similar ? fmt::format("; did you mean '{}'?", *similar) : ""));
+}
+
+// Records that are deleted already are neither skipped nor read again.
+void note_effects(Report& report, const GroupSeekOptions& options, const std::vector<MovedOffset>& moves,
+                  const Spans& spans) {
+  struct Effect {
+    int64_t skipped = 0, again = 0, before_first = 0, behind_first = 0;
+  };
+  std::map<std::string, Effect> by_topic;
+  for (const MovedOffset& move : moves) {
+    if (move.error != wire::ErrorCode::kNone) continue;
+    const PartitionSpan& span = spans.at(move.id).span;
+    Effect& effect = by_topic[move.id.first];
+    const Offset prior =
+        std::clamp(move.prior.value_or(span.start), span.start, std::max(span.start, span.end));
+    (move.prior ? effect.skipped : effect.before_first) += std::max<Offset>(0, move.next - prior);
+    effect.again += std::max<Offset>(0, prior - move.next);
+    if (!move.prior) effect.behind_first += std::max<Offset>(0, span.end - move.next);
+  }
+  std::vector<std::string> lines;
+  for (const auto& [topic, effect] : by_topic) {
+    std::vector<std::string> parts;
+    if (effect.skipped > 0)
+      parts.push_back(fmt::format("skip {} that it has not read", number_of(effect.skipped, "record")));
+    if (effect.again > 0) parts.push_back(fmt::format("read {} again", number_of(effect.again, "record")));
+    if (effect.before_first + effect.behind_first > 0)
+      parts.push_back(fmt::format("skip {} and read {} where it had no offset",
+                                  number_of(effect.before_first, "record"), effect.behind_first));
+    if (parts.empty()) parts.emplace_back("miss no record and get none twice");
+    lines.push_back(fmt::format("topic {}: the group {} {}", topic, options.dry_run ? "would" : "will",
+                                fmt::join(parts, ", and ")));
+  }
+  add_footnotes(report, lines);
 }
 
 Status commit(Cluster& cluster, const std::string& group, std::vector<MovedOffset>& moves) {
@@ -159,15 +202,21 @@ Json to_json(const MovedOffset& move) {
 
 Result<std::vector<MovedOffset>> group_seek(Session& session, const GroupSeekOptions& options) {
   TRIBUTARY_ASSIGN(const Target target, target_of(session, options));
-  TRIBUTARY_TRY(refuse_active(session, options.group));
+  TRIBUTARY_ASSIGN(const bool exists, refuse_active(session, options.group));
   TRIBUTARY_ASSIGN(const auto committed, committed_offsets(session.cluster(), options.group));
   TRIBUTARY_ASSIGN(const Metadata topics, partitions_to_move(session, options.topics, target, committed));
-  TRIBUTARY_ASSIGN(std::vector<MovedOffset> moves, plan(session, topics, target, committed));
+  TRIBUTARY_ASSIGN(const Spans spans,
+                   list_spans(session.cluster(), topics, target.bound.value_or(OffsetBound{})));
+  std::vector<MovedOffset> moves = plan(session, spans, target, committed);
   if (!options.dry_run && !moves.empty()) TRIBUTARY_TRY(commit(session.cluster(), options.group, moves));
   for (const MovedOffset& move : moves) {
     if (move.error != wire::ErrorCode::kNone)
       session.report.failure(fmt::format("{} partition {}", move.id.first, move.id.second), move.error);
   }
+  if (!exists && committed.empty() &&
+      std::ranges::count(moves, wire::ErrorCode::kNone, &MovedOffset::error) > 0)
+    session.report.footnote(new_group_text(session, options));
+  note_effects(session.report, options, moves, spans);
   return moves;
 }
 

@@ -4,9 +4,13 @@
 
 #include "link_store.h"
 #include "tributary/base/crc32c.h"
+#include "tributary/base/text.h"
+#include "tributary/link/definition.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
+#include "tributary/ops/typed_json.h"
+#include "wording.h"
 
 namespace tributary::ops {
 namespace {
@@ -46,7 +50,7 @@ Result<LinkChanges> store(Session& session, const std::string& link, const Json&
 }
 
 Result<Json> definition_of(const LinkDefineOptions& options) {
-  if (!options.definition.is_null()) return options.definition;
+  if (!options.definition.is_null()) return with_plain_numbers(options.definition);
   if (options.source.empty() || options.topics.empty())
     return fail(Errc::kInvalidArgument, "a link needs --source and --topic, or --file");
   Json flow = {{"topics", options.topics}, {"mode", options.mode}};
@@ -111,6 +115,34 @@ Result<std::vector<ConfigChange>> removal_of_spent_records(Session& session) {
       changes.push_back({ConfigOperation::kDelete, mirror_key(topic.name), {}});
   }
   return changes;
+}
+
+// Returns each value of a definition by its path, with the defaults of what it leaves out.
+std::map<std::string, std::string> link_values(const std::string& name, const Json& definition) {
+  const auto parsed = link::parse_link(name, json_text(definition));
+  const Json flat = (parsed ? read_json<Json>(link::to_json(*parsed)) : definition).flatten();
+  std::map<std::string, std::string> values;
+  for (auto field = flat.begin(); field != flat.end(); ++field) {
+    if (!field->is_null() && !field.key().empty()) values[field.key().substr(1)] = json_text(*field);
+  }
+  return values;
+}
+
+// A new definition replaces the whole old one, so what it leaves out changes, too.
+void note_link_changes(Report& report, const LinkStatus& link, const Json& definition) {
+  std::map<std::string, std::pair<std::string, std::string>> values;
+  for (const auto& [path, value] : link_values(link.name, link.definition)) values[path].first = value;
+  for (const auto& [path, value] : link_values(link.name, definition)) values[path].second = value;
+  std::vector<std::string> lines;
+  for (const auto& [path, value] : values) {
+    const auto& [before, after] = value;
+    if (before == after) continue;
+    lines.push_back(printable(fmt::format(
+        "link {}: {} would change from {} to {}{}", link.name, path, before.empty() ? "not set" : before,
+        after.empty() ? "not set" : after,
+        path.ends_with("retention_ms") ? "; how many records of its mirrors that deletes is unknown" : "")));
+  }
+  add_footnotes(report, lines);
 }
 
 // Tells whether only the name is given.
@@ -222,12 +254,17 @@ Result<LinkChanges> link_create(Session& session, const LinkDefineOptions& optio
 
 Result<LinkChanges> link_alter(Session& session, const LinkDefineOptions& options) {
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
-  TRIBUTARY_TRY(find_link(session, options.name));
+  TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
+  if (options.dry_run) note_link_changes(session.report, link, definition);
   return store(session, options.name, definition, options.dry_run);
 }
 
 Result<LinkChanges> link_put(Session& session, const LinkDefineOptions& options) {
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
+  if (options.dry_run) {
+    if (const auto link = find_link(session, options.name))
+      note_link_changes(session.report, *link, definition);
+  }
   return store_link(session, options.name, definition, options.dry_run);
 }
 

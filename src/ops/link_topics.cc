@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 
 #include "transactions.h"
 #include "tributary/ops/archives.h"
@@ -93,6 +94,27 @@ std::string describe_open_transactions(Session& session, const LinkChanges& leav
       open->size(), first.partition.first, first.partition.second, first.first_offset);
 }
 
+// A source that does not answer may have more than it has last told.
+std::string describe_uncopied_records(Session& session, const std::string& name, const LinkChanges& leaving) {
+  std::optional<Error> unreached;
+  const auto link = find_link(session, name, &unreached);
+  std::set<std::string> unheard;
+  for (const auto& mirror : leaving.mirrors) unheard.insert(mirror.topic);
+  const std::set<std::string> topics = unheard;
+  bool is_known = link && !unreached;
+  int64_t records = 0;
+  for (const LinkPartition& partition : link ? link->partitions : std::vector<LinkPartition>()) {
+    if (!topics.contains(partition.topic)) continue;
+    unheard.erase(partition.topic);
+    is_known = is_known && partition.lag;
+    records += partition.lag.value_or(0);
+  }
+  if (!is_known || !unheard.empty()) return "how many records are not copied yet is unknown";
+  return fmt::format(
+      "records that were not copied when the source last answered: {}; what it has got since is unknown",
+      records);
+}
+
 Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOptions& options,
                                           const Move& move) {
   TRIBUTARY_ASSIGN(auto mirrors, read_mirrors(session, options));
@@ -121,6 +143,8 @@ Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOpti
   if (!open.empty()) session.report.note(open);
   if (options.dry_run)
     session.report.footnote(fmt::format("{} mirror(s) would {}", changes.size(), move.effect));
+  if (options.dry_run && move.to == kFailover.to)
+    session.report.footnote(describe_uncopied_records(session, options.name, done));
   return done;
 }
 

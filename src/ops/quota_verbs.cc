@@ -79,11 +79,45 @@ Status check_quota_user(std::string_view user) {
               fmt::format("write the user without its type: --for-user {}", user.substr(5)));
 }
 
+std::string quota_text(QuotaKind kind, double value) {
+  const bool is_bytes = (kind == QuotaKind::kProduce || kind == QuotaKind::kFetch) && value < 1e18;
+  if (!is_bytes) return fmt::to_string(value);
+  return fmt::format("{} ({})", value,
+                     config::with_unit(static_cast<int64_t>(value), config::Unit::kBytesPerSecond));
+}
+
+void note_old_and_new_quotas(Session& session, const QuotaTarget& target, const QuotaOperations& operations) {
+  const auto name = [](const std::optional<std::string>& given, bool is_default) {
+    return is_default ? std::optional<std::string>("") : given;
+  };
+  const bool is_address = target.ip || target.default_ip;
+  QuotaEntity entity;
+  entity.user = is_address ? name(target.ip, target.default_ip) : name(target.user, target.default_user);
+  entity.client_id = name(target.client_id, target.default_client_id);
+  const auto stored = read_stored_quotas(session);
+  for (const auto& operation : operations) {
+    const QuotaKind kind = security::parse_quota_key(operation.key).value_or(QuotaKind::kProduce);
+    std::string before = stored ? "not set" : "an unknown value";
+    for (const StoredQuota& one : stored.value_or(std::vector<StoredQuota>())) {
+      if (one.entity == entity && one.kind == kind) before = quota_text(kind, one.value);
+    }
+    const std::string after = operation.remove ? "not set" : quota_text(kind, operation.value);
+    session.report.footnote(before == after
+                                ? fmt::format("{} would stay {}", operation.key, before)
+                                : fmt::format("{} would change from {} to {}", operation.key, before, after));
+  }
+}
+
 Result<std::vector<QuotaOutcome>> change_quotas(Session& session, const QuotaChangeOptions& options,
                                                 QuotaOperations operations) {
   const QuotaTarget& target = options.target;
   TRIBUTARY_TRY(check_quota_user(target.user.value_or("")));
   if (operations.empty()) return fail(Errc::kInvalidArgument, "nothing to change; name a quota");
+  for (const auto& operation : operations) {
+    if (std::ranges::count(operations, operation.key, &QuotaOperations::value_type::key) > 1)
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("{} is given more than once; give it once", operation.key));
+  }
   if ((target.user && target.default_user) || (target.client_id && target.default_client_id) ||
       (target.ip && target.default_ip))
     return fail(Errc::kInvalidArgument, "a quota is for one name or for each, but not for both");
@@ -108,6 +142,7 @@ Result<std::vector<QuotaOutcome>> change_quotas(Session& session, const QuotaCha
   const std::string_view message =
       answer->entries.empty() ? "" : answer->entries.front().error_message.value_or("");
   if (code != wire::ErrorCode::kNone) session.report.failure("quota", code, message);
+  if (code == wire::ErrorCode::kNone && options.dry_run) note_old_and_new_quotas(session, target, entry.ops);
   std::vector<QuotaOutcome> outcomes;
   outcomes.reserve(entry.ops.size());
   for (const auto& operation : entry.ops)

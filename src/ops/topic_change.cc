@@ -1,6 +1,7 @@
 // Implements delete, alter-config and add-partitions.
 #include <fmt/format.h>
 
+#include "record_losses.h"
 #include "transactions.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/spans.h"
@@ -8,6 +9,7 @@
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/create_partitions.h"
 #include "tributary/wire/messages/delete_topics.h"
+#include "wording.h"
 
 namespace tributary::ops {
 namespace {
@@ -74,8 +76,7 @@ std::string loss_of_topic(const TopicInfo& topic, std::optional<uint64_t> record
   const size_t partitions = topic.partitions.size();
   std::string held = "all its records, which cannot be counted now";
   if (records)
-    held =
-        *records == 0 ? "no records" : fmt::format("about {} record{}", *records, *records == 1 ? "" : "s");
+    held = *records == 0 ? "no records" : "about " + number_of(static_cast<int64_t>(*records), "record");
   if (topic.internal) held += "; the brokers keep the offsets of groups or the state of transactions there";
   return fmt::format("topic {} would be deleted, with {} partition{} and {}", topic.name, partitions,
                      partitions == 1 ? "" : "s", held);
@@ -98,6 +99,12 @@ Result<std::vector<TopicOutcome>> preview_topic_deletion(Session& session, const
     if (code == wire::ErrorCode::kNone)
       session.report.footnote(loss_of_topic(topic, count_offsets(topic, spans)));
   }
+  DoomedRecords doomed;
+  for (const auto& [id, entry] : spans.value_or(Spans())) {
+    if (!is_disabled && entry.error == wire::ErrorCode::kNone)
+      doomed[id] = {entry.span.start, entry.span.end};
+  }
+  note_unread_records(session, doomed);
   return outcomes;
 }
 
@@ -180,9 +187,18 @@ Result<std::vector<TopicOutcome>> topic_add_partitions(Session& session,
   };
   TRIBUTARY_ASSIGN(const auto answer,
                    session.cluster().ask_controller<wire::CreatePartitionsResponse>(request, code_of));
-  for (const auto& topic : answer->results)
+  for (const auto& topic : answer->results) {
     outcomes.push_back(
         reported_outcome(session.report, topic.name, topic.error_code, topic.error_message.value_or("")));
+    const TopicInfo* known = found.find(topic.name);
+    if (!options.dry_run || topic.error_code != wire::ErrorCode::kNone || known == nullptr) continue;
+    const auto before = static_cast<int32_t>(known->partitions.size());
+    session.report.footnote(
+        fmt::format("topic {} would grow from {} to {} partitions, for good; most keys would go to another "
+                    "partition than "
+                    "before, so their old and new records could be read out of order",
+                    topic.name, before, options.total > 0 ? options.total : before + options.add));
+  }
   return outcomes;
 }
 

@@ -2,10 +2,12 @@
 
 #include <map>
 
+#include "record_losses.h"
 #include "tributary/ops/spans.h"
 #include "tributary/ops/topic_verbs.h"
 #include "tributary/wire/messages/delete_records.h"
 #include "typed_time.h"
+#include "wording.h"
 
 namespace tributary::ops {
 namespace {
@@ -80,6 +82,20 @@ Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOpt
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics.names, false));
   keep_partitions(session, topics, chosen);
   return plan(session, topics, bound);
+}
+
+void note_trimmed_records(Session& session, const std::vector<PlannedTrim>& trims) {
+  DoomedRecords doomed;
+  std::map<std::string, int64_t> by_topic;
+  for (const PlannedTrim& trim : trims) {
+    doomed[trim.id] = {trim.start, trim.offset};
+    by_topic[trim.id.first] += std::max<Offset>(0, trim.offset - trim.start);
+  }
+  for (const auto& [topic, records] : by_topic)
+    session.report.footnote(
+        fmt::format("topic {}: {} would be deleted", topic,
+                    records == 0 ? "no record" : "up to " + number_of(records, "record")));
+  note_unread_records(session, doomed);
 }
 
 std::vector<TrimmedPartition> trim_partitions(Session& session, const std::vector<PlannedTrim>& trims) {

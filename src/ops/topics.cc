@@ -217,18 +217,27 @@ Result<std::vector<int32_t>> parse_partitions(std::string_view list) {
   return partitions;
 }
 
-Result<PartitionChoice> parse_partition_choice(std::string_view text) {
-  const size_t colon = text.find(':');
-  PartitionChoice choice{std::string(text.substr(0, colon)), {}};
-  if (choice.topic.empty())
-    return fail(Errc::kInvalidArgument, fmt::format("'{}': the topic is missing", text));
-  if (colon != std::string_view::npos) {
-    TRIBUTARY_ASSIGN(choice.partitions, parse_partitions(text.substr(colon + 1)));
-    if (choice.partitions.empty()) {
+Result<PartitionChoices> parse_partition_choices(const std::vector<std::string>& texts) {
+  PartitionChoices choices;
+  std::set<std::string> whole;
+  for (const std::string& text : texts) {
+    const size_t colon = text.find(':');
+    const std::string topic = text.substr(0, colon);
+    if (topic.empty()) return fail(Errc::kInvalidArgument, fmt::format("'{}': the topic is missing", text));
+    if (colon == std::string::npos) {
+      whole.insert(topic);
+      continue;
+    }
+    TRIBUTARY_ASSIGN(const auto partitions, parse_partitions(std::string_view(text).substr(colon + 1)));
+    if (partitions.empty())
       return fail(Errc::kInvalidArgument, fmt::format("'{}': expected TOPIC or TOPIC:0,1", text));
+    std::vector<int32_t>& chosen = choices[topic];
+    for (const int32_t index : partitions) {
+      if (std::ranges::count(chosen, index) == 0) chosen.push_back(index);
     }
   }
-  return choice;
+  for (const std::string& topic : whole) choices[topic].clear();
+  return choices;
 }
 
 }  // namespace tributary::ops

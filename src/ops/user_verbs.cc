@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "own_user.h"
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/sasl/scram.h"
@@ -163,10 +164,12 @@ Result<UserCredentials> existing_credentials(Session& session, const std::string
   return credentials;
 }
 
-Status delete_user(Session& session, const std::string& name, bool dry_run) {
+Status delete_user(Session& session, const std::vector<BrokerAccess>& brokers, const std::string& name,
+                   const UserDeleteOptions& options) {
   TRIBUTARY_ASSIGN(const UserCredentials credentials, credentials_of(session.cluster(), kAnyBroker, name));
   if (credentials.empty()) return fail(Errc::kNotFound, "there is no such user");
-  if (dry_run) {
+  TRIBUTARY_TRY(guard_own_user(session, brokers, name, std::nullopt, options.force));
+  if (options.dry_run) {
     session.report.footnote(
         fmt::format("user {} could no longer log in; its open connections and its access rules would stay",
                     printable(name)));
@@ -189,8 +192,10 @@ Json to_json(const ChangedUser& user) {
 }
 
 Json to_json(const UserCredential& credential) {
-  return {
-      {"name", credential.name}, {"mechanism", credential.mechanism}, {"iterations", credential.iterations}};
+  return {{"name", credential.name},
+          {"mechanism", credential.mechanism},
+          {"iterations", credential.iterations},
+          {"used_by_nodes", or_null(credential.used_by_nodes)}};
 }
 
 Json to_json(const DeletedUser& user) { return {{"name", user.name}, {"error", or_null(user.error)}}; }
@@ -223,6 +228,9 @@ Result<ChangedUser> user_create(Session& session, const UserPasswordOptions& opt
 
 Result<ChangedUser> user_passwd(Session& session, const UserPasswordOptions& options) {
   TRIBUTARY_ASSIGN(UserCredentials credentials, existing_credentials(session, options.name));
+  TRIBUTARY_TRY(check_password_options(options));
+  TRIBUTARY_ASSIGN(const auto brokers, read_broker_access(session.cluster()));
+  TRIBUTARY_TRY(guard_own_user(session, brokers, options.name, options.password, options.force));
   TRIBUTARY_ASSIGN(ChangedUser user, set_password(session, options, std::move(credentials)));
   if (options.dry_run)
     session.report.footnote(
@@ -230,20 +238,31 @@ Result<ChangedUser> user_passwd(Session& session, const UserPasswordOptions& opt
   return user;
 }
 
+Result<std::vector<std::string>> user_names(Cluster& cluster) {
+  TRIBUTARY_ASSIGN(const UserTable users, describe_users(cluster, kAnyBroker, std::nullopt));
+  std::vector<std::string> names;
+  names.reserve(users.size());
+  for (const auto& [name, credentials] : users) names.push_back(name);
+  return names;
+}
+
 Result<std::vector<UserCredential>> user_list(Session& session, const UserListOptions&) {
   TRIBUTARY_ASSIGN(const UserTable users, describe_users(session.cluster(), kAnyBroker, std::nullopt));
+  TRIBUTARY_ASSIGN(const auto brokers, read_broker_access(session.cluster()));
   std::vector<UserCredential> listed;
   for (const auto& [name, credentials] : users) {
     for (const auto& [mechanism, iterations] : credentials)
-      listed.push_back({name, std::string(scram_name(mechanism)), iterations});
+      listed.push_back(
+          {name, std::string(scram_name(mechanism)), iterations, is_used_by_nodes(brokers, name)});
   }
   return listed;
 }
 
 Result<std::vector<DeletedUser>> user_delete(Session& session, const UserDeleteOptions& options) {
+  TRIBUTARY_ASSIGN(const auto brokers, read_broker_access(session.cluster()));
   std::vector<DeletedUser> users;
   for (const std::string& name : options.names) {
-    const Status deleted = delete_user(session, name, options.dry_run);
+    const Status deleted = delete_user(session, brokers, name, options);
     if (!deleted && ends_the_run(deleted.error())) return tl::unexpected(deleted.error());
     if (!deleted) session.report.failure("user " + name, deleted.error().message);
     users.push_back({name, deleted ? std::nullopt : std::optional(deleted.error().message)});

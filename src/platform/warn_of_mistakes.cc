@@ -5,6 +5,7 @@
 #include "steps.h"
 #include "tributary/base/text.h"
 #include "tributary/config/units.h"
+#include "tributary/security/typed_principal.h"
 
 namespace tributary::platform {
 namespace {
@@ -84,8 +85,7 @@ void check_retention(Reader& reader, std::string_view name, const YamlNode& valu
   if (!name.ends_with("retention.ms") && name != "retention_ms") return;
   const int64_t ms = config::parse_with_unit(value.text, config::Unit::kMilliseconds).value_or(-1);
   reader.warn_unless(ms <= 0 || ms >= (plain ? kHour : kSecond), value.position, subject,
-                     fmt::format("is a retention of only {} ms; three days are {}", ms,
-                                 name == "retention_ms" ? "259200000" : "3d"));
+                     fmt::format("is a retention of only {} ms; three days are 3d", ms));
 }
 
 void check_link(Reader& reader, const Cluster& source, const Cluster& target,
@@ -126,7 +126,10 @@ void check_users(Reader& reader, const Cluster& cluster) {
                        "is not among the cluster's users" + suggestion(name, users));
   };
   for (const YamlNode& rule : cluster.acls) {
-    for (const YamlNode& principal : Reader::items(field_of(rule, "principal"))) check(principal, "User:");
+    for (YamlNode principal : Reader::items(field_of(rule, "principal"))) {
+      principal.text = security::principal_meant(principal.text);
+      check(principal, "User:");
+    }
   }
   for (const YamlNode& quota : cluster.quotas) {
     for (const YamlNode& user : Reader::items(field_of(quota, "user"))) check(user, "");

@@ -24,7 +24,10 @@ Call::Call(const Node& its_node, const admin::HttpRequest& its_request, std::str
     : node(its_node), request(its_request), name_(std::move(name)), body_(std::move(body)) {
   for (const auto& [option, value] : query) query_[option].push_back(value);
   // Browsers and proxies change paths that have a slash or only dots in a name.
-  if (name_ == "-" && query_.contains("name")) name_ = query_.extract("name").mapped().back();
+  if (name_ != "-" || !query_.contains("name")) return;
+  const auto names = query_.extract("name");
+  name_ = names.mapped().back();
+  if (names.mapped().size() > 1) blame("name is given more than once; give it once");
 }
 
 Call& Call::named(std::string& into, std::string_view flag) {

@@ -83,8 +83,11 @@ class Call {
   template <typename T>
   Call& take_as(std::string_view shape, const char* option, T& into, std::string_view flag) {
     const auto given = find(option);
-    if (given && !convert(*given, into))
-      return blame(fmt::format("{}: wrong type; expected {}", option, shape));
+    if (given && !convert(*given, into)) {
+      const bool is_repeated = given->is_text && given->value.size() > 1 && !shape.starts_with("a list");
+      return blame(is_repeated ? fmt::format("{} is given more than once; give it once", option)
+                               : fmt::format("{}: wrong type; expected {}", option, shape));
+    }
     return given ? add_to_command(option, flag, Json(into)) : *this;
   }
 

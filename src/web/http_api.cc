@@ -3,7 +3,7 @@
 #include "routes.h"
 #include "shared_answers.h"
 #include "tributary/admin/access.h"
-#include "tributary/ops/links.h"
+#include "tributary/ops/typed_json.h"
 
 namespace tributary::web {
 namespace {
@@ -112,7 +112,9 @@ Result<Asked> read_request(const Route& route, const HttpRequest& request) {
   Asked asked;
   TRIBUTARY_ASSIGN(asked.name, admin::percent_decoded(*admin::match_path(route.path, request.path)));
   TRIBUTARY_ASSIGN(asked.query, admin::parse_query(request.query));
-  TRIBUTARY_ASSIGN(asked.body, ops::parse_object(request.body.empty() ? "{}" : request.body));
+  TRIBUTARY_ASSIGN(asked.body, ops::parse_typed_object(request.body.empty() ? "{}" : request.body));
+  if (std::ranges::count(asked.query, "report", &admin::Query::value_type::first) > 1)
+    return fail(Errc::kInvalidArgument, "report is given more than once; give it once");
   std::erase_if(asked.query, [&](const auto& parameter) {
     const auto& [option, value] = parameter;
     asked.wants_report = asked.wants_report || (option == "report" && value == "true");

@@ -33,7 +33,9 @@ Reply get_users(Call& call) {
   Json users = Json::array();
   for (const Json& credential : credentials) {
     if (users.empty() || users.back()["name"] != credential.at("name"))
-      users.push_back({{"name", credential.at("name")}, {"mechanisms", Json::array()}});
+      users.push_back({{"name", credential.at("name")},
+                       {"mechanisms", Json::array()},
+                       {"used_by_nodes", credential.at("used_by_nodes")}});
     users.back()["mechanisms"].push_back(credential.at("mechanism"));
   }
   return page_json(std::move(users), options);
@@ -53,12 +55,16 @@ Reply post_user(Call& call) {
 
 Reply put_password(Call& call) {
   ops::UserPasswordOptions options;
-  return take_password(call.named(options.name), options).run(ops::user_passwd, options);
+  return take_password(call.named(options.name).take("force", options.force), options)
+      .run(ops::user_passwd, options);
 }
 
 Reply delete_user(Call& call) {
   ops::UserDeleteOptions options;
-  return call.named(options.names).dry_run(options.dry_run).run(ops::user_delete, options);
+  return call.named(options.names)
+      .take("force", options.force)
+      .dry_run(options.dry_run)
+      .run(ops::user_delete, options);
 }
 
 Call& take_rule_parts(Call& call, ops::AclOptions& options) {
@@ -74,7 +80,8 @@ Call& take_rule_parts(Call& call, ops::AclOptions& options) {
 
 Reply post_rules(Call& call) {
   ops::AclOptions options;
-  take_rule_parts(call, options).take("deny", options.deny).dry_run(options.dry_run);
+  take_rule_parts(call, options).take("deny", options.deny).take("as_used", options.as_used);
+  call.take("force", options.force).dry_run(options.dry_run);
   if (options.principals.empty()) call.blame("principals is missing");
   return call.run(ops::acl_add, options);
 }
@@ -82,7 +89,7 @@ Reply post_rules(Call& call) {
 Reply post_removal(Call& call) {
   ops::AclOptions options;
   take_rule_parts(call, options).take("allow", options.allow).take("deny", options.deny);
-  return call.dry_run(options.dry_run).run(ops::acl_remove, options);
+  return call.take("force", options.force).dry_run(options.dry_run).run(ops::acl_remove, options);
 }
 
 Reply get_verdicts(Call& call) {

@@ -10,7 +10,7 @@ namespace tributary::ops {
 
 // Names rules, or rights, by all combinations of its parts.
 struct AclOptions {
-  std::vector<std::string> principals;  // anna stands for User:anna
+  std::vector<std::string> principals;  // anna stands for User:anna, and a:b for User:a:b
   std::vector<std::string> hosts;
   std::vector<std::string> operations;
   std::vector<std::string> topics, groups, transactional_ids, tokens, token_owners;
@@ -18,8 +18,10 @@ struct AclOptions {
   bool prefix = false;  // the names are prefixes
   bool producer = false, consumer = false;
   bool allow = false, deny = false;
-  bool all = false;  // remove: without any other part
+  bool all = false;      // remove: without any other part
+  bool as_used = false;  // add: also what the principals do with these resources without a rule
   bool dry_run = false;
+  bool force = false;
 };
 
 // A type of this namespace, so that templates find its to_json().
@@ -35,13 +37,11 @@ struct AclVerdict {
   bool allowed = false;
   std::string reason;
   std::optional<security::Rule> rule;  // the one that decides
+  bool brokers_disagree = false;       // then it is allowed, because one of them lets it through
 };
 Json to_json(const AclVerdict& verdict);
 // These tell what the brokers would decide, and by which rule.
 Result<std::vector<AclVerdict>> acl_check(Session& session, const AclOptions& options);
 Result<std::vector<AclVerdict>> acl_show(Session& session, const AclOptions& options);
-
-// Returns the rules that `add` creates. Pure.
-Result<AccessRules> rules_named(const AclOptions& options);
 
 }  // namespace tributary::ops

@@ -12,7 +12,8 @@ using AccessRules = std::vector<security::Rule>;
 
 // These fail with Errc::kUnsupported if the broker that is asked enforces no rules.
 // Returns the rules that any of the filters selects, sorted.
-Result<AccessRules> list_rules(Cluster& cluster, std::span<const security::RuleFilter> filters);
+Result<AccessRules> list_rules(Cluster& cluster, std::span<const security::RuleFilter> filters,
+                               int32_t broker = kAnyBroker);
 // These return the rules that exist now, or are gone now, and report what has failed.
 Result<AccessRules> create_rules(Session& session, std::span<const security::Rule> rules);
 Result<AccessRules> delete_rules(Session& session, std::span<const security::Rule> rules);

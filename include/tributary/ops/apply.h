@@ -11,6 +11,8 @@ namespace tributary::ops {
 struct ApplyOptions {
   bool dry_run = false;
   bool passwords = false;
+  bool force = false;  // also if that locks the nodes' own user out
+  bool hints = true;   // notes on what is as declared, or cannot be compared
 };
 // Texts that do not apply are empty.
 struct AppliedDifference {

@@ -37,11 +37,12 @@ struct ConfigEntry {
 };
 
 // Reads settings, sorted by name; all of them if `keys` is empty. A resource that fails is reported, and its
-// list is empty.
+// list is empty. With `via`, that broker is asked.
 using ConfigEntries = std::vector<ConfigEntry>;
 Result<std::vector<ConfigEntries>> describe_configs(Session& session,
                                                     const std::vector<ConfigResource>& resources,
-                                                    const std::vector<std::string>& keys);
+                                                    const std::vector<std::string>& keys,
+                                                    std::optional<int32_t> via = {});
 // Reads one value without reporting errors. It is empty if the broker does not return one.
 Result<std::string> read_config(Cluster& cluster, const ConfigResource& resource, const std::string& key);
 
@@ -51,7 +52,8 @@ struct ConfigChange {
   std::string name;
   std::string value;  // empty for kDelete
 };
-// Parses `key=value`.
+// Parses `key=value`. Values such as 7d and 10GiB become the plain numbers that Kafka's APIs take. A key that
+// is set to two values is an error.
 Result<ConfigChange> parse_assignment(std::string_view text, ConfigOperation operation);
 Result<std::vector<ConfigChange>> parse_assignments(const std::vector<std::string>& texts,
                                                     ConfigOperation operation);
@@ -67,7 +69,8 @@ struct ConfigOutcome {
 Status change_configs(Cluster& cluster, const std::vector<ConfigResource>& resources,
                       const std::vector<ConfigChange>& changes, Commitment commitment,
                       std::vector<ConfigOutcome>& outcomes, std::optional<int32_t> via = {});
-// Reports the resources that were not changed. If only some have answered, the report ends early.
+// Reports the resources that were not changed. If only some have answered, the report ends early. A dry run
+// says which values would change, and which records would be deleted.
 Result<std::vector<ConfigOutcome>> alter_configs(Session& session,
                                                  const std::vector<ConfigResource>& resources,
                                                  const std::vector<ConfigChange>& changes,

@@ -111,6 +111,8 @@ struct PlannedTrim {
 };
 // Changes nothing.
 Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOptions& options);
+// Adds footnotes: how many records these would delete, and which groups have not read them.
+void note_trimmed_records(Session& session, const std::vector<PlannedTrim>& trims);
 
 struct TrimmedPartition {
   PartitionId id;

@@ -48,12 +48,10 @@ Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, Timest
 // Where the leaders' logs end, with the records that their followers lack.
 Result<OffsetList> list_log_ends(Cluster& cluster, const Metadata& topics);
 
-// topic:0,1 chooses partitions, topic chooses all of them.
-struct PartitionChoice {
-  std::string topic;
-  std::vector<int32_t> partitions;  // empty: all
-};
-Result<PartitionChoice> parse_partition_choice(std::string_view text);
+// By topic. An empty list stands for all partitions.
+using PartitionChoices = std::map<std::string, std::vector<int32_t>>;
+// topic:0,1 chooses partitions, topic chooses all of them. The choices of one topic add up.
+Result<PartitionChoices> parse_partition_choices(const std::vector<std::string>& texts);
 Result<std::vector<int32_t>> parse_partitions(std::string_view list);
 
 }  // namespace tributary::ops

@@ -17,6 +17,7 @@ struct UserPasswordOptions {
   std::string password;
   bool generate = false;  // in place of a password; a dry run generates none
   bool dry_run = false;
+  bool force = false;  // also if nodes log in as this user
 };
 struct ChangedUser {
   std::string name;
@@ -33,11 +34,14 @@ Result<ChangedUser> user_passwd(Session& session, const UserPasswordOptions& opt
 Status check_user_is_new(Session& session, const std::string& name);
 Status check_user_exists(Session& session, const std::string& name);
 
+Result<std::vector<std::string>> user_names(Cluster& cluster);
+
 struct UserListOptions {};
 struct UserCredential {
   std::string name;  // of the user
   std::string mechanism;
   int32_t iterations = 0;
+  std::optional<bool> used_by_nodes = {};  // null: unknown
 };
 Json to_json(const UserCredential& credential);
 // Sorted by name and mechanism.
@@ -46,6 +50,7 @@ Result<std::vector<UserCredential>> user_list(Session& session, const UserListOp
 struct UserDeleteOptions {
   std::vector<std::string> names;
   bool dry_run = false;
+  bool force = false;  // also if nodes log in as one of them
 };
 struct DeletedUser {
   std::string name;

@@ -1,4 +1,5 @@
 // DescribeConfigs and ListConfigResources. They return settings, and the resources that can have some.
+#include "api/access_report.h"
 #include "api/activity_report.h"
 #include "api/broker_context.h"
 #include "api/broker_logger.h"
@@ -137,6 +138,7 @@ wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeCon
   auto response = control::describe_configs(*request.shard().image(), request.shard().values(),
                                             context.node_id, message, request.version(), request.arena());
   describe_hold(context.hold, message, request.arena(), response);
+  describe_access(request, message, response);
   describe_log_levels(message, context.node_id, request.arena(), response);
   describe_health(context.problems, request.shard().values(), context.node_id,
                   request.shard().image()->offset(), message, request.arena(), response);

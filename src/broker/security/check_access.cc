@@ -100,6 +100,9 @@ void check_access_control(config::LoadResult& loaded) {
     if (user.find(':') == std::string::npos)
       loaded.errors.push_back(
           error_in(values, kSuperUsersKey, fmt::format("{0} is no principal; write User:{0}", user)));
+    if (user.find(':') != std::string::npos && !user.starts_with("User:"))
+      loaded.warnings.push_back(
+          fmt::format("super.users has {0}, which matches no client; write User:{0}", user));
     if (static const RE2 kSpacedSubject("=[^,]*[^\\\\], +[A-Z]+="); RE2::PartialMatch(user, kSpacedSubject))
       loaded.warnings.push_back(fmt::format(
           "super.users has {:?}, but a certificate's subject has no blanks behind its commas", user));

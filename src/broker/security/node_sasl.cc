@@ -276,6 +276,20 @@ void NodeSasl::reload() {
   if (impl_->newest) impl_->check_own_logins();
 }
 
+std::vector<NodeSasl::Login> NodeSasl::own_logins() const {
+  const std::vector<HealthProblem> problems = impl_->context.problems.list();
+  std::vector<Login> logins;
+  for (const auto& own : impl_->clients) {
+    const auto login = own->password_login();
+    const bool is_refused = std::ranges::any_of(problems, [&](const HealthProblem& problem) {
+      return problem.kind == Impl::kOwnLogin && problem.subject == own->listener();
+    });
+    logins.push_back({own->listener(), std::string(own->mechanism()),
+                      login && !login->by_token ? login->user : "", own->is_of_controllers(), is_refused});
+  }
+  return logins;
+}
+
 void NodeSasl::report(MetricSink& sink) const {
   for (const Impl::Served& one : impl_->served) one.server->report(sink);
 }

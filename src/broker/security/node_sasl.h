@@ -2,6 +2,7 @@
 #pragma once
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "shard/shard_context.h"
 #include "tributary/base/metrics.h"
@@ -28,6 +29,14 @@ class NodeSasl {
   // Called there after SIGHUP. Reads the login modules again, also those of a JAAS file.
   void reload();
   void report(MetricSink& sink) const;  // any thread
+
+  struct Login {
+    std::string listener, mechanism;
+    std::string user;  // empty if a ticket or a token names it
+    bool of_controllers = false;
+    bool is_refused = false;  // the cluster lacks that user, or has another password for it
+  };
+  std::vector<Login> own_logins() const;  // any thread
 
  private:
   struct Impl;

@@ -38,7 +38,9 @@ std::string next_step(const AuditLog::Attempt& attempt, const security::Decision
   if (attempt.operation == security::AclOperation::kIdempotentWrite)
     return "; WRITE on any topic would do as well";
   const std::string command = granting_command(principal, attempt.operation, attempt.resource);
-  return command.empty() ? "" : "; to allow it: " + command;
+  if (command.empty()) return "";
+  // The first rule closes the resource, also for what else this user does with it.
+  return "; to allow it: " + command + (decision.allowed ? " --as-used" : "");
 }
 
 }  // namespace
@@ -76,12 +78,29 @@ void AuditLog::note_decision(const Attempt& attempt, const security::Decision& d
     if (!decision.allowed) leave_out();
     return;
   }
+  if (decision.allowed) keep_open_use(attempt);
   write_audit_line(
       spdlog::level::warn,
       fmt::format("{} {} from {}: {} lacks {} on {}{}",
                   decision.allowed ? "only allow.everyone.if.no.acl.found allows" : "denied",
                   wire::api_name(attempt.api), attempt.caller.host, shown(attempt.caller.principal.text),
                   name_of(attempt.operation), to_text(attempt.resource), next_step(attempt, decision)));
+}
+
+void AuditLog::keep_open_use(const Attempt& attempt) {
+  constexpr size_t kLongestNames = 1000;
+  const std::string& principal = attempt.caller.principal.text;
+  const std::lock_guard lock(mutex_);
+  if (open_uses_.size() >= kMostOpenUses || principal.size() + attempt.resource.name.size() > kLongestNames)
+    return;
+  open_uses_.insert({attempt.resource.type, std::string(attempt.resource.name),
+                     security::AclPattern::kLiteral, principal, attempt.caller.host, attempt.operation,
+                     security::AclPermission::kAllow});
+}
+
+std::vector<security::Rule> AuditLog::open_uses() const {
+  const std::lock_guard lock(mutex_);
+  return {open_uses_.begin(), open_uses_.end()};
 }
 
 void AuditLog::leave_out() {

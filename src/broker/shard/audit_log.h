@@ -4,6 +4,7 @@
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -49,16 +50,23 @@ class AuditLog {
   // Logs all of them, such as "deleted topic orders". Without a caller, this node has made them.
   static void note_changes(const security::Caller* caller, std::string_view client_id,
                            const std::vector<std::string>& changes);
+  // What only allow.everyone.if.no.acl.found has allowed since the start, as far as it was logged: the rules
+  // that would allow it. It keeps the first kMostOpenUses.
+  static constexpr size_t kMostOpenUses = 10'000;
+  std::vector<security::Rule> open_uses() const;
   void report(MetricSink& sink) const;
 
  private:
   void leave_out();
+  void keep_open_use(const Attempt& attempt);
 
   boost::asio::io_context& control_;
   const Clock& clock_;
   LineLimit denial_lines_{10}, default_lines_{600};
   Counter denials_, allowed_by_default_;
   std::atomic<uint64_t> left_out_{0};  // denials since the last line that has counted them
+  mutable std::mutex mutex_;
+  std::set<security::Rule> open_uses_;
 };
 
 uint64_t hash_of(const security::Caller& caller);

@@ -1,3 +1,10 @@
-#include "tributary/cli/run.h"
+#include <csignal>
 
-int main(int argc, char** argv) { return tributary::cli::run(argc, argv); }
+#include "tributary/cli/run.h"
+#include "tributary/cli/streams.h"
+
+int main(int argc, char** argv) {
+  tributary::cli::reserve_standard_streams();
+  std::signal(SIGPIPE, SIG_IGN);  // a write fails if the reader has left
+  return tributary::cli::run(argc, argv);
+}

@@ -111,7 +111,7 @@ def users_rules_and_quotas(cluster: Cluster) -> None:
     generated = api.ask("POST users", name="app", generate=True)["password"]
     assert Client(node).scram("app", generated).error == 0
     api.change("DELETE users/app", api.watch("users"))
-    assert api.read("users")["items"] == [{"name": "anna", "mechanisms": ["SCRAM-SHA-256", "SCRAM-SHA-512"]}]
+    assert api.read("users")["items"] == [{"name": "anna", "mechanisms": ["SCRAM-SHA-256", "SCRAM-SHA-512"], "used_by_nodes": False}]
 
     rule = {"principals": ["anna"], "topics": ["orders"], "operations": ["read"]}
     api.change("POST acls", api.watch("acls"), **rule)

@@ -166,6 +166,16 @@ TEST(Load, IgnoredSetting_IsWarnedOfOnce) {
             (std::vector<std::string>{"--set: num.io.threads has no meaning in this broker and is ignored"}));
 }
 
+TEST(Load, RepeatedOverride_CountsLastAndIsWarnedOf) {
+  const auto result =
+      load({.yaml_files = {}, .properties_files = {}, .overrides = {"num.partitions=4", "num.partitions=5"}},
+           FakeMachine().surroundings());
+  EXPECT_EQ(result.values.get_int("num.partitions"), 5);
+  EXPECT_EQ(result.warnings,
+            (std::vector<std::string>{
+                "--set: num.partitions is given more than once; only the last value counts"}));
+}
+
 class Security : public testing::TestWithParam<const char*> {};
 
 TEST_P(Security, AskedFor_EndsTheStart) {

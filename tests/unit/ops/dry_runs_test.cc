@@ -73,6 +73,11 @@ class DryRun : public testing::Test {
       if (name == "busy") group.members.emplace_back();
       return response;
     });
+    broker_.serve<wire::ListGroupsRequest>([](const auto&) {
+      wire::ListGroupsResponse response;
+      response.groups.emplace_back().group_id = "idle";
+      return response;
+    });
     broker_.serve<wire::OffsetFetchRequest>([](const auto&) {
       wire::OffsetFetchResponse response;
       auto& topic = response.groups.emplace_back().topics.emplace_back();
@@ -128,7 +133,9 @@ class DryRun : public testing::Test {
 TEST_F(DryRun, CountsTheRecordsOfATopic) {
   EXPECT_EQ(text_of(topic_delete(session_, {.topics = {{"t"}}, .dry_run = true})),
             R"([{"name":"t","error":null,"message":null}])");
-  EXPECT_EQ(remarks(), "topic t would be deleted, with 2 partitions and about 60 records\n");
+  EXPECT_EQ(remarks(),
+            "topic t would be deleted, with 2 partitions and about 60 records\n"
+            "group idle has not read 45 of these records in topic t, and would never get them\n");
   EXPECT_FALSE(session_.report.failed());
 }
 
@@ -204,7 +211,10 @@ TEST_F(DryRun, GeneratesNoPassword) {
   EXPECT_EQ(text_of(user_passwd(session_, options)),
             R"({"name":"anna","mechanisms":["SCRAM-SHA-512"],"password":null})");
   EXPECT_TRUE(text_of(user_create(session_, options)).starts_with("user anna exists"));
-  EXPECT_EQ(remarks(), "user bob would be created\nuser anna could no longer log in with the old password\n");
+  EXPECT_EQ(remarks(),
+            "user bob would be created\n"
+            "it is unknown whether nodes log in as anna: no word of that came from broker 1\n"
+            "user anna could no longer log in with the old password\n");
 }
 
 TEST_F(DryRun, NeedsEitherAPasswordOrAGeneratedOne) {

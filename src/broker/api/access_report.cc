@@ -1,0 +1,64 @@
+#include "api/access_report.h"
+
+#include "api/handlers.h"
+#include "security/node_security.h"
+#include "shard/access_control.h"
+#include "shard/health_report.h"
+#include "tributary/base/json.h"
+
+namespace tributary::broker {
+namespace {
+
+constexpr std::string_view kOwnLoginsKey = "tributary.own.logins", kOpenUsesKey = "tributary.open.uses";
+
+// The principal is empty if only the other side knows it: that of a certificate, a ticket or a token.
+std::vector<nlohmann::json> own_login_entries(const ShardContext& context) {
+  std::vector<nlohmann::json> entries;
+  for (const NodeSasl::Login& login : context.security->sasl().own_logins()) {
+    entries.push_back({{"principal", login.user.empty() ? "" : security::Principal::of_user(login.user).text},
+                       {"mechanism", login.mechanism},
+                       {"at", login.of_controllers ? "controllers" : "brokers"},
+                       {"state", login.is_refused ? "refused" : "valid"}});
+  }
+  if (!context.to_brokers.sasl)
+    entries.push_back({{"principal", context.to_brokers.tls ? "" : security::kAnonymous}, {"at", "brokers"}});
+  return entries;
+}
+
+std::vector<nlohmann::json> open_use_entries(const AuditLog& audit) {
+  std::vector<nlohmann::json> entries;
+  for (const security::Rule& use : audit.open_uses()) {
+    entries.push_back({{"principal", use.principal},
+                       {"host", use.host},
+                       {"operation", name_of(use.operation)},
+                       {"permission", name_of(use.permission)},
+                       {"resource_type", name_of(use.resource_type)},
+                       {"resource_name", use.resource_name},
+                       {"pattern_type", name_of(use.pattern)}});
+  }
+  return entries;
+}
+
+}  // namespace
+
+void describe_access(Request& request, const wire::DescribeConfigsRequest& message,
+                     wire::DescribeConfigsResponse& response) {
+  const ShardContext& context = request.context();
+  const auto add = [&](std::string_view key, const std::vector<nlohmann::json>& entries) {
+    for (auto& result : response.results) {
+      if (control::ResourceType{result.resource_type} != control::ResourceType::kBroker ||
+          result.resource_name != std::to_string(raw(context.node_id)))
+        continue;
+      for (const nlohmann::json& entry : entries)
+        result.configs.push_back(
+            {.name = key, .value = request.arena().keep(json_text(entry)), .read_only = true});
+    }
+  };
+  if (asks_for_report(message, kOwnLoginsKey, context.node_id))
+    add(kOwnLoginsKey, own_login_entries(context));
+  if (asks_for_report(message, kOpenUsesKey, context.node_id) &&
+      request.authorize(AclOperation::kDescribe, AclResource::cluster()))
+    add(kOpenUsesKey, open_use_entries(context.access_control->audit));
+}
+
+}  // namespace tributary::broker
