@@ -88,7 +88,7 @@ export function RulesPanel() {
           columns={COLUMNS}
           empty={
             <Empty icon="key" title="No rules yet">
-              What no rule allows is denied, except to super users.
+              Only super users may do anything, unless allow.everyone.if.no.acl.found lets everybody do everything.
             </Empty>
           }
         />

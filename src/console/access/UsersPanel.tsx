@@ -20,6 +20,7 @@ import { Column } from "../ui/Table";
 interface User {
   name: string;
   mechanisms: string[];
+  used_by_nodes: boolean | null;
 }
 
 function generatedPassword(result: unknown) {
@@ -80,10 +81,13 @@ function DeleteUser({ name }: { name: string }) {
 const COLUMNS: Column<User>[] = [
   {
     title: "Name",
-    cell: ({ name }) => (
-      <span className="name">
-        <Text>{name}</Text>
-      </span>
+    cell: ({ name, used_by_nodes }) => (
+      <>
+        <span className="name">
+          <Text>{name}</Text>
+        </span>{" "}
+        {used_by_nodes && <Badge tone="info">Nodes log in as this user</Badge>}
+      </>
     ),
   },
   {

@@ -5,12 +5,16 @@ import { visible } from "../text/Text";
 import { Button, CopyButton } from "../ui/Button";
 import { closeDialog, Dialog } from "../ui/Dialog";
 import { Command } from "../ui/Empty";
-import { Form, TextField } from "../ui/fields";
+import { Check, Form, TextField } from "../ui/fields";
 import { Notice, Notices } from "../ui/Notice";
-import { ResultTable } from "./ResultTable";
+import { onlyNames, ResultTable } from "./ResultTable";
 import { isUnanswered, Outcome, Pin, useChange } from "./useChange";
 
 const LONGEST_COMMAND = 20_000;
+const MOST_NOTES = 70;
+
+/** The broker refuses a change that would lock the nodes out, and names the option that overrides it. */
+const needsForce = (outcome: Outcome | null) => Boolean(outcome?.error?.message.includes("give --force"));
 
 function Failure({ error, isDryRun }: { error: ApiError; isDryRun: boolean }) {
   let title = isDryRun ? "The dry run failed" : "The change failed";
@@ -42,8 +46,8 @@ function Details({ outcome: { report, error }, isDryRun }: { outcome: Outcome; i
     <>
       {error && <Failure error={error} isDryRun={isDryRun} />}
       <Notices tone="bad" lines={failures?.filter((line) => !error?.message.includes(line))} />
-      <ResultTable result={result} />
-      <Notices tone="info" lines={notes?.map(sentence)} />
+      <Notices tone={isDryRun ? "warn" : "info"} lines={notes?.map(sentence)} most={MOST_NOTES} />
+      {!(isDryRun && notes?.length && onlyNames(result)) && <ResultTable result={result} />}
       {command && <EqualCommand command={command} />}
     </>
   );
@@ -64,6 +68,31 @@ function Done({ outcome, onClose, children }: { outcome: Outcome; onClose: () =>
       </footer>
     </>
   );
+}
+
+function DryRun({ preview, hasPassed, isBusy }: { preview: Outcome | null; hasPassed: boolean; isBusy: boolean }) {
+  return (
+    <section className="preview" aria-label="Dry run" aria-live="polite" aria-busy={isBusy}>
+      <h3>Dry run{hasPassed && <span>Nothing has changed yet</span>}</h3>
+      {preview && <Details outcome={preview} isDryRun />}
+      {!preview && (
+        <p className="muted">
+          {isBusy ? "Asking the broker…" : "Preview shows what would happen, and the equal command."}
+        </p>
+      )}
+    </section>
+  );
+}
+
+/** Force counts only for the very request that was refused. */
+function useForce(call: Call | null) {
+  const [forcedCall, setForcedCall] = useState("");
+  const isForced = call !== null && forcedCall === JSON.stringify(call);
+  return {
+    forced: isForced ? { ...call, body: { ...call.body, force: true } } : call,
+    isForced,
+    setForced: (forces: boolean) => setForcedCall(forces ? JSON.stringify(call) : ""),
+  };
 }
 
 interface Props {
@@ -88,7 +117,8 @@ interface Props {
 /** Every change goes through this dialog: first its dry run, then the change itself. */
 export function ChangeDialog(props: Props) {
   const { title, verb, call, about, confirm, allowsFailures, pin, after, onDone, children } = props;
-  const { busy, preview, applied, run } = useChange(call, pin);
+  const { forced, isForced, setForced } = useForce(call);
+  const { busy, preview, applied, run } = useChange(forced, pin);
   const [typed, setTyped] = useState("");
   const firstRun = useRef(run);
   const end = useRef<HTMLDivElement>(null);
@@ -120,15 +150,10 @@ export function ChangeDialog(props: Props) {
           {about && <p className="muted">{about}</p>}
           {children}
           {applied && <Details outcome={applied} isDryRun={false} />}
-          <section className="preview" aria-label="Dry run" aria-live="polite" aria-busy={busy === "preview"}>
-            <h3>Dry run{hasPassed && <span>Nothing has changed yet</span>}</h3>
-            {preview && <Details outcome={preview} isDryRun />}
-            {!preview && (
-              <p className="muted">
-                {busy === "preview" ? "Asking the broker…" : "Preview shows what would happen, and the equal command."}
-              </p>
-            )}
-          </section>
+          <DryRun preview={preview} hasPassed={hasPassed} isBusy={busy === "preview"} />
+          {(isForced || needsForce(preview)) && (
+            <Check label="Force the change in spite of that" value={isForced} onChange={setForced} />
+          )}
           {confirm !== undefined && (
             <TextField label={`Type ${visible(confirm)} to confirm`} value={typed} onChange={setTyped} />
           )}

@@ -39,6 +39,13 @@ function Rows({ rows }: { rows: Row[] }) {
   );
 }
 
+const NAMES = ["name", "group", "quota", "resource_type", "resource_name", "topic_id"];
+
+/** The result only repeats what was to be changed. The notes of a dry run say more. */
+export const onlyNames = (result: unknown) =>
+  isRows(result) &&
+  result.every((row) => Object.entries(row).every(([name, value]) => NAMES.includes(name) || isBlank(value)));
+
 /** Shows the JSON of any change: an array as a table, an object as its fields and the tables in it. */
 export function ResultTable({ result }: { result: unknown }) {
   if (isRows(result)) return <Rows rows={result} />;

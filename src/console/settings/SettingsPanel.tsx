@@ -42,6 +42,11 @@ function glossOf(name: string, value: string): string | undefined {
   return name.endsWith(".bytes") ? bytes(Number(value)) : undefined;
 }
 
+function unitsOf(name: string): string | undefined {
+  if (name.endsWith(".ms")) return "Milliseconds, or with a unit: 30s, 12h, 7d";
+  return name.endsWith(".bytes") ? "Bytes, or with a unit: 500MB, 10GiB" : undefined;
+}
+
 function SetSetting({ target, setting }: { target: Target; setting?: Setting }) {
   const [name, setName] = useState(setting?.name ?? "");
   const [value, setValue] = useState(setting?.value ?? "");
@@ -56,7 +61,7 @@ function SetSetting({ target, setting }: { target: Target; setting?: Setting }) 
       <TextField
         label={setting?.name ?? "Value"}
         type={setting?.sensitive ? "password" : "text"}
-        hint={glossOf(name, value)}
+        hint={glossOf(name, value) ?? unitsOf(name)}
         value={value}
         onChange={setValue}
       />

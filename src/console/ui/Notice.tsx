@@ -40,11 +40,16 @@ const MOST_LINES = 8;
 /** The broker writes in lower case. A name at the start of a line has a colon after it, and stays as it is. */
 const asSentence = (line: string) => line.replace(/^[a-z]+ /, capital);
 
+interface NoticesProps {
+  tone: Tone;
+  title?: string;
+  lines?: string[];
+  most?: number;
+}
+
 /** One notice for the broker's notes or failures, however many there are. */
-export function Notices({ tone, title, lines = [] }: { tone: Tone; title?: string; lines?: string[] }) {
+export function Notices({ tone, title, lines = [], most = MOST_LINES }: NoticesProps) {
   if (lines.length === 0) return null;
-  const more = lines.length > MOST_LINES ? [`and ${lines.length - MOST_LINES} more`] : [];
-  return (
-    <Notice tone={tone} title={title} text={[...lines.slice(0, MOST_LINES).map(asSentence), ...more].join("\n")} />
-  );
+  const more = lines.length > most ? [`and ${lines.length - most} more`] : [];
+  return <Notice tone={tone} title={title} text={[...lines.slice(0, most).map(asSentence), ...more].join("\n")} />;
 }

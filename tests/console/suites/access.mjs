@@ -12,6 +12,12 @@ export async function setUp(stage) {
     ...RULES,
     listeners: `PLAINTEXT://127.0.0.1:${port},SASL_PLAINTEXT://${sasl}`,
     "sasl.enabled.mechanisms": "SCRAM-SHA-512",
+    "security.inter.broker.protocol": "SASL_PLAINTEXT",
+    "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-512",
+    "sasl.scram.initial.users": 'node="node-secret"',
+    "listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config":
+      'org.apache.kafka.common.security.scram.ScramLoginModule required username="node" password="node-secret";',
+    "super.users": `${RULES["super.users"]};User:node`,
   }));
   return { cluster, sasl };
 }
@@ -59,6 +65,16 @@ export const tests = {
     assert.doesNotMatch(await preview(page), /chosen-secret/);
     await apply(page, "Change password");
     await logIn("chosen-secret");
+  },
+
+  async "changes the nodes' own user only by force"({ cluster, open, allowStatus }) {
+    allowStatus(409, /\/password/);
+    const page = await open(cluster.url("access/users"));
+    await shows(row(page, "node"), "Nodes log in as this user");
+    await press(page, "Change the password of node");
+    await shows(region(page, "Dry run"), "The dry run failed", "locked out");
+    await field(page, "Force the change in spite of that").check();
+    assert.match(await preview(page, "locked out"), /--force/);
   },
 
   async "adds, checks and removes a rule"({ cluster, open }) {

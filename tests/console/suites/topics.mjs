@@ -74,6 +74,7 @@ export const tests = {
     await fill(dialog(page), { "retention.ms": largest });
     await checkChange(page, cluster, {
       verb: "Change setting",
+      says: [`retention.ms would change from 604800000 (7d) to ${largest}`],
       look,
       after: largest,
       then: () => shows(row(page, largest), "This topic"),
