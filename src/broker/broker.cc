@@ -317,6 +317,7 @@ void Broker::Impl::follow_metadata() {
     context.links->reconfigure(image);
     declarations.follow(image);
     silent_leaders.follow(image);
+    context.coordinators.follow(*image);
     find_shared_addresses(*image, context.node_id, context.problems);
     if (!config::has_role(values, "broker"))
       find_stranded_replicas(*image, context.node_id, context.problems);
@@ -405,7 +406,10 @@ Status Broker::start() {
   impl.context.replica_moves = std::make_unique<ReplicaMoves>(impl.context);
   impl.context.links = std::make_unique<Links>(impl.context);
   TRIBUTARY_TRY(impl.archive_services.open(options_, state_directory(impl.values) + "/archive"));
-  impl.checks = std::make_unique<NodeChecks>(impl.context, impl.listeners.configured(), options_.load_files);
+  impl.checks = std::make_unique<NodeChecks>(
+      impl.context, impl.listeners.configured(),
+      NextStartReader::Files{options_.load_files,
+                             options_.load_files ? options_.make_file_system() : nullptr});
   impl.context.shard_threads->start();
   impl.run_control();
   impl.checks->start();
@@ -545,7 +549,7 @@ void Broker::Impl::take_over(const config::Values& loaded) {
   const auto overrides = net::connection_overrides_of(*next);
   if (!overrides) return spdlog::error("cannot reload the configuration: {}", overrides.error().message);
   context.values = next;
-  security.sasl().reload();
+  security.sasl().reload(checks->lockout_by(*next));
   if (context.quorum_node != nullptr) context.quorum_node->active_controller().set_values(next);
   for (auto& shard : context.shards) {
     shard->post([&shard = *shard, next] {

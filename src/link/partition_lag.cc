@@ -52,6 +52,7 @@ void PartitionLag::begin_round() {
   for (auto& [committed, position] : positions_) {
     position.is_new = position.is_used = position.waits = false;
     position.reads = 0;
+    position.age = position.is_found ? position.age + 1 : 0;
   }
 }
 
@@ -80,6 +81,7 @@ void PartitionLag::set_bounds(Bounds bounds, TimestampMs now) {
     }
     if (position.next < bounds.start) {
       if (committed != kNoCommit) position.deleted += bounds.start - position.next;
+      position.may_be_marker = position.is_new && position.deleted == 1;
       position.move_to(bounds.start);
     }
     position.waits =
@@ -89,11 +91,15 @@ void PartitionLag::set_bounds(Bounds bounds, TimestampMs now) {
 
 std::optional<PartitionLag::Read> PartitionLag::next_read() const {
   constexpr Offset kFewOffsets = 16;  // they may all be markers
+  constexpr int kRoundsOfFind = 3;
   constexpr int32_t kBytes[] = {4 << 10, 64 << 10, 1 << 20};
   std::optional<Read> read;
   if (!bounds_) return read;
   for (const auto& [committed, position] : positions_) {
-    if (position.is_found || position.waits || position.next >= bounds_->end) continue;
+    if (position.waits || position.next >= bounds_->end) continue;
+    if (position.is_found && position.age >= kRoundsOfFind && !read)
+      read = Read{committed, position.next, kBytes[0], false};
+    if (position.is_found) continue;
     if (position.is_new && bounds_->end - position.next > kFewOffsets && history_.arrival_of(position.next))
       continue;
     read = Read{committed, position.next, kBytes[std::min(position.reads, 2)], !position.is_new};
@@ -105,6 +111,8 @@ std::optional<PartitionLag::Read> PartitionLag::next_read() const {
 void PartitionLag::take(const Read& read, const wire::FetchResponse::PartitionData& answer) {
   Position& position = positions_.at(read.committed);
   ++position.reads;
+  position.is_found = false;
+  position.age = 0;
   AbortedRecords aborted(answer);
   for (ByteView rest = answer.records.value_or(ByteView{}); !position.is_found;) {
     const auto batch = wire::BatchView::parse(rest);
@@ -125,21 +133,24 @@ std::optional<PartitionLag::Lag> PartitionLag::lag_of(Offset committed, Timestam
   if (!bounds_ || committed > bounds_->end) return std::nullopt;
   Position& position = positions_.at(committed);
   const int64_t records = bounds_->end - position.next;
-  if (records == 0) return Lag{0, 0, position.deleted};
+  const bool may_be_marker = position.may_be_marker && position.deleted == 1;
+  if (records == 0) return Lag{0, 0, position.deleted, may_be_marker};
   if (!position.arrival)
     position.arrival = history_.arrival_of(position.next);  // before the history gets thin
   const int64_t ms = now - position.arrival.value_or(history_.beginning());
-  return Lag{records, ms > 0 ? std::optional(ms) : std::nullopt, position.deleted};
+  return Lag{records, ms > 0 ? std::optional(ms) : std::nullopt, position.deleted, may_be_marker};
 }
 
 void LagSum::add(const std::optional<PartitionLag::Lag>& lag) {
-  add(lag ? LagSum{lag->records, lag->ms.value_or(0), lag->deleted} : LagSum{.unknown = 1});
+  add(lag ? LagSum{lag->records, lag->ms.value_or(0), lag->deleted, lag->may_be_marker ? 1 : 0}
+          : LagSum{.unknown = 1});
 }
 
 void LagSum::add(const LagSum& other) {
   records += other.records;
   ms = std::max(ms, other.ms);
   deleted += other.deleted;
+  doubtful += other.doubtful;
   unknown += other.unknown;
 }
 

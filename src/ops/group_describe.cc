@@ -41,11 +41,16 @@ std::string why_lag_is_unknown(const GroupPartition& row) {
 
 std::string deleted_offsets(const GroupPartition& row) {
   if (row.deleted_unread.value_or(0) == 0) return {};
+  if (row.deleted_unread == 1)
+    return fmt::format("offset {}, which may have been only the marker of a transaction", *row.committed);
   return fmt::format("offsets {} to {}", *row.committed, *row.committed + *row.deleted_unread - 1);
 }
 
 void note_unknown_and_deleted(Report& report, const DescribedGroup& described) {
   const std::string& name = described.group.name;
+  if (described.partitions.empty() && described.group.members.empty() && !described.total.lag)
+    report.footnote(
+        fmt::format("the lag of group {} is unknown, because this login may not describe all topics", name));
   if (const std::string some = named_partitions(described, why_lag_is_unknown); !some.empty())
     report.footnote(fmt::format("the lag of group {} is unknown in {}", name, some));
   if (const std::string some = named_partitions(described, deleted_offsets); !some.empty())
@@ -67,6 +72,8 @@ Result<DescribedGroup> read_group(Cluster& cluster, const std::string& name) {
   TRIBUTARY_ASSIGN(described.total, measure_lag(cluster, rows));
   const auto subscribes = [](const GroupMember& member) { return !member.topics.empty(); };
   if (rows.empty() && std::ranges::any_of(group.members, subscribes)) described.total.lag.reset();
+  // Brokers silently leave out the offsets of topics that the login may not describe.
+  if (rows.empty() && group.members.empty() && !cluster.whole_metadata()) described.total = {};
   for (auto& [id, row] : rows) {
     row.id = id;
     described.partitions.push_back(std::move(row));

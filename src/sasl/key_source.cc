@@ -126,10 +126,11 @@ class FetchedKeys final : public KeySource {
 
   std::optional<Trouble> trouble() override {
     std::unique_lock lock(mutex_);
-    if (last_.fault.empty() || last_.keys->empty()) return last_.emptiness();
+    if (last_.keys->empty()) return last_.emptiness();
     const std::string fault = last_.fault, text = last_.text;
     lock.unlock();
     const Status saved = saved_.save(text);  // somebody may have deleted the file
+    if (fault.empty()) return std::nullopt;
     if (saved)
       return Trouble{Trouble::Kind::kOldKeys,
                      "it uses saved keys, and learns of no new ones; check the identity provider: " + fault};

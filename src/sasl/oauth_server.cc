@@ -113,8 +113,8 @@ class OAuthServer final : public Mechanism {
     // A token that names no key may be signed by a new one, too.
     const bool is_miss = verified.error().code == Errc::kNotFound ||
                          (token.key_id.empty() && is_signature_algorithm(token.algorithm));
+    keys_->note_miss(since);  // some providers replace a key, and keep its id
     if (!is_miss) return verified;
-    keys_->note_miss(since);
     return fail(Errc::kWouldBlock,
                 keys.set->empty()
                     ? "the keys of the identity provider"

@@ -109,6 +109,18 @@ Status ReloadableTls::check_server(std::string_view chain, const std::string& ho
   return check_server_chain(*current(), chain, host);
 }
 
+std::string ReloadableTls::why_closed(TimestampMs now) const {
+  const auto context = current();
+  const Stores& stores = context->stores;
+  const auto has_expired = [now](const Certificate& one) { return valid_until(one.get()) <= now; };
+  if (stores.key && has_expired(stores.chain.front()))
+    return fmt::format("its certificate in {} has expired; renew it", stores.chain_source);
+  if (context->settings.get("ssl.client.auth") == "required" && !stores.trusted.empty() &&
+      std::ranges::all_of(stores.trusted, has_expired))
+    return fmt::format("all authorities in {} have expired; add a valid one", stores.trust_source);
+  return "";
+}
+
 std::optional<std::string> ReloadableTls::failure() const {
   const std::scoped_lock lock(mutex_);
   return failure_;

@@ -75,9 +75,8 @@ Status check_time(const Stores& stores, TimestampMs now) {
 }
 
 std::optional<std::string> user_name_of(const Context& context) {
-  const auto rules = PrincipalRules::parse(context.settings.get("ssl.principal.mapping.rules"));
-  if (!rules || !context.stores.key) return std::nullopt;
-  return rules->apply(subject_of(context.stores.chain.front().get()));
+  if (!context.stores.key) return std::nullopt;
+  return user_name_for(context.settings, subject_of(context.stores.chain.front().get()));
 }
 
 void add_warnings(const ListenerToCheck& listener, const Context& context, TimestampMs now,
@@ -105,9 +104,8 @@ void add_warnings(const ListenerToCheck& listener, const Context& context, Times
 Status check_usable(const Context& context, NodeUse use, TimestampMs now) {
   TRIBUTARY_TRY(check_time(context.stores, now));
   if (use == NodeUse::kNone || !context.stores.key) return {};
-  Status good = verify_own_chain(context, X509_PURPOSE_SSL_SERVER, now);
-  if (good && use == NodeUse::kServerAndClient)
-    good = verify_own_chain(context, X509_PURPOSE_SSL_CLIENT, now);
+  Status good = use == NodeUse::kClient ? Status{} : verify_own_chain(context, X509_PURPOSE_SSL_SERVER, now);
+  if (good && use != NodeUse::kServer) good = verify_own_chain(context, X509_PURPOSE_SSL_CLIENT, now);
   if (good) return {};
   return fail(Errc::kInvalidArgument, "nodes would refuse each other, because " + good.error().message);
 }
@@ -174,6 +172,11 @@ Status check_server_chain(const Context& client, std::string_view pem, const std
   const bool good = X509_verify_cert(check.get()) == 1;
   ERR_clear_error();
   return good ? Status{} : fail(Errc::kDenied, explain_refused_chain(client, check.get(), host));
+}
+
+std::optional<std::string> user_name_for(const config::SecuritySettings& settings, std::string_view subject) {
+  const auto rules = PrincipalRules::parse(settings.get("ssl.principal.mapping.rules"));
+  return rules ? rules->apply(subject) : std::nullopt;
 }
 
 std::optional<std::string> own_user_name(const config::SecuritySettings& settings) {

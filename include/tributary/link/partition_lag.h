@@ -66,7 +66,8 @@ class PartitionLag {
   struct Lag {
     int64_t records;
     std::optional<int64_t> ms;
-    int64_t deleted = 0;  // offsets that the group has not read, and never will
+    int64_t deleted = 0;         // offsets that the group has not read, and never will
+    bool may_be_marker = false;  // it is a single one, and was gone before the first round
   };
   // Returns null if the lag is unknown: the leader has not answered, or the offset is beyond the end.
   std::optional<Lag> lag_of(Offset committed, TimestampMs now);
@@ -77,6 +78,8 @@ class PartitionLag {
     bool is_found = false;  // it gets this one
     std::optional<TimestampMs> arrival = {};
     int64_t deleted = 0;
+    bool may_be_marker = false;
+    int age = 0;  // rounds since it was found; compaction may have removed the record
     bool is_new = true;
     bool is_used = true;
     int reads = 0;       // in this round
@@ -94,6 +97,7 @@ class PartitionLag {
 // The lag of a group in several partitions.
 struct LagSum {
   int64_t records = 0, ms = 0, deleted = 0;  // of those partitions whose lag is known
+  int64_t doubtful = 0;                      // of `deleted`, those that may have been markers
   size_t unknown = 0;                        // the others
 
   void add(const std::optional<PartitionLag::Lag>& lag);

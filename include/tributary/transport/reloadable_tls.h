@@ -21,7 +21,7 @@ enum class Side : uint8_t { kServer, kClient };
 
 // How nodes use a listener among themselves. They show its certificate in both roles and check it with its
 // trust store.
-enum class NodeUse : uint8_t { kNone, kServer, kServerAndClient };
+enum class NodeUse : uint8_t { kNone, kServer, kClient, kServerAndClient };
 
 struct CertificateInUse {
   std::string source;  // a path, or the name of the setting that has the text
@@ -55,6 +55,8 @@ class ReloadableTls final : public TlsServer, public TlsClient {
 
   // A client says why it would refuse a server at `host` that shows these certificates, in PEM.
   Status check_server(std::string_view chain, const std::string& host) const;
+  // A server says why it can admit no client. Empty if it can.
+  std::string why_closed(TimestampMs now) const;
   // From now on, the user name of the own certificate stays one of `names` if it is one. Before refresh().
   void keep_name_among(std::set<std::string> names) { kept_names_ = std::move(names); }
 

@@ -23,7 +23,9 @@ struct TlsFindings {
 // Reads files.
 TlsFindings check_listener(const ListenerToCheck& listener, TimestampMs now);
 
-// Returns the user name that a listener with these settings gives to its own certificate. Reads files.
+// Returns the user name that a listener with these settings gives to a certificate.
+std::optional<std::string> user_name_for(const config::SecuritySettings& settings, std::string_view subject);
+// The same for its own certificate. Reads files.
 std::optional<std::string> own_user_name(const config::SecuritySettings& settings);
 
 // Returns a warning from 30 days before the certificate expires.

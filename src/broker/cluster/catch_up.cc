@@ -34,15 +34,6 @@ bool has_lost_its_only_copy(const control::PartitionImage& partition) {
   return partition.leader == kNoNode && partition.replicas.size() - partition.adding_replicas.size() == 1;
 }
 
-bool has_own_replica(const control::Image& image, NodeId self) {
-  bool found = false;
-  image.for_each_topic([&](const control::TopicPtr& topic) {
-    found = found || std::ranges::any_of(topic->partitions,
-                                         [&](const auto& one) { return is_own_replica(one, self); });
-  });
-  return found;
-}
-
 bool is_down(const control::Image& image, NodeId node) {
   const auto broker = image.find_broker(node);
   return broker && broker->fenced && control::broker_in_place_of(image, *broker) == kNoNode;
@@ -57,6 +48,15 @@ bool is_additional(const control::Image& image, NodeId self) {
 }
 
 }  // namespace
+
+bool has_own_replica(const control::Image& image, NodeId self) {
+  bool found = false;
+  image.for_each_topic([&](const control::TopicPtr& topic) {
+    found = found || std::ranges::any_of(topic->partitions,
+                                         [&](const auto& one) { return is_own_replica(one, self); });
+  });
+  return found;
+}
 
 size_t replicas_behind(const control::Image& image, NodeId self) {
   size_t count = 0;

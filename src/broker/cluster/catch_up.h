@@ -9,6 +9,7 @@
 
 namespace tributary::broker {
 
+bool has_own_replica(const control::Image& image, NodeId self);
 // Counts the replicas on `self` that should be in sync soon, but are not. Partitions without a leader cannot
 // get there, and a replica that was only just assigned may take hours.
 size_t replicas_behind(const control::Image& image, NodeId self);

@@ -4,6 +4,11 @@
 #include "partitions/partition_manager.h"
 
 namespace tributary::broker {
+namespace {
+
+constexpr std::string_view kNoCoordinator = "no_coordinator";
+
+}  // namespace
 
 void CoordinatorTopic::ensure(std::function<void()> done) {
   net::post(context_.control, [this, done = std::move(done)]() mutable {
@@ -40,6 +45,15 @@ std::map<std::string, std::string> CoordinatorTopic::configs(int16_t replicas) c
   return configs;
 }
 
+bool CoordinatorTopic::lacks_brokers(const control::Image& image) const {
+  return !image.find_topic(kind_.topic) &&
+         std::ssize(image.brokers()) < context_.values->get_int(setting("replication.factor"));
+}
+
+void CoordinatorTopic::follow(const control::Image& image) {
+  if (!lacks_brokers(image)) context_.problems.clear(kNoCoordinator, kind_.topic);
+}
+
 void CoordinatorTopic::make() {
   wire::CreateTopicsRequest request;
   auto& topic = request.topics.emplace_back();
@@ -62,6 +76,14 @@ void CoordinatorTopic::say(const wire::CreateTopicsResponse& made) {
       continue;
     spdlog::error("cannot create {}, so {}s have no coordinator: {}", kind_.topic, kind_.subject,
                   one.error_message.value_or(wire::error_name(one.error_code)));
+    if (one.error_code != wire::ErrorCode::kInvalidReplicationFactor ||
+        !lacks_brokers(*context_.partitions->image()))
+      continue;
+    context_.problems.raise(
+        {std::string(kNoCoordinator), std::string(kind_.topic),
+         fmt::format("{}s have no coordinator, because {} is higher than the number of brokers. Start more "
+                     "brokers, or lower it and restart",
+                     kind_.subject, setting("replication.factor"))});
   }
 }
 

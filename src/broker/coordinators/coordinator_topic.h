@@ -20,12 +20,15 @@ class CoordinatorTopic {
   // `done` runs on the control thread when the topic exists or could not be created. If this node's own
   // controller created it, all shards have it by then. Any thread.
   void ensure(std::function<void()> done);
+  // Ends the problem of a topic that could not be created, once there are enough brokers. Control thread.
+  void follow(const control::Image& image);
   void drop_handlers() { waiting_.clear(); }
 
  private:
   std::string setting(std::string_view name) const;
   int16_t replicas() const;
   std::map<std::string, std::string> configs(int16_t replicas) const;
+  bool lacks_brokers(const control::Image& image) const;
   void make();
   void say(const wire::CreateTopicsResponse& made);
 

@@ -18,6 +18,10 @@ Status Coordinators::give_up() {
   return {};
 }
 
+void Coordinators::follow(const control::Image& image) {
+  for (Kind& kind : kinds_) kind.topic.follow(image);
+}
+
 void Coordinators::flush_soon() {
   for (Kind& kind : kinds_) kind.view.flush_soon();
 }

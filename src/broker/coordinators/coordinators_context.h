@@ -23,6 +23,7 @@ class Coordinators {
   // These call the function of the same name of each SharedView.
   Status check_directories();
   Status give_up();
+  void follow(const control::Image& image);  // on the control thread
   void flush_soon();
   void finish();
 

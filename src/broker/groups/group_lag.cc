@@ -140,11 +140,12 @@ void GroupLag::show(MetricSink& sink) const {
         "tributary_consumergroup_lag_unknown_partitions",
         "Partitions that the lag leaves out: their leader has not answered, or the offset is beyond the end.",
         labels, static_cast<double>(row.unknown));
-    if (row.deleted > 0 || row.unknown == 0)
+    const int64_t deleted = row.deleted - row.doubtful;
+    if (deleted > 0 || row.unknown == 0)
       sink.gauge(
           "tributary_consumergroup_deleted_unread_offsets",
           "Offsets that were deleted before the group has read them. They count until it commits again.",
-          labels, static_cast<double>(row.deleted));
+          labels, static_cast<double>(deleted));
     if (row.records == 0 && row.unknown > 0) continue;
     sink.gauge("kafka_consumergroup_lag_sum",
                "Offsets from the first record that the group has not read to the end, over all partitions.",

@@ -2,13 +2,11 @@
 
 #include <filesystem>
 
+#include "cluster/seeds.h"
 #include "security/check_sasl.h"
-#include "shard/access_control.h"
-#include "tributary/base/text.h"
 #include "tributary/config/reload.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/security_settings.h"
-#include "tributary/security/rule_text.h"
 #include "tributary/transport/tls_context.h"
 
 namespace tributary::broker {
@@ -64,6 +62,8 @@ Result<PeerRoutes> routes_of(const config::Values& values) {
   TRIBUTARY_ASSIGN(const config::Listeners listeners, config::resolve_listeners(values));
   if (!listeners.controller.empty()) {
     TRIBUTARY_ASSIGN(routes.to_controllers, route_of(values, listeners, false));
+    TRIBUTARY_ASSIGN(const Seeds seeds, Seeds::from(values));
+    if (!config::has_role(values, "controller")) routes.seeds = seeds.look_up().servers;
   }
   if (config::has_role(values, "broker")) {
     TRIBUTARY_ASSIGN(routes.to_brokers, route_of(values, listeners, true));
@@ -71,17 +71,10 @@ Result<PeerRoutes> routes_of(const config::Values& values) {
   return routes;
 }
 
-std::string plain_password_of(const config::Values& values, const Visitor& visitor) {
-  const auto context = sasl::server_context(values, visitor.listener, "PLAIN");
-  const sasl::JaasModule* module = context ? context->find(sasl::kPlainModule) : nullptr;
-  if (module == nullptr) return "";
-  return std::string(module->option(fmt::format("user_{}", visitor.caller.principal.name())));
-}
-
 }  // namespace
 
-NextStartReader::NextStartReader(Load load, std::shared_ptr<const config::Values> started)
-    : load_(std::move(load)), started_(std::move(started)) {}
+NextStartReader::NextStartReader(Files files, const std::shared_ptr<const config::Values>& started)
+    : load_(std::move(files.load)), started_(started), place_(std::move(files.log_directories), started) {}
 
 size_t NextStartReader::stamp_of_files() const {
   const auto read_file = config::real_surroundings().read_file;
@@ -94,7 +87,7 @@ size_t NextStartReader::stamp_of_files() const {
 }
 
 // The stamp is taken first, so a file that changes meanwhile is read again at the next call.
-std::optional<NextStart> NextStartReader::read(bool is_forced) {
+std::optional<NextStart> NextStartReader::read(bool is_forced, bool has_moved_on) {
   const size_t before = stamp_of_files();
   if (!is_forced && first_stamp_ && before == stamp_) return std::nullopt;
   const config::Surroundings real = config::real_surroundings();
@@ -115,13 +108,13 @@ std::optional<NextStart> NextStartReader::read(bool is_forced) {
   add_named_files(loaded.values, paths);
   stamp_ = std::exchange(paths_, paths) == paths ? before : stamp_of_files();
   if (!first_stamp_) first_stamp_ = stamp_;
-  NextStart next = has_pipe ? NextStart{} : judge(std::move(loaded), missing_variables);
+  NextStart next = has_pipe ? NextStart{} : judge(std::move(loaded), missing_variables, has_moved_on);
   next.stamp = stamp_;
   return next;
 }
 
-NextStart NextStartReader::judge(config::LoadResult loaded,
-                                 const std::set<std::string>& missing_variables) const {
+NextStart NextStartReader::judge(config::LoadResult loaded, const std::set<std::string>& missing_variables,
+                                 bool has_moved_on) {
   if (!loaded.errors.empty()) {
     const auto lacks_variable = [&](const config::ConfigError& error) {
       return std::ranges::any_of(missing_variables, [&](const std::string& name) {
@@ -132,42 +125,14 @@ NextStart NextStartReader::judge(config::LoadResult loaded,
     return {fmt::format("{}: {}", first.where, first.text),
             std::ranges::all_of(loaded.errors, lacks_variable) || is_program_replaced()};
   }
+  if (std::string fault = place_.fault(loaded.values); !fault.empty()) return {std::move(fault)};
+  if (std::string doubt = place_.doubt(loaded.values); !doubt.empty()) return {std::move(doubt), true};
   const config::Changes changes = config::changes_between(*started_, loaded.values);
-  if (stamp_ == first_stamp_ && changes.need_restart.empty() && changes.reloadable.empty()) return {};
+  if (!has_moved_on && stamp_ == first_stamp_ && changes.need_restart.empty() && changes.reloadable.empty())
+    return {};
   auto routes = routes_of(loaded.values);
   if (!routes) return {routes.error().message};
   return {"", false, std::make_shared<const config::Values>(std::move(loaded.values)), *std::move(routes)};
-}
-
-std::string why_shut_out(const Visitor& visitor, const config::Values& running, const config::Values& next,
-                         const security::Rules* rules) {
-  const std::string principal = security::shown(visitor.caller.principal.text);
-  const auto bound = config::resolve_listeners(next).value_or(config::Listeners{}).bind;
-  if (std::ranges::count(bound, visitor.listener, &config::Listener::name) == 0)
-    return fmt::format("it connects to listener {}, which would be gone", visitor.listener);
-  const auto before = config::SecuritySettings::of_listener(running, visitor.listener),
-             after = config::SecuritySettings::of_listener(next, visitor.listener);
-  if (!visitor.mechanism.empty() &&
-      std::ranges::count(after.get_list("sasl.enabled.mechanisms"), visitor.mechanism) == 0)
-    return fmt::format("it logs in by {}, which listener {} would not offer",
-                       security::shown(visitor.mechanism), visitor.listener);
-  if (visitor.mechanism == "PLAIN" && plain_password_of(running, visitor) != plain_password_of(next, visitor))
-    return fmt::format("it logs in as {}, whose password listener {} would not accept", principal,
-                       visitor.listener);
-  // With other rules for names, the visitor would be another principal.
-  for (const char* key :
-       {"ssl.client.auth", "ssl.principal.mapping.rules", "sasl.kerberos.principal.to.local.rules"}) {
-    if (visitor.mechanism != "PLAIN" && !visitor.mechanism.starts_with("SCRAM") &&
-        before.get(key) != after.get(key))
-      return "";
-  }
-  const auto authorizer = authorizer_of(next);
-  if (!authorizer || authorizer
-                         ->decide(rules, visitor.caller, security::AclOperation::kClusterAction,
-                                  security::AclResource::cluster())
-                         .allowed)
-    return "";
-  return fmt::format("it logs in as {}, which would not be in super.users", principal);
 }
 
 }  // namespace tributary::broker

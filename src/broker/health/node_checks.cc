@@ -1,6 +1,7 @@
 #include "health/node_checks.h"
 
 #include "cluster/metadata_source.h"
+#include "cluster/seeds.h"
 #include "cluster/standing.h"
 #include "health/shared_settings.h"
 #include "security/node_security.h"
@@ -31,6 +32,8 @@ PeerRoutes running_routes(const ClusterContext& context, const config::Listeners
     routes.to_controllers = PeerRoute{listeners.controller.front(), context.to_controllers};
   if (config::has_role(*context.values, "broker"))
     routes.to_brokers = PeerRoute{listeners.inter_broker, context.to_brokers};
+  if (const auto seeds = Seeds::from(*context.values); seeds && !seeds->has_services())
+    routes.seeds = seeds->look_up().servers;
   return routes;
 }
 
@@ -43,7 +46,7 @@ HealthProblem refusal_problem(NodeId self, PeerId id, const ProbedPeer& peer) {
   const bool is_distrust =
       is_own_distrust || peer.cause.find("the server does not trust") != std::string::npos;
   const std::string own = fmt::format("node {}", raw(self));
-  const std::string other = raw(id.node) < 0 ? "a controller" : fmt::format("node {}", raw(id.node));
+  const std::string other = id.is_seed() ? "a controller" : fmt::format("node {}", raw(id.node));
   return {
       std::string(kPeerConnection), fmt::format("{} {}", id.role(), raw(id.node)),
       fmt::format(
@@ -62,11 +65,11 @@ std::string cut_json(PeerId id, const Endpoint& address, std::string_view cause)
 }  // namespace
 
 NodeChecks::NodeChecks(ClusterContext& context, const config::Listeners& listeners,
-                       NextStartReader::Load load)
+                       NextStartReader::Files files)
     : context_(context),
       probes_(std::make_shared<PeerProbes>(context, running_routes(context, listeners), false,
                                            [this] { on_progress(); })),
-      start_check_(context, std::move(load), *probes_, [this] { on_progress(); }),
+      start_check_(context, std::move(files), *probes_, [this] { on_progress(); }),
       timer_(context.control),
       values_(context.values),
       settings_(shared_settings(*values_)) {
@@ -151,7 +154,7 @@ void NodeChecks::begin_round(Done done) {
 std::vector<std::string> NodeChecks::cuts_of(const Round& round) const {
   std::vector<std::string> cuts;
   for (const auto& [id, peer] : probes_->peers()) {
-    if (raw(id.node) < 0) continue;
+    if (id.is_seed()) continue;
     if (round.cuts.contains(id)) {
       cuts.push_back(cut_json(id, peer.address, ""));
     } else if (peer.outcome == ProbeOutcome::kUnanswered) {
@@ -183,8 +186,7 @@ void NodeChecks::publish_peers() {
   for (const auto& [id, peer] : probes_->peers()) {
     if (peer.outcome == ProbeOutcome::kRefused)
       refusals.push_back(refusal_problem(context_.node_id, id, peer));
-    if (peer.outcome != ProbeOutcome::kAdmitted || raw(id.node) < 0 || peer.tried_ms < told_ms[id.node])
-      continue;
+    if (peer.outcome != ProbeOutcome::kAdmitted || id.is_seed() || peer.tried_ms < told_ms[id.node]) continue;
     told_ms[id.node] = peer.tried_ms;
     settings[id.node] = &peer.answer.settings;
   }
@@ -217,8 +219,10 @@ std::string NodeChecks::answer(std::string_view question, const security::Caller
     return to_text(answer);
   }
   if ((image && image->find_broker(asked->node)) || probes_->peers().contains({false, asked->node}))
-    start_check_.note_visitor({!listener.for_controllers, asked->node},
-                              {listener.name, asked->mechanism, caller});
+    start_check_.note_visitor(
+        {!listener.for_controllers, asked->node},
+        {listener.name, caller, asked->mechanism,
+         context_.security->sasl().plain_password(listener.name, caller.principal.name()), asked->subject});
   if (asked->wants_probe) {
     each_probes([&](PeerProbes& probes) {
       probes.make_due([&](PeerId id, const ProbedPeer&) { return id.node == asked->node; });

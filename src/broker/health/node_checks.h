@@ -16,8 +16,8 @@ class NodeChecks {
  public:
   using Done = std::function<void(std::vector<std::string>)>;
 
-  // Without `load`, the node has no files to check. The metadata source must be there.
-  NodeChecks(ClusterContext& context, const config::Listeners& listeners, NextStartReader::Load load);
+  // The metadata source must be there.
+  NodeChecks(ClusterContext& context, const config::Listeners& listeners, NextStartReader::Files files);
   void start();  // any thread
 
   // `done` gets a JSON object for each peer that cannot be reached, on the control thread. The node's
@@ -26,6 +26,9 @@ class NodeChecks {
   // Answers the probe of another node. Empty if it is none. Control thread.
   std::string answer(std::string_view question, const security::Caller& caller,
                      const net::BoundListener& listener);
+
+  // Says which node would be locked out if the logins in these settings were taken over. Control thread.
+  std::string lockout_by(const config::Values& reloaded) const { return start_check_.lockout_by(reloaded); }
 
  private:
   struct Round {

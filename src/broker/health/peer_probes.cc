@@ -1,7 +1,7 @@
 #include "health/peer_probes.h"
 
 #include "cluster/metadata_source.h"
-#include "cluster/seeds.h"
+#include "security/node_security.h"
 #include "shard/endpoint.h"
 #include "tributary/wire/own_tags.h"
 
@@ -16,14 +16,6 @@ struct SentProbe {
   std::string text;
   wire::ApiVersionsRequest request{"tributary", TRIBUTARY_VERSION, {}};
 };
-
-// A node that no controller has served yet knows only their addresses.
-void add_seeds(const config::Values& values, std::map<PeerId, Endpoint>& peers) {
-  const auto seeds = Seeds::from(values);
-  if (!seeds || seeds->has_services()) return;
-  int32_t stand_in = raw(kNoNode);
-  for (Endpoint& address : seeds->look_up().servers) peers[{false, NodeId{--stand_in}}] = std::move(address);
-}
 
 }  // namespace
 
@@ -52,7 +44,9 @@ std::map<PeerId, Endpoint> PeerProbes::find_peers() const {
         found[{false, voter.id}] = voter.endpoints.front();
       }
     }
-    if (found.empty() && !is_rehearsal_) add_seeds(*context_.values, found);
+    const size_t seeds = found.empty() || is_rehearsal_ ? routes_.seeds.size() : 0;
+    for (size_t i = 0; i < seeds; ++i)
+      found[{false, NodeId{-2 - static_cast<int32_t>(i)}}] = routes_.seeds[i];
   }
   if (const control::ImagePtr image = source.follower().image(); image && routes_.to_brokers) {
     for (const auto& [id, broker] : image->brokers()) {
@@ -114,7 +108,8 @@ void PeerProbes::begin(PeerId id, ProbedPeer& peer) {
   const auto sent = std::make_shared<SentProbe>();
   sent->text = to_text(ProbeQuestion{
       context_.node_id, std::string(route->security.sasl ? route->security.sasl->mechanism() : ""),
-      peer.wants_probe && !is_rehearsal_, is_rehearsal_, route->chain, route->host});
+      peer.wants_probe && !is_rehearsal_, is_rehearsal_, route->chain, route->host,
+      context_.security->tls().own_subject(route->listener)});
   sent->request.unknown_tags.add(wire::kOwnTag, as_bytes(sent->text));
   peer.wants_probe = false;
   peer.channel = net::Peers{context_.control, route->security}.channel("probe");

@@ -20,13 +20,15 @@ struct PeerRoute {
 
 struct PeerRoutes {
   std::optional<PeerRoute> to_brokers, to_controllers;
+  std::vector<Endpoint> seeds;  // where a node that knows no voters looks for the controllers
 };
 
 // A node with both roles is two peers.
 struct PeerId {
   bool is_broker = false;
-  NodeId node = kNoNode;  // negative if only its address is known
+  NodeId node = kNoNode;  // negative for a seed, of which only the address is known
 
+  bool is_seed() const { return raw(node) < 0; }
   std::string_view role() const { return is_broker ? "broker" : "controller"; }
   auto operator<=>(const PeerId&) const = default;
 };

@@ -25,7 +25,8 @@ std::string to_text(const ProbeQuestion& question) {
                                   {"wants_probe", question.wants_probe},
                                   {"rehearsal", question.is_rehearsal},
                                   {"chain", question.chain},
-                                  {"host", question.host}});
+                                  {"host", question.host},
+                                  {"subject", question.subject}});
 }
 
 std::string to_text(const ProbeAnswer& answer) {
@@ -41,7 +42,8 @@ std::optional<ProbeQuestion> read_probe_question(std::string_view text) {
                          json.at("wants_probe"),
                          json.at("rehearsal"),
                          json.at("chain"),
-                         json.at("host")};
+                         json.at("host"),
+                         json.at("subject")};
   });
 }
 

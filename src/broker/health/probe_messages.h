@@ -20,6 +20,7 @@ struct ProbeQuestion {
   // In a rehearsal: the certificates that its listener would show, in PEM, and the host that it would
   // advertise.
   std::string chain = {}, host = {};
+  std::string subject = {};  // of the certificate that it has now
 };
 
 struct ProbeAnswer {

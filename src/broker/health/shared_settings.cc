@@ -13,7 +13,13 @@ namespace {
 
 constexpr std::string_view kSharedByBrokers[] = {"auto.create.topics.enable",
                                                  "log.cleanup.policy",
+                                                 "log.cleaner.delete.retention.ms",
+                                                 "log.cleaner.min.compaction.lag.ms",
+                                                 "log.message.timestamp.type",
                                                  "log.retention.bytes",
+                                                 "message.max.bytes",
+                                                 "offsets.retention.minutes",
+                                                 "transaction.max.timeout.ms",
                                                  "min.insync.replicas",
                                                  "tributary.archive.azure.container",
                                                  "tributary.archive.gcs.bucket",

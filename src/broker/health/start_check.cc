@@ -1,9 +1,14 @@
 #include "health/start_check.h"
 
+#include <ranges>
+
+#include "cluster/catch_up.h"
 #include "cluster/metadata_source.h"
+#include "security/node_security.h"
 #include "shard/health_report.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/access_rules.h"
+#include "tributary/security/rule_text.h"
 
 namespace tributary::broker {
 namespace {
@@ -14,13 +19,13 @@ constexpr int kMostReads = 2;  // one may have begun before the last change
 
 }  // namespace
 
-StartCheck::StartCheck(ClusterContext& context, NextStartReader::Load load, const PeerProbes& running,
+StartCheck::StartCheck(ClusterContext& context, NextStartReader::Files files, const PeerProbes& running,
                        std::function<void()> on_progress)
     : context_(context),
       running_(running),
       on_progress_(std::move(on_progress)),
-      has_files_(load != nullptr),
-      reader_(std::move(load), context.values) {}
+      has_files_(files.load != nullptr),
+      reader_(std::move(files), context.values) {}
 
 void StartCheck::read_files(std::chrono::milliseconds most_age) {
   if (!has_files_ || reads_ == kMostReads) return;
@@ -28,8 +33,8 @@ void StartCheck::read_files(std::chrono::milliseconds most_age) {
   const int64_t now_ns = context_.clock.monotonic_ns();
   const bool is_forced = std::chrono::nanoseconds(now_ns - loaded_ns_) >= most_age;
   if (is_forced) loaded_ns_ = now_ns;
-  net::post(reader_thread_, [this, is_forced] {
-    net::post(context_.control, [this, next = reader_.read(is_forced)]() mutable {
+  net::post(reader_thread_, [this, is_forced, has_moved_on = context_.security->tls().changes() > 0] {
+    net::post(context_.control, [this, next = reader_.read(is_forced, has_moved_on)]() mutable {
       --reads_;
       if (next) take(*std::move(next));
       on_progress_();
@@ -64,26 +69,65 @@ std::string StartCheck::identity_fault(const config::Values& next) const {
   return "";
 }
 
-// A peer that does not answer says something about the files only if it answers the present credentials.
+std::string StartCheck::role_fault(const config::Values& next) const {
+  const auto drops = [&](const char* role) {
+    return config::has_role(*context_.values, role) && !config::has_role(next, role);
+  };
+  if (context_.is_single_node || config::is_single_node(next)) return "";
+  if (drops("controller") &&
+      std::ranges::count(context_.metadata_source->quorum().describe(context_.clock.wall_ms()).nodes,
+                         context_.node_id, &quorum::Voter::id) > 0)
+    return "it is a voter, but process.roles lacks controller; see: tributary quorum remove";
+  const control::ImagePtr image = context_.metadata_source->follower().image();
+  if (drops("broker") && image && has_own_replica(*image, context_.node_id))
+    return "it has replicas, but process.roles lacks broker; see: tributary broker decommission";
+  return "";
+}
+
+// A peer that does not answer says something about the files only if it answers the present credentials. Of
+// the seeds, one is enough.
 std::string StartCheck::rehearsal_fault() const {
   using enum ProbedPeer::Outcome;
+  const auto is_seed = [](const auto& peer) { return peer.first.is_seed(); };
+  auto seeds = rehearsal_->peers() | std::views::filter(is_seed);
+  const bool finds_none = !seeds.empty() && std::ranges::all_of(seeds, [](const auto& seed) {
+    return seed.second.outcome == kUnanswered;
+  });
   for (const auto& [id, peer] : rehearsal_->peers()) {
     const auto now = running_.peers().find(id);
     const bool answers = now != running_.peers().end() && now->second.outcome == kAdmitted;
-    if (peer.outcome == kRefused || (peer.outcome == kUnanswered && answers))
-      return fmt::format("it could not work with {} {}: {}", id.role(), raw(id.node), peer.cause);
+    if (peer.outcome == kRefused || (peer.outcome == kUnanswered && answers && !id.is_seed()))
+      return fmt::format("it could not work with {} {}: {}", id.role(),
+                         id.is_seed() ? peer.address.host : std::to_string(raw(id.node)), peer.cause);
+    if (finds_none && answers && !id.is_broker)
+      return "no address in controller.quorum.bootstrap.servers leads to a controller: " +
+             seeds.front().second.cause;
   }
   return "";
+}
+
+bool StartCheck::is_member(NodeId node) const {
+  const control::ImagePtr image = context_.metadata_source->follower().image();
+  const auto broker = image ? image->find_broker(node) : nullptr;
+  return (broker && !broker->fenced) || running_.peers().contains({false, node});
 }
 
 std::string StartCheck::visitor_fault(const config::Values& next) const {
   const control::ImagePtr image = context_.metadata_source->follower().image();
   for (const auto& [id, visitor] : visitors_) {
-    const auto broker = image ? image->find_broker(id.node) : nullptr;
-    const bool is_member = (broker && !broker->fenced) || running_.peers().contains({false, id.node});
-    if (!is_member || !config::has_role(next, id.role())) continue;
-    const std::string why = why_shut_out(visitor, *context_.values, next, image ? &image->rules() : nullptr);
+    if (!is_member(id.node) || !config::has_role(next, id.role())) continue;
+    const std::string why = why_shut_out(visitor, next, image ? &image->rules() : nullptr);
     if (!why.empty()) return fmt::format("it would shut out node {}: {}", raw(id.node), why);
+  }
+  return "";
+}
+
+// Another password is allowed: nodes that share one have to get it one after the other.
+std::string StartCheck::lockout_by(const config::Values& reloaded) const {
+  for (const auto& [id, visitor] : visitors_) {
+    if (is_member(id.node) && loses_its_user(visitor, reloaded))
+      return fmt::format("node {} logs in at listener {} as {}, whom the files no longer have", raw(id.node),
+                         visitor.listener, security::shown(visitor.caller.principal.text));
   }
   return "";
 }
@@ -91,6 +135,7 @@ std::string StartCheck::visitor_fault(const config::Values& next) const {
 std::string StartCheck::find_fault() const {
   if (!next_.values) return next_.fault;
   std::string fault = identity_fault(*next_.values);
+  if (fault.empty()) fault = role_fault(*next_.values);
   if (fault.empty()) fault = rehearsal_fault();
   return fault.empty() ? visitor_fault(*next_.values) : fault;
 }
@@ -103,8 +148,9 @@ void StartCheck::publish() {
   if (has_fault_ && next_.is_unsure) {
     problems.raise(
         {std::string(kStartNotChecked), "",
-         fmt::format("this process cannot tell whether the node would start again: {}. A new program or "
-                     "a new variable may mend that; run tributaryd --check-config as the service would",
+         fmt::format("this process cannot tell whether the node would come back: {}. If that is meant, run "
+                     "tributaryd --check-config "
+                     "as the service would, and give --no-start-check to tributary broker can-stop",
                      fault),
          HealthProblem::Severity::kWarning});
   } else {

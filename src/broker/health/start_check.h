@@ -2,13 +2,14 @@
 // must admit what is in them, and it must admit the others. Control thread.
 #pragma once
 #include "health/next_start.h"
+#include "health/visitor.h"
 
 namespace tributary::broker {
 
 class StartCheck {
  public:
   // `running` has the probes with the credentials in use. `on_progress` is called after each result.
-  StartCheck(ClusterContext& context, NextStartReader::Load load, const PeerProbes& running,
+  StartCheck(ClusterContext& context, NextStartReader::Files files, const PeerProbes& running,
              std::function<void()> on_progress);
   ~StartCheck() { reader_thread_.drop_handlers(); }
 
@@ -18,6 +19,7 @@ class StartCheck {
   PeerProbes* rehearsal() { return rehearsal_.get(); }
   void note_visitor(PeerId id, Visitor visitor);
   bool is_settled() const { return reads_ == 0 && (!rehearsal_ || rehearsal_->is_settled()); }
+  std::string lockout_by(const config::Values& reloaded) const;  // see NodeChecks
   bool has_fault() const { return has_fault_; }
   // Raises or clears the problems.
   void publish();
@@ -27,7 +29,9 @@ class StartCheck {
   void take(NextStart next);
   std::string find_fault() const;
   std::string identity_fault(const config::Values& next) const;
+  std::string role_fault(const config::Values& next) const;
   std::string rehearsal_fault() const;
+  bool is_member(NodeId node) const;
   std::string visitor_fault(const config::Values& next) const;
 
   ClusterContext& context_;

@@ -95,11 +95,10 @@ void CertificateWatch::look() {
     for (const transport::CertificateInUse& certificate : tls->certificates()) {
       if (auto text = transport::expiry_warning(certificate, now))
         note(expiry_problem(certificate, *std::move(text), now));
-      if (!listener.empty() && certificate.is_leaf && certificate.expires <= now)
-        note({std::string(kAdmitsNobody), listener + " certificate",
-              fmt::format("listener {} admits nobody, because its certificate in {} has expired; renew it",
-                          listener, certificate.source)});
     }
+    if (const std::string why = listener.empty() ? "" : tls->why_closed(now); !why.empty())
+      note({std::string(kAdmitsNobody), listener + " certificates",
+            fmt::format("listener {} admits nobody, because {}", listener, why)});
   }
   for (const std::string& name : reloaded) spdlog::info("reloaded the certificates of {}", name);
   reloads_.add(reloaded.size());

@@ -99,6 +99,11 @@ struct NodeSasl::Impl {
     bool for_controllers;
     std::shared_ptr<NodeUsers> users;
     std::shared_ptr<sasl::ListenerServer> server;
+    sasl::LoginContext plain = {};  // as the server has read it
+
+    void note_plain_users(const config::Values& values) {
+      plain = sasl::server_context(values, listener, "PLAIN").value_or(sasl::LoginContext{});
+    }
   };
 
   enum class Match { kNoUser, kOtherPassword, kSame };
@@ -219,6 +224,7 @@ Result<std::shared_ptr<const sasl::Server>> NodeSasl::server(const config::Liste
   TRIBUTARY_ASSIGN(const config::Listeners listeners, config::resolve_listeners(values));
   Impl::Served served{listener.name, std::ranges::count(listeners.controller, listener.name) > 0,
                       std::make_shared<NodeUsers>(values), nullptr};
+  served.note_plain_users(values);
   if (served.for_controllers) TRIBUTARY_TRY(served.users->read_logins(values, listener.name));
   const auto warn = [name = listener.name](const std::string& text) {
     spdlog::warn("listener {}: {}", name, text);
@@ -253,7 +259,13 @@ void NodeSasl::reconfigure(const control::ImagePtr& image) {
   impl.check_own_logins();
 }
 
-void NodeSasl::reload() {
+std::string NodeSasl::plain_password(const std::string& listener, std::string_view user) const {
+  const auto one = std::ranges::find(impl_->served, listener, &Impl::Served::listener);
+  const sasl::JaasModule* module = one == impl_->served.end() ? nullptr : one->plain.find(sasl::kPlainModule);
+  return module == nullptr ? "" : std::string(module->option(fmt::format("user_{}", user)));
+}
+
+void NodeSasl::reload(const std::string& objection) {
   const config::Values& values = *impl_->context.values;
   HealthProblems& problems = impl_->context.problems;
   problems.clear(Impl::kRefusedLogins);
@@ -264,10 +276,12 @@ void NodeSasl::reload() {
                     HealthProblem::Severity::kWarning});
   };
   const std::string lockout = impl_->find_lockout();
-  impl_->is_reload_held = !lockout.empty();
-  if (impl_->is_reload_held) return note(fail(Errc::kInvalidArgument, lockout));
-  for (const Impl::Served& one : impl_->served) {
+  impl_->is_reload_held = !lockout.empty() && objection.empty();
+  if (!lockout.empty() || !objection.empty())
+    return note(fail(Errc::kInvalidArgument, lockout.empty() ? objection : lockout));
+  for (Impl::Served& one : impl_->served) {
     Status done = one.server->reload(values);
+    if (done) one.note_plain_users(values);
     if (done && one.for_controllers) done = one.users->read_logins(values, one.listener);
     note(done);
   }

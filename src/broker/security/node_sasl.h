@@ -26,8 +26,11 @@ class NodeSasl {
 
   // Called on the control thread with each image, from the first one that this node replays.
   void reconfigure(const control::ImagePtr& image);
-  // Called there after SIGHUP. Reads the login modules again, also those of a JAAS file.
-  void reload();
+  // Called there after SIGHUP. Reads the login modules again, also those of a JAAS file. If there is
+  // an `objection`, it only reports that.
+  void reload(const std::string& objection = {});
+  // Called there, too. Returns what the listener accepts from this user by PLAIN, or an empty text.
+  std::string plain_password(const std::string& listener, std::string_view user) const;
   void report(MetricSink& sink) const;  // any thread
 
   struct Login {

@@ -29,17 +29,37 @@ SecuritySettings tls_settings(const config::Values& values, std::string_view lis
 
 // A single node only connects to itself, for links and the HTTP API. It may do without, unless its file says
 // that this listener is for brokers.
+// The brokers of an only controller may trust other authorities than it does, so at a start it has no say. A
+// reload only keeps stores from getting worse.
 NodeUse use_among_nodes(const config::Values& values, const config::Listeners& listeners,
-                        const config::Listener& listener) {
+                        const config::Listener& listener, bool is_reload = true) {
   if (config::is_single_node(values) && !values.is_set("inter.broker.listener.name") &&
       !values.is_set("security.inter.broker.protocol"))
     return NodeUse::kNone;
   const bool by_brokers = listener.name == listeners.inter_broker && config::has_role(values, "broker");
   const bool by_voters = !listeners.controller.empty() && listener.name == listeners.controller.front() &&
-                         config::quorum_size(values) > 1;
+                         (is_reload || config::quorum_size(values) > 1);
   if (!by_brokers && !by_voters) return NodeUse::kNone;
   const SecuritySettings settings = tls_settings(values, listener.name, config::has_sasl(listener.protocol));
   return settings.get(kClientAuth) == "none" ? NodeUse::kServer : NodeUse::kServerAndClient;
+}
+
+// For the connections of a broker to the controllers. Stores that it shares with the listener between brokers
+// must not change for one of the two alone.
+NodeUse use_without_listener(const config::Values& values, const config::Listeners& listeners,
+                             const std::string& listener) {
+  const auto between = std::ranges::find(listeners.bind, listeners.inter_broker, &config::Listener::name);
+  if (between == listeners.bind.end()) return NodeUse::kNone;
+  const bool by_certificate = listeners.controller_protocol == config::SecurityProtocol::kSsl;
+  const auto is_shared = [&](const char* key) {
+    return SecuritySettings::of_listener(values, listener).get(key) ==
+           SecuritySettings::of_listener(values, between->name).get(key);
+  };
+  const char* const keys[] = {"ssl.keystore.location", "ssl.keystore.key", "ssl.truststore.location",
+                              "ssl.truststore.certificates"};
+  if (config::has_tls(between->protocol) && std::ranges::all_of(keys, is_shared))
+    return by_certificate ? NodeUse::kServerAndClient : NodeUse::kServer;
+  return by_certificate ? NodeUse::kClient : NodeUse::kNone;
 }
 
 config::Values with_dynamic_stores(config::Values values, const control::ConfigMap& dynamic) {
@@ -65,7 +85,7 @@ void check_tls_listener(config::LoadResult& loaded, const config::Listeners& lis
   const bool has_login = config::has_sasl(listener.protocol);
   const transport::ListenerToCheck checked{listener.name, tls_settings(values, listener.name, has_login),
                                            advertised_host_of(listeners, listener.name),
-                                           use_among_nodes(values, listeners, listener)};
+                                           use_among_nodes(values, listeners, listener, false)};
   const auto [errors, warnings] = transport::check_listener(checked, SystemClock().wall_ms());
   const std::string store = checked.settings.name_of("ssl.keystore.location");
   const std::string where = values.origin(values.is_set(store) ? store : "listeners").where;
@@ -143,9 +163,9 @@ Result<std::shared_ptr<const transport::TlsServer>> NodeTls::server(const config
 Result<std::shared_ptr<const transport::TlsClient>> NodeTls::client(const std::string& listener) {
   TRIBUTARY_ASSIGN(const config::Listeners listeners, config::resolve_listeners(*impl_->values));
   const auto own = std::ranges::find(listeners.bind, listener, &config::Listener::name);
-  return impl_->open(
-      transport::Side::kClient, listener, false,
-      own == listeners.bind.end() ? NodeUse::kNone : use_among_nodes(*impl_->values, listeners, *own));
+  const NodeUse use = own != listeners.bind.end() ? use_among_nodes(*impl_->values, listeners, *own)
+                                                  : use_without_listener(*impl_->values, listeners, listener);
+  return impl_->open(transport::Side::kClient, listener, false, use);
 }
 
 Result<std::shared_ptr<const transport::TlsClient>> NodeTls::client(const SecuritySettings& settings) {
@@ -182,6 +202,13 @@ Status NodeTls::check_change(const control::ConfigMap& dynamic,
     if (!good) return fail(good.error().code, fmt::format("listener {}: {}", listener, good.error().message));
   }
   return {};
+}
+
+std::string NodeTls::own_subject(const std::string& listener) const {
+  const auto client = impl_->clients.find(listener);
+  if (client == impl_->clients.end()) return "";
+  const auto certificates = client->second->certificates();
+  return !certificates.empty() && certificates.front().is_leaf ? certificates.front().subject : "";
 }
 
 uint64_t NodeTls::changes() const { return impl_->watch.changes(); }

@@ -31,7 +31,9 @@ class NodeTls {
 
   // Called on the control thread with each image, from the first one that this node replays.
   void reconfigure(const control::ImagePtr& image);
-  // These three on any thread.
+  // These four on any thread.
+  // Of the certificate that this node shows at that listener of others. Empty if it has none.
+  std::string own_subject(const std::string& listener) const;
   void report(MetricSink& sink) const;
   uint64_t changes() const;  // grows when stores are reloaded or refused, and when a certificate expires
   // Says why this node would refuse a server on this listener that shows `chain`, in PEM. It has no say if

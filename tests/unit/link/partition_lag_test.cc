@@ -56,6 +56,14 @@ TEST(PartitionLag, DeletedRecords_AreCountedApart) {
   EXPECT_EQ(lag_after_round(lag, 10, {0, 0, 100}, 3000)->deleted, 0) << "another leader has them";
 }
 
+TEST(PartitionLag, SingleOffsetThatWasNeverSeen_MayBeAMarker) {
+  PartitionLag unseen, seen;
+  EXPECT_TRUE(lag_after_round(unseen, 5, {6, 6, 6}, 1000).value().may_be_marker);
+  EXPECT_FALSE(lag_after_round(unseen, 5, {7, 7, 7}, 2000).value().may_be_marker);
+  lag_after_round(seen, 5, {0, 0, 6}, 1000);
+  EXPECT_FALSE(lag_after_round(seen, 5, {6, 6, 6}, 2000).value().may_be_marker);
+}
+
 TEST(PartitionLag, RecordsInTheArchive_AreNeitherDeletedNorFetched) {
   PartitionLag lag;
   const auto found = lag_after_round(lag, 10, {5, 60, 100}, 1000).value();

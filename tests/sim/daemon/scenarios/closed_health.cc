@@ -54,6 +54,30 @@ void listener_with_expired_certificate(Site& site) {
   expect_all_well(closed);
 }
 
+void listener_with_expired_authorities(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kCertificate);
+  closed.trust(2, {0}, 10 * kSecond);
+  os::sleep(12 * kSecond);
+  EXPECT(site.status(2) == 503 && has(site.readiness(2), "all authorities in node2.trust have expired"));
+}
+
+void broker_keeps_its_stores_for_the_controllers(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kScram, 4);
+  closed.trust(4, {1});
+  WITHIN(kShowsWithin, closed.has_problem(4, "certificate_reload"));
+  THROUGHOUT(kShowsWithin, !closed.has_problem(4, "peer_connection"));
+}
+
+void groups_without_enough_brokers(Site& site) {
+  site.settings["offsets.topic.replication.factor"] = "4";
+  site.form();
+  site.tool("topic create orders");
+  EXPECT(!site.attempt("group seek readers --topics orders --to end --timeout 3s"));
+  says(site.attempt("cluster health"), 1, {"have no coordinator"});
+  site.make_brokers({4});
+  site.form({4});
+}
+
 void new_name_is_no_super_user(Site& site) {
   const ClosedSite closed(site, NodeLogin::kCertificate);
   closed.certify(1, {.name = "other"});
@@ -82,6 +106,13 @@ void files_that_would_not_start(Site& site) {
   says(closed.tool("acl add User:app -o read -t orders"), 0);
   const std::pair<std::function<void()>, const char*> mistakes[] = {
       {[&] { closed.set(1, "log.retension.ms", "1"); }, "unknown setting"},
+      {[&] { closed.set(1, "log.dirs", "/disk0/elsewhere"); }, "look for its data in /disk0/elsewhere"},
+      {[&] { closed.set(1, "state.dir", "node1.pem/state"); }, "may not write to node1.pem/state"},
+      {[&] {
+         closed.set(1, "process.roles", "broker"),
+             closed.set(1, "listeners", "CLIENTS://node1:9092,INTERNAL://node1:9094");
+       },
+       "it is a voter"},
       {[&] { closed.set(1, "node.id", "7"); }, "belongs to node 1"},
       {[&] { closed.set(1, "authorizer.class.name", ""); }, "the cluster has ACLs"},
       {[&] { std::filesystem::remove(closed.key_store(1)); }, "node1.pem"},
@@ -103,6 +134,63 @@ void files_that_would_not_start(Site& site) {
     closed.restore_files(1);
     says(closed.can_stop(1), 0);
   }
+}
+
+void place_in_the_cluster(Site& site) {
+  site.make_brokers({4});
+  site.form({1, 2, 3, 4});
+  const auto refusal = [&](const char* name, const char* value, const char* cause) {
+    site[4].settings[name] = value;
+    site[4].write_settings();
+    says(site.attempt("broker can-stop 4"), 1, {cause});
+    site[4].settings.erase(name);
+  };
+  refusal("controller.quorum.bootstrap.servers", "node1:9999,node2:9999", "leads to a controller");
+  refusal("advertised.listeners", "CLIENTS://node4:9999", "does not listen");
+  site[4].settings["controller.quorum.bootstrap.servers"] = "node1:9999,node2:9093";
+  site[4].write_settings();
+  site.tool("broker can-stop 4");
+  site.files(4).write("meta.properties", "");
+  WITHIN(kShowsWithin, has(site.attempt("broker can-stop 4").errors, "meta.properties has changed"));
+}
+
+// A start uses the stores of the file until it has read the metadata.
+void stores_from_the_metadata(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kPlain);
+  for (const int node : {2, 3}) closed.trust(node, {0, 1});
+  closed.move_stores(1);
+  closed.trust(1, {0, 1});
+  os::sleep(2 * kSecond);
+  for (const char* listener : {"internal", "controller"})
+    says(closed.tool(fmt::format("config set --broker 1 listener.name.{}.ssl.truststore.location={}",
+                                 listener, closed.trust_store(1))),
+         0);
+  os::sleep(2 * kSecond);
+  closed.certify(2, {.authority = 1});
+  os::sleep(2 * kSecond);
+  says(closed.can_stop(1), 1, {"would not come back", "is not trusted"});
+  EXPECT(!closed.has_problem(1, "peer_connection"));
+}
+
+void other_names_for_certificates(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kCertificate);
+  closed.set(1, "ssl.principal.mapping.rules", "DEFAULT");
+  closed.save(1);
+  says(closed.can_stop(1), 1, {"it would be User:CN=node"});
+  closed.set(1, "super.users", "User:admin;User:CN=node");
+  closed.save(1);
+  says(closed.can_stop(1), 0);
+}
+
+void reload_without_the_user_of_another_node(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kPlain);
+  EVENTUALLY(closed.health());
+  closed.set_for_nodes(
+      1, "plain.sasl.jaas.config",
+      R"(org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="x" user_admin="x";)");
+  site[1].reload();
+  EVENTUALLY(has(site.log(1), "whom the files no longer have"));
+  THROUGHOUT(10 * kSecond, !closed.has_problem(2, "peer_connection"));
 }
 
 void variable_that_the_process_lacks(Site& site) {
@@ -190,10 +278,14 @@ const Subject kSubject("closed-health",
                        {SCENARIO(trust_store_that_was_missed), SCENARIO(authority_expires),
                         SCENARIO(listener_with_expired_certificate), SCENARIO(new_name_is_no_super_user),
                         SCENARIO(refused_node_gets_the_right_certificate),
-                        SCENARIO(files_that_would_not_start), SCENARIO(variable_that_the_process_lacks),
-                        SCENARIO(reload_with_a_wrong_password), SCENARIO(one_node_left_open),
-                        SCENARIO(idle_nodes_try_one_peer_at_a_time), SCENARIO(dead_brokers_are_named_first),
-                        SCENARIO(broker_with_old_metadata)});
+                        SCENARIO(files_that_would_not_start), SCENARIO(listener_with_expired_authorities),
+                        SCENARIO(broker_keeps_its_stores_for_the_controllers),
+                        SCENARIO(groups_without_enough_brokers), SCENARIO(place_in_the_cluster),
+                        SCENARIO(stores_from_the_metadata), SCENARIO(other_names_for_certificates),
+                        SCENARIO(reload_without_the_user_of_another_node),
+                        SCENARIO(variable_that_the_process_lacks), SCENARIO(reload_with_a_wrong_password),
+                        SCENARIO(one_node_left_open), SCENARIO(idle_nodes_try_one_peer_at_a_time),
+                        SCENARIO(dead_brokers_are_named_first), SCENARIO(broker_with_old_metadata)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::closed_health

@@ -142,7 +142,8 @@ void ClosedSite::restore_files(int node) const {
 Outcome ClosedSite::set_password(const std::string& user, const std::string& password) const {
   replace_file("new.password", password + "\n");
   return tool(fmt::format(
-      "user passwd {} --mechanism SCRAM-SHA-256 --new-password-file new.password --timeout 5s", user));
+      "user passwd {} --force --mechanism SCRAM-SHA-256 --new-password-file new.password --timeout 5s",
+      user));
 }
 
 bool ClosedSite::takes_writes(Nanos patience) const {

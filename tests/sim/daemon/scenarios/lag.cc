@@ -123,6 +123,20 @@ void records_deleted_unread(Site& site) {
   expect_everywhere(site, 0, 0);
 }
 
+void first_record_is_compacted_away(Site& site) {
+  site.settings["group.lag.interval.ms"] = "1000";
+  site.start_alone();
+  site.tool(
+      "topic create table -c cleanup.policy=compact -c segment.ms=1000 -c min.cleanable.dirty.ratio=0.01");
+  const auto write = [&] { site.produce_with_keys("table", Range{0, 10}); };
+  write();
+  site.tool("group seek readers --topics table --to start");
+  expect_everywhere(site, 10);
+  for (int round = 0; round < 2; ++round) os::sleep(2 * kSecond), write();
+  EVENTUALLY(site.json("group describe readers").at(0).at("total_lag") == 20);
+  expect_everywhere(site, 20);
+}
+
 void records_in_the_archive(Site& site) {
   use_bucket(site);
   site.settings["group.lag.interval.ms"] = "1000";
@@ -210,9 +224,10 @@ void link_counters_stay_with_another_leader(Site& site) {
 const Subject kSubject("lag",
                        {SCENARIO(classic_member_without_a_commit), SCENARIO(consumer_member_without_a_commit),
                         SCENARIO(streams_member_without_a_commit), SCENARIO(markers_and_aborted_records),
-                        SCENARIO(records_deleted_unread), SCENARIO(records_in_the_archive),
-                        SCENARIO(offset_beyond_the_end), SCENARIO(partition_without_a_leader),
-                        SCENARIO(link_is_cut_and_paused), SCENARIO(link_counters_stay_with_another_leader)});
+                        SCENARIO(records_deleted_unread), SCENARIO(first_record_is_compacted_away),
+                        SCENARIO(records_in_the_archive), SCENARIO(offset_beyond_the_end),
+                        SCENARIO(partition_without_a_leader), SCENARIO(link_is_cut_and_paused),
+                        SCENARIO(link_counters_stay_with_another_leader)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::lag

@@ -104,6 +104,7 @@ class Tampering {
          {"ssl.enabled.protocols", "TLSv1.2"},
          {"listener.name.internal.ssl.enabled.protocols", "TLSv1.3"},
          {"listener.name.internal.ssl.client.auth", "required"},
+         {"controller.quorum.bootstrap.servers", "node1:9999"},
          {"log.retention.ms", "one week"},
          {"log.retention.ms", "999999999"}});
     say("node {} is to have {}={}", node, name, value);
@@ -115,7 +116,7 @@ class Tampering {
     if (dice_.below(2) == 0) {
       (void)closed_.set_password(dice_.pick({"node", "other"}), dice_.pick({"next-secret", "node-secret"}));
     } else {
-      (void)closed_.tool(fmt::format("acl {} User:{} -o cluster-action --cluster --timeout 5s",
+      (void)closed_.tool(fmt::format("acl {} User:{} --force -o cluster-action --cluster --timeout 5s",
                                      dice_.pick({"add", "add", "remove"}), dice_.pick({"node", "other"})));
     }
   }

@@ -103,14 +103,14 @@ TEST_P(ActivityReports, Report_NeedsTheRightToDescribeConfigs) {
 TEST(AdminUsers, WithoutAnAuthorizer_MayDoEverything) {
   RunningBroker broker;
   EXPECT_FALSE(broker.broker().has_access_rules());
-  EXPECT_TRUE(broker.broker().allows({"User:ann"}, "127.0.0.1", AclOperation::kWrite, "t"));
+  EXPECT_TRUE(broker.broker().allows({"User:ann"}, "127.0.0.1", AclOperation::kWrite, "t", false));
 }
 
 TEST(AdminUsers, AreJudgedByTheCurrentRules_AndByTheirAddress) {
   RunningBroker running({kStandardAuthorizer, "super.users=User:ANONYMOUS"});
   const Broker& broker = running.broker();
   const auto reads = [&](std::string_view host, std::string_view topic) {
-    return broker.allows({"User:ann"}, host, AclOperation::kRead, topic);
+    return broker.allows({"User:ann"}, host, AclOperation::kRead, topic, false);
   };
   EXPECT_TRUE(broker.has_access_rules());
   EXPECT_FALSE(reads("::1", "t"));
@@ -121,8 +121,8 @@ TEST(AdminUsers, AreJudgedByTheCurrentRules_AndByTheirAddress) {
   EXPECT_TRUE(eventually([&] { return reads("::1", "t"); }));
   EXPECT_FALSE(reads("127.0.0.1", "t"));
   EXPECT_FALSE(reads("::1", "@archive:t"));
-  EXPECT_FALSE(broker.allows({"User:ann"}, "::1", AclOperation::kWrite, "t"));
-  EXPECT_TRUE(broker.allows({}, "::1", AclOperation::kWrite, "t"));
+  EXPECT_FALSE(broker.allows({"User:ann"}, "::1", AclOperation::kWrite, "t", false));
+  EXPECT_TRUE(broker.allows({}, "::1", AclOperation::kWrite, "t", false));
 }
 
 }  // namespace
