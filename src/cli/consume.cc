@@ -64,7 +64,7 @@ class Printing {
         report_.failure("consume", status.error().message);
         failed_ = true;
       } else {
-        out_.flush();
+        flush();
         // A member of a group must poll regularly.
         constexpr std::chrono::seconds kLong{60};
         failed_ = !watch_.check();
@@ -72,12 +72,19 @@ class Printing {
         if (!failed_) reader_gone_ = wakeup_.wait(STDOUT_FILENO, Wakeup::Watch::kReaderGone, longest);
       }
     }
-    out_.flush();
+    flush();
     if (Interrupt::count() == 0) watch_.finish();
     if (Interrupt::count() > 0 || failed_) report_.close_with(summary());
   }
 
  private:
+  // A group must not get past records that were never written.
+  void flush() {
+    out_.flush();
+    if (out_.writable() && !unflushed_.empty()) consumer_.done_with(unflushed_);
+    unflushed_.clear();
+  }
+
   std::string summary() const {
     constexpr size_t kShown = 10;
     std::string text = fmt::format("{}; records read: {}", failed_ ? "stopped" : "interrupted", printed_);
@@ -112,8 +119,9 @@ class Printing {
       if (plan_ == nullptr || plan_->wants(id, message.offset, rd_kafka_message_timestamp(&message, nullptr)))
         print(message);
       if (plan_ != nullptr) plan_->reached(id, message.offset + 1);
-      next_[id] = message.offset + 1;
-      consumer_.done_with(message);
+      constexpr uint64_t kRecordsPerFlush = 1000;
+      next_[id] = unflushed_[id] = message.offset + 1;
+      if (++taken_ % kRecordsPerFlush == 0) flush();
     }
   }
 
@@ -142,8 +150,8 @@ class Printing {
   Format format_;
   bool json_;
   int64_t count_;
-  uint64_t printed_ = 0;
-  Positions next_;
+  uint64_t taken_ = 0, printed_ = 0;
+  Positions next_, unflushed_;
   bool failed_ = false;
   bool reader_gone_ = false;
   std::string line_;

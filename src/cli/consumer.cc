@@ -32,7 +32,7 @@ class PartitionConsumer final : public Consumer {
     return KafkaMessage(rd_kafka_consume_queue(queue_.get(), 0));
   }
   Status status() override { return refusal_of(handle_); }
-  void done_with(const rd_kafka_message_t&) override {}
+  void done_with(const Positions&) override {}
   void close() override { stop(); }
 
  private:
@@ -70,8 +70,12 @@ class GroupConsumer final : public Consumer {
 
   KafkaMessage poll() override { return KafkaMessage(rd_kafka_consumer_poll(handle_.get(), 0)); }
   Status status() override { return refusal_of(handle_); }
-  void done_with(const rd_kafka_message_t& message) override {
-    rd_kafka_offset_store(message.rkt, message.partition, message.offset);
+  void done_with(const Positions& next) override {
+    rd_kafka_topic_partition_list_t* list = rd_kafka_topic_partition_list_new(static_cast<int>(next.size()));
+    for (const auto& [id, offset] : next)
+      rd_kafka_topic_partition_list_add(list, id.first.c_str(), id.second)->offset = offset;
+    rd_kafka_offsets_store(handle_.get(), list);  // leaves out partitions that another member has by now
+    rd_kafka_topic_partition_list_destroy(list);
   }
   void close() override {
     if (status()) rd_kafka_consumer_close(handle_.get());

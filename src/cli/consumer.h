@@ -21,8 +21,8 @@ class Consumer {
   virtual KafkaMessage poll() = 0;
   // Returns an error once a broker has refused the login or a certificate.
   virtual Status status() = 0;
-  // Marks this record and all before it in its partition as read.
-  virtual void done_with(const rd_kafka_message_t& message) = 0;
+  // Marks all records before these positions as read.
+  virtual void done_with(const Positions& next) = 0;
   // Commits the offsets of records that are marked as read, and leaves the group.
   virtual void close() = 0;
 };

@@ -33,6 +33,10 @@ Status run_with_new_password(Session& session, const PasswordCommandOptions& giv
   }
   TRIBUTARY_ASSIGN(const ChangedUser user, operation(session, options));
   show_result(session, user, options, print_changed_user);
+  session.out.flush();
+  if (options.generate && !options.dry_run && !session.out.writable())
+    session.report.failure(options.name,
+                           "it has a new password, which could not be shown; run: tributary user passwd");
   return {};
 }
 

@@ -199,7 +199,6 @@ std::optional<Retention> retention_of(const ConfigEntries& own, const ConfigEntr
   bool is_known = true;
   const auto value = [&](const std::string& key) {
     Layers layers(Type::kTopic, key, own, inherited);
-    if (source == kOfAllBrokers) layers.drop(kOfBroker);
     for (const ConfigChange& change : changes) layers.apply(change, source);
     is_known = is_known && layers.is_known();
     return layers.value().value_or("");
@@ -222,7 +221,7 @@ bool touches_retention(const std::vector<ConfigChange>& changes, Type type) {
   });
 }
 
-// With `broker`, its own settings change. Only it can tell what its replicas inherit.
+// With `broker`, its own settings change. Each broker has its own defaults, so all are asked.
 void note_losses_of(Session& session, const Result<Metadata>& found, const std::vector<ConfigChange>& changes,
                     int8_t source, std::optional<int32_t> broker) {
   if (!found)
@@ -236,27 +235,35 @@ void note_losses_of(Session& session, const Result<Metadata>& found, const std::
   resources.reserve(topics.topics.size());
   for (const TopicInfo& topic : topics.topics) resources.push_back({Type::kTopic, topic.name});
   const std::vector<std::string> keys(std::begin(kRetentionKeys), std::end(kRetentionKeys));
-  const auto lists = read_quietly(session, resources, keys, broker);
-  const auto inherited = needs_inherited(changes, source)
-                             ? read_inherited(session, Type::kTopic, keys, broker)
-                             : ConfigEntries();
   std::map<std::string, RetentionChange> retentions;
-  std::vector<std::string> unknown;
-  for (size_t i = 0; i < resources.size(); ++i) {
-    const auto& own = lists[i];
-    const auto before = own ? retention_of(*own, inherited, {}, source) : std::nullopt;
-    const auto after = own ? retention_of(*own, inherited, changes, source) : std::nullopt;
-    if (before && after) {
-      retentions[resources[i].name] = {*before, *after};
-    } else {
-      unknown.push_back(resources[i].name);
+  std::set<std::string> unknown;
+  for (const BrokerInfo& asked : topics.brokers) {
+    if (broker && asked.id != *broker) continue;
+    const auto lists = read_quietly(session, resources, keys, asked.id);
+    const auto inherited = needs_inherited(changes, source)
+                               ? read_inherited(session, Type::kTopic, keys, asked.id)
+                               : ConfigEntries();
+    for (size_t i = 0; i < resources.size(); ++i) {
+      const auto is_here = [&](const PartitionInfo& one) { return one.involves(asked.id) || one.leader < 0; };
+      if (std::ranges::none_of(topics.topics[i].partitions, is_here)) continue;
+      const auto& own = lists[i];
+      const auto before = own ? retention_of(*own, inherited, {}, source) : std::nullopt;
+      const auto after = own ? retention_of(*own, inherited, changes, source) : std::nullopt;
+      if (!before || !after) {
+        unknown.insert(resources[i].name);
+      } else if (RetentionChange& change = retentions[resources[i].name]; !change.keeps_less()) {
+        change = {*before, *after};
+      }
     }
+  }
+  for (const ConfigResource& resource : resources) {
+    if (!retentions.contains(resource.name)) unknown.insert(resource.name);
   }
   note_retention_losses(session, std::move(topics), retentions);
   if (!unknown.empty())
     session.report.footnote(fmt::format(
         "the settings of {} cannot be read, so it is unknown how many records would be deleted there",
-        in_words(std::move(unknown))));
+        in_words({unknown.begin(), unknown.end()})));
 }
 
 // Without tiering, a topic begins where the brokers' disks do.
@@ -312,6 +319,11 @@ void note_lost_records(Session& session, const std::vector<ConfigResource>& reso
   std::vector<std::string> topics;
   for (const ConfigResource& resource : resources) {
     if (ends_tiering && resource.type == Type::kTopic) note_untiered_records(session, resource.name);
+    if (std::ranges::any_of(
+            changes, [](const ConfigChange& one) { return one.name.ends_with("min.compaction.lag.ms"); }))
+      session.report.footnote(fmt::format(
+          "{}: with a shorter lag, compaction deletes replaced records sooner; how many is unknown",
+          resource.to_string()));
     if (!touches_retention(changes, resource.type)) continue;
     if (resource.type == Type::kTopic) {
       topics.push_back(resource.name);

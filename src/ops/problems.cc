@@ -187,9 +187,13 @@ std::string find_cause(const Survey& survey, const std::vector<Problem>& problem
   if (const auto refusal = std::ranges::find(problems, kPeerConnection, &Problem::kind);
       refusal != problems.end())
     return refusal->text;
+  const std::set<int32_t> with_replicas = brokers_with_replicas(survey.metadata);
   std::vector<int32_t> down;
   for (const RegisteredBroker& broker : survey.brokers) {
-    if (!survey.reports.contains(broker.id)) down.push_back(broker.id);
+    const bool is_silent = !broker.alive || survey.silent_brokers.contains(broker.id);
+    const bool is_missed = with_replicas.contains(broker.id) || !survey.controller_fault.empty() ||
+                           std::ranges::count(survey.voters, broker.id, &Voter::id) > 0;
+    if (is_silent && is_missed && !survey.reports.contains(broker.id)) down.push_back(broker.id);
   }
   if (down.empty()) return "";
   return down.size() == 1 ? fmt::format("broker {} does not answer", down.front())

@@ -25,9 +25,13 @@ Session side_session(Session& session) {
 
 // ---- groups
 
+struct Unread {
+  int64_t doomed = 0, at_risk = 0;
+};
+
 // Returns the records by topic. A group reads the topics that it has offsets for, or that its members name.
-Result<std::map<std::string, int64_t>> unread_by(Cluster& cluster, const ListedGroup& group,
-                                                 const DoomedRecords& doomed) {
+Result<std::map<std::string, Unread>> unread_by(Cluster& cluster, const ListedGroup& group,
+                                                const DoomedRecords& doomed) {
   TRIBUTARY_ASSIGN(const CommittedOffsets committed, committed_offsets(cluster, group.name));
   std::set<std::string> topics;
   for (const auto& [id, offset] : committed) topics.insert(id.first);
@@ -35,14 +39,25 @@ Result<std::map<std::string, int64_t>> unread_by(Cluster& cluster, const ListedG
     TRIBUTARY_ASSIGN(const GroupInfo info, describe_group(cluster, group.name));
     for (const GroupMember& member : info.members) topics.insert(member.topics.begin(), member.topics.end());
   }
-  std::map<std::string, int64_t> unread;
+  std::map<std::string, Unread> unread;
   for (const auto& [id, offsets] : doomed) {
     const auto found = committed.find(id);
     const Offset next =
         found == committed.end() ? offsets.start : std::max(offsets.start, found->second.offset);
-    if (topics.contains(id.first) && next < offsets.end) unread[id.first] += offsets.end - next;
+    if (!topics.contains(id.first) || next >= offsets.latest_end) continue;
+    unread[id.first].doomed += std::max<Offset>(0, offsets.end - next);
+    unread[id.first].at_risk += offsets.latest_end - next;
   }
   return unread;
+}
+
+std::string unread_text(const std::string& group, const std::string& topic, const Unread& records) {
+  if (records.doomed == 0)
+    return fmt::format(
+        "group {} has {} unread in topic {}, and may lose some if old records are smaller than new ones",
+        group, number_of(records.at_risk, "record"), topic);
+  return fmt::format("group {} has not read {} of these records in topic {}, and would never get them", group,
+                     records.doomed, topic);
 }
 
 // ---- retention
@@ -102,7 +117,7 @@ void add_loss(const RetentionChange& change, const PartitionId& id, const Partit
   loss.records += records;
   if (records == 0) return;
   loss.bytes = loss.bytes && size ? std::optional(*loss.bytes + share(*size, records, held)) : std::nullopt;
-  doomed[id] = {span.start, span.start + records};
+  doomed[id] = {span.start, span.start + records, is_smaller(change) ? span.end : span.start + records};
 }
 
 std::string loss_text(const std::string& topic, const RetentionChange& change, const Loss& loss) {
@@ -118,6 +133,7 @@ std::string loss_text(const std::string& topic, const RetentionChange& change, c
         "; that is {} {} of {} now, {}", is_smaller(change) ? "about" : "up to", loss.records,
         number_of(loss.held, "record"),
         loss.bytes ? "about " + config::with_unit(*loss.bytes, config::Unit::kBytes) : "of unknown size");
+    if (is_smaller(change)) text += ", if records are of equal size";
   } else if (loss.uncounted == 0) {
     text += "; it has none of these now";
   }
@@ -166,6 +182,10 @@ Loss loss_of(const TopicInfo& topic, const RetentionChange& change, const Spans&
 }  // namespace
 }  // namespace losses
 
+bool RetentionChange::keeps_less() const {
+  return losses::is_shorter(*this) || losses::is_smaller(*this) || (after.compacts && !before.compacts);
+}
+
 void note_unread_records(Session& session, const DoomedRecords& doomed) {
   if (std::ranges::none_of(doomed, [](const auto& one) { return one.second.start < one.second.end; })) return;
   Session side = losses::side_session(session);
@@ -176,10 +196,8 @@ void note_unread_records(Session& session, const DoomedRecords& doomed) {
     const auto unread = losses::unread_by(side.cluster(), group, doomed);
     is_complete = is_complete && unread;
     if (!unread && ends_the_run(unread.error())) break;
-    for (const auto& [topic, records] : unread.value_or(std::map<std::string, int64_t>()))
-      lines.push_back(
-          fmt::format("group {} has not read {} of these records in topic {}, and would never get them",
-                      printable(group.name), records, topic));
+    for (const auto& [topic, records] : unread.value_or(std::map<std::string, losses::Unread>()))
+      lines.push_back(losses::unread_text(printable(group.name), topic, records));
   }
   add_footnotes(session.report, lines);
   if (!is_complete)

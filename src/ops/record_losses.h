@@ -9,6 +9,7 @@ namespace tributary::ops {
 
 struct DoomedOffsets {
   Offset start = 0, end = 0;
+  Offset latest_end = end;  // if `end` is an estimate
 };
 using DoomedRecords = std::map<PartitionId, DoomedOffsets>;
 
@@ -23,6 +24,8 @@ struct Retention {
 };
 struct RetentionChange {
   Retention before, after;
+
+  bool keeps_less() const;
 };
 // Says how many records each of these topics would lose. It is silent about changes that keep as much as
 // before.

@@ -1,6 +1,7 @@
 // Implements delete, alter-config and add-partitions.
 #include <fmt/format.h>
 
+#include "declared_facts.h"
 #include "record_losses.h"
 #include "transactions.h"
 #include "tributary/ops/configs.h"
@@ -120,6 +121,19 @@ Result<std::vector<ConfigChange>> changes_of(const TopicAlterOptions& options) {
   return changes;
 }
 
+// A login that may not read the brokers' defaults hears nothing of it.
+void note_mirrors(Session& session, const Metadata& topics, std::string_view consequence) {
+  Session side;
+  side.open(session.cluster().until(session.cluster().deadline()).options());
+  declared::Facts facts;
+  facts.add_mirrors(read_broker_defaults(side).value_or(control::ConfigMap()));
+  for (const TopicInfo& topic : topics.topics) {
+    if (const auto link = facts.mirrors.find(topic.name); link != facts.mirrors.end())
+      session.report.footnote(
+          fmt::format("topic {} is a mirror, and link {} {}", topic.name, link->second, consequence));
+  }
+}
+
 }  // namespace
 
 Json to_json(const TopicOutcome& outcome) {
@@ -158,6 +172,9 @@ Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDele
 Result<std::vector<ConfigOutcome>> topic_alter_config(Session& session, const TopicAlterOptions& options) {
   TRIBUTARY_ASSIGN(const auto changes, changes_of(options));
   TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, options.topics.names, options.topics.regex));
+  if (options.dry_run)
+    note_mirrors(session, found,
+                 "may set its settings back to those of the source; retention_ms of its flow lasts");
   std::vector<ConfigResource> resources;
   resources.reserve(found.topics.size());
   for (const TopicInfo& topic : found.topics) resources.push_back({ConfigResource::Type::kTopic, topic.name});
@@ -172,6 +189,8 @@ Result<std::vector<TopicOutcome>> topic_add_partitions(Session& session,
   TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, options.topics.names, false));
   std::vector<TopicOutcome> outcomes;
   if (found.topics.empty()) return outcomes;
+  if (options.dry_run)
+    note_mirrors(session, found, "would be degraded until its source has as many partitions");
   wire::CreatePartitionsRequest request;
   request.timeout_ms = session.cluster().timeout_ms();
   request.validate_only = options.dry_run;

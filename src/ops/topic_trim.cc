@@ -3,6 +3,7 @@
 #include <map>
 
 #include "record_losses.h"
+#include "tributary/ops/configs.h"
 #include "tributary/ops/spans.h"
 #include "tributary/ops/topic_verbs.h"
 #include "tributary/wire/messages/delete_records.h"
@@ -81,6 +82,15 @@ Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOpt
   TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics.names, false));
   keep_partitions(session, topics, chosen);
+  std::erase_if(topics.topics, [&](const TopicInfo& topic) {
+    const auto policy =
+        read_config(session.cluster(), {ConfigResource::Type::kTopic, topic.name}, "cleanup.policy");
+    const bool is_refused = policy == "compact";
+    if (is_refused)
+      session.report.failure(topic.name, wire::ErrorCode::kPolicyViolation,
+                             "it is only compacted; add delete to its cleanup.policy first");
+    return is_refused;
+  });
   return plan(session, topics, bound);
 }
 

@@ -56,6 +56,24 @@ struct SignOnSettings {
   }
 };
 
+// The commas in the name of an LDAP group, such as CN=sre,OU=groups, separate no roles.
+std::vector<std::string> roles_in(const std::vector<std::string>& items) {
+  const auto begins_name = [](const std::string& text) { return to_upper(text).starts_with("CN="); };
+  std::vector<std::string> roles;
+  for (const std::string& item : items) {
+    const bool continues =
+        !roles.empty() && roles.back().find('=') != std::string::npos && item.find('=') != std::string::npos;
+    // Active Directory has containers like CN=Users, right behind the name of the group.
+    const bool is_whole = continues && begins_name(item) && roles.back().find(',') != std::string::npos;
+    if (continues && !is_whole) {
+      roles.back() += "," + item;
+    } else {
+      roles.push_back(item);
+    }
+  }
+  return roles;
+}
+
 Result<SignOnSettings> read_sign_on_settings(const config::Values& values) {
   const auto text = [&](std::string_view name) {
     return values.get_string(fmt::format("admin.oidc.{}", name));
@@ -73,8 +91,8 @@ Result<SignOnSettings> read_sign_on_settings(const config::Values& values) {
                        text("name.claim"),
                        text("roles.claim")};
   settings.secret = text("cookie.secret").empty() ? text("client.secret") : text("cookie.secret");
-  settings.viewers = values.get_list("admin.oidc.roles.view");
-  settings.operators = values.get_list("admin.oidc.roles.operate");
+  settings.viewers = roles_in(values.get_list("admin.oidc.roles.view"));
+  settings.operators = roles_in(values.get_list("admin.oidc.roles.operate"));
   settings.session_ms = values.get_long("admin.oidc.session.ms");
   if (!sasl::is_protected_url(settings.provider.issuer))
     return refuse("admin.oidc.issuer must begin with https://, or with http:// on loopback");

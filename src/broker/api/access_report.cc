@@ -1,6 +1,7 @@
 #include "api/access_report.h"
 
 #include "api/handlers.h"
+#include "health/node_checks.h"
 #include "security/node_security.h"
 #include "shard/access_control.h"
 #include "shard/health_report.h"
@@ -12,7 +13,7 @@ namespace {
 constexpr std::string_view kOwnLoginsKey = "tributary.own.logins", kOpenUsesKey = "tributary.open.uses";
 
 // The principal is empty if only the other side knows it: that of a certificate, a ticket or a token.
-std::vector<nlohmann::json> own_login_entries(const ShardContext& context) {
+std::vector<nlohmann::json> own_login_entries(const ClusterContext& context) {
   std::vector<nlohmann::json> entries;
   for (const NodeSasl::Login& login : context.security->sasl().own_logins()) {
     entries.push_back({{"principal", login.user.empty() ? "" : security::Principal::of_user(login.user).text},
@@ -20,6 +21,11 @@ std::vector<nlohmann::json> own_login_entries(const ShardContext& context) {
                        {"at", login.of_controllers ? "controllers" : "brokers"},
                        {"state", login.is_refused ? "refused" : "valid"}});
   }
+  for (const auto& [mechanism, user] : context.checks->controller_logins())
+    entries.push_back({{"principal", security::Principal::of_user(user).text},
+                       {"mechanism", mechanism},
+                       {"at", "controllers"},
+                       {"state", "valid"}});
   if (!context.to_brokers.sasl)
     entries.push_back({{"principal", context.to_brokers.tls ? "" : security::kAnonymous}, {"at", "brokers"}});
   return entries;
@@ -43,7 +49,7 @@ std::vector<nlohmann::json> open_use_entries(const AuditLog& audit) {
 
 void describe_access(Request& request, const wire::DescribeConfigsRequest& message,
                      wire::DescribeConfigsResponse& response) {
-  const ShardContext& context = request.context();
+  const ClusterContext& context = request.context<ClusterContext>();
   const auto add = [&](std::string_view key, const std::vector<nlohmann::json>& entries) {
     for (auto& result : response.results) {
       if (control::ResourceType{result.resource_type} != control::ResourceType::kBroker ||

@@ -168,6 +168,7 @@ std::vector<std::string> NodeChecks::cuts_of(const Round& round) const {
 
 void NodeChecks::on_progress() {
   publish_peers();
+  note_controller_logins();
   start_check_.publish();
   const bool is_settled = probes_->is_settled() && start_check_.is_settled();
   std::erase_if(rounds_, [&](const std::shared_ptr<Round>& round) {
@@ -194,6 +195,23 @@ void NodeChecks::publish_peers() {
   replace_problems(context_.problems, kSettingsDiffer, compare_settings(settings_, settings));
 }
 
+void NodeChecks::note_controller_logins() {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(controller_logins_,
+                [&](const auto& one) { return !probes_->peers().contains({false, one.first}); });
+  for (const auto& [id, peer] : probes_->peers()) {
+    if (!id.is_broker && peer.outcome == ProbeOutcome::kAdmitted)
+      controller_logins_[id.node] = peer.answer.logins;
+  }
+}
+
+std::set<UserLogin> NodeChecks::controller_logins() const {
+  const std::lock_guard lock(mutex_);
+  std::set<UserLogin> all;
+  for (const auto& [node, logins] : controller_logins_) all.insert(logins.begin(), logins.end());
+  return all;
+}
+
 // It asks the authorizer directly, so the audit log does not hear of it.
 std::string NodeChecks::answer(std::string_view question, const security::Caller& caller,
                                const net::BoundListener& listener) {
@@ -213,6 +231,10 @@ std::string NodeChecks::answer(std::string_view question, const security::Caller
     answer.is_by_rule = !authorizer->is_super_user(caller.principal);
   }
   answer.settings = settings_;
+  for (const NodeSasl::Login& login : context_.security->sasl().own_logins()) {
+    if (!login.user.empty() && !login.is_refused && !config::has_role(*values_, "broker"))
+      answer.logins.emplace_back(login.mechanism, login.user);
+  }
   if (asked->is_rehearsal) {
     const Status trusted = context_.security->tls().check_server(listener.name, asked->chain, asked->host);
     if (!trusted) answer.refusal = "that node would not trust this one: " + trusted.error().message;

@@ -3,6 +3,7 @@
 // credentials change, and then they try it. A question of `tributary cluster health` begins a round at once.
 #pragma once
 #include <list>
+#include <mutex>
 
 #include "health/start_check.h"
 #include "tributary/config/resolve.h"
@@ -30,6 +31,9 @@ class NodeChecks {
   // Says which node would be locked out if the logins in these settings were taken over. Control thread.
   std::string lockout_by(const config::Values& reloaded) const { return start_check_.lockout_by(reloaded); }
 
+  // Those of the controllers, which the tool may not be able to ask. Any thread.
+  std::set<UserLogin> controller_logins() const;
+
  private:
   struct Round {
     Done done;
@@ -46,6 +50,7 @@ class NodeChecks {
   std::vector<std::string> cuts_of(const Round& round) const;
   void on_progress();
   void publish_peers();
+  void note_controller_logins();
 
   ClusterContext& context_;
   const std::shared_ptr<PeerProbes> probes_;
@@ -53,6 +58,8 @@ class NodeChecks {
   boost::asio::steady_timer timer_;
   uint64_t ticks_ = 0;
   std::list<std::shared_ptr<Round>> rounds_;
+  mutable std::mutex mutex_;
+  std::map<NodeId, std::vector<UserLogin>> controller_logins_;  // also of those that are down
   // When they were last looked at:
   uint64_t tls_changes_ = 0, rules_ = 0;
   std::shared_ptr<const config::Values> values_;

@@ -30,8 +30,10 @@ std::string to_text(const ProbeQuestion& question) {
 }
 
 std::string to_text(const ProbeAnswer& answer) {
-  return json_text(nlohmann::json{
-      {"refusal", answer.refusal}, {"by_rule", answer.is_by_rule}, {"settings", answer.settings}});
+  return json_text(nlohmann::json{{"refusal", answer.refusal},
+                                  {"by_rule", answer.is_by_rule},
+                                  {"settings", answer.settings},
+                                  {"logins", answer.logins}});
 }
 
 std::optional<ProbeQuestion> read_probe_question(std::string_view text) {
@@ -49,7 +51,8 @@ std::optional<ProbeQuestion> read_probe_question(std::string_view text) {
 
 std::optional<ProbeAnswer> read_probe_answer(std::string_view text) {
   return read_probe_message(text, [](const nlohmann::json& json) {
-    return ProbeAnswer{json.at("refusal"), json.at("by_rule"), json.at("settings").get<SharedSettings>()};
+    return ProbeAnswer{json.at("refusal"), json.at("by_rule"), json.at("settings").get<SharedSettings>(),
+                       json.at("logins").get<std::vector<UserLogin>>()};
   });
 }
 

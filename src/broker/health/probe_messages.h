@@ -5,12 +5,14 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "tributary/base/ids.h"
 
 namespace tributary::broker {
 
 using SharedSettings = std::map<std::string, std::string>;
+using UserLogin = std::pair<std::string, std::string>;  // the mechanism and the user
 
 struct ProbeQuestion {
   NodeId node = kNoNode;
@@ -27,6 +29,7 @@ struct ProbeAnswer {
   std::string refusal;      // why the node could not work with the caller; empty if it could
   bool is_by_rule = false;  // the caller is no super user, and has CLUSTER_ACTION by a rule
   SharedSettings settings;
+  std::vector<UserLogin> logins = {};  // its own, at other nodes
 };
 
 std::string to_text(const ProbeQuestion& question);

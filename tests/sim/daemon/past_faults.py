@@ -69,8 +69,8 @@ PAST_FAULTS = [
     ("a controller with a new disk is ready without a vote", "5bd58570",
      "/readyz answers 200 before the node votes again, so the next replacement can end the quorum.",
      [("src/broker/cluster/catch_up.cc",
-       "hindrance(); !cause.empty()) return cause;",
-       "hindrance(); !ON && !cause.empty()) return cause;")]),
+       "hindrance(); !cause.empty())",
+       "hindrance(); !ON && !cause.empty())")]),
 
     # ---- coordinators and transactions
     ("a coordinator without a lease answers", "0ff0f26a",

@@ -184,7 +184,8 @@ TEST_F(ClusterHealth, TwoLostZones_MeanThatWritesFail) {
   EXPECT_EQ(json["offline_brokers"], (Json{2, 3}));
   EXPECT_EQ(json["spare_racks"], 0);
   EXPECT_EQ(json["partitions"][0]["state"], "UNDER-MIN-ISR");
-  EXPECT_EQ(remarks_, "cluster: partitions that refuse writes with acks=all: 1\n");
+  EXPECT_EQ(remarks_,
+            "cluster: the brokers 2,3 do not answer, partitions that refuse writes with acks=all: 1\n");
 }
 
 // Brokers that serve neither DescribeCluster nor sizes of disks.

@@ -109,6 +109,13 @@ TEST_F(SignOnTest, Claims_DecideTheRoleOrTheRefusal) {
   EXPECT_THAT(log_in({{"email", "a@b.c"}, {"email_verified", false}}), HasSubstr("not verified"));
 }
 
+TEST_F(SignOnTest, GroupsOfLdap_AreNotSplitAtTheirCommas) {
+  settings_["roles.operate"] = "CN=sre,CN=Users,DC=x,CN=dba,OU=groups,DC=x,plain";
+  for (const char* group : {"CN=sre,CN=Users,DC=x", "CN=dba,OU=groups,DC=x", "plain"})
+    EXPECT_EQ(log_in({{"groups", group}}), "ann operates");
+  EXPECT_THAT(log_in({{"groups", "OU=groups"}}), HasSubstr("has no role"));
+}
+
 TEST_F(SignOnTest, State_CountsOnlyInItsBrowserAndForAWhile) {
   const std::string answer = "error=access_denied&error_description=not+assigned&state=" + begin()["state"];
   begin();  // in another tab

@@ -215,6 +215,20 @@ void reload_with_a_wrong_password(Site& site) {
   expect_all_well(closed);
 }
 
+void user_of_a_controller(Site& site) {
+  const ClosedSite closed(site, NodeLogin::kScram, 4);
+  says(closed.tool("topic delete orders"), 0);
+  site.stop({3});
+  site[3].roles = "controller";
+  closed.set(3, "listeners", "CONTROLLER://node3:9093");
+  closed.set(3, "inter.broker.listener.name", "");
+  closed.log_in_as(3, "other", "other-secret");
+  for (const int node : closed.nodes) closed.set(node, "super.users", "User:admin;User:node;User:other");
+  site.stop({1, 2, 4});
+  site.start(closed.nodes);
+  WITHIN(kPatience, has(closed.tool("user delete other --dry-run").errors, "is the nodes' own user"));
+}
+
 void one_node_left_open(Site& site) {
   const ClosedSite closed(site, NodeLogin::kPlain);
   closed.set(3, "allow.everyone.if.no.acl.found", "true");
@@ -274,18 +288,26 @@ void broker_with_old_metadata(Site& site) {
   EXPECT(!site.via(3).json("cluster health").at("partitions").empty());
 }
 
-const Subject kSubject("closed-health",
-                       {SCENARIO(trust_store_that_was_missed), SCENARIO(authority_expires),
-                        SCENARIO(listener_with_expired_certificate), SCENARIO(new_name_is_no_super_user),
-                        SCENARIO(refused_node_gets_the_right_certificate),
-                        SCENARIO(files_that_would_not_start), SCENARIO(listener_with_expired_authorities),
-                        SCENARIO(broker_keeps_its_stores_for_the_controllers),
-                        SCENARIO(groups_without_enough_brokers), SCENARIO(place_in_the_cluster),
-                        SCENARIO(stores_from_the_metadata), SCENARIO(other_names_for_certificates),
-                        SCENARIO(reload_without_the_user_of_another_node),
-                        SCENARIO(variable_that_the_process_lacks), SCENARIO(reload_with_a_wrong_password),
-                        SCENARIO(one_node_left_open), SCENARIO(idle_nodes_try_one_peer_at_a_time),
-                        SCENARIO(dead_brokers_are_named_first), SCENARIO(broker_with_old_metadata)});
+const Subject kSubject("closed-health", {SCENARIO(trust_store_that_was_missed),
+                                         SCENARIO(authority_expires),
+                                         SCENARIO(listener_with_expired_certificate),
+                                         SCENARIO(new_name_is_no_super_user),
+                                         SCENARIO(refused_node_gets_the_right_certificate),
+                                         SCENARIO(files_that_would_not_start),
+                                         SCENARIO(listener_with_expired_authorities),
+                                         SCENARIO(broker_keeps_its_stores_for_the_controllers),
+                                         SCENARIO(groups_without_enough_brokers),
+                                         SCENARIO(place_in_the_cluster),
+                                         SCENARIO(stores_from_the_metadata),
+                                         SCENARIO(other_names_for_certificates),
+                                         SCENARIO(reload_without_the_user_of_another_node),
+                                         SCENARIO(variable_that_the_process_lacks),
+                                         SCENARIO(reload_with_a_wrong_password),
+                                         SCENARIO(user_of_a_controller),
+                                         SCENARIO(one_node_left_open),
+                                         SCENARIO(idle_nodes_try_one_peer_at_a_time),
+                                         SCENARIO(dead_brokers_are_named_first),
+                                         SCENARIO(broker_with_old_metadata)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::closed_health

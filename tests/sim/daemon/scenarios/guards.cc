@@ -59,6 +59,27 @@ void default_in_minutes_is_counted(Site& site) {
        {"to 60000 (1min), the default", "up to 100 of 120"});
 }
 
+void brokers_with_other_defaults(Site& site) {
+  site[1].settings["log.retention.ms"] = "1000";
+  site.form();
+  site.tool("topic create orders -p 1");
+  site.place("orders", {2, 3});
+  site.produce("orders", Range{0, 100});
+  os::sleep(2 * kMinute);
+  says(site.via(1).attempt("topic alter-config orders --set retention.ms=1m --dry-run"), 0,
+       {"up to 100 of 100"});
+}
+
+void group_beyond_an_estimate_is_named(Site& site) {
+  form_with_orders(site);
+  site.tool("group seek billing -t orders --to-offset 110");
+  says(site.attempt("topic alter-config orders --set retention.bytes=6000 --dry-run"), 0,
+       {"if records are of equal size",
+        "group billing has 10 records unread in topic orders, and may lose some"});
+  site.tool("topic create table -c cleanup.policy=compact");
+  says(site.attempt("topic trim-prefix table -o end --dry-run"), 1, {"only compacted"});
+}
+
 void what_cannot_be_counted_is_unknown(Site& site) {
   site.form();
   site.tool("topic create single -p 1 --replicas 1");
@@ -233,6 +254,7 @@ void tool_goes_on_to_the_next_address(Site& site) {
 
 const Subject kSubject("guards",
                        {SCENARIO(shorter_retention_is_counted), SCENARIO(default_in_minutes_is_counted),
+                        SCENARIO(brokers_with_other_defaults), SCENARIO(group_beyond_an_estimate_is_named),
                         SCENARIO(what_cannot_be_counted_is_unknown),
                         SCENARIO(seeks_trims_and_deletions_are_counted), SCENARIO(nodes_keep_their_user),
                         SCENARIO(nodes_keep_their_rights), SCENARIO(rules_say_who_is_locked_out),
