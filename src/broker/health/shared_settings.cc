@@ -110,6 +110,7 @@ std::vector<HealthProblem> compare_settings(const SharedSettings& own,
     }
     if (nodes_by_value.empty()) continue;
     std::vector<std::string> differences;
+    differences.reserve(nodes_by_value.size());
     for (const auto& [other, nodes] : nodes_by_value)
       differences.push_back(
           fmt::format("{:?} on node {}", other.substr(0, kLongestValue), fmt::join(nodes, ", ")));

@@ -36,7 +36,13 @@ void StartCheck::read_files(std::chrono::milliseconds most_age) {
   net::post(reader_thread_, [this, is_forced, has_moved_on = context_.security->tls().changes() > 0] {
     net::post(context_.control, [this, next = reader_.read(is_forced, has_moved_on)]() mutable {
       --reads_;
-      if (next) take(*std::move(next));
+      const bool is_new = next.has_value();
+      if (is_new) take(*std::move(next));
+      const control::ImagePtr image = context_.metadata_source->follower().image();
+      const uint64_t rules = image ? image->rules().fingerprint() : 0;
+      if (std::exchange(rules_, rules) != rules || is_new) {
+        for (auto& [id, visitor] : visitors_) judge(visitor);
+      }
       on_progress_();
     });
   });
@@ -53,7 +59,13 @@ void StartCheck::take(NextStart next) {
   next_ = std::move(next);
 }
 
-void StartCheck::note_visitor(PeerId id, Visitor visitor) { visitors_[id] = std::move(visitor); }
+void StartCheck::note_visitor(PeerId id, Visitor visitor) { judge(visitors_[id] = {std::move(visitor)}); }
+
+void StartCheck::judge(JudgedVisitor& visitor) const {
+  const control::ImagePtr image = context_.metadata_source->follower().image();
+  visitor.why_shut_out =
+      next_.values ? why_shut_out(visitor, *next_.values, image ? &image->rules() : nullptr) : "";
+}
 
 std::string StartCheck::identity_fault(const config::Values& next) const {
   const std::string cluster = next.get_string("cluster.id");
@@ -113,11 +125,9 @@ bool StartCheck::is_member(NodeId node) const {
 }
 
 std::string StartCheck::visitor_fault(const config::Values& next) const {
-  const control::ImagePtr image = context_.metadata_source->follower().image();
   for (const auto& [id, visitor] : visitors_) {
-    if (!is_member(id.node) || !config::has_role(next, id.role())) continue;
-    const std::string why = why_shut_out(visitor, next, image ? &image->rules() : nullptr);
-    if (!why.empty()) return fmt::format("it would shut out node {}: {}", raw(id.node), why);
+    if (!visitor.why_shut_out.empty() && is_member(id.node) && config::has_role(next, id.role()))
+      return fmt::format("it would shut out node {}: {}", raw(id.node), visitor.why_shut_out);
   }
   return "";
 }

@@ -26,6 +26,11 @@ class StartCheck {
   void note_delay();  // somebody has waited in vain
 
  private:
+  struct JudgedVisitor : Visitor {
+    std::string why_shut_out = {};  // by the next start
+  };
+
+  void judge(JudgedVisitor& visitor) const;
   void take(NextStart next);
   std::string find_fault() const;
   std::string identity_fault(const config::Values& next) const;
@@ -41,7 +46,8 @@ class StartCheck {
   NextStartReader reader_;  // for the reader's thread
   NextStart next_;
   std::shared_ptr<PeerProbes> rehearsal_;
-  std::map<PeerId, Visitor> visitors_;  // by the role of this node that they have come to
+  std::map<PeerId, JudgedVisitor> visitors_;  // by the role of this node that they have come to
+  uint64_t rules_ = 0;                        // by which they were judged
   int64_t loaded_ns_ = 0;
   int reads_ = 0;  // under way
   bool has_fault_ = false;

@@ -42,6 +42,7 @@ class ReloadedClient final : public sasl::Client {
   // Returns the login that reload() would take.
   Result<std::unique_ptr<ReloadedClient>> successor(const config::Values& values) const {
     TRIBUTARY_ASSIGN(OwnLogin next, own_login(values, listener_, of_controllers_));
+    TRIBUTARY_TRY(check_stays_super_user(values, sasl::password_login(mechanism_, next.context)));
     return std::make_unique<ReloadedClient>(listener_, of_controllers_, std::move(next));
   }
 
