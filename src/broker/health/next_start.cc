@@ -17,7 +17,7 @@ constexpr std::string_view kJaasFileKey = "java.security.auth.login.config";
 // A pipe can be read only once, and who tries again may wait for ever.
 bool is_read_once(const std::string& path) {
   std::error_code unknown;
-  return path.starts_with("/dev/fd/") || path.starts_with("/proc/") || path == "/dev/stdin" ||
+  return path.starts_with("/dev/fd/") || path.starts_with("/proc/self/fd/") || path == "/dev/stdin" ||
          std::filesystem::is_other(path, unknown);
 }
 

@@ -113,6 +113,7 @@ void files_that_would_not_start(Site& site) {
              closed.set(1, "listeners", "CLIENTS://node1:9092,INTERNAL://node1:9094");
        },
        "it is a voter"},
+      {[&] { closed.set(1, "controller.quorum.bootstrap.servers", "node1:9999"); }, "which is not this node"},
       {[&] { closed.set(1, "node.id", "7"); }, "belongs to node 1"},
       {[&] { closed.set(1, "authorizer.class.name", ""); }, "the cluster has ACLs"},
       {[&] { std::filesystem::remove(closed.key_store(1)); }, "node1.pem"},
