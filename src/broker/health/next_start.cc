@@ -35,6 +35,15 @@ void add_named_files(const config::Values& values, std::set<std::string>& paths)
   std::erase_if(paths, [](const std::string& path) { return path.empty() || is_read_once(path); });
 }
 
+bool has_login_with(const config::Values& values, const std::set<std::string>& texts) {
+  return std::ranges::any_of(values.explicit_values(), [&](const auto& setting) {
+    return setting.first.ends_with("sasl.jaas.config") &&
+           std::ranges::any_of(texts, [&](const std::string& text) {
+             return !text.empty() && setting.second.value.find(text) != std::string::npos;
+           });
+  });
+}
+
 Result<PeerRoute> route_of(const config::Values& values, const config::Listeners& listeners,
                            bool to_brokers) {
   PeerRoute route{to_brokers ? listeners.inter_broker : listeners.controller.front(), {}};
@@ -92,7 +101,7 @@ std::optional<NextStart> NextStartReader::read(bool is_forced, bool has_moved_on
   if (!is_forced && first_stamp_ && before == stamp_) return std::nullopt;
   const config::Surroundings real = config::real_surroundings();
   config::Surroundings watched = real;
-  std::set<std::string> paths, missing_variables;
+  std::set<std::string> paths, missing_variables, variables_values;
   bool has_pipe = false;
   watched.read_file = [&](const std::string& path) -> Result<std::string> {
     has_pipe = has_pipe || is_read_once(path);
@@ -101,14 +110,16 @@ std::optional<NextStart> NextStartReader::read(bool is_forced, bool has_moved_on
   };
   watched.environment = [&](const std::string& name) {
     auto value = real.environment(name);
-    if (!value) missing_variables.insert(name);
+    value ? variables_values.insert(*value) : missing_variables.insert(name);
     return value;
   };
   config::LoadResult loaded = load_(watched);
   add_named_files(loaded.values, paths);
   stamp_ = std::exchange(paths_, paths) == paths ? before : stamp_of_files();
   if (!first_stamp_) first_stamp_ = stamp_;
+  const bool has_login_from_variable = has_login_with(loaded.values, variables_values);
   NextStart next = has_pipe ? NextStart{} : judge(std::move(loaded), missing_variables, has_moved_on);
+  next.has_login_from_variable = has_login_from_variable;
   next.stamp = stamp_;
   return next;
 }

@@ -17,7 +17,8 @@ struct NextStart {
   // Null if there is a fault, or if nothing has changed since this process began.
   std::shared_ptr<const config::Values> values = {};
   PeerRoutes routes = {};
-  size_t stamp = 0;  // of the contents of all these files
+  bool has_login_from_variable = false;  // the next process may get another value for it
+  size_t stamp = 0;                      // of the contents of all these files
 };
 
 class NextStartReader {

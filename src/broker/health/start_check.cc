@@ -155,7 +155,10 @@ void StartCheck::publish() {
   const std::string fault = find_fault();
   has_fault_ = !fault.empty();
   if (is_settled()) problems.clear(kStartNotChecked, kLateCheck);
-  if (has_fault_ && next_.is_unsure) {
+  const bool is_of_login =
+      fault.find(" login") != std::string::npos || fault.find(" password") != std::string::npos;
+  const bool is_unsure = next_.is_unsure || (next_.values && next_.has_login_from_variable && is_of_login);
+  if (has_fault_ && is_unsure) {
     problems.raise(
         {std::string(kStartNotChecked), "",
          fmt::format("this process cannot tell whether the node would come back: {}. If that is meant, run "
@@ -166,7 +169,7 @@ void StartCheck::publish() {
   } else {
     problems.clear(kStartNotChecked);
   }
-  if (has_fault_ && !next_.is_unsure) {
+  if (has_fault_ && !is_unsure) {
     problems.raise(
         {std::string(kStartCheck), "",
          fmt::format("this node would not come back with its files as they are now: {}. Correct them "
