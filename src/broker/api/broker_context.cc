@@ -5,6 +5,7 @@
 #include "cluster/cluster_member.h"
 #include "cluster/directory_reports.h"
 #include "cluster/isr_proposals.h"
+#include "cluster/peer_survey.h"
 #include "cluster/remote_controller.h"
 #include "groups/groups_context.h"
 #include "partitions/log_cleaner.h"
@@ -32,6 +33,7 @@ void BrokerContext::prepare_for_produces() {
 BrokerContext::~BrokerContext() {
   request_memory.call_when_freed(nullptr);
   partial_frame_memory.call_when_freed(nullptr);
+  peer_survey.reset();
   isr_proposals.reset();
   directory_reports.reset();
   remote_controller.reset();
