@@ -18,48 +18,59 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 include(TributaryToolchain)
 include(TributaryRooms)
 
-# The rooms, lowest first: each may link only what stands above it in this list.
+# The rooms, lowest first: each may link only what stands above it in this list. So it is with the FOLDERS of a room; the files of
+# the room itself may include them all.
 tributary_room(base LINKS tl_expected isal fmt::fmt re2)
 tributary_room(wire LINKS tributary_base lz4 zstd snappy z)
 tributary_room(security LINKS tributary_wire)
 tributary_room(config COLD ALONE marathon settings_.* units LINKS tributary_security yaml-cpp nlohmann_json::nlohmann_json)
-tributary_room(storage ALONE posix_file_system LINKS tributary_wire)
-tributary_room(quorum COLD LINKS tributary_storage)
-tributary_room(replica LINKS tributary_storage)
-tributary_room(control COLD LINKS tributary_quorum tributary_config tributary_security crypto nlohmann_json::nlohmann_json)
-tributary_room(coordinator COLD LINKS tributary_wire rocksdb)
-tributary_room(group FOLDERS modern consumer streams LINKS tributary_coordinator)
-tributary_room(txn LINKS tributary_coordinator)
-tributary_room(link LINKS tributary_replica tributary_control simdjson nlohmann_json::nlohmann_json)
-tributary_room(formats COLD TOGETHER json_encoder parquet_schema row_format row_writer value_schema
+
+tributary_room(core/storage FOLDERS fs segment cleaner log ALONE posix_file_system LINKS tributary_wire)
+tributary_room(core/quorum COLD LINKS tributary_storage)
+tributary_room(core/replica LINKS tributary_storage)
+tributary_room(core/control COLD FOLDERS image plans controller
+               LINKS tributary_quorum tributary_config tributary_security crypto nlohmann_json::nlohmann_json)
+tributary_room(core/coordinator COLD LINKS tributary_wire rocksdb)
+tributary_room(core/group FOLDERS modern consumer streams LINKS tributary_coordinator)
+tributary_room(core/txn LINKS tributary_coordinator)
+tributary_room(core/link LINKS tributary_replica tributary_control simdjson nlohmann_json::nlohmann_json)
+tributary_room(core/formats COLD TOGETHER json_encoder parquet_schema row_format row_writer value_schema
                LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
-tributary_room(archive COLD TOGETHER hourly_files LINKS tributary_storage tributary_formats cctz nlohmann_json::nlohmann_json)
-tributary_room(transport LINKS tributary_config tributary_security ssl crypto)
-tributary_room(admin COLD LINKS tributary_transport tributary_asio prometheus-cpp-core)
-tributary_room(http COLD LINKS tributary_base curl)
-tributary_room(cloud COLD LINKS tributary_http crypto nlohmann_json::nlohmann_json)
-tributary_room(sasl COLD LINKS tributary_config tributary_security tributary_cloud gssapi_krb5 krb5)
-tributary_room(client LINKS tributary_transport tributary_sasl rdkafka)
-tributary_room(declared COLD LINKS tributary_link tributary_sasl)
-tributary_room(s3 COLD LINKS tributary_cloud pugixml)
-tributary_room(azure COLD LINKS tributary_cloud pugixml)
-tributary_room(gcs COLD LINKS tributary_s3)
-tributary_room(hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
+tributary_room(core/archive COLD TOGETHER hourly_files LINKS tributary_storage tributary_formats cctz nlohmann_json::nlohmann_json)
+
+tributary_room(io/transport LINKS tributary_config tributary_security ssl crypto)
+tributary_room(io/admin COLD LINKS tributary_transport tributary_asio prometheus-cpp-core)
+tributary_room(io/http COLD LINKS tributary_base curl)
+tributary_room(stores/cloud COLD LINKS tributary_http crypto nlohmann_json::nlohmann_json)
+tributary_room(io/sasl COLD LINKS tributary_config tributary_security tributary_cloud gssapi_krb5 krb5)
+tributary_room(core/declared COLD LINKS tributary_link tributary_sasl)
+tributary_room(io/client LINKS tributary_transport tributary_sasl rdkafka)
+tributary_room(io/net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
+
+tributary_room(stores/s3 COLD LINKS tributary_cloud pugixml)
+tributary_room(stores/azure COLD LINKS tributary_cloud pugixml)
+tributary_room(stores/gcs COLD LINKS tributary_s3)
+tributary_room(stores/hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
 tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
-tributary_room(platform COLD LINKS tributary_link tributary_transport tributary_cloud nlohmann_json::nlohmann_json)
-tributary_room(ops COLD ALONE apply declared_.* described_.* TOGETHER activity activity_.* timeline timeline_.* LINKS tributary_archive tributary_client tributary_declared tributary_platform nlohmann_json::nlohmann_json)
-tributary_room(audit COLD LINKS tributary_ops)
-tributary_room(web COLD LINKS tributary_ops tributary_admin)
-tributary_room(cli COLD TOGETHER .*_commands completion daemon_arguments man_page program run LINKS tributary_ops tributary_audit tributary_platform rdkafka)
-tributary_room(net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
-# Its folders too, lowest first; what stands in the room itself may include them all.
-tributary_room(broker FOLDERS shard security cluster health controller partitions coordinators groups transactions replication activity links archive declarations api
-               LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_archive tributary_admin tributary_net tributary_declared
+
+tributary_room(broker FOLDERS shard security cluster health controller partitions coordinators groups transactions replication activity
+                              links archive declarations api
+               LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_archive tributary_admin
+                     tributary_net tributary_declared
                COLD_FOLDERS archive cluster controller declarations health partitions links security)
+
+tributary_room(operator/platform COLD LINKS tributary_link tributary_transport tributary_cloud nlohmann_json::nlohmann_json)
+tributary_room(operator/ops COLD FOLDERS common cluster moves access transactions topics groups records links platform archive activity
+               LINKS tributary_archive tributary_client tributary_declared tributary_platform nlohmann_json::nlohmann_json)
+tributary_room(operator/audit COLD LINKS tributary_ops)
+tributary_room(operator/web COLD LINKS tributary_ops tributary_admin)
+tributary_room(operator/cli COLD FOLDERS common cluster topics access links archive groups platform records
+               TOGETHER .*_commands completion daemon_arguments man_page program run
+               LINKS tributary_ops tributary_audit tributary_platform rdkafka)
 
 tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_web tributary_cli tributary_config nlohmann_json::nlohmann_json)
 target_compile_definitions(tributaryd PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")
-tributary_program(tributary cli/main LINKS tributary_cli)
+tributary_program(tributary operator/cli/main LINKS tributary_cli)
 
 include(TributaryInstall)
 

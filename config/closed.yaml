@@ -1,5 +1,5 @@
 # Closes a new cluster: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it after a file of
-# config/regions: tributaryd --config eu-west.yaml --config closed.yaml. docs/deployment.md explains the variables.
+# config/regions: tributaryd --config eu-west.yaml --config closed.yaml. docs/deploy/deployment.md explains the variables.
 listener.security.protocol.map: CLIENTS:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SASL_SSL
 ssl.keystore.location: ${TLS_KEYSTORE}
 ssl.truststore.location: ${TLS_TRUSTSTORE}

@@ -1,5 +1,5 @@
 # Seven regions and a centre. `tributary platform render config/platform.yaml --dir .` writes the files of the brokers, Marathon,
-# Helm, Salt and Prometheus from it. docs/platform.md explains each field. Replace the names that end in .example.
+# Helm, Salt and Prometheus from it. docs/deploy/platform.md explains each field. Replace the names that end in .example.
 name: stream
 image: registry.example/tributary
 version: 0.2.1

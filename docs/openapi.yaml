@@ -3,7 +3,7 @@ info:
   title: The HTTP API of Tributary
   version: '1'
   description: |
-    The admin port of every broker serves these routes. http-api.md explains the conventions, and admin-port.md the logins.
+    The admin port of every broker serves these routes. reference/http-api.md explains the conventions, and operate/admin-port.md the logins.
     Each answer is described as it is without `?report=true`. With it, that answer is the `result` of a Report.
     Later versions may add fields to answers. Integers have 64 bits, and times in answers are milliseconds since 1970.
 servers:
@@ -432,7 +432,7 @@ paths:
       operationId: search
       tags: [records]
       summary: Search for a bounded time
-      description: The user needs READ on the topic. See http-api.md#search.
+      description: The user needs READ on the topic. See reference/http-api.md#search.
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/Search'}}
@@ -1056,7 +1056,7 @@ components:
       type: [integer, string]
       pattern: ^-?[0-9]+$
     Time:
-      description: A time as in cli.md#times, such as `2026-12-26T09:00Z`, `-1h`, or milliseconds since 1970.
+      description: A time as in reference/cli.md#times, such as `2026-12-26T09:00Z`, `-1h`, or milliseconds since 1970.
       type: string
     ErrorName:
       description: Kafka's name of the error, or null if there is none.
@@ -1212,7 +1212,7 @@ components:
         subject: {type: [string, 'null']}
         text: {type: string}
     Health:
-      description: See cli.md#cluster-health.
+      description: See reference/cli.md#cluster-health.
       type: object
       required: [healthy, brokers, controller, partitions, offline_brokers, failed_coordinators, lost_racks, spare_racks, log_dirs, voters, problems]
       properties:
@@ -1458,7 +1458,7 @@ components:
         offset: {$ref: '#/components/schemas/Int64', description: 'Where to begin in each partition, inclusive.'}
         from: {$ref: '#/components/schemas/Time'}
         to: {$ref: '#/components/schemas/Time'}
-        filter: {type: string, description: See links.md#filters.}
+        filter: {type: string, description: See guides/links.md#filters.}
         read_committed: {type: boolean, default: true}
         cursor: {type: string, description: 'From the previous answer, which had the same other options.'}
     Search:
@@ -1663,7 +1663,7 @@ components:
       required: [name, state, reason, cluster_id, failed, stalled, lag, lag_seconds, source, is_replay, position, kept, late_topics, audit]
       properties:
         audit:
-          description: The last result of `tributary platform verify`, or null if there is none. See verify.md.
+          description: The last result of `tributary platform verify`, or null if there is none. See guides/verify.md.
           type: [object, 'null']
           required: [time_ms, from_ms, to_ms, deep, missing, doubled, unchecked]
           properties:
@@ -1675,7 +1675,7 @@ components:
             doubled: {type: integer}
             unchecked: {type: integer, description: Findings.}
         name: {type: string}
-        state: {type: string, description: See links.md#monitor.}
+        state: {type: string, description: See guides/links.md#monitor.}
         reason: {type: string}
         cluster_id: {type: [string, 'null']}
         failed: {type: integer}
@@ -1694,7 +1694,7 @@ components:
       properties:
         partitions: {type: integer}
     LinkDefinition:
-      description: See links.md#define-a-link.
+      description: See guides/links.md#define-a-link.
       type: object
       examples:
         - {bootstrap: ['eu1:9092'], flows: [{topics: [orders.*]}]}
@@ -1930,7 +1930,7 @@ components:
         name: {type: string}
         error: {type: [string, 'null']}
     RuleChoice:
-      description: Names rules by all combinations of its parts. See access-control.md.
+      description: Names rules by all combinations of its parts. See operate/acls.md.
       type: object
       properties:
         principals: {type: array, items: {type: string}, description: '`anna` stands for `User:anna`.'}

@@ -91,14 +91,14 @@ class Suite:
 
 
 def rooms(*names: str) -> str:
-    return "".join(f" src/{name}/ include/tributary/{name}/" for name in names)
+    return "".join(f" src/{name}/ include/tributary/{name.split('/')[-1]}/" for name in names)
 
 
 CODE = "src/ include/ tests/harness/"
-ARCHIVE, LINKS = rooms("archive", "broker/archive"), rooms("link", "broker/links")
-SECURITY = rooms("security", "sasl", "transport", "broker/security")
-STORES = rooms("stores", "http", "cloud") + " tests/interop/object_stores/"
-DEPLOYMENT = rooms("platform") + " config/ docker/Dockerfile tests/harness/deploy/"
+ARCHIVE, LINKS = rooms("core/archive", "broker/archive"), rooms("core/link", "broker/links")
+SECURITY = rooms("security", "io/sasl", "io/transport", "broker/security")
+STORES = "src/stores/archive_store src/stores/bucket src/stores/hourly_store include/tributary/stores/" + rooms("io/http", "stores/cloud") + " tests/interop/object_stores/"
+DEPLOYMENT = rooms("operator/platform") + " config/ docker/Dockerfile tests/harness/deploy/"
 KUBERNETES = DEPLOYMENT + " docker/helm/ docker/services/ tests/deploy/kube_"
 OTHER_RELEASES = "'default-values corrected-install interrupted-install link services'"  # steps of tests/deploy/kubernetes
 
@@ -117,7 +117,7 @@ def clients(turn: int, name: str, part: str = "0/1") -> Suite:
 
 
 def store(turn: int, name: str, need: str, room: str) -> Suite:
-    return Suite(turn, f"store-{name}", 300, f"tests/interop/object-stores {name}", need, STORES + rooms(room))
+    return Suite(turn, f"store-{name}", 300, f"tests/interop/object-stores {name}", need, STORES + rooms(f"stores/{room}"))
 
 
 def fault(turn: int | str, name: str, seconds: int, arguments: str) -> Suite:
@@ -132,7 +132,7 @@ def recoveries() -> Iterator[Suite]:
     programs = sorted(file.name for file in (ROOT / "tests/recovery").iterdir() if file.is_file() and os.access(file, os.X_OK))
     for number, name in enumerate(programs):
         needs = "namespaces kerberos" if name == "security-kerberos" else "namespaces"
-        paths = {"archive": ARCHIVE, "security": SECURITY, "platform": rooms("platform"), "own": CODE}.get(name.split("-")[0], "")
+        paths = {"archive": ARCHIVE, "security": SECURITY, "platform": rooms("operator/platform"), "own": CODE}.get(name.split("-")[0], "")
         yield Suite(number % TURNS, f"recovery-{name}", 400, f"tests/recovery/{name}", needs, paths)
 
 
@@ -199,9 +199,9 @@ SUITES = [
     store(9, "moto", "moto", "s3"),
     store(9, "azurite", "azurite", "azure"),
     store(9, "fake-gcs", "fake-gcs", "gcs"),
-    interop(9, "avro-java", 300, needs="java", paths=rooms("formats")),
-    interop(9, "parquet", 500, needs="foreign", paths=rooms("formats")),
-    interop(9, "hdfs", 700, needs="java store", paths=rooms("hdfs") + " tests/interop/hadoop.py"),
+    interop(9, "avro-java", 300, needs="java", paths=rooms("core/formats")),
+    interop(9, "parquet", 500, needs="foreign", paths=rooms("core/formats")),
+    interop(9, "hdfs", 700, needs="java store", paths=rooms("stores/hdfs") + " tests/interop/hadoop.py"),
 
     # Apache Kafka
     with_kafka(5, "kafka-directories", 600),
@@ -259,8 +259,8 @@ SUITES = [
     Suite(10, "platform", 500, "build/python/bin/python tests/platform/run", "platform", DEPLOYMENT),
     Suite(10, "platform-cut", 600, "build/python/bin/python tests/platform/run --seconds 90 --cut 45 --shards 3", "platform namespaces"),
     Suite(10, "platform-disaster", 500, "build/python/bin/python tests/platform/run --disaster --regions 2 --rate 400 --seconds 20",
-          "platform", "src/ops/recover src/ops/set_aside"),
-    Suite(2, "console", 600, "tests/console/run", "console", rooms("console", "web", "admin")),
+          "platform", "src/operator/ops/archive/recover src/operator/ops/archive/set_aside"),
+    Suite(2, "console", 600, "tests/console/run", "console", rooms("operator/console", "operator/web", "io/admin")),
 
     # Deployments
     Suite(0, "package", 300, ".ci/package", paths="packaging/ docker/tributaryd.service .ci/package"),

@@ -1,5 +1,5 @@
 # Closes the cluster eu-west: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it as a second
-# --config after eu-west.yaml. `tributary platform render` wrote it; docs/platform.md explains the variables.
+# --config after eu-west.yaml. `tributary platform render` wrote it; docs/deploy/platform.md explains the variables.
 listener.security.protocol.map: CLIENTS:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SASL_SSL
 ssl.keystore.location: ${TLS_KEYSTORE}
 ssl.truststore.location: ${TLS_TRUSTSTORE}

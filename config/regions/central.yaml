@@ -1,5 +1,5 @@
 # The cluster central. All its brokers read this file, and the first three are its controllers, too.
-# `tributary platform render` wrote it; docs/platform.md explains it.
+# `tributary platform render` wrote it; docs/deploy/platform.md explains it.
 region: central
 cluster.id: zkI22hzmRUC6jbqWt1R2VA
 process.roles: broker,controller

@@ -1,5 +1,5 @@
 # The cluster eu-central. All its brokers read this file, and the first three are its controllers, too.
-# `tributary platform render` wrote it; docs/platform.md explains it.
+# `tributary platform render` wrote it; docs/deploy/platform.md explains it.
 region: eu-central
 cluster.id: '5y2XIAhGRYO_XXZHLQI9zQ'
 process.roles: broker,controller

@@ -1,5 +1,5 @@
 # The cluster sa-east. All its brokers read this file, and the first three are its controllers, too.
-# `tributary platform render` wrote it; docs/platform.md explains it.
+# `tributary platform render` wrote it; docs/deploy/platform.md explains it.
 region: sa-east
 cluster.id: '4_k01F5PSpORmYV0yHE8CA'
 process.roles: broker,controller

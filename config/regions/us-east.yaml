@@ -1,5 +1,5 @@
 # The cluster us-east. All its brokers read this file, and the first three are its controllers, too.
-# `tributary platform render` wrote it; docs/platform.md explains it.
+# `tributary platform render` wrote it; docs/deploy/platform.md explains it.
 region: us-east
 cluster.id: iWZ8a4FORhij5MzSfhVmnw
 process.roles: broker,controller

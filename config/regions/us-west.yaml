@@ -1,5 +1,5 @@
 # The cluster us-west. All its brokers read this file, and the first three are its controllers, too.
-# `tributary platform render` wrote it; docs/platform.md explains it.
+# `tributary platform render` wrote it; docs/deploy/platform.md explains it.
 region: us-west
 cluster.id: PHbW4MvQRMiAnx5cRaJImg
 process.roles: broker,controller

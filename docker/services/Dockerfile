@@ -1,4 +1,4 @@
-# The Kafka Streams service of `make demo NAME=streams`, and Kafka Connect: docs/services.md. In the root of the tree:
+# The Kafka Streams service of `make demo NAME=streams`, and Kafka Connect: docs/deploy/services.md. In the root of the tree:
 #   docker/services/prepare build/services
 #   docker build -f docker/services/Dockerfile -t tributary-services:0.2.1 build/services
 FROM debian:bookworm-slim

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.connect.cli.ConnectDistributed;
 import org.apache.kafka.streams.KafkaStreams;
 
-/** The entry point of the image: starts a service with settings from the environment. docs/services.md lists the variables. */
+/** The entry point of the image: starts a service with settings from the environment. docs/deploy/services.md lists the variables. */
 public final class Service {
     private static final int EXIT_CONFIG_ERROR = 78;
 

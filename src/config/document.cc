@@ -163,16 +163,16 @@ inter.broker.listener.name: INTERNAL
 - `${NAME}` and `${NAME:-default}` in YAML values stand for environment variables. `${NAME:+text}` is `text` if
   the variable has a value, and empty otherwise. `$${` is a literal `${`.
 - A secret can be read from a file: in YAML, add `_file` to its key and give the path. The files of key stores and trust stores
-  are [watched](tls.md#replace-certificates).
+  are [watched](../operate/tls.md#replace-certificates).
 - `listener.name.<listener>.<setting>`, with the listener in lower case, counts for that listener only. The table marks the
   settings that allow it with *Also for one listener*; the start warns of any other.
-- `links` is a map of links to other clusters; [regions.md](regions.md) shows examples. Each becomes a setting
+- `links` is a map of links to other clusters; [regions.md](../guides/regions.md) shows examples. Each becomes a setting
   `tributary.link.NAME` with JSON as its value, which can also be set directly.
-- `topics`, `users`, `acls` and `quotas` [declare what the cluster has](declarations.md).
+- `topics`, `users`, `acls` and `quotas` [declare what the cluster has](../guides/declarations.md).
 - In a Marathon task, `advertised.listeners` follows from `HOST` and `PORT_*` unless it is set, and CPUs and memory are those of the
   app. The start fails if a host port does not lead to the listener that it is advertised for.
 - `controller.quorum.bootstrap.servers` decides what a node with the role `controller` belongs to. Without it the node is a cluster
-  of its own. With the addresses of several controllers, itself included, it forms a cluster with them: [clusters.md](clusters.md).
+  of its own. With the addresses of several controllers, itself included, it forms a cluster with them: [clusters.md](../operate/clusters.md).
   With the address of one other controller the start fails; set `process.roles=broker` to join it.
 
 The column *Change* tells how to change a setting while the broker runs: `restart` means not at all, `per broker` and `cluster-wide`

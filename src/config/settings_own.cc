@@ -191,7 +191,7 @@ constexpr Setting kRows[] = {
     {.name = "silent.leader.notice.enable", .type = kBoolean, .default_value = "true", .reloadable = true,
      .own = true, .listed = false,
      .doc = "When a leader's machine goes silent, make producers without idempotence ask for the new leaders at once: "
-            "see [availability.md](availability.md#silent-machines)."},
+            "see [availability.md](../operate/availability.md#silent-machines)."},
     {.name = "state.dir", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Directory for data that the broker derives from its logs and can rebuild. By default the first of "
             "`log.dirs` with `.state` appended."},

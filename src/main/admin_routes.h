@@ -1,4 +1,4 @@
-// What the admin port answers. docs/admin-port.md lists the paths.
+// What the admin port answers. docs/operate/admin-port.md lists the paths.
 #pragma once
 #include <functional>
 #include <string>

@@ -130,7 +130,7 @@ class Changes(unittest.TestCase):
         (self.folder / "tests/recovery").mkdir(parents=True)
         shutil.copy(ROOT / "tests/suites.py", self.folder / "tests")
         self.run_there("git", "init", "--initial-branch", "main")
-        self.commit(0, "src/s3/a", "include/a", "tests/sim/a")
+        self.commit(0, "src/stores/s3/a", "include/a", "tests/sim/a")
         for hour, path in (10, "docker/salt/a"), (11, "packaging/a"), (12, "docs/a"):
             self.commit(hour, path)
 
@@ -158,7 +158,7 @@ class Changes(unittest.TestCase):
         self.assertEqual(self.chosen(), ["alerts", "monitoring"])
 
     def test_chosen_suites_come_before_the_turn_and_once(self) -> None:
-        stages = output(".ci/plan", BY_NAME["console"].turn, "src/console/a.tsx", "tests/interop/mixed.d/a.sh").splitlines()
+        stages = output(".ci/plan", BY_NAME["console"].turn, "src/operator/console/a.tsx", "tests/interop/mixed.d/a.sh").splitlines()
         self.assertLessEqual({"console", "cli", "mixed"}, set(names(stages, "changed")))
         self.assertEqual(names(stages), names(stages, "always") + names(stages, "changed") + names(stages, r"\d+"))
         self.assertCountEqual(names(stages), set(names(stages)))

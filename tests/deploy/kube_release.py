@@ -1,4 +1,4 @@
-"""A release of the chart docker/helm/tributary, driven by the commands of docs/kubernetes.md."""
+"""A release of the chart docker/helm/tributary, driven by the commands of docs/deploy/kubernetes.md."""
 import json
 import subprocess
 from typing import Any

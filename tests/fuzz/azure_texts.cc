@@ -1,6 +1,6 @@
 // Secrets and the answers of a store may hold any bytes: they give a result or an error, never a crash.
-#include "azure/account.h"
-#include "azure/answers.h"
+#include "stores/azure/account.h"
+#include "stores/azure/answers.h"
 #include "tributary/base/assert.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

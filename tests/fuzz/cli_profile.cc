@@ -1,6 +1,6 @@
 // Any text is a file of client properties. It means the same after it was saved as a profile.
-#include "cli/client_properties.h"
-#include "cli/kafka_security.h"
+#include "operator/cli/common/client_properties.h"
+#include "operator/cli/records/kafka_security.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/bytes.h"
 

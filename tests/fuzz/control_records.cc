@@ -1,6 +1,6 @@
 // Arbitrary record values into the replay: each input is a list of (length, value). Whatever they say, the
 // builder gives an image or an error; an image can be written as a snapshot that gives the same state again.
-#include "control/snapshot_records.h"
+#include "core/control/controller/snapshot_records.h"
 #include "tributary/control/image_builder.h"
 #include "tributary/wire/reader.h"
 

@@ -1,6 +1,6 @@
 // Key files and the answers of Google may hold any bytes: they give a result or an error, never a crash.
-#include "gcs/answers.h"
-#include "gcs/service_account.h"
+#include "stores/gcs/answers.h"
+#include "stores/gcs/service_account.h"
 #include "tributary/base/assert.h"
 #include "tributary/cloud/identity.h"
 

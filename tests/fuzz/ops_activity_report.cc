@@ -1,5 +1,5 @@
 // Any text is a broker's report of its activity or is refused, and every report can be added to others.
-#include "ops/activity_sums.h"
+#include "operator/ops/activity/activity_sums.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/bytes.h"
 

@@ -1,5 +1,5 @@
 // Any text is the cursor of a search or is refused, and a cursor has only ranges that a scan can read.
-#include "ops/scan_cursor.h"
+#include "operator/ops/records/scan_cursor.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/bytes.h"
 

@@ -1,5 +1,5 @@
 // Any text is a time or is refused. A time means the same when it is typed again as the program prints it.
-#include "ops/typed_time.h"
+#include "operator/ops/common/typed_time.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/bytes.h"
 #include "tributary/base/time_text.h"

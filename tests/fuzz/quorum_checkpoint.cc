@@ -1,6 +1,6 @@
 // Arbitrary bytes as the file voter-checkpoint, and as the offsets that voters tell each other. What is
 // decoded gives the same again after it was encoded.
-#include "quorum/voter_checkpoint.h"
+#include "core/quorum/voter_checkpoint.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // The file with keys may hold any bytes: it gives the settings of a profile, never a crash.
-#include "s3/credentials_file.h"
+#include "stores/s3/credentials_file.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/bytes.h"
 

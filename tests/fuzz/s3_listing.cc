@@ -1,6 +1,6 @@
 // The answers of a store may hold any bytes: they give a list or an error, never a crash.
-#include "s3/listing.h"
-#include "s3/store_error.h"
+#include "stores/s3/listing.h"
+#include "stores/s3/store_error.h"
 #include "tributary/base/assert.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -1,8 +1,8 @@
 // JAAS, SCRAM's messages, tokens, key sets and Kerberos rules may hold any bytes: they give a result or an
 // error, never a crash.
-#include "sasl/jwt.h"
-#include "sasl/kerberos_rules.h"
-#include "sasl/scram_messages.h"
+#include "io/sasl/jwt.h"
+#include "io/sasl/kerberos_rules.h"
+#include "io/sasl/scram_messages.h"
 #include "tributary/base/assert.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -1,6 +1,6 @@
 // Any text as the file of a log's loss or of its compacted segments, and as the name of a folder: it is
 // refused, or read consistently.
-#include "storage/compacted_segments.h"
+#include "core/storage/segment/compacted_segments.h"
 #include "tributary/base/assert.h"
 #include "tributary/storage/log_loss.h"
 #include "tributary/storage/memory_file_system.h"

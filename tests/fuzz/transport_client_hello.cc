@@ -1,6 +1,6 @@
 // Whatever a client sends first, a listener waits for a bounded number of bytes, and more do not undo a
 // hello.
-#include "transport/client_hello.h"
+#include "io/transport/client_hello.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/bytes.h"
 

@@ -1,5 +1,5 @@
 // The first line has the rules, and the rest is a subject. DEFAULT behind valid rules always gives a name.
-#include "transport/principal_rules.h"
+#include "io/transport/principal_rules.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/bytes.h"
 

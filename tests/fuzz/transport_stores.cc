@@ -1,7 +1,7 @@
 // A store may hold any bytes: it gives entries or an error, never a crash. PKCS12 is left to OpenSSL, whose
 // key derivation takes as long as the input says.
-#include "transport/certificate.h"
-#include "transport/store_formats.h"
+#include "io/transport/certificate.h"
+#include "io/transport/store_formats.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace tributary;

@@ -1,6 +1,6 @@
 // Arbitrary keys and values of __transaction_state. What parses says the same when it is written again, and
 // so does the record that a coordinator would write next.
-#include "txn/transitions.h"
+#include "core/txn/transitions.h"
 
 using namespace tributary;
 

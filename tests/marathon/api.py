@@ -1,4 +1,4 @@
-"""The part of Marathon's HTTP API that docs/marathon.md uses."""
+"""The part of Marathon's HTTP API that docs/deploy/marathon.md uses."""
 import dataclasses
 import http.server
 import json

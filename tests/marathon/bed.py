@@ -31,7 +31,7 @@ class Bed:
         described.serve(8080, functools.partial(api.Handler, self.marathon))
         described.serve_artifacts(folder / "artifacts")
         threading.Thread(target=mesos_dns.serve, args=(self.marathon, machines.BRIDGE), daemon=True).start()
-        users_of_the_manual = yaml.safe_load(re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/services.md").read_text())[0])
+        users_of_the_manual = yaml.safe_load(re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/deploy/services.md").read_text())[0])
         self.platform = described.Platform(folder / "artifacts", folder / "secrets", region=REGION, hosts="broker-{n}.example",
                                            bootstrap=["broker-eu-west-stream.marathon.mesos:9092"],
                                            names=[agent.host for agent in self.agents], **users_of_the_manual)

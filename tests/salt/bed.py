@@ -1,4 +1,4 @@
-"""A Salt master in the sandbox, set up as docs/salt.md says, a package repository, and machines with systemd and a minion."""
+"""A Salt master in the sandbox, set up as docs/deploy/salt.md says, a package repository, and machines with systemd and a minion."""
 import dataclasses
 import json
 import os
@@ -69,7 +69,7 @@ class Bed:
         self._configure_master()
         self.publish()
         self.add_machines(1, 2, 3)
-        self.guide = (f"This is the master, set up as docs/salt.md says; its minions are machine-1 to machine-3.\n"
+        self.guide = (f"This is the master, set up as docs/deploy/salt.md says; its minions are machine-1 to machine-3.\n"
                       f"The description is {self.platform.file}, and the secrets are in {self.platform.secrets}.\n"
                       f"The repository has the versions {FIRST}, {SECOND} and {BROKEN}, which is broken.")
 

@@ -1,4 +1,4 @@
-#include "sim_disk.h"
+#include "sim/sim_disk.h"
 
 #include "tributary/base/assert.h"
 

@@ -1,4 +1,4 @@
-#include "sim_world.h"
+#include "sim/sim_world.h"
 
 #include <fmt/format.h>
 

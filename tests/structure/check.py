@@ -8,6 +8,7 @@ The layers come from the tributary_room() lines of CMakeLists.txt: a room may in
 named before it; a folder of a room may include only the folders named before it. What is checked is what git tracks.
 """
 import ast
+import itertools
 import pathlib
 import re
 import statistics
@@ -44,9 +45,13 @@ def room_lines():
     return [line.split() for line in re.findall(r"^tributary_room\(([^)]*)\)", (ROOT / "CMakeLists.txt").read_text(), re.M)]
 
 
+HOMES = {pathlib.PurePosixPath("src", words[0]) for words in room_lines()} | {pathlib.PurePosixPath("src/main")}
+
+
 def room_folders():
     """room -> its folders, lowest first."""
-    return {words[0]: words[2:words.index("LINKS")] for words in room_lines() if words[1] == "FOLDERS"}
+    return {words[0].split("/")[-1]: list(itertools.takewhile(str.islower, words[words.index("FOLDERS") + 1:]))
+            for words in room_lines() if "FOLDERS" in words}
 
 
 def allowed_rooms():
@@ -54,16 +59,19 @@ def allowed_rooms():
     allowed = {}
     for words in room_lines():
         below = {w.removeprefix("tributary_") for w in words[2:] if w.startswith("tributary_")} & allowed.keys()
-        allowed[words[0]] = below.union(*(allowed[b] for b in below))
+        allowed[words[0].split("/")[-1]] = below.union(*(allowed[b] for b in below))
     allowed["main"] = set(allowed)
     return allowed
 
 
+def home_of(path):
+    return next((folder for folder in path.parents if folder in HOMES), None)
+
+
 def room_of(path):
-    parts = path.parts
-    if parts[:2] == ("include", "tributary") and len(parts) > 3:
-        return parts[2]
-    return parts[1] if parts[0] == "src" and len(parts) > 2 else None
+    if path.parts[:2] == ("include", "tributary") and len(path.parts) > 3:
+        return path.parts[2]
+    return home.name if (home := home_of(path)) else None
 
 
 def line_of(text, position):
@@ -76,7 +84,7 @@ def layers(path, text, allowed):
         return
     for match in INCLUDE.finditer(text):
         name, line = match.group(1), line_of(text, match.start())
-        target = re.match(r"(?:tributary/)?(\w+)/", name)
+        target = re.match(r"tributary/(\w+)/", name)
         if target and target.group(1) in allowed and target.group(1) not in allowed[room] | {room}:
             yield line, f"{room} includes {name}: not a room below it"
         if name.startswith("../"):
@@ -87,18 +95,18 @@ def layers(path, text, allowed):
 
 def folder_layers(path, text, folders):
     """What a folder includes of its own room: "folder/file.h" of folders below it, never what stands in the room itself."""
-    if path.parts[0] != "src" or len(path.parts) < 4 or path.parts[1] not in folders:
+    home = home_of(path)
+    if home is None or path.parent == home or home.name not in folders or path.parent.name == "main":
         return
-    order = folders[path.parts[1]]
-    if path.parts[2] not in order:
-        yield 1, f"{path.parts[2]} is not among the FOLDERS of {path.parts[1]} in CMakeLists.txt"
+    order, folder = folders[home.name], path.parent.name
+    if folder not in order:
+        yield 1, f"{folder} is not among the FOLDERS of {home.name} in CMakeLists.txt"
         return
     for match in INCLUDE.finditer(text):
         name = match.group(1)
         target = name.split("/")[0]
-        own = (ROOT / "src" / path.parts[1] / name).is_file()
-        if own and (target not in order or order.index(target) > order.index(path.parts[2])):
-            yield line_of(text, match.start()), f"{path.parts[2]} includes {name}: not a folder below it"
+        if (ROOT / home / name).is_file() and (target not in order or order.index(target) > order.index(folder)):
+            yield line_of(text, match.start()), f"{folder} includes {name}: not a folder below it"
 
 
 def banned(path, code):

@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains the chart. The image is that of docker/services/Dockerfile.
+# docs/deploy/kubernetes.md explains the chart. The image is that of docker/services/Dockerfile.
 image:
   repository: tributary-services
   tag: ''                    # by default the version of the chart

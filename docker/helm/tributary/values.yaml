@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains the chart. All objects are named after the release.
+# docs/deploy/kubernetes.md explains the chart. All objects are named after the release.
 
 image:
   repository: tributary

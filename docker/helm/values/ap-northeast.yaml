@@ -1,5 +1,5 @@
 # helm install ap-northeast docker/helm/tributary -f docker/helm/values/ap-northeast.yaml
-# `tributary platform render` wrote this file; docs/kubernetes.md explains it.
+# `tributary platform render` wrote this file; docs/deploy/kubernetes.md explains it.
 image:
   repository: registry.example/tributary
   tag: '0.2.1'
@@ -38,7 +38,7 @@ files:
   - name: ap-northeast.yaml
     text: |
       # The cluster ap-northeast. All its brokers read this file, and the first three are its controllers, too.
-      # `tributary platform render` wrote it; docs/platform.md explains it.
+      # `tributary platform render` wrote it; docs/deploy/platform.md explains it.
       region: ap-northeast
       cluster.id: ZKlwCVRsQwiQYoAuFUpSEg
       process.roles: broker,controller
@@ -88,7 +88,7 @@ files:
   - name: ap-northeast-closed.yaml
     text: |
       # Closes the cluster ap-northeast: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it as a second
-      # --config after ap-northeast.yaml. `tributary platform render` wrote it; docs/platform.md explains the variables.
+      # --config after ap-northeast.yaml. `tributary platform render` wrote it; docs/deploy/platform.md explains the variables.
       listener.security.protocol.map: CLIENTS:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SASL_SSL
       ssl.keystore.location: ${TLS_KEYSTORE}
       ssl.truststore.location: ${TLS_TRUSTSTORE}

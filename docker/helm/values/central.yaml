@@ -1,5 +1,5 @@
 # helm install central docker/helm/tributary -f docker/helm/values/central.yaml
-# `tributary platform render` wrote this file; docs/kubernetes.md explains it.
+# `tributary platform render` wrote this file; docs/deploy/kubernetes.md explains it.
 image:
   repository: registry.example/tributary
   tag: '0.2.1'
@@ -44,7 +44,7 @@ files:
   - name: central.yaml
     text: |
       # The cluster central. All its brokers read this file, and the first three are its controllers, too.
-      # `tributary platform render` wrote it; docs/platform.md explains it.
+      # `tributary platform render` wrote it; docs/deploy/platform.md explains it.
       region: central
       cluster.id: zkI22hzmRUC6jbqWt1R2VA
       process.roles: broker,controller
@@ -154,7 +154,7 @@ files:
   - name: central-closed.yaml
     text: |
       # Closes the cluster central: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it as a second
-      # --config after central.yaml. `tributary platform render` wrote it; docs/platform.md explains the variables.
+      # --config after central.yaml. `tributary platform render` wrote it; docs/deploy/platform.md explains the variables.
       listener.security.protocol.map: CLIENTS:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SASL_SSL
       ssl.keystore.location: ${TLS_KEYSTORE}
       ssl.truststore.location: ${TLS_TRUSTSTORE}

@@ -1,5 +1,5 @@
 # helm install sa-east docker/helm/tributary -f docker/helm/values/sa-east.yaml
-# `tributary platform render` wrote this file; docs/kubernetes.md explains it.
+# `tributary platform render` wrote this file; docs/deploy/kubernetes.md explains it.
 image:
   repository: registry.example/tributary
   tag: '0.2.1'
@@ -38,7 +38,7 @@ files:
   - name: sa-east.yaml
     text: |
       # The cluster sa-east. All its brokers read this file, and the first three are its controllers, too.
-      # `tributary platform render` wrote it; docs/platform.md explains it.
+      # `tributary platform render` wrote it; docs/deploy/platform.md explains it.
       region: sa-east
       cluster.id: '4_k01F5PSpORmYV0yHE8CA'
       process.roles: broker,controller
@@ -88,7 +88,7 @@ files:
   - name: sa-east-closed.yaml
     text: |
       # Closes the cluster sa-east: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it as a second
-      # --config after sa-east.yaml. `tributary platform render` wrote it; docs/platform.md explains the variables.
+      # --config after sa-east.yaml. `tributary platform render` wrote it; docs/deploy/platform.md explains the variables.
       listener.security.protocol.map: CLIENTS:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SASL_SSL
       ssl.keystore.location: ${TLS_KEYSTORE}
       ssl.truststore.location: ${TLS_TRUSTSTORE}

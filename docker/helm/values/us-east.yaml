@@ -1,5 +1,5 @@
 # helm install us-east docker/helm/tributary -f docker/helm/values/us-east.yaml
-# `tributary platform render` wrote this file; docs/kubernetes.md explains it.
+# `tributary platform render` wrote this file; docs/deploy/kubernetes.md explains it.
 image:
   repository: registry.example/tributary
   tag: '0.2.1'
@@ -38,7 +38,7 @@ files:
   - name: us-east.yaml
     text: |
       # The cluster us-east. All its brokers read this file, and the first three are its controllers, too.
-      # `tributary platform render` wrote it; docs/platform.md explains it.
+      # `tributary platform render` wrote it; docs/deploy/platform.md explains it.
       region: us-east
       cluster.id: iWZ8a4FORhij5MzSfhVmnw
       process.roles: broker,controller
@@ -88,7 +88,7 @@ files:
   - name: us-east-closed.yaml
     text: |
       # Closes the cluster us-east: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it as a second
-      # --config after us-east.yaml. `tributary platform render` wrote it; docs/platform.md explains the variables.
+      # --config after us-east.yaml. `tributary platform render` wrote it; docs/deploy/platform.md explains the variables.
       listener.security.protocol.map: CLIENTS:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SASL_SSL
       ssl.keystore.location: ${TLS_KEYSTORE}
       ssl.truststore.location: ${TLS_TRUSTSTORE}

@@ -1,5 +1,5 @@
 # helm install us-west docker/helm/tributary -f docker/helm/values/us-west.yaml
-# `tributary platform render` wrote this file; docs/kubernetes.md explains it.
+# `tributary platform render` wrote this file; docs/deploy/kubernetes.md explains it.
 image:
   repository: registry.example/tributary
   tag: '0.2.1'
@@ -38,7 +38,7 @@ files:
   - name: us-west.yaml
     text: |
       # The cluster us-west. All its brokers read this file, and the first three are its controllers, too.
-      # `tributary platform render` wrote it; docs/platform.md explains it.
+      # `tributary platform render` wrote it; docs/deploy/platform.md explains it.
       region: us-west
       cluster.id: PHbW4MvQRMiAnx5cRaJImg
       process.roles: broker,controller
@@ -88,7 +88,7 @@ files:
   - name: us-west-closed.yaml
     text: |
       # Closes the cluster us-west: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it as a second
-      # --config after us-west.yaml. `tributary platform render` wrote it; docs/platform.md explains the variables.
+      # --config after us-west.yaml. `tributary platform render` wrote it; docs/deploy/platform.md explains the variables.
       listener.security.protocol.map: CLIENTS:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SASL_SSL
       ssl.keystore.location: ${TLS_KEYSTORE}
       ssl.truststore.location: ${TLS_TRUSTSTORE}

@@ -1,5 +1,5 @@
 #!yaml
-# Who gets which pillar. `tributary platform render` wrote it; docs/salt.md explains it.
+# Who gets which pillar. `tributary platform render` wrote it; docs/deploy/salt.md explains it.
 base:
   '*_master': [tributary.platform]
   ? 'L@broker-1.ap-northeast.example,broker-2.ap-northeast.example,broker-3.ap-northeast.example'

@@ -1,5 +1,5 @@
-// The objects that hold a partition's records, and the marks beside them (docs/archive-format.md). An object
-// is a piece of the partition's log, batch by batch as Kafka stores it:
+// The objects that hold a partition's records, and the marks beside them (docs/reference/archive-format.md).
+// An object is a piece of the partition's log, batch by batch as Kafka stores it:
 //
 //   CLUSTER/TOPIC/TOPIC-ID/PARTITION/FIRST-LAST-EPOCH-EARLIEST-LATEST-UNIQUE.log
 //

@@ -1,6 +1,6 @@
 // Audits the flows of a platform from end to end: what the sources have, what their links have read, what the
-// targets have, and the hourly files. It only asks brokers, and runs under load. docs/verify.md says what it
-// proves.
+// targets have, and the hourly files. It only asks brokers, and runs under load. docs/guides/verify.md says
+// what it proves.
 //
 // A record is named only with evidence that cannot come from a race. The ends of the sources are fixed first,
 // and only offsets that a link has passed are judged. Whatever else stands in the way is "unchecked".

@@ -1,4 +1,4 @@
-// Generates docs/protocol.md from the API table.
+// Generates docs/reference/protocol.md from the API table.
 #pragma once
 #include <string>
 

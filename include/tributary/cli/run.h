@@ -1,5 +1,5 @@
 // The `tributary` program: parses the command line, runs the command, and returns the exit code that
-// docs/cli.md describes.
+// docs/reference/cli.md describes.
 #pragma once
 
 namespace tributary::cli {

@@ -12,7 +12,7 @@ std::string print_defaults();
 // Returns a line "name = value  # origin" for each setting that is set. Secrets appear as [hidden].
 std::string print_effective(const Values& values);
 
-// Returns docs/configuration.md.
+// Returns docs/reference/configuration.md.
 std::string config_docs_markdown();
 
 }  // namespace tributary::config

@@ -1,5 +1,5 @@
 // The table of all broker and topic settings. The loader, the checks of dynamic configuration,
-// DescribeConfigs, --print-defaults and docs/configuration.md use it.
+// DescribeConfigs, --print-defaults and docs/reference/configuration.md use it.
 //
 // Settings that Kafka has, have the names, types, defaults and ranges of Apache Kafka 4.3. The table is
 // constant: any thread may read it.

@@ -1,4 +1,4 @@
-// Reads the options --from and --to. docs/cli.md has the forms of a time. A pure function.
+// Reads the options --from and --to. docs/reference/cli.md has the forms of a time. A pure function.
 #pragma once
 #include <optional>
 #include <string_view>

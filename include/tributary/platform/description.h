@@ -1,5 +1,5 @@
 // The description of a platform: its clusters, what each of them holds, and what flows between them.
-// docs/platform.md explains the file.
+// docs/deploy/platform.md explains the file.
 #pragma once
 #include <cstdint>
 #include <map>

@@ -1,4 +1,4 @@
-// The files of the web console, which are part of the program. Their sources are in src/console.
+// The files of the web console, which are part of the program. Their sources are in src/operator/console.
 #pragma once
 #include <span>
 

@@ -24,14 +24,15 @@ std::string protocol_docs_markdown() {
       "prints "
       "this page.\nThe broker closes a connection that asks for anything else, as Apache Kafka does; its log "
       "names the API, version and client.\n\n"
-      "| key | API | versions | needs, with [access control](access-control.md) |\n|---|---|---|---|\n";
+      "| key | API | versions | needs, with [access control](../operate/acls.md) |\n|---|---|---|---|\n";
   for (const Api& api : api_table().rows()) {
     text +=
         fmt::format("| {} | {}{} | {}-{} | {} |\n", static_cast<int16_t>(api.key), wire::api_name(api.key),
                     api.in_clusters ? " *" : "", api.min_version, api.max_version, rights_text(api.needs));
   }
   text +=
-      "\n\\* Only in a [cluster](clusters.md), whether its controllers are Tributary's or Apache Kafka's."
+      "\n\\* Only in a [cluster](../operate/clusters.md), whether its controllers are Tributary's or Apache "
+      "Kafka's."
       "\n\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED without `authorizer.class.name`.";
   for (const Api& api : api_table().rows()) {
     if (api.advertised_min == api.min_version) continue;

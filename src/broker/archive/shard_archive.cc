@@ -153,7 +153,7 @@ void ShardArchive::update_upload(replica::Partition& partition) {
     spdlog::warn(
         "{}-{} is compacted and no longer archived, so its archive will miss deletions. Before you archive "
         "it "
-        "again, see \"A compacted topic that was left out\" in docs/archive.md",
+        "again, see \"A compacted topic that was left out\" in docs/guides/archive.md",
         topic, partition.name().partition);
   if (!partition.is_leader() || !is_archived) {
     end_upload(partition);

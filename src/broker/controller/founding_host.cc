@@ -112,7 +112,7 @@ void FoundingHost::answer(const wire::FindFoundersRequest& request,
     spdlog::warn(
         "broker {} looks here for the controllers of cluster {:.64}, so this node forms no new cluster. If "
         "all "
-        "controllers have lost their disks, rebuild the quorum on a broker; see docs/recovery.md",
+        "controllers have lost their disks, rebuild the quorum on a broker; see docs/operate/recovery.md",
         request.node_id, request.cluster_id.value_or(""));
   }
   const quorum::Introduction own = founding_->introduce();

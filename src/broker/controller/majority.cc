@@ -43,7 +43,7 @@ MajorityVerdict judge_majority(const std::vector<quorum::Voter>& voters,
     return {false,
             "this node has no metadata yet, and follows no active controller; start the other controllers, "
             "and check that none of them has the node.id of this one. If all have lost their disks, rebuild "
-            "the quorum on a broker; see docs/recovery.md"};
+            "the quorum on a broker; see docs/operate/recovery.md"};
   }
   std::vector<std::string> causes;
   size_t lost = 0;
@@ -56,9 +56,10 @@ MajorityVerdict judge_majority(const std::vector<quorum::Voter>& voters,
   }
   // Voters with short logs still elect one that has a whole log, if all of them run.
   if (voters.size() - lost <= voters.size() / 2 && has_new_disk) {
-    return {true, fmt::format("the controllers have lost their majority: {}. Put the original disks back, or "
-                              "rebuild the quorum with tributaryd --rebuild-quorum; see docs/recovery.md",
-                              fmt::join(causes, ", "))};
+    return {true,
+            fmt::format("the controllers have lost their majority: {}. Put the original disks back, or "
+                        "rebuild the quorum with tributaryd --rebuild-quorum; see docs/operate/recovery.md",
+                        fmt::join(causes, ", "))};
   }
   if (causes.empty()) {
     return {false,
@@ -67,7 +68,7 @@ MajorityVerdict judge_majority(const std::vector<quorum::Voter>& voters,
   }
   return {false,
           fmt::format("there is no active controller: {}. Start the voters that do not answer; if they "
-                      "are gone for good, or if all run and this lasts, see docs/recovery.md",
+                      "are gone for good, or if all run and this lasts, see docs/operate/recovery.md",
                       fmt::join(causes, ", "))};
 }
 

@@ -215,7 +215,7 @@ bool LogRepairs::is_needed_for_writes(const Partition& partition) const {
 }
 
 std::string LogRepairs::next_step(const Partition& partition, const Repair& repair) const {
-  constexpr std::string_view kManual = "see \"A replica has lost records\" in docs/recovery.md";
+  constexpr std::string_view kManual = "see \"A replica has lost records\" in docs/operate/recovery.md";
   if (repair.has_witness && is_needed_for_writes(partition))
     return "It copies them again when one more replica is in sync; start the brokers that are down";
   if (repair.has_witness) {

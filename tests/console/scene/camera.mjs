@@ -81,7 +81,7 @@ const PICTURES = {
 /** The pictures show the console of this tree, even if the brokers were built before its last change. */
 function bundle() {
   const options = ["--bundle", "--jsx=automatic", '--define:process.env.NODE_ENV="production"', "--log-level=warning"];
-  execFileSync("esbuild", ["src/console/main.tsx", ...options, `--outfile=${TOOLS}/bundle/console.js`], {
+  execFileSync("esbuild", ["src/operator/console/main.tsx", ...options, `--outfile=${TOOLS}/bundle/console.js`], {
     env: { ...process.env, NODE_PATH: "/usr/share/nodejs" },
   });
 }

@@ -1,4 +1,4 @@
-# daemon_sim: the libraries and the main() of tributaryd and tributary, on a simulated machine. See docs/simulation.md.
+# daemon_sim: the libraries and the main() of tributaryd and tributary, on a simulated machine. See docs/internals/simulation.md.
 
 # Its definitions of the C library's functions must reach the linker before any library does.
 file(GLOB os_sources CONFIGURE_DEPENDS os/*.cc)
@@ -52,19 +52,19 @@ file(MAKE_DIRECTORY ${planted_directory})
 add_executable(planted_daemon EXCLUDE_FROM_ALL)
 foreach(folder archive cli control link ops quorum replica storage broker_api broker_archive broker_cluster broker_controller
                broker_coordinators broker_links broker_partitions broker_replication broker_transactions)
-  string(REPLACE "_" "/" path ${folder})
   string(REGEX REPLACE "_.*" "" room ${folder})
-  file(GLOB sources ${CMAKE_SOURCE_DIR}/src/${path}/*.cc)
+  get_target_property(home tributary_${room} TRIBUTARY_HOME)
+  file(GLOB_RECURSE sources ${home}/*.cc)
   list(APPEND daemon_originals ${sources})
   list(APPEND daemon_copies ${planted_directory}/planted_${folder}.cc)
-  set_source_files_properties(${planted_directory}/planted_${folder}.cc PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_SOURCE_DIR}/src/${room})
+  set_source_files_properties(${planted_directory}/planted_${folder}.cc PROPERTIES INCLUDE_DIRECTORIES ${home})
 endforeach()
 add_custom_command(OUTPUT ${daemon_copies} COMMAND Python3::Interpreter ${switches} write-daemon ${planted_directory}
                    DEPENDS ${switches} past_faults.py made_up_faults.py ../log_faults.py ${daemon_originals})
 target_sources(planted_daemon PRIVATE ${daemon_copies})
 target_include_directories(planted_daemon PRIVATE ${CMAKE_SOURCE_DIR})
 target_compile_definitions(planted_daemon PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")
-target_precompile_headers(planted_daemon PRIVATE <src/net/pch.h> <src/broker/pch.h> <src/pch.h>)
+target_precompile_headers(planted_daemon PRIVATE <src/io/net/pch.h> <src/broker/pch.h> <src/pch.h>)
 target_compile_options(planted_daemon PRIVATE -w)
 tributary_cold(planted_daemon)
 target_link_options(planted_daemon PRIVATE LINKER:--allow-multiple-definition)

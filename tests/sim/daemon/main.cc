@@ -1,4 +1,4 @@
-// daemon_sim: bad days of whole clusters in virtual time. docs/simulation.md is its manual.
+// daemon_sim: bad days of whole clusters in virtual time. docs/internals/simulation.md is its manual.
 #include <re2/re2.h>
 
 #include <CLI/CLI.hpp>

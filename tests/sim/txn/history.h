@@ -2,7 +2,7 @@
 //
 // Before transaction.version 2, a producer's transactions share an epoch, and no broker can tell their
 // messages apart. The callers of expose() name each event that the protocol cannot guard against;
-// docs/reliability.md lists them. All other transactions must be whole.
+// docs/internals/reliability.md lists them. All other transactions must be whole.
 #pragma once
 #include <deque>
 

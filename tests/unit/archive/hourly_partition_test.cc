@@ -1,6 +1,6 @@
 // Each record gets into one hourly file: on time, after restores, and around gaps.
 #include "hourly_test.h"
-#include "sim/archive_store.h"
+#include "sim/archive/store.h"
 #include "tributary/archive/hourly_backlog.h"
 
 namespace tributary::archive::test {

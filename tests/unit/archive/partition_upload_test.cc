@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "memory_store.h"
-#include "sim/archive_replica.h"
+#include "sim/archive/replica.h"
 #include "tributary/archive/verification.h"
 
 namespace tributary::archive {

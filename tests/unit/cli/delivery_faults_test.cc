@@ -1,4 +1,4 @@
-#include "cli/delivery_faults.h"
+#include "operator/cli/records/delivery_faults.h"
 
 #include "tributary/wire/messages/describe_configs.h"
 #include "tributary/wire/messages/describe_log_dirs.h"

@@ -1,8 +1,8 @@
-#include "cli/format.h"
+#include "operator/cli/records/format.h"
 
 #include <sstream>
 
-#include "cli/record_reader.h"
+#include "operator/cli/records/record_reader.h"
 
 namespace tributary::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <csignal>
 
-#include "cli/wakeup.h"
+#include "operator/cli/records/wakeup.h"
 #include "tributary/client/cluster.h"
 #include "unit/ops/fake_broker.h"
 

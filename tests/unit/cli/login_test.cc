@@ -1,12 +1,12 @@
 // From options, client properties and profiles to security settings.
-#include "cli/login.h"
+#include "operator/cli/common/login.h"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
 #include <random>
 
-#include "cli/kafka_security.h"
+#include "operator/cli/records/kafka_security.h"
 #include "tributary/ops/rights.h"
 #include "tributary/sasl/jaas.h"
 

@@ -1,4 +1,4 @@
-#include "cli/new_file.h"
+#include "operator/cli/common/new_file.h"
 
 #include <fmt/format.h>
 #include <unistd.h>

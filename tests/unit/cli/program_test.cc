@@ -1,8 +1,8 @@
 // The command tree: what a command line means, and what completion offers. Nothing is run.
-#include "cli/program.h"
+#include "operator/cli/program.h"
 
-#include "cli/completion.h"
-#include "cli/man_page.h"
+#include "operator/cli/completion.h"
+#include "operator/cli/man_page.h"
 
 namespace tributary::cli {
 namespace {

@@ -1,6 +1,6 @@
 #include <array>
 
-#include "cli/reading_plan.h"
+#include "operator/cli/records/reading_plan.h"
 #include "tributary/ops/consumer_protocol.h"
 #include "tributary/wire/writer.h"
 

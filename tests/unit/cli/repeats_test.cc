@@ -1,8 +1,8 @@
 // No command drops a value because its option is repeated.
-#include "cli/repeats.h"
+#include "operator/cli/repeats.h"
 
-#include "cli/commands.h"
-#include "cli/program.h"
+#include "operator/cli/common/commands.h"
+#include "operator/cli/program.h"
 #include "tributary/base/text.h"
 #include "tributary/cli/daemon_arguments.h"
 

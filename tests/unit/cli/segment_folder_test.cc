@@ -1,5 +1,5 @@
 // What `topic resend` takes from a folder of segments.
-#include "cli/segment_folder.h"
+#include "operator/cli/topics/segment_folder.h"
 
 #include <filesystem>
 #include <fstream>

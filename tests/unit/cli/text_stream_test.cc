@@ -1,4 +1,4 @@
-#include "cli/text_stream.h"
+#include "operator/cli/records/text_stream.h"
 
 #include <istream>
 #include <iterator>

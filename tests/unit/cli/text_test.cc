@@ -1,8 +1,8 @@
 #include "tributary/base/text.h"
 
-#include "cli/offset_file.h"
-#include "cli/output.h"
-#include "cli/table.h"
+#include "operator/cli/common/output.h"
+#include "operator/cli/common/table.h"
+#include "operator/cli/groups/offset_file.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/client/address.h"

@@ -36,7 +36,7 @@ TEST(Document, Effective_ShowsOriginAndHidesSecrets) {
 }
 
 TEST(Document, ConfigurationPage_IsInStepWithTheTable) {
-  const auto page = real_surroundings().read_file(kRoot + "/docs/configuration.md");
+  const auto page = real_surroundings().read_file(kRoot + "/docs/reference/configuration.md");
   ASSERT_TRUE(page) << page.error().message;
   EXPECT_TRUE(*page == config_docs_markdown()) << "make it anew with tributaryd --print-config-docs";
 }

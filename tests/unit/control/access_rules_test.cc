@@ -1,10 +1,10 @@
 // CreateAcls, DeleteAcls and DescribeAcls, and the rules in snapshots.
 #include "tributary/control/access_rules.h"
 
-#include "control/alter_acls.h"
-#include "control/alter_configs.h"
-#include "control/node_ids.h"
-#include "control/snapshot_records.h"
+#include "core/control/controller/snapshot_records.h"
+#include "core/control/plans/alter_acls.h"
+#include "core/control/plans/alter_configs.h"
+#include "core/control/plans/node_ids.h"
 #include "test_cluster.h"
 #include "tributary/security/rules.h"
 

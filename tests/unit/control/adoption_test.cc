@@ -1,6 +1,6 @@
 #include "tributary/control/adoption.h"
 
-#include "control/record_versions.h"
+#include "core/control/image/record_versions.h"
 #include "test_controller.h"
 
 namespace tributary::control {

@@ -1,4 +1,4 @@
-#include "control/alter_configs.h"
+#include "core/control/plans/alter_configs.h"
 
 #include "test_cluster.h"
 #include "tributary/config/archive_store.h"

@@ -1,6 +1,6 @@
 // Many brokers at once, brokers that are lost, and racks that come.
-#include "control/placement.h"
-#include "control/snapshot_records.h"
+#include "core/control/controller/snapshot_records.h"
+#include "core/control/plans/placement.h"
 #include "tributary/wire/own_tags.h"
 
 #include "quorum_controller_fixture.h"

@@ -1,7 +1,7 @@
 
 #include <set>
 
-#include "control/snapshot_records.h"
+#include "core/control/controller/snapshot_records.h"
 #include "test_controller.h"
 
 namespace tributary::control {

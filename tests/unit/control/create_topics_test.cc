@@ -1,4 +1,4 @@
-#include "control/create_topics.h"
+#include "core/control/plans/create_topics.h"
 
 #include "test_cluster.h"
 

@@ -1,5 +1,5 @@
 // Which log wins, and when the reports are enough.
-#include "control/log_election.h"
+#include "core/control/plans/log_election.h"
 
 #include <deque>
 

@@ -1,11 +1,11 @@
 // DeleteTopics, CreatePartitions, ElectLeaders, UpdateFeatures.
-#include "control/create_partitions.h"
-#include "control/delete_topics.h"
-#include "control/elect_leaders.h"
-#include "control/node_ids.h"
-#include "control/reassign_partitions.h"
-#include "control/unregister_broker.h"
-#include "control/update_features.h"
+#include "core/control/plans/create_partitions.h"
+#include "core/control/plans/delete_topics.h"
+#include "core/control/plans/elect_leaders.h"
+#include "core/control/plans/node_ids.h"
+#include "core/control/plans/reassign_partitions.h"
+#include "core/control/plans/unregister_broker.h"
+#include "core/control/plans/update_features.h"
 #include "test_cluster.h"
 
 namespace tributary::control {

@@ -1,4 +1,4 @@
-#include "control/placement.h"
+#include "core/control/plans/placement.h"
 
 #include <set>
 

@@ -1,7 +1,7 @@
 // An active controller on a log in memory, and the brokers that talk to it.
 #pragma once
-#include "control/partition_changes.h"
-#include "control/update_features.h"
+#include "core/control/plans/partition_changes.h"
+#include "core/control/plans/update_features.h"
 #include "tributary/control/log_ends.h"
 #include "tributary/control/quorum_controller.h"
 #include "tributary/wire/own_tags.h"

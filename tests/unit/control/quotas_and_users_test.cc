@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "control/kept_records.h"
+#include "core/control/image/kept_records.h"
 #include "quorum_controller_fixture.h"
 
 namespace tributary::control {

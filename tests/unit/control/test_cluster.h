@@ -2,8 +2,8 @@
 #pragma once
 #include <gtest/gtest.h>
 
-#include "control/operation.h"
-#include "control/record_codec.h"
+#include "core/control/image/record_codec.h"
+#include "core/control/plans/operation.h"
 #include "tributary/control/image_builder.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/storage/memory_file_system.h"

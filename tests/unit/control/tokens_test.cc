@@ -1,5 +1,5 @@
 // Delegation tokens, and the users with which a cluster is founded.
-#include "control/registration.h"
+#include "core/control/plans/registration.h"
 #include "quorum_controller_fixture.h"
 #include "tributary/base/hex.h"
 #include "tributary/control/delegation_tokens.h"

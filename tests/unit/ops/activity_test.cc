@@ -1,7 +1,7 @@
 // Reading the reports of brokers, and putting them together.
 #include <gmock/gmock.h>
 
-#include "activity_sums.h"
+#include "activity/activity_sums.h"
 #include "fake_broker.h"
 #include "tributary/base/random.h"
 #include "tributary/wire/messages/describe_configs.h"

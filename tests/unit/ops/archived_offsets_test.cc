@@ -1,5 +1,5 @@
 // The last commit of each partition counts, and of transactions only what was committed.
-#include "ops/archived_offsets.h"
+#include "operator/ops/archive/archived_offsets.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
-#include "ops/problems.h"
+#include "operator/ops/cluster/problems.h"
 
-#include "ops/moves.h"
-#include "ops/stop_check.h"
+#include "operator/ops/cluster/stop_check.h"
+#include "operator/ops/moves/moves.h"
 
 namespace tributary::ops {
 namespace {

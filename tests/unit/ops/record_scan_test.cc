@@ -1,5 +1,5 @@
 // A search pages through random logs while fetches fail and time runs out. It must find each match once.
-#include "record_scan.h"
+#include "records/record_scan.h"
 
 #include <random>
 

@@ -1,4 +1,4 @@
-#include "ops/replica_plan.h"
+#include "operator/ops/moves/replica_plan.h"
 
 #include <algorithm>
 

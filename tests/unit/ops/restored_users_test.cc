@@ -1,5 +1,5 @@
 // Users and quotas of a lost cluster come back unless this one has them, and its access rules go into a file.
-#include "ops/restored_users.h"
+#include "operator/ops/archive/restored_users.h"
 
 #include <gmock/gmock.h>
 

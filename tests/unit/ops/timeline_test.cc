@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "timeline_listing.h"
+#include "activity/timeline_listing.h"
 #include "tributary/base/random.h"
 
 namespace tributary::ops {

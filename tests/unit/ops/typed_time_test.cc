@@ -1,4 +1,4 @@
-#include "ops/typed_time.h"
+#include "operator/ops/common/typed_time.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -180,7 +180,7 @@ TEST(Description, GroupPattern_IsHeldAgainstTheRules) {
 }
 
 TEST(Description, ManualsExample_HasNoMistake) {
-  const std::string page = text_of_file(kTree / "docs/platform.md");
+  const std::string page = text_of_file(kTree / "docs/deploy/platform.md");
   const size_t begin = page.find("name: shop");
   EXPECT_EQ(config::describe(parsed(page.substr(begin, page.find("```", begin) - begin)).warnings), "");
 }

@@ -170,7 +170,7 @@ TEST_F(Folders, OtherSetOfSecrets_IsRefused) {
   EXPECT_TRUE(note_authorities(folder_, folder_ / "theirs", description, {.force = true}));
 }
 
-// By the steps of docs/platform.md.
+// By the steps of docs/deploy/platform.md.
 TEST_F(Folders, Authority_CanBeChanged) {
   const auto expect_working = [&] {
     EXPECT_EQ(secrets(kSmall) + faults(kSmall), "");

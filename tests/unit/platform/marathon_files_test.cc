@@ -1,4 +1,4 @@
-#include "platform/marathon_files.h"
+#include "operator/platform/marathon_files.h"
 
 #include "descriptions.h"
 #include "tributary/base/json.h"

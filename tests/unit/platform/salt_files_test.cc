@@ -1,4 +1,4 @@
-#include "platform/salt_files.h"
+#include "operator/platform/salt_files.h"
 
 #include <yaml-cpp/yaml.h>
 

@@ -1,6 +1,6 @@
-#include "quorum/metadata_store.h"
+#include "core/quorum/metadata_store.h"
 
-#include "quorum/snapshot_writer.h"
+#include "core/quorum/snapshot_writer.h"
 #include "tributary/storage/memory_file_system.h"
 
 namespace tributary::quorum {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "quorum/snapshot_writer.h"
+#include "core/quorum/snapshot_writer.h"
 #include "tributary/storage/memory_file_system.h"
 #include "tributary/wire/record_batch.h"
 

@@ -1,5 +1,5 @@
-#include "quorum/control_records.h"
-#include "quorum/snapshot_writer.h"
+#include "core/quorum/control_records.h"
+#include "core/quorum/snapshot_writer.h"
 #include "raft_fixture.h"
 
 namespace tributary::quorum {

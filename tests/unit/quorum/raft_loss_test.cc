@@ -1,7 +1,7 @@
 // A voter that has lost records, a quorum that was rebuilt, and slow disks.
 #include <gmock/gmock.h>
 
-#include "quorum/voter_checkpoint.h"
+#include "core/quorum/voter_checkpoint.h"
 #include "raft_fixture.h"
 #include "tributary/quorum/rebuild.h"
 #include "tributary/wire/own_tags.h"

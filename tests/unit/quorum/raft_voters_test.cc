@@ -1,4 +1,4 @@
-#include "quorum/control_records.h"
+#include "core/quorum/control_records.h"
 #include "raft_fixture.h"
 
 namespace tributary::quorum {

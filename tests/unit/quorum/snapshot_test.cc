@@ -1,5 +1,5 @@
-#include "quorum/quorum_state.h"
-#include "quorum/snapshot_store.h"
+#include "core/quorum/quorum_state.h"
+#include "core/quorum/snapshot_store.h"
 #include "tributary/storage/memory_file_system.h"
 
 namespace tributary::quorum {

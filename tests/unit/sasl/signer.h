@@ -5,7 +5,7 @@
 #include <openssl/evp.h>
 #include <openssl/rsa.h>
 
-#include "sasl/jwt.h"
+#include "io/sasl/jwt.h"
 #include "tributary/base/json.h"
 
 namespace tributary::sasl {

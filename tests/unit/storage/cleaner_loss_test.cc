@@ -1,7 +1,7 @@
 // Segments that the cleaner has written are deleted or cut while the broker is down.
 #include "cleaner_support.h"
-#include "storage/compacted_segments.h"
-#include "storage/segment_name.h"
+#include "core/storage/fs/segment_name.h"
+#include "core/storage/segment/compacted_segments.h"
 
 namespace tributary::storage::test {
 namespace {

@@ -1,8 +1,8 @@
 // The cleaner's small parts: hash, map, groups.
 #include <gmock/gmock.h>
 
-#include "storage/cleaner_groups.h"
-#include "storage/cleaner_map.h"
+#include "core/storage/cleaner/cleaner_groups.h"
+#include "core/storage/cleaner/cleaner_map.h"
 #include "tributary/storage/memory_file_system.h"
 
 namespace tributary::storage {

@@ -1,4 +1,4 @@
-#include "storage/leftovers.h"
+#include "core/storage/log/leftovers.h"
 
 #include <gmock/gmock.h>
 

@@ -1,7 +1,7 @@
 // Logs whose files were deleted or cut while the broker was down, and records that a truncation keeps.
+#include "core/storage/fs/segment_name.h"
+#include "core/storage/segment/compacted_segments.h"
 #include "log_support.h"
-#include "storage/compacted_segments.h"
-#include "storage/segment_name.h"
 #include "tributary/storage/memory_file_system.h"
 #include "tributary/storage/segment_files.h"
 #include "tributary/storage/truncated_records.h"

@@ -1,5 +1,5 @@
 // A seccomp filter may kill a process for asking about the page cache.
-#include "storage/page_cache.h"
+#include "core/storage/fs/page_cache.h"
 
 #include <gtest/gtest.h>
 #include <linux/filter.h>

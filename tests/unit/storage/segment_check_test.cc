@@ -1,6 +1,6 @@
 // The fields of a batch that its CRC does not cover: the base offset and the leader epoch.
+#include "core/storage/fs/segment_name.h"
 #include "log_support.h"
-#include "storage/segment_name.h"
 #include "tributary/storage/memory_file_system.h"
 #include "tributary/storage/segment_files.h"
 

@@ -1,12 +1,12 @@
 // Epoch cache, producer snapshot, indexes, properties, checkpoint text.
 #include <gtest/gtest.h>
 
-#include "storage/checkpoint_text.h"
-#include "storage/index_table.h"
-#include "storage/leader_epoch_cache.h"
-#include "storage/producer_snapshot.h"
-#include "storage/properties.h"
-#include "storage/segment_name.h"
+#include "core/storage/fs/checkpoint_text.h"
+#include "core/storage/fs/properties.h"
+#include "core/storage/fs/segment_name.h"
+#include "core/storage/log/leader_epoch_cache.h"
+#include "core/storage/segment/index_table.h"
+#include "core/storage/segment/producer_snapshot.h"
 
 namespace tributary::storage {
 namespace {

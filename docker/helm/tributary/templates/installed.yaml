@@ -30,11 +30,11 @@
 {{- if $running }}
 {{- $size := dig "metadata" "annotations" "volume.tributary/size" $set.size $running }}
 {{- if ne $size $set.size }}
-{{- fail (printf "the volumes of %s have %s, and a StatefulSet cannot change that to %s. See \"Grow the volumes\" in docs/kubernetes.md" $set.name $size $set.size) }}
+{{- fail (printf "the volumes of %s have %s, and a StatefulSet cannot change that to %s. See \"Grow the volumes\" in docs/deploy/kubernetes.md" $set.name $size $set.size) }}
 {{- end }}
 {{- $class := first $running.spec.volumeClaimTemplates | dig "spec" "storageClassName" "" }}
 {{- if ne $class $.Values.persistence.storageClass }}
-{{- fail (printf "persistence.storageClass is %q, and a StatefulSet cannot change that to %q. See \"Change the storage class\" in docs/kubernetes.md" $class $.Values.persistence.storageClass) }}
+{{- fail (printf "persistence.storageClass is %q, and a StatefulSet cannot change that to %q. See \"Change the storage class\" in docs/deploy/kubernetes.md" $class $.Values.persistence.storageClass) }}
 {{- end }}
 
 {{- else if $service }}

@@ -1,5 +1,5 @@
 #!yaml
-# For the orchestration. `tributary platform render` wrote it; docs/salt.md explains it.
+# For the orchestration. `tributary platform render` wrote it; docs/deploy/salt.md explains it.
 tributary:
   clusters:
     - name: ap-northeast

@@ -163,7 +163,7 @@ void failing_disk(const Scene& at) {
 }
 
 // Two controllers lose their disks at once. That is more than the promise, but the third has everything:
-// docs/recovery.md.
+// docs/operate/recovery.md.
 void lose_majority(const Scene& at) {
   const Nodes voters = at.dice.some(at.cluster.controllers());
   for (Node* node : at.cluster.nodes) node->kill();

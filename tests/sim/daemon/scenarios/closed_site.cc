@@ -3,8 +3,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "transport/certificate.h"
-#include "transport/issuing.h"
+#include "io/transport/certificate.h"
+#include "io/transport/issuing.h"
 #include "tributary/base/clock.h"
 #include "world/requests.h"
 

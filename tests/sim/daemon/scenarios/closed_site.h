@@ -1,8 +1,8 @@
 // A closed cluster whose nodes have a listener of their own for each other, and each its own stores. The
 // operator comes by another listener, which nothing here changes.
 #pragma once
+#include "io/transport/openssl.h"
 #include "scenarios/site.h"
-#include "transport/openssl.h"
 
 namespace tributary::sim::daemon {
 

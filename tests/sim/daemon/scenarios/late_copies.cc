@@ -243,7 +243,7 @@ void store_is_down(Site& site) {
   expect_no_tombstone(site);
 }
 
-// The leader warns, and the way out of docs/archive.md works.
+// The leader warns, and the way out of docs/guides/archive.md works.
 void left_out_of_the_archive(Site& site) {
   prepare(site);
   use_bucket(site, "table");

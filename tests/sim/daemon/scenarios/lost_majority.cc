@@ -1,4 +1,5 @@
-// Most controllers are lost: the cause is named, and the steps of docs/recovery.md bring the cluster back.
+// Most controllers are lost: the cause is named, and the steps of docs/operate/recovery.md bring the cluster
+// back.
 #include <re2/re2.h>
 #include "scenarios/site.h"
 

@@ -125,7 +125,7 @@ void promoted_mirror_is_a_fault(Site& site) {
   THROUGHOUT(10 * kSecond, platform.run("status").code == 1);
 }
 
-// By the steps of docs/platform.md.
+// By the steps of docs/deploy/platform.md.
 void centre_stands_in_and_gives_back(Site& site) {
   Platform platform(site);
   platform.cluster("central")["topics"]["campaigns"] = {{"partitions", 1}};
@@ -151,7 +151,7 @@ void centre_stands_in_and_gives_back(Site& site) {
   expect_no_difference(platform);
 }
 
-// By the steps of docs/platform.md.
+// By the steps of docs/deploy/platform.md.
 void region_is_renamed_and_removed(Site& site) {
   Platform platform(site);
   platform.begin();

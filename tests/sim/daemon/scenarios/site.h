@@ -1,5 +1,5 @@
 // The machines of a scenario, and their operator. Nodes 1 to 7 have their numbers as ids, and share the file
-// of docs/clusters.md, in which nodes 1 to 3 are the controllers. None of them runs at first.
+// of docs/operate/clusters.md, in which nodes 1 to 3 are the controllers. None of them runs at first.
 #pragma once
 #include "scenarios/expect.h"
 #include "scenarios/files.h"

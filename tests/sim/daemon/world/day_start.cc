@@ -54,7 +54,7 @@ void Day::configure(Cluster& cluster) {
   if (has(Feature::kHourlyFiles)) settings["tributary.archive.hourly.topics"] = "orders,table,clicks,history";
 }
 
-// The steps of docs/clusters.md, "Turn a single broker into a cluster".
+// The steps of docs/operate/clusters.md, "Turn a single broker into a cluster".
 void Day::run_alone() {
   Node& first = *region.nodes.front();
   const Settings own = first.settings;

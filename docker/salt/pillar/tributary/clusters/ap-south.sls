@@ -1,5 +1,5 @@
 #!yaml
-# For the machines of a cluster. `tributary platform render` wrote it; docs/salt.md explains it.
+# For the machines of a cluster. `tributary platform render` wrote it; docs/deploy/salt.md explains it.
 tributary:
   version: '0.2.1'
   config:

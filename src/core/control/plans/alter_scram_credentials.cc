@@ -1,0 +1,167 @@
+#include "plans/alter_scram_credentials.h"
+
+#include <fmt/format.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
+
+#include "image/kept_records.h"
+#include "image/record_strings.h"
+#include "plans/error_responses.h"
+#include "tributary/base/assert.h"
+#include "tributary/control/metadata_version.h"
+#include "tributary/control/scram_users.h"
+#include "tributary/wire/own_tags.h"
+
+namespace tributary::control {
+namespace {
+
+using wire::AlterUserScramCredentialsRequest;
+using wire::AlterUserScramCredentialsResponse;
+using wire::ErrorCode;
+using ScramDeletion = AlterUserScramCredentialsRequest::ScramCredentialDeletion;
+using ScramUpsertion = AlterUserScramCredentialsRequest::ScramCredentialUpsertion;
+
+constexpr int8_t kScramSha256 = 1, kScramSha512 = 2;
+constexpr int32_t kFewestIterations = 4096, kMostIterations = 16'384;
+// A salt has a few dozen bytes, and a salted password is as long as a hash.
+constexpr size_t kMostSecretBytes = 32'767;
+
+// ---- the keys of RFC 5802, section 3
+
+std::vector<uint8_t> scram_hmac(const EVP_MD* hash, ByteView key, std::string_view text) {
+  std::vector<uint8_t> code(static_cast<size_t>(EVP_MD_get_size(hash)));
+  const ByteView bytes = as_bytes(text);
+  const auto* done =
+      HMAC(hash, key.data(), static_cast<int>(key.size()), bytes.data(), bytes.size(), code.data(), nullptr);
+  TRIBUTARY_ASSERT(done != nullptr, "OpenSSL has no HMAC with {}", EVP_MD_get0_name(hash));
+  return code;
+}
+
+std::vector<uint8_t> scram_hash(const EVP_MD* hash, ByteView bytes) {
+  std::vector<uint8_t> code(static_cast<size_t>(EVP_MD_get_size(hash)));
+  const int done = EVP_Digest(bytes.data(), bytes.size(), code.data(), nullptr, hash, nullptr);
+  TRIBUTARY_ASSERT(done == 1, "OpenSSL has no {}", EVP_MD_get0_name(hash));
+  return code;
+}
+
+// ---- the changes of one user
+
+// What a request asks for one user. More than one change is an error.
+struct ScramChanges {
+  size_t count = 0;
+  const ScramDeletion* deletion = nullptr;
+  const ScramUpsertion* upsertion = nullptr;
+};
+
+std::map<std::string_view, ScramChanges> changes_by_user(const AlterUserScramCredentialsRequest& request) {
+  std::map<std::string_view, ScramChanges> users;
+  for (const ScramDeletion& deletion : request.deletions) {
+    ++users[deletion.name].count;
+    users[deletion.name].deletion = &deletion;
+  }
+  for (const ScramUpsertion& upsertion : request.upsertions) {
+    ++users[upsertion.name].count;
+    users[upsertion.name].upsertion = &upsertion;
+  }
+  return users;
+}
+
+Checked<void> check_user(std::string_view name, int8_t mechanism) {
+  if (name.empty() || !fits_record(name)) {
+    return refuse(ErrorCode::kUnacceptableCredential,
+                  fmt::format("A user's name must be 1 to {} bytes of UTF-8.", kMaxRecordString));
+  }
+  if (mechanism == kScramSha256 || mechanism == kScramSha512) return {};
+  return refuse(ErrorCode::kUnsupportedSaslMechanism,
+                "The mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512.");
+}
+
+Checked<void> check_secret(const ScramUpsertion& upsertion) {
+  if (upsertion.iterations < kFewestIterations || upsertion.iterations > kMostIterations) {
+    return refuse(
+        ErrorCode::kUnacceptableCredential,
+        fmt::format("A credential must have {} to {} iterations.", kFewestIterations, kMostIterations));
+  }
+  const size_t longest = std::max(upsertion.salt.size(), upsertion.salted_password.size());
+  const bool has_secret = !upsertion.salted_password.empty() || wire::find_own_tag(upsertion.unknown_tags);
+  if (has_secret && longest <= kMostSecretBytes) return {};
+  return refuse(ErrorCode::kUnacceptableCredential,
+                fmt::format("The salted password must not be empty. It and the salt may have {} bytes each.",
+                            kMostSecretBytes));
+}
+
+// Apache Kafka's controllers stop at a record that removes a credential which does not exist.
+Checked<void> delete_credential(const Image& image, const ScramDeletion& deletion, RecordList& records) {
+  TRIBUTARY_TRY_API(check_user(deletion.name, deletion.mechanism));
+  if (image.kept_records().find(scram_key(deletion.mechanism, deletion.name)) == nullptr)
+    return refuse(ErrorCode::kResourceNotFound, "The user has no credential for this mechanism.");
+  wire::metadata::RemoveUserScramCredentialRecord record;
+  record.name = deletion.name;
+  record.mechanism = deletion.mechanism;
+  records.add(record);
+  return {};
+}
+
+// Returns the stored key, and behind it the server key. A user from the archive has them in place of a
+// password.
+Checked<std::vector<uint8_t>> keys_of(const ScramUpsertion& upsertion) {
+  const EVP_MD* hash = upsertion.mechanism == kScramSha256 ? EVP_sha256() : EVP_sha512();
+  if (const auto archived = wire::find_own_tag(upsertion.unknown_tags)) {
+    if (archived->size() != 2 * static_cast<size_t>(EVP_MD_get_size(hash)))
+      return refuse(ErrorCode::kUnacceptableCredential, "The keys are not as long as the mechanism's hash.");
+    return std::vector<uint8_t>(archived->begin(), archived->end());
+  }
+  auto keys = scram_hash(hash, scram_hmac(hash, upsertion.salted_password, "Client Key"));
+  std::ranges::copy(scram_hmac(hash, upsertion.salted_password, "Server Key"), std::back_inserter(keys));
+  return keys;
+}
+
+// The salted password would let anybody log in, so the record has only the keys that derive from it.
+Checked<void> set_credential(const ScramUpsertion& upsertion, RecordList& records) {
+  TRIBUTARY_TRY_API(check_user(upsertion.name, upsertion.mechanism));
+  TRIBUTARY_TRY_API(check_secret(upsertion));
+  const auto keys = keys_of(upsertion);
+  TRIBUTARY_TRY_API(keys);
+  wire::metadata::UserScramCredentialRecord record;
+  record.name = upsertion.name;
+  record.mechanism = upsertion.mechanism;
+  record.salt = upsertion.salt;
+  record.stored_key = ByteView(*keys).first(keys->size() / 2);
+  record.server_key = ByteView(*keys).last(keys->size() / 2);
+  record.iterations = upsertion.iterations;
+  records.add(record);
+  return {};
+}
+
+Checked<void> alter_user(const Image& image, const ScramChanges& changes, RecordList& records) {
+  if (metadata_version(image) < kScramMetadataVersion)
+    return refuse(ErrorCode::kUnsupportedVersion,
+                  "SCRAM users need metadata.version 3.5-IV2 or a newer one.");
+  if (changes.count > 1)
+    return refuse(ErrorCode::kDuplicateResource, "A request can change only one credential of a user.");
+  return changes.deletion != nullptr ? delete_credential(image, *changes.deletion, records)
+                                     : set_credential(*changes.upsertion, records);
+}
+
+}  // namespace
+
+AlterUserScramCredentialsResponse users_of(const AlterUserScramCredentialsRequest& request) {
+  AlterUserScramCredentialsResponse response;
+  for (const auto& [user, changes] : changes_by_user(request))
+    response.results.push_back({user, ErrorCode::kNone, std::nullopt, {}});
+  return response;
+}
+
+Planned<AlterUserScramCredentialsResponse> plan_alter_scram_credentials(
+    const OperationContext& context, const AlterUserScramCredentialsRequest& request) {
+  Planned<AlterUserScramCredentialsResponse> planned{users_of(request), {}};
+  const auto changes = changes_by_user(request);
+  for (auto& result : planned.response.results) {
+    if (auto done = alter_user(context.image, changes.at(result.user), planned.records); !done)
+      set_fault(result, std::move(done).error(), context.arena);
+  }
+  refuse_if_too_large(planned);
+  return planned;
+}
+
+}  // namespace tributary::control

@@ -1,0 +1,185 @@
+#include "plans/config_checks.h"
+
+#include <fmt/format.h>
+
+#include <charconv>
+
+#include "plans/archive_readers.h"
+#include "tributary/base/parse_number.h"
+#include "tributary/config/archive_store.h"
+#include "tributary/config/resolve.h"
+#include "tributary/config/validate.h"
+
+namespace tributary::control {
+namespace {
+
+using wire::ErrorCode;
+
+Checked<void> check_size(std::string_view value) {
+  if (value.size() <= kMaxConfigValue) return {};
+  return refuse(
+      ErrorCode::kInvalidConfig,
+      fmt::format("The configuration value cannot be added because it exceeds the maximum value size of {} "
+                  "bytes.",
+                  kMaxConfigValue));
+}
+
+// Brings the touched values into normal form. The others may be of a version that accepted more, and must not
+// be in the way of a change.
+template <typename Normalize>
+Checked<void> normalize_touched(ConfigMap& configs, const SettingNames& touched, ErrorCode refusal,
+                                Normalize normalize) {
+  for (auto& [name, value] : configs) {
+    if (!touched.contains(name)) continue;
+    TRIBUTARY_TRY_API(check_size(value));
+    auto normal = normalize(name, value);
+    if (!normal) return refuse(refusal, std::move(normal.error().message));
+    value = *std::move(normal);
+  }
+  return {};
+}
+
+std::optional<int64_t> number(const std::optional<std::string>& text) {
+  int64_t value = 0;
+  if (!text || std::from_chars(text->data(), text->data() + text->size(), value).ec != std::errc()) {
+    return std::nullopt;
+  }
+  return value;
+}
+
+Checked<void> check_compaction_lag(const ConfigMap& configs, const ConfigView& view) {
+  const auto least = number(view.topic_value("min.compaction.lag.ms", &configs));
+  const auto most = number(view.topic_value("max.compaction.lag.ms", &configs));
+  if (!least || !most || *least <= *most) return {};
+  return refuse(
+      ErrorCode::kInvalidConfig,
+      fmt::format("conflict topic config setting min.compaction.lag.ms ({}) > max.compaction.lag.ms ({})",
+                  *least, *most));
+}
+
+// Refuses the same values as Apache Kafka. -2 means the same as the total retention, and -1 means no limit.
+Checked<void> check_local_retention(const ConfigMap& configs, const ConfigView& view, std::string_view name) {
+  const std::string local_name = fmt::format("local.{}", name);
+  const auto local = number(view.topic_value(local_name, &configs)),
+             total = number(view.topic_value(name, &configs));
+  if (!local || !total || *total == -1 || *local == -2 || (*local != -1 && *local <= *total)) return {};
+  return refuse(
+      ErrorCode::kInvalidConfig,
+      fmt::format("Invalid value {} for configuration {}: Value must not be more than property {} value: {}",
+                  *local, local_name, name, *total));
+}
+
+// Without copies, the disks have to keep the records for the whole retention.
+Checked<void> check_retention_without_copies(const ConfigMap& configs, const ConfigView& view,
+                                             std::string_view name) {
+  const std::string local_name = fmt::format("local.{}", name);
+  const auto local = number(view.topic_value(local_name, &configs));
+  if (!local || *local == -2 || local == number(view.topic_value(name, &configs))) return {};
+  return refuse(
+      ErrorCode::kInvalidConfig,
+      fmt::format("With remote.log.copy.disable=true, new records stay on the brokers' disks only. So "
+                  "{0} must be the same as {1}: set {0}=-2 in the same request.",
+                  local_name, name));
+}
+
+Checked<void> check_tiering(const ConfigMap& configs, const ConfigView& view) {
+  const std::string* enabled = find_value(&configs, "remote.storage.enable");
+  if (enabled == nullptr || *enabled != "true") return {};
+  const auto is_set = [&](std::string_view name) {
+    return !view.broker_setting(name).value.value_or("").empty();
+  };
+  if (std::ranges::none_of(config::kArchiveStoreSettings, is_set))
+    return refuse(
+        ErrorCode::kInvalidConfig,
+        fmt::format("Tiered Storage functionality is disabled in the broker. Topic cannot be configured with "
+                    "remote log storage. Set {} in the configuration of all brokers first.",
+                    config::kAnyArchiveStoreSetting));
+  TRIBUTARY_TRY_API(check_local_retention(configs, view, "retention.ms"));
+  TRIBUTARY_TRY_API(check_local_retention(configs, view, "retention.bytes"));
+  if (view.topic_value("remote.log.copy.disable", &configs) == "true") {
+    TRIBUTARY_TRY_API(check_retention_without_copies(configs, view, "retention.ms"));
+    TRIBUTARY_TRY_API(check_retention_without_copies(configs, view, "retention.bytes"));
+  }
+  if (view.topic_value("cleanup.policy", &configs).value_or("").find("compact") != std::string::npos)
+    return refuse(ErrorCode::kInvalidConfig, "Remote log storage is unsupported for the compacted topics");
+  return {};
+}
+
+}  // namespace
+
+Checked<void> check_topic_configs(ConfigMap& configs, const SettingNames& touched, const ConfigView& view) {
+  TRIBUTARY_TRY_API(
+      normalize_touched(configs, touched, ErrorCode::kInvalidConfig, config::normalize_topic_config));
+  TRIBUTARY_TRY_API(check_tiering(configs, view));
+  return check_compaction_lag(configs, view);
+}
+
+Checked<void> check_end_of_tiering(const ConfigMap& present, const ConfigMap& next) {
+  const std::string* deletes = find_value(&next, "remote.log.delete.on.disable");
+  if (!needs_archive(&present) || needs_archive(&next) || (deletes != nullptr && *deletes == "true"))
+    return {};
+  return refuse(
+      ErrorCode::kInvalidConfig,
+      "It is invalid to disable remote storage without deleting remote data: consumers would lose the "
+      "records that only the archive has. To keep them readable and stop copying, leave "
+      "remote.storage.enable=true and set remote.log.copy.disable=true, local.retention.ms=-2 and "
+      "local.retention.bytes=-2. To give them up, set remote.storage.enable=false together with "
+      "remote.log.delete.on.disable=true.");
+}
+
+Checked<void> check_broker_configs(ConfigMap& configs, const SettingNames& touched, bool cluster_default) {
+  const auto normalize = [=](std::string_view name, std::string_view value) -> Result<std::string> {
+    if (auto fault = config::check_dynamic_update(name, cluster_default))
+      return fail(Errc::kInvalidArgument, *std::move(fault));
+    return config::normalize_broker_config(name, value);
+  };
+  return normalize_touched(configs, touched, ErrorCode::kInvalidRequest, normalize);
+}
+
+Checked<void> check_with_files(const ConfigMap& configs, const SettingNames& touched,
+                               const config::Values& values) {
+  config::Values together = values;
+  for (const std::string_view name : touched) {
+    if (const std::string* value = find_value(&configs, name))
+      together.set(name, *value, {config::Source::kDynamic, ""});
+  }
+  const auto complaints = config::cross_check(together);
+  if (complaints.empty()) return {};
+  const auto& [setting, text] = complaints.front();
+  return refuse(ErrorCode::kInvalidRequest, fmt::format("Invalid value {} for configuration {}: {}",
+                                                        together.get_string(setting), setting, text));
+}
+
+Checked<void> check_client_metrics(const ConfigMap& configs) {
+  constexpr std::string_view kMatched[] = {"client_instance_id",    "client_id",
+                                           "client_software_name",  "client_software_version",
+                                           "client_source_address", "client_source_port"};
+  for (const auto& [name, value] : configs) {
+    TRIBUTARY_TRY_API(check_size(value));
+    if (name != "metrics" && name != "interval.ms" && name != "match")
+      return refuse(ErrorCode::kInvalidRequest,
+                    fmt::format("Unknown client metrics configuration: {}", name));
+  }
+  if (const std::string* interval = find_value(&configs, "interval.ms")) {
+    const auto ms = parse_number<int32_t>(*interval);
+    if (!ms || *ms < 100 || *ms > 3'600'000)
+      return refuse(
+          ErrorCode::kInvalidRequest,
+          fmt::format("Invalid value {} for interval.ms, interval must be between 100 and 3600000 (1 hour)",
+                      *interval));
+  }
+  const std::string* match = find_value(&configs, "match");
+  std::string_view rest = match ? std::string_view(*match) : std::string_view();
+  while (!rest.empty()) {
+    const std::string_view pattern = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(pattern.size() + 1, rest.size()));
+    const size_t equals = pattern.find('=');
+    std::string name(pattern.substr(0, equals));
+    std::erase(name, ' ');
+    if (equals == std::string_view::npos || std::ranges::find(kMatched, name) == std::end(kMatched))
+      return refuse(ErrorCode::kInvalidConfig, fmt::format("Illegal client matching pattern: {}", pattern));
+  }
+  return {};
+}
+
+}  // namespace tributary::control

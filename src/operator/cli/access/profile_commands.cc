@@ -1,0 +1,33 @@
+#include "access/profile_verbs.h"
+#include "common/commands.h"
+
+namespace tributary::cli {
+
+void add_profile_commands(CLI::App& program, Session& session) {
+  CLI::App& profile =
+      *program.add_subcommand("profile", "Keep the addresses and logins of clusters under names");
+  profile.require_subcommand(1);
+  needs_no_cluster(profile, session);
+  const auto add_name = [](CLI::App& command, std::string& name) {
+    return command.add_option("name", name, "Name of the profile")->type_name("PROFILE");
+  };
+
+  CLI::App& set = *profile.add_subcommand("set", "Create or change a profile");
+  auto& wanted = bind(set, session, profile_set);
+  add_name(set, wanted.name)->required();
+  set.add_flag("--save-password", wanted.save_password, "Store the password itself in the profile");
+  set.footer(
+      "The profile gets --brokers and the options for TLS and logins. It starts from the file of\n"
+      "--command-config or the profile of --profile, if you give one.\n"
+      "  tributary profile set prod -X kafka1:9093 --tls-ca ca.crt --user alice --save-password");
+
+  bind(*profile.add_subcommand("list", "List the profiles"), session, profile_list);
+
+  CLI::App& use = *profile.add_subcommand("use", "Use a profile from now on; without a name, use none");
+  add_name(use, bind(use, session, profile_use).name);
+
+  CLI::App& remove = *profile.add_subcommand("delete", "Delete a profile");
+  add_name(remove, bind(remove, session, profile_delete).name)->required();
+}
+
+}  // namespace tributary::cli

@@ -1,0 +1,90 @@
+#include "archive/archive_tables.h"
+#include "common/commands.h"
+#include "common/new_file.h"
+#include "tributary/ops/archive_hold.h"
+
+namespace tributary::cli {
+
+namespace {
+
+void print_resumed(Output& out, const ResumedArchive& resumed, const ArchiveResumeOptions&) {
+  if (!resumed.was_held) out.print("the cluster is not held\n");
+}
+
+}  // namespace
+
+void add_archive_commands(CLI::App& program, Session& session) {
+  CLI::App& archive = *program.add_subcommand("archive", "Show and verify what is stored in the archive");
+  archive.require_subcommand(1);
+  bind_whole(*archive.add_subcommand("status",
+                                     "Show how far the archive is behind each topic, and what holds it up"),
+             session, archive_status, print_archive_status);
+  bind(*archive.add_subcommand("check", "Try whether each broker can use the object store"), session,
+       archive_check, print_store_checks);
+  CLI::App& verify = *archive.add_subcommand("verify", "Compare the archive with the logs, and find gaps");
+  auto& verified = bind(verify, session, archive_verify, print_verified);
+  verify.add_option("topic", verified.topics, "Topics to verify; default: all")->type_name("TOPIC");
+  verify.add_option("--cluster", verified.cluster, "Id of the cluster that archived them; default: this one")
+      ->type_name("ID");
+  verify.add_flag("--deep", verified.deep, "Also read every object and check its CRCs");
+  verify.add_flag(
+      "--accept-gaps", verified.accept_gaps,
+      "Record that the gaps which no log can fill are known, so that they no longer count as problems");
+  CLI::App& resume = *archive.add_subcommand(
+      "resume", "Start anew in a cluster that is held because it has lost its records");
+  resume.add_flag("-d,--dry,--dry-run", bind(resume, session, archive_resume, print_resumed).dry_run,
+                  "Only show what would happen");
+  CLI::App& list = *archive.add_subcommand("list", "List the archived topics")->alias("ls");
+  auto& listed = bind(list, session, archive_list, print_archived_names);
+  auto* cluster =
+      list.add_option("--cluster", listed.cluster, "Id of the cluster that archived them; default: this one");
+  cluster->type_name("ID");
+  list.add_flag("--clusters", listed.clusters, "List the clusters that share the bucket instead")
+      ->excludes(cluster);
+  CLI::App& settings =
+      *archive.add_subcommand("settings", "Show the archived settings, users, quotas and access rules");
+  settings
+      .add_option("--cluster", bind(settings, session, archive_settings, print_archived_settings).cluster,
+                  "Id of the cluster that archived them; default: this one")
+      ->type_name("ID");
+}
+
+void add_restore_command(CLI::App& program, Session& session) {
+  CLI::App& command =
+      *program.add_subcommand("restore", "Create topics again from the archive, with the same offsets");
+  RestoreOptions& options = bind(command, session, restore, print_restored_topics);
+  command.add_option("topic", options.topics, "Topics to restore")->type_name("TOPIC");
+  command.add_flag(
+      "--all", options.all,
+      "Restore all topics of the cluster, the settings of its brokers, its users, quotas and access rules");
+  options.acl_file = "acls.json";
+  options.save_file = write_new_file;
+  command
+      .add_option(
+          "--acl-file", options.acl_file,
+          "With --all: new file for the access rules, if this cluster enforces none; default: acls.json")
+      ->type_name("FILE");
+  command.add_option("--cluster", options.cluster, "Id of the cluster that archived them; default: this one")
+      ->type_name("ID");
+  command
+      .add_option(
+          "--topic-id", options.topic_id,
+          "Id of the archived topic, if there were several of this name; default: the last one with records")
+      ->type_name("UUID");
+  command.add_option("--into", options.into, "Name of the new topic; default: the same")->type_name("NAME");
+  command
+      .add_option("--from", options.from,
+                  "Begin at the first batch that has a record with this or a later timestamp")
+      ->type_name("TIME");
+  command.add_option("--to", options.until, "End after the last batch that begins with an earlier timestamp")
+      ->type_name("TIME");
+  add_list(command, "-c,--config", options.configs, "KEY=VALUE",
+           "Setting to use instead of the archived one");
+  command.add_option("-r,--replicas", options.replicas, "Copies of each partition; default: the cluster's")
+      ->type_name("NUMBER");
+  command.add_flag("-w,--wait", options.wait,
+                   "Show the progress until all records are restored, and count them");
+  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would be restored");
+}
+
+}  // namespace tributary::cli

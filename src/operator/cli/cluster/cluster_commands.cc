@@ -1,0 +1,32 @@
+#include "cluster/cluster_tables.h"
+#include "common/commands.h"
+#include "tributary/ops/cluster_verbs.h"
+#include "tributary/ops/feature_verbs.h"
+
+namespace tributary::cli {
+
+void add_cluster_commands(CLI::App& program, Session& session) {
+  CLI::App& cluster =
+      *program.add_subcommand("cluster", "Show the state of the cluster, and change its features");
+  cluster.require_subcommand(1);
+  bind(*cluster.add_subcommand("info", "Show brokers, controller, features and number of topics")
+            ->alias("metadata"),
+       session, cluster_info, print_cluster_info);
+  CLI::App& health = *cluster.add_subcommand(
+      "health",
+      "Check that clients can read and write, replicas are in sync, voters work and disks have room");
+  health
+      .add_option("-w,--wait", bind(health, session, cluster_health, print_health).wait,
+                  "Wait up to this long for the cluster to become healthy, such as 30s or 5m")
+      ->type_name("DURATION");
+  CLI::App& feature =
+      *cluster.add_subcommand("set-feature", "Change the level of a feature, such as metadata.version");
+  auto& options = bind(feature, session, cluster_set_feature, print_nothing);
+  feature.add_option("name", options.name, "Feature, as cluster info lists it")
+      ->type_name("NAME")
+      ->required();
+  feature.add_option("level", options.level, "New level")->type_name("N")->check(at_least(0))->required();
+  feature.add_flag("--downgrade", options.downgrade, "Lower the level, if no metadata is lost by that");
+}
+
+}  // namespace tributary::cli

@@ -1,0 +1,115 @@
+#include "common/login.h"
+
+#include <fmt/format.h>
+
+#include "common/password.h"
+#include "tributary/base/text.h"
+
+namespace tributary::cli {
+namespace {
+
+void erase_keys(ClientProperties& properties, std::initializer_list<std::string_view> prefixes) {
+  for (const std::string_view prefix : prefixes)
+    std::erase_if(properties, [&](const auto& entry) { return entry.first.starts_with(prefix); });
+}
+
+Status apply_tls_options(const LoginOptions& options, ClientProperties& properties) {
+  if (!options.tls_ca.empty()) {
+    erase_keys(properties, {"ssl.truststore.", "ssl.ca."});
+    properties["ssl.truststore.location"] = options.tls_ca;
+  }
+  if (options.tls_cert.empty())
+    return options.tls_key.empty() ? Status() : fail(Errc::kInvalidArgument, "--tls-key needs --tls-cert");
+  erase_keys(properties, {"ssl.keystore.", "ssl.certificate.", "ssl.key."});
+  properties[options.tls_key.empty() ? "ssl.keystore.location" : "ssl.certificate.location"] =
+      options.tls_cert;
+  if (!options.tls_key.empty()) properties["ssl.key.location"] = options.tls_key;
+  return {};
+}
+
+Status apply_sasl_options(const LoginOptions& options, ClientProperties& properties) {
+  const std::string mechanism = to_upper(options.mechanism);
+  if (!options.user.empty() && (mechanism == "GSSAPI" || mechanism == "OAUTHBEARER"))
+    return fail(Errc::kInvalidArgument,
+                "with GSSAPI and OAUTHBEARER, the ticket or token names the user; leave out --user");
+  // The password of one user is never sent in the name of another.
+  if (!options.user.empty() && options.user != user_of(properties)) {
+    const std::string before = to_upper(value_of(properties, "sasl.mechanism"));
+    erase_keys(properties, {"sasl.", kPasswordFileKey});
+    if (before == "PLAIN" || before.starts_with("SCRAM-")) properties["sasl.mechanism"] = before;
+    properties["sasl.username"] = options.user;
+  }
+  if (!mechanism.empty()) properties["sasl.mechanism"] = mechanism;
+  if (options.password_file.empty()) return {};
+  if (user_of(properties).empty())
+    return fail(Errc::kInvalidArgument,
+                "--password-file has the password for logging in, so it needs --user");
+  properties.erase("sasl.password");
+  properties[kPasswordFileKey] = options.password_file;
+  return {};
+}
+
+Result<ClientProperties> read_chosen_properties(const LoginOptions& options, const Profiles& profiles) {
+  if (!options.command_config.empty()) {
+    if (options.profile.empty()) return read_client_properties(options.command_config);
+    return fail(Errc::kInvalidArgument, "give either --profile or --command-config");
+  }
+  std::string name = options.profile.empty() ? environment_variable(kProfileVariable) : options.profile;
+  if (name.empty()) {
+    TRIBUTARY_ASSIGN(name, profiles.current());
+  }
+  return name.empty() ? ClientProperties() : profiles.read(name);
+}
+
+}  // namespace
+
+Status apply_options(const LoginOptions& options, ClientProperties& properties) {
+  TRIBUTARY_TRY(apply_tls_options(options, properties));
+  TRIBUTARY_TRY(apply_sasl_options(options, properties));
+  if (!options.controller_config.empty()) properties[kControllerConfigKey] = options.controller_config;
+  const bool wants_tls = options.tls || !options.tls_ca.empty() || !options.tls_cert.empty();
+  const bool wants_sasl = !options.user.empty() || !options.mechanism.empty();
+  if (!wants_tls && !wants_sasl) return {};
+  const std::string before = to_upper(value_of(properties, "security.protocol"));
+  properties["security.protocol"] =
+      fmt::format("{}{}", wants_sasl || before.starts_with("SASL") ? "SASL_" : "",
+                  wants_tls || before.ends_with("SSL") ? "SSL" : "PLAINTEXT");
+  return {};
+}
+
+// A file that cannot be used is a fault of the command line, not a broker that cannot be reached.
+Result<client::Security> security_from(const config::SecuritySettings& settings) {
+  auto security = client::make_security(settings);
+  if (!security) security.error().code = Errc::kInvalidArgument;
+  return security;
+}
+
+Result<std::string> ask_for_password(const std::string& user) {
+  if (std::string password = environment_variable(kPasswordVariable); !password.empty()) return password;
+  return prompt_password(fmt::format("Password of {}: ", printable(user)),
+                         fmt::format("give --password-file, or set {}", kPasswordVariable));
+}
+
+Result<Login> find_login(const LoginOptions& options, const Profiles& profiles,
+                         const AskPassword& ask_password) {
+  TRIBUTARY_ASSIGN(ClientProperties properties, read_chosen_properties(options, profiles));
+  TRIBUTARY_TRY(apply_options(options, properties));
+  Login login;
+  // What the command line names comes before the environment.
+  login.brokers = value_of(properties, "bootstrap.servers");
+  const bool is_named =
+      !login.brokers.empty() && !(options.profile.empty() && options.command_config.empty());
+  if (std::string brokers = environment_variable(kBrokersVariable); !is_named && !brokers.empty())
+    login.brokers = std::move(brokers);
+  TRIBUTARY_ASSIGN(login.settings, to_security_settings(properties, ask_password));
+  TRIBUTARY_ASSIGN(login.to_brokers, security_from(login.settings));
+  login.to_controllers = login.to_brokers;
+  if (const std::string file = value_of(properties, kControllerConfigKey); !file.empty()) {
+    TRIBUTARY_ASSIGN(const ClientProperties others, read_client_properties(file));
+    TRIBUTARY_ASSIGN(const auto settings, to_security_settings(others, ask_password));
+    TRIBUTARY_ASSIGN(login.to_controllers, security_from(settings));
+  }
+  return login;
+}
+
+}  // namespace tributary::cli

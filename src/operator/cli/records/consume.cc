@@ -1,0 +1,310 @@
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <map>
+
+#include "records/consumer.h"
+#include "records/format.h"
+#include "records/reading_plan.h"
+#include "records/record_verbs.h"
+#include "tributary/client/interrupt.h"
+#include "tributary/ops/archive_watch.h"
+#include "tributary/ops/last_records.h"
+#include "tributary/ops/spans.h"
+
+namespace tributary::cli {
+namespace {
+
+RecordView to_view(const rd_kafka_message_t& message) {
+  RecordView record;
+  record.topic = rd_kafka_topic_name(message.rkt);
+  record.partition = message.partition;
+  record.offset = message.offset;
+  rd_kafka_timestamp_type_t type{};
+  record.timestamp = rd_kafka_message_timestamp(&message, &type);
+  if (message.key != nullptr)
+    record.key = std::string_view(static_cast<const char*>(message.key), message.key_len);
+  if (message.payload != nullptr) {
+    record.value = std::string_view(static_cast<const char*>(message.payload), message.len);
+  }
+  rd_kafka_headers_t* headers = nullptr;
+  if (rd_kafka_message_headers(&message, &headers) != RD_KAFKA_RESP_ERR_NO_ERROR) return record;
+  const char* name = nullptr;
+  const void* value = nullptr;
+  size_t size = 0;
+  for (size_t i = 0; rd_kafka_header_get_all(headers, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR;
+       ++i) {
+    auto& header = record.headers.emplace_back(name, std::nullopt);
+    if (value != nullptr) header.second = std::string_view(static_cast<const char*>(value), size);
+  }
+  return record;
+}
+
+// Prints records until there are enough, the plan is done, or a signal comes, and remembers how far it got.
+class Printing {
+ public:
+  Printing(Session& session, Consumer& consumer, Wakeup& wakeup, ReadingPlan* plan, ArchiveWatch& watch,
+           Format format, bool json, int64_t count)
+      : out_(session.out),
+        report_(session.report),
+        consumer_(consumer),
+        wakeup_(wakeup),
+        plan_(plan),
+        watch_(watch),
+        format_(std::move(format)),
+        json_(json),
+        count_(count) {}
+
+  void run() {
+    out_.make_stream();
+    while (!finished()) {
+      if (const KafkaMessage message = consumer_.poll()) {
+        take(*message);
+      } else if (const Status status = consumer_.status(); !status) {
+        report_.failure("consume", status.error().message);
+        failed_ = true;
+      } else {
+        flush();
+        // A member of a group must poll regularly.
+        constexpr std::chrono::seconds kLong{60};
+        failed_ = !watch_.check();
+        const auto longest = watch_.is_waiting() ? ArchiveWatch::kAskEvery : kLong;
+        if (!failed_) reader_gone_ = wakeup_.wait(STDOUT_FILENO, Wakeup::Watch::kReaderGone, longest);
+      }
+    }
+    flush();
+    if (Interrupt::count() == 0) watch_.finish();
+    if (Interrupt::count() > 0 || failed_) report_.close_with(summary());
+  }
+
+ private:
+  // A group must not get past records that were never written.
+  void flush() {
+    out_.flush();
+    if (out_.writable() && !unflushed_.empty()) consumer_.done_with(unflushed_);
+    unflushed_.clear();
+  }
+
+  std::string summary() const {
+    constexpr size_t kShown = 10;
+    std::string text = fmt::format("{}; records read: {}", failed_ ? "stopped" : "interrupted", printed_);
+    size_t shown = 0;
+    for (const auto& [id, offset] : next_) {
+      if (shown++ == kShown) return text + fmt::format(" and {} more", next_.size() - kShown);
+      text += fmt::format("{} {}-{} {}", shown == 1 ? ", next offsets:" : ",", id.first, id.second, offset);
+    }
+    return text;
+  }
+
+  bool finished() const {
+    return Interrupt::count() > 0 || reader_gone_ || !out_.writable() || failed_ ||
+           (count_ >= 0 && static_cast<int64_t>(printed_) >= count_) ||
+           (plan_ != nullptr && plan_->finished());
+  }
+
+  void take(const rd_kafka_message_t& message) {
+    if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+      if (plan_ != nullptr) plan_->reached(id_of(message), message.offset);
+      watch_.note_end(id_of(message), message.offset);
+    } else if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      const bool known = message.rkt != nullptr;
+      report_.failure(
+          known ? fmt::format("{} partition {}", rd_kafka_topic_name(message.rkt), message.partition)
+                : "consume",
+          describe(message.err));
+      failed_ = true;
+    } else {
+      const PartitionId id = id_of(message);
+      watch_.note_record(id, message.offset);
+      if (plan_ == nullptr || plan_->wants(id, message.offset, rd_kafka_message_timestamp(&message, nullptr)))
+        print(message);
+      if (plan_ != nullptr) plan_->reached(id, message.offset + 1);
+      constexpr uint64_t kRecordsPerFlush = 1000;
+      next_[id] = unflushed_[id] = message.offset + 1;
+      if (++taken_ % kRecordsPerFlush == 0) flush();
+    }
+  }
+
+  void print(const rd_kafka_message_t& message) {
+    RecordView record = to_view(message);
+    record.number = ++printed_;
+    line_.clear();
+    if (json_) {
+      print_json_record(record, line_);
+    } else {
+      print_record(format_, record, line_);
+    }
+    out_.print(line_);
+  }
+
+  static PartitionId id_of(const rd_kafka_message_t& message) {
+    return {rd_kafka_topic_name(message.rkt), message.partition};
+  }
+
+  Output& out_;
+  Report& report_;
+  Consumer& consumer_;
+  Wakeup& wakeup_;
+  ReadingPlan* plan_;
+  ArchiveWatch& watch_;
+  Format format_;
+  bool json_;
+  int64_t count_;
+  uint64_t taken_ = 0, printed_ = 0;
+  Positions next_, unflushed_;
+  bool failed_ = false;
+  bool reader_gone_ = false;
+  std::string line_;
+};
+
+std::vector<std::pair<std::string, std::string>> settings_of(const ConsumeOptions& options, bool from_end) {
+  std::vector<std::pair<std::string, std::string>> settings = {
+      {"enable.partition.eof", "true"},
+      {"isolation.level", options.read_committed ? "read_committed" : "read_uncommitted"},
+      {"auto.offset.reset", from_end ? "latest" : "earliest"},
+      {"check.crcs", "true"}};
+  if (!options.rack.empty()) settings.emplace_back("client.rack", options.rack);
+  if (!options.group.empty()) {
+    settings.emplace_back("group.id", options.group);
+    settings.emplace_back("enable.auto.offset.store", "false");
+  }
+  return settings;
+}
+
+struct Reading {
+  ReadingPlan plan;
+  Positions from;
+  ArchiveWatch watch;
+};
+
+// A leader that is cut off may not know where a partition ends, but it knows where it starts.
+Result<Spans> list_starts(Cluster& cluster, const Metadata& topics, Isolation isolation) {
+  TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(cluster, topics, kEarliest, isolation));
+  Spans spans;
+  for (const auto& [id, start] : starts)
+    spans[id] = {start.error, {start.offset, start.offset, std::nullopt}, start.has_notes, start.notes};
+  return spans;
+}
+
+link::TimeSpan times_in(const OffsetRange& range) {
+  link::TimeSpan times;
+  if (range.from.kind == OffsetBound::Kind::kTimestamp) times.from = range.from.value;
+  if (range.until && range.until->kind == OffsetBound::Kind::kTimestamp) times.until = range.until->value;
+  return times;
+}
+
+Result<Offset> resolve_start(Cluster& cluster, const OffsetBound& bound, const BatchRange& kept,
+                             const PartitionSpan& span) {
+  if (bound.kind != OffsetBound::Kind::kBeforeEnd) return resolve(bound, span);
+  return find_last_records(cluster, kept, bound.value);
+}
+
+// A late record can have any timestamp, so a range with a time as its end is read to the partition's end.
+std::optional<Offset> resolve_end(const std::optional<OffsetBound>& bound, const PartitionSpan& span) {
+  if (!bound) return std::nullopt;
+  if (bound->kind == OffsetBound::Kind::kExact) return bound->value;
+  return bound->kind == OffsetBound::Kind::kTimestamp ? span.end : resolve(*bound, span);
+}
+
+// More may be committed between two questions, so only an end that has stayed shows a transaction.
+void note_held_records(Session& session, const Metadata& topics, const Spans& spans) {
+  auto written = list_offsets(session.cluster(), topics, kLatest).value_or(OffsetList{});
+  const auto stable = list_offsets(session.cluster(), topics, kLatest, Isolation::kReadCommitted);
+  for (const auto& [id, one] : stable.value_or(OffsetList{})) {
+    if (one.offset < 0 || one.offset != spans.at(id).span.end || one.offset >= written[id].offset) continue;
+    session.report.note(
+        fmt::format("{} partition {} is read up to offset {}, where an open transaction begins", id.first,
+                    id.second, one.offset));
+  }
+}
+
+Result<Reading> plan_reading(Session& session, const Metadata& topics, const OffsetRange& range,
+                             Isolation isolation) {
+  const bool needs_ends = range.from.kind != OffsetBound::Kind::kStart || range.until;
+  TRIBUTARY_ASSIGN(const Spans spans, needs_ends
+                                          ? list_spans(session.cluster(), topics, range.from, isolation)
+                                          : list_starts(session.cluster(), topics, isolation));
+  if (isolation == Isolation::kReadCommitted && range.until && range.until->kind != OffsetBound::Kind::kExact)
+    note_held_records(session, topics, spans);
+  const link::TimeSpan times = times_in(range);
+  Reading reading{{}, {}, {session, topics, spans}};
+  for (const auto& [id, entry] : spans) {
+    if (entry.error != wire::ErrorCode::kNone) {
+      session.report.failure(fmt::format("{} partition {}", id.first, id.second), entry.error,
+                             entry.notes.fault);
+      continue;
+    }
+    const BatchRange kept{id, topics.find(id.first)->find(id.second)->leader, entry.span.start,
+                          entry.span.end, isolation};
+    TRIBUTARY_ASSIGN(const Offset from, resolve_start(session.cluster(), range.from, kept, entry.span));
+    // An exact offset may lie beyond the end: then the records before it are skipped.
+    const Offset first =
+        range.from.kind == OffsetBound::Kind::kExact ? std::max(from, range.from.value) : from;
+    const std::optional<Offset> until = resolve_end(range.until, entry.span);
+    // A search by time that ends right behind a gap may have passed over records of the span.
+    reading.watch.expect(id, times.has_start() ? std::max<Offset>(first - 1, 0) : first, first,
+                         until.value_or(INT64_MAX));
+    if (until && *until <= first) continue;
+    reading.plan.add(id, first, until, times, entry.span.end);
+    reading.from[id] = from;
+  }
+  return reading;
+}
+
+Status read_partitions(Session& session, const ConsumeOptions& options, const OffsetRange& range,
+                       Metadata topics, KafkaConfig config, Format format) {
+  TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
+  keep_partitions(session, topics, chosen);
+  const Isolation isolation =
+      options.read_committed ? Isolation::kReadCommitted : Isolation::kReadUncommitted;
+  TRIBUTARY_ASSIGN(Reading reading, plan_reading(session, topics, range, isolation));
+  TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
+  TRIBUTARY_ASSIGN(const auto consumer, open_partitions(std::move(config), *wakeup, reading.from));
+  const bool json = session.out.json() || options.format == "json";
+  Printing(session, *consumer, *wakeup, &reading.plan, reading.watch, std::move(format), json, options.count)
+      .run();
+  consumer->close();
+  return {};
+}
+
+Status read_as_member(Session& session, const ConsumeOptions& options, const Metadata& topics,
+                      KafkaConfig config, Format format) {
+  std::vector<std::string> names;
+  names.reserve(topics.topics.size());
+  for (const TopicInfo& topic : topics.topics) names.push_back(topic.name);
+  ArchiveWatch watch(session, topics,
+                     list_starts(session.cluster(), topics, Isolation::kReadUncommitted).value_or(Spans{}));
+  TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
+  TRIBUTARY_ASSIGN(const auto consumer, open_group(std::move(config), *wakeup, names));
+  const bool json = session.out.json() || options.format == "json";
+  Printing(session, *consumer, *wakeup, nullptr, watch, std::move(format), json, options.count).run();
+  consumer->close();
+  return {};
+}
+
+}  // namespace
+
+Status consume(Session& session, const ConsumeOptions& options) {
+  TRIBUTARY_ASSIGN(const OffsetRange range, parse_offset_range(options.offset, session.now()));
+  TRIBUTARY_ASSIGN(Format format, parse_format(options.format, kConsumeFields));
+  const bool from_end = range.from.kind == OffsetBound::Kind::kEnd;
+  if (!options.group.empty()) {
+    if (range.until || (!from_end && range.from.kind != OffsetBound::Kind::kStart)) {
+      return fail(
+          Errc::kInvalidArgument,
+          "with --group, --offset must be start or end; it applies to partitions without a committed offset");
+    }
+    if (!options.partitions.empty())
+      return fail(Errc::kInvalidArgument, "--partitions cannot be combined with --group");
+  }
+  if (const std::string times = describe_times(range, session.now()); !times.empty())
+    session.report.note("reading " + times);
+  TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics, options.regex));
+  if (topics.topics.empty()) return {};
+  TRIBUTARY_ASSIGN(KafkaConfig config, make_config(session, settings_of(options, from_end)));
+  if (!options.group.empty())
+    return read_as_member(session, options, topics, std::move(config), std::move(format));
+  return read_partitions(session, options, range, std::move(topics), std::move(config), std::move(format));
+}
+
+}  // namespace tributary::cli

@@ -1,0 +1,35 @@
+// Reads records through librdkafka, from given offsets or as a member of a group. Only one thread may use it.
+#pragma once
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "records/kafka_handle.h"
+#include "records/wakeup.h"
+#include "tributary/ops/topics.h"
+
+namespace tributary::cli {
+
+class Consumer {
+ public:
+  virtual ~Consumer() = default;
+
+  // Returns the next record, end of partition or error, or null if there is none now. The Wakeup wakes for
+  // the next.
+  virtual KafkaMessage poll() = 0;
+  // Returns an error once a broker has refused the login or a certificate.
+  virtual Status status() = 0;
+  // Marks all records before these positions as read.
+  virtual void done_with(const Positions& next) = 0;
+  // Commits the offsets of records that are marked as read, and leaves the group.
+  virtual void close() = 0;
+};
+
+// Reads without a group: nothing is committed, no coordinator is asked.
+Result<std::unique_ptr<Consumer>> open_partitions(KafkaConfig config, Wakeup& wakeup, const Positions& from);
+Result<std::unique_ptr<Consumer>> open_group(KafkaConfig config, Wakeup& wakeup,
+                                             const std::vector<std::string>& topics);
+
+}  // namespace tributary::cli

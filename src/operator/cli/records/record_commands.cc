@@ -1,0 +1,92 @@
+#include "common/commands.h"
+#include "records/record_verbs.h"
+#include "tributary/config/units.h"
+
+namespace tributary::cli {
+namespace {
+
+constexpr const char* kFormats =
+    "Formats:\n"
+    "  %k key, %v value, %t topic, %p partition, %o offset, %d timestamp, %h{%k=%v} headers\n"
+    "  %K %V %T lengths of key, value and topic; \\n \\t \\xHH characters\n"
+    "  %k{hex} %v{base64} %K{big32} %d{rfc3339} encodings; docs/reference/cli.md lists all of them";
+
+}  // namespace
+
+void add_produce_command(CLI::App& program, Session& session) {
+  CLI::App& command = *program.add_subcommand("produce", "Write records from standard input, one per line");
+  auto& options = bind(command, session, produce);
+  command.add_option("topic,--topic", options.topic, "The topic; not needed if the format contains %t")
+      ->type_name("TOPIC");
+  command.add_option("-f,--format", options.format, "Input format; default: %v\\n")->type_name("FORMAT");
+  command.add_option("-k,--key", options.key, "Key for all records")->type_name("KEY");
+  add_list(command, "-H,--header", options.headers, "NAME=VALUE", "Header for all records");
+  command
+      .add_option("-z,--compression,--compression-codec", options.compression,
+                  "Compression codec; default: none")
+      ->type_name("none|gzip|snappy|lz4|zstd")
+      ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}).description(""));
+  command
+      .add_option("-p,--partition", options.partition,
+                  "Partition; default: chosen by the key, as in Kafka's clients")
+      ->type_name("N")
+      ->check(at_least(0));
+  command
+      .add_option("--acks", options.acks,
+                  "Acknowledgements to wait for: all in-sync replicas (default), 1 (leader only) or 0 (none)")
+      ->type_name("all|1|0")
+      ->check(CLI::IsMember({"all", "-1", "1", "0"}).description(""));
+  command
+      .add_option("-o,--output-format", options.report,
+                  "Print this for each record that was written, such as %p:%o\\n")
+      ->type_name("FORMAT");
+  command.add_flag("-Z,--tombstone", options.tombstone,
+                   "Write null in place of an empty value (a tombstone)");
+  command.add_flag("--allow-auto-topic-creation", options.auto_create,
+                   "Let the broker create a missing topic");
+  command
+      .add_option("--max-message-bytes", options.max_message_bytes,
+                  "Maximum size of a record, such as 8MiB; default: 100MB")
+      ->type_name("BYTES")
+      ->transform([](const std::string& text) {
+        const auto bytes = config::parse_with_unit(text, config::Unit::kBytes);
+        return bytes ? std::to_string(*bytes) : text;
+      })
+      ->check(CLI::Range(1000, 1'000'000'000).description(""));
+  command
+      .add_option("--delivery-timeout", options.delivery_timeout,
+                  "Time limit for delivering a record; default: --timeout")
+      ->type_name("DURATION");
+  command.footer(kFormats);
+}
+
+void add_consume_command(CLI::App& program, Session& session) {
+  CLI::App& command = *program.add_subcommand("consume", "Print records");
+  auto& options = bind(command, session, consume);
+  command.add_option("topics,--topic", options.topics, "Topics")->type_name("TOPIC")->required();
+  command.add_flag("-r,--regex", options.regex,
+                   "Treat the topics as regular expressions that match whole names");
+  command
+      .add_option("-o,--offset", options.offset,
+                  "Where to start: start, end, N, +N, -N (the last N records), @TIME; or a range: N:M, :end, "
+                  "@-1h:end")
+      ->type_name("OFFSET");
+  command
+      .add_option("-p,--partitions,--partition", options.partitions,
+                  "Read only these partitions, such as 0,1")
+      ->type_name("LIST");
+  command.add_option("-n,--num,--max-messages", options.count, "Stop after N records")
+      ->type_name("N")
+      ->check(at_least(0));
+  command.add_option("-f,--format", options.format, "Output format, or json; default: %v\\n")
+      ->type_name("FORMAT");
+  command
+      .add_option("-g,--group", options.group, "Read as a member of this consumer group and commit offsets")
+      ->type_name("GROUP");
+  command.add_flag("--read-committed", options.read_committed,
+                   "Skip records of open and aborted transactions");
+  command.add_option("--rack", options.rack, "Prefer replicas in this rack")->type_name("RACK");
+  command.footer(kFormats);
+}
+
+}  // namespace tributary::cli

@@ -1,0 +1,112 @@
+#include "topics/topic_tables.h"
+
+#include "common/table_cells.h"
+
+#include <fmt/format.h>
+
+#include "topics/config_tables.h"
+#include "tributary/base/text.h"
+
+namespace tributary::cli {
+namespace {
+
+std::string dash_if_negative(int64_t number) { return number < 0 ? "-" : std::to_string(number); }
+
+void print_topic_summary(Output& out, const DescribedTopic& topic) {
+  out.section("SUMMARY");
+  std::vector<std::pair<std::string, std::string>> facts = {{"NAME", topic.name}};
+  if (!topic.id.is_zero()) facts.emplace_back("TOPIC-ID", topic.id.to_string());
+  if (topic.internal) facts.emplace_back("INTERNAL", "true");
+  facts.emplace_back("PARTITIONS", std::to_string(topic.partitions.size()));
+  facts.emplace_back(
+      "REPLICAS",
+      std::to_string(topic.partitions.empty() ? 0 : topic.partitions.front().info.replicas.size()));
+  out.print(to_lines(facts));
+}
+
+void print_topic_configs(Output& out, const ConfigEntries& configs) {
+  out.section("CONFIGS");
+  Table table({"KEY", "VALUE", "SOURCE"});
+  for (const ConfigEntry& entry : configs)
+    table.add({entry.name, shown_value(entry), std::string(source_name(entry.source))});
+  out.print(table);
+}
+
+void print_topic_partitions(Output& out, const std::vector<DescribedPartition>& partitions) {
+  out.section("PARTITIONS");
+  const auto list = [](const std::vector<int32_t>& brokers) {
+    return fmt::format("[{}]", join(brokers, " "));
+  };
+  Table table({"PARTITION", "LEADER", "EPOCH", "REPLICAS", "ISR", "OFFLINE", "START-OFFSET", "END-OFFSET"});
+  for (const auto& [info, start, end, error] : partitions) {
+    table.add({std::to_string(info.index), dash_if_negative(info.leader), dash_if_negative(info.epoch),
+               list(info.replicas), list(info.isr), list(info.offline), dash_if_negative(start),
+               dash_if_negative(end)});
+  }
+  out.print(table);
+}
+
+void print_topic_outcomes(Output& out, const std::vector<TopicOutcome>& outcomes, bool dry_run) {
+  Table table({"TOPIC", "STATUS"});
+  for (const TopicOutcome& outcome : outcomes) {
+    if (outcome.error == wire::ErrorCode::kNone) table.add({outcome.name, dry_run ? "VALID" : "OK"});
+  }
+  print_rows(out, table);
+}
+
+}  // namespace
+
+void print_created_topics(Output& out, const std::vector<CreatedTopic>& topics,
+                          const TopicCreateOptions& options) {
+  Table table({"TOPIC", "STATUS"});
+  for (const CreatedTopic& topic : topics) {
+    if (topic.error == wire::ErrorCode::kNone) table.add({topic.name, options.dry_run ? "VALID" : "OK"});
+    if (topic.error == wire::ErrorCode::kTopicAlreadyExists && options.if_not_exists)
+      table.add({topic.name, "EXISTS"});
+  }
+  print_rows(out, table);
+}
+
+void print_topic_list(Output& out, const std::vector<ListedTopic>& topics, const TopicListOptions&) {
+  Table table({"NAME", "PARTITIONS", "REPLICAS"});
+  for (const ListedTopic& topic : topics)
+    table.add({topic.name, std::to_string(topic.partitions), std::to_string(topic.replicas)});
+  print_rows(out, table);
+}
+
+void print_described_topics(Output& out, const std::vector<DescribedTopic>& topics,
+                            const TopicDescribeOptions& options) {
+  const bool all = !options.summary && !options.configs && !options.partitions;
+  for (const DescribedTopic& topic : topics) {
+    if (all || options.summary) print_topic_summary(out, topic);
+    if (all || options.configs) print_topic_configs(out, topic.configs);
+    if (all || options.partitions) print_topic_partitions(out, topic.partitions);
+  }
+}
+
+void print_deleted_topics(Output& out, const std::vector<TopicOutcome>& outcomes,
+                          const TopicDeleteOptions& options) {
+  print_topic_outcomes(out, outcomes, options.dry_run);
+}
+
+void print_altered_topics(Output& out, const std::vector<ConfigOutcome>& outcomes,
+                          const TopicAlterOptions& options) {
+  print_config_outcomes(out, outcomes, options.dry_run);
+}
+
+void print_grown_topics(Output& out, const std::vector<TopicOutcome>& outcomes,
+                        const TopicAddPartitionsOptions& options) {
+  print_topic_outcomes(out, outcomes, options.dry_run);
+}
+
+void print_trimmed_partitions(Output& out, const std::vector<TrimmedPartition>& partitions,
+                              const TopicTrimOptions&) {
+  Table table({"TOPIC", "PARTITION", "NEW-START-OFFSET"});
+  for (const auto& [id, start, error] : partitions) {
+    if (error == wire::ErrorCode::kNone)
+      table.add({id.first, std::to_string(id.second), std::to_string(start)});
+  }
+  print_rows(out, table);
+}
+
+}  // namespace tributary::cli

@@ -1,0 +1,262 @@
+#include "archive/archive_survey.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tributary/ops/archives.h"
+
+namespace tributary::ops {
+namespace {
+
+constexpr size_t kObjectsAtOnce = 4;  // consumers of old records need the broker's other readers
+constexpr std::chrono::seconds kSurveyProgressPause{5}, kUsualTakeOver{3};
+
+using PartitionKey = archive::Progress::Key;
+
+PartitionKey key_in(const Json& row) {
+  return {Uuid::parse(row.at(0).get<std::string>()).value_or(Uuid{}), row.at(1)};
+}
+
+Result<std::map<PartitionKey, LeaderLog>> read_leader_logs(Session& session) {
+  TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, {{"ask", "partitions"}}));
+  std::map<PartitionKey, LeaderLog> logs;
+  for (const ArchiveAnswer& answer : answers) {
+    for (const Json& row : answer.rows)
+      logs[key_in(row)] = {{row.at(2), row.at(3)}, row.at(4), row.at(5), row.at(6), row.at(7)};
+  }
+  return logs;
+}
+
+class ArchiveSurveyor {
+ public:
+  ArchiveSurveyor(Session& session, const ArchiveVerifyOptions& options)
+      : session_(session), options_(options) {}
+
+  Result<ArchiveSurvey> run() {
+    TRIBUTARY_ASSIGN(const ArchiveStatus status, read_archive_status(session_));
+    const auto differing = std::ranges::find(status.faults, "stores", &ArchiveFault::kind);
+    if (differing != status.faults.end()) return fail(Errc::kUnsupported, differing->reason);
+    const std::string& own = status.cluster_id;
+    survey_.cluster = options_.cluster.empty() ? own : options_.cluster;
+    survey_.is_own = survey_.cluster == own;
+    // Another cluster may be running, so its ends must be older than the listing.
+    TRIBUTARY_TRY(survey_.is_own ? ask_leaders() : read_recorded_ends());
+    if (options_.topics.empty()) TRIBUTARY_TRY(walk(survey_.cluster + "/"));
+    for (const std::string& topic : std::set(options_.topics.begin(), options_.topics.end()))
+      TRIBUTARY_TRY(walk(fmt::format("{}/{}/", survey_.cluster, topic)));
+    TRIBUTARY_TRY(add_unlisted());
+    for (auto& [key, topic] : survey_.topics) {
+      if (!topic.manifest.empty()) TRIBUTARY_TRY(read_later({{"key", topic.manifest}}, topic.damage));
+    }
+    if (options_.topics.empty()) TRIBUTARY_TRY(check_cluster_settings());
+    TRIBUTARY_TRY(read_now());
+    if (!settings_damage_.empty()) survey_.settings_fault = settings_damage_.front();
+    if (survey_.is_own) TRIBUTARY_TRY(update_log_ends());
+    if (survey_.is_own) TRIBUTARY_TRY(find_existing());
+    return std::move(survey_);
+  }
+
+ private:
+  SurveyedTopic& topic_of(const std::string& name, const Uuid& id) {
+    SurveyedTopic& topic = survey_.topics[{name, id}];
+    topic.name = name;
+    topic.id = id;
+    return topic;
+  }
+
+  // A new leader needs a moment to find out how far its partition is archived.
+  Status ask_leaders() {
+    TRIBUTARY_ASSIGN(auto chosen, read_chosen_topics(session_));
+    std::erase_if(chosen, [&](const ChosenTopic& topic) {
+      return !options_.topics.empty() && std::ranges::count(options_.topics, topic.name) == 0;
+    });
+    const Deadline end = std::chrono::steady_clock::now() + kUsualTakeOver;
+    for (bool has_all = false; !has_all;) {
+      TRIBUTARY_ASSIGN(const auto logs, read_leader_logs(session_));
+      has_all = true;
+      for (const ChosenTopic& one : chosen) {
+        SurveyedTopic& topic = topic_of(one.name, Uuid::parse(one.id).value_or(Uuid{}));
+        topic.is_archived_now = true;
+        for (int32_t i = 0; i < one.partitions; ++i) {
+          const auto log = logs.find({topic.id, i});
+          topic.partitions[i].log = log == logs.end() ? std::nullopt : std::optional(log->second);
+          has_all = has_all && log != logs.end();
+        }
+      }
+      if (!has_all && !Cluster::pause(end)) break;
+    }
+    return {};
+  }
+
+  Result<archive::Listing> list(const archive::ListRequest& request) {
+    TRIBUTARY_ASSIGN(
+        const ArchiveAnswer answer,
+        ask_archive(session_, {{"ask", "list"}, {"prefix", request.prefix}, {"after", request.after}}));
+    archive::Listing page;
+    for (const Json& row : answer.rows) page.objects.push_back({row.at(0), row.at(1)});
+    page.next = answer.head.value("next", "");
+    listed_objects_ += page.objects.size();
+    tell_progress();
+    return page;
+  }
+
+  Status walk(const std::string& prefix) {
+    archive::ArchiveVisitor visitor;
+    visitor.wants_partition = [](const auto&) { return true; };
+    visitor.on_partition = [this](const auto& address, const auto& stored) {
+      return add_partition(address, stored);
+    };
+    visitor.on_manifest = [this](const auto& topic, const auto& object) {
+      topic_of(topic.topic, topic.topic_id).manifest = object.key;
+    };
+    visitor.on_settings = [this](const auto& object) { settings_ = object.key; };
+    return archive::walk_archive([this](const auto& request) { return list(request); }, prefix, visitor);
+  }
+
+  // Without a leader, only the progress of brokers shows that the last objects are missing.
+  Status read_recorded_ends() {
+    if (recorded_ends_) return {};
+    TRIBUTARY_ASSIGN(const ArchiveAnswer answer,
+                     ask_archive(session_, {{"ask", "ends"}, {"cluster", survey_.cluster}}));
+    recorded_ends_.emplace();
+    for (const Json& row : answer.rows)
+      (*recorded_ends_)[key_in(row)] = {.end = {row.at(2), LeaderEpoch{row.at(3).get<int32_t>()}},
+                                        .has_start_mark = row.at(4)};
+    return {};
+  }
+
+  Status add_partition(const archive::PartitionAddress& address, const archive::SegmentListing& stored) {
+    SurveyedTopic& topic = topic_of(address.topic, address.topic_id);
+    SurveyedPartition& partition = topic.partitions[address.partition];
+    const PartitionKey key{address.topic_id, address.partition};
+    examined_.insert(key);
+    has_marks_ = has_marks_ || (stored.tiering && stored.has_marked_start());
+    archive::OffsetRange expected{INT64_MAX, 0};
+    if (partition.log) {
+      expected = partition.log->expected;
+    } else {
+      TRIBUTARY_TRY(read_recorded_ends());
+      if (const auto end = recorded_ends_->find(key); end != recorded_ends_->end())
+        expected = archive::expected_by(stored, end->second);
+    }
+    partition.found = archive::examine(stored, expected);
+    partition.lacks_end_mark = archive::lacks_end_mark(stored);
+    for (const archive::SegmentObject& object : options_.deep ? stored.objects : partition.found.too_small) {
+      read_bytes_ += object.size;
+      TRIBUTARY_TRY(read_later({{"key", address.prefix() + object.name()},
+                                {"cluster", address.cluster_id},
+                                {"topic", address.topic},
+                                {"topic_id", address.topic_id.to_string()},
+                                {"partition", address.partition},
+                                {"name", object.name()},
+                                {"size", object.size},
+                                {"txn_index", object.has_txn_index ? 1 : 0}},
+                               topic.damage));
+    }
+    return {};
+  }
+
+  // The whole folder of a partition may be missing.
+  Status add_unlisted() {
+    for (auto& [name, topic] : survey_.topics) {
+      for (auto& [index, partition] : topic.partitions) {
+        if (partition.log && !examined_.contains({topic.id, index}))
+          partition.found = archive::examine({}, partition.log->expected);
+      }
+      if (topic.is_archived_now) continue;
+      TRIBUTARY_TRY(read_recorded_ends());
+      for (auto end = recorded_ends_->lower_bound({topic.id, 0});
+           end != recorded_ends_->end() && end->first.first == topic.id; ++end) {
+        if (!examined_.contains(end->first))
+          topic.partitions[end->first.second].found = archive::examine({}, {0, end->second.end.offset});
+      }
+    }
+    return {};
+  }
+
+  // Brokers store the settings before the first records. Versions without marks stored no empty ones.
+  Status check_cluster_settings() {
+    if (!settings_.empty()) return read_later({{"key", settings_}}, settings_damage_);
+    if (has_marks_)
+      survey_.settings_fault = fmt::format("the archive has no object {}/settings-...", survey_.cluster);
+    return {};
+  }
+
+  Status read_later(Json object, std::vector<std::string>& damage) {
+    reading_[object.at("key")] = &damage;
+    unread_.push_back(std::move(object));
+    return unread_.size() < kObjectsAtOnce ? Status{} : read_now();
+  }
+
+  Status read_now() {
+    if (unread_.empty()) return {};
+    const Json question{{"ask", "read"}, {"objects", std::exchange(unread_, Json::array())}};
+    TRIBUTARY_ASSIGN(const ArchiveAnswer answer, ask_archive(session_, question));
+    for (const Json& row : answer.rows) {
+      const std::string fault = row.at(1);
+      if (row.at(2).get<bool>()) return fail(Errc::kUnsupported, fault);
+      if (!fault.empty()) reading_.at(row.at(0))->push_back(fault);
+    }
+    reading_.clear();
+    tell_progress();
+    return {};
+  }
+
+  // The logs have grown during the listing.
+  Status update_log_ends() {
+    TRIBUTARY_ASSIGN(const auto logs, read_leader_logs(session_));
+    for (auto& [name, topic] : survey_.topics) {
+      for (auto& [index, partition] : topic.partitions) {
+        const auto now = logs.find({topic.id, index});
+        if (partition.log) partition.log->end = now == logs.end() ? INT64_MAX : now->second.end;
+      }
+    }
+    return {};
+  }
+
+  Status find_existing() {
+    TRIBUTARY_ASSIGN(const Metadata all, session_.cluster().whole_metadata());
+    for (const TopicInfo& topic : all.topics) {
+      const auto archived = survey_.topics.find({topic.name, topic.id});
+      if (archived != survey_.topics.end()) archived->second.exists = true;
+    }
+    return {};
+  }
+
+  void tell_progress() {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < last_told_ + kSurveyProgressPause) return;
+    last_told_ = now;
+    session_.report.note(
+        fmt::format("{} objects listed{}", listed_objects_,
+                    options_.deep ? fmt::format(", {} MB read", read_bytes_ / 1'000'000) : ""));
+  }
+
+  Session& session_;
+  const ArchiveVerifyOptions& options_;
+  ArchiveSurvey survey_;
+  std::set<PartitionKey> examined_;
+  std::optional<archive::RecordedEnds> recorded_ends_;
+  std::string settings_;  // the key of the newest ones
+  std::vector<std::string> settings_damage_;
+  bool has_marks_ = false;
+  Json unread_ = Json::array();
+  std::map<std::string, std::vector<std::string>*> reading_;  // where the damage of each unread key goes
+  uint64_t listed_objects_ = 0, read_bytes_ = 0;
+  std::chrono::steady_clock::time_point last_told_ = std::chrono::steady_clock::now();
+};
+
+}  // namespace
+
+uint64_t SurveyedTopic::objects() const {
+  uint64_t count = 0;
+  for (const auto& [index, partition] : partitions) count += partition.found.objects;
+  return count;
+}
+
+Result<ArchiveSurvey> survey_archive(Session& session, const ArchiveVerifyOptions& options) {
+  return ArchiveSurveyor(session, options).run();
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,110 @@
+// An archived __consumer_offsets is restored into a topic with another name, and read from there.
+#include "archive/offset_logs.h"
+
+#include "archive/restore_wait.h"
+#include "archive/restores.h"
+#include "tributary/ops/batches.h"
+#include "tributary/ops/links.h"
+#include "tributary/ops/topic_verbs.h"
+
+namespace tributary::ops {
+namespace {
+
+constexpr TimestampMs kOffsetsExpireMs = 7 * 24 * 3'600'000;
+
+Status read_offsets_topic(Cluster& cluster, const Metadata& log, TimestampMs since, ReadOffsets& read) {
+  TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(cluster, log, kEarliest));
+  TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(cluster, log, kLatest));
+  const TopicInfo& topic = log.topics.front();
+  for (const PartitionInfo& partition : topic.partitions) {
+    const PartitionId id{topic.name, partition.index};
+    for (const wire::ErrorCode error : {starts.at(id).error, ends.at(id).error}) {
+      if (error != wire::ErrorCode::kNone)
+        return fail(Errc::kBusy, fmt::format("cannot read {} partition {}: {}", id.first, id.second,
+                                             wire::error_name(error)));
+    }
+    TRIBUTARY_TRY(read_batches(cluster, {id, partition.leader, starts.at(id).offset, ends.at(id).offset},
+                               [&](const wire::BatchView& batch) {
+                                 if (batch.max_timestamp() < since) return Status{};
+                                 read.has_records = true;
+                                 return read.offsets.take(batch);
+                               }));
+  }
+  return {};
+}
+
+// Also one that an interrupted command has left behind. The brokers learn of the deletion a moment later.
+Status delete_offsets_copy(Session& session, const std::string& name) {
+  const auto has_copy = [&] {
+    return session.cluster().metadata(std::vector{name}).map([&](const Metadata& found) {
+      return found.find(name) != nullptr && found.find(name)->error == wire::ErrorCode::kNone;
+    });
+  };
+  TRIBUTARY_ASSIGN(const Json record, read_restore_record(session.cluster(), name));
+  if (record.is_null()) return {};
+  TRIBUTARY_TRY(topic_delete(session, {.topics = {{name}}, .if_exists = true}));
+  TRIBUTARY_TRY(change_records(session, name, {{ConfigOperation::kDelete, mirror_key(name), {}}}));
+  const Deadline end = session.cluster().deadline();
+  while (has_copy().value_or(false) && Cluster::pause(end)) {
+  }
+  return {};
+}
+
+// `log` is the archive's entry for it. Returns false if a broker has refused.
+Result<bool> read_archived_log(Session& session, const OffsetLogs& logs, const std::string& cluster,
+                               const Json& log, ReadOffsets& read) {
+  const TimestampMs last = log.value("stored_until_ms", TimestampMs{-1});
+  if (last == 0) return true;
+  const TimestampMs end = std::min({logs.end, session.now(), last > 0 ? last : INT64_MAX});
+  const ArchiveSource source{
+      .cluster = cluster, .from = logs.since.value_or(end - kOffsetsExpireMs), .names_namesakes = false};
+  RestoreOptions copy;
+  copy.topic_id = text_in(log, "topic_id");
+  copy.into = logs.copy;
+  copy.configs = {"cleanup.policy=delete", "retention.ms=-1"};
+  TRIBUTARY_TRY(delete_offsets_copy(session, logs.copy));
+  TRIBUTARY_ASSIGN(auto order, plan_restore(session, copy, source, kGroupOffsetsTopic));
+  if (!order) return false;
+  order->archived.open_ends.clear();  // it was not deleted, but lost with its cluster
+  report_findings(session.report, order->archived);
+  if (!order->archived.is_known_to_be_empty()) {
+    TRIBUTARY_ASSIGN(const bool begun, begin_restore(session, copy, source, *order));
+    if (!begun) return false;
+    TRIBUTARY_TRY(wait_until_restored(session, {&*order, 1},
+                                      logs.is_patient ? Deadline::max() : session.cluster().deadline()));
+    TRIBUTARY_TRY(count_restored(session, *order));
+    TRIBUTARY_ASSIGN(const Metadata restored, session.cluster().metadata(std::vector{logs.copy}));
+    TRIBUTARY_TRY(read_offsets_topic(session.cluster(), restored, 0, read));
+    TRIBUTARY_TRY(delete_offsets_copy(session, logs.copy));
+  }
+  read.has_gaps |= !order->archived.gaps.empty();
+  return true;
+}
+
+}  // namespace
+
+Result<std::optional<ReadOffsets>> read_offset_logs(Session& session, const OffsetLogs& logs) {
+  ReadOffsets read;
+  std::string last_id;
+  for (const std::string& cluster : logs.clusters) {
+    TRIBUTARY_ASSIGN(const Json found,
+                     read_archive_contents(session, fmt::format("{}/{}", cluster, kGroupOffsetsTopic)));
+    for (const Json& log : found) {
+      read.is_archived = true;
+      read.offsets.begin_log();
+      last_id = text_in(log, "topic_id");
+      TRIBUTARY_ASSIGN(const bool is_read, read_archived_log(session, logs, cluster, log, read));
+      if (!is_read) return std::nullopt;
+    }
+  }
+  if (!logs.with_own_log) return read;
+  TRIBUTARY_ASSIGN(const Metadata own,
+                   session.cluster().metadata(std::vector<std::string>{kGroupOffsetsTopic}));
+  const TopicInfo* topic = own.find(kGroupOffsetsTopic);
+  if (topic == nullptr || topic->error != wire::ErrorCode::kNone) return read;
+  if (topic->id.to_string() != last_id) read.offsets.begin_log();
+  TRIBUTARY_TRY(read_offsets_topic(session.cluster(), own, logs.since.value_or(0), read));
+  return read;
+}
+
+}  // namespace tributary::ops

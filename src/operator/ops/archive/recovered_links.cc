@@ -1,0 +1,151 @@
+#include "archive/recovered_links.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "topics/declared_facts.h"
+#include "tributary/link/mirror_topic.h"
+#include "tributary/link/plan.h"
+#include "tributary/ops/links.h"
+#include "tributary/ops/wait_notes.h"
+
+namespace tributary::ops {
+namespace {
+
+struct AwaitedLink {
+  std::string from, to;
+  Session *source, *target;
+
+  std::string subject() const { return fmt::format("link {} -> {}", from, to); }
+};
+
+std::vector<AwaitedLink> links_around(Session& session, const RecoverOptions& options) {
+  std::vector<AwaitedLink> links;
+  for (const Neighbour& other : options.neighbours) {
+    if (other.is_source) links.push_back({other.name, options.name, other.session, &session});
+    if (other.is_target) links.push_back({options.name, other.name, &session, other.session});
+  }
+  return links;
+}
+
+// Returns for each topic that the link selects whether the source has it from the link's target.
+Result<std::map<std::string, bool>> find_copies_of_target(const AwaitedLink& awaited,
+                                                          const LinkStatus& status) {
+  TRIBUTARY_ASSIGN(const auto definition, link::parse_link(status.name, json_text(status.definition)));
+  TRIBUTARY_ASSIGN(const Metadata here, awaited.target->cluster().metadata(std::vector<std::string>{}));
+  TRIBUTARY_ASSIGN(const Metadata there, awaited.source->cluster().metadata(std::nullopt));
+  TRIBUTARY_ASSIGN(const auto defaults, read_broker_defaults(*awaited.source));
+  const auto records = link::MirrorTopics::read(&defaults, {});
+  link::SourceCatalog catalog;
+  for (const TopicInfo& topic : there.topics)
+    if (!topic.internal) catalog.topics[topic.name];
+  std::map<std::string, bool> topics;
+  for (const link::ChosenTopic& chosen : link::choose_topics(definition, catalog)) {
+    const link::MirrorTopic* record = records->find(chosen.topic);
+    topics[chosen.topic] =
+        record != nullptr && record->state != link::MirrorTopicState::kPromoted && !record->is_restoring() &&
+        (record->cluster_id == here.cluster_id || std::ranges::count(record->origins, here.cluster_id) > 0);
+  }
+  return topics;
+}
+
+// Such a link copies nothing until a failback.
+bool is_way_back(const AwaitedLink& awaited, const LinkStatus& link) {
+  const auto topics = find_copies_of_target(awaited, link);
+  return !link.cluster_id.empty() && topics && !topics->empty() &&
+         std::ranges::all_of(*topics, [](const auto& topic) { return topic.second; });
+}
+
+// Returns why the link does not run yet; empty if it does. Only a source that has answered tells a lag.
+std::string why_not_running(const AwaitedLink& awaited, const Result<LinkStatus>& link) {
+  if (!link) return link.error().message;
+  if (link->state != "running") return link->reason.empty() ? link->state : link->reason;
+  if (link->partitions.empty()) return is_way_back(awaited, *link) ? "" : "it copies no partition";
+  for (const LinkPartition& one : link->partitions) {
+    const bool has_fault = one.state == "failed" || one.state == "stalled" || one.state == "stopped";
+    const bool is_at_rest = one.state == "promoted" || one.state == "paused" || one.state == "done";
+    if (has_fault || (!is_at_rest && !one.lag))
+      return fmt::format("{}-{}: {}", one.topic, one.partition,
+                         one.reason.empty() ? "its source has not answered" : one.reason);
+  }
+  return {};
+}
+
+std::string way_out(const AwaitedLink& awaited, const Result<LinkStatus>& link) {
+  if (!link) return "See 'tributary platform status'";
+  if (link->state == "held") return "It goes on by itself when that cluster is recovered, too";
+  if (link->state == "unreachable")
+    return fmt::format("It goes on by itself when it reaches {}", awaited.from);
+  auto is_copy = find_copies_of_target(awaited, *link).value_or(std::map<std::string, bool>{});
+  const Metadata there = awaited.source->cluster().metadata(std::nullopt).value_or(Metadata{});
+  // The last partition of a topic tells their number.
+  for (const LinkPartition& one : std::views::reverse(link->partitions)) {
+    if (one.state == "stopped" && is_copy[one.source_topic])
+      return fmt::format(
+          "{0} in {1} and {2} in {3} are mirrors of each other. Make the one with more records writable: "
+          "'tributary link failover {3} --topic {0}' in {1}, or 'tributary link failover {1} --topic {2}' in "
+          "{3}",
+          one.topic, awaited.to, one.source_topic, awaited.from);
+    const TopicInfo* topic = there.find(one.source_topic);
+    if (topic != nullptr && one.source_partition >= std::ssize(topic->partitions))
+      return fmt::format("Run 'tributary topic add-partitions {} -p {}' in {}", one.source_topic,
+                         one.source_partition + 1, awaited.from);
+  }
+  return fmt::format("It may need your help: see 'tributary link describe {}' in {}", awaited.from,
+                     awaited.to);
+}
+
+// A partition either stops before such offsets, or has counted them.
+void report_missed(Session& session, const AwaitedLink& awaited, const LinkStatus& link) {
+  std::set<std::string> names;
+  for (const LinkPartition& one : link.partitions)
+    if (one.state == "failed") names.insert(one.source_topic);
+  Cluster& source = awaited.source->cluster();
+  OffsetList starts;
+  if (!names.empty())
+    starts = source.metadata(std::vector(names.begin(), names.end()))
+                 .and_then([&](const Metadata& topics) { return list_offsets(source, topics, kEarliest); })
+                 .value_or(OffsetList{});
+  for (const LinkPartition& one : link.partitions) {
+    const std::string what = fmt::format("{} partition {}", one.source_topic, one.source_partition);
+    const Offset start = starts[{one.source_topic, one.source_partition}].offset;
+    if (one.position && start > *one.position) {
+      session.report.failure(
+          one.topic,
+          fmt::format("{} no longer has offsets {} to {} of {}, and the archive had no copy of them",
+                      awaited.from, *one.position, start - 1, what));
+    } else if (one.lost > 0) {
+      session.report.failure(
+          one.topic, fmt::format("{} no longer had {} offsets of {}, and the archive had no copy of them",
+                                 awaited.from, one.lost, what));
+    }
+  }
+}
+
+}  // namespace
+
+Status await_links(Session& session, const RecoverOptions& options) {
+  const Deadline end = session.cluster().deadline();
+  WaitNotes notes(session.report);
+  for (const AwaitedLink& awaited : links_around(session, options)) {
+    auto link = find_link(*awaited.target, awaited.from);
+    std::string why = why_not_running(awaited, link);
+    while (!why.empty() && (link || !is_final(link.error())) && Cluster::pause(end)) {
+      notes.say(fmt::format("waiting for the {}: {}", awaited.subject(), why));
+      link = find_link(*awaited.target, awaited.from);
+      why = why_not_running(awaited, link);
+    }
+    if (!link && link.error().code == Errc::kCancelled) return tl::unexpected(link.error());
+    if (link && awaited.target == &session) report_missed(session, awaited, *link);
+    if (why.empty()) {
+      session.report.note(
+          fmt::format("the {} runs{}", awaited.subject(),
+                      link->partitions.empty() ? ", and copies nothing until a failback" : ""));
+    } else {
+      session.report.failure(awaited.subject(), fmt::format("{}. {}", why, way_out(awaited, link)));
+    }
+  }
+  return {};
+}
+
+}  // namespace tributary::ops

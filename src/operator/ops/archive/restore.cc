@@ -1,0 +1,353 @@
+#include "archive/restore.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "archive/group_restore.h"
+#include "archive/restore_wait.h"
+#include "archive/restored_settings.h"
+#include "archive/set_aside.h"
+#include "common/peer_json.h"
+#include "tributary/base/parse_number.h"
+#include "tributary/base/time_text.h"
+#include "tributary/control/topic_names.h"
+#include "tributary/ops/archive_hold.h"
+#include "tributary/ops/archives.h"
+#include "tributary/ops/topics.h"
+#include "tributary/ops/wait_notes.h"
+
+namespace tributary::ops {
+namespace {
+
+using RestoreOrders = std::vector<RestoreOrder>;
+
+// The topic may still exist here, with records that came after its last upload.
+Status note_later_records(Session& session, const ArchiveSource& source, const ArchivedTopic& archived) {
+  if (source.until < INT64_MAX || archived.ends.empty()) return {};
+  TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector{archived.name}));
+  const TopicInfo* topic = here.find(archived.name);
+  if (topic == nullptr || topic->id.to_string() != archived.id) return {};
+  // A topic that is restored because its leaders are lost must not wait for them.
+  Cluster impatient = session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
+  OffsetList starts = list_offsets(impatient, here, kEarliest).value_or(OffsetList{});
+  int64_t later = 0;
+  for (const auto& [id, end] : list_offsets(impatient, here, kLatest).value_or(OffsetList{})) {
+    const auto index = static_cast<size_t>(id.second);
+    const Offset archived_end = index < archived.ends.size() ? archived.ends[index] : 0;
+    later += std::max<int64_t>(end.offset - std::max(archived_end, starts[id].offset), 0);
+  }
+  if (later > 0)
+    session.report.note(
+        fmt::format("{}: {} later offsets are not in the archive, and are not restored; see 'archive status'",
+                    archived.name, later));
+  return {};
+}
+
+// With --all, topics keep their retention, although the archive may have older records.
+void note_expiry(Session& session, const RestoreOrder& order) {
+  const auto own = order.configs.find("retention.ms");
+  const auto policy = order.configs.find("cleanup.policy");
+  if (own == order.configs.end() || (policy != order.configs.end() && policy->second == "compact")) return;
+  const int64_t kept_ms = parse_number<int64_t>(own->second).value_or(-1);
+  if (kept_ms < 0 || order.archived.newest_record <= 0 ||
+      session.now() - order.archived.newest_record <= kept_ms)
+    return;
+  session.report.note(
+      fmt::format("{}: its newest records are older than its retention.ms, so they are deleted at once; -c "
+                  "retention.ms=-1 keeps them",
+                  order.into));
+}
+
+// A restore right after the deletion of a topic would miss the records that the brokers are still uploading.
+Status await_last_uploads(Session& session, const ArchiveSource& source) {
+  TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector<std::string>{}));
+  if (here.cluster_id != source.cluster) return {};
+  WaitNotes notes(session.report);
+  const Deadline end = session.cluster().deadline();
+  do {
+    // An upload that fails has no records any more, and a broker that does not answer uploads nothing.
+    const auto status = read_archive_status(session);
+    if (!status || status->last_uploads == 0 ||
+        std::ranges::count(status->faults, "upload", &ArchiveFault::kind) > 0)
+      return {};
+    notes.say(fmt::format("waiting for the last uploads of {} deleted partitions", status->last_uploads));
+  } while (Cluster::pause(end));
+  return fail(Errc::kBusy,
+              "the brokers are still uploading the last records of deleted topics; repeat the command");
+}
+
+// Asks everything before anything is changed. A span without records must not look like a restored topic.
+Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& options,
+                                    const ArchiveSource& source, const TopicChoice& topics, bool is_held,
+                                    size_t& refused) {
+  std::vector<std::string> names;
+  for (const auto& [topic, id] : topics) names.push_back(topic);
+  TRIBUTARY_ASSIGN(const auto aside, options.all ? find_set_aside(session, names) : std::set<std::string>{});
+  RestoreOrders orders;
+  RestoreOptions one = options;
+  for (const auto& [topic, id] : topics) {
+    one.topic_id = id;
+    one.sets_aside = is_held || aside.contains(topic);
+    TRIBUTARY_ASSIGN(auto order, plan_restore(session, one, source, topic));
+    if (!order) {
+      ++refused;
+      continue;
+    }
+    const ArchivedTopic& archived = order->archived;
+    report_findings(session.report, archived);
+    TRIBUTARY_TRY(note_later_records(session, source, archived));
+    note_expiry(session, *order);
+    if (!archived.is_known_to_be_empty()) {
+      orders.push_back(std::move(*order));
+    } else if (!source.has_span() && (options.all || archived.gaps.empty())) {
+      session.report.note(
+          fmt::format("{}: the archive has no records of this topic, so it stays empty", topic));
+      orders.push_back(std::move(*order));
+    } else if (options.all) {
+      session.report.note(fmt::format("{}: not restored, because it has no records in this span", topic));
+    } else {
+      const std::string newest = to_rfc3339(archived.newest_record);
+      session.report.failure(topic,
+                             fmt::format("not restored, because the archive has no records of it{}{}",
+                                         source.has_span() ? " in this span" : "",
+                                         archived.newest_record > 0 ? "; it has some until " + newest : ""));
+    }
+  }
+  if (orders.empty() && source.has_span() && !session.report.failed())
+    return fail(Errc::kNotFound, "nothing is restored, because no topic has records in this span");
+  return orders;
+}
+
+// Somebody may have deleted the topic by mistake, so it comes back with the others.
+void note_deletion(Session& session, const RestoreOptions& options, const RestoreOrder& order) {
+  const ArchivedTopic& topic = order.archived;
+  if (!options.all || (topic.deleted == 0 && !topic.is_replaced)) return;
+  session.report.note(
+      fmt::format("{0}: this topic had been deleted{1}, and {2} back with the others; if you do not want it, "
+                  "run 'tributary "
+                  "topic delete {0}'",
+                  topic.name, topic.deleted > 0 ? " by " + to_rfc3339(topic.deleted) : "",
+                  options.dry_run ? "would come" : "comes"));
+}
+
+// The offsets must wait for the records, because no group gets one beyond the end of a partition.
+void note_groups(Session& session, const std::vector<std::string>& archived, const std::string& cluster) {
+  if (std::ranges::find(archived, "__consumer_offsets") == archived.end())
+    return session.report.note("the archive has no offsets of consumer groups; 'group seek' sets them");
+  session.report.note(
+      fmt::format("only --wait also restores the offsets of consumer groups. Or, when all records are "
+                  "restored, and before "
+                  "consumers start, run 'tributary group restore --cluster {}'",
+                  cluster));
+}
+
+std::string time_or_empty(TimestampMs time) { return time > 0 ? to_rfc3339(time) : ""; }
+
+Json gaps_as_json(const PartitionGaps& all) {
+  Json list = Json::array();
+  for (const auto& [partition, gaps] : all) {
+    for (const auto& gap : gaps)
+      list.push_back({{"partition", partition}, {"start_offset", gap.from}, {"end_offset", gap.until}});
+  }
+  return list;
+}
+
+// `counts` is empty unless the command has waited.
+std::vector<RestoredTopic> describe_restores(const RestoreOptions& options, const ArchiveSource& source,
+                                             const RestoreOrders& orders,
+                                             const std::vector<RestoredRecords>& counts) {
+  std::vector<RestoredTopic> topics;
+  for (size_t i = 0; i < orders.size(); ++i) {
+    const ArchivedTopic& topic = orders[i].archived;
+    const bool is_done = !counts.empty() || orders[i].stage == RestoreOrder::Stage::kDone;
+    topics.push_back({.name = orders[i].into,
+                      .partitions = topic.partitions,
+                      .cluster = source.cluster,
+                      .source_topic = topic.name,
+                      .source_topic_id = topic.id,
+                      .records_until = time_or_empty(std::min(topic.newest_record, source.until)),
+                      .deleted = time_or_empty(topic.deleted),
+                      .status = is_done           ? "RESTORED"
+                                : options.dry_run ? "VALID"
+                                                  : "RESTORING",
+                      .gaps = topic.gaps,
+                      .records = counts.empty() ? std::nullopt : std::optional(counts[i]),
+                      .ends = {}});
+    for (size_t partition = 0; partition < topic.ends.size(); ++partition)
+      topics.back().ends.push_back({topic.ends[partition], topic.end_times[partition]});
+  }
+  return topics;
+}
+
+// The summary is the last line of the command.
+Result<std::vector<RestoredRecords>> count_restores(Session& session, RestoreOrders& orders) {
+  int64_t missing = 0;
+  std::vector<RestoredRecords> counts;
+  RestoredRecords all;
+  for (RestoreOrder& order : orders) {
+    TRIBUTARY_ASSIGN(counts.emplace_back(), count_restored(session, order));
+    all = {all.count + counts.back().count, all.is_exact && counts.back().is_exact,
+           all.transactions_in_doubt + counts.back().transactions_in_doubt};
+    for (const auto& [partition, gaps] : order.archived.gaps)
+      for (const auto& gap : gaps) missing += gap.until - gap.from;
+  }
+  std::string summary = fmt::format("restored {}{} records", all.is_exact ? "" : "up to ", all.count);
+  if (missing > 0) summary += fmt::format("; {} offsets are missing in the archive", missing);
+  if (all.transactions_in_doubt > 0)
+    summary += fmt::format("; transactions in doubt: {}", all.transactions_in_doubt);
+  session.report.close_with(summary);
+  return counts;
+}
+
+// Clients wait while their records are aside, so those come back before the groups do.
+Result<std::vector<RestoredRecords>> await_restores(Session& session, const RestoreOptions& options,
+                                                    const ArchiveSource& source, RestoreOrders& orders) {
+  int64_t offsets = 0;
+  for (const RestoreOrder& order : orders) offsets += order.archived.offsets;
+  session.report.note(fmt::format("waiting for the brokers; offsets to restore: {}", offsets));
+  session.report.close_with(options.all ? "the brokers go on; repeat the command to finish the restore"
+                                        : "the brokers go on; 'link describe @archive' shows the progress");
+  TRIBUTARY_TRY(wait_until_restored(session, orders, Deadline::max()));
+  session.report.close_with("");
+  TRIBUTARY_ASSIGN(auto counts, count_restores(session, orders));
+  const std::string summary = session.report.summary();
+  session.report.close_with(summary + (options.all
+                                           ? "; repeat the command to finish the restore"
+                                           : "; 'tributary group restore' gives the groups their offsets"));
+  if (options.all) TRIBUTARY_TRY(put_back(session, orders));
+  TRIBUTARY_TRY(restore_groups(session, source, orders));
+  session.report.close_with(summary);
+  return counts;
+}
+
+void note_next_steps(Session& session, const RestoreOptions& options, const RestoreOrders& orders) {
+  const auto is_running = [](const RestoreOrder& order) { return order.stage != RestoreOrder::Stage::kDone; };
+  if (std::ranges::none_of(orders, is_running))
+    return session.report.note("an earlier command has restored this already");
+  if (!options.wait)
+    session.report.note(
+        "clients can write when all records are restored; 'link describe @archive' shows the progress");
+  const bool has_retention = std::ranges::any_of(
+      options.configs, [](const std::string& config) { return config.starts_with("retention."); });
+  if (!options.all && !has_retention)
+    session.report.note("the records do not expire; set retention.ms when you know how long to keep them");
+  if (options.all && !has_retention)
+    session.report.note(
+        "the topics have their retention again, which deletes older records that the archive has");
+}
+
+// Returns the orders that the brokers have accepted.
+Result<RestoreOrders> begin_restores(Session& session, const RestoreOptions& options,
+                                     const ArchiveSource& source, RestoreOrders planned) {
+  const std::string summary = session.report.summary();
+  session.report.close_with("repeat the command to restore the rest");
+  if (!options.dry_run) TRIBUTARY_TRY(set_aside(session, planned));
+  RestoreOrders orders;
+  for (RestoreOrder& order : planned) {
+    TRIBUTARY_ASSIGN(const bool begun, begin_restore(session, options, source, order));
+    if (!begun) continue;
+    note_deletion(session, options, order);
+    orders.push_back(std::move(order));
+  }
+  session.report.close_with(summary);
+  return orders;
+}
+
+// Links would take a topic that is not restored for a new one.
+Status end_hold_after(Session& session, const RestoreOptions& options, size_t refused) {
+  if (refused > 0)
+    return fail(
+        Errc::kExists,
+        "the cluster stays held, because some topics are not restored. Remove the cause and repeat the "
+        "command, or do without them: 'tributary archive resume'");
+  TRIBUTARY_ASSIGN(const bool has_ended, end_hold(session, options.dry_run));
+  if (!has_ended) return fail(Errc::kBusy, "the cluster stays held; repeat the command");
+  session.report.note(options.dry_run ? "the hold would end"
+                                      : "the hold has ended, so links and uploads go on");
+  return {};
+}
+
+Result<std::vector<RestoredTopic>> restore_topics(Session& session, const RestoreOptions& options) {
+  TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, options));
+  TRIBUTARY_TRY(await_last_uploads(session, source));
+  TRIBUTARY_ASSIGN(const auto names,
+                   options.all ? list_archived_topics(session, source.cluster) : options.topics);
+  TopicChoice topics;
+  for (const std::string& name : names) {
+    // Internal topics belong to each cluster.
+    if (!options.all || !name.starts_with("__")) topics.emplace_back(name, options.topic_id);
+  }
+  TRIBUTARY_ASSIGN(auto restored, restore_chosen(session, options, source, topics));
+  if (options.all && !options.wait && !restored.empty() && !restored.front().records)
+    note_groups(session, names, source.cluster);
+  return restored;
+}
+
+}  // namespace
+
+Result<std::vector<RestoredTopic>> restore_chosen(Session& session, RestoreOptions options,
+                                                  const ArchiveSource& source, const TopicChoice& topics) {
+  TRIBUTARY_ASSIGN(const std::string hold, options.all ? read_hold(session) : "");
+  const bool is_held = !hold.empty();
+  size_t refused = 0;
+  TRIBUTARY_ASSIGN(RestoreOrders planned, plan_restores(session, options, source, topics, is_held, refused));
+  options.wait |= is_held || std::ranges::any_of(planned, &RestoreOrder::sets_aside);
+  // Before the topics, whose retention may depend on them.
+  if (options.all) TRIBUTARY_TRY(restore_settings(session, options, source.cluster, is_held));
+  const size_t wanted = planned.size();
+  TRIBUTARY_ASSIGN(RestoreOrders orders, begin_restores(session, options, source, std::move(planned)));
+  const bool has_begun = !options.dry_run && !orders.empty();
+  std::vector<RestoredRecords> counts;
+  if (has_begun && options.wait) {
+    TRIBUTARY_ASSIGN(counts, await_restores(session, options, source, orders));
+  }
+  if (is_held) TRIBUTARY_TRY(end_hold_after(session, options, refused + wanted - orders.size()));
+  session.report.begin_footnotes();
+  if (has_begun) note_next_steps(session, options, orders);
+  return describe_restores(options, source, orders, counts);
+}
+
+Result<std::vector<RestoredTopic>> recall_restores(Session& session, const ArchiveSource& source,
+                                                   const TopicChoice& topics) {
+  RestoreOrders orders;
+  for (const auto& [name, id] : topics) {
+    TRIBUTARY_ASSIGN(ArchivedTopic archived, find_archived_topic(session, source, name, id));
+    report_findings(session.report, archived);
+    orders.push_back({.archived = std::move(archived), .into = name, .stage = RestoreOrder::Stage::kDone});
+  }
+  TRIBUTARY_ASSIGN(const auto counts, count_restores(session, orders));
+  return describe_restores({}, source, orders, counts);
+}
+
+Json to_json(const RestoredTopic& topic) {
+  const auto time = [](const std::string& text) { return text.empty() ? Json(nullptr) : Json(text); };
+  Json json{{"topic", topic.name},
+            {"partitions", topic.partitions},
+            {"cluster_id", topic.cluster},
+            {"source_topic", topic.source_topic},
+            {"source_topic_id", topic.source_topic_id},
+            {"records_until", time(topic.records_until)},
+            {"deleted", time(topic.deleted)},
+            {"status", topic.status},
+            {"gaps", gaps_as_json(topic.gaps)}};
+  if (!topic.records) return json;
+  json["records"] = topic.records->count;
+  json["records_exact"] = topic.records->is_exact;
+  json["transactions_in_doubt"] = topic.records->transactions_in_doubt;
+  return json;
+}
+
+Result<std::vector<RestoredTopic>> restore(Session& session, const RestoreOptions& options) {
+  if (options.topics.empty() != options.all)
+    return fail(Errc::kInvalidArgument, "name topics, or give --all");
+  if (!options.into.empty() && options.topics.size() != 1)
+    return fail(Errc::kInvalidArgument, "--into needs exactly one topic");
+  if (const auto fault = control::target_name_fault(options.into); fault && !options.into.empty())
+    return fail(Errc::kInvalidArgument, "--into: " + *fault);
+  if (std::set(options.topics.begin(), options.topics.end()).size() < options.topics.size())
+    return fail(Errc::kInvalidArgument, "name each topic only once");
+  return reading_peer_json([&] { return restore_topics(session, options); });
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,92 @@
+#include "archive/restored_settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "archive/restored_users.h"
+#include "topics/declared_topics.h"
+#include "tributary/ops/archives.h"
+#include "tributary/ops/configs.h"
+#include "tributary/ops/links.h"
+
+namespace tributary::ops {
+namespace {
+
+// Returns what a broker has in its files or was given at run time, under this name or a synonym.
+Result<std::optional<ConfigEntry>> own_value(Session& session, const ConfigResource& broker,
+                                             const std::string& name) {
+  TRIBUTARY_ASSIGN(const auto described, describe_configs(session, {broker}, {name}));
+  const ConfigEntries& entries = described.front();
+  return entries.empty() || entries.front().is_default() ? std::nullopt : std::optional(entries.front());
+}
+
+// Each has a request of its own, so that one that is refused does not hold up the others.
+Status set_for_all(Session& session, const ConfigChange& change, Commitment commitment) {
+  std::vector<ConfigOutcome> outcomes;
+  TRIBUTARY_TRY(change_configs(session.cluster(), {{ConfigResource::Type::kBroker, ""}}, {change}, commitment,
+                               outcomes));
+  for (const ConfigOutcome& outcome : outcomes) {
+    if (outcome.error != wire::ErrorCode::kNone) {
+      session.report.failure(change.name, outcome.error, outcome.message);
+    } else {
+      session.report.note(fmt::format("all brokers {} {}={}",
+                                      commitment == Commitment::kDryRun ? "would get" : "get", change.name,
+                                      change.value));
+    }
+  }
+  return {};
+}
+
+// Topics that are here already may rely on the defaults: a shorter retention would delete their records.
+Status restore_configs(Session& session, const std::vector<ConfigChange>& changes, Commitment commitment,
+                       bool is_held) {
+  TRIBUTARY_ASSIGN(Metadata metadata, session.cluster().metadata(std::nullopt));
+  std::erase_if(metadata.topics, [](const TopicInfo& topic) { return topic.name.starts_with("__"); });
+  TRIBUTARY_ASSIGN(const bool is_new, is_held ? true : are_unused_declared(session, metadata));
+  TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
+  if (brokers.empty()) return fail(Errc::kBusy, "the cluster lists no broker");
+  for (const ConfigChange& change : changes) {
+    TRIBUTARY_ASSIGN(const auto own, own_value(session, brokers.front(), change.name));
+    if (own && own->value == change.value) continue;
+    if (!own && is_new) {
+      TRIBUTARY_TRY(set_for_all(session, change, commitment));
+    } else {
+      session.report.note(
+          fmt::format("{}={} is not restored, because this cluster has {}; 'tributary config set "
+                      "--broker-defaults' sets it",
+                      change.name, change.value, own ? "its own value" : "topics already"));
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Status restore_settings(Session& session, const RestoreOptions& options, const std::string& cluster,
+                        bool is_held) {
+  const auto items = read_archived_settings(session, cluster);
+  if (!items && items.error().code == Errc::kCancelled) return tl::unexpected<Error>(items.error());
+  if (!items) {
+    TRIBUTARY_ASSIGN(const bool enforces, enforces_rules(session));
+    if (enforces)
+      return fail(Errc::kBusy, fmt::format("no topic is restored, because the access rules cannot be read: "
+                                           "{}; to do without them, name the topics",
+                                           items.error().message));
+    session.report.failure("the settings of the brokers are not restored, so check the topics' retention",
+                           items.error().message);
+    return {};
+  }
+  std::vector<ConfigChange> changes;
+  for (const Json& item : *items) {
+    if (item["type"] == "config")
+      changes.push_back(
+          {ConfigOperation::kSet, std::string(text_in(item, "name")), std::string(text_in(item, "value"))});
+  }
+  if (!changes.empty())
+    TRIBUTARY_TRY(restore_configs(session, changes,
+                                  options.dry_run ? Commitment::kDryRun : Commitment::kReally, is_held));
+  return restore_users(session, options, cluster, *items);
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,335 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "archive/restores.h"
+
+#include "common/typed_time.h"
+#include "topics/declared_topics.h"
+#include "tributary/archive/hourly_topic.h"
+#include "tributary/link/mirror_topic.h"
+#include "tributary/ops/archive_watch.h"
+#include "tributary/ops/archives.h"
+#include "tributary/ops/configs.h"
+#include "tributary/ops/links.h"
+#include "tributary/ops/topics.h"
+#include "tributary/wire/messages/create_topics.h"
+
+namespace tributary::ops {
+namespace {
+
+using Stage = RestoreOrder::Stage;
+
+// Settings that name brokers of the old cluster, or that would keep the new topic out of the archive.
+constexpr const char* kNotRestored[] = {"follower.replication.throttled.replicas",
+                                        "leader.replication.throttled.replicas", "remote.log.copy.disable",
+                                        "remote.log.delete.on.disable"};
+
+std::string record_of(const RestoreOrder& order, const ArchiveSource& source, link::MirrorTopicState state) {
+  const ArchivedTopic& archived = order.archived;
+  link::MirrorTopic record{std::string(link::kArchiveLink),
+                           "",
+                           source.cluster,
+                           archived.name,
+                           Uuid::parse(archived.id).value_or(Uuid{}),
+                           state,
+                           ""};
+  record.from_ms = source.from;
+  record.until_ms = source.until;
+  record.own_id = order.id;
+  record.layout = link::parse_layout(archived.layout);
+  if (const auto before = link::parse_mirror_topic(archived.record)) {
+    record.ancestors =
+        before->lineage_of(archived.name, record.topic_id, static_cast<size_t>(archived.partitions));
+    if (record.layout.steps.empty()) record.layout = before->layout;
+    if (order.becomes_mirror) record.resumes = archived.record;
+  }
+  return to_json(record);
+}
+
+Result<bool> becomes_mirror(Session& session, const RestoreOrder& order) {
+  const auto before = link::parse_mirror_topic(order.archived.record);
+  if (!before || before->link == link::kArchiveLink || has_left_its_source(before->state) ||
+      order.into != order.archived.name)
+    return false;
+  std::optional<Error> unreached;
+  TRIBUTARY_ASSIGN(const auto links, read_links(session, &unreached));
+  const auto link = std::ranges::find(links, before->link, &LinkStatus::name);
+  if (link != links.end() && link->state != "deleted") return true;
+  session.report.note(fmt::format(
+      "{0} was a mirror of link {1}, which this cluster lacks, so it becomes writable; after 'link "
+      "create {1}', 'link failback {1}' makes it a mirror again",
+      order.into, before->link));
+  return false;
+}
+
+// Returns how far an earlier command has brought the restore of `name` into the existing topic. Null: that
+// topic has other records.
+std::optional<Stage> earlier_stage(const Json& record, const RestoreOptions& options,
+                                   const ArchiveSource& source, const std::string& name,
+                                   const TopicInfo& existing) {
+  if (record.is_null() || text_in(record, "cluster_id") != source.cluster ||
+      text_in(record, "topic") != name ||
+      (!options.topic_id.empty() && text_in(record, "topic_id") != options.topic_id))
+    return std::nullopt;
+  if (text_in(record, "state") == "paused") return Stage::kCreated;
+  const bool is_same = text_in(record, "restored_id") == existing.id.to_string() &&
+                       record.value("from_ms", TimestampMs{0}) == source.from &&
+                       record.value("until_ms", TimestampMs{INT64_MAX}) == source.until;
+  if (!is_same) return std::nullopt;
+  return text_in(record, "state") == "promoted" ? Stage::kDone : Stage::kRunning;
+}
+
+// Whoever names a topic that was restored long ago expects the records that the archive has now.
+Result<bool> can_continue(Session& session, const RestoreOptions& options, const RestoreOrder& order,
+                          const Metadata& existing) {
+  if (order.stage == Stage::kRunning || (order.stage == Stage::kDone && options.all)) return true;
+  if (std::ssize(existing.topics.front().partitions) != order.archived.partitions) return false;
+  TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), existing, kLatest));
+  const std::vector<Offset>& archived = order.archived.ends;
+  return std::ranges::all_of(ends, [&](const auto& one) {
+    const auto partition = static_cast<size_t>(one.first.second);
+    if (order.stage == Stage::kCreated) return one.second.offset <= 0;
+    return partition < archived.size() && one.second.offset == archived[partition];
+  });
+}
+
+std::nullopt_t refuse_existing(Session& session, const std::string& topic, const Json& record) {
+  const bool is_restoring = !record.is_null() && text_in(record, "state") != "promoted";
+  session.report.failure(topic,
+                         fmt::format("the topic exists{}; give another name with --into, or delete it first",
+                                     is_restoring ? ", and is being restored with other options, which "
+                                                    "'link describe @archive' follows"
+                                                  : ""));
+  return std::nullopt;
+}
+
+struct Created {
+  Uuid id;
+  wire::ErrorCode error;  // none if the topic was created
+  std::string message;
+};
+
+Result<Created> create(Session& session, const RestoreOrder& order, const RestoreOptions& options) {
+  wire::CreateTopicsRequest request;
+  request.timeout_ms = session.cluster().timeout_ms();
+  request.validate_only = options.dry_run;
+  auto& topic = request.topics.emplace_back();
+  topic.name = order.into;
+  topic.num_partitions = order.archived.partitions;
+  topic.replication_factor = options.replicas;
+  if (options.replicas < 0 && order.replaces)
+    topic.replication_factor = static_cast<int16_t>(order.replaces->topics.front().replication_factor());
+  for (const auto& [name, value] : order.configs) {
+    auto& config = topic.configs.emplace_back();
+    config.name = name;
+    config.value = value;
+  }
+  const auto code_of = [](const auto& response) {
+    return response.topics.empty() ? wire::ErrorCode::kNone : response.topics.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask_controller<wire::CreateTopicsResponse>(request, code_of));
+  if (answer->topics.empty()) return fail(Errc::kCorruption, "the controller returned no result");
+  const auto& result = answer->topics.front();
+  return Created{result.topic_id, result.error_code, std::string(result.error_message.value_or(""))};
+}
+
+bool succeeded(Session& session, const RestoreOrder& order, const Created& created) {
+  if (created.error != wire::ErrorCode::kNone)
+    session.report.failure(order.into, created.error, created.message);
+  return created.error == wire::ErrorCode::kNone;
+}
+
+// Returns null if the broker knows no such topic.
+Result<std::optional<TopicInfo>> find_existing(Session& session, const std::string& name) {
+  TRIBUTARY_ASSIGN(const Metadata existing, session.cluster().metadata(std::vector{name}));
+  const TopicInfo* topic = existing.find(name);
+  return topic != nullptr && topic->error == wire::ErrorCode::kNone ? std::optional(*topic) : std::nullopt;
+}
+
+// The topic has appeared since the record was written, so another restore into this name runs too. The record
+// belongs to that one, which rewrites it next. If it does not, this command's record has come later.
+Result<bool> join_twin(Session& session, const ArchiveSource& source, RestoreOrder& order) {
+  const Deadline end = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  Json record;
+  do {
+    TRIBUTARY_ASSIGN(const auto topic, find_existing(session, order.into));
+    TRIBUTARY_ASSIGN(record, read_restore_record(session.cluster(), order.into));
+    if (topic) order.id = topic->id;
+    if (topic && !record.is_null() && text_in(record, "restored_id") == topic->id.to_string()) break;
+  } while (Cluster::pause(end));
+  const bool is_same = !record.is_null() && !order.id.is_zero() &&
+                       text_in(record, "topic_id") == order.archived.id &&
+                       record.value("from_ms", TimestampMs{0}) == source.from &&
+                       record.value("until_ms", TimestampMs{INT64_MAX}) == source.until;
+  if (is_same && text_in(record, "state") != "paused") order.stage = Stage::kRunning;
+  if (!is_same) refuse_existing(session, order.into, record);
+  return is_same;
+}
+
+// The record comes first: it keeps clients from writing to the topic before its records are there. If the
+// controller does not answer, the topic may exist, and the record stays for the next attempt.
+Result<bool> create_paused(Session& session, const RestoreOptions& options, const ArchiveSource& source,
+                           RestoreOrder& order) {
+  const std::string key = mirror_key(order.into);
+  TRIBUTARY_ASSIGN(const bool noted,
+                   change_records(session, order.into,
+                                  {{ConfigOperation::kSet, key,
+                                    record_of(order, source, link::MirrorTopicState::kPaused)}}));
+  if (!noted) return false;
+  if (order.replaces) {
+    TRIBUTARY_ASSIGN(
+        const bool is_gone,
+        delete_unused(session, *order.replaces, record_of(order, source, link::MirrorTopicState::kPaused),
+                      order.sets_aside ? &order.saved : nullptr));
+    if (!is_gone) {
+      refuse_existing(session, order.into, Json());
+      TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));
+      return false;
+    }
+  }
+  TRIBUTARY_ASSIGN(const auto created, create(session, order, options));
+  order.id = created.id;
+  if (created.error == wire::ErrorCode::kTopicAlreadyExists) return join_twin(session, source, order);
+  if (succeeded(session, order, created)) return true;
+  if (created.error != wire::ErrorCode::kRequestTimedOut)
+    TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));
+  return false;
+}
+
+}  // namespace
+
+Result<ArchiveSource> find_source(Session& session, const RestoreOptions& options,
+                                  std::string_view from_option) {
+  const TimestampMs now = session.now();
+  std::optional<TimestampMs> from, until;
+  if (!options.from.empty()) {
+    TRIBUTARY_ASSIGN(from, parse_typed_time(options.from, now));
+    TRIBUTARY_TRY(check_past(from_option, options.from, *from, now));
+  }
+  if (!options.until.empty()) {
+    TRIBUTARY_ASSIGN(until, parse_typed_time(options.until, now));
+  }
+  ArchiveSource source{"", from.value_or(0), until.value_or(INT64_MAX)};
+  if (source.until <= source.from) return fail(Errc::kInvalidArgument, "--to must be later than --from");
+  if (from || until) session.report.note("the span is " + describe_span(from, until, now));
+  TRIBUTARY_ASSIGN(source.cluster, archiving_cluster(session, options.cluster));
+  return source;
+}
+
+Result<Json> read_restore_record(Cluster& cluster, const std::string& topic) {
+  TRIBUTARY_ASSIGN(const std::string text,
+                   read_config(cluster, {ConfigResource::Type::kBroker, ""}, mirror_key(topic)));
+  auto record = link::parse_mirror_topic(text);
+  if (record && record->is_restored) {  // it has become a mirror again
+    const auto source = archive::HourlyTopic::parse(record->predecessor);
+    if (!source) return Json();
+    link::MirrorTopic done{
+        std::string(link::kArchiveLink),   "", source->cluster_id, source->name, source->id,
+        link::MirrorTopicState::kPromoted, ""};
+    done.own_id = record->own_id;
+    record = std::move(done);
+  }
+  return record && record->link == link::kArchiveLink ? read_json<Json>(to_json(*record)) : Json();
+}
+
+Result<std::optional<RestoreOrder>> plan_restore(Session& session, const RestoreOptions& options,
+                                                 const ArchiveSource& source, const std::string& topic) {
+  TRIBUTARY_ASSIGN(const auto overrides, parse_assignments(options.configs, ConfigOperation::kSet));
+  RestoreOrder order{{}, options.into.empty() ? topic : options.into};
+  TRIBUTARY_ASSIGN(const Metadata existing, session.cluster().metadata(std::vector{order.into}));
+  Json record;
+  if (const TopicInfo* here = existing.find(order.into);
+      here != nullptr && here->error == wire::ErrorCode::kNone) {
+    TRIBUTARY_ASSIGN(record, read_restore_record(session.cluster(), order.into));
+    const auto stage = earlier_stage(record, options, source, topic, *here);
+    const bool may_replace = stage ? stage == Stage::kCreated : record.is_null();
+    TRIBUTARY_ASSIGN(const bool is_unused, may_replace && !options.sets_aside
+                                               ? are_unused_declared(session, existing)
+                                               : may_replace);
+    if (!stage && !is_unused) return refuse_existing(session, order.into, record);
+    if (is_unused) {
+      order.replaces = existing;
+      order.sets_aside = options.sets_aside;
+    } else {
+      order.stage = *stage;
+      order.id = here->id;
+    }
+  }
+  const std::string id =
+      order.stage == Stage::kNew ? options.topic_id : std::string(text_in(record, "topic_id"));
+  TRIBUTARY_ASSIGN(order.archived, find_archived_topic(session, source, topic, id));
+  if (order.stage != Stage::kNew) {
+    TRIBUTARY_ASSIGN(const bool continues, can_continue(session, options, order, existing));
+    if (!continues) {
+      // The records may come from an equal command that has begun since the record was read.
+      TRIBUTARY_ASSIGN(const Json latest, read_restore_record(session.cluster(), order.into));
+      if (latest != record) return plan_restore(session, options, source, topic);
+      return refuse_existing(session, order.into, record);
+    }
+  }
+  if (order.stage <= Stage::kCreated) {
+    TRIBUTARY_ASSIGN(order.becomes_mirror, becomes_mirror(session, order));
+  }
+  order.configs = order.archived.configs;
+  for (const char* name : kNotRestored) order.configs.erase(name);
+  // Whoever names a topic wants its records, also those that its retention would delete at once. The
+  // default retention may be shorter than one that is lost.
+  if (!options.all || !order.archived.has_settings)
+    order.configs["retention.ms"] = order.configs["retention.bytes"] = "-1";
+  for (const ConfigChange& change : overrides) order.configs[change.name] = change.value;
+  return order;
+}
+
+// The brokers begin when the record says "promoting".
+Result<bool> begin_restore(Session& session, const RestoreOptions& options, const ArchiveSource& source,
+                           RestoreOrder& order) {
+  if (order.stage > Stage::kCreated || (order.stage == Stage::kCreated && options.dry_run)) return true;
+  if (order.replaces) {
+    session.report.note(fmt::format("{}: {}, so the restored one takes its place", order.into,
+                                    order.sets_aside ? "new records of this topic are set aside"
+                                                     : "the declared topic has never had a record"));
+    if (options.dry_run) return true;
+  }
+  if (options.dry_run)
+    return create(session, order, options).map([&](const Created& created) {
+      return succeeded(session, order, created);
+    });
+  if (order.stage == Stage::kNew) {
+    // The plan is some time old, and the record of another command must not be replaced.
+    TRIBUTARY_ASSIGN(const auto existing, find_existing(session, order.into));
+    if (existing && !(order.sets_aside && existing->id == order.replaces->topics.front().id)) {
+      RestoreOptions same = options;
+      same.topic_id = order.archived.id;
+      TRIBUTARY_ASSIGN(auto again, plan_restore(session, same, source, order.archived.name));
+      if (!again) return false;
+      order = std::move(*again);
+      if (order.stage > Stage::kCreated) return true;
+    }
+  }
+  if (order.stage == Stage::kNew) {
+    TRIBUTARY_ASSIGN(const bool created, create_paused(session, options, source, order));
+    if (!created || order.stage == Stage::kRunning) return created;
+  }
+  order.stage = Stage::kRunning;
+  return change_records(session, order.into,
+                        {{ConfigOperation::kSet, mirror_key(order.into),
+                          record_of(order, source, link::MirrorTopicState::kPromoting)}});
+}
+
+void report_findings(Report& report, const ArchivedTopic& topic) {
+  for (const auto& [partition, gaps] : topic.gaps)
+    for (const auto& gap : gaps) report_gap(report, {topic.name, partition}, gap);
+  if (topic.deleted > 0 || topic.is_replaced) {
+    for (const int32_t partition : topic.open_ends)
+      report.failure(
+          fmt::format("{} partition {}", topic.name, partition),
+          "the archive may have a gap at its end: no leader has uploaded the last records when the "
+          "topic was deleted. A restore gets all that the archive has");
+  }
+  for (const std::string& damage : topic.damage)
+    report.failure(topic.name, damage + ". A restore waits there until you put the object back or delete it");
+}
+
+}  // namespace tributary::ops

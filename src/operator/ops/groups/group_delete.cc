@@ -1,0 +1,144 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "common/wording.h"
+#include "tributary/base/text.h"
+#include "tributary/ops/group_verbs.h"
+#include "tributary/ops/groups.h"
+#include "tributary/ops/spans.h"
+#include "tributary/wire/messages/delete_groups.h"
+#include "tributary/wire/messages/offset_delete.h"
+
+namespace tributary::ops {
+namespace {
+
+// Returns the partitions that the choices name. A topic for which the group has no offsets is reported.
+PartitionChoices chosen_offsets(Session& session, const CommittedOffsets& offsets, PartitionChoices chosen) {
+  for (auto& [topic, partitions] : chosen) {
+    if (!partitions.empty()) continue;
+    for (const auto& [id, committed] : offsets) {
+      if (id.first == topic) partitions.push_back(id.second);
+    }
+    if (partitions.empty()) session.report.failure(topic, "the group has no offsets for this topic");
+  }
+  std::erase_if(chosen, [](const auto& choice) { return choice.second.empty(); });
+  return chosen;
+}
+
+wire::OffsetDeleteRequest to_request(const std::string& group, const PartitionChoices& chosen) {
+  wire::OffsetDeleteRequest request;
+  request.group_id = group;
+  for (const auto& [name, partitions] : chosen) {
+    auto& topic = request.topics.emplace_back();
+    topic.name = name;
+    for (const int32_t index : partitions) topic.partitions.emplace_back().partition_index = index;
+  }
+  return request;
+}
+
+Result<wire::ErrorCode> delete_group(Cluster& cluster, const std::string& name) {
+  wire::DeleteGroupsRequest request;
+  request.groups_names = {name};
+  const auto code_of = [](const wire::DeleteGroupsResponse& response) {
+    return response.results.empty() ? wire::ErrorCode::kNone : response.results.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   cluster.ask_coordinator<wire::DeleteGroupsResponse>(name, request, code_of));
+  return code_of(*answer);
+}
+
+// What happens then depends on auto.offset.reset of the consumers.
+std::string restart_text(Cluster& cluster, const CommittedOffsets& offsets) {
+  std::set<std::string> names;
+  for (const auto& [id, committed] : offsets) names.insert(id.first);
+  const auto spans =
+      cluster.metadata(std::vector(names.begin(), names.end())).and_then([&](const Metadata& topics) {
+        return list_spans(cluster, topics, {});
+      });
+  int64_t read = 0, unread = 0;
+  for (const auto& [id, committed] : offsets) {
+    if (!spans || !spans->contains(id) || spans->at(id).error != wire::ErrorCode::kNone)
+      return "how many records its consumers would then skip or read again is unknown";
+    const PartitionSpan& span = spans->at(id).span;
+    const Offset next = resolve({OffsetBound::Kind::kExact, committed.offset}, span);
+    read += next - span.start;
+    unread += span.end - next;
+  }
+  return fmt::format(
+      "its consumers would then skip {} with auto.offset.reset=latest, or read {} again with earliest",
+      number_of(unread, "record"), read);
+}
+
+// Returns what the coordinator would answer.
+Result<wire::ErrorCode> preview_group_deletion(Session& session, const std::string& name) {
+  TRIBUTARY_ASSIGN(const GroupInfo group, describe_group(session.cluster(), name));
+  if (group.error != wire::ErrorCode::kNone) return group.error;
+  if (!group.members.empty()) return wire::ErrorCode::kNonEmptyGroup;
+  TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), name));
+  session.report.footnote(
+      fmt::format("group {} would be deleted, with its committed offsets of {} partition{}", printable(name),
+                  offsets.size(), offsets.size() == 1 ? "" : "s"));
+  if (!offsets.empty()) session.report.footnote(restart_text(session.cluster(), offsets));
+  return wire::ErrorCode::kNone;
+}
+
+}  // namespace
+
+Json to_json(const DeletedGroup& group) {
+  return {{"group", group.name}, {"error", error_json(group.error)}};
+}
+
+Json to_json(const DeletedOffset& offset) {
+  return {{"topic", offset.id.first}, {"partition", offset.id.second}, {"error", error_json(offset.error)}};
+}
+
+Result<std::vector<DeletedGroup>> group_delete(Session& session, const GroupDeleteOptions& options) {
+  TRIBUTARY_ASSIGN(const auto names, find_groups(session, options.groups.names, options.groups.regex));
+  std::vector<DeletedGroup> deleted;
+  auto name = names.begin();
+  for (; name != names.end() && !session.report.early_end(); ++name) {
+    const auto code =
+        options.dry_run ? preview_group_deletion(session, *name) : delete_group(session.cluster(), *name);
+    if (code) {
+      if (*code != wire::ErrorCode::kNone) session.report.failure(*name, *code);
+      deleted.push_back({*name, *code});
+    } else if (ends_the_run(code.error())) {
+      session.report.end_early(code.error());
+    } else {
+      session.report.failure(*name, code.error().message);
+    }
+  }
+  if (name != names.end() && !options.dry_run)
+    session.report.close_with(fmt::format("not deleted: {}", fmt::join(name, names.end(), ", ")));
+  return deleted;
+}
+
+Result<std::vector<DeletedOffset>> group_offset_delete(Session& session,
+                                                       const GroupOffsetDeleteOptions& options) {
+  TRIBUTARY_ASSIGN(const PartitionChoices choices, parse_partition_choices(options.topics));
+  TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), options.group));
+  const auto chosen = chosen_offsets(session, offsets, choices);
+  std::vector<DeletedOffset> deleted;
+  if (chosen.empty()) return deleted;
+  const auto request = to_request(options.group, chosen);
+  const auto code_of = [](const wire::OffsetDeleteResponse& response) { return response.error_code; };
+  TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask_coordinator<wire::OffsetDeleteResponse>(
+                                          options.group, request, code_of));
+  if (answer->error_code != wire::ErrorCode::kNone) {
+    session.report.failure(fmt::format("group {}", options.group), answer->error_code);
+    return deleted;
+  }
+  for (const auto& topic : answer->topics) {
+    for (const auto& p : topic.partitions) {
+      if (p.error_code != wire::ErrorCode::kNone)
+        session.report.failure(fmt::format("{} partition {}", topic.name, p.partition_index), p.error_code);
+      deleted.push_back({{std::string(topic.name), p.partition_index}, p.error_code});
+    }
+  }
+  return deleted;
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,148 @@
+#include <fmt/ranges.h>
+
+#include <span>
+
+#include "groups/group_lag.h"
+#include "tributary/client/kafka_error.h"
+#include "tributary/ops/group_verbs.h"
+#include "tributary/ops/groups.h"
+
+namespace tributary::ops {
+namespace {
+
+GroupRows committed_and_assigned(const GroupInfo& group, const CommittedOffsets& committed) {
+  GroupRows rows;
+  for (const auto& [id, offset] : committed) rows[id].committed = offset.offset;
+  for (size_t i = 0; i < group.members.size(); ++i) {
+    for (const TopicPartitions& topic : group.members[i].assignment) {
+      for (const int32_t partition : topic.partitions) rows[{topic.topic, partition}].member = i;
+    }
+  }
+  return rows;
+}
+
+std::string named_partitions(const DescribedGroup& described, std::string (*say)(const GroupPartition&)) {
+  constexpr size_t kMostNamed = 3;
+  std::vector<std::string> texts;
+  for (const GroupPartition& row : described.partitions) {
+    if (const std::string text = say(row); !text.empty())
+      texts.push_back(fmt::format("{}-{} ({})", row.id.first, row.id.second, text));
+  }
+  if (texts.size() <= kMostNamed) return fmt::to_string(fmt::join(texts, ", "));
+  return fmt::format("{} and {} more", fmt::join(std::span(texts).first(kMostNamed), ", "),
+                     texts.size() - kMostNamed);
+}
+
+std::string why_lag_is_unknown(const GroupPartition& row) {
+  if (row.error == wire::ErrorCode::kOffsetOutOfRange)
+    return "its offset is beyond the end; move it with 'tributary group seek'";
+  return row.lag ? "" : describe(row.error, {});
+}
+
+std::string deleted_offsets(const GroupPartition& row) {
+  if (row.deleted_unread.value_or(0) == 0) return {};
+  if (row.deleted_unread == 1)
+    return fmt::format("offset {}, which may have been only the marker of a transaction", *row.committed);
+  return fmt::format("offsets {} to {}", *row.committed, *row.committed + *row.deleted_unread - 1);
+}
+
+void note_unknown_and_deleted(Report& report, const DescribedGroup& described) {
+  const std::string& name = described.group.name;
+  if (described.partitions.empty() && described.group.members.empty() && !described.total.lag)
+    report.footnote(
+        fmt::format("the lag of group {} is unknown, because this login may not describe all topics", name));
+  if (const std::string some = named_partitions(described, why_lag_is_unknown); !some.empty())
+    report.footnote(fmt::format("the lag of group {} is unknown in {}", name, some));
+  if (const std::string some = named_partitions(described, deleted_offsets); !some.empty())
+    report.footnote(
+        fmt::format("records were deleted before group {} has read them, in {}; its consumers go on as their "
+                    "auto.offset.reset says",
+                    name, some));
+}
+
+}  // namespace
+
+Result<DescribedGroup> read_group(Cluster& cluster, const std::string& name) {
+  DescribedGroup described;
+  TRIBUTARY_ASSIGN(described.group, describe_group(cluster, name));
+  const GroupInfo& group = described.group;
+  if (group.error != wire::ErrorCode::kNone) return described;
+  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(cluster, name));
+  GroupRows rows = committed_and_assigned(group, committed);
+  TRIBUTARY_ASSIGN(described.total, measure_lag(cluster, rows));
+  const auto subscribes = [](const GroupMember& member) { return !member.topics.empty(); };
+  if (rows.empty() && std::ranges::any_of(group.members, subscribes)) described.total.lag.reset();
+  // Brokers silently leave out the offsets of topics that the login may not describe.
+  if (rows.empty() && group.members.empty() && !cluster.whole_metadata()) described.total = {};
+  for (auto& [id, row] : rows) {
+    row.id = id;
+    described.partitions.push_back(std::move(row));
+  }
+  return described;
+}
+
+Json to_json(const GroupMember& member) {
+  Json json = {{"member_id", member.id},
+               {"instance_id", or_null(member.instance_id)},
+               {"client_id", member.client_id},
+               {"host", member.host},
+               {"topics", member.topics},
+               {"epoch", or_null(member.epoch)},
+               {"active_tasks", member.active_tasks},
+               {"standby_tasks", member.standby_tasks},
+               {"assignment", Json::array()}};
+  for (const TopicPartitions& topic : member.assignment) {
+    json["assignment"].push_back({{"topic", topic.topic}, {"partitions", topic.partitions}});
+  }
+  return json;
+}
+
+Json to_json(const DescribedGroup& described) {
+  Json json = {{"group", described.group.name},
+               {"coordinator", described.group.coordinator},
+               {"state", described.group.state},
+               {"type", described.group.type},
+               {"assignor", described.group.assignor},
+               {"total_lag", or_null(described.total.lag)},
+               {"total_deleted_unread", or_null(described.total.deleted_unread)},
+               {"members", to_json(described.group.members)},
+               {"offsets", Json::array()},
+               {"epoch", or_null(described.group.epoch)}};
+  for (const GroupPartition& row : described.partitions) {
+    json["offsets"].push_back(
+        {{"topic", row.id.first},
+         {"partition", row.id.second},
+         {"committed_offset", or_null(row.committed)},
+         {"start_offset", or_null(row.start)},
+         {"end_offset", or_null(row.end)},
+         {"lag", or_null(row.lag)},
+         {"deleted_unread", or_null(row.deleted_unread)},
+         {"member_id", row.member ? Json(described.group.members[*row.member].id) : Json(nullptr)},
+         {"error", error_json(row.error)}});
+  }
+  return json;
+}
+
+Result<std::vector<DescribedGroup>> group_describe(Session& session, const GroupDescribeOptions& options) {
+  TRIBUTARY_ASSIGN(const auto names, find_groups(session, options.groups.names, options.groups.regex));
+  std::vector<DescribedGroup> groups;
+  for (const std::string& name : names) {
+    auto described = read_group(session.cluster(), name);
+    if (!described && ends_the_run(described.error())) {
+      if (groups.empty()) return tl::unexpected(described.error());
+      session.report.end_early(described.error());
+      break;
+    }
+    if (!described) {
+      session.report.failure(name, described.error().message);
+    } else if (described->group.error != wire::ErrorCode::kNone) {
+      session.report.failure(name, described->group.error, described->group.message);
+    } else {
+      note_unknown_and_deleted(session.report, *described);
+      groups.push_back(std::move(*described));
+    }
+  }
+  return groups;
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,182 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "common/peer_json.h"
+#include "tributary/ops/configs.h"
+#include "tributary/ops/groups.h"
+#include "tributary/ops/link_verbs.h"
+#include "tributary/ops/links.h"
+#include "tributary/ops/topics.h"
+#include "tributary/wire/messages/fetch.h"
+#include "tributary/wire/record_batch.h"
+
+namespace tributary::ops {
+namespace {
+
+constexpr int16_t kLastFetchByName = 12;
+constexpr int32_t kFetchBytes = 4 << 20;
+
+Result<std::vector<LinkReturn>> choose(Session& session, const LinkFailbackOptions& options) {
+  TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
+  std::vector<LinkReturn> chosen;
+  for (const std::string& topic : options.topics) {
+    const auto offer = std::ranges::find(link.returns, topic, &LinkReturn::topic);
+    if (offer == link.returns.end())
+      return fail(Errc::kNotFound,
+                  fmt::format("{} was not copied from here by the source of link {}", topic, link.name));
+    if (offer->record.is_null())
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("{} cannot become a mirror again: {}", topic, offer->reason));
+    chosen.push_back(*offer);
+  }
+  for (const LinkReturn& offer : link.returns) {
+    if (!options.topics.empty()) break;
+    if (offer.reason.empty()) {
+      chosen.push_back(offer);
+    } else {
+      session.report.note(fmt::format("{} is left as it is: {}", offer.topic, offer.reason));
+    }
+  }
+  if (chosen.empty())
+    return fail(Errc::kNotFound,
+                fmt::format("link {} has no topic that can become a mirror again", link.name));
+  return chosen;
+}
+
+Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
+  std::vector<std::string> names(returns.size());
+  std::ranges::transform(returns, names.begin(), &LinkReturn::topic);
+  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(names));
+  TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), metadata, kLatest));
+  std::vector<FailbackCut> cuts;
+  for (const LinkReturn& offer : returns) {
+    const auto common = offer.record.at("ends").get<std::vector<Offset>>();
+    const TopicInfo* topic = metadata.find(offer.topic);
+    for (size_t i = 0; topic != nullptr && i < topic->partitions.size(); ++i) {
+      const PartitionInfo& partition = topic->partitions[i];
+      const auto end = ends.find({offer.topic, partition.index});
+      if (end == ends.end() || end->second.error != wire::ErrorCode::kNone)
+        return fail(Errc::kBusy,
+                    fmt::format("{} partition {}: the end offset is unknown", offer.topic, partition.index));
+      const Offset until = end->second.offset;
+      cuts.push_back({offer.topic,
+                      partition.index,
+                      partition.leader,
+                      std::min(i < common.size() ? common[i] : 0, until),
+                      until,
+                      {}});
+    }
+  }
+  return cuts;
+}
+
+// Counts the records. Transaction markers do not count.
+Status count_records(Session& session, FailbackCut& cut) {
+  cut.records = 0;
+  for (Offset next = cut.common; next < cut.end;) {
+    wire::FetchRequest request;
+    request.max_bytes = kFetchBytes;
+    auto& topic = request.topics.emplace_back();
+    topic.topic = cut.topic;
+    auto& partition = topic.partitions.emplace_back();
+    partition.partition = cut.partition;
+    partition.fetch_offset = next;
+    partition.partition_max_bytes = kFetchBytes;
+    TRIBUTARY_ASSIGN(const auto answer,
+                     session.cluster().ask<wire::FetchResponse>(cut.leader, request, kLastFetchByName));
+    const auto* part = answer->responses.empty() || answer->responses.front().partitions.empty()
+                           ? nullptr
+                           : &answer->responses.front().partitions.front();
+    if (part == nullptr || part->error_code != wire::ErrorCode::kNone || !part->records ||
+        part->records->empty())
+      return fail(Errc::kBusy,
+                  fmt::format("{} partition {} cannot be read at offset {}", cut.topic, cut.partition, next));
+    const Offset before = next;
+    for (ByteView rest = *part->records; !rest.empty();) {
+      const auto batch = wire::BatchView::parse(rest);
+      if (!batch) break;  // the last one may be cut off
+      if (!batch->is_control()) *cut.records += batch->record_count();
+      next = batch->next_offset();
+      rest = rest.subspan(batch->size());
+    }
+    if (next <= before)
+      return fail(Errc::kCorruption, fmt::format("{} partition {} has a damaged batch at offset {}",
+                                                 cut.topic, cut.partition, before));
+  }
+  return {};
+}
+
+// Other records will get the offsets that are cut, and a group that has committed one of them would skip
+// these.
+Status take_back_offsets(Session& session, const std::vector<FailbackCut>& cuts, bool dry_run) {
+  TRIBUTARY_ASSIGN(const auto groups, list_groups(session, {}));
+  for (const ListedGroup& group : groups) {
+    TRIBUTARY_ASSIGN(const CommittedOffsets committed, committed_offsets(session.cluster(), group.name));
+    std::map<PartitionId, Offset> lower;
+    for (const FailbackCut& cut : cuts) {
+      const auto offset = committed.find({cut.topic, cut.partition});
+      if (offset != committed.end() && offset->second.offset > cut.common) lower[offset->first] = cut.common;
+    }
+    if (lower.empty()) continue;
+    std::map<PartitionId, wire::ErrorCode> codes;
+    if (!dry_run) {
+      TRIBUTARY_ASSIGN(codes, commit_offsets(session.cluster(), group.name, lower));
+    }
+    for (const auto& [id, offset] : lower) {
+      if (codes[id] != wire::ErrorCode::kNone)
+        return fail(
+            Errc::kDenied,
+            fmt::format("group {} has read records of {}-{} that the failback deletes, and cannot go back to "
+                        "offset {}: {}. Stop its consumers, and repeat the command",
+                        group.name, id.first, id.second, offset, wire::error_name(codes[id])));
+      session.report.note(fmt::format("group {} {} back to offset {} of {}-{}", group.name,
+                                      dry_run ? "would go" : "goes", offset, id.first, id.second));
+    }
+  }
+  return session.report.failed() ? fail(Errc::kBusy, "not all groups are known; repeat the command")
+                                 : Status{};
+}
+
+void note_compacted_topics(Session& session, const std::vector<FailbackCut>& cuts) {
+  std::set<std::string> topics;
+  for (const FailbackCut& cut : cuts)
+    if (cut.end > cut.common) topics.insert(cut.topic);
+  for (const std::string& topic : topics) {
+    const auto policy =
+        read_config(session.cluster(), {ConfigResource::Type::kTopic, topic}, "cleanup.policy");
+    if (policy && policy->find("compact") != std::string::npos)
+      session.report.note(
+          fmt::format("{} is compacted: a failback deletes all records of each partition that it "
+                      "cuts, and the link copies them again",
+                      topic));
+  }
+}
+
+}  // namespace
+
+Json to_json(const FailbackCut& cut) {
+  return {{"topic", cut.topic}, {"partition", cut.partition},          {"common_end", cut.common},
+          {"end", cut.end},     {"cut_offsets", cut.end - cut.common}, {"cut_records", or_null(cut.records)}};
+}
+
+Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
+                                                              const LinkFailbackOptions& options) {
+  TRIBUTARY_ASSIGN(const auto returns, choose(session, options));
+  TRIBUTARY_ASSIGN(auto cuts, reading_peer_json([&] { return cuts_of(session, returns); }));
+  note_compacted_topics(session, cuts);
+  TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
+  if (options.dry_run) {
+    for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
+    return cuts;
+  }
+  std::vector<ConfigChange> changes;
+  for (const LinkReturn& offer : returns)
+    changes.push_back({ConfigOperation::kSet, mirror_key(offer.topic), json_text(offer.record)});
+  TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes));
+  if (!changed) return std::nullopt;
+  return cuts;
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,238 @@
+#include "moves/reassign.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <span>
+
+#include "cluster/brokers.h"
+#include "moves/moves.h"
+#include "tributary/ops/spans.h"
+#include "tributary/wire/messages/alter_partition_reassignments.h"
+#include "tributary/wire/messages/elect_leaders.h"
+#include "tributary/wire/own_tags.h"
+
+namespace tributary::ops {
+namespace {
+
+using wire::AlterPartitionReassignmentsRequest;
+using wire::AlterPartitionReassignmentsResponse;
+using wire::ErrorCode;
+
+constexpr size_t kMostAtOnce = 5000;  // partitions in one request
+constexpr int kMostPlans = 20;
+constexpr std::chrono::milliseconds kPlanPatience{1500};
+
+std::string list(const std::vector<int32_t>& ids) { return fmt::format("{}", fmt::join(ids, ",")); }
+
+struct MoveChange {
+  bool cancels = false;
+  bool keeps_factor = false;
+  bool is_planned = false;  // the controller refuses it if the partition's target is no longer `from`
+};
+
+// The request has views of the texts in `kept`.
+AlterPartitionReassignmentsRequest request_of(std::span<const ReplicaMove> moves, MoveChange change,
+                                              int32_t timeout_ms, std::deque<std::string>& kept) {
+  AlterPartitionReassignmentsRequest request;
+  request.timeout_ms = timeout_ms;
+  request.allow_replication_factor_change = !change.keeps_factor;
+  for (const ReplicaMove& move : moves) {
+    if (request.topics.empty() || request.topics.back().name != move.topic)
+      request.topics.emplace_back().name = move.topic;
+    auto& asked = request.topics.back().partitions.emplace_back();
+    asked.partition_index = move.partition;
+    asked.replicas = change.cancels ? std::nullopt : std::optional(move.to);
+    if (change.is_planned)
+      asked.unknown_tags.add(wire::kOwnTag, as_bytes(kept.emplace_back(list(move.from))));
+  }
+  return request;
+}
+
+// Has the last outcome of each partition.
+class MoveReport {
+ public:
+  void add(const ReplicaMove& move, ErrorCode code, std::string_view message) {
+    rows_[{move.topic, move.partition}] = {move, code, std::string(message)};
+  }
+  bool has(const ReplicaMove& move) const { return rows_.contains({move.topic, move.partition}); }
+  bool empty() const { return rows_.empty(); }
+  // Returns whether the controller has found a plan outdated, and forgets these.
+  bool drop_outdated() {
+    const auto is_outdated = [](const auto& row) {
+      return row.second.error == ErrorCode::kInvalidUpdateVersion;
+    };
+    return std::erase_if(rows_, is_outdated) > 0;
+  }
+
+  // Reports the moves that the controller has refused.
+  MoveChanges conclude(Report& report) const {
+    MoveChanges changes;
+    for (const auto& [id, row] : rows_) {
+      changes.outcomes.push_back(row);
+      if (row.error == ErrorCode::kNone) {
+        changes.awaited.push_back(row.move);
+      } else {
+        report.failure(fmt::format("{}-{}", id.first, id.second), row.error, row.message);
+      }
+    }
+    return changes;
+  }
+
+ private:
+  std::map<PartitionId, MoveOutcome> rows_;
+};
+
+Status send_moves(Session& session, std::span<const ReplicaMove> moves, MoveChange change,
+                  MoveReport& report) {
+  std::deque<std::string> kept;
+  const auto request = request_of(moves, change, session.cluster().timeout_ms(), kept);
+  const auto code_of = [](const auto& response) { return response.error_code; };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask_controller<AlterPartitionReassignmentsResponse>(request, code_of));
+  if (answer->error_code != ErrorCode::kNone) {
+    session.report.failure("reassignment", answer->error_code, answer->error_message.value_or(""));
+    return {};
+  }
+  // The response has the same order.
+  size_t next = 0;
+  for (const auto& topic : answer->responses) {
+    for (const auto& partition : topic.partitions) {
+      if (next < moves.size())
+        report.add(moves[next++], partition.error_code, partition.error_message.value_or(""));
+    }
+  }
+  return {};
+}
+
+Status change_moves(Session& session, std::span<const ReplicaMove> moves, MoveChange change, bool dry_run,
+                    MoveReport& report) {
+  if (dry_run) {
+    for (const ReplicaMove& move : moves) report.add(move, ErrorCode::kNone, "");
+    return {};
+  }
+  for (size_t i = 0; i < moves.size(); i += kMostAtOnce)
+    TRIBUTARY_TRY(
+        send_moves(session, moves.subspan(i, std::min(kMostAtOnce, moves.size() - i)), change, report));
+  return {};
+}
+
+// Returns the moves of the last plan that were under way already.
+Result<std::vector<ReplicaMove>> start_moves(Session& session, Metadata targets, const MovePlan& plan,
+                                             const ReassignOptions& options, MoveReport& report) {
+  const MoveChange change{.keeps_factor = !options.changes_factor, .is_planned = !options.is_by_hand};
+  for (int plans = 1;; ++plans) {
+    TRIBUTARY_ASSIGN(const auto all,
+                     options.is_by_hand ? plan(targets) : plan_moves(session.cluster(), targets, plan));
+    std::vector<ReplicaMove> changed, under_way;
+    for (const ReplicaMove& move : all) {
+      if (move.from != move.to) {
+        changed.push_back(move);
+      } else if (move.is_under_way && !report.has(move)) {
+        under_way.push_back(move);
+      }
+    }
+    TRIBUTARY_TRY(change_moves(session, changed, change, options.dry_run, report));
+    if (plans == kMostPlans || !report.drop_outdated()) return under_way;
+    Cluster::pause(Deadline::max());
+    TRIBUTARY_ASSIGN(targets, read_targets(session.cluster()));
+  }
+}
+
+}  // namespace
+
+Json to_json(const MoveOutcome& outcome) {
+  const ReplicaMove& move = outcome.move;
+  Json json{{"topic", move.topic}, {"partition", move.partition}, {"from", move.from}, {"to", move.to}};
+  put_error(json, outcome.error, outcome.message);
+  return json;
+}
+
+Json to_json(const MoveChanges& changes) { return to_json(changes.outcomes); }
+
+Result<Metadata> choose_topics(Session& session, const Metadata& all, const TopicNames& names,
+                               const std::string& partitions) {
+  TRIBUTARY_ASSIGN(const auto indexes, parse_partitions(partitions));
+  Metadata chosen = all;
+  if (!names.names.empty()) {
+    TRIBUTARY_ASSIGN(const Metadata named, find_topics(session, names.names, names.regex));
+    std::erase_if(chosen.topics, [&](const TopicInfo& topic) { return named.find(topic.name) == nullptr; });
+  }
+  keep_partitions(session, chosen, indexes);
+  return chosen;
+}
+
+ReplicaPlanner make_planner(Cluster& cluster, const Metadata& metadata, int32_t returning) {
+  ReplicaPlanner planner(metadata);
+  // If they cannot be read, the controller refuses moves to them.
+  for (const int32_t broker : drained_brokers(cluster, metadata).value_or(std::vector<int32_t>())) {
+    if (broker != returning) planner.avoid(broker);
+  }
+  return planner;
+}
+
+Result<std::vector<ReplicaMove>> plan_moves(Cluster& cluster, const Metadata& targets, const MovePlan& plan) {
+  const Deadline end = std::chrono::steady_clock::now() + kPlanPatience;
+  auto moves = plan(targets);
+  while (!moves && Cluster::pause(end)) {
+    TRIBUTARY_ASSIGN(const Metadata newer, read_targets(cluster));
+    moves = plan(newer);
+  }
+  return moves;
+}
+
+Result<MoveChanges> reassign(Session& session, const Metadata& targets, const MovePlan& plan,
+                             const ReassignOptions& options) {
+  MoveReport report;
+  const auto under_way = start_moves(session, targets, plan, options, report);
+  if (!under_way && report.empty()) return tl::unexpected(under_way.error());
+  MoveChanges changes = report.conclude(session.report);
+  changes.goal = options.goal;
+  if (!under_way) {
+    session.report.end_early(under_way.error());
+    return changes;
+  }
+  session.report.begin_footnotes();
+  if (!under_way->empty()) {
+    session.report.note(
+        fmt::format("{} move(s) are under way already; see: tributary topic moves", under_way->size()));
+  } else if (report.empty() && !session.report.failed()) {
+    session.report.note("nothing to move");
+  }
+  changes.awaited.insert(changes.awaited.end(), under_way->begin(), under_way->end());
+  std::ranges::sort(changes.awaited, {},
+                    [](const ReplicaMove& move) { return std::tie(move.topic, move.partition); });
+  return changes;
+}
+
+Result<MoveChanges> cancel_moves(Session& session, const std::vector<ReplicaMove>& moves, bool dry_run) {
+  MoveReport report;
+  TRIBUTARY_TRY(change_moves(session, moves, {.cancels = true}, dry_run, report));
+  if (moves.empty()) session.report.footnote("no move is under way");
+  return MoveChanges{report.conclude(session.report).outcomes};
+}
+
+Status elect_preferred_leaders(Session& session, const std::vector<ReplicaMove>& partitions) {
+  if (partitions.empty()) return {};
+  wire::ElectLeadersRequest request;
+  request.timeout_ms = session.cluster().timeout_ms();
+  request.topic_partitions.emplace();
+  std::map<std::string_view, std::vector<int32_t>> by_topic;
+  for (const ReplicaMove& one : partitions) by_topic[one.topic].push_back(one.partition);
+  for (const auto& [topic, indexes] : by_topic) request.topic_partitions->push_back({topic, indexes, {}});
+  const auto code_of = [](const auto& response) { return response.error_code; };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask_controller<wire::ElectLeadersResponse>(request, code_of));
+  for (const auto& topic : answer->replica_election_results) {
+    for (const auto& partition : topic.partition_result) {
+      if (partition.error_code != ErrorCode::kNone && partition.error_code != ErrorCode::kElectionNotNeeded)
+        session.report.failure(fmt::format("{}-{}", topic.topic, partition.partition_id),
+                               partition.error_code, partition.error_message.value_or(""));
+    }
+  }
+  return {};
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,105 @@
+#include <fmt/format.h>
+
+#include "links/link_store.h"
+#include "platform/described_links.h"
+#include "topics/declared_facts.h"
+
+namespace tributary::ops {
+namespace {
+
+using Weight = Deviation::Weight;
+
+std::string title_of(const Deviation& deviation) {
+  std::string title = deviation.type;
+  if (!deviation.name.empty()) title += " " + deviation.name;
+  return deviation.field.empty() ? title : fmt::format("{} ({})", title, deviation.field);
+}
+
+Status add_declarations(Session& session, const config::Declarations& declarations,
+                        std::vector<Deviation>& found) {
+  TRIBUTARY_ASSIGN(const declared::Facts facts, read_declared_facts(session, declarations));
+  for (const declared::Difference& one : make_plan(declarations, facts).differences)
+    found.push_back({Weight::kDiffers, std::string(one.type()), one.name, one.field, one.actual,
+                     one.declared.empty() ? "defined" : one.declared,
+                     one.reason.empty() ? std::string(kRunApply) : one.reason});
+  return {};
+}
+
+void add_applied(const std::vector<Deviation>& deviations, std::string_view status,
+                 std::vector<AppliedDifference>& applied, Report& report) {
+  for (const Deviation& one : deviations) {
+    if (one.weight == Weight::kRemark) continue;
+    const std::string reason = status == "LEFT" ? one.remedy : "";
+    applied.push_back(
+        {one.type, one.name, one.field, one.actual, one.described, false, std::string(status), reason, ""});
+    if (!reason.empty()) report.failure(title_of(one), reason);
+  }
+}
+
+// Returns the status of the link's differences.
+Result<std::string_view> apply_link(Session& session, const LinkComparison& link, bool dry_run) {
+  if (!link.to_store) return "LEFT";
+  TRIBUTARY_ASSIGN(const LinkChanges changes, store_link(session, link.wanted.name, *link.to_store, dry_run));
+  if (changes.links.empty() || changes.links.front().error != wire::ErrorCode::kNone) return "FAILED";
+  return dry_run ? "WOULD-CHANGE" : "CHANGED";
+}
+
+}  // namespace
+
+std::string Deviation::text() const {
+  if (actual.empty()) return fmt::format("{} is missing; {}", title_of(*this), remedy);
+  if (described.empty())
+    return fmt::format("{} is {}, but not in the description; {}", title_of(*this), actual, remedy);
+  return fmt::format("{} is {}, not {}; {}", title_of(*this), actual, described, remedy);
+}
+
+Json to_json(const Deviation& deviation) {
+  const auto field = [](const std::string& text) { return text.empty() ? Json() : Json(text); };
+  return {{"type", deviation.type},
+          {"name", field(deviation.name)},
+          {"field", field(deviation.field)},
+          {"actual", field(deviation.actual)},
+          {"described", field(deviation.described)},
+          {"fault", deviation.weight == Weight::kFault},
+          {"remedy", deviation.remedy}};
+}
+
+Status check_cluster_id(const Metadata& metadata, const platform::Cluster& described) {
+  if (metadata.cluster_id == described.id) return {};
+  return fail(Errc::kExists,
+              fmt::format("the cluster at its address has the id {}, but the description says {}",
+                          metadata.cluster_id, described.id));
+}
+
+Result<Comparison> compare_cluster(Session& session, const platform::Expected& expected) {
+  TRIBUTARY_ASSIGN(const auto brokers, read_broker_facts(session, expected));
+  TRIBUTARY_ASSIGN(const auto defaults, read_broker_defaults(session));
+  Comparison comparison{compare_brokers(brokers, expected), {}, link::MirrorTopics::read(&defaults, {})};
+  for (const platform::ExpectedLink& described : expected.links) {
+    LinkComparison link = compare_link(brokers, described, expected.is_closed);
+    std::ranges::move(link.deviations, std::back_inserter(comparison.deviations));
+    comparison.links.push_back(std::move(link.wanted));
+  }
+  TRIBUTARY_TRY(add_declarations(session, expected.declarations, comparison.deviations));
+  return comparison;
+}
+
+// The topics come first, so that no link creates them with other partitions.
+Result<std::vector<AppliedDifference>> apply_description(Session& session, const platform::Expected& expected,
+                                                         bool dry_run) {
+  TRIBUTARY_ASSIGN(const auto brokers, read_broker_facts(session, expected));
+  TRIBUTARY_ASSIGN(auto applied,
+                   apply_declarations(session, expected.declarations, {.dry_run = dry_run, .hints = false}));
+  for (const platform::ExpectedLink& described : expected.links) {
+    const LinkComparison link = compare_link(brokers, described, expected.is_closed);
+    const auto is_remark = [](const Deviation& one) { return one.weight == Weight::kRemark; };
+    if (std::ranges::all_of(link.deviations, is_remark)) continue;
+    const auto status = session.report.early_end() ? "UNKNOWN" : apply_link(session, link, dry_run);
+    if (!status) session.report.end_early(status.error());
+    add_applied(link.deviations, status.value_or("UNKNOWN"), applied, session.report);
+  }
+  add_applied(compare_brokers(brokers, expected), "LEFT", applied, session.report);
+  return applied;
+}
+
+}  // namespace tributary::ops

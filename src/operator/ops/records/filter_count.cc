@@ -1,0 +1,25 @@
+#include "records/filter_count.h"
+
+#include "tributary/link/record_selector.h"
+
+namespace tributary::ops {
+
+Result<FilterCount> count_kept(Cluster& cluster, const BatchRange& range, const link::Filter& filter,
+                               const link::TimeSpan& times) {
+  link::RecordSelector selector;
+  const link::RecordSelector::Selection selection{&filter,    range.partition.second, link::Unparsable::kDrop,
+                                                  range.from, kInflatedLimit,         range.until,
+                                                  times};
+  FilterCount count;
+  const auto add = [&](const wire::BatchView& batch) -> Status {
+    if (batch.is_control()) return {};
+    TRIBUTARY_TRY(selector.select(batch, selection));
+    count.kept += selector.kept().size();
+    count.unparsable += selector.unparsable();
+    return {};
+  };
+  TRIBUTARY_ASSIGN(count.end, read_batches(cluster, range, add));
+  return count;
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,224 @@
+// Implements delete, alter-config and add-partitions.
+#include <fmt/format.h>
+
+#include "common/wording.h"
+#include "topics/declared_facts.h"
+#include "topics/record_losses.h"
+#include "transactions/transactions.h"
+#include "tributary/ops/configs.h"
+#include "tributary/ops/spans.h"
+#include "tributary/ops/topic_verbs.h"
+#include "tributary/ops/topics.h"
+#include "tributary/wire/messages/create_partitions.h"
+#include "tributary/wire/messages/delete_topics.h"
+
+namespace tributary::ops {
+namespace {
+
+TopicOutcome reported_outcome(Report& report, std::string_view topic, wire::ErrorCode code,
+                              std::string_view message) {
+  if (code != wire::ErrorCode::kNone) report.failure(topic, code, message);
+  return {std::string(topic), code, std::string(message)};
+}
+
+bool is_absent(wire::ErrorCode code) {
+  return code == wire::ErrorCode::kUnknownTopicOrPartition || code == wire::ErrorCode::kUnknownTopicId;
+}
+
+Result<Metadata> topics_to_delete(Session& session, const TopicDeleteOptions& options) {
+  const TopicNames& topics = options.topics;
+  if (!options.if_exists || topics.regex) return find_topics(session, topics.names, topics.regex);
+  TRIBUTARY_ASSIGN(Metadata found, confirmed_metadata(session.cluster(), topics.names));
+  std::erase_if(found.topics, [](const TopicInfo& topic) { return is_absent(topic.error); });
+  return found;
+}
+
+Status check_topic_id(const TopicDeleteOptions& options, const Metadata& found) {
+  if (options.topic_id.empty()) return {};
+  if (options.topics.regex || options.topics.names.size() != 1)
+    return fail(Errc::kInvalidArgument, "a topic id belongs to one topic; give only its name");
+  const auto id = Uuid::parse(options.topic_id);
+  if (!id || id->is_zero())
+    return fail(Errc::kInvalidArgument,
+                fmt::format("'{}' is not a topic id; tributary topic describe shows it", options.topic_id));
+  if (found.topics.empty() || found.topics.front().id == *id) return {};
+  return fail(Errc::kExists,
+              fmt::format("topic {} has the id {}, not {}: it may have been created anew, so it stays",
+                          found.topics.front().name, found.topics.front().id.to_string(), options.topic_id));
+}
+
+// With ids, the controller refuses a topic that is created anew while the request is on its way.
+wire::DeleteTopicsRequest delete_request(const Metadata& topics, bool by_id, int32_t timeout_ms) {
+  wire::DeleteTopicsRequest request;
+  request.timeout_ms = timeout_ms;
+  for (const TopicInfo& topic : topics.topics) {
+    auto& asked = request.topics.emplace_back();
+    asked.name = by_id ? std::nullopt : std::optional<std::string_view>(topic.name);
+    if (by_id) asked.topic_id = topic.id;
+    request.topic_names.push_back(topic.name);
+  }
+  return request;
+}
+
+// Returns nothing unless all partitions have answered. Compaction and transaction markers make it too high.
+std::optional<uint64_t> count_offsets(const TopicInfo& topic, const Result<Spans>& spans) {
+  if (!spans) return std::nullopt;
+  uint64_t offsets = 0;
+  for (const PartitionInfo& partition : topic.partitions) {
+    const auto found = spans->find({topic.name, partition.index});
+    if (found == spans->end() || found->second.error != wire::ErrorCode::kNone) return std::nullopt;
+    const PartitionSpan& span = found->second.span;
+    if (span.start >= 0 && span.end > span.start) offsets += static_cast<uint64_t>(span.end - span.start);
+  }
+  return offsets;
+}
+
+std::string loss_of_topic(const TopicInfo& topic, std::optional<uint64_t> records) {
+  const size_t partitions = topic.partitions.size();
+  std::string held = "all its records, which cannot be counted now";
+  if (records)
+    held = *records == 0 ? "no records" : "about " + number_of(static_cast<int64_t>(*records), "record");
+  if (topic.internal) held += "; the brokers keep the offsets of groups or the state of transactions there";
+  return fmt::format("topic {} would be deleted, with {} partition{} and {}", topic.name, partitions,
+                     partitions == 1 ? "" : "s", held);
+}
+
+// DeleteTopics cannot only check a request. A topic whose leaders are down can be deleted all the same.
+Result<std::vector<TopicOutcome>> preview_topic_deletion(Session& session, const Metadata& topics) {
+  TRIBUTARY_ASSIGN(const int32_t controller, session.cluster().controller());
+  const bool is_disabled =
+      read_config(session.cluster(), {ConfigResource::Type::kBroker, std::to_string(controller)},
+                  "delete.topic.enable") == "false";
+  const auto spans = list_spans(session.cluster(), topics, {});
+  if (!spans && spans.error().code == Errc::kCancelled) return tl::unexpected(spans.error());
+  std::vector<TopicOutcome> outcomes;
+  for (const TopicInfo& topic : topics.topics) {
+    const wire::ErrorCode code = is_disabled ? wire::ErrorCode::kTopicDeletionDisabled : topic.error;
+    outcomes.push_back(reported_outcome(session.report, topic.name, code,
+                                        is_disabled ? "delete.topic.enable is false" : ""));
+    outcomes.back().id = topic.id;
+    if (code == wire::ErrorCode::kNone)
+      session.report.footnote(loss_of_topic(topic, count_offsets(topic, spans)));
+  }
+  DoomedRecords doomed;
+  for (const auto& [id, entry] : spans.value_or(Spans())) {
+    if (!is_disabled && entry.error == wire::ErrorCode::kNone)
+      doomed[id] = {entry.span.start, entry.span.end};
+  }
+  note_unread_records(session, doomed);
+  return outcomes;
+}
+
+Result<std::vector<ConfigChange>> changes_of(const TopicAlterOptions& options) {
+  TRIBUTARY_ASSIGN(auto changes, parse_assignments(options.set, ConfigOperation::kSet));
+  TRIBUTARY_ASSIGN(const auto appended, parse_assignments(options.append, ConfigOperation::kAppend));
+  TRIBUTARY_ASSIGN(const auto subtracted, parse_assignments(options.subtract, ConfigOperation::kSubtract));
+  changes.insert(changes.end(), appended.begin(), appended.end());
+  changes.insert(changes.end(), subtracted.begin(), subtracted.end());
+  for (const std::string& key : options.remove) changes.push_back({ConfigOperation::kDelete, key, {}});
+  if (changes.empty())
+    return fail(Errc::kInvalidArgument, "nothing to change; use --set, --delete, --append or --subtract");
+  return changes;
+}
+
+// A login that may not read the brokers' defaults hears nothing of it.
+void note_mirrors(Session& session, const Metadata& topics, std::string_view consequence) {
+  Session side;
+  side.open(session.cluster().until(session.cluster().deadline()).options());
+  declared::Facts facts;
+  facts.add_mirrors(read_broker_defaults(side).value_or(control::ConfigMap()));
+  for (const TopicInfo& topic : topics.topics) {
+    if (const auto link = facts.mirrors.find(topic.name); link != facts.mirrors.end())
+      session.report.footnote(
+          fmt::format("topic {} is a mirror, and link {} {}", topic.name, link->second, consequence));
+  }
+}
+
+}  // namespace
+
+Json to_json(const TopicOutcome& outcome) {
+  Json json = {{"name", outcome.name}};
+  if (!outcome.id.is_zero()) json["topic_id"] = outcome.id.to_string();
+  put_error(json, outcome.error, outcome.message);
+  return json;
+}
+
+Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDeleteOptions& options) {
+  TRIBUTARY_ASSIGN(const Metadata found, topics_to_delete(session, options));
+  TRIBUTARY_TRY(check_topic_id(options, found));
+  TRIBUTARY_TRY(check_no_transaction_is_lost(session.cluster(), found));
+  std::vector<TopicOutcome> outcomes;
+  if (found.topics.empty()) return outcomes;
+  if (options.dry_run) return preview_topic_deletion(session, found);
+  const auto request = delete_request(found, !options.topic_id.empty(), session.cluster().timeout_ms());
+  const auto code_of = [](const auto& response) {
+    return response.responses.empty() ? wire::ErrorCode::kNone : response.responses.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask_controller<wire::DeleteTopicsResponse>(request, code_of));
+  for (const auto& topic : answer->responses) {
+    // Only the answer for an id can lack the name.
+    const std::string_view name = topic.name.value_or(found.topics.front().name);
+    const TopicInfo* known = found.find(name);
+    const bool has_existed = known != nullptr && known->error == wire::ErrorCode::kNone;
+    if (options.if_exists && has_existed && is_absent(topic.error_code)) continue;
+    outcomes.push_back(
+        reported_outcome(session.report, name, topic.error_code, topic.error_message.value_or("")));
+    if (known != nullptr) outcomes.back().id = known->id;
+  }
+  return outcomes;
+}
+
+Result<std::vector<ConfigOutcome>> topic_alter_config(Session& session, const TopicAlterOptions& options) {
+  TRIBUTARY_ASSIGN(const auto changes, changes_of(options));
+  TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, options.topics.names, options.topics.regex));
+  if (options.dry_run)
+    note_mirrors(session, found,
+                 "may set its settings back to those of the source; retention_ms of its flow lasts");
+  std::vector<ConfigResource> resources;
+  resources.reserve(found.topics.size());
+  for (const TopicInfo& topic : found.topics) resources.push_back({ConfigResource::Type::kTopic, topic.name});
+  return alter_configs(session, resources, changes,
+                       options.dry_run ? Commitment::kDryRun : Commitment::kReally);
+}
+
+Result<std::vector<TopicOutcome>> topic_add_partitions(Session& session,
+                                                       const TopicAddPartitionsOptions& options) {
+  if (options.total <= 0 && options.add <= 0)
+    return fail(Errc::kInvalidArgument, "the number of partitions must be at least 1");
+  TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, options.topics.names, false));
+  std::vector<TopicOutcome> outcomes;
+  if (found.topics.empty()) return outcomes;
+  if (options.dry_run)
+    note_mirrors(session, found, "would be degraded until its source has as many partitions");
+  wire::CreatePartitionsRequest request;
+  request.timeout_ms = session.cluster().timeout_ms();
+  request.validate_only = options.dry_run;
+  for (const TopicInfo& topic : found.topics) {
+    auto& asked = request.topics.emplace_back();
+    asked.name = topic.name;
+    asked.count =
+        options.total > 0 ? options.total : static_cast<int32_t>(topic.partitions.size()) + options.add;
+    asked.assignments = std::nullopt;
+  }
+  const auto code_of = [](const auto& response) {
+    return response.results.empty() ? wire::ErrorCode::kNone : response.results.front().error_code;
+  };
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask_controller<wire::CreatePartitionsResponse>(request, code_of));
+  for (const auto& topic : answer->results) {
+    outcomes.push_back(
+        reported_outcome(session.report, topic.name, topic.error_code, topic.error_message.value_or("")));
+    const TopicInfo* known = found.find(topic.name);
+    if (!options.dry_run || topic.error_code != wire::ErrorCode::kNone || known == nullptr) continue;
+    const auto before = static_cast<int32_t>(known->partitions.size());
+    session.report.footnote(
+        fmt::format("topic {} would grow from {} to {} partitions, for good; most keys would go to another "
+                    "partition than "
+                    "before, so their old and new records could be read out of order",
+                    topic.name, before, options.total > 0 ? options.total : before + options.add));
+  }
+  return outcomes;
+}
+
+}  // namespace tributary::ops

@@ -1,0 +1,120 @@
+#include <fmt/format.h>
+
+#include <map>
+
+#include "common/typed_time.h"
+#include "common/wording.h"
+#include "topics/record_losses.h"
+#include "tributary/ops/configs.h"
+#include "tributary/ops/spans.h"
+#include "tributary/ops/topic_verbs.h"
+#include "tributary/wire/messages/delete_records.h"
+
+namespace tributary::ops {
+namespace {
+
+Result<std::vector<PlannedTrim>> plan(Session& session, const Metadata& topics, const OffsetBound& bound) {
+  TRIBUTARY_ASSIGN(const Spans spans, list_spans(session.cluster(), topics, bound));
+  std::vector<PlannedTrim> trims;
+  for (const auto& [id, entry] : spans) {
+    const std::string what = fmt::format("{} partition {}", id.first, id.second);
+    if (entry.error != wire::ErrorCode::kNone) {
+      session.report.failure(what, entry.error, entry.notes.fault);
+    } else if (bound.kind == OffsetBound::Kind::kExact && bound.value > entry.span.end) {
+      session.report.failure(what, wire::ErrorCode::kOffsetOutOfRange,
+                             fmt::format("the partition ends at {}", entry.span.end));
+    } else {
+      trims.push_back(
+          {id, entry.span.start, resolve(bound, entry.span), topics.find(id.first)->find(id.second)->leader});
+    }
+  }
+  return trims;
+}
+
+wire::DeleteRecordsRequest request_for(const std::vector<PlannedTrim>& trims, int32_t timeout_ms) {
+  wire::DeleteRecordsRequest request;
+  request.timeout_ms = timeout_ms;
+  wire::ask_for_archive_notes(request.unknown_tags);
+  for (const PlannedTrim& trim : trims) {
+    if (request.topics.empty() || request.topics.back().name != trim.id.first) {
+      request.topics.emplace_back().name = trim.id.first;
+    }
+    auto& partition = request.topics.back().partitions.emplace_back();
+    partition.partition_index = trim.id.second;
+    partition.offset = trim.offset;
+  }
+  return request;
+}
+
+Status send_trims(Session& session, const std::vector<PlannedTrim>& trims,
+                  std::vector<TrimmedPartition>& trimmed) {
+  std::map<int32_t, std::vector<PlannedTrim>> by_leader;
+  for (const PlannedTrim& trim : trims) by_leader[trim.leader].push_back(trim);
+  for (const auto& [leader, its_trims] : by_leader) {
+    const auto request = request_for(its_trims, session.cluster().timeout_ms());
+    TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask<wire::DeleteRecordsResponse>(leader, request));
+    for (const auto& topic : answer->topics) {
+      for (const auto& p : topic.partitions) {
+        const auto notes = wire::find_archive_notes(p.unknown_tags).value_or(wire::ArchiveNotes{});
+        if (p.error_code != wire::ErrorCode::kNone)
+          session.report.failure(fmt::format("{} partition {}", topic.name, p.partition_index), p.error_code,
+                                 notes.fault);
+        trimmed.push_back({{std::string(topic.name), p.partition_index}, p.low_watermark, p.error_code});
+      }
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Json to_json(const TrimmedPartition& partition) {
+  return {{"topic", partition.id.first},
+          {"partition", partition.id.second},
+          {"start_offset", null_if_negative(partition.start)},
+          {"error", error_json(partition.error)}};
+}
+
+Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOptions& options) {
+  TRIBUTARY_ASSIGN(const OffsetBound bound, parse_offset_bound(options.offset, session.now()));
+  if (bound.kind == OffsetBound::Kind::kTimestamp)
+    session.report.note("the records from " + describe_time(bound.value, session.now()) + " on are kept");
+  TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
+  TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics.names, false));
+  keep_partitions(session, topics, chosen);
+  std::erase_if(topics.topics, [&](const TopicInfo& topic) {
+    const auto policy =
+        read_config(session.cluster(), {ConfigResource::Type::kTopic, topic.name}, "cleanup.policy");
+    const bool is_refused = policy == "compact";
+    if (is_refused)
+      session.report.failure(topic.name, wire::ErrorCode::kPolicyViolation,
+                             "it is only compacted; add delete to its cleanup.policy first");
+    return is_refused;
+  });
+  return plan(session, topics, bound);
+}
+
+void note_trimmed_records(Session& session, const std::vector<PlannedTrim>& trims) {
+  DoomedRecords doomed;
+  std::map<std::string, int64_t> by_topic;
+  for (const PlannedTrim& trim : trims) {
+    doomed[trim.id] = {trim.start, trim.offset};
+    by_topic[trim.id.first] += std::max<Offset>(0, trim.offset - trim.start);
+  }
+  for (const auto& [topic, records] : by_topic)
+    session.report.footnote(
+        fmt::format("topic {}: {} would be deleted", topic,
+                    records == 0 ? "no record" : "up to " + number_of(records, "record")));
+  note_unread_records(session, doomed);
+}
+
+std::vector<TrimmedPartition> trim_partitions(Session& session, const std::vector<PlannedTrim>& trims) {
+  std::vector<TrimmedPartition> trimmed;
+  if (const Status sent = send_trims(session, trims, trimmed); !sent) {
+    session.report.end_early(sent.error());
+    session.report.close_with(fmt::format("{} of {} partitions answered", trimmed.size(), trims.size()));
+  }
+  return trimmed;
+}
+
+}  // namespace tributary::ops

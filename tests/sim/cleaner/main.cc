@@ -1,0 +1,21 @@
+// cleaner_crash [--steps K] [--trace 1], and what seeds.h says.
+#include "sim/cleaner/run.h"
+#include "sim/seeds.h"
+
+int main(int argc, char** argv) {
+  const tributary::sim::Arguments arguments(argc, argv);
+  const auto steps = static_cast<int>(arguments.number("--steps", 160));
+  const bool trace = arguments.number("--trace", 0) != 0;
+  uint64_t crashes = 0;
+  uint64_t swaps = 0;
+  const uint64_t seeds = run_seeds(arguments, 1000, [&](uint64_t seed) {
+    tributary::sim::CleanerRun run(seed, trace);
+    const bool good = run.run(steps);
+    crashes += run.crashes();
+    swaps += run.swaps();
+    return good;
+  });
+  if (seeds > 0)
+    fmt::print("{} seeds, {} crashes, {} swaps, no difference from the model\n", seeds, crashes, swaps);
+  return seeds > 0 ? 0 : 1;
+}
