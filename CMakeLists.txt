@@ -12,6 +12,8 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 set(TRIBUTARY_SANITIZE "" CACHE STRING "address,undefined | thread | empty")
 option(TRIBUTARY_COVERAGE "count the lines of broker and ops that daemon_sim reaches" OFF)
+# Another compiler or library may warn about more, and that must not stop a user's build.
+option(TRIBUTARY_WERROR "treat warnings as errors" $ENV{CI})
 option(TRIBUTARY_FUZZ "build the libFuzzer targets" OFF)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)

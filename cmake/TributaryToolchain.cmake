@@ -24,14 +24,17 @@ endif()
 # Paths relative to the tree: results in the compiler cache fit every clone.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
 # -march: x86-64-v2 has SSE4.2, which every machine of the last 15 years does.
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wold-style-cast -Wextra-semi -Werror -fno-omit-frame-pointer)
+add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wold-style-cast -Wextra-semi -fno-omit-frame-pointer)
+if(TRIBUTARY_WERROR)
+  add_compile_options(-Werror)
+endif()
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-march=x86-64-v2)
 endif()
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  add_compile_options(-fpch-instantiate-templates "SHELL:-Xclang -fno-pch-timestamp")
+  add_compile_options(-Wthread-safety -fpch-instantiate-templates "SHELL:-Xclang -fno-pch-timestamp")
   # The hot paths need as many instructions without vectorized loops, and it takes a tenth of the time to compile to look for them.
   add_compile_options(-fno-vectorize)
   # Debug information has line numbers, but no inlined calls, which would take another tenth.

@@ -37,10 +37,12 @@
 #include "tributary/base/uuid.h"
 
 // Each file that formats would compile all of fmt's formatter again: src/base/format.cc has the one that they
-// share.
+// share. Later versions of fmt do that themselves.
+#if FMT_VERSION < 100000
 extern template void fmt::detail::vformat_to<char>(fmt::detail::buffer<char>&, fmt::string_view,
                                                    fmt::basic_format_args<FMT_BUFFER_CONTEXT(char)>,
                                                    fmt::detail::locale_ref);
+#endif
 
 namespace tributary {
 
