@@ -22,27 +22,27 @@ run: programs    ## build, start one broker with config/laptop.yaml and data in 
 	@exec build/release/bin/tributaryd --config $(CONFIG)
 
 cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
-	@tests/interop/three-brokers
+	@examples/three-brokers
 
 demo: $(or $(NAME),regions)-demo    ## show it with real records; NAME is regions (the default), secure, streams, archive or platform; OPTIONS=--stay
 
 regions-demo: programs
-	@tests/interop/demo $(OPTIONS)
+	@examples/regions-demo $(OPTIONS)
 
 secure-demo: programs
-	@tests/interop/secure-demo $(OPTIONS)
+	@examples/secure-demo $(OPTIONS)
 
 streams-demo: programs java
-	@tests/interop/streams-demo $(OPTIONS)
+	@examples/streams-demo $(OPTIONS)
 
 archive-demo: programs
 	@.ci/install store
-	@tests/interop/archive-demo
+	@examples/archive-demo
 
 platform-demo: programs
 	@.ci/install platform
 	@cmake --build build/release --target platform_bids
-	@build/python/bin/python tests/platform/run $(OPTIONS)
+	@build/python/bin/python tests/system/platform/run $(OPTIONS)
 
 %-demo:
 	@echo "There is no demo $*. NAME is regions, secure, streams, archive or platform." >&2; exit 2
@@ -113,6 +113,7 @@ asan tsan: tools
 
 # Former names. The suites in SUITES_name stand for a name that is no suite or marker.
 
+SUITES_interop = interop brokers examples
 SUITES_disks = broken-disk
 SUITES_links = links links-old gathered-clients monitoring
 SUITES_archive = 'archive*' store-ceph
@@ -148,8 +149,8 @@ mixed: build
 	@$(if $(PARTS)$(SECURE_OPTION),true,tests/run kafka-brokers mixed-controllers)
 
 wan: build
-	@tests/interop/links-wan --long
-	@tests/interop/links --seconds 300
+	@tests/system/brokers/links-wan --long
+	@tests/interop/kafka/links --seconds 300
 
 .PHONY: help run cluster demo programs build install package image clean check test lint format suite bench tools bench-tools java
 .PHONY: regions-demo secure-demo streams-demo archive-demo platform-demo

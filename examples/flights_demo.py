@@ -1,4 +1,4 @@
-"""What `demo` and `secure-demo` share: nine brokers, the flights, the table and the count.
+"""What `regions-demo` and `secure-demo` share: nine brokers, the flights, the table and the count.
 
 The brokers of a cluster share config/demo/CLUSTER.yaml. Their data is in build/demo while they run, and deleted at the end. The table is
 what the centre says of its links while they work; at the end every record is read back and counted against what was produced.
@@ -129,7 +129,7 @@ def split_flights() -> tuple[int, int]:
     late = total = 0
     with contextlib.ExitStack() as stack:
         files = {region: stack.enter_context(open(WORK / f"{region}.txt", "w")) for region in REGIONS}
-        flights = stack.enter_context(subprocess.Popen([ROOT / "tests/interop/flights"], stdout=subprocess.PIPE, text=True))
+        flights = stack.enter_context(subprocess.Popen([ROOT / "examples/flights"], stdout=subprocess.PIPE, text=True))
         assert flights.stdout
         for line in flights.stdout:
             flight = json.loads(line.split("\t", 1)[1])

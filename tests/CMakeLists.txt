@@ -25,11 +25,11 @@ foreach(room ${rooms})
 endforeach()
 
 # Debian's own Python: jsonschema comes as a package.
-add_test(NAME marathon COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/marathon/check.py)
+add_test(NAME marathon COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/deploy/marathon/check.py)
 
 add_test(NAME ci COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ci/check.py)
 
-foreach(part avro sim bench fuzz platform)
+foreach(part sim bench fuzz interop/stores system/platform)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

@@ -1,6 +1,6 @@
 """All suites of tests. pytest, `make suite` and CI read this list; CONTRIBUTING.md says how CI chooses from it.
 
-A program in tests/recovery needs no line here. tests/ci/check.py fails if another program has none, or a line has no program.
+A program in tests/system/recovery needs no line here. tests/ci/check.py fails if another program has none, or a line has no program.
 """
 import dataclasses
 import fnmatch
@@ -76,14 +76,14 @@ class Suite:
 
     @property
     def program(self) -> str:
-        """Empty if it is not in tests."""
-        return "".join(re.findall(r"^(?:.*&& |\S+/python )?(tests/\S+)", self.command))
+        """Empty if it is neither in tests nor in examples."""
+        return "".join(re.findall(r"^(?:.*&& |\S+/python )?((?:tests|examples)/\S+)", self.command))
 
     @property
     def markers(self) -> set[str]:
-        """What it needs, and the folder of its program."""
+        """What it needs, and the folders of its program."""
         needs = {"shared" if need.startswith(SHARED) else need for need in self.needs.split()}
-        return needs | set(self.program.split("/")[1:2]) | ({"foreign"} if self.is_foreign else set())
+        return needs | set(self.program.removeprefix("tests/").split("/")[:-1]) | ({"foreign"} if self.is_foreign else set())
 
     def is_touched_by(self, path: str) -> bool:
         parts = [self.program.removesuffix("run")] if self.program.endswith("/run") else [f"{self.program}.d/"]
@@ -95,33 +95,35 @@ def rooms(*names: str) -> str:
 
 
 CODE = "src/ include/ tests/harness/"
-ARCHIVE, LINKS = rooms("core/archive", "broker/archive"), rooms("core/link", "broker/links")
-SECURITY = rooms("security", "io/sasl", "io/transport", "broker/security")
-STORES = "src/stores/archive_store src/stores/bucket src/stores/hourly_store include/tributary/stores/" + rooms("io/http", "stores/cloud") + " tests/interop/object_stores/"
+ARCHIVE, LINKS = rooms("core/archive") + " src/broker/archive/", rooms("core/link") + " src/broker/links/"
+SECURITY = rooms("security", "io/sasl", "io/transport") + " src/broker/security/"
+STORES = ("src/stores/archive_store src/stores/bucket src/stores/hourly_store include/tributary/stores/ tests/interop/stores/object_stores/"
+          + rooms("io/http", "stores/cloud"))
 DEPLOYMENT = rooms("operator/platform") + " config/ docker/Dockerfile tests/harness/deploy/"
-KUBERNETES = DEPLOYMENT + " docker/helm/ docker/services/ tests/deploy/kube_"
-OTHER_RELEASES = "'default-values corrected-install interrupted-install link services'"  # steps of tests/deploy/kubernetes
+KUBERNETES = DEPLOYMENT + " docker/helm/ docker/services/ tests/deploy/kubernetes/kube_"
+OTHER_RELEASES = "'default-values corrected-install interrupted-install link services'"  # steps of tests/deploy/kubernetes/run
 
 
-def interop(turn: int | str, name: str, seconds: int, arguments: str = "", needs: str = "", paths: str = "", once: bool = False) -> Suite:
-    return Suite(turn, name, seconds, f"tests/interop/{name} {arguments}".strip(), needs, paths, once)
+def script(turn: int | str, path: str, seconds: int, arguments: str = "", needs: str = "", paths: str = "", once: bool = False) -> Suite:
+    """A suite with the name of its program. `path` begins in tests."""
+    return Suite(turn, path.split("/")[-1], seconds, f"tests/{path} {arguments}".strip(), needs, paths, once)
 
 
 def with_kafka(turn: int, name: str, seconds: int) -> Suite:
-    return interop(turn, name, seconds, KAFKA, "java")
+    return script(turn, f"interop/kafka/{name}", seconds, KAFKA, "java")
 
 
 def clients(turn: int, name: str, part: str = "0/1") -> Suite:
     return Suite(turn, f"{name}-{part[0]}", 1300, f".ci/checks --seconds 1200 --part {part} {name}", f"{SHARED} java",
-                 f"tests/interop/allow/{name}.txt", once=True)
+                 f"tests/interop/clients/allow/{name}.txt", once=True)
 
 
 def store(turn: int, name: str, need: str, room: str) -> Suite:
-    return Suite(turn, f"store-{name}", 300, f"tests/interop/object-stores {name}", need, STORES + rooms(f"stores/{room}"))
+    return Suite(turn, f"store-{name}", 300, f"tests/interop/stores/object-stores {name}", need, STORES + rooms(f"stores/{room}"))
 
 
 def fault(turn: int | str, name: str, seconds: int, arguments: str) -> Suite:
-    return Suite(turn, name, seconds, f"tests/fault/run {arguments}".strip(), "java namespaces", once=True)
+    return Suite(turn, name, seconds, f"tests/system/fault/run {arguments}".strip(), "java namespaces", once=True)
 
 
 def faults(turn: int, names: str) -> Iterator[Suite]:
@@ -129,11 +131,11 @@ def faults(turn: int, names: str) -> Iterator[Suite]:
 
 
 def recoveries() -> Iterator[Suite]:
-    programs = sorted(file.name for file in (ROOT / "tests/recovery").iterdir() if file.is_file() and os.access(file, os.X_OK))
+    programs = sorted(file.name for file in (ROOT / "tests/system/recovery").iterdir() if file.is_file() and os.access(file, os.X_OK))
     for number, name in enumerate(programs):
         needs = "namespaces kerberos" if name == "security-kerberos" else "namespaces"
         paths = {"archive": ARCHIVE, "security": SECURITY, "platform": rooms("operator/platform"), "own": CODE}.get(name.split("-")[0], "")
-        yield Suite(number % TURNS, f"recovery-{name}", 400, f"tests/recovery/{name}", needs, paths)
+        yield Suite(number % TURNS, f"recovery-{name}", 400, f"tests/system/recovery/{name}", needs, paths)
 
 
 def cases(subject: str) -> Iterator[Suite]:
@@ -149,9 +151,9 @@ def cases(subject: str) -> Iterator[Suite]:
 SUITES = [
     # Every run of CI, in this order. The linter is last, because clang-tidy makes do with the time that is left.
     Suite(ALWAYS, "test", 1200, "TEST_SECONDS=700 make test"),
-    interop(ALWAYS, "smoke", 120),
+    script(ALWAYS, "system/brokers/smoke", 120),
     Suite(ALWAYS, "released", 300, f"{SHARED}/released/run check", f"{SHARED}/released"),
-    interop(ALWAYS, "differential", 400, "--seeds 60", f"{SHARED}/differential java"),
+    script(ALWAYS, "interop/kafka/differential", 400, "--seeds 60", f"{SHARED}/differential java"),
     Suite(ALWAYS, "seeds", 2400, ".ci/seeds"),
     Suite(ALWAYS, "races", 2100, ".ci/races"),
     Suite(ALWAYS, "lint", 700, "TIDY_SECONDS=300 .ci/lint"),
@@ -162,67 +164,68 @@ SUITES = [
     Suite(6, "sanitizers-others", 1200, ".ci/sanitizers --part 2"),
     Suite(6, "simulate", 500, ".ci/simulate --seconds 300 --seed $(.ci/seeds --first)"),
     Suite(7, "fuzz", 1800, ".ci/fuzz --seconds 15", paths="tests/fuzz/"),
-    Suite(3, "fault-self-test", 200, "tests/fault/run --self-test"),
+    Suite(3, "fault-self-test", 200, "tests/system/fault/run --self-test"),
     *faults(3, "kill wipe kill-all pause one-way behind"),
     *faults(4, "isolate flapping full-disk rolling controller no-controller"),
     fault(2, "fault-secure", 900, "--secure"),
     fault(2, "fault-secure-kafka", 700, "--secure --only no-controller"),
-    Suite(11, "year-self-test", 300, "tests/year/run --self-test", "java year namespaces"),
-    Suite(11, "year-sample", 900, "tests/year/run --sample 2", "java year namespaces"),
+    Suite(11, "year-self-test", 300, "tests/system/year/run --self-test", "java year namespaces"),
+    Suite(11, "year-sample", 900, "tests/system/year/run --sample 2", "java year namespaces"),
 
     # Real brokers
-    interop(0, "cli", 120, paths=CODE),
-    interop(1, "http-api", 180, needs="namespaces", paths=f"{CODE} docs/openapi.yaml tests/interop/http_api/"),
-    Suite(2, "kills", 180, "tests/interop/kill-under-load", paths=CODE),
+    script(0, "system/brokers/cli", 120, paths=CODE),
+    script(1, "system/brokers/http-api", 180, needs="namespaces", paths=f"{CODE} docs/openapi.yaml tests/system/brokers/http_api/"),
+    Suite(2, "kills", 180, "tests/system/brokers/kill-under-load", paths=CODE),
     Suite(4, "cases", 180, f"{SHARED}/cases/run", f"{SHARED}/cases", CODE),
-    interop(0, "grow", 500),
-    interop(6, "data-directories", 300, needs="namespaces"),
-    interop(6, "many-topics", 400),
-    interop(6, "dns-seeds", 300, needs="namespaces"),
-    interop(4, "broken-disk", 700, needs="java"),
-    interop(2, "upgrade", 1500, needs="java", once=True),
+    script(0, "system/brokers/grow", 500),
+    script(6, "system/brokers/data-directories", 300, needs="namespaces"),
+    script(6, "system/brokers/many-topics", 400),
+    script(6, "system/brokers/dns-seeds", 300, needs="namespaces"),
+    script(4, "interop/kafka/broken-disk", 700, needs="java"),
+    script(2, "system/brokers/upgrade", 1500, needs="java", once=True),
     *recoveries(), *cases("cluster"), *cases("archive"), *cases("records"),
 
     # Links
-    interop(5, "links", 700, f"{CLUSTER} {KAFKA}", "java", LINKS),
-    Suite(5, "links-old", 700, "tests/interop/links --old tests/interop/old-kafka", "java"),
-    interop(5, "links-wan", 400, needs="namespaces"),
-    interop(5, "gathered-clients", 600, needs=f"{SHARED}/clients java"),
-    interop(1, "secure-links", 500, KAFKA, "java"),
+    script(5, "interop/kafka/links", 700, f"{CLUSTER} {KAFKA}", "java", LINKS),
+    Suite(5, "links-old", 700, "tests/interop/kafka/links --old tests/interop/old-kafka", "java"),
+    script(5, "system/brokers/links-wan", 400, needs="namespaces"),
+    script(5, "interop/clients/gathered-clients", 600, needs=f"{SHARED}/clients java"),
+    script(1, "interop/kafka/secure-links", 500, KAFKA, "java"),
 
     # The archive and object stores
-    interop(8, "archive", 500, needs="store", paths=ARCHIVE),
-    interop(8, "alerts", 300, paths="docker/monitoring/ tests/sim/daemon/faults/ tests/sim/daemon/scenarios/alerts src/broker/metrics.cc"),
-    interop(8, "monitoring", 500, needs="store", paths="docker/monitoring/"),
+    script(8, "interop/stores/archive", 500, needs="store", paths=ARCHIVE),
+    script(8, "interop/clients/alerts", 300,
+           paths="docker/monitoring/ tests/sim/daemon/faults/ tests/sim/daemon/scenarios/alerts src/broker/metrics.cc"),
+    script(8, "interop/clients/monitoring", 500, needs="store", paths="docker/monitoring/"),
     store(9, "ceph", "store", "s3"),
     store(9, "minio", "minio", "s3"),
     store(9, "moto", "moto", "s3"),
     store(9, "azurite", "azurite", "azure"),
     store(9, "fake-gcs", "fake-gcs", "gcs"),
-    interop(9, "avro-java", 300, needs="java", paths=rooms("core/formats")),
-    interop(9, "parquet", 500, needs="foreign", paths=rooms("core/formats")),
-    interop(9, "hdfs", 700, needs="java store", paths=rooms("stores/hdfs") + " tests/interop/hadoop.py"),
+    script(9, "interop/stores/avro-java", 300, needs="java", paths=rooms("core/formats")),
+    script(9, "interop/stores/parquet", 500, needs="foreign", paths=rooms("core/formats")),
+    script(9, "interop/stores/hdfs", 700, needs="java store", paths=rooms("stores/hdfs") + " tests/interop/stores/hadoop.py"),
 
     # Apache Kafka
     with_kafka(5, "kafka-directories", 600),
-    with_kafka(5, "client-compatibility", 300),
+    script(5, "interop/clients/client-compatibility", 300, KAFKA, "java"),
     with_kafka(5, "adoption", 600),
     with_kafka(5, "compare-configs", 300),
     with_kafka(5, "joining", 700),
-    interop(5, "compaction", 600, f'--jars "$({KAFKA} jars)" --kafka {KAFKA}', "java"),
+    script(5, "interop/kafka/compaction", 600, f'--jars "$({KAFKA} jars)" --kafka {KAFKA}', "java"),
     with_kafka(0, "mixed", 1200),
     with_kafka(0, "transactions", 700),
-    Suite(8, "mixed-ours", 600, f"tests/interop/mixed {KAFKA} --controllers ours", "java"),
-    Suite(10, "mixed-secure", 1500, f"tests/interop/mixed {KAFKA} --secure --seconds 30", "java"),
-    Suite(1, "mixed-ours-secure", 700, f"tests/interop/mixed {KAFKA} --secure --seconds 30 --controllers ours", "java"),
+    Suite(8, "mixed-ours", 600, f"tests/interop/kafka/mixed {KAFKA} --controllers ours", "java"),
+    Suite(10, "mixed-secure", 1500, f"tests/interop/kafka/mixed {KAFKA} --secure --seconds 30", "java"),
+    Suite(1, "mixed-ours-secure", 700, f"tests/interop/kafka/mixed {KAFKA} --secure --seconds 30 --controllers ours", "java"),
     with_kafka(8, "kafka-brokers", 700),
     with_kafka(8, "mixed-controllers", 700),
     with_kafka(8, "replace-controllers", 700),
     with_kafka(8, "tiered-under-kafka", 300),
     with_kafka(4, "racks", 500),
     with_kafka(7, "moving-groups", 400),
-    interop(7, "declared-under-kafka", 300, needs="java"),
-    Suite(4, "differential-restarts", 500, "tests/interop/differential --first 61 --seeds 200 --restart KILL",
+    script(7, "interop/kafka/declared-under-kafka", 300, needs="java"),
+    Suite(4, "differential-restarts", 500, "tests/interop/kafka/differential --first 61 --seeds 200 --restart KILL",
           f"{SHARED}/differential java"),
 
     # Clients, and the tests of their projects
@@ -246,37 +249,40 @@ SUITES = [
     # The first download of the jars prints more than their folder, which the check cannot read.
     Suite(3, "security", 600, f"{SHARED}/cluster/apache-kafka jars && {SHARED}/security/run --cluster {CLUSTER}",
           f"{SHARED}/security java", SECURITY, once=True),
-    with_kafka(1, "secure-clients", 900),
-    Suite(7, "streams-classic", 500, "tests/interop/streams-demo --protocol classic", "java"),
-    Suite(7, "connect", 400, "tests/interop/exactly-once connect", "java"),
-    Suite(7, "flink", 500, "tests/interop/exactly-once flink", "java"),
+    script(1, "interop/clients/secure-clients", 900, KAFKA, "java"),
+    Suite(7, "streams-classic", 500, "examples/streams-demo --protocol classic", "java"),
+    Suite(7, "connect", 400, "tests/interop/clients/exactly-once connect", "java"),
+    Suite(7, "flink", 500, "tests/interop/clients/exactly-once flink", "java"),
 
     # The demos and the console
-    interop(5, "demo", 500, needs="foreign", paths="config/demo/ tests/interop/flights"),
-    interop(5, "secure-demo", 500, needs="foreign", paths="config/demo/ tests/interop/flights"),
-    interop(7, "streams-demo", 500, needs="java"),
-    interop(8, "archive-demo", 400, needs="store"),
-    Suite(10, "platform", 500, "build/python/bin/python tests/platform/run", "platform", DEPLOYMENT),
-    Suite(10, "platform-cut", 600, "build/python/bin/python tests/platform/run --seconds 90 --cut 45 --shards 3", "platform namespaces"),
-    Suite(10, "platform-disaster", 500, "build/python/bin/python tests/platform/run --disaster --regions 2 --rate 400 --seconds 20",
+    Suite(5, "demo", 500, "examples/regions-demo", "foreign", "config/demo/ examples/flights"),
+    Suite(5, "secure-demo", 500, "examples/secure-demo", "foreign", "config/demo/ examples/flights"),
+    Suite(7, "streams-demo", 500, "examples/streams-demo", "java"),
+    Suite(8, "archive-demo", 400, "examples/archive-demo", "store"),
+    Suite(10, "platform", 500, "build/python/bin/python tests/system/platform/run", "platform", DEPLOYMENT),
+    Suite(10, "platform-cut", 600, "build/python/bin/python tests/system/platform/run --seconds 90 --cut 45 --shards 3",
+          "platform namespaces"),
+    Suite(10, "platform-disaster", 500,
+          "build/python/bin/python tests/system/platform/run --disaster --regions 2 --rate 400 --seconds 20",
           "platform", "src/operator/ops/archive/recover src/operator/ops/archive/set_aside"),
-    Suite(2, "console", 600, "tests/console/run", "console", rooms("operator/console", "operator/web", "io/admin")),
+    Suite(2, "console", 600, "tests/system/console/run", "console", rooms("operator/web", "io/admin") + " src/operator/console/"),
 
     # Deployments
     Suite(0, "package", 300, ".ci/package", paths="packaging/ docker/tributaryd.service .ci/package"),
-    Suite(1, "charts", 300, "tests/deploy/charts", paths=KUBERNETES + " docker/compose.yaml"),
-    Suite(2, "universe", 300, "tests/marathon/universe", "java jq", DEPLOYMENT + " docker/universe/ docker/marathon/", once=True),
-    Suite(4, "compose", 400, "tests/deploy/compose", "machines namespaces", DEPLOYMENT + " docker/compose.yaml"),
-    Suite(6, "kubernetes-main", 1500, f"tests/deploy/kubernetes --without {OTHER_RELEASES}", "machines namespaces", KUBERNETES),
-    Suite(1, "kubernetes-others", 1200, f"tests/deploy/kubernetes --only {OTHER_RELEASES}", "machines java namespaces", KUBERNETES),
-    Suite(9, "marathon", 1200, "tests/marathon/run", "machines java jq namespaces", DEPLOYMENT + " docker/marathon/ docker/universe/"),
-    Suite(11, "salt", 1200, "cmake --build build/release --target installed && tests/salt/run", "machines package salt namespaces",
-          DEPLOYMENT + " docker/salt/ packaging/"),
+    Suite(1, "charts", 300, "tests/deploy/kubernetes/charts", paths=KUBERNETES + " docker/compose.yaml"),
+    Suite(2, "universe", 300, "tests/deploy/marathon/universe", "java jq", DEPLOYMENT + " docker/universe/ docker/marathon/", once=True),
+    Suite(4, "compose", 400, "tests/deploy/image/compose", "machines namespaces", DEPLOYMENT + " docker/compose.yaml"),
+    Suite(6, "kubernetes-main", 1500, f"tests/deploy/kubernetes/run --without {OTHER_RELEASES}", "machines namespaces", KUBERNETES),
+    Suite(1, "kubernetes-others", 1200, f"tests/deploy/kubernetes/run --only {OTHER_RELEASES}", "machines java namespaces", KUBERNETES),
+    Suite(9, "marathon", 1200, "tests/deploy/marathon/run", "machines java jq namespaces",
+          DEPLOYMENT + " docker/marathon/ docker/universe/"),
+    Suite(11, "salt", 1200, "cmake --build build/release --target installed && tests/deploy/salt/run",
+          "machines package salt namespaces", DEPLOYMENT + " docker/salt/ packaging/"),
 
     # The whole of what CI runs in parts, and what is too long for it
     fault(BY_HAND, "fault", 0, ""),
-    Suite(BY_HAND, "year", 0, "tests/year/run", "java year namespaces"),
-    Suite(BY_HAND, "kubernetes", 0, "tests/deploy/kubernetes", "machines java namespaces"),
+    Suite(BY_HAND, "year", 0, "tests/system/year/run", "java year namespaces"),
+    Suite(BY_HAND, "kubernetes", 0, "tests/deploy/kubernetes/run", "machines java namespaces"),
     Suite(BY_HAND, "checks", 0, ".ci/checks --all", f"{SHARED} java", once=True),
     Suite(BY_HAND, "tiered", 0, "CLUSTER=$PWD/tests/interop/tiered-cluster .ci/checks --all --report build/checks-tiered matrix",
           f"{SHARED} java store", once=True),

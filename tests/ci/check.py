@@ -17,10 +17,10 @@ from trial.faults import FAULTS
 PLAN = runpy.run_path(str(ROOT / ".ci/plan"))
 HOUR = 3600
 BY_NAME = {suite.name: suite for suite in SUITES}
-# Programs in tests/interop that are no tests, or that a test runs; and where they are used.
-USED_BY = {"check_dump": "tests/interop/compaction", "dump_log.sh": "tests/interop/kafka-directories",
-           "flights": "tests/interop/flights_demo.py", "logs-alike": "tests/interop/kafka-brokers",
-           "rolling-upgrade": "tests/interop/upgrade", "three-brokers": "Makefile", "tiered-cluster": "tests/suites.py"}
+# Programs that are no tests, or that a test runs; and where they are used.
+USED_BY = {"check_dump": "tests/interop/kafka/compaction", "dump_log.sh": "tests/interop/kafka/kafka-directories",
+           "flights": "examples/flights_demo.py", "logs-alike": "tests/interop/kafka/kafka-brokers",
+           "rolling-upgrade": "tests/system/brokers/upgrade", "three-brokers": "Makefile", "tiered-cluster": "tests/suites.py"}
 
 
 def output(*command: object) -> str:
@@ -56,6 +56,10 @@ class Turns(unittest.TestCase):
     def test_each_program_is_there(self) -> None:
         self.assertEqual([suite.name for suite in SUITES if suite.program and not os.access(ROOT / suite.program, os.X_OK)], [])
 
+    def test_each_path_that_chooses_a_suite_is_there(self) -> None:
+        paths = {path for suite in SUITES for path in suite.paths.split()}
+        self.assertEqual({path for path in paths if not any(ROOT.glob(f"{path}*"))}, set())
+
     def test_pytest_has_all_suites_and_their_markers(self) -> None:
         def collected(*options: str) -> list[str]:
             return re.findall(r"::test\[(.*)\]", output("/usr/bin/python3", "-m", "pytest", "tests", "--collect-only", *options))
@@ -68,30 +72,33 @@ class Turns(unittest.TestCase):
         self.assertIn("smoke has ended with 1", done.stdout)
 
     def test_all_faults_run(self) -> None:
-        self.assertEqual(in_all_turns(r"tests/fault/run --only (\S+)"), set(FAULTS))
+        self.assertEqual(in_all_turns(r"tests/system/fault/run --only (\S+)"), set(FAULTS))
 
     def test_all_listed_client_tests_run(self) -> None:
-        listed = {f"{file.stem} {name}" for file in (ROOT / "tests/interop/allow").glob("*.txt")
+        listed = {f"{file.stem} {name}" for file in (ROOT / "tests/interop/clients/allow").glob("*.txt")
                   for line in file.read_text().splitlines() if (name := line.partition("#")[0].strip())}
         chosen = [output(*command.split(), "--list").splitlines() for command in in_all_turns(r"\.ci/checks .*")]
         self.assertTrue(all(chosen))
         self.assertEqual({name for part in chosen for name in part}, listed)
 
-    def test_all_interop_programs_run(self) -> None:
-        self.assertEqual(programs("tests/interop") - in_all_turns(r"tests/interop/([\w.-]+)"), set(USED_BY))
+    def test_all_programs_run(self) -> None:
+        folders = "examples", "tests/system/brokers", *(f"tests/interop{part}" for part in ("", "/kafka", "/clients", "/stores"))
+        unused = [name for folder in folders for name in programs(folder) - in_all_turns(rf"{folder}/([\w.-]+)")]
+        self.assertCountEqual(unused, USED_BY)
         for program, user in USED_BY.items():
             self.assertIn(program, (ROOT / user).read_text())
 
     def test_all_recovery_programs_run(self) -> None:
-        self.assertEqual(programs("tests/recovery"), in_all_turns(r"tests/recovery/(\S+)"))
+        self.assertEqual(programs("tests/system/recovery"), in_all_turns(r"tests/system/recovery/(\S+)"))
 
     def test_all_cases_run_or_are_simulated(self) -> None:
         cases = {file.stem for folder in ("cluster", "archive", "records") for file in ROOT.parent.glob(f"shared/checks/cases/{folder}/*")}
         self.assertEqual(cases - SIMULATED_CASES, in_all_turns(r"--cases \S+ (\S+)"))
 
     def test_no_recovery_program_is_overlooked_for_its_mode(self) -> None:
-        scripts = {file.name for file in (ROOT / "tests/recovery").iterdir() if file.is_file() and file.read_bytes().startswith(b"#!")}
-        self.assertEqual(scripts, programs("tests/recovery"))
+        files = (ROOT / "tests/system/recovery").iterdir()
+        scripts = {file.name for file in files if file.is_file() and file.read_bytes().startswith(b"#!")}
+        self.assertEqual(scripts, programs("tests/system/recovery"))
 
     def test_all_rooms_run_under_address_sanitizer(self) -> None:
         rooms = [room for command in in_all_turns(r"\.ci/sanitizers .*") for room in output(*command.split(), "--list").split()]
@@ -127,7 +134,7 @@ class Changes(unittest.TestCase):
         """A repository with the scripts of CI, and commits at the hours 0, 10, 11 and 12."""
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(ROOT / ".ci", self.folder / ".ci", symlinks=True)
-        (self.folder / "tests/recovery").mkdir(parents=True)
+        (self.folder / "tests/system/recovery").mkdir(parents=True)
         shutil.copy(ROOT / "tests/suites.py", self.folder / "tests")
         self.run_there("git", "init", "--initial-branch", "main")
         self.commit(0, "src/stores/s3/a", "include/a", "tests/sim/a")
@@ -158,7 +165,8 @@ class Changes(unittest.TestCase):
         self.assertEqual(self.chosen(), ["alerts", "monitoring"])
 
     def test_chosen_suites_come_before_the_turn_and_once(self) -> None:
-        stages = output(".ci/plan", BY_NAME["console"].turn, "src/operator/console/a.tsx", "tests/interop/mixed.d/a.sh").splitlines()
+        paths = "src/operator/console/a.tsx", "tests/interop/kafka/mixed.d/a.sh"
+        stages = output(".ci/plan", BY_NAME["console"].turn, *paths).splitlines()
         self.assertLessEqual({"console", "cli", "mixed"}, set(names(stages, "changed")))
         self.assertEqual(names(stages), names(stages, "always") + names(stages, "changed") + names(stages, r"\d+"))
         self.assertCountEqual(names(stages), set(names(stages)))

@@ -17,7 +17,7 @@ VERSION = os.environ.get("KAFKA_VERSION", "4.3.1")
 PATIENCE = float(os.environ.get("KAFKA_PATIENCE", "90"))
 COLLECTOR = os.environ.get("KAFKA_JVM") or "-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35"  # Kafka's own
 QUICK = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1"
-LOGGING = ROOT / "tests/interop/java/log4j2.xml"
+LOGGING = ROOT / "tests/interop/log4j2.xml"
 
 
 def jars() -> pathlib.Path:

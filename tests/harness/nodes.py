@@ -1,4 +1,4 @@
-"""Real brokers for scenarios, such as those in tests/recovery: the shared file of docs/operate/clusters.md, default settings, three shards.
+"""Real brokers for tests/system/recovery and others: the shared file of docs/operate/clusters.md, default settings, three shards.
 
     def killed_together(cluster: Cluster) -> None:
         cluster.form()

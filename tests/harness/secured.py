@@ -7,7 +7,7 @@
 
 Nodes log in as `node`. The users are those of PLAIN, and password(user) is their password.
 
-The suites in tests/interop and tests/fault get their settings here, too. For those that are shell scripts,
+The suites in tests/interop and tests/system/fault get their settings here, too. For those that are shell scripts,
 
     python3 -m harness.secured FOLDER LISTENER...
 

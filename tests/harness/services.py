@@ -8,10 +8,10 @@ import tempfile
 import threading
 from collections.abc import Callable, Iterator, Sequence
 
+from harness import kafka
 from harness.clusters import OURS, Cluster, until
 from harness.maven import fetch_jars
 
-HERE = pathlib.Path(__file__).resolve().parent
 KAFKA_VERSION = "4.3.1"
 LOGGING = [("org.apache.logging.log4j", f"log4j-{name}", "2.25.1") for name in ("api", "core", "slf4j-impl")]
 PATIENCE = 180
@@ -31,7 +31,7 @@ class Services:
 
     def start(self, name: str, *words: object) -> None:
         command = ["java", "-Xmx768m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", f"-Djava.io.tmpdir={self.folder}",
-                   f"-Dlog4j2.configurationFile={HERE}/java/log4j2.xml", "-cp", f"{self.jars}/*:{self.folder}", *map(str, words)]
+                   f"-Dlog4j2.configurationFile={kafka.LOGGING}", "-cp", f"{self.jars}/*:{self.folder}", *map(str, words)]
         with (self.folder / f"{name}.log").open("ab") as log:
             self.running[name] = subprocess.Popen(command, stdout=log, stderr=log)
 

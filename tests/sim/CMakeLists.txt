@@ -118,21 +118,21 @@ add_test(NAME archive_sim COMMAND archive_sim --first 0 --seeds 150)
 add_test(NAME archive_sim_hidden_record COMMAND archive_sim --first 5054 --seeds 1)
 add_test(NAME archive_planted COMMAND archive_sim --planted all)
 
-# Writes a log for Kafka's own tool to check: tests/interop/dump_log.sh.
-add_executable(write_sample_log ${CMAKE_SOURCE_DIR}/tests/interop/write_sample_log.cc)
+# Writes a log for Kafka's own tool to check: tests/interop/kafka/dump_log.sh.
+add_executable(write_sample_log ${CMAKE_SOURCE_DIR}/tests/interop/kafka/write_sample_log.cc)
 target_link_libraries(write_sample_log PRIVATE tributary_storage GTest::gtest)
 tributary_precompiled(write_sample_log)
 
 # Serves a partition directory that Apache Kafka wrote and compares the bytes.
-add_executable(serve_log ${CMAKE_SOURCE_DIR}/tests/interop/serve_log.cc)
+add_executable(serve_log ${CMAKE_SOURCE_DIR}/tests/interop/kafka/serve_log.cc)
 target_link_libraries(serve_log PRIVATE tributary_storage)
 tributary_precompiled(serve_log)
 
-# Cleans a partition directory that this broker or Apache Kafka wrote: tests/interop/compaction.
-add_executable(clean_log ${CMAKE_SOURCE_DIR}/tests/interop/clean_log.cc)
+# Cleans a partition directory that this broker or Apache Kafka wrote: tests/interop/kafka/compaction.
+add_executable(clean_log ${CMAKE_SOURCE_DIR}/tests/interop/kafka/clean_log.cc)
 target_link_libraries(clean_log PRIVATE tributary_storage)
 tributary_precompiled(clean_log)
-add_executable(join_cluster ${CMAKE_SOURCE_DIR}/tests/interop/join_cluster.cc)
+add_executable(join_cluster ${CMAKE_SOURCE_DIR}/tests/interop/kafka/join_cluster.cc)
 target_link_libraries(join_cluster PRIVATE tributary_broker)
 target_include_directories(join_cluster PRIVATE ${CMAKE_SOURCE_DIR}/src ${CMAKE_SOURCE_DIR}/src/broker)
 tributary_precompiled(join_cluster)

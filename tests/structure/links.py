@@ -29,7 +29,7 @@ def broken_links(page: pathlib.Path) -> Iterator[str]:
 
 
 def main() -> int:
-    folders = ("config", "docker", "docs", "packaging", "src", "tests")
+    folders = ("config", "docker", "docs", "examples", "packaging", "src", "tests")
     pages = [*ROOT.glob("*.md"), *(page for folder in folders for page in (ROOT / folder).rglob("*.md"))]
     broken = [text for page in sorted(pages) for text in broken_links(page)]
     print(*broken, f"links: {len(pages)} pages, {len(broken)} broken links", sep="\n")

@@ -11,7 +11,7 @@ module.exports = defineConfig(
   { rules: { eqeqeq: "error", "prefer-const": "error", "no-var": "error" } },
   // Tests run partly in Node.js and partly in the page, so both sets of globals occur in one file.
   { files: ["**/*.{js,mjs,cjs}"], rules: { "no-undef": "off" } },
-  { files: ["tests/console/**/*.{ts,mts}"], extends: [typescript.configs.recommended] },
+  { files: ["tests/system/console/**/*.{ts,mts}"], extends: [typescript.configs.recommended] },
   {
     files: ["src/operator/console/**/*.{ts,tsx}"],
     extends: [typescript.configs.recommendedTypeChecked],

@@ -67,7 +67,7 @@ class Linked(Broker):
         settings = self.directory / "mm2.properties"
         settings.write_text(MIRROR_MAKER.format(source=f"127.0.0.1:{self.from_port}", destination=f"127.0.0.1:{self.port}",
                                                 topics="|".join(topics)))
-        command = ["java", "-Xms256m", "-Xmx1g", f"-Dlog4j2.configurationFile={ROOT}/tests/interop/java/log4j2.xml", "-cp", f"{jars}/*",
+        command = ["java", "-Xms256m", "-Xmx1g", f"-Dlog4j2.configurationFile={ROOT}/tests/interop/log4j2.xml", "-cp", f"{jars}/*",
                    "org.apache.kafka.connect.mirror.MirrorMaker", str(settings)]
         with open(self.directory / "mm2.out", "w") as log:
             self.copier = subprocess.Popen(self._pinned(0, command), stdout=log, stderr=subprocess.STDOUT, start_new_session=True)

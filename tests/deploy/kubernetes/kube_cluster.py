@@ -37,10 +37,6 @@ KUBELET = {
     "evictionHard": {"memory.available": "100Mi"}}
 
 
-def client_programs() -> Path:
-    return cache.conda_forge("helm", ["kubernetes-helm=4.2.0", "docker-compose=5.5.1"])
-
-
 def kubectl(*words: object, **how: Any) -> str:
     return run("kubectl", *words, **how).stdout
 
@@ -80,7 +76,7 @@ class Kubernetes:
     """Make it outside the sandbox, and start it inside."""
 
     def __init__(self) -> None:
-        self._programs, self._clients = cache.conda_forge("kubernetes", PACKAGES), client_programs()
+        self._programs, self._clients = cache.conda_forge("kubernetes", PACKAGES), cache.client_programs()
         self._root = machines.system(["containerd", "runc", "containernetworking-plugins", "iptables", "conntrack"])
         self._pause = _pause_image()
         self.nodes: dict[str, Machine] = {}

@@ -12,7 +12,7 @@ import sys
 
 from rules import faults
 
-APPS = pathlib.Path(__file__).resolve().parents[2] / "docker" / "marathon"
+APPS = pathlib.Path(__file__).resolve().parents[3] / "docker" / "marathon"
 
 
 def change(app, path, value):

@@ -14,7 +14,7 @@ import jsonschema
 from harness.maven import fetch_jars
 
 HERE = pathlib.Path(__file__).resolve().parent
-UNIVERSE = HERE.parents[1] / "docker/universe"
+UNIVERSE = HERE.parents[2] / "docker/universe"
 
 Json = dict[str, Any]
 

@@ -64,3 +64,7 @@ def conda_forge(kind: str, packages: list[str]) -> Path:
             raise SystemExit(f"install micromamba first: these come from conda-forge: {' '.join(packages)}")
         subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", folder, "--channel", "conda-forge", *packages], check=True)
     return cached(kind, packages, make) / "bin"
+
+
+def client_programs() -> Path:
+    return conda_forge("helm", ["kubernetes-helm=4.2.0", "docker-compose=5.5.1"])

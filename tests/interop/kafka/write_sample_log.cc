@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <string>
 
-#include "../unit/storage/log_support.h"
+#include "../../unit/storage/log_support.h"
 
 namespace {
 

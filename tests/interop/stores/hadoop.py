@@ -104,7 +104,7 @@ class Hadoop:
             self.processes[name] = subprocess.Popen([*self.java, program, *arguments], env=ENVIRONMENT, stdout=log, stderr=log)
 
     def start_kdc(self) -> None:
-        self.launch("kdc", str(ROOT / "tests/interop/java/Kdc.java"), str(self.directory), str(self.port + 7), "hdfs/localhost",
+        self.launch("kdc", str(ROOT / "tests/interop/stores/Kdc.java"), str(self.directory), str(self.port + 7), "hdfs/localhost",
                     "HTTP/localhost", "etl")
         until("the KDC is ready", lambda: "ready" in (self.directory / "kdc.txt").read_text(), PATIENCE)
         settings = self.directory / "krb5.conf"

@@ -1,4 +1,4 @@
-// Writes the hourly files that check.py and tests/interop/parquet read, one folder for each codec:
+// Writes the hourly files that check_avro.py, avro-java and parquet read, one folder for each codec:
 //
 //   write_hourly_files FOLDER avro|parquet
 //

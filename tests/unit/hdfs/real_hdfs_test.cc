@@ -1,4 +1,4 @@
-// Runs against the cluster that tests/interop/hdfs has started, and is skipped without one.
+// Runs against the cluster that tests/interop/stores/hdfs has started, and is skipped without one.
 #include <gtest/gtest.h>
 
 #include <filesystem>

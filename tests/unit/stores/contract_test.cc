@@ -1,4 +1,4 @@
-// What the archive expects of every object store. tests/interop/object-stores runs these tests against real
+// What the archive expects of every object store. tests/interop/stores/object-stores runs these tests against real
 // stores. STORE_SETTINGS has the settings of one, a line each, and STORE_KIND is s3, azure or gcs.
 #include <gmock/gmock.h>
 

@@ -9,7 +9,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.streams.*;
 
-/** See tests/interop/moving-groups. Arguments: BOOTSTRAP STATE-DIRECTORY. */
+/** See tests/interop/kafka/moving-groups. Arguments: BOOTSTRAP STATE-DIRECTORY. */
 public final class MovingGroups {
   private static final int KAFKA = 1, OURS = 2, PARTITIONS = 12;
   private static final List<Reader> polled = new ArrayList<>();

@@ -1,4 +1,4 @@
-# What the parts of tests/interop/mixed share: the cluster, waiting, comparing. Sourced; needs HERE, KAFKA, PORT and SECURE.
+# What the parts of tests/interop/kafka/mixed share: the cluster, waiting, comparing. Sourced; needs HERE, KAFKA, PORT and SECURE.
 #
 # Broker 1 is Apache Kafka's; 2 and 3 are ours. TAKEN is for a broker of ours on Kafka's directory.
 JARS=$("$KAFKA" jars >/dev/null; "$KAFKA" jars)
@@ -50,8 +50,8 @@ start_kafka() { # DIR OPTIONS...
   KAFKA_FORMAT=$LEVELS "$KAFKA" start "$@" >"$1.start" 2>&1 || { cat "$1.start" >&2; exit 1; }
 }
 start_ours() { # DIR OPTIONS...
-  STARTED+=("$HERE/cluster" "$1")
-  "$HERE/cluster" start "$@" >"$1.start" 2>&1
+  STARTED+=("$HERE/../cluster" "$1")
+  "$HERE/../cluster" start "$@" >"$1.start" 2>&1
 }
 # Small snapshots, so that there are some; few partitions of __consumer_offsets, so that all of them have groups.
 start_cluster() {
@@ -66,11 +66,11 @@ replace_controllers() { # one after the other, on their directories
   for id in 3000 3001 3002; do
     "$KAFKA" kill "$QUORUM" $id TERM; gone "$QUORUM/$id.pid"
     printf '%s\n' admin.listen= network.threads=3 >>"$QUORUM/$id.properties"
-    "$HERE/cluster" resume "$QUORUM" $id
+    "$HERE/../cluster" resume "$QUORUM" $id
     verdict $? "our controller takes the place of $id"
   done
 }
-program_of() { case $1 in 1) echo "$KAFKA";; *) echo "$HERE/cluster";; esac; }
+program_of() { case $1 in 1) echo "$KAFKA";; *) echo "$HERE/../cluster";; esac; }
 place_of() { case $1 in 1) echo "$QUORUM";; *) echo "$OURS";; esac; }
 directory_of() { echo "$(place_of "$1")/$1"; }
 kind_of() { case $1 in 1) echo Kafka;; *) echo ours;; esac; }
@@ -140,7 +140,7 @@ wait_in_sync() { # TOPIC
 # ---- logs of replicas
 content() { { cat "${@:2}" 2>/dev/null || echo "broker $1 has none"; } | sha256sum; } # BROKER FILE...: like no other's where there is none
 alike() { # TOPIC PARTITIONS: what is in sync may be a fetch behind
-  "$HERE/logs-alike" "$1" "$2" 10 "$(directory_of 1)" "$(directory_of 2)" "$(directory_of 3)"
+  "$HERE/../logs-alike" "$1" "$2" 10 "$(directory_of 1)" "$(directory_of 2)" "$(directory_of 3)"
 }
 compare() { # NAME TOPIC
   wait_in_sync "$2"

@@ -12,7 +12,7 @@ images() {
   verdict $? "images: a broker that comes later begins from Kafka's snapshot" "$(tail -n 3 "$WORK/images-late.start")"
   make_history 2 2 3
   wait_snapshot "$WORK/images-ours/2"; wait_snapshot "$WORK/images-late/3"
-  "$HERE/cluster" stop "$WORK/images-late"
+  "$HERE/../cluster" stop "$WORK/images-late"
   tool ClusterTool unregister --bootstrap-server "127.0.0.1:$((PORT + 140))" --id 3 >"$WORK/unregister.txt"
   verdict $? "images: the later one is unregistered" "$(tail -n 3 "$WORK/unregister.txt")"
   wait_snapshot "$WORK/images-ours/2"
@@ -42,7 +42,7 @@ make_history() { # N BROKER BROKER
 # A Kafka broker on the directory that ours has left: it begins with our snapshot, and its next one tells what it made of it.
 kafka_goes_on() {
   local pid="$WORK/images-ours/2.pid"
-  "$HERE/cluster" kill "$WORK/images-ours" 2 TERM; gone "$pid"
+  "$HERE/../cluster" kill "$WORK/images-ours" 2 TERM; gone "$pid"
   sed "s|^node.id=.*|node.id=2|; s|^listeners=.*|listeners=PLAINTEXT://127.0.0.1:$((PORT + 160))|; s|^log.dirs=.*|log.dirs=$WORK/images-ours/2|" \
     "$KAFKAS/1.properties" >"$KAFKAS/2.properties"
   "$KAFKA" resume "$KAFKAS" 2 >"$WORK/resume.txt" 2>&1

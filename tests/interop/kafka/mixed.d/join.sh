@@ -17,7 +17,7 @@ join() {
   refused_joins
   ready 4 "$JOINER"
   verdict $? "join: broker 4 serves as if nothing had been" "it does not"
-  "$HERE/cluster" stop "$JOINER"
+  "$HERE/../cluster" stop "$JOINER"
   tool ClusterTool unregister --bootstrap-server "$BOOTSTRAP" --id 4 >"$WORK/unregister.txt"
   verdict $? "join: broker 4 leaves and is unregistered" "$(tail -n 3 "$WORK/unregister.txt")"
 }

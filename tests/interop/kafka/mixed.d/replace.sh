@@ -10,7 +10,7 @@ replace() {
   take_over
   wait_in_sync replace
   sleep 5 # ours leads and follows there for a while: this is how long, not what is waited for
-  "$HERE/cluster" kill "$TAKEN" 1 TERM; gone "$TAKEN/1.pid"
+  "$HERE/../cluster" kill "$TAKEN" 1 TERM; gone "$TAKEN/1.pid"
   clean_files "$name, as ours left it"
   resume 1
   wait_in_sync replace

@@ -1,5 +1,5 @@
 // Troubles that need an operator, and the alerts that they must fire. These scenarios print the metrics of
-// all nodes, and tests/interop/alerts gives them to promtool.
+// all nodes, and tests/interop/clients/alerts gives them to promtool.
 #include "os/network.h"
 #include "scenarios/archived.h"
 #include "scenarios/clients.h"

@@ -8,7 +8,7 @@ import { Visit } from "./visit.mjs";
 
 // Tests mostly wait for a page's next request, so even two cores can run several suites.
 const SUITES_AT_ONCE = 3;
-const SUITES = join(ROOT, "tests/console/suites");
+const SUITES = join(ROOT, "tests/system/console/suites");
 const FAILURES = join(ROOT, "build/console-tests/failures");
 
 const { chromium } = createRequire(join(ROOT, "build/console-tests/"))("playwright-core");

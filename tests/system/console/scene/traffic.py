@@ -1,4 +1,4 @@
-"""The records of the scene: the flights that left New York in 2013, as tests/interop/flights prints them."""
+"""The records of the scene: the flights that left New York in 2013, as examples/flights prints them."""
 import itertools
 import json
 import math
@@ -17,7 +17,7 @@ FLIGHTS = 60_000
 
 def read_flights() -> list[str]:
     """Lines of key, tab and JSON. Numbers become numbers, so that filters can compare them."""
-    printed = subprocess.run([ROOT / "tests/interop/flights"], stdout=subprocess.PIPE, text=True, check=True).stdout
+    printed = subprocess.run([ROOT / "examples/flights"], stdout=subprocess.PIPE, text=True, check=True).stdout
     first = ("carrier", "flight", "origin", "dest", "dep_delay", "arr_delay", "tailnum", "distance")
     flights = []
     for line in printed.splitlines()[:FLIGHTS]:

@@ -41,8 +41,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * The load of the fault runs and its history: idempotent acks=all producers, the members of one consumer group that commit, and
  * two observers that ask for leaders, ends and committed offsets. Each writes what it does to a file of its own in DIRECTORY, one
- * line an event, the milliseconds of CLOCK_MONOTONIC first; harness/history.py says which events there are. Beside them run the
- * transactional producers and read_committed consumers of harness/ledger.py.
+ * line an event, the milliseconds of CLOCK_MONOTONIC first; trial/history.py says which events there are. Beside them run the
+ * transactional producers and read_committed consumers of trial/ledger.py.
  *
  *   Load BOOTSTRAP TOPIC PARTITIONS RATE DIRECTORY      RATE: records a second of each producer
  *

@@ -1,7 +1,7 @@
 """Holds a run that is over, its history and the logs of the replicas, against what was promised.
 
 A run lies in a directory: history/*.txt, logs/BROKER/TOPIC-PARTITION/*.log, brokers/BROKER/BROKER.out. Findings begin with the name of the promise
-that is broken; tests/fault/trial/plants.py breaks each of them to show that it is found.
+that is broken; tests/system/fault/trial/plants.py breaks each of them to show that it is found.
 """
 import collections
 import subprocess
