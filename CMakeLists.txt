@@ -27,6 +27,7 @@ tributary_room(wire LINKS tributary_base lz4 zstd snappy z)
 tributary_room(security LINKS tributary_wire)
 tributary_room(config COLD ALONE marathon settings_.* units LINKS tributary_security yaml-cpp nlohmann_json::nlohmann_json)
 
+tributary_room(core/reports COLD LINKS tributary_security nlohmann_json::nlohmann_json)
 tributary_room(core/storage FOLDERS fs segment cleaner log ALONE posix_file_system LINKS tributary_wire)
 tributary_room(core/quorum COLD LINKS tributary_storage)
 tributary_room(core/replica LINKS tributary_storage)
@@ -63,7 +64,7 @@ tributary_room(broker FOLDERS shard security cluster health controller partition
 
 tributary_room(operator/platform COLD LINKS tributary_link tributary_transport tributary_cloud nlohmann_json::nlohmann_json)
 tributary_room(operator/ops COLD FOLDERS common cluster moves access transactions topics groups records links platform archive activity
-               LINKS tributary_archive tributary_client tributary_declared tributary_platform nlohmann_json::nlohmann_json)
+               LINKS tributary_archive tributary_client tributary_declared tributary_platform tributary_reports nlohmann_json::nlohmann_json)
 tributary_room(operator/audit COLD LINKS tributary_ops)
 tributary_room(operator/web COLD LINKS tributary_ops tributary_admin)
 tributary_room(operator/cli COLD FOLDERS common cluster topics access links archive groups platform records

@@ -5,12 +5,16 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace tributary;
-  const auto report = ops::parse_activity_report({as_text(ByteView{data, size})}, ops::kCellsOfSample);
-  if (!report) return 0;
-  const ops::ActivityInquiry::Reports reports{{1, {*report}}, {2, {*report}}};
-  for (const auto& sample : ops::sum_samples(reports, {}).samples)
-    TRIBUTARY_ASSERT(sample.missing_brokers.empty());
-  for (const auto& [name, topic] : ops::sum_topics(reports, 0)) TRIBUTARY_ASSERT(topic.size_bytes >= 0);
-  TRIBUTARY_ASSERT(ops::choose_lags(reports, {ops::Json::array({"g"})}).size() <= 1);
+  const reports::Parts parts{std::string(as_text(ByteView{data, size}))};
+  if (const auto told = ops::read_activity<reports::Activity<reports::Sample>>(parts)) {
+    for (const auto& sample : ops::sum_samples({{1, {*told}}, {2, {*told}}}, {}).samples)
+      TRIBUTARY_ASSERT(sample.missing_brokers.empty());
+  }
+  if (const auto told = ops::read_activity<reports::Activity<reports::TopicTally>>(parts)) {
+    for (const auto& [name, topic] : ops::sum_topics({{1, {*told}}, {2, {*told}}}, 0))
+      TRIBUTARY_ASSERT(topic.size_bytes >= 0);
+  }
+  if (const auto told = ops::read_activity<reports::Activity<reports::GroupLags>>(parts))
+    TRIBUTARY_ASSERT(ops::choose_lags({{1, {*told}}, {2, {*told}}}, {{"g"}}).size() <= 1);
   return 0;
 }

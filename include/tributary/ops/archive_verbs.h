@@ -20,16 +20,11 @@ struct ArchiveStatusOptions {};
 Result<ArchiveStatus> archive_status(Session& session, const ArchiveStatusOptions& options);
 
 struct ArchiveCheckOptions {};
-struct StoreAbility {
-  std::string ability;
-  std::string fault;  // empty: it works
-};
 struct StoreCheck {
   int32_t broker = -1;
   std::string store, fault;
-  std::vector<StoreAbility> abilities;
+  std::vector<reports::StoreAbility> abilities;
 };
-Json to_json(const StoreAbility& ability);
 Json to_json(const StoreCheck& check);
 // Has each broker try whether the store can do what the archive needs.
 Result<std::vector<StoreCheck>> archive_check(Session& session, const ArchiveCheckOptions& options);

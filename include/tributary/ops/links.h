@@ -7,30 +7,17 @@
 #include <vector>
 
 #include "tributary/ops/configs.h"
+#include "tributary/reports/links.h"
 
 namespace tributary::ops {
 
-struct LinkPartition {
+using reports::LinkReturn;
+using reports::LinkTopic;
+
+struct LinkPartition : reports::LinkPartition {
   int32_t broker = -1;
-  std::string flow, topic, source_topic;
-  int32_t partition = 0, source_partition = 0;
-  std::string state, reason;
-  bool is_promoting = false;
-  std::optional<int64_t> position, lag;  // of the source; missing while unknown
-  std::optional<int64_t> kept, dropped;  // count records since this broker leads the partition
-  std::optional<double> lag_seconds;
-  int64_t lost = 0;  // offsets that the source no longer had, since then too
 
   bool lacks_lag() const;  // it should be copied, and nobody knows what waits
-};
-
-struct LinkTopic {  // a topic that is not copied
-  std::string name, reason;
-};
-
-struct LinkReturn {  // a topic that can become a mirror of its promoted copy, or the reason why not
-  std::string topic, reason;
-  Json record;  // has to be written to make it a mirror
 };
 
 struct LinkStatus {

@@ -20,16 +20,8 @@ struct Job {
 };
 
 void do_job(Job& job, const Scope& scope) {
-  try {
-    job.audit = job.source != nullptr ? audit_link(*job.source, *job.target, scope, job.into)
-                                      : audit_hourly_files(*job.target, scope);
-  } catch (const Json::exception& error) {
-    job.audit.findings.push_back({Kind::kUnchecked,
-                                  job.source != nullptr ? Stage::kLink : Stage::kHourly,
-                                  {job.target->name, job.source != nullptr ? job.source->name : ""},
-                                  {},
-                                  fmt::format("a broker returned a malformed report: {}", error.what())});
-  }
+  job.audit = job.source != nullptr ? audit_link(*job.source, *job.target, scope, job.into)
+                                    : audit_hourly_files(*job.target, scope);
 }
 
 void do_side_by_side(std::vector<Job>& jobs, const std::function<void(Job&)>& work) {

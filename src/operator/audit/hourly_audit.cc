@@ -221,14 +221,9 @@ Status check_topic(HourlyPlace& place, Subject subject, const Logs& logs) {
   if (topic == nullptr) return fail(Errc::kNotFound, "the cluster does not show the topic");
   subject.topic_id = topic->id;
   for (const client::PartitionInfo& partition : topic->partitions) {
-    const ops::Json question = {{"ask", "filed"},
-                                {"cluster", subject.cluster_id},
-                                {"topic", topic->name},
-                                {"topic_id", topic->id.to_string()},
-                                {"partition", partition.index}};
-    TRIBUTARY_ASSIGN(const auto answer, ops::ask_archive(place.side.session(), question));
-    filed[partition.index] = {answer.head.value("until", Offset{0}),
-                              LeaderEpoch{answer.head.value("epoch", 0)}};
+    const reports::Address address{subject.cluster_id, topic->name, topic->id, partition.index};
+    TRIBUTARY_ASSIGN(const auto told, ops::ask_archive(place.side.session(), reports::kFiled, address));
+    filed[partition.index] = {told.until, LeaderEpoch{told.epoch}};
   }
   TRIBUTARY_ASSIGN(auto files, sort_files(place, subject));
   for (const auto& [index, how_far] : filed) {
@@ -245,20 +240,20 @@ Status check_cluster(HourlyPlace& place, Subject subject) {
   std::optional<Error> unreached;
   TRIBUTARY_ASSIGN(place.status, ops::read_archive_status(place.side.session(), &unreached));
   if (place.status.cluster_id.empty()) return {};
-  const auto answer = ops::ask_archive(place.side.session(), {{"ask", "hourly"}});
+  const auto answer = ops::ask_archive(place.side.session(), reports::kHourlyTopics);
   const auto is_hourly = [](const ops::ArchiveTopicLag& topic) { return topic.hourly_complete.has_value(); };
   const bool is_too_old = !answer && answer.error().code == Errc::kUnsupported && place.status.faults.empty();
   if (is_too_old && std::ranges::none_of(place.status.topics, is_hourly)) return {};
   if (!answer) return tl::unexpected(answer.error());
-  const auto topics = answer->rows.get<std::set<std::string>>();
+  const std::set topics(answer->items.begin(), answer->items.end());
   if (topics.empty()) return {};
-  place.folder = answer->head.value("folder", "");
-  TRIBUTARY_ASSIGN(place.zone, archive::load_zone(answer->head.value("zone", "")));
+  place.folder = answer->folder.value_or("");
+  TRIBUTARY_ASSIGN(place.zone, archive::load_zone(answer->zone));
   Logs logs = place.side.logs(topics);
   place.side.cut_into_hours(logs, place.scope, place.zone);
   for (const std::string& topic : topics) {
     subject.topic = subject.into = topic;
-    const Status checked = answer->head.value("is_in_bucket", false)
+    const Status checked = answer->is_in_bucket
                                ? check_topic(place, subject, logs)
                                : fail(Errc::kUnsupported, "its files are in HDFS, which brokers do not read");
     if (!checked) place.report(Kind::kUnchecked, subject, {}, checked.error().message);

@@ -71,18 +71,16 @@ Result<std::vector<HourlyFile>> list_hourly_files(Side& side, const std::string&
     const std::string prefix = base + (layout == archive::HourlyLayout::kHive ? "dt=" : "hourly/");
     std::string after = first ? folder + archive::hour_folder(topic, *first, layout) : "";
     do {
-      TRIBUTARY_ASSIGN(
-          const auto page,
-          ops::ask_archive(side.session(), {{"ask", "list"}, {"prefix", prefix}, {"after", after}}));
-      for (const ops::Json& row : page.rows) {
-        const std::string key = row.at(0);
+      TRIBUTARY_ASSIGN(const auto page,
+                       ops::ask_archive(side.session(), reports::kListObjects, {prefix, after}));
+      for (const auto& [key, size] : page.items) {
         auto file = parse_hourly_file(std::string_view(key).substr(base.size()), topic);
         if (!file) continue;
         file->key = key;
-        file->size = row.at(1);
+        file->size = size;
         files.push_back(std::move(*file));
       }
-      after = page.head.value("next", "");
+      after = page.next;
     } while (!after.empty());
   }
   return files;
@@ -90,19 +88,16 @@ Result<std::vector<HourlyFile>> list_hourly_files(Side& side, const std::string&
 
 Result<FileContent> read_hourly_file(Side& side, const HourlyFile& file, Range offsets,
                                      const std::function<void(Offset, TimestampMs)>& visit) {
-  const ops::Json question = {{"ask", "rows"},        {"key", file.key},
-                              {"size", file.size},    {"partition", file.partition},
-                              {"from", offsets.from}, {"until", offsets.until}};
-  TRIBUTARY_ASSIGN(const auto answer, ops::ask_archive(side.session(), question));
-  FileContent content{answer.head.value("damage", ""), {}};
-  for (const ops::Json& span : answer.head.value("spans", ops::Json::array()))
-    content.spans[span.at(0)] = {span.at(1).at(0),
-                                 std::min(span.at(1).at(1).get<Offset>(), INT64_MAX - 1) + 1};
+  const reports::SomeRows asked{file.key, file.size, file.partition, offsets.from, offsets.until};
+  TRIBUTARY_ASSIGN(const auto rows, ops::ask_archive(side.session(), reports::kFileRows, asked));
+  FileContent content{rows.damage, {}};
+  for (const auto& [partition, span] : rows.spans)
+    content.spans[partition] = {span.from, std::min(span.until, INT64_MAX - 1) + 1};
   uint64_t offset = 0, time = 0;
-  for (const ops::Json& numbers : answer.rows) {
+  for (const auto& numbers : rows.items) {
     for (size_t i = 1; i < numbers.size(); i += 2) {
-      offset += numbers[i - 1].get<uint64_t>();
-      time += numbers[i].get<uint64_t>();
+      offset += static_cast<uint64_t>(numbers[i - 1]);
+      time += static_cast<uint64_t>(numbers[i]);
       visit(static_cast<Offset>(offset), static_cast<TimestampMs>(time));
     }
   }

@@ -9,15 +9,22 @@
 namespace tributary::ops {
 namespace {
 
+using Samples = reports::Activity<reports::Sample>;
+using Tallies = reports::Activity<reports::TopicTally>;
+using Lags = reports::Activity<reports::GroupLags>;
+
 // Each sample has one record a second, and a p99 of `p99_ms`.
-std::vector<ActivityReport> samples_between(int64_t first, int64_t last, int64_t p99_ms = 1) {
-  ActivityReport report;
+std::vector<Samples> samples_between(int64_t first, int64_t last, int64_t p99_ms = 1) {
+  Samples report;
   for (int64_t i = first; i <= last; ++i)
-    report.rows.push_back({"", {i * 2000, 1000, 0, 0, 0, -1, p99_ms * 1000}});
+    report.items.push_back({i * 2000, 1000, 0, 0, 0, -1, p99_ms * 1000});
   return {report};
 }
 
-std::vector<ActivityReport> report_with(std::vector<ActivityRow> rows) { return {{.rows = std::move(rows)}}; }
+template <typename Answer>
+std::vector<Answer> report_with(const std::string& rows) {
+  return {read_activity<Answer>({R"({"items":[)" + rows + "]}"}).value()};
+}
 
 TEST(ActivitySums, Samples_AreAdded_WithTheSlowestLatency_AndWithoutRaggedEnds) {
   const ClusterActivity sum = sum_samples({{1, samples_between(1, 10, 7)}, {2, samples_between(2, 9)}}, {});
@@ -38,10 +45,9 @@ TEST(ActivitySums, SumThatLacksABroker_NamesIt) {
 
 TEST(ActivitySums, Topic_IsLeftOut_UnlessEachPartitionHasOneLeader) {
   const auto topics = sum_topics(
-      {{1, report_with({{"whole", {3, 2, 10, 1, 5, 6, 7}},
-                        {"part", {2, 1, 0, 0, 0, 0, 0}},
-                        {"twice", {1, 1, 0, 0, 0, 0, 0}}})},
-       {2, report_with({{"whole", {3, 1, INT64_MAX, 2, 5, 6, 7}}, {"twice", {1, 1, 0, 0, 0, 0, 0}}})}},
+      {{1,
+        report_with<Tallies>(R"(["whole",3,2,10,1,5,6,7],["part",2,1,0,0,0,0,0],["twice",1,1,0,0,0,0,0])")},
+       {2, report_with<Tallies>(R"(["whole",3,1,9223372036854775807,2,5,6,7],["twice",1,1,0,0,0,0,0])")}},
       99);
   ASSERT_EQ(topics.size(), 1U);
   EXPECT_EQ(
@@ -50,10 +56,9 @@ TEST(ActivitySums, Topic_IsLeftOut_UnlessEachPartitionHasOneLeader) {
 }
 
 TEST(ActivitySums, Group_GetsTheNewerHistory) {
-  const auto groups =
-      choose_lags({{1, report_with({{"", {1, 1000, 5, 500, 9000, -1, -1}}, {"", {2, 1, 1, 1}}})},
-                   {2, report_with({{"", {1, 2000, 7, 7}}})}},
-                  {Json::array({"a", "b"})});
+  const auto groups = choose_lags({{1, report_with<Lags>("[1,1000,5,500,9000,-1,-1],[2,1,1,1],[0]")},
+                                   {2, report_with<Lags>("[1,2000,7,7]")}},
+                                  {std::vector<std::string>{"a", "b"}});
   ASSERT_EQ(groups.size(), 1U);
   EXPECT_EQ(
       json_text(to_json(groups.at("b"))),
@@ -62,42 +67,56 @@ TEST(ActivitySums, Group_GetsTheNewerHistory) {
 
 TEST(ActivityReports, Parts_AreJoined_AndMalformedOnesRefused) {
   const auto report =
-      parse_activity_report({R"({"items":[["t",1,-1]]})", R"({"connections":4,"items":[[2,3]]})"}, 2);
+      read_activity<Lags>({R"({"items":[[1,2,3,-1]]})", R"({"connections":4,"items":[[2,3]]})"});
   ASSERT_TRUE(report);
-  EXPECT_EQ(std::tuple(report->rows.size(), report->rows[0].name, report->connections),
-            std::tuple(2U, "t", 4));
+  EXPECT_EQ(std::tuple(report->items.size(), report->items[0].place, report->connections),
+            std::tuple(2U, 1U, 4));
+  using Pairs = reports::Activity<LeaderFacts::Found>;
+  EXPECT_TRUE(read_activity<Pairs>({R"({"items":[[1,-1]]})"}));
   for (const char* text : {"", "[]", "{}", R"({"items":1})", R"({"items":[1]})", R"({"items":[[1]]})",
                            R"({"items":[[1,"t",2]]})", R"({"items":[[1,-2]]})", R"({"items":[[1,0.5]]})",
                            R"({"items":[[1,9223372036854775808]]})", R"({"fault":"no","items":[]})"})
-    EXPECT_FALSE(parse_activity_report({text}, 2)) << text;
+    EXPECT_FALSE(read_activity<Pairs>({text})) << text;
 }
 
-TEST(ActivityReports, DamagedReport_IsRefusedOrHasWholeRows) {
+template <typename Answer>
+void damage_report(const std::string& sound, const auto& check) {
   Random random(1);
   const std::string_view letters = R"([]{}",:-.e019)";
   int accepted = 0;
   for (int round = 0; round < 5000; ++round) {
-    std::string text =
-        R"({"size_bytes":12,"items":[["t",1,1,30,40,50,60,70],[0,922337203685477580,3,4,5,-1,7]]})";
+    std::string text = sound;
     for (uint64_t left = 1 + random.below(3); left > 0; --left)
       text[random.below(text.size())] = letters[random.below(letters.size())];
-    const auto report = parse_activity_report({text}, kCellsOfSample);
+    const auto report = read_activity<Answer>({text});
     if (!report) continue;
     ++accepted;
-    for (const ActivityRow& row : report->rows) ASSERT_GE(row.cells.size(), kCellsOfSample) << text;
-    const ActivityInquiry::Reports reports{{1, {*report}}, {2, {*report}}};
-    for (const ActivitySample& sample : sum_samples(reports, {}).samples)
-      ASSERT_GE(sample.rates.records_in, 0) << text;
-    for (const auto& [name, topic] : sum_topics(reports, 0)) ASSERT_GE(topic.size_bytes, 0) << text;
-    ASSERT_LE(choose_lags(reports, {Json::array({"g"})}).size(), 1U) << text;
+    SCOPED_TRACE(text);
+    check({{1, {*report}}, {2, {*report}}});
   }
   EXPECT_GT(accepted, 100);
 }
 
+TEST(ActivityReports, DamagedReport_IsRefusedOrHasWholeRows) {
+  const std::string numbers =
+      R"({"size_bytes":12,"items":[[1,1,30,40,50,60,70],[0,922337203685477580,3,4,5,-1,7]]})";
+  damage_report<Samples>(numbers, [](const ActivityReports<reports::Sample>& told) {
+    for (const ActivitySample& sample : sum_samples(told, {}).samples) ASSERT_GE(sample.rates.records_in, 0);
+  });
+  damage_report<Lags>(numbers, [](const ActivityReports<reports::GroupLags>& told) {
+    ASSERT_LE(choose_lags(told, {{"g"}}).size(), 1U);
+  });
+  damage_report<Tallies>(R"({"size_bytes":12,"items":[["t",2,1,922337203685477580,40,50,60,70]]})",
+                         [](const ActivityReports<reports::TopicTally>& told) {
+                           for (const auto& [name, topic] : sum_topics(told, 0))
+                             ASSERT_GE(topic.size_bytes, 0);
+                         });
+}
+
 TEST(ActivityReports, LongList_IsSplitIntoQuestionsThatFit) {
   size_t names = 0;
-  for (const Json& piece : split_for_questions(std::vector<std::string>(300, std::string(255, '\1')))) {
-    EXPECT_LT(json_text(piece).size(), 30'000U);
+  for (const auto& piece : split_for_questions(std::vector<std::string>(300, std::string(255, '\1')))) {
+    EXPECT_LT(reports::to_text(piece).size(), 30'000U);
     names += piece.size();
   }
   EXPECT_EQ(names, 300U);

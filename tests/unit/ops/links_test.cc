@@ -43,7 +43,7 @@ TEST(MergeLinks, TopicThatCanGoBack_IsOfferedByWhoKnows) {
         R"({"links": [{"name": "eu", "state": "running", "returns": [{"topic": "t", "reason": "early"}]}]})"}});
   ASSERT_TRUE(links) << links.error().message;
   ASSERT_EQ(links->front().returns.size(), 1U);
-  EXPECT_EQ(links->front().returns[0].record, (Json{{"link", "eu"}}));
+  EXPECT_EQ(links->front().returns[0].record.text, R"({"link":"eu"})");
 }
 
 TEST(MergeLinks, TopicThatAllBrokersRefuse_IsListedOnce) {

@@ -6,7 +6,7 @@
 
 #include "tributary/client/kafka_error.h"
 #include "tributary/control/access_rules.h"
-#include "tributary/ops/archives.h"
+#include "tributary/reports/node.h"
 #include "tributary/security/rule_text.h"
 #include "tributary/wire/messages/delete_acls.h"
 
@@ -131,13 +131,7 @@ Json to_json(const Rule& rule) {
 }
 
 Rule rule_from_json(const Json& item) {
-  return {security::resource_type_named(text_in(item, "resource_type")),
-          std::string(text_in(item, "resource_name")),
-          security::pattern_named(text_in(item, "pattern_type")),
-          std::string(text_in(item, "principal")),
-          std::string(text_in(item, "host")),
-          security::operation_named(text_in(item, "operation")),
-          security::permission_named(text_in(item, "permission"))};
+  return reports::understood<reports::AccessRule>(json_text(item)).rule;
 }
 
 }  // namespace tributary::ops

@@ -21,7 +21,7 @@ Principals principals_of_nodes(const std::vector<BrokerAccess>& brokers, const A
   Principals nodes;
   bool is_complete = true;
   for (const BrokerAccess& broker : brokers) {
-    for (const NodeLogin& login : broker.logins) nodes.insert(login.principal);
+    for (const reports::OwnLogin& login : broker.logins) nodes.insert(login.principal);
     is_complete = is_complete && !broker.logins.empty();
   }
   if (nodes.erase("") == 0 && is_complete) return nodes;

@@ -9,7 +9,7 @@ namespace tributary::ops {
 namespace {
 
 // With PLAIN, the password is in the nodes' files, and a stored user of the same name does not count.
-bool is_stored_login_of(const NodeLogin& login, const std::string& user) {
+bool is_stored_login_of(const reports::OwnLogin& login, const std::string& user) {
   return login.mechanism.starts_with("SCRAM-") && login.principal == security::Principal::of_user(user).text;
 }
 
@@ -32,8 +32,8 @@ std::string certain_lockout(const Cluster& cluster, const std::vector<BrokerAcce
   std::vector<int32_t> locked;
   std::set<std::string> mechanisms;
   for (const BrokerAccess& broker : brokers) {
-    for (const NodeLogin& login : broker.logins) {
-      if (!is_stored_login_of(login, user) || login.is_refused) continue;
+    for (const reports::OwnLogin& login : broker.logins) {
+      if (!is_stored_login_of(login, user) || login.is_refused()) continue;
       if (locked.empty() || locked.back() != broker.id) locked.push_back(broker.id);
       mechanisms.insert(login.mechanism);
     }
@@ -63,7 +63,7 @@ std::optional<bool> is_used_by_nodes(const std::vector<BrokerAccess>& brokers, c
   bool is_known = !brokers.empty();
   for (const BrokerAccess& broker : brokers) {
     if (std::ranges::any_of(broker.logins,
-                            [&](const NodeLogin& login) { return is_stored_login_of(login, user); }))
+                            [&](const reports::OwnLogin& login) { return is_stored_login_of(login, user); }))
       return true;
     is_known = is_known && !broker.logins.empty();
   }

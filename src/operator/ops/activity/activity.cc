@@ -17,9 +17,9 @@ Result<Metadata> brokers_only(Session& session) {
 }
 
 // No topic has a longer name, and brokers do not measure the lag of a group that has.
-Json names_to_ask(const std::vector<std::string>& names) {
+std::vector<std::string> names_to_ask(const std::vector<std::string>& names) {
   constexpr size_t kLongestAsked = 255;
-  Json list = Json::array();
+  std::vector<std::string> list;
   for (const std::string& name : std::set(names.begin(), names.end())) {
     if (name.size() <= kLongestAsked) list.push_back(name);
   }
@@ -58,16 +58,16 @@ Result<ClusterActivity> cluster_activity(Session& session, const ActivityOptions
   TRIBUTARY_ASSIGN(const Metadata metadata, brokers_only(session));
   TRIBUTARY_ASSIGN(const auto registered, registered_brokers(session.cluster(), metadata));
   ActivityInquiry inquiry(session);
-  ActivityInquiry::Questions questions;
+  ActivityInquiry::Keys questions;
   for (const RegisteredBroker& broker : registered) {
     if (broker.alive) {
-      questions[broker.id].push_back({{"ask", "samples"}, {"minutes", options.minutes}});
+      questions[broker.id].push_back(reports::kSamples.key({options.minutes}));
     } else {
       session.report.failure(fmt::format("the numbers of broker {} are missing", broker.id),
                              "it does not run, so the sums also lack its earlier traffic");
     }
   }
-  TRIBUTARY_ASSIGN(const auto reports, inquiry.ask(questions, kCellsOfSample));
+  TRIBUTARY_ASSIGN(const auto reports, inquiry.ask<reports::Sample>(questions));
   if (!inquiry.unknowing().empty())
     session.report.note(fmt::format(
         "only current versions of Tributary tell their traffic, so the sums lack these brokers: {}",
@@ -84,13 +84,14 @@ Result<ClusterActivity> cluster_activity(Session& session, const ActivityOptions
 Result<std::map<std::string, TopicActivity>> read_topic_activity(Session& session,
                                                                  const std::vector<std::string>& topics) {
   TRIBUTARY_ASSIGN(const Metadata metadata, brokers_only(session));
-  std::vector<Json> questions;
-  if (topics.empty()) questions.push_back(Json::object({{"ask", "topics"}}));
-  for (const Json& piece : split_for_questions(names_to_ask(topics)))
-    questions.push_back({{"ask", "topics"}, {"topics", piece}});
+  std::vector<std::string> questions;
+  if (topics.empty()) questions.push_back(reports::kTopicTallies.key());
+  for (const auto& piece : split_for_questions(names_to_ask(topics)))
+    questions.push_back(reports::kTopicTallies.key({piece}));
   // A rate is the growth between two answers, so the time must not include the wait for a silent broker.
   const TimestampMs now = session.now();
-  TRIBUTARY_ASSIGN(const auto reports, ActivityInquiry(session).ask_all(metadata, questions, kCellsOfTopic));
+  TRIBUTARY_ASSIGN(const auto reports, ActivityInquiry(session).ask<reports::TopicTally>(
+                                           ActivityInquiry::for_all(metadata, questions)));
   return sum_topics(reports, now);
 }
 
@@ -106,13 +107,14 @@ Result<std::map<std::string, GroupActivity>> read_group_activity(Session& sessio
                                                                  const std::vector<std::string>& groups,
                                                                  size_t most_points) {
   TRIBUTARY_ASSIGN(const Metadata metadata, brokers_only(session));
-  const std::vector<Json> pieces = split_for_questions(names_to_ask(groups));
-  std::vector<Json> questions;
+  const auto pieces = split_for_questions(names_to_ask(groups));
+  std::vector<std::string> questions;
   questions.reserve(pieces.size());
-  for (const Json& piece : pieces)
+  for (const auto& piece : pieces)
     questions.push_back(
-        {{"ask", "lag"}, {"groups", piece}, {"points", std::min<size_t>(most_points, INT32_MAX)}});
-  TRIBUTARY_ASSIGN(const auto reports, ActivityInquiry(session).ask_all(metadata, questions, kCellsOfGroup));
+        reports::kGroupLags.key({piece, static_cast<int64_t>(std::min<size_t>(most_points, INT32_MAX))}));
+  TRIBUTARY_ASSIGN(const auto reports, ActivityInquiry(session).ask<reports::GroupLags>(
+                                           ActivityInquiry::for_all(metadata, questions)));
   std::vector<int32_t> off;
   for (const auto& [broker, told] : reports) {
     if (told.front().is_off) off.push_back(broker);

@@ -1,4 +1,4 @@
-// Asks brokers the questions of src/broker/api/activity_report.h, and reads their answers.
+// Asks brokers the questions of reports/activity.h, and reads their answers.
 #pragma once
 #include <functional>
 #include <map>
@@ -7,63 +7,77 @@
 #include <vector>
 
 #include "tributary/ops/session.h"
+#include "tributary/reports/activity.h"
 
 namespace tributary::ops {
 
-struct ActivityRow {
-  std::string name;            // if the row begins with a text
-  std::vector<int64_t> cells;  // its numbers; none is below -1
-};
+using reports::LeaderFacts;
 
-struct ActivityReport {
-  int64_t connections = 0, size_bytes = -1;
-  bool is_off = false, has_archive = false;
-  std::vector<ActivityRow> rows;
-};
+// By broker, an answer for each question.
+template <typename Row>
+using ActivityReports = std::map<int32_t, std::vector<reports::Activity<Row>>>;
 
-// Fails if the broker tells a fault, or if a part is malformed or has a row with fewer numbers. Pure.
-Result<ActivityReport> parse_activity_report(const std::vector<std::string_view>& parts, size_t least_cells);
+// Fails if the broker tells a fault, or if a part is malformed. Pure.
+template <typename Answer>
+Result<Answer> read_activity(const reports::Parts& parts) {
+  const std::string fault = reports::understood<reports::Fault>(parts.front()).fault;
+  if (!fault.empty()) return fail(Errc::kUnsupported, fault);
+  auto answer = reports::read_parts<Answer>(parts, -1);
+  if (!answer) return fail(Errc::kCorruption, "its report is malformed; check its version");
+  return answer;
+}
 
 // Returns the sum of numbers that are not negative, or INT64_MAX if that is less. -1 counts as 0.
 int64_t capped_sum(int64_t one, int64_t other);
 
 // Splits a list so that a question with one of the pieces fits into the name of a setting.
-std::vector<Json> split_for_questions(const Json& list);
+template <typename Item>
+std::vector<std::vector<Item>> split_for_questions(const std::vector<Item>& list) {
+  constexpr size_t kFullPiece = 24'000;
+  std::vector<std::vector<Item>> pieces;
+  size_t bytes = kFullPiece;
+  for (const Item& item : list) {
+    if (bytes >= kFullPiece) {
+      pieces.emplace_back();
+      bytes = 0;
+    }
+    pieces.back().push_back(item);
+    bytes += reports::to_text(item).size() + 1;
+  }
+  return pieces;
+}
 
 // Asks several brokers at the same time, and waits only a few seconds for one. A broker that fails goes into
 // the report, and is not asked again.
 class ActivityInquiry {
  public:
-  using Questions = std::map<int32_t, std::vector<Json>>;          // by broker
-  using Reports = std::map<int32_t, std::vector<ActivityReport>>;  // one for each question
+  using Keys = std::map<int32_t, std::vector<std::string>>;  // of questions, by broker
 
   explicit ActivityInquiry(Session& session) : session_(session) {}
 
   // Leaves out the brokers that fail, and those that do not know the questions.
-  Result<Reports> ask(const Questions& questions, size_t least_cells);
-  Result<Reports> ask_all(const Metadata& metadata, const std::vector<Json>& questions, size_t least_cells);
+  template <typename Row>
+  Result<ActivityReports<Row>> ask(const Keys& keys) {
+    ActivityReports<Row> all;
+    TRIBUTARY_TRY(ask_each(keys, [&](int32_t broker, const std::vector<reports::Parts>& told) -> Status {
+      std::vector<reports::Activity<Row>> answers;
+      for (const reports::Parts& parts : told) {
+        TRIBUTARY_ASSIGN(answers.emplace_back(), read_activity<reports::Activity<Row>>(parts));
+      }
+      all[broker] = std::move(answers);
+      return {};
+    }));
+    return all;
+  }
+  static Keys for_all(const Metadata& metadata, const std::vector<std::string>& keys);
   const std::set<int32_t>& unknowing() const { return unknowing_; }
 
  private:
+  Status ask_each(const Keys& keys,
+                  const std::function<Status(int32_t, const std::vector<reports::Parts>&)>& take);
+
   Session& session_;
   std::set<int32_t> failed_, unknowing_;
-};
-
-// What the leader tells of a partition.
-struct LeaderFacts {
-  struct Found {
-    Offset offset = -1;  // -1: there is no such record, or the broker had no time to look
-    TimestampMs timestamp = -1;
-  };
-
-  int64_t size_bytes = 0;
-  Offset start = 0, end = 0;  // of the committed records on its disk
-  TimestampMs largest_timestamp = -1;
-  bool is_archived = false;
-  Offset unarchived = -1;  // the first such offset; -1: not known
-  Offset expected_from = 0, expected_until = 0;
-  TimestampMs hourly_until = -1;  // 0: not known; -1: it has no hourly files
-  std::vector<Found> found = {};  // the first record from each of the asked times on
 };
 
 // Returns the facts by partition, for those in `topic` whose leader tells them.

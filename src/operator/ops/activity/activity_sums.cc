@@ -9,13 +9,12 @@ std::optional<double> thousandths(int64_t number) {
   return number < 0 ? std::nullopt : std::optional(static_cast<double>(number) / 1e3);
 }
 
-ActivitySample to_activity_sample(const ActivityRow& row) {
-  const auto rate = [&](size_t cell) { return thousandths(row.cells[cell]).value_or(0); };
-  return {row.cells[0],
-          {rate(1), rate(2), rate(3), rate(4)},
-          thousandths(row.cells[5]),
-          thousandths(row.cells[6]),
-          {}};
+std::optional<int64_t> if_known(int64_t number) { return number < 0 ? std::nullopt : std::optional(number); }
+
+ActivitySample to_activity_sample(const reports::Sample& told) {
+  const auto rate = [](int64_t number) { return thousandths(number).value_or(0); };
+  const Rates rates{rate(told.records_in), rate(told.bytes_in), rate(told.bytes_out), rate(told.requests)};
+  return {told.time, rates, thousandths(told.produce_p50_us), thousandths(told.produce_p99_us), {}};
 }
 
 struct SampleSum {
@@ -43,25 +42,25 @@ size_t ragged_sums(auto begin, auto end, size_t brokers, size_t most) {
   return whole != end && count <= most ? count : 0;
 }
 
-BrokerActivity to_broker_activity(int32_t id, const ActivityReport& report) {
-  const ActivitySample last = report.rows.empty() ? ActivitySample{} : to_activity_sample(report.rows.back());
-  return {id, last.rates, last.produce_p99_ms, report.connections,
-          report.size_bytes < 0 ? std::nullopt : std::optional(report.size_bytes)};
+BrokerActivity to_broker_activity(int32_t id, const reports::Activity<reports::Sample>& told) {
+  const ActivitySample last = told.items.empty() ? ActivitySample{} : to_activity_sample(told.items.back());
+  return {id, last.rates, last.produce_p99_ms, std::max<int64_t>(told.connections, 0),
+          if_known(told.size_bytes)};
 }
 
-GroupActivity to_group_activity(const std::vector<int64_t>& cells) {
+GroupActivity to_group_activity(const reports::GroupLags& told) {
   GroupActivity activity;
-  for (size_t i = 1; i + 2 < cells.size(); i += 3)
-    activity.history.push_back(
-        {cells[i], cells[i + 1] < 0 ? std::nullopt : std::optional(cells[i + 1]), thousandths(cells[i + 2])});
+  for (const auto& point : told.points)
+    activity.history.push_back({point.time, if_known(point.records), thousandths(point.ms)});
   activity.last = activity.history.back();
-  if (cells.size() % 3 == 2 && cells.back() >= 0) activity.deleted_unread = cells.back();
+  activity.deleted_unread = if_known(told.deleted_unread.value_or(-1));
   return activity;
 }
 
 }  // namespace
 
-ClusterActivity sum_samples(const ActivityInquiry::Reports& reports, const std::vector<int32_t>& silent) {
+ClusterActivity sum_samples(const ActivityReports<reports::Sample>& reports,
+                            const std::vector<int32_t>& silent) {
   constexpr size_t kRaggedAtBegin = 5, kRaggedAtEnd = 2;
   ClusterActivity activity{kSampleIntervalMs, {}, {}};
   std::map<TimestampMs, SampleSum> sums;
@@ -69,9 +68,9 @@ ClusterActivity sum_samples(const ActivityInquiry::Reports& reports, const std::
   size_t with_samples = 0;
   for (const auto& [broker, told] : reports) {
     all.insert(broker);
-    with_samples += told.front().rows.empty() ? 0 : 1;
+    with_samples += told.front().items.empty() ? 0 : 1;
     activity.brokers.push_back(to_broker_activity(broker, told.front()));
-    for (const ActivityRow& row : told.front().rows) sums[row.cells[0]].add(broker, to_activity_sample(row));
+    for (const reports::Sample& row : told.front().items) sums[row.time].add(broker, to_activity_sample(row));
   }
   for (size_t left = ragged_sums(sums.begin(), sums.end(), with_samples, kRaggedAtBegin); left > 0; --left)
     sums.erase(sums.begin());
@@ -84,24 +83,27 @@ ClusterActivity sum_samples(const ActivityInquiry::Reports& reports, const std::
   return activity;
 }
 
-std::map<std::string, TopicActivity> sum_topics(const ActivityInquiry::Reports& reports, TimestampMs now) {
+std::map<std::string, TopicActivity> sum_topics(const ActivityReports<reports::TopicTally>& reports,
+                                                TimestampMs now) {
   struct Sum {
     TopicActivity activity;
     int64_t partitions = 0, led = 0;
   };
   std::map<std::string_view, Sum> sums;
-  const auto add = [&](const ActivityRow& row) {
-    Sum& sum = sums[row.name];
+  const auto add = [&](const reports::TopicTally& row) {
+    Sum& sum = sums[row.topic];
     TopicActivity& topic = sum.activity;
-    sum.partitions = std::max(sum.partitions, row.cells[0]);
-    size_t cell = 1;
-    for (int64_t* total : {&sum.led, &topic.size_bytes, &topic.records, &topic.records_in_total,
-                           &topic.bytes_in_total, &topic.bytes_out_total})
-      *total = capped_sum(*total, row.cells[cell++]);
+    sum.partitions = std::max(sum.partitions, row.partitions);
+    sum.led = capped_sum(sum.led, row.led);
+    topic.size_bytes = capped_sum(topic.size_bytes, row.bytes);
+    topic.records = capped_sum(topic.records, row.offsets);
+    topic.records_in_total = capped_sum(topic.records_in_total, row.records_in);
+    topic.bytes_in_total = capped_sum(topic.bytes_in_total, row.bytes_in);
+    topic.bytes_out_total = capped_sum(topic.bytes_out_total, row.bytes_out);
     topic.time = now;
   };
   for (const auto& [broker, told] : reports) {
-    for (const ActivityReport& report : told) std::ranges::for_each(report.rows, add);
+    for (const auto& report : told) std::ranges::for_each(report.items, add);
   }
   std::map<std::string, TopicActivity> topics;
   for (const auto& [name, sum] : sums) {
@@ -110,16 +112,15 @@ std::map<std::string, TopicActivity> sum_topics(const ActivityInquiry::Reports& 
   return topics;
 }
 
-std::map<std::string, GroupActivity> choose_lags(const ActivityInquiry::Reports& reports,
-                                                 const std::vector<Json>& asked) {
+std::map<std::string, GroupActivity> choose_lags(const ActivityReports<reports::GroupLags>& reports,
+                                                 const std::vector<std::vector<std::string>>& asked) {
   std::map<std::string, GroupActivity> groups;
   for (const auto& [broker, told] : reports) {
     for (size_t question = 0; question < told.size(); ++question) {
-      for (const ActivityRow& row : told[question].rows) {
-        const auto place = static_cast<size_t>(row.cells[0]);
-        if (place >= asked[question].size()) continue;
-        GroupActivity activity = to_group_activity(row.cells);
-        GroupActivity& known = groups[asked[question][place].get<std::string>()];
+      for (const reports::GroupLags& row : told[question].items) {
+        if (row.place >= asked[question].size() || row.points.empty()) continue;
+        GroupActivity activity = to_group_activity(row);
+        GroupActivity& known = groups[asked[question][row.place]];
         if (known.history.empty() || known.last.time < activity.last.time) known = std::move(activity);
       }
     }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "activity/timeline_listing.h"
+#include "archive/archived_topics.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/ops/archives.h"
 
@@ -15,41 +16,6 @@ constexpr size_t kMostTimelineRows = 256;
 constexpr size_t kMostTimeLookups = 1024;  // each reads a batch
 constexpr size_t kMostTimelineKeys = 50'000;
 constexpr std::chrono::seconds kLongestTimelineListing{5};
-
-int64_t count_in(const Json& object, const char* name, int64_t otherwise) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_number_integer() ? found->get<int64_t>() : otherwise;
-}
-
-Result<archive::Listing> list_through_broker(Session& session, const archive::ListRequest& request) {
-  TRIBUTARY_ASSIGN(
-      const ArchiveAnswer answer,
-      ask_archive(session, {{"ask", "list"}, {"prefix", request.prefix}, {"after", request.after}}));
-  archive::Listing page;
-  page.next = text_in(answer.head, "next");
-  for (const Json& row : answer.rows) {
-    if (!row.is_array() || row.size() < 2 || !row[0].is_string() || !row[1].is_number_unsigned())
-      return fail(Errc::kCorruption, fmt::format("broker {} returned a malformed listing", answer.broker));
-    page.objects.push_back({row[0].get<std::string>(), row[1].get<uint64_t>()});
-  }
-  return page;
-}
-
-using EndsOfTopic = std::map<int64_t, archive::Progress::Partition>;
-
-Result<EndsOfTopic> read_ends_of_topic(Session& session, const std::string& cluster, const std::string& id) {
-  TRIBUTARY_ASSIGN(const ArchiveAnswer answer, ask_archive(session, {{"ask", "ends"}, {"cluster", cluster}}));
-  EndsOfTopic ends;
-  for (const Json& row : answer.rows) {
-    if (!row.is_array() || row.size() < 5 || !row[1].is_number_integer() || !row[2].is_number_integer() ||
-        !row[3].is_number_integer())
-      return fail(Errc::kCorruption, fmt::format("broker {} returned malformed ends", answer.broker));
-    if (row[0] == id)
-      ends[row[1].get<int64_t>()] = {.end = {row[2].get<Offset>(), LeaderEpoch{row[3].get<int32_t>()}},
-                                     .has_start_mark = row[4] == true};
-  }
-  return ends;
-}
 
 class TimelineReader {
  public:
@@ -93,8 +59,8 @@ class TimelineReader {
       return fail(
           error == wire::ErrorCode::kTopicAuthorizationFailed ? Errc::kDenied : Errc::kInvalidArgument,
           fmt::format("{}: {}", name, describe(error, "")));
-    TRIBUTARY_ASSIGN(const auto reports,
-                     inquiry_.ask_all(metadata, {Json::object({{"ask", "partitions"}})}, 0));
+    TRIBUTARY_ASSIGN(const auto reports, inquiry_.ask<LeaderFacts>(ActivityInquiry::for_all(
+                                             metadata, {reports::kLeaderFacts.key()})));
     has_archive_ =
         std::ranges::any_of(reports, [](const auto& told) { return told.second.front().has_archive; });
     if (error != wire::ErrorCode::kNone) return find_deleted_topic();
@@ -106,24 +72,19 @@ class TimelineReader {
     return {};
   }
 
-  // As in a restore, the newest topic of this name counts that has records and is no unfinished copy.
   Status find_deleted_topic() {
     const std::string& name = timeline_.topic;
-    Json found = Json::array();
+    std::vector<StoredTopic> found;
     if (has_archive_ && !name.empty() && name.find_first_of("/@") == std::string::npos) {
-      TRIBUTARY_ASSIGN(found, read_archive_contents(session_, fmt::format("{}/{}", cluster_, name)));
+      TRIBUTARY_ASSIGN(found,
+                       read_archive_contents<StoredTopic>(session_, fmt::format("{}/{}", cluster_, name)));
     }
     if (found.empty())
       return fail(Errc::kNotFound, fmt::format("the topic {} does not exist{}", name,
                                                has_archive_ ? ", and the archive does not have it" : ""));
-    const auto rank = [](const Json& one) {
-      return std::pair(count_in(one, "stored_until_ms", -1) != 0, text_in(one, "unfinished_copy_of").empty());
-    };
-    const Json& chosen =
-        *std::max_element(found.crbegin(), found.crend(),
-                          [&](const Json& one, const Json& other) { return rank(one) < rank(other); });
-    id_ = text_in(chosen, "topic_id");
-    timeline_.partitions_total = static_cast<size_t>(std::max<int64_t>(count_in(chosen, "partitions", 0), 0));
+    const StoredTopic& chosen = choose_archived(found);
+    id_ = chosen.id;
+    timeline_.partitions_total = static_cast<size_t>(std::max(chosen.partitions, 0));
     timeline_.is_archived = true;
     if (found.size() > 1)
       note(fmt::format("the archive has {} topics of this name; this is the one with the id {}", found.size(),
@@ -146,7 +107,7 @@ class TimelineReader {
   archive::OffsetRange expected(int32_t partition, const archive::SegmentListing& stored) const {
     if (const auto told = facts_.find(partition); told != facts_.end() && told->second.unarchived >= 0)
       return {told->second.expected_from, told->second.expected_until};
-    const auto end = ends_.find(partition);
+    const auto end = ends_.find({Uuid::parse(id_).value_or(Uuid{}), partition});
     return end == ends_.end() ? archive::OffsetRange{INT64_MAX, 0}
                               : archive::expected_by(stored, end->second);
   }
@@ -155,7 +116,7 @@ class TimelineReader {
     const auto knowing =
         std::ranges::count_if(facts_, [](const auto& one) { return one.second.unarchived >= 0; });
     if (timeline_.is_archived && knowing < rows()) {
-      TRIBUTARY_ASSIGN(ends_, read_ends_of_topic(session_, cluster_, id_));
+      TRIBUTARY_ASSIGN(ends_, read_recorded_ends(session_, cluster_));
     }
     return {};
   }
@@ -167,7 +128,7 @@ class TimelineReader {
     if (listing.status)
       listing = list_for_timeline(
           {fmt::format("{}/{}/{}/", cluster_, timeline_.topic, id_), rows(), kMostTimelineKeys,
-           [this](const auto& request) { return list_through_broker(session_, request); },
+           [this](const auto& request) { return ops::list_archive(session_, request); },
            [end] { return std::chrono::steady_clock::now() >= end; },
            [this](int32_t partition, const auto& stored) { return expected(partition, stored); }});
     if (!listing.status && (!timeline_.exists || listing.status.error().code == Errc::kCancelled))
@@ -229,7 +190,7 @@ class TimelineReader {
   bool has_archive_ = false;
   TopicInfo topic_;  // with the partitions that get a row
   std::map<int32_t, LeaderFacts> facts_;
-  EndsOfTopic ends_;
+  archive::RecordedEnds ends_;
   TopicRecords records_;
 };
 

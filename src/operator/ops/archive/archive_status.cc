@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "common/peer_json.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/archive_verbs.h"
 #include "tributary/ops/archives.h"
@@ -29,17 +28,9 @@ std::vector<ArchiveFault> find_unattended(const ArchiveStatus& status,
   return faults;
 }
 
-Result<StoreCheck> read_store_check(const ArchiveAnswer& answer) {
-  StoreCheck check{answer.broker, answer.head.value("store", ""), answer.fault, {}};
-  for (const Json& row : answer.rows) check.abilities.push_back({row.at(0), row.at(1)});
-  return check;
-}
-
 Json fault_json(const std::string& fault) { return fault.empty() ? Json(nullptr) : Json(fault); }
 
-}  // namespace
-
-Json to_json(const ArchiveTopicLag& topic) {
+Json lag_json(const ArchiveTopicLag& topic) {
   const TimestampMs complete = topic.hourly_complete.value_or(0);
   return {{"topic", topic.topic},
           {"partitions", topic.partitions},
@@ -49,25 +40,26 @@ Json to_json(const ArchiveTopicLag& topic) {
           {"hourly_files_until", complete > 0 ? Json(to_rfc3339(complete)) : Json(nullptr)}};
 }
 
+}  // namespace
+
 Json to_json(const ArchiveFault& fault) {
   return {{"broker", fault.broker}, {"reason", fault.reason}, {"kind", fault.kind}};
 }
 
 Json to_json(const ArchiveStatus& status) {
-  return {{"cluster_id", status.cluster_id},
-          {"topics", to_json(status.topics)},
-          {"faults", to_json(status.faults)}};
-}
-
-Json to_json(const StoreAbility& ability) {
-  return {{"ability", ability.ability}, {"fault", fault_json(ability.fault)}};
+  Json topics = Json::array();
+  for (const ArchiveTopicLag& topic : status.topics) topics.push_back(lag_json(topic));
+  return {{"cluster_id", status.cluster_id}, {"topics", topics}, {"faults", to_json(status.faults)}};
 }
 
 Json to_json(const StoreCheck& check) {
+  Json abilities = Json::array();
+  for (const auto& [ability, fault] : check.abilities)
+    abilities.push_back({{"ability", ability}, {"fault", fault_json(fault)}});
   return {{"broker", check.broker},
           {"store", check.store},
           {"fault", fault_json(check.fault)},
-          {"abilities", to_json(check.abilities)}};
+          {"abilities", abilities}};
 }
 
 Result<ArchiveStatus> read_whole_status(Session& session, std::optional<Error>* unreached) {
@@ -88,8 +80,7 @@ Result<ArchiveStatus> read_whole_status(Session& session, std::optional<Error>* 
 
 Result<ArchiveStatus> archive_status(Session& session, const ArchiveStatusOptions&) {
   std::optional<Error> unreached;
-  TRIBUTARY_ASSIGN(ArchiveStatus status,
-                   reading_peer_json([&] { return read_whole_status(session, &unreached); }));
+  TRIBUTARY_ASSIGN(ArchiveStatus status, read_whole_status(session, &unreached));
   for (const ArchiveFault& fault : status.faults)
     session.report.failure(fault.broker < 0 ? "archive" : fmt::format("broker {}", fault.broker),
                            fault.reason);
@@ -103,12 +94,12 @@ Result<ArchiveStatus> archive_status(Session& session, const ArchiveStatusOption
 }
 
 Result<std::vector<StoreCheck>> archive_check(Session& session, const ArchiveCheckOptions&) {
-  TRIBUTARY_ASSIGN(const auto answers,
-                   reading_peer_json([&] { return ask_every_archive(session, {{"ask", "check"}}); }));
+  TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, reports::kCheckStore.key()));
   std::vector<StoreCheck> checks;
   std::map<int32_t, std::string> stores;
   for (const ArchiveAnswer& answer : answers) {
-    TRIBUTARY_ASSIGN(StoreCheck check, reading_peer_json([&] { return read_store_check(answer); }));
+    TRIBUTARY_ASSIGN(const auto told, answer.as<reports::StoreCheck>());
+    StoreCheck check{answer.broker, told.store, answer.fault, told.items};
     const std::string broker = fmt::format("broker {}", check.broker);
     if (!check.fault.empty()) session.report.failure(broker, check.fault);
     for (const auto& [ability, fault] : check.abilities) {

@@ -13,17 +13,16 @@ constexpr size_t kObjectsAtOnce = 4;  // consumers of old records need the broke
 constexpr std::chrono::seconds kSurveyProgressPause{5}, kUsualTakeOver{3};
 
 using PartitionKey = archive::Progress::Key;
+using reports::LeaderLog;
 
-PartitionKey key_in(const Json& row) {
-  return {Uuid::parse(row.at(0).get<std::string>()).value_or(Uuid{}), row.at(1)};
-}
+archive::OffsetRange expected_in(const LeaderLog& log) { return {log.expected.from, log.expected.until}; }
 
 Result<std::map<PartitionKey, LeaderLog>> read_leader_logs(Session& session) {
-  TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, {{"ask", "partitions"}}));
+  TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, reports::kLeaderLogs.key()));
   std::map<PartitionKey, LeaderLog> logs;
   for (const ArchiveAnswer& answer : answers) {
-    for (const Json& row : answer.rows)
-      logs[key_in(row)] = {{row.at(2), row.at(3)}, row.at(4), row.at(5), row.at(6), row.at(7)};
+    TRIBUTARY_ASSIGN(const auto told, answer.as<reports::List<LeaderLog>>());
+    for (const LeaderLog& log : told.items) logs[{log.topic_id, log.partition}] = log;
   }
   return logs;
 }
@@ -47,7 +46,7 @@ class ArchiveSurveyor {
       TRIBUTARY_TRY(walk(fmt::format("{}/{}/", survey_.cluster, topic)));
     TRIBUTARY_TRY(add_unlisted());
     for (auto& [key, topic] : survey_.topics) {
-      if (!topic.manifest.empty()) TRIBUTARY_TRY(read_later({{"key", topic.manifest}}, topic.damage));
+      if (!topic.manifest.empty()) TRIBUTARY_TRY(read_later({topic.manifest}, topic.damage));
     }
     if (options_.topics.empty()) TRIBUTARY_TRY(check_cluster_settings());
     TRIBUTARY_TRY(read_now());
@@ -76,7 +75,7 @@ class ArchiveSurveyor {
       TRIBUTARY_ASSIGN(const auto logs, read_leader_logs(session_));
       has_all = true;
       for (const ChosenTopic& one : chosen) {
-        SurveyedTopic& topic = topic_of(one.name, Uuid::parse(one.id).value_or(Uuid{}));
+        SurveyedTopic& topic = topic_of(one.name, one.id);
         topic.is_archived_now = true;
         for (int32_t i = 0; i < one.partitions; ++i) {
           const auto log = logs.find({topic.id, i});
@@ -90,12 +89,7 @@ class ArchiveSurveyor {
   }
 
   Result<archive::Listing> list(const archive::ListRequest& request) {
-    TRIBUTARY_ASSIGN(
-        const ArchiveAnswer answer,
-        ask_archive(session_, {{"ask", "list"}, {"prefix", request.prefix}, {"after", request.after}}));
-    archive::Listing page;
-    for (const Json& row : answer.rows) page.objects.push_back({row.at(0), row.at(1)});
-    page.next = answer.head.value("next", "");
+    TRIBUTARY_ASSIGN(archive::Listing page, list_archive(session_, request));
     listed_objects_ += page.objects.size();
     tell_progress();
     return page;
@@ -117,12 +111,7 @@ class ArchiveSurveyor {
   // Without a leader, only the progress of brokers shows that the last objects are missing.
   Status read_recorded_ends() {
     if (recorded_ends_) return {};
-    TRIBUTARY_ASSIGN(const ArchiveAnswer answer,
-                     ask_archive(session_, {{"ask", "ends"}, {"cluster", survey_.cluster}}));
-    recorded_ends_.emplace();
-    for (const Json& row : answer.rows)
-      (*recorded_ends_)[key_in(row)] = {.end = {row.at(2), LeaderEpoch{row.at(3).get<int32_t>()}},
-                                        .has_start_mark = row.at(4)};
+    TRIBUTARY_ASSIGN(recorded_ends_, ops::read_recorded_ends(session_, survey_.cluster));
     return {};
   }
 
@@ -134,7 +123,7 @@ class ArchiveSurveyor {
     has_marks_ = has_marks_ || (stored.tiering && stored.has_marked_start());
     archive::OffsetRange expected{INT64_MAX, 0};
     if (partition.log) {
-      expected = partition.log->expected;
+      expected = expected_in(*partition.log);
     } else {
       TRIBUTARY_TRY(read_recorded_ends());
       if (const auto end = recorded_ends_->find(key); end != recorded_ends_->end())
@@ -144,15 +133,10 @@ class ArchiveSurveyor {
     partition.lacks_end_mark = archive::lacks_end_mark(stored);
     for (const archive::SegmentObject& object : options_.deep ? stored.objects : partition.found.too_small) {
       read_bytes_ += object.size;
-      TRIBUTARY_TRY(read_later({{"key", address.prefix() + object.name()},
-                                {"cluster", address.cluster_id},
-                                {"topic", address.topic},
-                                {"topic_id", address.topic_id.to_string()},
-                                {"partition", address.partition},
-                                {"name", object.name()},
-                                {"size", object.size},
-                                {"txn_index", object.has_txn_index ? 1 : 0}},
-                               topic.damage));
+      const reports::Address place{address.cluster_id, address.topic, address.topic_id, address.partition};
+      TRIBUTARY_TRY(read_later(
+          {address.prefix() + object.name(), place, object.name(), object.size, object.has_txn_index},
+          topic.damage));
     }
     return {};
   }
@@ -162,7 +146,7 @@ class ArchiveSurveyor {
     for (auto& [name, topic] : survey_.topics) {
       for (auto& [index, partition] : topic.partitions) {
         if (partition.log && !examined_.contains({topic.id, index}))
-          partition.found = archive::examine({}, partition.log->expected);
+          partition.found = archive::examine({}, expected_in(*partition.log));
       }
       if (topic.is_archived_now) continue;
       TRIBUTARY_TRY(read_recorded_ends());
@@ -177,26 +161,25 @@ class ArchiveSurveyor {
 
   // Brokers store the settings before the first records. Versions without marks stored no empty ones.
   Status check_cluster_settings() {
-    if (!settings_.empty()) return read_later({{"key", settings_}}, settings_damage_);
+    if (!settings_.empty()) return read_later({settings_}, settings_damage_);
     if (has_marks_)
       survey_.settings_fault = fmt::format("the archive has no object {}/settings-...", survey_.cluster);
     return {};
   }
 
-  Status read_later(Json object, std::vector<std::string>& damage) {
-    reading_[object.at("key")] = &damage;
+  Status read_later(reports::ObjectToRead object, std::vector<std::string>& damage) {
+    reading_[object.key] = &damage;
     unread_.push_back(std::move(object));
     return unread_.size() < kObjectsAtOnce ? Status{} : read_now();
   }
 
   Status read_now() {
     if (unread_.empty()) return {};
-    const Json question{{"ask", "read"}, {"objects", std::exchange(unread_, Json::array())}};
-    TRIBUTARY_ASSIGN(const ArchiveAnswer answer, ask_archive(session_, question));
-    for (const Json& row : answer.rows) {
-      const std::string fault = row.at(1);
-      if (row.at(2).get<bool>()) return fail(Errc::kUnsupported, fault);
-      if (!fault.empty()) reading_.at(row.at(0))->push_back(fault);
+    TRIBUTARY_ASSIGN(const auto read,
+                     ask_archive(session_, reports::kReadObjects, {std::exchange(unread_, {})}));
+    for (const auto& [key, fault, is_store_down] : read.items) {
+      if (is_store_down) return fail(Errc::kUnsupported, fault);
+      if (!fault.empty() && reading_.contains(key)) reading_[key]->push_back(fault);
     }
     reading_.clear();
     tell_progress();
@@ -241,7 +224,7 @@ class ArchiveSurveyor {
   std::string settings_;  // the key of the newest ones
   std::vector<std::string> settings_damage_;
   bool has_marks_ = false;
-  Json unread_ = Json::array();
+  std::vector<reports::ObjectToRead> unread_;
   std::map<std::string, std::vector<std::string>*> reading_;  // where the damage of each unread key goes
   uint64_t listed_objects_ = 0, read_bytes_ = 0;
   std::chrono::steady_clock::time_point last_told_ = std::chrono::steady_clock::now();

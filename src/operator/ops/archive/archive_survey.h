@@ -10,19 +10,10 @@
 
 namespace tributary::ops {
 
-// What a partition's leader says before the listing begins.
-struct LeaderLog {
-  archive::OffsetRange expected;  // what the archive must have, as far as it has no mark that says otherwise
-  Offset end = 0;
-  int64_t waiting = 0;  // committed records that are not archived
-  bool is_late = false;
-  Offset start = 0;
-};
-
 struct SurveyedPartition {
   archive::PartitionFindings found;
   bool lacks_end_mark = false;
-  std::optional<LeaderLog> log;  // null: no leader archives the partition
+  std::optional<reports::LeaderLog> log;  // as before the listing; null: no leader archives the partition
 };
 
 struct SurveyedTopic {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "archive/archive_survey.h"
-#include "common/peer_json.h"
 #include "tributary/ops/archives.h"
 
 namespace tributary::ops {
@@ -79,7 +78,8 @@ class TopicVerdict {
     const bool may_accept = accepts_gaps && (partition.log || !topic_.is_archived_now);
     for (const archive::OffsetRange& gap : archive::without(partition.found.gaps, {{log_start, INT64_MAX}})) {
       if (may_accept) {
-        TRIBUTARY_TRY(accept(index, gap));
+        const reports::Address address{survey_.cluster, topic_.name, topic_.id, index};
+        TRIBUTARY_TRY(ask_archive(session_, reports::kAcceptGap, {address, gap.from, gap.until}));
         accepted.push_back(gap);
       } else {
         add_failure(
@@ -94,17 +94,6 @@ class TopicVerdict {
       add_note(index, "accepted_gap",
                fmt::format("the archive lacks {}; this gap is accepted", to_string(gap)), gap);
     has_accepted_ = has_accepted_ || !accepted.empty();
-    return {};
-  }
-
-  Status accept(int32_t index, const archive::OffsetRange& gap) {
-    TRIBUTARY_TRY(ask_archive(session_, {{"ask", "accept"},
-                                         {"cluster", survey_.cluster},
-                                         {"topic", topic_.name},
-                                         {"topic_id", topic_.id.to_string()},
-                                         {"partition", index},
-                                         {"from", gap.from},
-                                         {"until", gap.until}}));
     return {};
   }
 
@@ -166,10 +155,10 @@ class TopicVerdict {
 };
 
 // Also without topics, leaders look again at the gaps that they know, so their status agrees with this run.
-Status ask_for_repairs(Session& session, std::vector<std::string> topic_ids) {
+Status ask_for_repairs(Session& session, std::vector<Uuid> topic_ids) {
   do {
     const auto first = topic_ids.end() - static_cast<ptrdiff_t>(std::min(topic_ids.size(), kTopicsPerRepair));
-    const Json question{{"ask", "repair"}, {"topic_ids", std::vector(first, topic_ids.end())}};
+    const std::string question = reports::kRepair.key({std::vector(first, topic_ids.end())});
     topic_ids.erase(first, topic_ids.end());
     TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, question));
     for (const ArchiveAnswer& answer : answers) {
@@ -224,11 +213,10 @@ Result<VerifiedArchive> archive_verify(Session& session, const ArchiveVerifyOpti
   if (options.accept_gaps && (options.topics.empty() || !options.cluster.empty()))
     return fail(Errc::kInvalidArgument,
                 "--accept-gaps needs the names of topics of this cluster, and no --cluster");
-  TRIBUTARY_ASSIGN(const ArchiveSurvey survey,
-                   reading_peer_json([&] { return survey_archive(session, options); }));
+  TRIBUTARY_ASSIGN(const ArchiveSurvey survey, survey_archive(session, options));
   TRIBUTARY_TRY(check_found(survey, options));
   VerifiedArchive verified{survey.cluster, options.deep, survey.settings_fault, {}};
-  std::vector<std::string> to_repair;
+  std::vector<Uuid> to_repair;
   int64_t waiting = 0;
   if (!survey.settings_fault.empty())
     session.report.failure("settings of the cluster", survey.settings_fault);
@@ -239,8 +227,7 @@ Result<VerifiedArchive> archive_verify(Session& session, const ArchiveVerifyOpti
     waiting += verdict.waiting();
     // The settings of the cluster are stored again with those of any topic.
     const bool repairs_settings = !survey.settings_fault.empty() && to_repair.empty();
-    if (topic.is_archived_now && (verdict.has_failed() || repairs_settings))
-      to_repair.push_back(topic.id.to_string());
+    if (topic.is_archived_now && (verdict.has_failed() || repairs_settings)) to_repair.push_back(topic.id);
   }
   session.report.begin_footnotes();
   if (waiting > 0) session.report.note(fmt::format("{} records wait for their upload", waiting));

@@ -13,10 +13,6 @@ namespace {
 
 using Names = std::vector<std::string>;
 
-Result<Names> read_archived_names(Session& session, const std::string& path) {
-  return read_archive_contents(session, path).map([](const Json& names) { return names.get<Names>(); });
-}
-
 std::string offer_clusters(const Names& clusters) {
   if (clusters.empty())
     return "it has no cluster at all. If 'archive status' shows records that wait, try again after their "
@@ -25,21 +21,21 @@ std::string offer_clusters(const Names& clusters) {
 }
 
 // `found` has the topics of this name, the oldest first.
-void note_others(Session& session, const std::string& topic, const Json& found, const std::string& chosen) {
+void note_others(Session& session, const std::string& topic, const std::vector<StoredTopic>& found,
+                 const std::string& chosen) {
   const char* age = "an older";
-  for (const Json& one : found) {
-    const std::string id = one.value("topic_id", "");
-    if (id == chosen) {
+  for (const StoredTopic& one : found) {
+    if (one.id == chosen) {
       age = "a newer";
       continue;
     }
-    const TimestampMs until = one.value("stored_until_ms", TimestampMs{-1});  // earlier brokers do not tell
+    const TimestampMs until = one.stored_until;
     std::string records = until > 0 ? ", with records until " + to_rfc3339(until) : "";
     if (until == 0) records = ", without records";
-    if (!text_in(one, "unfinished_copy_of").empty()) records = ", an unfinished restore";
+    if (!one.unfinished_copy_of.empty()) records = ", an unfinished restore";
     session.report.note(
         fmt::format("{}: the archive also has {} topic of this name{}; --topic-id {} chooses it", topic, age,
-                    records, id));
+                    records, one.id));
   }
 }
 
@@ -55,42 +51,25 @@ void note_lost_settings(Session& session, const ArchivedTopic& topic, const std:
                     topic.name));
 }
 
-// A client may have created a deleted topic again, just by asking for it, and a restore may have been given
-// up. So the newest topic counts that has records and is no such copy, if there is one.
-Json::const_reverse_iterator choose(const Json& found, const std::string& topic_id) {
-  if (!topic_id.empty())
-    return std::find_if(found.rbegin(), found.rend(),
-                        [&](const Json& one) { return text_in(one, "topic_id") == topic_id; });
-  return std::max_element(found.rbegin(), found.rend(), [](const Json& one, const Json& other) {
-    const auto rank = [](const Json& topic) {
-      return std::pair(topic.value("stored_until_ms", TimestampMs{-1}) != 0,
-                       text_in(topic, "unfinished_copy_of").empty());
-    };
-    return rank(one) < rank(other);
-  });
-}
-
-void add_finding(const Json& item, ArchivedTopic& topic) {
-  if (const auto gap = item.find("gap"); gap != item.end())
-    topic.gaps[item.value("partition", 0)].insert({gap->at(0).get<Offset>(), gap->at(1).get<Offset>()});
-  if (item.contains("open_end")) topic.open_ends.push_back(item.value("partition", 0));
-  if (item.contains("damage")) topic.damage.emplace_back(text_in(item, "damage"));
-  if (const auto offsets = item.find("offsets"); offsets != item.end()) {
-    topic.ends.push_back(offsets->at(1).get<Offset>());
-    topic.end_times.push_back(item.value("latest_ms", TimestampMs{0}));
-    topic.offsets += topic.ends.back() - offsets->at(0).get<Offset>();
-  }
+void add_finding(const reports::SpanFinding& found, ArchivedTopic& topic) {
+  if (found.gap) topic.gaps[found.partition].insert({found.gap->from, found.gap->until});
+  if (found.open_end) topic.open_ends.push_back(found.partition);
+  if (!found.damage.empty()) topic.damage.push_back(found.damage);
+  if (!found.offsets) return;
+  topic.ends.push_back(found.offsets->until);
+  topic.end_times.push_back(found.latest);
+  topic.offsets += found.offsets->until - found.offsets->from;
 }
 
 // Each answer covers as many partitions as the broker can list in a few seconds.
 Status inspect_span(Session& session, const ArchiveSource& source, ArchivedTopic& topic) {
   while (std::ssize(topic.ends) < topic.partitions) {
     const size_t first = topic.ends.size();
-    TRIBUTARY_ASSIGN(const Json items,
-                     read_archive_contents(
+    TRIBUTARY_ASSIGN(const auto items,
+                     read_archive_contents<reports::SpanFinding>(
                          session, fmt::format("{}/{}/{}/{}/{}/{}/{}", source.cluster, topic.name, topic.id,
                                               first, topic.partitions, source.from, source.until)));
-    for (const Json& item : items) add_finding(item, topic);
+    for (const auto& item : items) add_finding(item, topic);
     if (topic.ends.size() > first) continue;
     topic.ends.clear();
     session.report.note(
@@ -102,15 +81,21 @@ Status inspect_span(Session& session, const ArchiveSource& source, ArchivedTopic
 
 }  // namespace
 
-std::string choose_archived(const Json& found) {
-  return std::string(text_in(*choose(found, ""), "topic_id"));
+// A client may have created a deleted topic again, just by asking for it, and a restore may have been given
+// up. So the newest topic counts that has records and is no such copy, if there is one.
+const StoredTopic& choose_archived(const std::vector<StoredTopic>& found) {
+  return *std::ranges::max_element(found.rbegin(), found.rend(), {}, [](const StoredTopic& topic) {
+    return std::pair(topic.stored_until != 0, topic.unfinished_copy_of.empty());
+  });
 }
 
 Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource& source,
                                           const std::string& name, const std::string& id) {
-  TRIBUTARY_ASSIGN(const Json found,
-                   read_archive_contents(session, fmt::format("{}/{}", source.cluster, name)));
-  const auto chosen = choose(found, id);
+  TRIBUTARY_ASSIGN(const auto found,
+                   read_archive_contents<StoredTopic>(session, fmt::format("{}/{}", source.cluster, name)));
+  const auto chosen =
+      std::ranges::find(found.rbegin(), found.rend(),
+                        id.empty() && !found.empty() ? choose_archived(found).id : id, &StoredTopic::id);
   if (chosen == found.rend()) {
     TRIBUTARY_TRY(list_archived_topics(session, source.cluster));
     return fail(
@@ -121,32 +106,30 @@ Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource&
             source.cluster, name, id.empty() ? "" : " with this id"));
   }
   ArchivedTopic topic{name,
-                      chosen->value("topic_id", ""),
-                      chosen->value("partitions", 0),
-                      chosen->value("stored_until_ms", TimestampMs{0}),
-                      chosen->value("deleted_ms", TimestampMs{0}),
+                      chosen->id,
+                      chosen->partitions,
+                      std::max<TimestampMs>(chosen->stored_until, 0),
+                      chosen->deleted,
                       source.names_namesakes && chosen != found.rbegin(),
-                      chosen->value("has_manifest", true)};
-  topic.record = text_in(*chosen, "record");
-  topic.layout = text_in(*chosen, "layout");
+                      chosen->has_manifest,
+                      chosen->configs,
+                      chosen->record,
+                      chosen->layout};
   if (source.names_namesakes) note_others(session, name, found, topic.id);
-  if (const std::string_view origin = text_in(*chosen, "unfinished_copy_of"); !origin.empty())
+  if (!chosen->unfinished_copy_of.empty())
     session.report.failure(
         name, fmt::format("the archive has only an unfinished restore of it, which may lack records. Restore "
                           "its source instead, which is {} as CLUSTER/TOPIC/TOPIC-ID",
-                          origin));
-  note_lost_settings(session, topic, chosen->value("damage", ""));
-  const Json configs = chosen->value("configs", Json::object());
-  for (const auto& [setting, value] : configs.items())
-    topic.configs.emplace(setting, value.get<std::string>());
+                          chosen->unfinished_copy_of));
+  note_lost_settings(session, topic, chosen->damage);
   TRIBUTARY_TRY(inspect_span(session, source, topic));
   return topic;
 }
 
 Result<Names> list_archived_topics(Session& session, const std::string& cluster) {
-  TRIBUTARY_ASSIGN(Names topics, read_archived_names(session, cluster + "/"));
+  TRIBUTARY_ASSIGN(Names topics, read_archive_contents<std::string>(session, cluster + "/"));
   if (!topics.empty()) return topics;
-  TRIBUTARY_ASSIGN(Names clusters, read_archived_names(session, ""));
+  TRIBUTARY_ASSIGN(Names clusters, read_archive_contents<std::string>(session, ""));
   const bool is_known = std::erase(clusters, cluster) > 0;
   return fail(Errc::kNotFound,
               fmt::format("the archive has no topics of cluster {}{}", cluster,
@@ -155,10 +138,10 @@ Result<Names> list_archived_topics(Session& session, const std::string& cluster)
 
 Status check_archiving_cluster(Session& session, const std::string& cluster) {
   if (cluster.find('/') == std::string::npos) {
-    TRIBUTARY_ASSIGN(const Names topics, read_archived_names(session, cluster + "/"));
+    TRIBUTARY_ASSIGN(const Names topics, read_archive_contents<std::string>(session, cluster + "/"));
     if (!topics.empty()) return {};
   }
-  TRIBUTARY_ASSIGN(const Names clusters, read_archived_names(session, ""));
+  TRIBUTARY_ASSIGN(const Names clusters, read_archive_contents<std::string>(session, ""));
   if (std::ranges::find(clusters, cluster) != clusters.end()) return {};
   return fail(Errc::kNotFound,
               fmt::format("the archive has nothing of cluster {}; {}", cluster, offer_clusters(clusters)));

@@ -38,8 +38,8 @@ struct ArchivedTopic {
   bool is_known_to_be_empty() const { return !ends.empty() && offsets == 0 && damage.empty(); }
 };
 
-// `found` is what the archive has of a name. Returns the id of the topic that a restore takes by default.
-std::string choose_archived(const Json& found);
+// `found` is what the archive has of a name; not empty. Returns the topic that a restore takes by default.
+const StoredTopic& choose_archived(const std::vector<StoredTopic>& found);
 
 // Finds the topic with this id, or else the newest one with records. Notes the other topics of that name.
 Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource& source,

@@ -13,26 +13,18 @@
 namespace tributary::ops {
 namespace {
 
-constexpr std::string_view kArchiveStatus = "tributary.archive.status";
-constexpr std::string_view kArchiveContents = "tributary.archive.contents/";
-constexpr std::string_view kArchiveQuestion = "tributary.archive.ask/";
-
-// A long report has several parts. A broker that does not know the key has none.
-Result<std::vector<Json>> read_report(Session& session, const ConfigResource& broker,
-                                      const std::string& key) {
-  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, {broker}, {key}));
-  std::vector<Json> parts;
-  for (const ConfigEntry& entry : lists.front()) {
-    auto part = parse_object(entry.value.value_or(""));
-    if (!part)
-      return fail(Errc::kCorruption, fmt::format("broker {} returned a malformed report: {}", broker.name,
-                                                 part.error().message));
-    parts.push_back(std::move(*part));
-  }
-  return parts;
-}
-
 int32_t id_of(const ConfigResource& broker) { return parse_number<int32_t>(broker.name).value_or(-1); }
+
+// Returns null if the broker does not know the key.
+Result<std::optional<ArchiveAnswer>> read_report(Session& session, const ConfigResource& broker,
+                                                 std::string_view key) {
+  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, {broker}, {std::string(key)}));
+  if (lists.front().empty()) return std::nullopt;
+  reports::Parts parts;
+  for (const ConfigEntry& entry : lists.front()) parts.push_back(entry.value.value_or(""));
+  const auto told = reports::understood<reports::Fault>(parts.front());
+  return ArchiveAnswer{id_of(broker), std::move(parts), told.fault, told.may_pass};
+}
 
 tl::unexpected<Error> no_archive() {
   return fail(Errc::kUnsupported,
@@ -42,25 +34,19 @@ tl::unexpected<Error> no_archive() {
 // A broker that does not answer in time, but tells its status, waits for the store.
 Error blame_store(Session& session, const ConfigResource& broker, Error error) {
   if (error.code != Errc::kIo) return error;
-  const auto status = read_report(session, broker, std::string(kArchiveStatus));
-  if (!status || status->empty()) return error;
-  const std::string fault = status->front().value("fault", "");
+  const auto answer = read_report(session, broker, reports::kArchiveStatus);
+  if (!answer || !*answer) return error;
+  const auto status = reports::understood<reports::ArchiveStatus>((*answer)->parts.front());
   return {Errc::kUnsupported, fmt::format("{} has not answered broker {} within --timeout{}{}",
-                                          status->front().value("store", "the store"), broker.name,
-                                          fault.empty() ? "" : ": ", fault)};
+                                          status.store.empty() ? "the store" : status.store, broker.name,
+                                          status.fault.empty() ? "" : ": ", status.fault)};
 }
 
 Result<std::optional<ArchiveAnswer>> read_answer(Session& session, const ConfigResource& broker,
                                                  const std::string& key) {
-  auto parts = read_report(session, broker, key);
-  if (!parts) return tl::unexpected<Error>(blame_store(session, broker, parts.error()));
-  if (parts->empty()) return std::nullopt;
-  ArchiveAnswer answer{id_of(broker), parts->front().value("fault", ""), parts->front(), Json::array()};
-  for (const Json& part : *parts) {
-    const Json rows = part.value("items", Json::array());
-    answer.rows.insert(answer.rows.end(), rows.begin(), rows.end());
-  }
-  return answer;
+  return read_report(session, broker, key).map_error([&](const Error& error) {
+    return blame_store(session, broker, error);
+  });
 }
 
 // A broker tells of a passing fault of the store after some seconds. This asks again until --timeout is near.
@@ -70,45 +56,21 @@ Result<std::optional<ArchiveAnswer>> await_answer(Session& session, const Config
   for (const auto deadline = Steady::now() + session.cluster().options().timeout;;) {
     const auto asked = Steady::now();
     auto answer = read_answer(session, broker, key);
-    const bool may_pass = answer && *answer && (*answer)->head.value("may_pass", false);
+    const bool may_pass = answer && *answer && (*answer)->may_pass;
     if (!may_pass || Steady::now() + (Steady::now() - asked) >= deadline) return answer;
   }
 }
 
-Result<ArchiveAnswer> read_first_answer(Session& session, const std::string& key) {
-  TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
-  for (const ConfigResource& broker : brokers) {
-    TRIBUTARY_ASSIGN(auto answer, await_answer(session, broker, key));
-    if (!answer) continue;
-    if (answer->fault.empty()) return std::move(*answer);
-    return fail(Errc::kUnsupported, fmt::format("{} (as broker {} reports)", answer->fault, answer->broker));
-  }
-  return no_archive();
-}
-
-void add_faults(int32_t broker, const std::vector<Json>& parts, std::vector<ArchiveFault>& faults) {
-  const size_t before = faults.size();
-  for (const Json& part : parts) {
-    for (const Json& problem : part.value("problems", Json::array()))
-      faults.push_back({broker, problem.value("kind", ""), problem.value("reason", "")});
-  }
-  const std::string fault = parts.front().value("fault", "");
-  if (faults.size() == before && !fault.empty()) faults.push_back({broker, "", fault});
-}
-
-void add_lags(const Json& part, std::map<std::string, ArchiveTopicLag>& topics) {
-  for (const Json& one : part.value("topics", Json::array())) {
-    ArchiveTopicLag& topic = topics[one.value("topic", "")];
-    topic.topic = one.value("topic", "");
-    topic.partitions += one.value("partitions", 0);
-    topic.unknown += one.value("unknown", 0);
-    topic.lag += one.value("lag", int64_t{0});
-    topic.lag_bytes += one.value("lag_bytes", int64_t{0});
-    topic.lag_seconds = std::max(topic.lag_seconds, one.value("lag_seconds", 0.0));
-    if (const auto complete = one.find("hourly_complete_ms"); complete != one.end())
-      topic.hourly_complete =
-          std::min(topic.hourly_complete.value_or(INT64_MAX), complete->get<TimestampMs>());
-  }
+void add_lag(const ArchiveTopicLag& one, std::map<std::string, ArchiveTopicLag>& topics) {
+  ArchiveTopicLag& topic = topics[one.topic];
+  topic.topic = one.topic;
+  topic.partitions += one.partitions;
+  topic.unknown += one.unknown;
+  topic.lag += one.lag;
+  topic.lag_bytes += one.lag_bytes;
+  topic.lag_seconds = std::max(topic.lag_seconds, one.lag_seconds);
+  if (one.hourly_complete)
+    topic.hourly_complete = std::min(topic.hourly_complete.value_or(INT64_MAX), *one.hourly_complete);
 }
 
 }  // namespace
@@ -131,22 +93,24 @@ Result<ArchiveStatus> read_archive_status(Session& session, std::optional<Error>
   TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
   ArchiveStatus status;
   std::map<std::string, ArchiveTopicLag> topics;
-  bool is_known = false;
   std::map<int32_t, std::string> stores;
   for (const ConfigResource& broker : brokers) {
-    auto report = read_report(session, broker, std::string(kArchiveStatus));
+    auto report = read_report(session, broker, reports::kArchiveStatus);
     if (!report && goes_on_without_broker(report.error(), unreached)) continue;
-    TRIBUTARY_ASSIGN(const auto parts, std::move(report));
-    if (parts.empty()) continue;
-    is_known = true;
-    status.cluster_id = parts.front().value("cluster_id", status.cluster_id);
-    stores[id_of(broker)] = parts.front().value("store", "");
-    status.last_uploads += parts.front().value("last_uploads", int64_t{0});
-    add_faults(id_of(broker), parts, status.faults);
-    for (const Json& part : parts) add_lags(part, topics);
+    TRIBUTARY_ASSIGN(const auto answer, std::move(report));
+    if (!answer) continue;
+    TRIBUTARY_ASSIGN(const auto told, answer->as<reports::ArchiveStatus>());
+    if (!told.cluster_id.empty()) status.cluster_id = told.cluster_id;
+    stores[answer->broker] = told.store;
+    status.last_uploads += static_cast<int64_t>(told.last_uploads);
+    for (const auto& problem : told.problems)
+      status.faults.push_back({answer->broker, problem.kind, problem.reason});
+    if (told.problems.empty() && !told.fault.empty())
+      status.faults.push_back({answer->broker, "", told.fault});
+    for (const ArchiveTopicLag& topic : told.topics) add_lag(topic, topics);
   }
-  if (!is_known && unreached != nullptr && *unreached) return tl::unexpected(**unreached);
-  if (!is_known)
+  if (stores.empty() && unreached != nullptr && *unreached) return tl::unexpected(**unreached);
+  if (stores.empty())
     return fail(Errc::kUnsupported, "no broker of this cluster has an archive; it needs Tributary");
   if (std::string fault = compare_stores(stores); !fault.empty())
     status.faults.push_back({-1, "stores", std::move(fault)});
@@ -154,28 +118,53 @@ Result<ArchiveStatus> read_archive_status(Session& session, std::optional<Error>
   return status;
 }
 
-Result<std::vector<ArchiveAnswer>> ask_every_archive(Session& session, const Json& question) {
+Error ArchiveAnswer::malformed(const Error& cause) const {
+  return {Errc::kCorruption, fmt::format("broker {} returned a malformed report: {}", broker, cause.message)};
+}
+
+Result<std::vector<ArchiveAnswer>> ask_every_archive(Session& session, const std::string& key) {
   TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
   std::vector<ArchiveAnswer> answers;
   for (const ConfigResource& broker : brokers) {
-    auto answer = read_answer(session, broker, std::string(kArchiveQuestion) + json_text(question));
-    if (!answer) answers.push_back({id_of(broker), answer.error().message});
+    auto answer = read_answer(session, broker, key);
+    if (!answer) answers.push_back({id_of(broker), {}, answer.error().message});
     if (answer && *answer) answers.push_back(std::move(**answer));
   }
   if (answers.empty()) return no_archive();
   return answers;
 }
 
-Result<ArchiveAnswer> ask_archive(Session& session, const Json& question) {
-  return read_first_answer(session, std::string(kArchiveQuestion) + json_text(question));
+Result<ArchiveAnswer> ask_first_archive(Session& session, const std::string& key) {
+  TRIBUTARY_ASSIGN(const auto brokers, every_broker(session));
+  for (const ConfigResource& broker : brokers) {
+    TRIBUTARY_ASSIGN(auto answer, await_answer(session, broker, key));
+    if (!answer) continue;
+    if (answer->fault.empty()) return std::move(*answer);
+    return fail(Errc::kUnsupported, fmt::format("{} (as broker {} reports)", answer->fault, answer->broker));
+  }
+  return no_archive();
+}
+
+Result<archive::Listing> list_archive(Session& session, const archive::ListRequest& request) {
+  TRIBUTARY_ASSIGN(auto page, ask_archive(session, reports::kListObjects, {request.prefix, request.after}));
+  archive::Listing listing{{}, {}, page.next};
+  for (auto& [key, size] : page.items) listing.objects.push_back({std::move(key), size});
+  return listing;
+}
+
+Result<archive::RecordedEnds> read_recorded_ends(Session& session, const std::string& cluster) {
+  TRIBUTARY_ASSIGN(const auto told, ask_archive(session, reports::kRecordedEnds, {cluster}));
+  archive::RecordedEnds ends;
+  for (const reports::RecordedEnd& one : told.items)
+    ends[{one.topic_id, one.partition}] = {.end = {one.offset, LeaderEpoch{one.epoch}},
+                                           .has_start_mark = one.has_start_mark};
+  return ends;
 }
 
 Result<std::vector<ChosenTopic>> read_chosen_topics(Session& session) {
-  TRIBUTARY_ASSIGN(const ArchiveAnswer answer, ask_archive(session, {{"ask", "chosen"}}));
-  std::vector<ChosenTopic> topics;
-  for (const Json& row : answer.rows) topics.push_back({row.at(0), row.at(1), row.at(2)});
-  std::ranges::sort(topics, {}, &ChosenTopic::name);
-  return topics;
+  TRIBUTARY_ASSIGN(auto chosen, ask_archive(session, reports::kChosenTopics));
+  std::ranges::sort(chosen.items, {}, &ChosenTopic::name);
+  return std::move(chosen.items);
 }
 
 Result<std::string> archiving_cluster(Session& session, const std::string& named) {
@@ -183,13 +172,10 @@ Result<std::string> archiving_cluster(Session& session, const std::string& named
   return read_archive_status(session).map([](const ArchiveStatus& status) { return status.cluster_id; });
 }
 
-Result<Json> read_archive_contents(Session& session, const std::string& path) {
-  TRIBUTARY_ASSIGN(ArchiveAnswer answer, read_first_answer(session, std::string(kArchiveContents) + path));
-  return std::move(answer.rows);
-}
-
 Result<Json> read_archived_settings(Session& session, const std::string& cluster) {
-  TRIBUTARY_ASSIGN(Json items, read_archive_contents(session, cluster + "/@settings"));
+  const std::string path = fmt::format("{}/{}", cluster, reports::kArchivedSettings);
+  TRIBUTARY_ASSIGN(const auto texts, read_archive_contents<reports::RawJson>(session, path));
+  Json items = read_json<Json>(reports::to_text(texts));
   const auto is_item = [](const Json& item) {
     return item.is_object() && item.value("type", Json()).is_string();
   };

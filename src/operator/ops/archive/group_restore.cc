@@ -9,7 +9,6 @@
 #include <set>
 
 #include "archive/offset_logs.h"
-#include "common/peer_json.h"
 #include "topics/declared_facts.h"
 #include "tributary/archive/hourly_topic.h"
 #include "tributary/archive/offsets_copy.h"
@@ -124,12 +123,12 @@ class GroupRestorer {
   Result<bool> is_of(const link::Ancestor& ancestor, const ArchivedOffsets::Commit& commit) {
     auto known = namesakes_.find(ancestor.topic);
     if (known == namesakes_.end()) {
-      TRIBUTARY_ASSIGN(Json found,
-                       read_archive_contents(session_, ancestor.cluster_id + "/" + ancestor.topic));
+      TRIBUTARY_ASSIGN(auto found, read_archive_contents<StoredTopic>(
+                                       session_, ancestor.cluster_id + "/" + ancestor.topic));
       known = namesakes_.emplace(ancestor.topic, std::move(found)).first;
     }
     if (known->second.size() != 1) return false;
-    const TimestampMs deleted = known->second.front().value("deleted_ms", TimestampMs{0});
+    const TimestampMs deleted = known->second.front().deleted;
     return deleted == 0 || commit.time <= deleted;
   }
 
@@ -206,7 +205,7 @@ class GroupRestorer {
 
   Session& session_;
   GroupTopics topics_;
-  std::map<std::string, Json> namesakes_;  // what the archive has, by name
+  std::map<std::string, std::vector<StoredTopic>> namesakes_;  // what the archive has, by name
 };
 
 void report_left_out(Session& session, const GroupRestoreOptions& options, const LeftOut& left_out,
@@ -233,8 +232,10 @@ void report_left_out(Session& session, const GroupRestoreOptions& options, const
       : session.report.failure("no offsets are restored", "the archive has none of such a group");
 }
 
-Result<std::optional<std::vector<RestoredOffset>>> restore_named_groups(Session& session,
-                                                                        const GroupRestoreOptions& options) {
+}  // namespace
+
+Result<std::optional<std::vector<RestoredOffset>>> group_restore(Session& session,
+                                                                 const GroupRestoreOptions& options) {
   TRIBUTARY_ASSIGN(const NamePatterns wanted,
                    NamePatterns::compile(options.groups.names.empty() ? std::vector<std::string>{".*"}
                                                                       : options.groups.names));
@@ -269,19 +270,12 @@ Result<std::optional<std::vector<RestoredOffset>>> restore_named_groups(Session&
   return std::move(restorer.restored);
 }
 
-}  // namespace
-
 Json to_json(const RestoredOffset& restored) {
   return {{"group", restored.group},
           {"topic", restored.partition.first},
           {"partition", restored.partition.second},
           {"offset", restored.offset},
           {"error", error_json(restored.error)}};
-}
-
-Result<std::optional<std::vector<RestoredOffset>>> group_restore(Session& session,
-                                                                 const GroupRestoreOptions& options) {
-  return reading_peer_json([&] { return restore_named_groups(session, options); });
 }
 
 Status restore_groups(Session& session, const ArchiveSource& source, std::span<const RestoreOrder> orders) {

@@ -52,14 +52,14 @@ Status delete_offsets_copy(Session& session, const std::string& name) {
 
 // `log` is the archive's entry for it. Returns false if a broker has refused.
 Result<bool> read_archived_log(Session& session, const OffsetLogs& logs, const std::string& cluster,
-                               const Json& log, ReadOffsets& read) {
-  const TimestampMs last = log.value("stored_until_ms", TimestampMs{-1});
+                               const StoredTopic& log, ReadOffsets& read) {
+  const TimestampMs last = log.stored_until;
   if (last == 0) return true;
   const TimestampMs end = std::min({logs.end, session.now(), last > 0 ? last : INT64_MAX});
   const ArchiveSource source{
       .cluster = cluster, .from = logs.since.value_or(end - kOffsetsExpireMs), .names_namesakes = false};
   RestoreOptions copy;
-  copy.topic_id = text_in(log, "topic_id");
+  copy.topic_id = log.id;
   copy.into = logs.copy;
   copy.configs = {"cleanup.policy=delete", "retention.ms=-1"};
   TRIBUTARY_TRY(delete_offsets_copy(session, logs.copy));
@@ -87,12 +87,12 @@ Result<std::optional<ReadOffsets>> read_offset_logs(Session& session, const Offs
   ReadOffsets read;
   std::string last_id;
   for (const std::string& cluster : logs.clusters) {
-    TRIBUTARY_ASSIGN(const Json found,
-                     read_archive_contents(session, fmt::format("{}/{}", cluster, kGroupOffsetsTopic)));
-    for (const Json& log : found) {
+    TRIBUTARY_ASSIGN(const auto found, read_archive_contents<StoredTopic>(
+                                           session, fmt::format("{}/{}", cluster, kGroupOffsetsTopic)));
+    for (const StoredTopic& log : found) {
       read.is_archived = true;
       read.offsets.begin_log();
-      last_id = text_in(log, "topic_id");
+      last_id = log.id;
       TRIBUTARY_ASSIGN(const bool is_read, read_archived_log(session, logs, cluster, log, read));
       if (!is_read) return std::nullopt;
     }

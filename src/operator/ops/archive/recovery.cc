@@ -8,7 +8,6 @@
 #include "archive/recovered_links.h"
 #include "archive/restore.h"
 #include "archive/set_aside.h"
-#include "common/peer_json.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/archive_hold.h"
 
@@ -24,17 +23,17 @@ struct LostTopics {
 
 // `found` has the topics of one name, the oldest first. Those before a deleted one were gone by then, too.
 // Returns null if the name had no topic when the cluster was lost.
-std::optional<std::string> last_living(const Json& found) {
-  Json living = Json::array();
-  for (const Json& one : found) {
-    if (one.value("deleted_ms", TimestampMs{0}) == 0) {
+std::optional<std::string> last_living(const std::vector<StoredTopic>& found) {
+  std::vector<StoredTopic> living;
+  for (const StoredTopic& one : found) {
+    if (one.deleted == 0) {
       living.push_back(one);
-    } else if (text_in(one, "unfinished_copy_of").empty()) {
+    } else if (one.unfinished_copy_of.empty()) {
       living.clear();
     }
   }
   if (living.empty()) return std::nullopt;
-  return choose_archived(living);
+  return choose_archived(living).id;
 }
 
 // Returns the id of the topic that this one is restored from; empty if it is none of that cluster.
@@ -52,12 +51,11 @@ Result<LostTopics> find_lost_topics(Session& session, const std::string& cluster
   LostTopics topics;
   for (const std::string& name : names) {
     if (name.starts_with("__")) continue;
-    TRIBUTARY_ASSIGN(const Json found, read_archive_contents(session, fmt::format("{}/{}", cluster, name)));
+    TRIBUTARY_ASSIGN(const auto found,
+                     read_archive_contents<StoredTopic>(session, fmt::format("{}/{}", cluster, name)));
     const TopicInfo* topic = here.find(name);
     TRIBUTARY_ASSIGN(const std::string source, topic ? restored_from(session, *topic, cluster) : "");
-    const auto is_source = [&](const Json& one) {
-      return text_in(one, "topic_id") == source && one.value("deleted_ms", TimestampMs{0}) == 0;
-    };
+    const auto is_source = [&](const StoredTopic& one) { return one.id == source && one.deleted == 0; };
     if (std::ranges::any_of(found, is_source)) {
       topics.restored.emplace_back(name, source);
       topics.to_restore.emplace_back(name, source);
@@ -171,7 +169,31 @@ void note_losses(Report& report, const Recovery& recovery, const CopiedOffsets& 
       "time, such as 'link create', 'alter', 'pause' or 'delete'");
 }
 
-Result<Recovery> recover_cluster(Session& session, const RecoverOptions& options) {
+}  // namespace
+
+Json to_json(const RecoveredPartition& partition) {
+  const TimestampMs time = partition.archived.time;
+  Json json{{"topic", partition.id.first},
+            {"partition", partition.id.second},
+            {"end_offset", partition.archived.offset},
+            {"archived_until", time > 0 ? Json(to_rfc3339(time)) : Json(nullptr)},
+            {"later_copies", Json::array()}};
+  for (const LaterCopy& copy : partition.copies)
+    json["later_copies"].push_back({{"cluster", copy.cluster},
+                                    {"topic", copy.topic.empty() ? Json(nullptr) : Json(copy.topic)},
+                                    {"end_offset", or_null(copy.end)}});
+  return json;
+}
+
+Json to_json(const Recovery& recovery) {
+  return {{"cluster_id", recovery.cluster},
+          {"topics", to_json(recovery.topics)},
+          {"partitions", to_json(recovery.partitions)},
+          {"deleted_topics", recovery.deleted_topics},
+          {"unarchived_topics", recovery.unarchived_topics}};
+}
+
+Result<Recovery> recover(Session& session, const RecoverOptions& options) {
   TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector<std::string>{}));
   if (here.cluster_id != options.id)
     return fail(Errc::kExists,
@@ -199,34 +221,6 @@ Result<Recovery> recover_cluster(Session& session, const RecoverOptions& options
   session.report.begin_footnotes();
   note_losses(session.report, recovery, copied);
   return recovery;
-}
-
-}  // namespace
-
-Json to_json(const RecoveredPartition& partition) {
-  const TimestampMs time = partition.archived.time;
-  Json json{{"topic", partition.id.first},
-            {"partition", partition.id.second},
-            {"end_offset", partition.archived.offset},
-            {"archived_until", time > 0 ? Json(to_rfc3339(time)) : Json(nullptr)},
-            {"later_copies", Json::array()}};
-  for (const LaterCopy& copy : partition.copies)
-    json["later_copies"].push_back({{"cluster", copy.cluster},
-                                    {"topic", copy.topic.empty() ? Json(nullptr) : Json(copy.topic)},
-                                    {"end_offset", or_null(copy.end)}});
-  return json;
-}
-
-Json to_json(const Recovery& recovery) {
-  return {{"cluster_id", recovery.cluster},
-          {"topics", to_json(recovery.topics)},
-          {"partitions", to_json(recovery.partitions)},
-          {"deleted_topics", recovery.deleted_topics},
-          {"unarchived_topics", recovery.unarchived_topics}};
-}
-
-Result<Recovery> recover(Session& session, const RecoverOptions& options) {
-  return reading_peer_json([&] { return recover_cluster(session, options); });
 }
 
 }  // namespace tributary::ops

@@ -5,7 +5,6 @@
 
 #include "archive/replay_parts.h"
 #include "archive/replay_placement.h"
-#include "common/peer_json.h"
 #include "common/typed_time.h"
 #include "records/filter_count.h"
 #include "tributary/base/time_text.h"
@@ -320,9 +319,7 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   TRIBUTARY_ASSIGN(const std::string definition, definition_for(options, plan));
   if (!options.dry_run) {
     plan.link = name_for(session, options);
-    TRIBUTARY_ASSIGN(const bool begun, reading_peer_json([&] {
-                       return begin_replay(session, plan, definition, whole.partitions.size());
-                     }));
+    TRIBUTARY_ASSIGN(const bool begun, begin_replay(session, plan, definition, whole.partitions.size()));
     if (!begun) return std::nullopt;
   } else if (!options.filter.empty() && options.counts_matches) {
     TRIBUTARY_TRY(count_matching(session, options, plan));

@@ -8,7 +8,6 @@
 #include "archive/restore_wait.h"
 #include "archive/restored_settings.h"
 #include "archive/set_aside.h"
-#include "common/peer_json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
 #include "tributary/control/topic_names.h"
@@ -347,7 +346,7 @@ Result<std::vector<RestoredTopic>> restore(Session& session, const RestoreOption
     return fail(Errc::kInvalidArgument, "--into: " + *fault);
   if (std::set(options.topics.begin(), options.topics.end()).size() < options.topics.size())
     return fail(Errc::kInvalidArgument, "name each topic only once");
-  return reading_peer_json([&] { return restore_topics(session, options); });
+  return restore_topics(session, options);
 }
 
 }  // namespace tributary::ops

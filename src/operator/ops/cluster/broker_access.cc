@@ -6,27 +6,23 @@
 #include "common/wording.h"
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
-#include "tributary/ops/archives.h"
+#include "tributary/ops/configs.h"
 #include "tributary/wire/messages/describe_configs.h"
 
 namespace tributary::ops {
 namespace {
 
 constexpr std::string_view kAuthorizerClass = "authorizer.class.name", kSuperUsers = "super.users",
-                           kAllowEveryone = "allow.everyone.if.no.acl.found",
-                           kOwnLoginsReport = "tributary.own.logins", kOpenUsesReport = "tributary.open.uses";
+                           kAllowEveryone = "allow.everyone.if.no.acl.found";
 constexpr std::chrono::seconds kAccessPatience{3};
 
 void take_access_entry(std::string_view name, std::string_view value, BrokerAccess& broker) {
   if (name == kAuthorizerClass) broker.has_authorizer = !value.empty();
   if (name == kSuperUsers) broker.super_users = value;
   if (name == kAllowEveryone) broker.allows_by_default = to_upper(std::string(value)) == "TRUE";
-  if (name != kOwnLoginsReport && name != kOpenUsesReport) return;
-  const Json entry = read_json<Json>(value);
-  if (!entry.is_object()) return;
-  if (name == kOpenUsesReport) return broker.open_uses.push_back(rule_from_json(entry));
-  broker.logins.push_back({std::string(text_in(entry, "principal")), std::string(text_in(entry, "mechanism")),
-                           text_in(entry, "state") == "refused"});
+  if (name == reports::kOwnLogins) broker.logins.push_back(reports::understood<reports::OwnLogin>(value));
+  if (name == reports::kOpenUses)
+    broker.open_uses.push_back(reports::understood<reports::AccessRule>(value).rule);
 }
 
 Status ask_for_access(Cluster& cluster, OpenUses uses, BrokerAccess& broker) {
@@ -35,8 +31,9 @@ Status ask_for_access(Cluster& cluster, OpenUses uses, BrokerAccess& broker) {
   auto& resource = request.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(ConfigResource::Type::kBroker);
   resource.resource_name = name;
-  resource.configuration_keys = std::vector{kAuthorizerClass, kSuperUsers, kAllowEveryone, kOwnLoginsReport};
-  if (uses == OpenUses::kWith) resource.configuration_keys->push_back(kOpenUsesReport);
+  resource.configuration_keys =
+      std::vector{kAuthorizerClass, kSuperUsers, kAllowEveryone, reports::kOwnLogins};
+  if (uses == OpenUses::kWith) resource.configuration_keys->push_back(reports::kOpenUses);
   TRIBUTARY_ASSIGN(const auto answer,
                    cluster.ask<wire::DescribeConfigsResponse>(broker.id, request).map_error([](Error error) {
                      if (error.code == Errc::kDenied)

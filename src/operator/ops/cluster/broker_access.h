@@ -5,15 +5,10 @@
 #include <vector>
 
 #include "tributary/ops/acls.h"
+#include "tributary/reports/node.h"
 #include "tributary/security/authorizer.h"
 
 namespace tributary::ops {
-
-struct NodeLogin {
-  std::string principal;  // empty if a certificate, a ticket or a token names it
-  std::string mechanism;
-  bool is_refused = false;  // the cluster lacks that user, or has another password for it
-};
 
 struct BrokerAccess {
   int32_t id = -1;
@@ -23,8 +18,8 @@ struct BrokerAccess {
   // Apache Kafka's brokers show neither of these.
   std::string super_users = {};
   bool allows_by_default = false;
-  std::vector<NodeLogin> logins = {};  // none from Apache Kafka, and from Tributary up to 0.2.0
-  AccessRules open_uses = {};          // what only allow.everyone.if.no.acl.found has allowed here
+  std::vector<reports::OwnLogin> logins = {};  // none from Apache Kafka, and from Tributary up to 0.2.0
+  AccessRules open_uses = {};                  // what only allow.everyone.if.no.acl.found has allowed here
 
   security::Authorizer authorizer() const { return {super_users, allows_by_default}; }
   bool shows_settings() const { return !super_users.empty() || allows_by_default; }

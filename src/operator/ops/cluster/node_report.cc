@@ -3,38 +3,27 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/ops/configs.h"
+#include "tributary/reports/node.h"
 
 namespace tributary::ops {
 namespace {
 
-constexpr std::string_view kHealthReport = "tributary.health";
-constexpr std::string_view kCutReport = "tributary.cuts";
 constexpr std::string_view kProcessRoles = "process.roles";
 // A firewall may drop what is sent to a controller, and a broker that is fenced may be switched off.
 constexpr std::chrono::seconds kNodePatience{2};
 
-std::string text_field(const Json& entry, const char* name) {
-  const auto found = entry.find(name);
-  return found != entry.end() && found->is_string() ? found->get<std::string>() : std::string();
-}
-
 void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
-  const Json entry = read_json<Json>(text);
-  if (!entry.is_object()) return;
-  if (const auto size = entry.find("quorum_size"); size != entry.end() && size->is_number_unsigned())
-    report.quorum_size = size->get<size_t>();
-  if (const auto offset = entry.find("metadata_offset"); offset != entry.end() && offset->is_number_integer())
-    report.metadata_offset = offset->get<int64_t>();
-  const auto field = [&](const char* name) { return text_field(entry, name); };
-  if (field("kind").empty()) return;
-  const Severity severity = field("severity") == "warning" ? Severity::kWarning : Severity::kUnhealthy;
-  report.problems.push_back({node, field("kind"), severity, field("text"), field("subject")});
+  const auto entry = reports::understood<reports::HealthEntry>(text);
+  if (entry.quorum_size) report.quorum_size = entry.quorum_size;
+  report.metadata_offset = std::max(report.metadata_offset, entry.metadata_offset);
+  const Severity severity = entry.severity == "warning" ? Severity::kWarning : Severity::kUnhealthy;
+  if (!entry.kind.empty()) report.problems.push_back({node, entry.kind, severity, entry.text, entry.subject});
 }
 
 // The request has a view of `node`.
 wire::DescribeConfigsRequest report_request(std::string_view node, bool with_check = false) {
-  std::vector<std::string_view> keys = {kHealthReport, kProcessRoles, kDefaultReplicationFactor};
-  if (with_check) keys.push_back(kCutReport);
+  std::vector<std::string_view> keys = {reports::kHealth, kProcessRoles, kDefaultReplicationFactor};
+  if (with_check) keys.push_back(reports::kCuts);
   wire::DescribeConfigsRequest request;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(ConfigResource::Type::kBroker);
@@ -84,12 +73,9 @@ std::vector<NetworkCut> to_cuts(int32_t node, const wire::DescribeConfigsRespons
   std::vector<NetworkCut> cuts;
   for (const auto& result : response.results) {
     for (const auto& config : result.configs) {
-      if (config.name != kCutReport) continue;
-      const Json entry = read_json<Json>(config.value.value_or(""));
-      const auto to = entry.find("node");
-      if (to == entry.end() || !to->is_number_integer()) continue;
-      cuts.push_back({node, to->get<int32_t>(), text_field(entry, "role") == "controller",
-                      text_field(entry, "address"), text_field(entry, "cause")});
+      if (config.name != reports::kCuts) continue;
+      const auto cut = reports::understood<reports::Cut>(config.value.value_or(""));
+      if (cut.node) cuts.push_back({node, *cut.node, cut.role == "controller", cut.address, cut.cause});
     }
   }
   return cuts;
@@ -102,7 +88,7 @@ NodeReport to_node_report(int32_t node, const wire::DescribeConfigsResponse& res
     report.is_other_node = result.error_code == wire::ErrorCode::kInvalidRequest;
     for (const auto& entry : result.configs) {
       const std::string_view value = entry.value.value_or("");
-      if (entry.name == kHealthReport) add_health_entry(node, value, report);
+      if (entry.name == reports::kHealth) add_health_entry(node, value, report);
       if (entry.name == kDefaultReplicationFactor)
         report.default_replication_factor = parse_number<size_t>(value);
       if (entry.name != kProcessRoles || value.empty()) continue;

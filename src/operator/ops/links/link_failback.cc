@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "common/peer_json.h"
+#include "tributary/link/mirror_topic.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/groups.h"
 #include "tributary/ops/link_verbs.h"
@@ -26,7 +26,7 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkFailbackOptio
     if (offer == link.returns.end())
       return fail(Errc::kNotFound,
                   fmt::format("{} was not copied from here by the source of link {}", topic, link.name));
-    if (offer->record.is_null())
+    if (offer->record.text.empty())
       return fail(Errc::kInvalidArgument,
                   fmt::format("{} cannot become a mirror again: {}", topic, offer->reason));
     chosen.push_back(*offer);
@@ -52,7 +52,9 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), metadata, kLatest));
   std::vector<FailbackCut> cuts;
   for (const LinkReturn& offer : returns) {
-    const auto common = offer.record.at("ends").get<std::vector<Offset>>();
+    const auto common = link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).ends;
+    if (common.empty())
+      return fail(Errc::kCorruption, fmt::format("a broker returned a malformed report on {}", offer.topic));
     const TopicInfo* topic = metadata.find(offer.topic);
     for (size_t i = 0; topic != nullptr && i < topic->partitions.size(); ++i) {
       const PartitionInfo& partition = topic->partitions[i];
@@ -164,7 +166,7 @@ Json to_json(const FailbackCut& cut) {
 Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
                                                               const LinkFailbackOptions& options) {
   TRIBUTARY_ASSIGN(const auto returns, choose(session, options));
-  TRIBUTARY_ASSIGN(auto cuts, reading_peer_json([&] { return cuts_of(session, returns); }));
+  TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
   note_compacted_topics(session, cuts);
   TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
   if (options.dry_run) {
@@ -173,7 +175,7 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   }
   std::vector<ConfigChange> changes;
   for (const LinkReturn& offer : returns)
-    changes.push_back({ConfigOperation::kSet, mirror_key(offer.topic), json_text(offer.record)});
+    changes.push_back({ConfigOperation::kSet, mirror_key(offer.topic), offer.record.text});
   TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes));
   if (!changed) return std::nullopt;
   return cuts;

@@ -16,66 +16,37 @@
 namespace tributary::ops {
 namespace {
 
-constexpr std::string_view kStatusKey = "tributary.links";
 constexpr std::array<std::string_view, 6> kWorstFirst = {"refused", "held",     "unreachable",
                                                          "paused",  "degraded", "running"};
 
 auto badness(std::string_view state) { return std::ranges::find(kWorstFirst, state); }
 
-template <typename T>
-std::optional<T> number(const Json& object, const char* name) {
-  const auto at = object.find(name);
-  return at != object.end() && at->is_number() ? std::optional(at->get<T>()) : std::nullopt;
-}
-
-LinkPartition read_partition(int32_t broker, const Json& from) {
-  LinkPartition partition;
-  partition.broker = broker;
-  partition.flow = from.value("flow", "");
-  partition.topic = from.value("topic", "");
-  partition.partition = from.value("partition", 0);
-  partition.source_topic = from.value("source_topic", "");
-  partition.source_partition = from.value("source_partition", 0);
-  partition.state = from.value("state", "");
-  partition.reason = from.value("reason", "");
-  partition.is_promoting = from.value("is_promoting", false);
-  // The leader has done its part, but clients may write only when the metadata says so.
-  if (partition.state == "promoted" && std::exchange(partition.is_promoting, false))
-    partition.state = "detaching";
-  partition.position = number<int64_t>(from, "position");
-  partition.lag = number<int64_t>(from, "lag");
-  partition.kept = number<int64_t>(from, "kept");
-  partition.dropped = number<int64_t>(from, "dropped");
-  partition.lag_seconds = number<double>(from, "lag_seconds");
-  partition.lost = number<int64_t>(from, "lost_offsets").value_or(0);
-  return partition;
-}
-
 // If some brokers offer the topic and others refuse, the offer counts: the others may not know yet.
-void add(LinkStatus& link, const Json& offer) {
-  const std::string topic = offer.value("topic", "");
-  auto known = std::ranges::find(link.returns, topic, &LinkReturn::topic);
-  if (known == link.returns.end()) known = link.returns.insert(known, {topic, {}, {}});
-  if (known->record.is_null()) *known = {topic, offer.value("reason", ""), offer.value("record", Json())};
+void add(LinkStatus& link, const LinkReturn& offer) {
+  auto known = std::ranges::find(link.returns, offer.topic, &LinkReturn::topic);
+  if (known == link.returns.end()) known = link.returns.insert(known, offer);
+  if (known->record.text.empty()) *known = offer;
 }
 
-void add(LinkStatus& link, int32_t broker, const Json& from) {
-  const std::string state = from.value("state", "");
-  if (link.state.empty() || badness(state) < badness(link.state)) {
-    link.state = state;
-    link.reason = from.value("reason", "");
+void add(LinkStatus& link, int32_t broker, const reports::Link& from) {
+  link.name = from.name;
+  if (link.state.empty() || badness(from.state) < badness(link.state)) {
+    link.state = from.state;
+    link.reason = from.reason;
   }
-  if (link.cluster_id.empty()) link.cluster_id = from.value("cluster_id", "");
-  if (link.definition.is_null()) link.definition = from.value("definition", Json());
-  const Json partitions = from.value("flows", Json::array()), topics = from.value("topics", Json::array());
-  for (const Json& partition : partitions) link.partitions.push_back(read_partition(broker, partition));
-  for (const Json& topic : topics) {  // brokers may report the same topic
-    const std::string name = topic.value("topic", "");
-    if (std::ranges::find(link.topics, name, &LinkTopic::name) == link.topics.end())
-      link.topics.push_back({name, topic.value("reason", "")});
+  if (link.cluster_id.empty()) link.cluster_id = from.cluster_id;
+  if (link.definition.is_null() && !from.definition.text.empty())
+    link.definition = read_json<Json>(from.definition.text);
+  for (const reports::LinkPartition& told : from.flows) {
+    LinkPartition& partition = link.partitions.emplace_back(LinkPartition{told, broker});
+    // The leader has done its part, but clients may write only when the metadata says so.
+    if (partition.state == link::kPromoted && std::exchange(partition.is_promoting, false))
+      partition.state = link::kDetaching;
   }
-  const Json returns = from.value("returns", Json::array());
-  for (const Json& offer : returns) add(link, offer);
+  for (const LinkTopic& topic : from.topics) {  // brokers may report the same topic
+    if (std::ranges::count(link.topics, topic.name, &LinkTopic::name) == 0) link.topics.push_back(topic);
+  }
+  for (const LinkReturn& offer : from.returns) add(link, offer);
 }
 
 std::optional<int64_t> sum_of(const std::vector<LinkPartition>& partitions,
@@ -154,21 +125,11 @@ std::set<std::string> LinkStatus::late_topics() const {
 Result<std::vector<LinkStatus>> merge_links(const std::vector<BrokerLinks>& told) {
   std::map<std::string, LinkStatus> links;
   for (const auto& [broker, text] : told) {
-    const auto malformed = [id = broker](std::string_view why) {
-      return fail(Errc::kCorruption,
-                  fmt::format("broker {} returned a malformed list of links: {}", id, why));
-    };
-    const auto all = parse_json<Json>(text);
-    if (!all) return malformed(all.error().message);
-    try {
-      for (const Json& from : all->at("links")) {
-        LinkStatus& link = links[from.at("name").get<std::string>()];
-        link.name = from.at("name");
-        add(link, broker, from);
-      }
-    } catch (const Json::exception& error) {
-      return malformed(error.what());
-    }
+    const auto part = reports::read_parts<reports::Links>({text});
+    if (!part)
+      return fail(Errc::kCorruption, fmt::format("broker {} returned a malformed list of links: {}", broker,
+                                                 part.error().message));
+    for (const reports::Link& from : part->links) add(links[from.name], broker, from);
   }
   std::vector<LinkStatus> list;
   for (auto& [name, link] : links) {
@@ -231,7 +192,7 @@ Result<std::vector<LinkStatus>> read_links(Session& session, std::optional<Error
   TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::vector<std::string>{}));
   std::vector<BrokerLinks> told;
   for (const ConfigResource& broker : resources_of_brokers(metadata)) {
-    const auto lists = describe_configs(session, {broker}, {std::string(kStatusKey)});
+    const auto lists = describe_configs(session, {broker}, {std::string(reports::kLinks)});
     if (!lists && goes_on_without_broker(lists.error(), unreached)) continue;
     if (!lists) return tl::unexpected(lists.error());
     // A long report takes several entries. Brokers other than Tributary have no entry and no links.
@@ -251,8 +212,8 @@ Result<int64_t> next_rewind(Session& session, const std::string& key) {
   TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, {{ConfigResource::Type::kBroker, ""}}, {key}));
   int64_t before = 0;
   for (const ConfigEntry& entry : lists.front()) {
-    const Json known = read_json<Json>(entry.value.value_or(""));
-    if (entry.name == key && known.is_object()) before = number<int64_t>(known, "number").value_or(0);
+    const Json number = field_of(read_json<Json>(entry.value.value_or("")), "number");
+    if (entry.name == key && number.is_number()) before = number.get<int64_t>();
   }
   return std::max(before + 1, int64_t{session.now()});
 }

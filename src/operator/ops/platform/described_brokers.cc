@@ -4,20 +4,20 @@
 
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
-#include "tributary/ops/archives.h"
+#include "tributary/reports/node.h"
 
 namespace tributary::ops {
 namespace {
 
 using Weight = Deviation::Weight;
 
-constexpr std::string_view kReportWithVersion = "tributary.health";
 constexpr int8_t kSetForBroker = 2, kSetForAllBrokers = 3;
 
 std::string version_in(const ConfigEntries& settings) {
   for (const ConfigEntry& entry : settings) {
-    const Json report = entry.name == kReportWithVersion ? read_json<Json>(entry.value.value_or("")) : Json();
-    if (report.is_object() && report.contains("version")) return std::string(text_in(report, "version"));
+    if (entry.name != reports::kHealth) continue;
+    const auto told = reports::understood<reports::HealthEntry>(entry.value.value_or(""));
+    if (!told.version.empty()) return told.version;
   }
   return {};
 }
@@ -59,7 +59,7 @@ void compare_settings(const BrokerFacts& broker, const platform::Expected& expec
 }  // namespace
 
 Result<std::vector<BrokerFacts>> read_broker_facts(Session& session, const platform::Expected& expected) {
-  std::vector<std::string> keys = {std::string(kReportWithVersion)};
+  std::vector<std::string> keys = {std::string(reports::kHealth)};
   for (const auto& [name, setting] : expected.settings) keys.push_back(name);
   for (const platform::ExpectedLink& link : expected.links) keys.push_back(link_key(link.definition.name));
   TRIBUTARY_ASSIGN(const auto resources, every_broker(session));

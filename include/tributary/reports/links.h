@@ -1,0 +1,74 @@
+// What a broker tells about links, and about the partitions that it leads and copies into.
+#pragma once
+#include "tributary/reports/report.h"
+
+namespace tributary::reports {
+
+struct LinkPartition {
+  std::string flow, mode, topic, source_topic;
+  int32_t partition = 0, source_partition = 0;
+  std::string state, reason;
+  bool is_promoting = false;
+  std::optional<int64_t> position, source_end, lag;  // of the source; missing while unknown
+  std::optional<double> lag_seconds;
+  std::optional<int64_t> records, kept, dropped, bytes;  // since this broker leads the partition
+  int64_t lost = 0;  // offsets that the source no longer had, since then too
+
+  void fields(auto& f) {
+    f("bytes", bytes, "dropped", dropped, "flow", flow, "is_promoting", is_promoting, "kept", kept);
+    f("lag", lag, "lag_seconds", lag_seconds, "lost_offsets", lost, "mode", mode, "partition", partition);
+    f("position", position, "reason", reason, "records", records, "source_end", source_end);
+    f("source_partition", source_partition, "source_topic", source_topic, "state", state, "topic", topic);
+  }
+};
+
+struct LinkTopic {  // a topic that is not copied
+  std::string name, reason;
+
+  void fields(auto& f) { f("reason", reason, "topic", name); }
+};
+
+struct LinkReturn {  // a topic that can become a mirror of its promoted copy, or the reason why not
+  std::string topic, reason;
+  RawJson record = {};  // has to be written to make it a mirror
+
+  void fields(auto& f) {
+    f("reason", reason);
+    if (f.has(!record.text.empty())) f("record", record);
+    f("topic", topic);
+  }
+};
+
+// A link with long lists takes several parts. Those after the first have no state, but only the name and more
+// items.
+struct Link {
+  std::string name, state = {}, reason = {}, cluster_id = {};
+  RawJson definition = {};
+  bool coordinator = false;
+  uint64_t group_offsets = 0, group_errors = 0;
+  std::vector<LinkPartition> flows = {};
+  std::vector<LinkTopic> topics = {};
+  std::vector<LinkReturn> returns = {};
+
+  void fields(auto& f) {
+    const bool first = f.has(!state.empty());
+    if (first) f("cluster_id", cluster_id, "coordinator", coordinator, "definition", definition);
+    if (first || !flows.empty()) f("flows", flows);
+    if (first) f("group_errors", group_errors, "group_offsets", group_offsets);
+    f.required("name", name);
+    if (first) f("reason", reason);
+    if (first || !returns.empty()) f("returns", returns);
+    if (first) f("state", state);
+    if (first || !topics.empty()) f("topics", topics);
+  }
+};
+
+inline constexpr std::string_view kLinks = "tributary.links";
+struct Links {
+  int32_t broker = -1;
+  std::vector<Link> links;
+
+  void fields(auto& f) { f("broker", broker), f.required("links", links); }
+};
+
+}  // namespace tributary::reports
