@@ -1,0 +1,130 @@
+#!/usr/bin/python3
+"""Checks that docs/reference/json-output.md is up to date; with --write, generates it.
+
+In ROWS, {Name} stands for the fields of that schema in docs/openapi.yaml, and {Name a b} for all but a and b. Only what the HTTP API
+lacks is spelt out.
+"""
+import pathlib
+import re
+import sys
+from typing import Any
+
+import yaml
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PAGE = ROOT / "docs/reference/json-output.md"
+SCHEMAS = yaml.safe_load((ROOT / "docs/openapi.yaml").read_text())["components"]["schemas"]
+
+HEAD = """# JSON output
+
+This page is generated from `docs/openapi.yaml` by `tests/structure/json_output.py --write`. Change those files, not the page.
+
+With `--output json` a command prints one JSON document; `consume` and `produce` print one object per line. Later versions
+may add fields but do not remove any. Unknown values are `null`.
+
+| command | JSON |
+|---|---|
+"""
+
+ROWS = """\
+`topic list` | array of {TopicRow under_replicated leaderless activity}
+`topic describe` | array of {Topic}
+`topic create` | array of {CreatedTopic}
+`topic delete` | array of {DeletedTopic}
+`topic add-partitions` | array of {NamedOutcome}
+`topic trim-prefix` | array of `topic partition start_offset error`
+`config list`, `get` | array of `resource_type resource_name`, `configs` ({Setting})
+`config set`, `unset`, `topic alter-config` | array of {SettingsOutcome}
+`group list` | array of {GroupRow activity}; with `--lag` also `total_lag total_deleted_unread`
+`group describe` | array of {Group}
+`group seek` | array of {MovedOffset}
+`group delete` | array of {DeletedGroup}
+`group offset-delete` | array of `topic partition error`
+`txn describe` | {Transaction}
+`txn list` | {Transactions}
+`txn abort` | {FencedProducer}; with `--topic`: array of {AbortedTransaction}
+`feature list` | array of `name level supported_min supported_max`; `upgrade`, `downgrade`: `name previous_level level`
+`apply` | array of `type name field actual declared deleted status reason where`. `status` is `CREATED`, `CHANGED`, `WOULD-CREATE`, \
+`WOULD-CHANGE`, `LEFT`, `FAILED`, or `UNKNOWN` after an interruption
+`quota list`, `show` | array of {Quota}; null: not part of the entity, empty: each
+`quota set`, `unset` | array of {QuotaOutcome}
+`acl list`, `add`, `remove` | array of {Rule}
+`acl check`, `show` | array of {Verdict}
+`link list` | array of {LinkRow}
+`link describe` | {Link}
+`link create`, `alter`, `pause`, `resume`, `delete` | array of {NamedOutcome}
+`link promote`, `failover`, `pause` and `resume` with `--topic` | array of {MirrorState}
+`link failback` | array of {Cut}; `cut_records` is `null` except in a dry run
+`link rewind` | array of {Rewind}
+`replay` | {Replay}; in a dry run with a filter, each partition also has `matching_records`
+`archive status` | {Archive}; `broker` is -1 for problems of the whole cluster
+`archive check` | array of `broker store fault`, `abilities` (`ability fault`)
+`archive verify` | `cluster_id deep settings_fault`, `topics` (`topic topic_id objects bytes waiting status`, `findings` (`kind partition \
+start_offset end_offset message`))
+`archive list` | array of names
+`archive resume` | `was_held`
+`archive settings` | array of items with `type`: `config` (`name value`), `user` (`name mechanism iterations`), `quota` (`entity name \
+value`), `acl` ({Rule})
+`restore` | array of {RestoredTopic}; with `--wait` also `records records_exact transactions_in_doubt`
+`group restore` | array of `group topic partition offset error`
+`platform recover` | `cluster_id`, `topics` as of `restore`, `partitions` (`topic partition end_offset archived_until`, `later_copies` \
+(`cluster topic end_offset`)), `deleted_topics unarchived_topics`
+`cluster info` | {Cluster}
+`cluster health` | {Health}
+`cluster set-feature` | array of `name level error message`
+`broker can-stop` | {StopVerdict}
+`broker logs` | array of `topic partition log_dir bytes state lag`; `move-log`: `topic partition error`
+`broker list` | array of {Broker}. A broker is `silent` if it counts as running but does not answer
+`broker drain`, `undrain`, `decommission`, `replace`, `topic reassign`, `cancel-moves` | array of {Move}
+`topic moves` | array of {RunningMove}
+`topic elect` | array of {Election}
+`topic elect --unclean --dry-run` | array of {UncleanPreview}
+`topic resend` | `topic partition records sent_before uncommitted`
+`quorum describe` | {Quorum}
+`quorum add`, `remove` | array of {VoterChange}
+`user create`, `passwd` | {ChangedUser}; `password` is `null` without `--generate`
+`user list` | array of `name mechanism iterations used_by_nodes`
+`user delete` | array of {DeletedUser}
+`profile list` | array of `name current brokers protocol user`
+`produce` | for each record `topic partition offset timestamp`
+`consume` | for each record `topic partition offset timestamp key value headers`; bytes that are not UTF-8 are in `key_base64` and \
+`value_base64`
+"""
+
+
+def fields_of(schema: dict[str, Any]) -> dict[str, Any]:
+    """The fields of an object, or of the items of an array."""
+    if "$ref" in schema:
+        return fields_of(SCHEMAS[schema["$ref"].split("/")[-1]])
+    fields = dict(schema.get("properties", {}))
+    for part in [*schema.get("allOf", []), *schema.get("anyOf", []), *([schema["items"]] if "items" in schema else [])]:
+        fields |= fields_of(part)
+    return fields
+
+
+def in_words(fields: dict[str, Any]) -> str:
+    plain = " ".join(name for name, schema in fields.items() if not fields_of(schema))
+    nested = [f"`{name}` ({in_words(fields_of(schema))})" for name, schema in fields.items() if fields_of(schema)]
+    return ", ".join([f"`{plain}`"] * bool(plain) + nested)
+
+
+def expand(mention: re.Match[str]) -> str:
+    name, *left_out = mention[1].split()
+    fields = fields_of(SCHEMAS[name])
+    for field in left_out:
+        del fields[field]
+    return in_words(fields)
+
+
+def main() -> int:
+    text = HEAD + "".join(f"| {re.sub(r'{(.*?)}', expand, row)} |\n" for row in ROWS.splitlines())
+    if sys.argv[1:] == ["--write"]:
+        PAGE.write_text(text)
+    if PAGE.read_text() == text:
+        return 0
+    print(f"{PAGE.relative_to(ROOT)} is out of date: run tests/structure/json_output.py --write")
+    return 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
