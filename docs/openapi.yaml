@@ -6,6 +6,7 @@ info:
     The admin port of every broker serves these routes. reference/http-api.md explains the conventions, and operate/admin-port.md the logins.
     Each answer is described as it is without `?report=true`. With it, that answer is the `result` of a Report.
     Later versions may add fields to answers. Integers have 64 bits, and times in answers are milliseconds since 1970.
+    Those with the format int64 may be too large for a JavaScript number.
 servers:
   - {url: 'http://localhost:9644'}
 security: [{login: []}, {}]
@@ -1076,6 +1077,10 @@ components:
       required: [error]
       properties:
         error: {type: string}
+        code:
+          description: Only some errors have one. Later versions may add others.
+          type: string
+          enum: [lacks_role, needs_force]
         result: {description: What was done before a part failed.}
         command: {type: [string, 'null']}
         notes: {type: array, items: {type: string}}
@@ -1102,8 +1107,8 @@ components:
       type: object
       required: [start_offset, end_offset]
       properties:
-        start_offset: {type: integer}
-        end_offset: {type: integer, description: Exclusive.}
+        start_offset: {type: integer, format: int64}
+        end_offset: {type: integer, format: int64, description: Exclusive.}
     Change:
       type: object
       properties:
@@ -1186,14 +1191,14 @@ components:
       type: object
       required: [state]
       properties:
-        state: {type: string}
+        state: {type: string, enum: [HEALTHY, UNDER-REPLICATED, UNDER-MIN-ISR, LEADERLESS]}
     LogDir:
       type: object
       required: [broker, path, state, total_bytes, usable_bytes]
       properties:
         broker: {type: integer}
         path: {type: string}
-        state: {type: string}
+        state: {type: string, enum: [ONLINE, FULL, OFFLINE]}
         total_bytes: {type: [integer, 'null']}
         usable_bytes: {type: [integer, 'null']}
     VoterHealth:
@@ -1208,7 +1213,7 @@ components:
       properties:
         node: {type: [integer, 'null']}
         kind: {type: string}
-        severity: {type: string}
+        severity: {type: string, enum: [UNHEALTHY, WARNING]}
         subject: {type: [string, 'null']}
         text: {type: string}
     Health:
@@ -1280,7 +1285,7 @@ components:
         role: {type: string, enum: [LEADER, VOTER, OBSERVER]}
         endpoints: {type: [string, 'null']}
         directory_id: {type: string}
-        end_offset: {type: [integer, 'null']}
+        end_offset: {type: [integer, 'null'], format: int64}
         silent_ms: {type: [integer, 'null']}
     Quorum:
       type: object
@@ -1288,7 +1293,7 @@ components:
       properties:
         leader: {type: [integer, 'null']}
         epoch: {type: integer}
-        high_watermark: {type: integer}
+        high_watermark: {type: integer, format: int64}
         nodes: {type: array, items: {$ref: '#/components/schemas/QuorumNode'}}
     VoterChange:
       allOf: [{$ref: '#/components/schemas/Outcome'}]
@@ -1397,8 +1402,8 @@ components:
         replicas: {type: array, items: {type: integer}}
         isr: {type: array, items: {type: integer}}
         offline_replicas: {type: array, items: {type: integer}}
-        start_offset: {type: [integer, 'null']}
-        end_offset: {type: [integer, 'null']}
+        start_offset: {type: [integer, 'null'], format: int64}
+        end_offset: {type: [integer, 'null'], format: int64}
         error: {$ref: '#/components/schemas/ErrorName'}
     PartitionRow:
       allOf: [{$ref: '#/components/schemas/Partition'}]
@@ -1487,8 +1492,8 @@ components:
       required: [partition, offset, timestamp, key, value, headers, header_count]
       properties:
         partition: {type: integer}
-        offset: {type: integer}
-        timestamp: {type: integer}
+        offset: {type: integer, format: int64}
+        timestamp: {type: integer, format: int64}
         key: {anyOf: [{$ref: '#/components/schemas/Field'}, {type: 'null'}]}
         value: {anyOf: [{$ref: '#/components/schemas/Field'}, {type: 'null'}]}
         headers: {type: array, items: {$ref: '#/components/schemas/Header'}, description: At most the first 100.}
@@ -1498,8 +1503,8 @@ components:
       required: [partition, start_offset, end_offset, reason, retried]
       properties:
         partition: {type: integer}
-        start_offset: {type: [integer, 'null']}
-        end_offset: {type: [integer, 'null']}
+        start_offset: {type: [integer, 'null'], format: int64}
+        end_offset: {type: [integer, 'null'], format: int64}
         reason: {type: string}
         retried: {type: boolean, description: The cursor tries it again.}
     DeadLetters:
@@ -1509,8 +1514,8 @@ components:
         reason: {type: string}
         topic: {type: [string, 'null'], description: 'Where they came from, as their headers say.'}
         count: {type: integer}
-        first_time: {type: integer}
-        last_time: {type: integer}
+        first_time: {type: integer, format: int64}
+        last_time: {type: integer, format: int64}
         filter: {type: string, description: Selects this group.}
         example: {$ref: '#/components/schemas/Record'}
     SearchResult:
@@ -1523,7 +1528,7 @@ components:
         scanned_records: {type: integer}
         scanned_bytes: {type: integer}
         unparsable: {type: integer, description: 'Values that the filter needed as JSON, and that were not.'}
-        remaining: {type: integer, description: Offsets that are still to scan.}
+        remaining: {type: integer, format: int64, description: Offsets that are still to scan.}
         uncounted_partitions: {type: array, items: {type: integer}, description: 'They are still to scan, too, but their leader could not be asked for offsets.'}
         stopped: {type: string, enum: [end, limit, time, error]}
         cursor: {type: [string, 'null'], description: Null at the end.}
@@ -1602,7 +1607,7 @@ components:
       properties:
         topic: {type: string}
         partitions: {type: integer}
-        lag: {type: [integer, 'null']}
+        lag: {type: [integer, 'null'], format: int64}
         lag_bytes: {type: integer}
         lag_seconds: {type: number}
         hourly_files_until: {type: [string, 'null'], description: As in RFC 3339.}
@@ -1667,25 +1672,25 @@ components:
           type: [object, 'null']
           required: [time_ms, from_ms, to_ms, deep, missing, doubled, unchecked]
           properties:
-            time_ms: {type: integer}
-            from_ms: {type: [integer, 'null']}
-            to_ms: {type: [integer, 'null']}
+            time_ms: {type: integer, format: int64}
+            from_ms: {type: [integer, 'null'], format: int64}
+            to_ms: {type: [integer, 'null'], format: int64}
             deep: {type: boolean}
-            missing: {type: integer, description: 'Records, or offsets where they were not counted.'}
-            doubled: {type: integer}
-            unchecked: {type: integer, description: Findings.}
+            missing: {type: integer, format: int64, description: 'Records, or offsets where they were not counted.'}
+            doubled: {type: integer, format: int64}
+            unchecked: {type: integer, format: int64, description: Findings.}
         name: {type: string}
         state: {type: string, description: See guides/links.md#monitor.}
         reason: {type: string}
         cluster_id: {type: [string, 'null']}
         failed: {type: integer}
         stalled: {type: integer}
-        lag: {type: [integer, 'null']}
+        lag: {type: [integer, 'null'], format: int64}
         lag_seconds: {type: [number, 'null']}
         source: {type: array, items: {type: string}}
         is_replay: {type: boolean, description: Its source is this cluster.}
         late_topics: {type: array, items: {type: string}, description: 'Topics here that are stuck, over a minute behind, or whose lag is unknown.'}
-        position: {type: [integer, 'null'], description: The sum of its positions in the source.}
+        position: {type: [integer, 'null'], format: int64, description: The sum of its positions in the source.}
         kept: {type: [integer, 'null']}
     LinkRow:
       allOf: [{$ref: '#/components/schemas/LinkState'}]
@@ -1710,8 +1715,8 @@ components:
         state: {type: string}
         reason: {type: string}
         is_promoting: {type: boolean}
-        position: {type: [integer, 'null']}
-        lag: {type: [integer, 'null']}
+        position: {type: [integer, 'null'], format: int64}
+        lag: {type: [integer, 'null'], format: int64}
         lag_seconds: {type: [number, 'null']}
         kept: {type: [integer, 'null']}
         dropped: {type: [integer, 'null']}
@@ -1770,7 +1775,7 @@ components:
       type: object
       required: [history, deleted_unread]
       properties:
-        deleted_unread: {type: [integer, 'null'], description: Offsets that were deleted before the group has read them.}
+        deleted_unread: {type: [integer, 'null'], format: int64, description: Offsets that were deleted before the group has read them.}
         history: {type: array, items: {$ref: '#/components/schemas/LagPoint'}, description: The oldest first.}
     GroupRow:
       type: object
@@ -1812,11 +1817,11 @@ components:
       type: object
       required: [committed_offset, start_offset, end_offset, lag, deleted_unread, member_id, error]
       properties:
-        committed_offset: {type: [integer, 'null']}
-        start_offset: {type: [integer, 'null']}
-        deleted_unread: {type: [integer, 'null'], description: Offsets that were deleted before the group has read them.}
-        end_offset: {type: [integer, 'null']}
-        lag: {type: [integer, 'null']}
+        committed_offset: {type: [integer, 'null'], format: int64}
+        start_offset: {type: [integer, 'null'], format: int64}
+        deleted_unread: {type: [integer, 'null'], format: int64, description: Offsets that were deleted before the group has read them.}
+        end_offset: {type: [integer, 'null'], format: int64}
+        lag: {type: [integer, 'null'], format: int64}
         member_id: {type: [string, 'null']}
         error: {$ref: '#/components/schemas/ErrorName'}
     Group:
@@ -1829,8 +1834,8 @@ components:
         type: {type: string}
         assignor: {type: string}
         epoch: {type: [integer, 'null']}
-        total_lag: {type: [integer, 'null'], description: Null if the lag of a partition is unknown.}
-        total_deleted_unread: {type: [integer, 'null']}
+        total_lag: {type: [integer, 'null'], format: int64, description: Null if the lag of a partition is unknown.}
+        total_deleted_unread: {type: [integer, 'null'], format: int64}
         members: {type: array, items: {$ref: '#/components/schemas/Member'}}
         offsets: {type: array, items: {$ref: '#/components/schemas/GroupOffset'}}
     MovedOffset:
@@ -1854,7 +1859,7 @@ components:
         transactional_id: {type: string}
         coordinator: {type: integer}
         state: {type: string}
-        producer_id: {type: integer}
+        producer_id: {type: integer, format: int64}
         producer_epoch: {type: integer}
         timeout_ms: {type: integer}
         start_time_ms: {type: [integer, 'null']}
@@ -1864,8 +1869,8 @@ components:
       type: object
       required: [first_offset, producer_id, producer_epoch, transactional_id]
       properties:
-        first_offset: {type: integer}
-        producer_id: {type: integer}
+        first_offset: {type: integer, format: int64}
+        producer_id: {type: integer, format: int64}
         producer_epoch: {type: integer}
         transactional_id: {type: [string, 'null']}
     Transactions:

@@ -50,7 +50,7 @@ struct HttpResponse {
 };
 
 // Returns {"error": why}.
-HttpResponse error_response(unsigned status, std::string_view why);
+HttpResponse error_response(unsigned status, std::string_view why, std::string_view code = {});
 
 // Each lane has threads of its own, so its requests wait for no other lane.
 enum class Lane : uint8_t {

@@ -39,7 +39,10 @@ class Report {
   void end_early(Error error);
   // Sets the line that says how much was done, in case the run does not do everything.
   void close_with(std::string summary) { summary_ = std::move(summary); }
+  // Notes that the error which ends the operation is one that --force overrides.
+  void offer_force() { needs_force_ = true; }
 
+  bool needs_force() const { return needs_force_; }
   bool failed() const { return failed_; }
   const std::optional<Error>& early_end() const { return early_end_; }
   const std::vector<Remark>& remarks() const { return remarks_; }
@@ -51,7 +54,7 @@ class Report {
   void say(Remark remark);
 
   Listener listener_;
-  bool failed_ = false, in_footnotes_ = false;
+  bool failed_ = false, in_footnotes_ = false, needs_force_ = false;
   std::vector<Remark> remarks_;
   std::vector<std::string> footnotes_;
   std::optional<Error> early_end_;

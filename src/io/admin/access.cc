@@ -314,7 +314,8 @@ Verdict Access::judge(const HttpRequest& request, const std::optional<SignedOn>&
 
 HttpResponse Access::response_to(const HttpRequest& request, const Refusal& refusal) const {
   HttpResponse response = refusal.to_response();
-  if (request.path.starts_with("/v1/")) response = error_response(response.status, refusal.why);
+  const char* code = refusal.kind == Refusal::Kind::kRole ? "lacks_role" : "";
+  if (request.path.starts_with("/v1/")) response = error_response(response.status, refusal.why, code);
   response.headers["X-Tributary-Logins"] = fmt::format("{}", fmt::join(logins(), ","));
   if (asks_to_forget(request)) response.headers["Set-Cookie"] = fmt::format("{}=; Max-Age=0", kForgetCookie);
   return response;

@@ -339,8 +339,10 @@ std::optional<std::string_view> HttpRequest::header(std::string_view name) const
   return found->second;
 }
 
-HttpResponse error_response(unsigned status, std::string_view why) {
-  return {status, "application/json", json_text(nlohmann::json{{"error", why}}) + "\n"};
+HttpResponse error_response(unsigned status, std::string_view why, std::string_view code) {
+  nlohmann::json body{{"error", why}};
+  if (!code.empty()) body["code"] = code;
+  return {status, "application/json", json_text(body) + "\n"};
 }
 
 HttpServer::HttpServer() : impl_(std::make_unique<Impl>()) {}

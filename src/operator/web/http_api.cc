@@ -62,11 +62,15 @@ std::string lines_of(const ops::Report& report, bool only_failures) {
   return lines;
 }
 
+std::string_view code_of(const ops::Report& report) { return report.needs_force() ? "needs_force" : ""; }
+
 // Returns the result alone. A part that has failed makes it an error.
 HttpResponse plain_response(const Route& route, const Call& call, Result<Json> result) {
   const ops::Report& report = call.session.report;
   if (result && report.early_end()) result = tl::unexpected(*report.early_end());
-  if (!result) return admin::error_response(status_of(result.error(), call.request), result.error().message);
+  if (!result)
+    return admin::error_response(status_of(result.error(), call.request), result.error().message,
+                                 code_of(report));
   if (!report.failed() || route.kind == Route::Kind::kVerdict) return json_response(200, *result, 2);
   if (route.kind == Route::Kind::kCanStop) return json_response(409, *result, 2);
   return admin::error_response(400, lines_of(report, false));
@@ -89,6 +93,7 @@ HttpResponse reported_response(const Call& call, Result<Json> result) {
         Error{report.early_end() ? report.early_end()->code : Errc::kInvalidArgument, lines_of(report, true)};
   if (result) json["result"] = std::move(*result);
   if (error) json["error"] = error->message;
+  if (error && !code_of(report).empty()) json["code"] = code_of(report);
   return json_response(error ? status_of(*error, call.request) : 200, json, -1);
 }
 

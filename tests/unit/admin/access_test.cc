@@ -58,6 +58,13 @@ TEST(AdminAccess, Roles_DecideByMethodAndPath) {
   }
 }
 
+TEST(AdminAccess, MissingRole_HasACodeForTheConsole) {
+  const Access access = access_with(kUsers).value();
+  const HttpRequest request{"/v1/links/a", "", "", "DELETE", {{"authorization", basic("prom:look")}}};
+  EXPECT_EQ(access.response_to(request, access.judge(request).refusal.value()).body,
+            "{\"code\":\"lacks_role\",\"error\":\"prom lacks the role operate\"}\n");
+}
+
 TEST(AdminAccess, SingleSignOn_ClosesThePortAndItsCookieChangesNothingAlone) {
   const Access access = *access_with({{"admin.oidc.issuer", "https://login.example"},
                                       {"admin.oidc.console.url", "https://console.example/"}});

@@ -1,6 +1,7 @@
 import { useState } from "react";
 import { Page } from "../api/cluster";
 import { useResource, useSteady } from "../api/resource";
+import { Quota } from "../api/schema";
 import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { bytesPerSecond, perSecond, UNKNOWN } from "../text/format";
@@ -14,8 +15,7 @@ import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 
 /** Null: not part of the entity. Empty: each. */
-type Entity = Record<"user" | "client_id" | "ip", string | null>;
-type Quota = Entity & { quota: string; value: number };
+type Entity = Pick<Quota, "user" | "client_id" | "ip">;
 
 const CONNECTIONS = "connection_creation_rate";
 

@@ -1,5 +1,6 @@
 import { Page, useSession } from "../api/cluster";
 import { useResource, useSteady } from "../api/resource";
+import { Rule } from "../api/schema";
 import { ChangeButton } from "../change/ChangeButton";
 import { words } from "../text/format";
 import { Text, visible } from "../text/Text";
@@ -10,7 +11,7 @@ import { Empty } from "../ui/Empty";
 import { PagedTable, SearchBox, useListing, usePagePath } from "../ui/lists";
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
-import { isNameable, Rule } from "./rule";
+import { isNameable } from "./rule";
 import { AddRule, CheckAccess, RemoveRule } from "./ruleDialogs";
 
 const COLUMNS: Column<Rule>[] = [

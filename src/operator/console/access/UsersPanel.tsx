@@ -1,8 +1,8 @@
 import { useState } from "react";
 import { Call, pathOf } from "../api/client";
 import { Page } from "../api/cluster";
-import { isObject } from "../api/json";
 import { useResource, useSteady } from "../api/resource";
+import { ChangedUser, ListedUser } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
@@ -17,19 +17,14 @@ import { Notice } from "../ui/Notice";
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 
-interface User {
-  name: string;
-  mechanisms: string[];
-  used_by_nodes: boolean | null;
-}
-
 function generatedPassword(result: unknown) {
-  if (!isObject(result) || typeof result.password !== "string") return null;
+  const password = (result as ChangedUser | null | undefined)?.password;
+  if (typeof password !== "string") return null;
   return (
     <Notice
       tone="warn"
       text="Copy the password now. Nobody can show it again."
-      action={<CopyButton text={result.password} label="Copy the password" />}
+      action={<CopyButton text={password} label="Copy the password" />}
     />
   );
 }
@@ -78,7 +73,7 @@ function DeleteUser({ name }: { name: string }) {
   );
 }
 
-const COLUMNS: Column<User>[] = [
+const COLUMNS: Column<ListedUser>[] = [
   {
     title: "Name",
     cell: ({ name, used_by_nodes }) => (
@@ -136,7 +131,7 @@ const COLUMNS: Column<User>[] = [
 
 export function UsersPanel() {
   const listing = useListing();
-  const users = useSteady(useResource<Page<User>>(usePagePath("v1/users", listing), 15_000));
+  const users = useSteady(useResource<Page<ListedUser>>(usePagePath("v1/users", listing), 15_000));
   const empty = (
     <Empty icon="key" title="No users yet">
       Users log in with SCRAM, on listeners that ask for SASL. The console&apos;s own logins are in the broker&apos;s

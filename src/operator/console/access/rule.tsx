@@ -2,16 +2,6 @@ import { useState } from "react";
 import { words } from "../text/format";
 import { Choices, Row, Select, TextField } from "../ui/fields";
 
-export interface Rule {
-  principal: string;
-  host: string;
-  operation: string;
-  permission: string;
-  resource_type: string;
-  resource_name: string;
-  pattern_type: string;
-}
-
 // The option that names resources of each type.
 const OPTIONS: Record<string, string> = { TOPIC: "topics", GROUP: "groups", TRANSACTIONAL_ID: "transactional_ids" };
 

@@ -1,12 +1,13 @@
 import { useState } from "react";
 import { asApiError, request, withQuery } from "../api/client";
+import { Rule, Verdict } from "../api/schema";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { sentence, words } from "../text/format";
 import { Button } from "../ui/Button";
 import { closeDialog, Dialog } from "../ui/Dialog";
 import { Check, Form } from "../ui/fields";
 import { Notice } from "../ui/Notice";
-import { resourceOption, Rule, useRuleFields } from "./rule";
+import { resourceOption, useRuleFields } from "./rule";
 
 export function AddRule() {
   const { fields, hasName, options } = useRuleFields();
@@ -42,13 +43,6 @@ export function RemoveRule({ rule }: { rule: Rule }) {
       call={{ method: "POST", path: "v1/acls/remove", body }}
     />
   );
-}
-
-interface Verdict {
-  operation: string;
-  resource_name: string;
-  allowed: boolean;
-  reason: string;
 }
 
 /** A denial is a failure of the command, so it may come with an error. */

@@ -1,12 +1,8 @@
 import { isObject, parseExact } from "./json";
 import { askForLogin, currentAuthorization, Way } from "./login";
+import { Failure, Report as AnyReport } from "./schema";
 
-export interface Report<T> {
-  result: T;
-  command: string | null;
-  notes: string[];
-  failures: string[];
-}
+export type Report<T> = AnyReport & { result: T };
 
 export interface Call {
   method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -27,7 +23,7 @@ export class ApiError extends Error {
   constructor(
     message: string,
     readonly status: number | null,
-    readonly report: Partial<Report<unknown>> = {},
+    readonly report: Partial<Failure> = {},
   ) {
     super(message);
   }
@@ -101,9 +97,7 @@ function errorOf({ status, body }: Answer): ApiError {
   return new ApiError(detail || `The broker, or a proxy before it, answered with status ${status}.`, status);
 }
 
-const LACKS_ROLE = / lacks the role (view|operate)$/;
-
-const needsLogin = ({ status, message }: ApiError) => status === 401 || (status === 403 && LACKS_ROLE.test(message));
+const needsLogin = ({ status, report }: ApiError) => status === 401 || report.code === "lacks_role";
 
 /** Sends a request. If it needs a login, asks for one and sends it again. */
 export async function send(call: Call, options: CallOptions = {}): Promise<Answer> {

@@ -1,7 +1,8 @@
 import { toBase64, utf8 } from "../text/bytes";
+import { Session } from "./schema";
 import { Store } from "./store";
 
-export type Way = "password" | "sign-on";
+export type Way = Session["logins"][number];
 
 export interface LoginPrompt {
   reason: string;

@@ -1,7 +1,8 @@
 import { useState } from "react";
 import { asApiError, logOut } from "../api/client";
-import { Session, useHealth, useSession } from "../api/cluster";
+import { useHealth, useSession } from "../api/cluster";
 import { askForLogin } from "../api/login";
+import { Session } from "../api/schema";
 import { useStore } from "../api/store";
 import { Text } from "../text/Text";
 import { Status } from "../ui/Badge";

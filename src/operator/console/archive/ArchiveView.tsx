@@ -1,4 +1,5 @@
 import { useResource } from "../api/resource";
+import { ArchivedTopic } from "../api/schema";
 import { href } from "../app/route";
 import { bytes, integer, largest, seconds, sentence, sum, UNKNOWN } from "../text/format";
 import { dateTime } from "../text/time";
@@ -9,7 +10,7 @@ import { Panel } from "../ui/Panel";
 import { Stat, Stats } from "../ui/Stats";
 import { Column } from "../ui/Table";
 import { NameLink, View } from "../ui/View";
-import { ArchivedTopic, useArchive } from "./status";
+import { useArchive } from "./status";
 import { TimelinePanel } from "./TimelinePanel";
 
 const linkTo = (topic: string) => <NameLink to={href(["archive", topic])}>{topic}</NameLink>;

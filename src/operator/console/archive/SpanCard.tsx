@@ -1,4 +1,5 @@
 import { useState } from "react";
+import { Timeline } from "../api/schema";
 import { href, setParams, useParam } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { isComplete } from "../records/scan";
@@ -11,7 +12,7 @@ import { openDialog } from "../ui/Dialog";
 import { Form, TextField } from "../ui/fields";
 import { Card } from "../ui/Panel";
 import { ReplayDialog, RestoreDialog, Selection } from "./dialogs";
-import { Range, Timeline } from "./timeline";
+import { Range } from "./timeline";
 
 function Count({ topic, selection, round }: { topic: string; selection: Selection; round: number }) {
   const scan = useScan(topic, { ...selection, mode: "count", order: "oldest" }, round);

@@ -1,8 +1,9 @@
 import { ReactNode } from "react";
+import { Span, Timeline } from "../api/schema";
 import { compact, largest } from "../text/format";
 import { timeTicks } from "../text/time";
 import { useWidth } from "../ui/hooks";
-import { clamp, Range, Span, Timeline } from "./timeline";
+import { clamp, Range } from "./timeline";
 
 const AXIS_HEIGHT = 24;
 const BARS_HEIGHT = 170;

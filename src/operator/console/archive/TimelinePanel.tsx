@@ -1,5 +1,6 @@
 import { pathOf } from "../api/client";
 import { useResource } from "../api/resource";
+import { Timeline } from "../api/schema";
 import { setParams, useParam } from "../app/route";
 import { bytes, integer } from "../text/format";
 import { dateTime, parseTime } from "../text/time";
@@ -8,7 +9,7 @@ import { Notices } from "../ui/Notice";
 import { Panel } from "../ui/Panel";
 import { Brush } from "./Brush";
 import { SpanCard } from "./SpanCard";
-import { clamp, KINDS, Range, rangeOf, Timeline } from "./timeline";
+import { clamp, KINDS, Range, rangeOf } from "./timeline";
 import { TimelineChart } from "./TimelineChart";
 
 function Legend({ timeline: { partitions, partitions_total, hourly_files_until } }: { timeline: Timeline }) {

@@ -1,32 +1,4 @@
-import { Int } from "../api/json";
-
-export interface Span {
-  kind: "archived" | "disk" | "waiting" | "gap";
-  from_time: number | null;
-  to_time: number | null;
-  start_offset: Int;
-  end_offset: Int;
-}
-
-export interface Bucket {
-  from_time: number;
-  to_time: number;
-  records: number;
-  bytes: number;
-}
-
-export interface Timeline {
-  exists: boolean;
-  is_archived: boolean;
-  now: number;
-  from_time: number | null;
-  to_time: number | null;
-  archived_bytes: number;
-  hourly_files_until: number | null;
-  buckets: Bucket[];
-  partitions_total: number;
-  partitions: { partition: number; spans: Span[] }[];
-}
+import { Span, Timeline } from "../api/schema";
 
 export const KINDS: Record<Span["kind"], string> = {
   archived: "In the archive",

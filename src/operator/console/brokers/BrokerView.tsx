@@ -1,7 +1,8 @@
 import { useState } from "react";
 import { asApiError, request } from "../api/client";
-import { Broker, useActivity, useBrokers } from "../api/cluster";
+import { useActivity, useBrokers } from "../api/cluster";
 import { isObject } from "../api/json";
+import { Broker } from "../api/schema";
 import { ChangeButton } from "../change/ChangeButton";
 import { SettingsPanel } from "../settings/SettingsPanel";
 import { bytes, bytesPerSecond, integer, sentence } from "../text/format";

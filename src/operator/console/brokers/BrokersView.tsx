@@ -1,4 +1,5 @@
-import { Broker, useActivity, useBrokers } from "../api/cluster";
+import { useActivity, useBrokers } from "../api/cluster";
+import { Broker } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { bytes, bytesPerSecond, integer, UNKNOWN } from "../text/format";

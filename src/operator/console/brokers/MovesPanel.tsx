@@ -1,4 +1,5 @@
 import { useResource } from "../api/resource";
+import { RunningMove } from "../api/schema";
 import { ChangeButton } from "../change/ChangeButton";
 import { bytes, plural, sentence, sum, words } from "../text/format";
 import { openDialog } from "../ui/Dialog";
@@ -9,18 +10,7 @@ import { Column } from "../ui/Table";
 import { TopicLink } from "../ui/View";
 import { CancelMoves } from "./dialogs";
 
-interface Move {
-  topic: string;
-  partition: number;
-  from: number[];
-  to: number[];
-  copied_bytes: number;
-  total_bytes: number;
-  state: string;
-  reason: string | null;
-}
-
-const COLUMNS: Column<Move>[] = [
+const COLUMNS: Column<RunningMove>[] = [
   { title: "Topic", cell: ({ topic }) => <TopicLink topic={topic} tab="partitions" /> },
   { title: "Partition", look: "number", cell: ({ partition }) => partition },
   { title: "Brokers", cell: ({ from, to }) => `${from.join(", ")} → ${to.join(", ")}` },
@@ -55,9 +45,9 @@ const COLUMNS: Column<Move>[] = [
 
 /** With a broker: only the moves to and from it, and no panel without such a move. */
 export function MovesPanel({ broker }: { broker?: number }) {
-  const moves = useResource<Move[]>("v1/topics/moves", 3000);
+  const moves = useResource<RunningMove[]>("v1/topics/moves", 3000);
   const listing = useListing("moves-");
-  const isOwn = ({ from, to }: Move) => broker === undefined || from.includes(broker) !== to.includes(broker);
+  const isOwn = ({ from, to }: RunningMove) => broker === undefined || from.includes(broker) !== to.includes(broker);
   const own = moves.data?.filter(isOwn) ?? [];
   const count = own.length;
   const copied = `${bytes(sum(own, (one) => one.copied_bytes))} of ${bytes(sum(own, (one) => one.total_bytes))}`;

@@ -1,4 +1,5 @@
-import { Broker, useHealth } from "../api/cluster";
+import { useHealth } from "../api/cluster";
+import { Broker } from "../api/schema";
 import { bytes, sum, UNKNOWN, words } from "../text/format";
 import { Status } from "../ui/Badge";
 import { Meter } from "../ui/Stats";

@@ -13,8 +13,8 @@ import { isUnanswered, Outcome, Pin, useChange } from "./useChange";
 const LONGEST_COMMAND = 20_000;
 const MOST_NOTES = 70;
 
-/** The broker refuses a change that would lock the nodes out, and names the option that overrides it. */
-const needsForce = (outcome: Outcome | null) => Boolean(outcome?.error?.message.includes("give --force"));
+/** The broker refuses a change that would lock the nodes out, unless it is forced. */
+const needsForce = (outcome: Outcome | null) => outcome?.error?.report.code === "needs_force";
 
 function Failure({ error, isDryRun }: { error: ApiError; isDryRun: boolean }) {
   let title = isDryRun ? "The dry run failed" : "The change failed";

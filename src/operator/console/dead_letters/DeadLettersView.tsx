@@ -1,9 +1,9 @@
 import { useState } from "react";
 import { Page } from "../api/cluster";
 import { useResource } from "../api/resource";
+import { TopicRow } from "../api/schema";
 import { href, navigate } from "../app/route";
 import { bytes, integer } from "../text/format";
-import { Topic } from "../topics/topic";
 import { TopicField } from "../topics/TopicField";
 import { Button } from "../ui/Button";
 import { Empty } from "../ui/Empty";
@@ -13,13 +13,13 @@ import { Column, Table } from "../ui/Table";
 import { NameLink, View } from "../ui/View";
 import { Letters } from "./Letters";
 
-const COLUMNS: Column<Topic>[] = [
+const COLUMNS: Column<TopicRow>[] = [
   { title: "Topic", cell: ({ name }) => <NameLink to={href(["dead-letters", name])}>{name}</NameLink> },
   { title: "Records", look: "number", cell: ({ activity }) => integer(activity?.records) },
   { title: "Size", look: "number", cell: ({ activity }) => bytes(activity?.size_bytes) },
 ];
 
-const useTopicsWith = (word: string) => useResource<Page<Topic>>(`v1/topics?q=${word}&activity=true`, 15_000);
+const useTopicsWith = (word: string) => useResource<Page<TopicRow>>(`v1/topics?q=${word}&activity=true`, 15_000);
 
 function LikelyTopics() {
   const found = [useTopicsWith("dead"), useTopicsWith("dlq"), useTopicsWith("dlt")];

@@ -1,9 +1,10 @@
 import { useState } from "react";
+import { DeadLetters } from "../api/schema";
 import { hrefWith, href, setParams, useParam } from "../app/route";
 import { ReplayDialog } from "../archive/dialogs";
 import { ChangeButton } from "../change/ChangeButton";
 import { RecordDetail } from "../records/RecordDetail";
-import { isComplete, LetterGroup } from "../records/scan";
+import { isComplete } from "../records/scan";
 import { ScanStatus } from "../records/ScanStatus";
 import { useScan } from "../records/useScan";
 import { integer, largest, plural, sum } from "../text/format";
@@ -22,14 +23,14 @@ interface Props {
   from?: string;
 }
 
-function sendBack({ topic, from }: Props, groups: LetterGroup[]) {
+function sendBack({ topic, from }: Props, groups: DeadLetters[]) {
   const filter = groups.map((group) => (groups.length > 1 ? `(${group.filter})` : group.filter)).join(" or ");
   openDialog(
     <ReplayDialog topic={topic} origin={groups[0]?.topic ?? ""} selection={{ from, filter: filter || undefined }} />,
   );
 }
 
-function Reason({ group, most, ...scope }: Props & { group: LetterGroup; most: number }) {
+function Reason({ group, most, ...scope }: Props & { group: DeadLetters; most: number }) {
   const isOpen = useParam("example") === group.filter;
   const { reason, count, first_time, last_time, filter, example } = group;
   return (

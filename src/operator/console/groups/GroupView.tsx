@@ -1,5 +1,6 @@
 import { pathOf } from "../api/client";
 import { Resource, useResource } from "../api/resource";
+import { Group, GroupOffset, Lag, LagPoint, Member } from "../api/schema";
 import { ChangeButton } from "../change/ChangeButton";
 import { LineChart, Series } from "../charts/LineChart";
 import { compact, integer, largest, plural, seconds, UNKNOWN } from "../text/format";
@@ -12,13 +13,13 @@ import { Meter } from "../ui/Stats";
 import { Column } from "../ui/Table";
 import { Tabs, TopicLink, View } from "../ui/View";
 import { DeleteGroup, ResetOffsets } from "./dialogs";
-import { DeletedUnread, Group, GroupState, Lag, LagSample, Member, Offset } from "./group";
+import { DeletedUnread, GroupState } from "./group";
 
-const RECORDS: Series<LagSample>[] = [{ label: "Now", color: "accent", valueOf: ({ lag }) => lag }];
-const SECONDS: Series<LagSample>[] = [{ label: "Now", color: "violet", valueOf: ({ lag_seconds }) => lag_seconds }];
+const RECORDS: Series<LagPoint>[] = [{ label: "Now", color: "accent", valueOf: ({ lag }) => lag }];
+const SECONDS: Series<LagPoint>[] = [{ label: "Now", color: "violet", valueOf: ({ lag_seconds }) => lag_seconds }];
 const NO_SAMPLES = "The chart begins when the group has partitions, and their lag is known.";
 
-function offsetColumns({ members, offsets }: Group): Column<Offset>[] {
+function offsetColumns({ members, offsets }: Group): Column<GroupOffset>[] {
   const most = largest(offsets, ({ lag }) => lag) ?? 0;
   const clients = new Map(members.map(({ member_id, client_id }) => [member_id, client_id]));
   return [

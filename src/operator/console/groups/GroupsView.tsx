@@ -1,3 +1,4 @@
+import { GroupRow } from "../api/schema";
 import { href, setParams, useParam } from "../app/route";
 import { Sparkline } from "../charts/Sparkline";
 import { integer, plural, seconds, UNKNOWN } from "../text/format";
@@ -7,17 +8,9 @@ import { PagedTable, SearchBox, useListing, usePagePath, usePageWithActivity } f
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { NameLink, View } from "../ui/View";
-import { DeletedUnread, GroupState, Lag } from "./group";
+import { DeletedUnread, GroupState } from "./group";
 
-interface ListedGroup {
-  group: string;
-  coordinator: number;
-  state: string;
-  type: string | null;
-  activity?: Lag | null;
-}
-
-const COLUMNS: Column<ListedGroup>[] = [
+const COLUMNS: Column<GroupRow>[] = [
   { title: "Name", sort: "name", cell: ({ group }) => <NameLink to={href(["groups", group])}>{group}</NameLink> },
   { title: "State", sort: "state", cell: ({ state }) => <GroupState state={state} /> },
   { title: "Type", look: "minor", cell: ({ type }) => type ?? UNKNOWN },
@@ -39,7 +32,7 @@ const COLUMNS: Column<ListedGroup>[] = [
 export function GroupsView() {
   const listing = useListing();
   const state = useParam("state");
-  const groups = usePageWithActivity<ListedGroup>(usePagePath("v1/groups", listing, { state }));
+  const groups = usePageWithActivity<GroupRow>(usePagePath("v1/groups", listing, { state }));
   const lead = (
     <>
       <SearchBox label="Search groups" listing={listing} />

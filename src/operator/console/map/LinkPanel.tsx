@@ -1,6 +1,7 @@
 import { useEffect, useRef } from "react";
 import { pathOf } from "../api/client";
 import { useResource } from "../api/resource";
+import { Link, LinkPartition } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { capital, integer, seconds, sentence, UNKNOWN } from "../text/format";
@@ -15,7 +16,7 @@ import { Column, Table } from "../ui/Table";
 import { TopicLink } from "../ui/View";
 import { AuditNotice } from "./audit";
 import { CancelPromotion, ChangeLink, DeleteLink, LinkAction } from "./dialogs";
-import { DescribedLink, Flow, isDone, isLocal, lagOf, LinkPartition, LinkState, toneOf } from "./link";
+import { flowsOf, Flow, isDone, isLocal, lagOf, LinkState, toneOf } from "./link";
 
 const isStuck = ({ state }: LinkPartition) => state === "failed" || state === "stalled";
 const standsStill = (one: LinkPartition) => isStuck(one) || one.state === "stopped";
@@ -36,8 +37,9 @@ const PARTITIONS: Column<LinkPartition>[] = [
 
 const REASON: Column<LinkPartition> = { title: "Reason", look: "prose", cell: ({ reason }) => sentence(reason ?? "") };
 
-function Flows({ link: { definition, partitions } }: { link: DescribedLink }) {
-  const flows = definition?.flows ?? [];
+function Flows({ link }: { link: Link }) {
+  const { partitions } = link;
+  const flows = flowsOf(link);
   const partsOf = (flow: Flow) =>
     flows.length === 1 ? partitions : partitions.filter((one) => one.flow === flow.name);
   const columns: Column<Flow>[] = [
@@ -84,12 +86,12 @@ function Flows({ link: { definition, partitions } }: { link: DescribedLink }) {
   return flows.length > 0 ? <Table label="Flows" rows={flows} columns={columns} /> : null;
 }
 
-function Actions({ link }: { link: DescribedLink }) {
-  const { name, state, partitions, definition } = link;
+function Actions({ link }: { link: Link }) {
+  const { name, state, partitions } = link;
   const button = (action: LinkAction, text: string) => (
     <ChangeButton onClick={() => openDialog(<ChangeLink name={name} action={action} />)}>{text}</ChangeButton>
   );
-  const hasMirrors = state === "deleted" || definition?.flows?.some(({ mode }) => mode !== "gather");
+  const hasMirrors = state === "deleted" || flowsOf(link).some(({ mode }) => mode !== "gather");
   const isHeld = state === "paused" || partitions.some((one) => one.state === "paused");
   const promoting = [...new Set(partitions.filter((one) => one.is_promoting).map(({ topic }) => topic))];
   if (name.startsWith("@")) return null;
@@ -111,7 +113,7 @@ function Actions({ link }: { link: DescribedLink }) {
   );
 }
 
-function Details({ link }: { link: DescribedLink }) {
+function Details({ link }: { link: Link }) {
   const listing = useListing();
   const { state, reason, partitions, refused_topics } = link;
   const stuck = partitions.filter(isStuck);
@@ -152,7 +154,7 @@ function Details({ link }: { link: DescribedLink }) {
 }
 
 export function LinkPanel({ name }: { name: string }) {
-  const link = useResource<DescribedLink>(pathOf("links", name));
+  const link = useResource<Link>(pathOf("links", name));
   const anchor = useRef<HTMLDivElement>(null);
   useEffect(() => {
     anchor.current?.focus({ preventScroll: true });

@@ -1,3 +1,4 @@
+import { LinkRow } from "../api/schema";
 import { href, useParam } from "../app/route";
 import { Sparkline } from "../charts/Sparkline";
 import { compact, integer, largest, perSecond, seconds, sentence, sum, UNKNOWN } from "../text/format";
@@ -9,12 +10,12 @@ import { Stat, Stats } from "../ui/Stats";
 import { Column } from "../ui/Table";
 import { NameLink, View } from "../ui/View";
 import { AuditStat, AuditState } from "./audit";
-import { isLocal, Link, LinkState } from "./link";
+import { isLocal, LinkState } from "./link";
 import { LinkPanel } from "./LinkPanel";
 import { River } from "./River";
 import { useLinks } from "./useLinks";
 
-function Figures({ links }: { links: Link[] }) {
+function Figures({ links }: { links: LinkRow[] }) {
   const running = links.filter(({ state }) => state === "running" || state === "degraded").length;
   const stuck = sum(links, ({ failed, stalled }) => failed + stalled);
   const isKnown = links.every((link) => link.lag !== null || (link.state === "running" && !link.late_topics.length));
@@ -38,15 +39,15 @@ function Figures({ links }: { links: Link[] }) {
 interface ListProps {
   title: string;
   prefix: string;
-  links: Link[];
+  links: LinkRow[];
   ratesOf: (name: string) => number[];
 }
 
 function LinkList({ title, prefix, links, ratesOf }: ListProps) {
   const listing = useListing(prefix);
-  const hasCaughtUp = (link: Link) =>
+  const hasCaughtUp = (link: LinkRow) =>
     isLocal(link) && link.state === "running" && link.partitions > 0 && link.lag === 0;
-  const columns: Column<Link>[] = [
+  const columns: Column<LinkRow>[] = [
     {
       title: "Name",
       sort: "name",

@@ -1,5 +1,6 @@
 import { useId } from "react";
 import { useBrokers, useSession } from "../api/cluster";
+import { LinkRow } from "../api/schema";
 import { href } from "../app/route";
 import { stateOf } from "../brokers/parts";
 import { Sparkline } from "../charts/Sparkline";
@@ -7,7 +8,7 @@ import { compact, perSecond, seconds, words } from "../text/format";
 import { Text } from "../text/Text";
 import { useWidth } from "../ui/hooks";
 import { Box, layOut, Stream } from "./layout";
-import { Link, LinkState, toneOf } from "./link";
+import { LinkState, toneOf } from "./link";
 import { Links } from "./useLinks";
 
 const STRAND_GAP = 4.5;
@@ -15,7 +16,7 @@ const MOST_LAMPS = 12;
 
 interface WaterProps {
   stream: Stream;
-  link: Link;
+  link: LinkRow;
   rates: number[];
   isFaded: boolean;
 }
@@ -49,7 +50,7 @@ function Water({ stream: { pathAt, thickness, fromX, toX }, link, rates, isFaded
   );
 }
 
-function Source({ link, box, rates, isChosen }: { link: Link; box: Box; rates: number[]; isChosen: boolean }) {
+function Source({ link, box, rates, isChosen }: { link: LinkRow; box: Box; rates: number[]; isChosen: boolean }) {
   const stuck = link.failed + link.stalled;
   const isIdle = link.partitions === 0 && link.lag_seconds === null;
   return (

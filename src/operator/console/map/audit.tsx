@@ -1,10 +1,11 @@
+import { LinkRow } from "../api/schema";
 // Shows the last result of `tributary platform verify`.
 import { compact, integer } from "../text/format";
 import { dateTime } from "../text/time";
 import { Status, Tone } from "../ui/Badge";
 import { Notice } from "../ui/Notice";
 import { Stat } from "../ui/Stats";
-import { Audit, Link } from "./link";
+import { Audit } from "./link";
 
 const KINDS = ["missing", "doubled", "unchecked"] as const;
 
@@ -27,7 +28,7 @@ export function AuditState({ audit }: { audit: Audit | null }) {
   return <Status tone={toneOf(audit)}>{audit ? `${dateTime(audit.time_ms)}: ${verdictOf(audit)}` : "Never"}</Status>;
 }
 
-export function AuditStat({ links }: { links: Link[] }) {
+export function AuditStat({ links }: { links: LinkRow[] }) {
   const tones = links.map(({ audit }) => toneOf(audit));
   const clean = tones.filter((tone) => tone === "good").length;
   const isNever = tones.every((tone) => tone === "plain");

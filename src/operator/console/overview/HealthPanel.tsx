@@ -1,8 +1,9 @@
-import { Health, useHealth } from "../api/cluster";
+import { useHealth } from "../api/cluster";
 import { useResource } from "../api/resource";
+import { ArchiveFault, Health, LinkRow } from "../api/schema";
 import { href } from "../app/route";
-import { ArchiveFault, useArchive } from "../archive/status";
-import { Link, toneOf } from "../map/link";
+import { useArchive } from "../archive/status";
+import { toneOf } from "../map/link";
 import { useLinks } from "../map/useLinks";
 import { plural, sentence } from "../text/format";
 import { Text } from "../text/Text";
@@ -74,7 +75,7 @@ function ArchiveFinding({ faults }: { faults: ArchiveFault[] }) {
 }
 
 /** Links are not part of the cluster's health either. */
-function LinkFinding({ link: { name, state, reason } }: { link: Link }) {
+function LinkFinding({ link: { name, state, reason } }: { link: LinkRow }) {
   return (
     <li>
       <Badge tone="warn">Warning</Badge>

@@ -1,5 +1,6 @@
-import { Activity, Page, Sample, useActivity, useCluster, useSession } from "../api/cluster";
+import { Page, useActivity, useCluster, useSession } from "../api/cluster";
 import { Resource, useResource, useSteady } from "../api/resource";
+import { Activity, Sample } from "../api/schema";
 import { setParams, useParam } from "../app/route";
 import { LineChart, Series } from "../charts/LineChart";
 import { River } from "../map/River";

@@ -1,4 +1,5 @@
-import { QuorumNode, useHealth, useQuorum } from "../api/cluster";
+import { useHealth, useQuorum } from "../api/cluster";
+import { QuorumNode } from "../api/schema";
 import { integer, milliseconds, UNKNOWN, words } from "../text/format";
 import { Badge } from "../ui/Badge";
 import { Panel } from "../ui/Panel";

@@ -1,4 +1,5 @@
-import { Activity, Broker, useBrokers, useHealth } from "../api/cluster";
+import { useBrokers, useHealth } from "../api/cluster";
+import { Activity, Broker } from "../api/schema";
 import { href } from "../app/route";
 import { BrokerState, DiskMeter, stateOf } from "../brokers/parts";
 import { bytesPerSecond, integer, plural } from "../text/format";

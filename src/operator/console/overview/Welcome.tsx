@@ -1,4 +1,4 @@
-import { Cluster } from "../api/cluster";
+import { Cluster } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { CreateTopic } from "../topics/dialogs";

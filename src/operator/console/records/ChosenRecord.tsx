@@ -1,13 +1,14 @@
 import { useEffect, useRef, useState } from "react";
 import { pathOf, withQuery } from "../api/client";
 import { useResource } from "../api/resource";
+import { KafkaRecord, SearchResult } from "../api/schema";
 import { setParams } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Loaded } from "../ui/Panel";
 import { ProduceDialog } from "./ProduceDialog";
-import { idOf, KafkaRecord } from "./record";
+import { idOf } from "./record";
 import { RecordDetail } from "./RecordDetail";
 
 const HOUR = 3_600_000;
@@ -23,7 +24,7 @@ export function ChosenRecord({ topic, id, listed }: { topic: string; id: string;
     limit: 1,
     read_committed: "false",
   });
-  const fetched = useResource<{ records: KafkaRecord[] }>(kept ? null : path, HOUR);
+  const fetched = useResource<SearchResult>(kept ? null : path, HOUR);
   const record = kept ?? listed ?? fetched.data?.records.find((one) => idOf(one) === id);
   const aside = useRef<HTMLElement>(null);
 

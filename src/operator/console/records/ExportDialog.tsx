@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from "react";
 import { asApiError, pathOf, send } from "../api/client";
+import { Search } from "../api/schema";
 import { bytes, integer, plural, sum } from "../text/format";
 import { Button } from "../ui/Button";
 import { closeDialog, Dialog } from "../ui/Dialog";
 import { Notice } from "../ui/Notice";
 import { Meter } from "../ui/Stats";
 import { save } from "./record";
-import { SearchOptions } from "./scan";
 
 const LARGEST_FILE = 256_000_000;
 
@@ -25,7 +25,7 @@ interface Export {
 /** Saves one file: up to the end, the largest size, an error or a stop. The result tells where to go on. */
 async function exportFile(
   topic: string,
-  options: SearchOptions,
+  options: Search,
   from: Export,
   signal: AbortSignal,
   show: (now: Export) => void,
@@ -68,7 +68,7 @@ async function exportFile(
   return { ...now, files, state: now.state === "done" ? "done" : "paused" };
 }
 
-export function ExportDialog({ topic, options }: { topic: string; options: SearchOptions }) {
+export function ExportDialog({ topic, options }: { topic: string; options: Search }) {
   const [job, setJob] = useState<Export>({ state: "ready", records: 0, size: 0, files: 0, remaining: 0, unscanned: 0 });
   const controller = useRef<AbortController>();
   useEffect(() => () => controller.current?.abort(), []);

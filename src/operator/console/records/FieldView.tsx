@@ -1,7 +1,8 @@
+import { Field } from "../api/schema";
 import { hex, hexLines } from "../text/bytes";
 import { isJson, Json } from "../text/Json";
 import { Text } from "../text/Text";
-import { bytesOf, Field } from "./record";
+import { bytesOf } from "./record";
 
 const LONGEST_LINE = 200;
 

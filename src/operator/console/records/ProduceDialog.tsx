@@ -1,5 +1,6 @@
 import { useEffect, useState } from "react";
 import { asApiError, pathOf } from "../api/client";
+import { Field, KafkaRecord } from "../api/schema";
 import { Store } from "../api/store";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { toBase64 } from "../text/bytes";
@@ -9,7 +10,7 @@ import { Button } from "../ui/Button";
 import { Choices, NumberField, numberOf, Row, Select, TextArea, TextField } from "../ui/fields";
 import { Notice } from "../ui/Notice";
 import { Draft, draftOf, optionOf } from "./draft";
-import { Field, KafkaRecord, readWhole } from "./record";
+import { readWhole } from "./record";
 
 /** Counts the records that this page has sent, so that a list can show them. */
 export const produced = new Store(0);

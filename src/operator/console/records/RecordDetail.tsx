@@ -1,6 +1,7 @@
 import { useState } from "react";
 import { asApiError } from "../api/client";
 import { useSession } from "../api/cluster";
+import { Field, KafkaRecord } from "../api/schema";
 import { bytes, capital, integer, plural } from "../text/format";
 import { Text } from "../text/Text";
 import { preciseTime } from "../text/time";
@@ -9,7 +10,7 @@ import { Button, CopyButton } from "../ui/Button";
 import { Segments } from "../ui/fields";
 import { Notice } from "../ui/Notice";
 import { FieldBlock, Look, looksOf } from "./FieldView";
-import { bytesOf, Field, idOf, KafkaRecord, readWhole, save } from "./record";
+import { bytesOf, idOf, readWhole, save } from "./record";
 
 const LOOK_NAMES = { json: "JSON", text: "Text", hex: "Hex" };
 

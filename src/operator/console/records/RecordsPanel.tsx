@@ -1,5 +1,6 @@
 import { KeyboardEvent, memo, useState } from "react";
 import { useSession } from "../api/cluster";
+import { KafkaRecord, Search } from "../api/schema";
 import { useStore } from "../api/store";
 import { setParams, useParam } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
@@ -12,8 +13,8 @@ import { ChosenRecord } from "./ChosenRecord";
 import { ExportDialog } from "./ExportDialog";
 import { FieldLine } from "./FieldView";
 import { produced, ProduceDialog } from "./ProduceDialog";
-import { idOf, KafkaRecord } from "./record";
-import { hasLostItsPlace, isComplete, SearchOptions } from "./scan";
+import { idOf } from "./record";
+import { hasLostItsPlace, isComplete } from "./scan";
 import { ScanStatus } from "./ScanStatus";
 import { SearchForm, useSearchOptions } from "./SearchForm";
 import { RunningScan, useScan } from "./useScan";
@@ -79,7 +80,7 @@ function RecordTable({ records, chosen }: { records: KafkaRecord[]; chosen: stri
   );
 }
 
-function NoRecords({ topic, options, scan }: { topic: string; options: SearchOptions; scan: RunningScan }) {
+function NoRecords({ topic, options, scan }: { topic: string; options: Search; scan: RunningScan }) {
   if (scan.error) return null;
   if (options.tail)
     return (

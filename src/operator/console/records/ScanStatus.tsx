@@ -1,11 +1,12 @@
 import { ReactNode } from "react";
+import { Unscanned } from "../api/schema";
 import { bytes, integer, plural, sentence } from "../text/format";
 import { Status } from "../ui/Badge";
 import { Button } from "../ui/Button";
 import { Notice, Notices } from "../ui/Notice";
 import { Age } from "../ui/Panel";
 import { Meter } from "../ui/Stats";
-import { hasLostItsPlace, isComplete, Unscanned } from "./scan";
+import { hasLostItsPlace, isComplete } from "./scan";
 import { RunningScan } from "./useScan";
 
 function State({ scan, isTail }: { scan: RunningScan; isTail: boolean }) {

@@ -1,4 +1,5 @@
 import { useState } from "react";
+import { Search } from "../api/schema";
 import { setParams, useParam, useRoute } from "../app/route";
 import { splitList } from "../text/format";
 import { Button } from "../ui/Button";
@@ -6,13 +7,12 @@ import { Check, Choices, Form, Segments, TextField } from "../ui/fields";
 import { useDraft } from "../ui/hooks";
 import { Icon } from "../ui/Icon";
 import { Notice } from "../ui/Notice";
-import { SearchOptions } from "./scan";
 
 export const FILTER_EXAMPLE = 'json("/price") > 100 and key starts_with "eu-"';
 export const TIME_EXAMPLE = "2026-12-26 09:00, or -1h";
 
 /** The search that the address describes. */
-export function useSearchOptions(): SearchOptions {
+export function useSearchOptions(): Search {
   const { query } = useRoute();
   const get = (name: string) => query.get(name) || undefined;
   const partitions = splitList(get("partitions") ?? "").map(Number);

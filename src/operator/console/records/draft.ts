@@ -1,5 +1,6 @@
+import { Field } from "../api/schema";
 import { toBase64 } from "../text/bytes";
-import { bytesOf, Field } from "./record";
+import { bytesOf } from "./record";
 
 /** A key or value that is being typed. "original" stands for one that is too large to edit. */
 export interface Draft {

@@ -1,24 +1,6 @@
 import { Call, pathOf, send, withQuery } from "../api/client";
-import { Int } from "../api/json";
+import { Field, KafkaRecord } from "../api/schema";
 import { fromBase64, utf8 } from "../text/bytes";
-
-/** Bytes as text if they are UTF-8. With `cut`, only the first of them are here. */
-export interface Field {
-  size: number;
-  text?: string;
-  base64?: string;
-  cut?: boolean;
-}
-
-export interface KafkaRecord {
-  partition: number;
-  offset: Int;
-  timestamp: Int;
-  key: Field | null;
-  value: Field | null;
-  headers: { key: Field; value: Field | null }[];
-  header_count: number;
-}
 
 export const idOf = ({ partition, offset }: KafkaRecord) => `${partition}-${offset}`;
 

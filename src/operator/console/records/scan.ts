@@ -1,58 +1,12 @@
 // A search is a series of short calls, each of which goes on at the cursor of the last.
 import { ApiError, asApiError, pathOf, request } from "../api/client";
-import { Int } from "../api/json";
 import { Resource } from "../api/resource";
+import { DeadLetters, Search, SearchResult } from "../api/schema";
 import { Store } from "../api/store";
-import { KafkaRecord } from "./record";
-
-export interface SearchOptions {
-  order?: "newest" | "oldest";
-  partitions?: number[];
-  offset?: string;
-  from?: string;
-  to?: string;
-  filter?: string;
-  mode?: "count" | "dead_letters";
-  tail?: boolean;
-  read_committed?: boolean;
-}
-
-export interface LetterGroup {
-  reason: string;
-  topic: string | null;
-  count: number;
-  first_time: Int;
-  last_time: Int;
-  filter: string;
-  example: KafkaRecord;
-}
-
-export interface Unscanned {
-  partition: number;
-  start_offset: Int | null;
-  end_offset: Int | null;
-  reason: string;
-  /** The next step tries it again, and reports it anew if that fails. */
-  retried: boolean;
-}
-
-interface Step {
-  records: KafkaRecord[];
-  matched: number;
-  scanned_records: number;
-  scanned_bytes: number;
-  unparsable: number;
-  remaining: Int;
-  uncounted_partitions: number[];
-  stopped: "end" | "limit" | "time" | "error";
-  cursor: string | null;
-  unscanned: Unscanned[];
-  dead_letters?: LetterGroup[];
-}
 
 /** The sum of all steps so far. */
-export interface Progress extends Step, Pick<Resource<unknown>, "time" | "error"> {
-  dead_letters: LetterGroup[];
+export interface Progress extends SearchResult, Pick<Resource<unknown>, "time" | "error"> {
+  dead_letters: DeadLetters[];
   isRunning: boolean;
   /** Offsets that a tail has jumped over to stay live. */
   skipped: number;
@@ -86,7 +40,7 @@ export const isComplete = ({ time, cursor, isRunning }: Progress) =>
 /** The cursor is refused, as after the topic was created anew. So the search can only begin again. */
 export const hasLostItsPlace = ({ error, cursor }: Progress) => error?.status === 400 && cursor !== null;
 
-function mergeGroups(known: LetterGroup[], more: LetterGroup[]): LetterGroup[] {
+function mergeGroups(known: DeadLetters[], more: DeadLetters[]): DeadLetters[] {
   const groups = new Map(known.map((group) => [group.filter, group]));
   for (const group of more) {
     const old = groups.get(group.filter);
@@ -101,7 +55,7 @@ function mergeGroups(known: LetterGroup[], more: LetterGroup[]): LetterGroup[] {
   return [...groups.values()];
 }
 
-function add(sum: Progress, step: Step, isTail: boolean): Progress {
+function add(sum: Progress, step: SearchResult, isTail: boolean): Progress {
   const unscanned = new Map(
     [...sum.unscanned.filter(({ retried }) => !retried), ...step.unscanned].map((part) => [
       `${part.partition} ${part.start_offset ?? ""} ${part.reason}`,
@@ -150,7 +104,7 @@ export class Scan {
 
   constructor(
     private readonly topic: string,
-    private readonly options: SearchOptions,
+    private readonly options: Search,
   ) {}
 
   /** Begins, or goes on: until the next page is full, or to the end if the search only counts. */
@@ -174,9 +128,9 @@ export class Scan {
     this.progress.set({ ...this.progress.get(), ...change });
   }
 
-  private async step(signal: AbortSignal, limit?: number): Promise<Step> {
+  private async step(signal: AbortSignal, limit?: number): Promise<SearchResult> {
     const body = { ...this.options, limit, cursor: this.progress.get().cursor ?? undefined };
-    const { result } = await request<Step>(
+    const { result } = await request<SearchResult>(
       { method: "POST", path: pathOf("topics", this.topic, "/search"), body },
       { signal },
     );

@@ -1,6 +1,7 @@
 import { useEffect, useMemo } from "react";
+import { Search } from "../api/schema";
 import { useStore } from "../api/store";
-import { Progress, Scan, SearchOptions } from "./scan";
+import { Progress, Scan } from "./scan";
 
 export interface RunningScan extends Progress {
   start: () => void;
@@ -8,9 +9,9 @@ export interface RunningScan extends Progress {
 }
 
 /** Searches while the component lives. Other options, or another `round`, begin a new search. */
-export function useScan(topic: string, options: SearchOptions, round = 0): RunningScan {
+export function useScan(topic: string, options: Search, round = 0): RunningScan {
   const key = JSON.stringify({ options, round });
-  const scan = useMemo(() => new Scan(topic, (JSON.parse(key) as { options: SearchOptions }).options), [topic, key]);
+  const scan = useMemo(() => new Scan(topic, (JSON.parse(key) as { options: Search }).options), [topic, key]);
   useEffect(() => {
     scan.start();
     return scan.stop;

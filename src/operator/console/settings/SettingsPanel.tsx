@@ -1,5 +1,6 @@
 import { useState } from "react";
 import { useResource } from "../api/resource";
+import { Setting } from "../api/schema";
 import { useParam } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
@@ -11,14 +12,6 @@ import { TextField } from "../ui/fields";
 import { LocalTable, ParamCheck, SearchBox, useListing } from "../ui/lists";
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
-
-interface Setting {
-  name: string;
-  value: string | null;
-  source: string;
-  read_only: boolean;
-  sensitive: boolean;
-}
 
 interface Target {
   path: string;

@@ -1,7 +1,6 @@
 import { pathOf, withQuery } from "../api/client";
-import { Page } from "../api/cluster";
-import { Int } from "../api/json";
 import { useResource, useSteady } from "../api/resource";
+import { PartitionPage, PartitionRow } from "../api/schema";
 import { href, useParam } from "../app/route";
 import { ElectLeaders, Reassign } from "../brokers/dialogs";
 import { ChangeButton } from "../change/ChangeButton";
@@ -14,23 +13,9 @@ import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { NameLink } from "../ui/View";
 import { AddPartitions } from "./dialogs";
-import { InSync, Topic } from "./topic";
+import { InSync } from "./topic";
 
-interface Partition {
-  partition: number;
-  leader: number | null;
-  replicas: number[];
-  isr: number[];
-  offline_replicas: number[];
-  start_offset: Int | null;
-  end_offset: Int | null;
-  error: string | null;
-  size_bytes: number | null;
-}
-
-export type Partitions = Page<Partition> & { topic: Topic };
-
-function Replicas({ partition: { leader, replicas, isr, offline_replicas } }: { partition: Partition }) {
+function Replicas({ partition: { leader, replicas, isr, offline_replicas } }: { partition: PartitionRow }) {
   const chip = (id: number) => {
     if (offline_replicas.includes(id))
       return (
@@ -53,7 +38,7 @@ function Replicas({ partition: { leader, replicas, isr, offline_replicas } }: { 
   return <div className="chips">{replicas.map(chip)}</div>;
 }
 
-function State({ topic, partition: { leader, replicas, isr, error } }: { topic: string; partition: Partition }) {
+function State({ topic, partition: { leader, replicas, isr, error } }: { topic: string; partition: PartitionRow }) {
   if (leader === null || leader < 0) return <Status tone="bad">Leaderless</Status>;
   if (error)
     return (
@@ -67,8 +52,8 @@ function State({ topic, partition: { leader, replicas, isr, error } }: { topic: 
 export function PartitionsPanel({ topic }: { topic: string }) {
   const listing = useListing();
   const query = { offset: listing.offset || null, unhealthy: Boolean(useParam("unhealthy")) };
-  const partitions = useSteady(useResource<Partitions>(withQuery(pathOf("topics", topic, "/partitions"), query)));
-  const columns: Column<Partition>[] = [
+  const partitions = useSteady(useResource<PartitionPage>(withQuery(pathOf("topics", topic, "/partitions"), query)));
+  const columns: Column<PartitionRow>[] = [
     {
       title: "Partition",
       cell: ({ partition }) => (

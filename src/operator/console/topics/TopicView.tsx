@@ -1,6 +1,7 @@
 import { pathOf, withQuery } from "../api/client";
 import { useRates } from "../api/rates";
 import { useResource } from "../api/resource";
+import { PartitionPage, TopicRow } from "../api/schema";
 import { href } from "../app/route";
 import { TimelinePanel } from "../archive/TimelinePanel";
 import { ChangeButton } from "../change/ChangeButton";
@@ -12,12 +13,12 @@ import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
 import { Tabs, View } from "../ui/View";
 import { DeleteTopic } from "./dialogs";
-import { Partitions, PartitionsPanel } from "./PartitionsPanel";
-import { countersOf, Topic, TopicState } from "./topic";
+import { PartitionsPanel } from "./PartitionsPanel";
+import { countersOf, TopicState } from "./topic";
 
 const TABS = ["records", "partitions", "settings", "timeline"];
 
-function summaryOf({ partitions, replicas, activity }: Topic, rate?: number): string {
+function summaryOf({ partitions, replicas, activity }: TopicRow, rate?: number): string {
   const parts = [plural(partitions, "partition"), plural(replicas, "replica")];
   if (activity)
     parts.push(
@@ -29,7 +30,7 @@ function summaryOf({ partitions, replicas, activity }: Topic, rate?: number): st
 }
 
 export function TopicView({ topic, tab = "records" }: { topic: string; tab?: string }) {
-  const { data, error } = useResource<Partitions>(withQuery(pathOf("topics", topic, "/partitions"), { limit: 1 }));
+  const { data, error } = useResource<PartitionPage>(withQuery(pathOf("topics", topic, "/partitions"), { limit: 1 }));
   const rate = useRates(data?.topic, countersOf)(`records:${topic}`).at(-1);
   if (error?.status === 404) {
     return (

@@ -1,4 +1,5 @@
 import { useRates } from "../api/rates";
+import { TopicRow } from "../api/schema";
 import { useParam } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { Sparkline } from "../charts/Sparkline";
@@ -11,9 +12,9 @@ import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { TopicLink, View } from "../ui/View";
 import { CreateTopic } from "./dialogs";
-import { countersOf, Topic, TopicState } from "./topic";
+import { countersOf, TopicState } from "./topic";
 
-function columnsOf(ratesOf: (key: string) => number[]): Column<Topic>[] {
+function columnsOf(ratesOf: (key: string) => number[]): Column<TopicRow>[] {
   return [
     {
       title: "Name",
@@ -46,7 +47,7 @@ function columnsOf(ratesOf: (key: string) => number[]): Column<Topic>[] {
 
 export function TopicsView() {
   const listing = useListing();
-  const topics = usePageWithActivity<Topic>(
+  const topics = usePageWithActivity<TopicRow>(
     usePagePath("v1/topics", listing, { internal: Boolean(useParam("internal")) }),
   );
   const ratesOf = useRates(topics.data, ({ items }) => items.flatMap(countersOf));

@@ -1,6 +1,7 @@
 import { useState } from "react";
 import { pathOf } from "../api/client";
 import { href, navigate } from "../app/route";
+import { DeletedTopic } from "../api/schema";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { plural } from "../text/format";
 import { NumberField, numberOf, Row, TextArea, TextField } from "../ui/fields";
@@ -57,7 +58,7 @@ export function DeleteTopic({ topic }: { topic: string }) {
       title={`Delete ${topic}`}
       verb="Delete topic"
       confirm={topic}
-      pin={(result) => ({ topic_id: (result as { topic_id?: string }[])[0]?.topic_id })}
+      pin={(result) => ({ topic_id: (result as DeletedTopic[])[0]?.topic_id })}
       call={{ method: "DELETE", path: pathOf("topics", topic) }}
       onDone={() => navigate(href(["topics"]))}
     />

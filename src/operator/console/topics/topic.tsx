@@ -1,28 +1,11 @@
 import { Counter } from "../api/rates";
 import { useResource } from "../api/resource";
-import { Link } from "../map/link";
+import { LinkRow, TopicRow } from "../api/schema";
 import { integer } from "../text/format";
 import { Status } from "../ui/Badge";
 
-export interface Topic {
-  name: string;
-  internal: boolean;
-  partitions: number;
-  replicas: number;
-  under_replicated: number;
-  leaderless: number;
-  activity?: null | {
-    time: number;
-    size_bytes: number;
-    records: number;
-    records_in_total: number;
-    bytes_in_total: number;
-    bytes_out_total: number;
-  };
-}
-
 /** Their keys are "records:NAME", "in:NAME" and "out:NAME". */
-export function countersOf({ name, activity }: Topic): Counter[] {
+export function countersOf({ name, activity }: TopicRow): Counter[] {
   if (!activity) return [];
   const { time, records_in_total, bytes_in_total, bytes_out_total } = activity;
   return [
@@ -34,7 +17,7 @@ export function countersOf({ name, activity }: Topic): Counter[] {
 
 /** The replicas of a mirror agree with each other also while its link is cut. */
 export function InSync({ topic }: { topic: string }) {
-  const { data: links = [] } = useResource<Link[]>("v1/links");
+  const { data: links = [] } = useResource<LinkRow[]>("v1/links");
   return links.some(({ late_topics }) => late_topics.includes(topic)) ? (
     <Status tone="warn">Behind its source</Status>
   ) : (
@@ -42,7 +25,7 @@ export function InSync({ topic }: { topic: string }) {
   );
 }
 
-export function TopicState({ topic: { name, leaderless, under_replicated } }: { topic: Topic }) {
+export function TopicState({ topic: { name, leaderless, under_replicated } }: { topic: TopicRow }) {
   if (leaderless > 0) return <Status tone="bad">{integer(leaderless)} leaderless</Status>;
   if (under_replicated > 0) return <Status tone="warn">{integer(under_replicated)} under-replicated</Status>;
   return <InSync topic={name} />;

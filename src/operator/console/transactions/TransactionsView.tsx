@@ -1,5 +1,5 @@
-import { Int } from "../api/json";
 import { useResource } from "../api/resource";
+import { HangingTransaction, Transaction, Transactions } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
@@ -12,23 +12,6 @@ import { LocalTable, SearchBox, useListing } from "../ui/lists";
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { NameLink, TopicLink, View } from "../ui/View";
-
-interface Transaction {
-  transactional_id: string;
-  state: string;
-  producer_id: Int;
-  timeout_ms: number;
-  start_time_ms: number | null;
-  partitions: { topic: string; partition: number }[];
-}
-
-interface Hanging {
-  topic: string;
-  partition: number;
-  first_offset: Int;
-  producer_id: Int;
-  transactional_id: string | null;
-}
 
 const MOST_NAMED = 4;
 
@@ -94,7 +77,7 @@ const OPEN: Column<Transaction>[] = [
   },
 ];
 
-const HANGING: Column<Hanging>[] = [
+const HANGING: Column<HangingTransaction>[] = [
   { title: "Topic", cell: ({ topic }) => <TopicLink topic={topic} /> },
   { title: "Partition", look: "number", cell: ({ partition }) => partition },
   {
@@ -128,7 +111,7 @@ const HANGING: Column<Hanging>[] = [
 ];
 
 export function TransactionsView() {
-  const all = useResource<{ transactions: Transaction[]; hanging: Hanging[] }>("v1/transactions", 10_000);
+  const all = useResource<Transactions>("v1/transactions", 10_000);
   const [open, hanging] = [useListing(), useListing("hanging-")];
   return (
     <View title="Transactions" summary="Consumers of committed records wait behind each open transaction.">
@@ -153,7 +136,7 @@ export function TransactionsView() {
           <LocalTable
             label="Hanging transactions"
             listing={hanging}
-            rows={data.hanging}
+            rows={data.hanging ?? []}
             columns={HANGING}
             empty={
               <p className="nothing">

@@ -86,11 +86,12 @@ Status check_can_match(const security::Rule& rule) {
 }
 
 // A comma may be meant to separate users. Certificates have commas in their subjects.
-Status check_is_one_user(Cluster& cluster, const std::string& principal) {
+Status check_is_one_user(Session& session, const std::string& principal) {
   const std::string name = principal.substr(principal.find(':') + 1);
   if (name.find(',') == std::string::npos || name.find('=') != std::string::npos ||
-      std::ranges::count(user_names(cluster).value_or(std::vector<std::string>()), name) > 0)
+      std::ranges::count(user_names(session.cluster()).value_or(std::vector<std::string>()), name) > 0)
     return {};
+  session.report.offer_force();
   return wrong(fmt::format(
       "a rule has one user and one topic, and there is no user {}; name several users with blanks "
       "between them, or give --force if this is one name",
@@ -411,7 +412,7 @@ Result<std::vector<ListedRule>> acl_add(Session& session, const AclOptions& type
   if (options.as_used && options.deny) return acl::wrong("--as-used adds rules that allow; leave out --deny");
   TRIBUTARY_ASSIGN(AccessRules rules, acl::rules_named(options));
   for (const std::string& principal : options.principals) {
-    if (!options.force) TRIBUTARY_TRY(acl::check_is_one_user(session.cluster(), principal));
+    if (!options.force) TRIBUTARY_TRY(acl::check_is_one_user(session, principal));
   }
   TRIBUTARY_ASSIGN(AccessRules before, acl::all_rules(session.cluster()));
   TRIBUTARY_ASSIGN(const auto brokers, read_broker_access(session.cluster(), OpenUses::kWith));

@@ -221,9 +221,11 @@ Result<std::vector<std::string>> foresee_lockouts(Session& session, const std::v
     forecast.judge_uses(broker.authorizer(), broker.open_uses);
   }
   if (settings.empty()) forecast.judge_rules({"", false});
-  if (!forecast.harm_to_nodes().empty() && !change.force)
+  if (!forecast.harm_to_nodes().empty() && !change.force) {
+    session.report.offer_force();
     return fail(Errc::kUnsupported,
                 forecast.harm_to_nodes() + ". Put it into super.users first, or give --force");
+  }
   std::vector<std::string> lines = forecast.sentences();
   if (!unknown.empty()) {
     lines.push_back(

@@ -91,6 +91,7 @@ Status guard_own_user(Session& session, const std::vector<BrokerAccess>& brokers
   }
   if (danger.empty()) return {};
   if (force) return session.report.footnote(danger), Status{};
+  session.report.offer_force();
   return fail(
       Errc::kUnsupported,
       danger + ". Let all nodes log in as another user first, as docs/operate/sasl.md says, or give --force");

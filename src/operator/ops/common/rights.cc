@@ -76,11 +76,14 @@ bool lacks_a_right(client::Cluster& cluster, int32_t broker, const Error& error)
 }
 
 void MissingRights::notice(std::string_view message) {
-  const auto names = [&](std::string_view error) { return message.find(error) != std::string_view::npos; };
-  topic_ = topic_ || names("TOPIC_AUTHORIZATION_FAILED");
-  group_ = group_ || names("GROUP_AUTHORIZATION_FAILED");
-  transactional_id_ = transactional_id_ || names("TRANSACTIONAL_ID_AUTHORIZATION_FAILED");
-  cluster_ = cluster_ || names("CLUSTER_AUTHORIZATION_FAILED");
+  using enum wire::ErrorCode;
+  const auto names = [&](wire::ErrorCode code) {
+    return message.find(error_name(code)) != std::string_view::npos;
+  };
+  topic_ = topic_ || names(kTopicAuthorizationFailed);
+  group_ = group_ || names(kGroupAuthorizationFailed);
+  transactional_id_ = transactional_id_ || names(kTransactionalIdAuthorizationFailed);
+  cluster_ = cluster_ || names(kClusterAuthorizationFailed);
 }
 
 std::string MissingRights::explain(std::string_view command) const {
