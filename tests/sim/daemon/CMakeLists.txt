@@ -38,6 +38,7 @@ target_link_libraries(daemon_sim PRIVATE daemon_os daemon_main daemon_world daem
 set_target_properties(daemon_sim PROPERTIES ENABLE_EXPORTS ON)
 add_test(NAME daemon_sim COMMAND daemon_sim --first 1 --seeds 20)
 add_test(NAME daemon_scenarios COMMAND daemon_sim --scenario all --go-on)
+add_test(NAME metrics_page COMMAND ${CMAKE_COMMAND} -E env BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${PROJECT_SOURCE_DIR}/tests/structure/metrics.py)
 
 if(TRIBUTARY_COVERAGE)
   foreach(room tributary_broker tributary_ops)
