@@ -1,11 +1,33 @@
 #!/usr/bin/env python3
-"""Every link in the Markdown files leads to a file of this tree, and to a heading of that file. Links to other sites are not followed."""
+"""What the tree names is there, and the manual stays short.
+
+- Every link in a Markdown file leads to a file of this tree, and to a heading of that file. Links to other sites are not followed.
+- Paths and names of source files exist, in the code of pages and in the comments of sources, scripts and configurations.
+- A page that any other file names exists, with that heading, and is not one of the pointers at the former paths.
+- The written pages have at most WORDS words. A generated page says so below its title.
+"""
 import pathlib
 import re
+import subprocess
 import sys
 from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+DOCS = ROOT / "docs"
+WORDS = 55_000
+LISTED = subprocess.check_output(["git", "ls-files", "--cached", "--others", "--exclude-standard"], cwd=ROOT, text=True).splitlines()
+FILES = [ROOT / name for name in LISTED if (ROOT / name).is_file()]
+ENDINGS = {"/".join(path.parts[i:]) for path in FILES for i in range(len(path.parts))}
+
+START = r"(?<![\w/.*$<>{}…-])"
+PATH = re.compile(START + r"(?:\.ci|cmake|config|docker|docs|examples|include|packaging|src|tests)/[\w./-]*\w(?![\w./-]*[*{<$…])")
+SOURCE = re.compile(START + r"\w[\w/-]*\.(?:cc|h|py|mjs|tsx?)\b(?![*(])")
+PAGE = re.compile(START + r"(?:\.\./)*((?:[a-z]+/)*[a-z][a-z-]*\.md)\b(?:#([\w-]+))?")
+COMMENT = re.compile(r'(?:^|\s)(?://|#) [^\n]*|^ *""".*?"""', re.MULTILINE | re.DOTALL)
+PLACEHOLDER = re.compile(r"(?:^|/)[A-Z]{3,}\b")
+# Files that programs write, those of other projects, and names that only look like files.
+ELSEWHERE = {"api_versions_table.cc", "messages/all.h", "records/control.h", "testing/visit_fields.h", "config/platform.authorities",
+             "config/server.properties", "sysexits.h", "docker/runtime", "folder/file.h"}
 
 
 def prose(page: pathlib.Path) -> str:
@@ -18,22 +40,57 @@ def anchors(page: pathlib.Path) -> set[str]:
     return {f"{name}-{plain[:i].count(name)}" if name in plain[:i] else name for i, name in enumerate(plain)}
 
 
+def faults_of_target(link: str, target: pathlib.Path, anchor: str) -> Iterator[str]:
+    if not target.exists():
+        yield f"{link}: there is no such file"
+    elif target.suffix == ".md" and target.read_text().startswith("This page is now"):
+        yield f"{link}: this is only a pointer for released programs"
+    elif anchor and anchor not in anchors(target):
+        yield f"{link}: there is no such heading"
+
+
 def broken_links(page: pathlib.Path) -> Iterator[str]:
     for link in re.findall(r"\]\(([^)\s:]+)\)", re.sub(r"`[^`\n]*`", "", prose(page))):
         path, _, anchor = link.partition("#")
-        target = page.parent / path if path else page
-        if not target.exists():
-            yield f"{page.relative_to(ROOT)}: {link}: there is no such file"
-        elif anchor and anchor not in anchors(target):
-            yield f"{page.relative_to(ROOT)}: {link}: there is no such heading"
+        yield from faults_of_target(link, page.parent / path if path else page, anchor)
+
+
+def missing_files(text: str) -> Iterator[str]:
+    """A name may leave out the first folders of its path."""
+    for name in sorted({*PATH.findall(text), *SOURCE.findall(text)} - ELSEWHERE):
+        if not (name.endswith(".md") or PLACEHOLDER.search(name) or name in ENDINGS or (ROOT / name).exists()):
+            yield f"{name}: there is no such file"
+
+
+def missing_pages(text: str) -> Iterator[str]:
+    for name, anchor in PAGE.findall(text):
+        found = [path for path in FILES if path.match(name) and path.parent != DOCS]
+        yield from faults_of_target(f"{name}#{anchor}".rstrip("#"), found[0] if found else DOCS / name.removeprefix("docs/"), anchor)
+
+
+def faults_of(file: pathlib.Path) -> Iterator[str]:
+    text = file.read_text(errors="replace")
+    if file.suffix == ".md":
+        yield from broken_links(file)
+        yield from missing_files(" ".join(re.findall(r"```.*?```|`[^`\n]*`", text, re.DOTALL)))
+    elif "\0" not in text:
+        yield from missing_files("\n".join(COMMENT.findall(text)))
+        yield from missing_pages(text)
+
+
+def written_words() -> int:
+    pages = [page.read_text() for page in DOCS.rglob("*.md")]
+    written = [text for text in pages if not re.match(r"# .*\n\n.*([gG]enerated|prints this page)", text)]
+    return sum(1 for text in written for word in text.split() if re.search(r"[^\W_]", word))
 
 
 def main() -> int:
-    folders = ("config", "docker", "docs", "examples", "packaging", "src", "tests")
-    pages = [*ROOT.glob("*.md"), *(page for folder in folders for page in (ROOT / folder).rglob("*.md"))]
-    broken = [text for page in sorted(pages) for text in broken_links(page)]
-    print(*broken, f"links: {len(pages)} pages, {len(broken)} broken links", sep="\n")
-    return 1 if broken or not pages else 0
+    faults = [f"{file.relative_to(ROOT)}: {fault}" for file in FILES for fault in faults_of(file)]
+    words = written_words()
+    if words > WORDS:
+        faults.append(f"docs: the written pages have {words} words, and may have {WORDS}")
+    print(*faults, f"links: {len(FILES)} files, {words} written words, {len(faults)} findings", sep="\n")
+    return 1 if faults or not words else 0
 
 
 if __name__ == "__main__":
