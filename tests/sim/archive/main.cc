@@ -9,7 +9,7 @@
 // records are uploaded. A comparison with the log finds each deleted object, and no other gap. Hourly
 // files wait at a gap, and neither their progress nor _SUCCESS promises a record that is in no file.
 //
-// Each seed also runs the transactions of archive_transactions.h.
+// Each seed also runs the transactions of transactions.h.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

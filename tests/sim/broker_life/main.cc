@@ -1,6 +1,6 @@
 // broker_life_sim [--ms T] [--trace 1] [--planted NAME], and what seeds.h says. A seed that fails is run once
 // more for the end of its trace. Enough seeds that never reached a branch fail, too. With a planted fault
-// (broker_life_planted.h) it should fail; with `all` of them it tells for each which seed finds it, and fails
+// (planted.h) it should fail; with `all` of them it tells for each which seed finds it, and fails
 // if none does.
 #include <fmt/ranges.h>
 

@@ -1,5 +1,5 @@
-// A process of a broker: the state machine and its caller, by the rules of broker/cluster_member.h and
-// broker/peer_channel.h. One question at a time, which fails when its time is over; answers that come later
+// A process of a broker: the state machine and its caller, by the rules of cluster/cluster_member.h and
+// net/peer_channel.h. One question at a time, which fails when its time is over; answers that come later
 // are dropped. The metadata log comes at its own pace, and nothing is asked before it was there once.
 #pragma once
 #include <deque>

@@ -61,7 +61,7 @@ class LifeRun {
   bool comes_to(int64_t within_ms, const std::function<bool()>& reached);
   int64_t some(int64_t below) { return static_cast<int64_t>(random_.below(static_cast<uint64_t>(below))); }
 
-  // Network and controllers: broker_life_network.cc.
+  // Network and controllers: network.cc.
   int64_t latency();
   bool cut_off(const Process& process) const;
   bool lost(const Process& process);
@@ -81,7 +81,7 @@ class LifeRun {
   void answer_proposal(const ProcessPtr& from, size_t partition, const replica::IsrProposal& proposal);
   void replicate();
 
-  // Processes and faults: broker_life_faults.cc.
+  // Processes and faults: faults.cc.
   void play_faults();
   void play_controller_faults();
   void start(Broker& broker);
@@ -101,7 +101,7 @@ class LifeRun {
   ProcessPtr process_of(NodeId id) const;
   size_t processes_of(NodeId id) const;
 
-  // What must hold: broker_life_checks.cc.
+  // What must hold: checks.cc.
   void check_all();
   void check_revision(const LifeRevision& before, const LifeRevision& after);
   void check_unfenced(NodeId id, const RegisteredBroker& broker);

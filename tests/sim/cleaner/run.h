@@ -37,7 +37,7 @@ class CleanerRun {
   void change_config();
   void close_and_reopen();
 
-  // cleaner_run_passes.cc
+  // run_passes.cc
   void clean();
   void begin_pass();
   void step_pass();
@@ -46,7 +46,7 @@ class CleanerRun {
   void abandon_pass();
   void run_removals();
 
-  // cleaner_run_checks.cc
+  // run_checks.cc
   void power_cut(const std::vector<Batch>& in_flight, bool kill);
   void open_log(bool clean);
   void adopt_survivors(const std::vector<Batch>& in_flight);

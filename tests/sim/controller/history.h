@@ -57,7 +57,7 @@ class ControllerHistory {
   void check_topics(const control::Image& before, const control::Image& after);
   void check_placement(const control::Image& before, const control::TopicImage& topic, size_t index);
 
-  // controller_partition_checks.cc
+  // partition_checks.cc
   void check_state(const control::Image& image, const control::TopicImage& topic, size_t index);
   void check_change(const control::Image& image, const control::TopicImage& topic, size_t index,
                     const control::PartitionImage& before);

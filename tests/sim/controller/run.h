@@ -64,7 +64,7 @@ class ControllerRun final : public QuorumRun {
   // What still has to heal, one a line.
   std::string complaints(const control::Image& image) const;
 
-  // controller_clients.cc
+  // clients.cc
   control::TopicPtr any_topic() const;
   std::vector<int32_t> any_brokers();
   void create_topic();

@@ -83,14 +83,14 @@ class GatherRun final : public replica::ReplicaEnvironment {
   void let_none_end();
   void take_flow(Cluster& cluster, Feed& feed);
 
-  // What befalls it (gather_run_faults.cc).
+  // What befalls it (run_faults.cc).
   void open_log();
   void restart(bool power_cut);
   void cut_log();
   void fail_writes();
   void retain();
 
-  // What must hold (gather_run_checks.cc).
+  // What must hold (run_checks.cc).
   void observe();
   void forget_from(Offset offset);
   void note(const wire::BatchView& batch);

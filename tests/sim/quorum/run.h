@@ -53,7 +53,7 @@ class QuorumRun : public SimPart {
   void forget_backups();
   virtual std::unique_ptr<StateMachine> make_state(QuorumNode& node);
 
-  // What the nodes do, to be held against what they did before: quorum_checks.cc.
+  // What the nodes do, to be held against what they did before: checks.cc.
   void note_vote(LeaderEpoch epoch, const QuorumNode& voter, NodeId candidate);
   void note_leader(QuorumNode& node);
   void note_committed(QuorumNode& node, const quorum::OffsetAndEpoch& end, uint64_t digest);
@@ -86,7 +86,7 @@ class QuorumRun : public SimPart {
   void deliver(QuorumNode& from, uint64_t incarnation, uint64_t id, QuorumNode& to,
                const quorum::Frame& request);
 
-  // quorum_faults.cc
+  // faults.cc
   void play_faults();
   void lose_files();
   bool somebody_lacks_records() const;

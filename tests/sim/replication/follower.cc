@@ -1,4 +1,4 @@
-// A node's part as a follower: its fetches and what they ask for, as broker/replica_fetcher.cc does it.
+// A node's part as a follower: its fetches and what they ask for, as replica_fetcher.cc does it.
 #include <fmt/format.h>
 
 #include "sim/replication/node.h"

@@ -1,5 +1,5 @@
-// A node's part as a leader: appends, syncs, and what it answers to fetches, as broker/produce.cc,
-// broker/shard.cc and broker/fetch.cc do it.
+// A node's part as a leader: appends, syncs, and what it answers to fetches, as api/produce.cc,
+// shard/shard.cc and api/fetch.cc do it.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -303,7 +303,7 @@ void ReplicationRun::Node::forget(size_t at) {
   });
 }
 
-// As broker/shard_replicas.cc does it.
+// As shard_replicas.cc does it.
 void ReplicationRun::Node::set_role(size_t at, const PartitionRevision& role) {
   Partition& partition = *partitions_[at];
   const LeaderEpoch epoch = partition.leader_epoch();

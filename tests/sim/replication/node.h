@@ -22,7 +22,7 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   std::optional<int64_t> active_epoch(NodeId broker) const override;
   void propose_isr(replica::Partition& partition, const replica::IsrProposal& proposal) override;
 
-  // Life: replication_node.cc.
+  // Life: node.cc.
   enum class End { kKilled, kPower, kClean };
   void start();
   void stop(End end);
@@ -57,7 +57,7 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   int64_t disk_latency();
   int64_t wall_ms() const { return clock_ + wall_skew_; }
 
-  // Leading: replication_leader.cc.
+  // Leading: leader.cc.
   void append(size_t at, replica::Acks acks);
   void delete_records(size_t at);
   void apply_retention();
@@ -118,7 +118,7 @@ class ReplicationRun::Node final : public replica::ReplicaEnvironment {
   void respond(Serving& serving);
   void count_verdict(wire::ErrorCode error);
 
-  // Following: replication_follower.cc.
+  // Following: follower.cc.
   replica::Fetcher& fetcher_of(NodeId leader);
   void pump(NodeId leader);
   void pump_later(NodeId leader);

@@ -43,7 +43,7 @@ class ReplicationRun final : public SimPart {
   const Revision& newest() const { return revisions().back(); }
   const std::vector<Revision>& revisions() const { return controller_.log(); }
 
-  // replication_model_run.cc
+  // model_run.cc
   void start();
   void end_faults();
   void heal();
@@ -54,7 +54,7 @@ class ReplicationRun final : public SimPart {
                        const Attempt& given_up);
   int64_t controller_latency();
 
-  // replication_model_faults.cc
+  // model_faults.cc
   void play_faults();
   void on_crash(Node& node, bool power);
   void kill(Node& node);
@@ -76,7 +76,7 @@ class ReplicationRun final : public SimPart {
 
   void produce();
 
-  // Faults: replication_faults.cc.
+  // Faults: faults.cc.
   void play_local_faults();  // of a node's disk and clock
   void end(Node& node, bool power);
   void cut_power_within_a_call(Node& node);
@@ -85,7 +85,7 @@ class ReplicationRun final : public SimPart {
   void slow_disk(Node& node);
   void delete_records();
 
-  // What must hold: replication_checks.cc.
+  // What must hold: checks.cc.
   bool alike();
   void describe();
   void check_takes_records(size_t at);
