@@ -1,4 +1,4 @@
-// Core code gets the time as an argument or from a Clock. Only main creates a real clock.
+// Core code gets the time as an argument or from a Clock. It never creates a real clock itself.
 #pragma once
 #include <cstdint>
 
