@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cluster/node_directories.h"
 #include "cluster/seeds.h"
 #include "controller/quorum_settings.h"
 #include "groups/group_census.h"
-#include "partitions/node_directories.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/access_rules.h"
 #include "tributary/control/adoption.h"

@@ -11,13 +11,14 @@ namespace tributary::broker {
 
 namespace {
 
-std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
-  auto shard = std::make_unique<Shard>(context, index);
-  auto groups = std::make_unique<ShardGroups>(*shard);
-  auto transactions = std::make_unique<ShardTransactions>(*shard);
-  auto archive = std::make_unique<ShardArchive>(*shard);
-  auto links = std::make_unique<ShardLinks>(*shard);
-  auto replicas = std::make_unique<ShardReplicas>(*shard, find_archived_producers);
+std::unique_ptr<Shard> make_shard(Services& services, size_t index) {
+  auto shard = std::make_unique<Shard>(services.node, index);
+  auto groups = std::make_unique<ShardGroups>(*shard, services.groups);
+  auto transactions = std::make_unique<ShardTransactions>(*shard, services.transactions);
+  auto archive = std::make_unique<ShardArchive>(*shard, services.archive);
+  auto links = std::make_unique<ShardLinks>(*shard, services.links);
+  auto replicas = std::make_unique<ShardReplicas>(*shard, services.controller, services.partitions,
+                                                  find_archived_producers);
   ShardParts parts;
   parts.groups = groups.get();
   parts.transactions = transactions.get();
@@ -25,6 +26,9 @@ std::unique_ptr<Shard> make_shard(BrokerContext& context, size_t index) {
   parts.archive = archive.get();
   parts.links = links.get();
   parts.roles = parts.replicas = replicas.get();
+  parts.traffic = &services.activity.traffic_of(index);
+  parts.services = &services;
+  parts.controller = &services.controller;
   parts.all.push_back(std::move(groups));
   parts.all.push_back(std::move(transactions));
   parts.all.push_back(std::move(links));
@@ -42,14 +46,16 @@ net::Sharing sharing_of(const config::Values& values) {
 
 }  // namespace
 
-void make_shards(BrokerContext& context, size_t count) {
+void make_shards(Services& services) {
+  const size_t count = services.shard_count;
   spdlog::info("shards: {} (network.threads); sharing of threads: {}", count,
-               context.values->get_string("network.threads.sharing"));
+               services.node.values->get_string("network.threads.sharing"));
   std::vector<net::ShardLoop*> loops;
   loops.reserve(count);
   for (size_t i = 0; i < count; ++i)
-    loops.push_back(&context.shards.emplace_back(make_shard(context, i))->loop());
-  context.shard_threads = std::make_unique<net::ShardThreads>(std::move(loops), sharing_of(*context.values));
+    loops.push_back(&services.node.shards.emplace_back(make_shard(services, i))->loop());
+  services.node.shard_threads =
+      std::make_unique<net::ShardThreads>(std::move(loops), sharing_of(*services.node.values));
 }
 
 }  // namespace tributary::broker

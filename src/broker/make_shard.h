@@ -1,9 +1,9 @@
 // Creates the shards with the parts of all folders, and their threads.
 #pragma once
-#include "api/broker_context.h"
+#include "api/services.h"
 
 namespace tributary::broker {
 
-void make_shards(BrokerContext& context, size_t count);
+void make_shards(Services& services);
 
 }  // namespace tributary::broker

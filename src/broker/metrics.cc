@@ -1,6 +1,8 @@
 #include "metrics.h"
 #include "api/api_table.h"
-#include "api/broker_context.h"
+#include "api/services.h"
+#include "groups/group_lag.h"
+#include "partitions/stable_offsets.h"
 
 #include <future>
 
@@ -82,9 +84,9 @@ struct ShardNumbers {
   std::vector<ArchiveLag> archive = {};
 };
 
-ShardNumbers ask_shards(BrokerContext& context) {
+ShardNumbers ask_shards(Services& services) {
   std::vector<std::future<ShardNumbers>> answers;
-  for (auto& shard : context.shards) {
+  for (auto& shard : services.node.shards) {
     auto answer = std::make_shared<std::promise<ShardNumbers>>();
     answers.push_back(answer->get_future());
     shard->post([&shard = *shard, answer] {
@@ -116,18 +118,18 @@ ShardNumbers ask_shards(BrokerContext& context) {
   return all;
 }
 
-LinksReport links_of(BrokerContext& context) {
+LinksReport links_of(Services& services) {
   auto answer = std::make_shared<std::promise<LinksReport>>();
   auto report = answer->get_future();
-  ask_links(context, [answer](const LinksReport& links) { answer->set_value(links); });
+  ask_links(services.links, [answer](const LinksReport& links) { answer->set_value(links); });
   return report.wait_for(std::chrono::seconds(1)) == std::future_status::ready ? report.get() : LinksReport{};
 }
 
-void show_requests(MetricSink& sink, const BrokerContext& context) {
+void show_requests(MetricSink& sink, const Services& services) {
   for (const Api& api : api_table().rows()) {
     uint64_t requests = 0, errors = 0;
     Histogram total;
-    for (const auto& shard : context.shards) {
+    for (const auto& shard : services.node.shards) {
       const ApiProbe& probe = shard->probe().apis[api.index];
       requests += probe.requests.value();
       errors += probe.errors.value();
@@ -146,14 +148,14 @@ void show_requests(MetricSink& sink, const BrokerContext& context) {
 }
 
 template <typename Read>
-double sum(const BrokerContext& context, Read read) {
+double sum(const Services& services, Read read) {
   double total = 0;
-  for (const auto& shard : context.shards) total += static_cast<double>(read(*shard));
+  for (const auto& shard : services.node.shards) total += static_cast<double>(read(*shard));
   return total;
 }
 
-void show_network(MetricSink& sink, const BrokerContext& context) {
-  for (const auto& shard : context.shards) {
+void show_network(MetricSink& sink, const Services& services) {
+  for (const auto& shard : services.node.shards) {
     const std::string processor = std::to_string(shard->index());
     sink.gauge("kafka_server_socket_server_metrics_connection_count", "Open client connections.",
                {{"networkProcessor", processor}},
@@ -163,7 +165,7 @@ void show_network(MetricSink& sink, const BrokerContext& context) {
                  static_cast<double>(shard->net_probe().connections_accepted.value()));
   }
   const auto count = [&](std::string_view name, std::string_view help, auto read) {
-    sink.counter(name, help, {}, sum(context, read));
+    sink.counter(name, help, {}, sum(services, read));
   };
   count("tributary_network_received_bytes_total", "Bytes read from clients.",
         [](Shard& shard) { return shard.net_probe().bytes_received.value(); });
@@ -193,23 +195,23 @@ void show_network(MetricSink& sink, const BrokerContext& context) {
         [](Shard& shard) { return shard.net_probe().idle_closed.value(); });
   sink.gauge("tributary_network_active_threads",
              "Threads that run shards. The others sleep until these are busy.", {},
-             static_cast<double>(context.shard_threads->active()));
+             static_cast<double>(services.node.shard_threads->active()));
   sink.counter("tributary_network_shard_moves_total", "Times that shards have moved to another thread.", {},
-               static_cast<double>(context.shard_threads->moves()));
+               static_cast<double>(services.node.shard_threads->moves()));
   sink.gauge("tributary_request_memory_bytes", "Memory held by requests in progress.", {},
-             static_cast<double>(context.request_memory.used()));
+             static_cast<double>(services.node.network.request_memory.used()));
   sink.gauge("tributary_request_memory_limit_bytes", "Limit on the memory held by requests in progress.", {},
-             static_cast<double>(context.request_memory.limit()));
+             static_cast<double>(services.node.network.request_memory.limit()));
   sink.gauge("tributary_incoming_memory_bytes",
              "Memory held by requests that have arrived in part or wait for the one before.", {},
-             static_cast<double>(context.partial_frame_memory.used()));
+             static_cast<double>(services.node.network.partial_frame_memory.used()));
   sink.gauge("tributary_answer_memory_bytes", "Memory held by responses that have not been sent yet.", {},
-             static_cast<double>(context.response_memory.used()));
+             static_cast<double>(services.node.network.response_memory.used()));
 }
 
-void show_storage(MetricSink& sink, const BrokerContext& context) {
+void show_storage(MetricSink& sink, const Services& services) {
   const auto count = [&](std::string_view name, std::string_view help, auto read) {
-    sink.counter(name, help, {}, sum(context, [&](Shard& shard) { return read(shard.probe().log); }));
+    sink.counter(name, help, {}, sum(services, [&](Shard& shard) { return read(shard.probe().log); }));
   };
   count("tributary_log_corrupt_batches_total", "Batches whose checksum did not match when read.",
         [](const storage::LogProbe& p) { return p.corrupt_batches.value(); });
@@ -223,8 +225,8 @@ void show_storage(MetricSink& sink, const BrokerContext& context) {
         [](const storage::LogProbe& p) { return p.evicted_producers.value(); });
   sink.counter("tributary_fetch_cold_reads_total",
                "Fetches that had to read from disk because the data was not in the page cache.", {},
-               sum(context, [](Shard& shard) { return shard.probe().cold_reads.value(); }));
-  const FilterProbe& filters = context.fetch_sessions->filters();
+               sum(services, [](Shard& shard) { return shard.probe().cold_reads.value(); }));
+  const FilterProbe& filters = services.apis.fetch_sessions->filters();
   sink.counter("tributary_fetch_filter_scanned_bytes_total",
                "Bytes that this broker filtered for links of other clusters.", {},
                static_cast<double>(filters.scanned_bytes.value()));
@@ -235,7 +237,7 @@ void show_storage(MetricSink& sink, const BrokerContext& context) {
                "Time that disk threads spent on filtering for links of other clusters.", {},
                static_cast<double>(filters.busy_ns.value()) * 1e-9);
   Histogram stall;
-  for (const auto& shard : context.shards) shard->probe().log.append_stall_us.merge_into(stall);
+  for (const auto& shard : services.node.shards) shard->probe().log.append_stall_us.merge_into(stall);
   sink.histogram("tributary_log_append_stall_seconds", "Time that writes to the log blocked their shard.", {},
                  stall, 1e-6);
 }
@@ -323,7 +325,7 @@ void show_moves(MetricSink& sink, const ReplicaMoves& moves) {
                static_cast<double>(moves.probe().bytes.value()));
 }
 
-void show_replication(MetricSink& sink, const BrokerContext& context, const ReplicaNumbers& numbers,
+void show_replication(MetricSink& sink, const Services& services, const ReplicaNumbers& numbers,
                       int64_t max_lag) {
   const auto gauge = [&](std::string_view name, std::string_view help, double value) {
     sink.gauge(name, help, {}, value);
@@ -343,7 +345,7 @@ void show_replication(MetricSink& sink, const BrokerContext& context, const Repl
         "Largest lag of a follower replica on this broker behind its leader, in records.",
         static_cast<double>(max_lag));
   ReplicaProbe probe;
-  for (const auto& shard : context.shards) shard->replicas().probe().merge_into(probe);
+  for (const auto& shard : services.node.shards) shard->replicas().probe().merge_into(probe);
   const FetchProbe& fetches = probe.fetches;
   const auto counter = [&](std::string_view name, std::string_view help, const Counter& value) {
     sink.counter(name, help, {}, static_cast<double>(value.value()));
@@ -403,26 +405,27 @@ void show_quorum(MetricSink& sink, const QuorumProbe& probe, NodeId self) {
 }
 
 // A node shows these while it starts, too: without a majority of controllers its start does not end.
-void show_node(MetricSink& sink, const BrokerContext& context) {
+void show_node(MetricSink& sink, const Services& services) {
   sink.gauge("tributary_node_info", "Always 1; the labels name the node, cluster, region and rack.",
-             {{"node", std::to_string(raw(context.node_id))},
-              {"cluster", context.cluster_id},
-              {"region", context.region},
-              {"rack", context.rack}},
+             {{"node", std::to_string(raw(services.node.node_id))},
+              {"cluster", services.node.cluster_id},
+              {"region", services.node.region},
+              {"rack", services.node.rack}},
              1);
   sink.gauge("kafka_controller_kafkacontroller_activecontrollercount",
              "1 if this node is the active controller.", {},
-             context.quorum_node != nullptr && context.quorum_node->leads());
-  if (context.is_single_node) return;
-  const auto& endpoints = context.member->endpoints();
-  sink.gauge(
-      "tributary_node_is_broker", "0 on a node that is only a controller, else 1.", {},
-      std::ranges::count(endpoints, context.inter_broker_listener, &control::EndpointImage::listener) > 0);
-  show_member(sink, *context.member);
-  if (context.quorum_node != nullptr) show_quorum(sink, context.quorum_node->probe(), context.node_id);
+             services.controller.quorum_node != nullptr && services.controller.quorum_node->leads());
+  if (services.node.is_single_node) return;
+  const auto& endpoints = services.cluster.member->endpoints();
+  sink.gauge("tributary_node_is_broker", "0 on a node that is only a controller, else 1.", {},
+             std::ranges::count(endpoints, services.node.inter_broker_listener,
+                                &control::EndpointImage::listener) > 0);
+  show_member(sink, *services.cluster.member);
+  if (services.controller.quorum_node != nullptr)
+    show_quorum(sink, services.controller.quorum_node->probe(), services.node.node_id);
 }
 
-void show_cluster(MetricSink& sink, const BrokerContext& context, const control::Image& image,
+void show_cluster(MetricSink& sink, const Services& services, const control::Image& image,
                   size_t open_partitions) {
   const auto [offline, crowded] = count_troubled(image);
   const auto gauge = [&](std::string_view name, std::string_view help, double value) {
@@ -447,51 +450,52 @@ void show_cluster(MetricSink& sink, const BrokerContext& context, const control:
   gauge("kafka_server_replicamanager_partitioncount", "Partitions with a replica on this broker.",
         static_cast<double>(open_partitions));
   gauge("tributary_incomplete_logs_at_start", "Logs that lacked records when this broker started.",
-        static_cast<double>(context.partitions->incomplete_logs().count()));
+        static_cast<double>(services.partitions.manager->incomplete_logs().count()));
   gauge("kafka_log_logmanager_offlinelogdirectorycount",
         "Log directories that are offline because of a disk error.",
-        static_cast<double>(context.log_dir_failures->count()));
+        static_cast<double>(services.partitions.log_dir_failures->count()));
   gauge("kafka_log_logmanager_cordonedlogdirectorycount",
         "Log directories that are cordoned and get no new replicas.",
-        static_cast<double>(context.directory_cordons->count()));
+        static_cast<double>(services.partitions.directory_cordons->count()));
   gauge("kafka_brokers", "Brokers in the cluster.", static_cast<double>(image.brokers().size()));
   gauge("kafka_server_fetchsessioncache_numincrementalfetchsessions", "Open incremental fetch sessions.",
-        static_cast<double>(context.fetch_sessions->size()));
+        static_cast<double>(services.apis.fetch_sessions->size()));
 }
 
 }  // namespace
 
-std::string render_broker_metrics(BrokerContext& context, const BoundedFileSystem& files, BrokerState state,
-                                  const std::function<void(MetricSink&)>& show_watches) {
+std::string render_broker_metrics(Services& services, BrokerState state) {
   const bool serving = state == BrokerState::kServing;
-  const ShardNumbers numbers = serving ? ask_shards(context) : ShardNumbers{};
-  const LinksReport links = serving ? links_of(context) : LinksReport{};
+  const ShardNumbers numbers = serving ? ask_shards(services) : ShardNumbers{};
+  const LinksReport links = serving ? links_of(services) : LinksReport{};
   return admin::render_metrics([&](MetricSink& sink) {
     sink.gauge("kafka_server_kafkaserver_brokerstate",
                "State of the broker as in Apache Kafka; 3 means running.", {}, state_number(state));
     admin::collect_process(sink);
-    collect_health(sink, context.problems);
-    show_requests(sink, context);
-    show_network(sink, context);
-    context.security->report(sink);
-    show_storage(sink, context);
-    show_files(sink, files);
-    show_groups(sink, context);
-    show_transactions(sink, context);
-    if (context.knows_cluster) show_node(sink, context);
+    collect_health(sink, services.node.problems);
+    show_requests(sink, services);
+    show_network(sink, services);
+    services.node.security->report(sink);
+    show_storage(sink, services);
+    show_files(sink, services.disks.fs);
+    show_groups(sink, services.groups);
+    show_transactions(sink, services.transactions);
+    if (services.node.knows_cluster) show_node(sink, services);
     if (!numbers.image) return;
-    context.cleaner->collect(sink);
+    services.partitions.cleaner->collect(sink);
     sink.counter("tributary_log_scrubbed_bytes_total",
                  "Bytes of segments that were read again to check their checksums.", {},
-                 static_cast<double>(context.scrubber->checked_bytes()));
-    show_cluster(sink, context, *numbers.image, numbers.partitions.size());
-    show_replication(sink, context, numbers.replicas, numbers.max_lag);
-    show_moves(sink, *context.replica_moves);
+                 static_cast<double>(services.partitions.scrubber->checked_bytes()));
+    show_cluster(sink, services, *numbers.image, numbers.partitions.size());
+    show_replication(sink, services, numbers.replicas, numbers.max_lag);
+    show_moves(sink, *services.partitions.replica_moves);
     show_topics(sink, numbers.partitions);
     show_partitions(sink, numbers.partitions);
-    show_watches(sink);
+    services.groups.lag->show(sink);
+    services.declarations.show(sink);
+    services.partitions.stable_offsets->show(sink);
     collect_links(sink, links);
-    if (context.archiver) collect_archive(sink, context, numbers.archive);
+    if (services.archive.archiver) collect_archive(sink, services.archive, numbers.archive);
   });
 }
 

@@ -1,7 +1,6 @@
 // Writes the broker's page of /metrics. The names are those of Kafka's dashboards (JMX exporter), of
 // kafka_exporter, and a few of our own.
 #pragma once
-#include <functional>
 #include <string>
 
 #include "tributary/base/metrics.h"
@@ -9,11 +8,9 @@
 
 namespace tributary::broker {
 
-class BoundedFileSystem;
-struct BrokerContext;
+struct Services;
 
 // Collects the numbers of all shards. Called on the admin thread.
-std::string render_broker_metrics(BrokerContext& context, const BoundedFileSystem& files, BrokerState state,
-                                  const std::function<void(MetricSink&)>& show_watches);
+std::string render_broker_metrics(Services& services, BrokerState state);
 
 }  // namespace tributary::broker

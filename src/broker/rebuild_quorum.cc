@@ -6,10 +6,10 @@
 
 #include <set>
 
+#include "cluster/node_directories.h"
 #include "cluster/seeds.h"
 #include "controller/quorum_settings.h"
 #include "controller/seed_survey.h"
-#include "partitions/node_directories.h"
 #include "security/node_security.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/metadata_follower.h"
@@ -132,7 +132,7 @@ class Rebuild {
     TRIBUTARY_ASSIGN(const Seeds seeds, Seeds::from(values_));
     const SystemClock clock;
     const ApiTable no_apis({});
-    ShardContext node({values_, no_apis, no_apis, clock, {}, 0, 1});
+    Node node({values_, no_apis, no_apis, clock, {}, 0, 1});
     NodeSecurity security(node);
     TRIBUTARY_ASSIGN(const auto listeners, config::resolve_listeners(values_));
     TRIBUTARY_TRY(security.open(listeners));

@@ -110,7 +110,6 @@ class Broker {
 
  private:
   struct Impl;
-  BrokerOptions options_;
   std::atomic<BrokerState> state_{BrokerState::kStarting};
   std::unique_ptr<Impl> impl_;
 };

@@ -31,8 +31,11 @@ class WorkerPool : public boost::asio::thread_pool {
 };
 
 // May be called from any thread.
-void post(EventLoop& loop, Work work);
+void post(boost::asio::io_context& loop, Work work);
 void post(WorkerPool& pool, Work work);
+// Nothing cancels these: see net/timer.h.
+void post_after(boost::asio::io_context& loop, std::chrono::nanoseconds delay, Work work);
+void post_after(WorkerPool& pool, std::chrono::nanoseconds delay, Work work);
 // The pool's thread yields to the shards from then on, so all its work should come this way.
 void post_at_low_priority(WorkerPool& pool, Work work);
 

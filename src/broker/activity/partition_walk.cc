@@ -17,7 +17,7 @@ class PartitionWalk : public std::enable_shared_from_this<PartitionWalk> {
     constexpr int kStepsPerTurn = 256;
     for (int step = 0; step < kStepsPerTurn && range_ < ranges_.size(); ++step) take_step(shard);
     if (range_ < ranges_.size()) return go_on_later(shard);
-    const auto& shards = shard.context().shards;
+    const auto& shards = shard.node().shards;
     if (shard.index() + 1 == shards.size()) return done_();
     range_ = 0;
     go_on_later(*shards[shard.index() + 1]);
@@ -43,10 +43,10 @@ class PartitionWalk : public std::enable_shared_from_this<PartitionWalk> {
 
 }  // namespace
 
-void walk_partitions(ShardContext& context, std::vector<PartitionRange> ranges, VisitPartition visit,
+void walk_partitions(Node& node, std::vector<PartitionRange> ranges, VisitPartition visit,
                      std::function<void()> done) {
   std::make_shared<PartitionWalk>(std::move(ranges), std::move(visit), std::move(done))
-      ->go_on_later(*context.shards.front());
+      ->go_on_later(*node.shards.front());
 }
 
 }  // namespace tributary::broker

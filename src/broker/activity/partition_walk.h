@@ -18,7 +18,7 @@ using VisitPartition = std::function<void(Shard& shard, size_t range, replica::P
 
 // Visits those that are open on this broker. The shards take turns, so `visit` needs no lock. `done` runs on
 // the last shard. Any thread.
-void walk_partitions(ShardContext& context, std::vector<PartitionRange> ranges, VisitPartition visit,
+void walk_partitions(Node& node, std::vector<PartitionRange> ranges, VisitPartition visit,
                      std::function<void()> done);
 
 }  // namespace tributary::broker

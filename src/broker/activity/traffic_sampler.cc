@@ -10,23 +10,21 @@ struct TrafficSampler::Reading {
 };
 
 void TrafficSampler::start() {
-  sampled_ns_ = context_.clock.monotonic_ns();
+  sampled_ns_ = node_.clock.monotonic_ns();
   wait();
 }
 
 void TrafficSampler::wait() {
-  timer_.expires_after(std::chrono::milliseconds(SampleRing::wait_ms(context_.clock.wall_ms())));
-  timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) read_shard(0, std::make_shared<Reading>());
-  });
+  timer_.after(std::chrono::milliseconds(SampleRing::wait_ms(node_.clock.wall_ms())),
+               [this] { read_shard(0, std::make_shared<Reading>()); });
 }
 
 void TrafficSampler::read_shard(size_t index, std::shared_ptr<Reading> reading) {
-  if (index == context_.shards.size())
-    return net::post(context_.control, [this, reading = std::move(reading)] { finish(*reading); });
-  Shard& shard = *context_.shards[index];
+  if (index == node_.shards.size())
+    return net::post(node_.control, [this, reading = std::move(reading)] { finish(*reading); });
+  Shard& shard = *node_.shards[index];
   shard.post([this, &shard, reading = std::move(reading)] {
-    const ShardTraffic traffic = std::exchange(traffic_of(shard), ShardTraffic{});
+    const ShardTraffic traffic = std::exchange(shard.traffic(), ShardTraffic{});
     reading->counts.records_in += traffic.records_in;
     reading->counts.bytes_in += traffic.bytes_in;
     reading->counts.bytes_out += traffic.bytes_out;
@@ -44,11 +42,11 @@ void TrafficSampler::finish(Reading& reading) {
     counts.produce_p50_us = static_cast<int64_t>(reading.produce_us.quantile(0.5));
     counts.produce_p99_us = static_cast<int64_t>(reading.produce_us.quantile(0.99));
   }
-  const int64_t now_ns = context_.clock.monotonic_ns();
+  const int64_t now_ns = node_.clock.monotonic_ns();
   const int64_t elapsed_ms = (now_ns - std::exchange(sampled_ns_, now_ns) + 500'000) / 1'000'000;
   {
     const std::lock_guard lock(mutex_);
-    ring_.add(counts, context_.clock.wall_ms(), elapsed_ms);
+    ring_.add(counts, node_.clock.wall_ms(), elapsed_ms);
   }
   wait();
 }
@@ -60,7 +58,7 @@ std::vector<TrafficSample> TrafficSampler::samples_after(TimestampMs time) const
 
 int64_t TrafficSampler::connections() const {
   int64_t open = 0;
-  for (const auto& shard : context_.shards) open += shard->net_probe().connections.value();
+  for (const auto& shard : node_.shards) open += shard->net_probe().connections.value();
   return open;
 }
 
@@ -69,18 +67,18 @@ void TrafficSampler::ask_size(const control::Image& image, std::function<void(ui
   std::unique_lock lock(mutex_);
   const std::optional<Size> known = size_;
   lock.unlock();
-  if (known && context_.clock.monotonic_ns() - known->measured_ns < kFreshNs) return done(known->bytes);
+  if (known && node_.clock.monotonic_ns() - known->measured_ns < kFreshNs) return done(known->bytes);
   std::vector<PartitionRange> all;
   image.for_each_topic(
       [&](const control::TopicPtr& topic) { all.push_back(PartitionRange::all_of(*topic)); });
   const auto bytes = std::make_shared<uint64_t>(0);
   walk_partitions(
-      context_, std::move(all),
+      node_, std::move(all),
       [bytes](Shard&, size_t, replica::Partition& partition) { *bytes += partition.log().size_bytes(); },
       [this, bytes, done = std::move(done)] {
         {
           const std::lock_guard guard(mutex_);
-          size_ = Size{*bytes, context_.clock.monotonic_ns()};
+          size_ = Size{*bytes, node_.clock.monotonic_ns()};
         }
         done(*bytes);
       });

@@ -1,20 +1,22 @@
 // Collects the traffic of all shards into a SampleRing. A timer of the control thread begins each sample,
 // which then goes from shard to shard.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <mutex>
 #include <optional>
+#include "tributary/net/timer.h"
 
-#include "activity/activity_context.h"
 #include "activity/sample_ring.h"
+#include "activity/traffic.h"
+#include "shard/shard.h"
 
 namespace tributary::broker {
 
 class TrafficSampler {
  public:
-  explicit TrafficSampler(ActivityContext& context) : context_(context), timer_(context.control) {}
+  TrafficSampler(Node& node, size_t shards) : node_(node), traffic_(shards), timer_(node.control) {}
 
-  void start();  // control thread
+  void start();                                                       // control thread
+  ShardTraffic& traffic_of(size_t shard) { return traffic_[shard]; }  // only that shard uses it
 
   // These run on any thread.
   std::vector<TrafficSample> samples_after(TimestampMs time) const;
@@ -34,8 +36,9 @@ class TrafficSampler {
   void read_shard(size_t index, std::shared_ptr<Reading> reading);
   void finish(Reading& reading);
 
-  ActivityContext& context_;
-  boost::asio::steady_timer timer_;
+  Node& node_;
+  std::vector<ShardTraffic> traffic_;
+  net::Timer timer_;
   // Control thread:
   uint64_t requests_ = 0;  // at the last sample
   int64_t sampled_ns_ = 0;

@@ -8,13 +8,13 @@
 namespace tributary::broker {
 
 wire::DescribeAclsResponse describe_acls(Request& request, const wire::DescribeAclsRequest& message) {
-  if (!request.context().has_authorizer) return control::disabled_response(message);
+  if (!request.node().has_authorizer) return control::disabled_response(message);
   return control::describe_acls(*request.shard().image(), message, request.arena());
 }
 
 // Apache Kafka's controllers do not know which brokers would leave the cluster at the first rule.
 void create_acls(RequestPtr request, const wire::CreateAclsRequest& message) {
-  if (!request->context().has_authorizer) return request->respond(control::disabled_response(message));
+  if (!request->node().has_authorizer) return request->respond(control::disabled_response(message));
   if (is_under_kafkas_controllers(request->shard())) {
     const std::string why = control::why_rules_must_wait(*request->shard().image(), {});
     if (!why.empty()) return request->refuse(wire::ErrorCode::kSecurityDisabled, why);
@@ -23,7 +23,7 @@ void create_acls(RequestPtr request, const wire::CreateAclsRequest& message) {
 }
 
 void delete_acls(RequestPtr request, const wire::DeleteAclsRequest& message) {
-  if (!request->context().has_authorizer) return request->respond(control::disabled_response(message));
+  if (!request->node().has_authorizer) return request->respond(control::disabled_response(message));
   forward_message(std::move(request), message);
 }
 

@@ -4,7 +4,8 @@
 
 #include "activity/partition_walk.h"
 #include "activity/traffic_sampler.h"
-#include "archive/archive_context.h"
+#include "api/services.h"
+#include "archive/archive_service.h"
 #include "archive/hourly_writer.h"
 #include "archive/shard_archive.h"
 #include "groups/group_lag.h"
@@ -59,19 +60,20 @@ std::vector<Value> asked_list(const ActivityQuestion& question, const char* name
 // ---- samples
 
 void tell_samples(Shard& shard, const ActivityQuestion& question, TakeReport done) {
-  auto& context = shard.context<ActivityContext>();
-  const TimestampMs since = context.clock.wall_ms() - asked_number(question, "minutes", 30) * 60'000;
-  context.sampler->ask_size(*shard.image(), [&context, since, done = std::move(done)](uint64_t size) mutable {
-    net::post(context.disk_pool, [&context, since, size, done = std::move(done)] {
-      RowWriter rows(
-          fmt::format(R"("connections":{},"size_bytes":{},)", context.sampler->connections(), size));
-      for (const TrafficSample& one : context.sampler->samples_after(since))
-        rows.add(fmt::format("{},{:.0f},{:.0f},{:.0f},{:.0f},{},{}", one.time, one.records_in * 1e3,
-                             one.bytes_in * 1e3, one.bytes_out * 1e3, one.requests * 1e3, one.produce_p50_us,
-                             one.produce_p99_us));
-      done(rows.finish());
-    });
-  });
+  auto& services = shard.services();
+  const TimestampMs since = services.node.clock.wall_ms() - asked_number(question, "minutes", 30) * 60'000;
+  services.activity.ask_size(
+      *shard.image(), [&services, since, done = std::move(done)](uint64_t size) mutable {
+        net::post(services.node.disk_pool, [&services, since, size, done = std::move(done)] {
+          RowWriter rows(
+              fmt::format(R"("connections":{},"size_bytes":{},)", services.activity.connections(), size));
+          for (const TrafficSample& one : services.activity.samples_after(since))
+            rows.add(fmt::format("{},{:.0f},{:.0f},{:.0f},{:.0f},{},{}", one.time, one.records_in * 1e3,
+                                 one.bytes_in * 1e3, one.bytes_out * 1e3, one.requests * 1e3,
+                                 one.produce_p50_us, one.produce_p99_us));
+          done(rows.finish());
+        });
+      });
 }
 
 // ---- topics
@@ -117,9 +119,9 @@ void tell_topics(Shard& shard, const ActivityQuestion& question, TakeReport done
   if (!question.contains("topics")) shard.image()->for_each_topic(add);
   for (const std::string& name : std::set(names.begin(), names.end())) add(shard.image()->find_topic(name));
   walk_partitions(
-      shard.context(), std::move(ranges),
+      shard.node(), std::move(ranges),
       [tallies](Shard&, size_t topic, replica::Partition& partition) { (*tallies)[topic].add(partition); },
-      [&pool = shard.context().disk_pool, tallies, done = std::move(done)]() mutable {
+      [&pool = shard.node().disk_pool, tallies, done = std::move(done)]() mutable {
         net::post(pool, [tallies, done = std::move(done)] { done(topic_rows(*tallies)); });
       });
 }
@@ -131,18 +133,18 @@ class LeaderRows : public std::enable_shared_from_this<LeaderRows> {
  public:
   static constexpr size_t kMostTimes = 200, kMostLookups = 4096;
 
-  LeaderRows(ArchiveContext& context, std::vector<TimestampMs> times, TakeReport done)
-      : context_(context),
+  LeaderRows(ArchiveService& archive, std::vector<TimestampMs> times, TakeReport done)
+      : archive_(archive),
         times_(std::move(times)),
         done_(std::move(done)),
-        writer_(context.archiver ? R"("has_archive":true,)" : "") {}
+        writer_(archive.archiver ? R"("has_archive":true,)" : "") {}
 
   void add(Shard& shard, const replica::Partition& partition) {
     if (!partition.is_leader()) return;
     const storage::Log& log = partition.log();
     const std::optional<ArchiveLag> archived = shard.archive().lag_of(partition);
     const ArchiveLag lag = archived.value_or(ArchiveLag{});
-    const TimestampMs hourly = lag.is_hourly ? context_.hourly_writer->complete_until(lag) : -1;
+    const TimestampMs hourly = lag.is_hourly ? archive_.hourly_writer->complete_until(lag) : -1;
     Row& row = rows_.emplace_back();
     row.cells = {partition.name().partition,
                  static_cast<int64_t>(log.size_bytes()),
@@ -161,7 +163,7 @@ class LeaderRows : public std::enable_shared_from_this<LeaderRows> {
 
   void finish() {
     constexpr int64_t kLongestLookupsNs = 1'000'000'000;
-    end_ns_ = context_.clock.monotonic_ns() + kLongestLookupsNs;
+    end_ns_ = node_.clock.monotonic_ns() + kLongestLookupsNs;
     go_on_later();
   }
 
@@ -172,7 +174,7 @@ class LeaderRows : public std::enable_shared_from_this<LeaderRows> {
   };
 
   void go_on_later() {
-    net::post(context_.disk_pool, [self = shared_from_this()] { self->go_on(); });
+    net::post(node_.disk_pool, [self = shared_from_this()] { self->go_on(); });
   }
 
   // Syncs and cold reads get their turn after each partition that needed the disk.
@@ -190,11 +192,12 @@ class LeaderRows : public std::enable_shared_from_this<LeaderRows> {
   }
 
   storage::OffsetAndTimestamp look_up(Result<storage::TimestampLookup>& lookup) const {
-    if (!lookup || context_.clock.monotonic_ns() > end_ns_) return {};
+    if (!lookup || node_.clock.monotonic_ns() > end_ns_) return {};
     return lookup->execute(storage::ReadMode::kBlocking).value_or(storage::OffsetAndTimestamp{});
   }
 
-  ArchiveContext& context_;
+  ArchiveService& archive_;
+  Node& node_ = archive_.node;
   const std::vector<TimestampMs> times_;
   const TakeReport done_;
   std::vector<Row> rows_;
@@ -217,10 +220,9 @@ void tell_partitions(Shard& shard, const ActivityQuestion& question, TakeReport 
   if (times.size() > LeaderRows::kMostTimes || times.size() * ranges.size() > LeaderRows::kMostLookups)
     return done(as_fault(fmt::format("the request may name {} times, and {} for all partitions together",
                                      LeaderRows::kMostTimes, LeaderRows::kMostLookups)));
-  const auto rows =
-      std::make_shared<LeaderRows>(shard.context<ArchiveContext>(), std::move(times), std::move(done));
+  const auto rows = std::make_shared<LeaderRows>(shard.services().archive, std::move(times), std::move(done));
   walk_partitions(
-      shard.context(), std::move(ranges),
+      shard.node(), std::move(ranges),
       [rows](Shard& owner, size_t, replica::Partition& partition) { rows->add(owner, partition); },
       [rows] { rows->finish(); });
 }
@@ -245,12 +247,12 @@ ReportParts lag_rows(const GroupLag& lag, const std::vector<std::string>& groups
 }
 
 void tell_lag(Shard& shard, const ActivityQuestion& question, TakeReport done) {
-  auto& context = shard.context<ActivityContext>();
-  GroupLag& lag = *context.group_lag;
-  net::post(context.control, [&lag] { lag.refresh(); });
+  auto& services = shard.services();
+  GroupLag& lag = *services.groups.lag;
+  net::post(services.node.control, [&lag] { lag.refresh(); });
   const auto points = static_cast<size_t>(asked_number(question, "points", LagHistory::kMostOfGroup));
-  net::post(context.disk_pool, [&lag, groups = asked_list<std::string>(question, "groups"), points,
-                                done = std::move(done)] { done(lag_rows(lag, groups, points)); });
+  net::post(services.node.disk_pool, [&lag, groups = asked_list<std::string>(question, "groups"), points,
+                                      done = std::move(done)] { done(lag_rows(lag, groups, points)); });
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ namespace {
 void change_own(const wire::AlterConfigsRequest&, Request&, wire::AlterConfigsResponse&) {}
 void change_own(const wire::IncrementalAlterConfigsRequest& message, Request& request,
                 wire::IncrementalAlterConfigsResponse& response) {
-  change_log_levels(message, request.context().node_id, request.arena(), response);
+  change_log_levels(message, request.node().node_id, request.arena(), response);
   if (message.resources.empty()) return;
   wire::Writer asked, answered;
   message.encode(asked, request.version());
@@ -43,7 +43,7 @@ Status check_links(const Resource& resource, Shard& shard) {
     if (!defines_link(config)) continue;
     TRIBUTARY_ASSIGN(const auto link,
                      link::parse_link(config.name.substr(link::kLinkConfigPrefix.size()), *config.value));
-    if (!link.paused) TRIBUTARY_TRY(check_source(shard.values(), link, shard.context().cluster_id));
+    if (!link.paused) TRIBUTARY_TRY(check_source(shard.values(), link, shard.node().cluster_id));
   }
   return {};
 }
@@ -84,7 +84,7 @@ void alter_or_forward(RequestPtr request, Message message) {
   log_ignored(message);
   refused = joined(std::move(refused), refuse_links<Response>(message, *request));
   Shard& shard = request->shard();
-  const auto answers = control::check_own_configs(*shard.image(), shard.values(), shard.context().node_id,
+  const auto answers = control::check_own_configs(*shard.image(), shard.values(), shard.node().node_id,
                                                   message, request->arena());
   Message own = message, rest = message;
   own.resources.clear();

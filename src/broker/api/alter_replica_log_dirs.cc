@@ -1,7 +1,7 @@
 // AlterReplicaLogDirs (KIP-113). The client says which replicas should be in which log directory. The
 // response only reports which moves have begun; DescribeLogDirs shows their progress.
-#include "api/broker_context.h"
 #include "api/handlers.h"
+#include "api/services.h"
 #include "partitions/directory_cordons.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
@@ -12,21 +12,21 @@ namespace {
 
 using wire::ErrorCode;
 
-ErrorCode move_replica(BrokerContext& context, std::string_view name, int32_t index, size_t to) {
-  const control::TopicPtr topic = context.partitions->image()->find_topic(name);
-  const auto here = topic ? context.partitions->directory_of({topic->id, index}) : std::nullopt;
-  if (context.log_dir_failures->has_failed(to)) return ErrorCode::kKafkaStorageError;
-  if (context.directory_cordons->is_cordoned(to)) return ErrorCode::kInvalidReplicaAssignment;
+ErrorCode move_replica(Services& services, std::string_view name, int32_t index, size_t to) {
+  const control::TopicPtr topic = services.partitions.manager->image()->find_topic(name);
+  const auto here = topic ? services.partitions.manager->directory_of({topic->id, index}) : std::nullopt;
+  if (services.partitions.log_dir_failures->has_failed(to)) return ErrorCode::kKafkaStorageError;
+  if (services.partitions.directory_cordons->is_cordoned(to)) return ErrorCode::kInvalidReplicaAssignment;
   if (!here) {
     // Reassignment tools name the directory before they add the replica.
-    context.partitions->prefer_directory({std::string(name), index}, to);
+    services.partitions.manager->prefer_directory({std::string(name), index}, to);
     return ErrorCode::kReplicaNotAvailable;
   }
   if (*here == to) {
     // The replica is in this directory already. This cancels a move to another one.
-    context.replica_moves->cancel({topic->id, index});
+    services.partitions.replica_moves->cancel({topic->id, index});
   } else {
-    context.replica_moves->begin(topic, index, to);
+    services.partitions.replica_moves->begin(topic, index, to);
   }
   return ErrorCode::kNone;
 }
@@ -35,8 +35,8 @@ ErrorCode move_replica(BrokerContext& context, std::string_view name, int32_t in
 
 wire::AlterReplicaLogDirsResponse alter_replica_log_dirs(Request& request,
                                                          const wire::AlterReplicaLogDirsRequest& message) {
-  BrokerContext& context = request.context<BrokerContext>();
-  const auto& directories = context.partitions->directories();
+  Services& services = request.services();
+  const auto& directories = services.partitions.manager->directories();
   std::map<std::string_view, std::map<int32_t, ErrorCode>> results;
   for (const auto& asked : message.dirs) {
     const auto found = std::ranges::find(directories, asked.path,
@@ -47,7 +47,7 @@ wire::AlterReplicaLogDirsResponse alter_replica_log_dirs(Request& request,
             topic.name == "__cluster_metadata" ? ErrorCode::kInvalidTopicException
             : found == directories.end()
                 ? ErrorCode::kLogDirNotFound
-                : move_replica(context, topic.name, index, static_cast<size_t>(found - directories.begin()));
+                : move_replica(services, topic.name, index, static_cast<size_t>(found - directories.begin()));
       }
     }
   }

@@ -28,7 +28,7 @@ inline std::function<void(Answer)> answer_in_time(RequestPtr request, Answer lat
   Shard& home = request->shard();
   const auto waiting = std::make_shared<Waiting>(std::move(request));
   // The controller of a single node always answers.
-  if (!home.context().is_single_node)
+  if (!home.node().is_single_node)
     waiting->timer = home.timers().after(kLongest, [waiting, late = std::move(late)] { waiting->end(late); });
   return [&home, waiting](Answer answer) {
     home.post([waiting, answer = std::move(answer)] { waiting->end(answer); });

@@ -45,11 +45,11 @@ void add_apis(wire::ApiVersionsResponse& response, bool in_cluster,
 
 // The request must be released on its own shard.
 void answer_probe(RequestPtr request, std::string_view question) {
-  auto& context = request->context<ClusterContext>();
+  auto& services = request->services();
   request->quota().exempt();
-  net::post(context.control, [&context, question, request = std::move(request)]() mutable {
+  net::post(services.node.control, [&services, question, request = std::move(request)]() mutable {
     std::string answer =
-        context.checks->answer(question, request->caller(), request->connection().listener());
+        services.health.answer(question, request->caller(), request->connection().listener());
     Shard& home = request->shard();
     home.post([request = std::move(request), answer = std::move(answer)] {
       wire::ApiVersionsResponse response;
@@ -79,8 +79,8 @@ void api_versions(RequestPtr request) {
   }
   if (const auto probe = wire::find_own_tag(message.unknown_tags))
     return answer_probe(std::move(request), as_text(*probe));
-  add_apis(response, !request->context().is_single_node, request->shard().controller_apis().get());
-  add_features(response, *request->shard().image(), version, request->context().is_single_node);
+  add_apis(response, !request->node().is_single_node, request->shard().controller_apis().get());
+  add_features(response, *request->shard().image(), version, request->node().is_single_node);
   request->respond(response);
 }
 

@@ -64,14 +64,15 @@ void relay_request(RequestPtr request, Answer own, Restrict<Response> restrict) 
   if constexpr (std::is_same_v<Message, wire::MetadataRequest>) {
     if (!request->access().is_unlimited()) version = forbid_creation(copy->message, version);
   }
-  auto& context = request->context<ClusterContext>();
+  auto& services = request->services();
   const ClientAddresses addresses{request->shard().image(), request->connection().listener().name};
   const Answer unhelped = [own = std::move(own)](Request& now) {
     own(now);
     send_away(now);
   };
-  const auto take = [brokers_listener = context.inter_broker_listener, copy, version, addresses, unhelped,
-                     restrict, end = answer_in_time(std::move(request), unhelped)](const Response* answer) {
+  const auto take = [brokers_listener = services.node.inter_broker_listener, copy, version, addresses,
+                     unhelped, restrict,
+                     end = answer_in_time(std::move(request), unhelped)](const Response* answer) {
     if (answer == nullptr) return end(unhelped);
     Response response = *answer;
     if constexpr (requires { addresses.replace_in(response); }) {
@@ -87,8 +88,8 @@ void relay_request(RequestPtr request, Answer own, Restrict<Response> restrict) 
       now.respond(relayed);
     });
   };
-  net::post(context.control, [&context, copy, version, take] {
-    context.peer_survey->relay<Response>(copy->message, version, take);
+  net::post(services.node.control, [&services, copy, version, take] {
+    services.cluster.peer_survey->relay<Response>(copy->message, version, take);
   });
 }
 
@@ -120,10 +121,10 @@ void send_away(Request& request) {
 
 void after_survey(RequestPtr request, std::function<void(RequestPtr)> then) {
   Shard& home = request->shard();
-  auto& context = request->context<ClusterContext>();
+  auto& services = request->services();
   auto go_on = [request = std::move(request), then = std::move(then)] { then(request); };
-  net::post(context.control, [&context, &home, go_on = std::move(go_on)]() mutable {
-    context.peer_survey->when_renewed(
+  net::post(services.node.control, [&services, &home, go_on = std::move(go_on)]() mutable {
+    services.cluster.peer_survey->when_renewed(
         [&home, go_on = std::move(go_on)]() mutable { home.post(std::move(go_on)); });
   });
 }

@@ -2,7 +2,7 @@
 #include "api/archive_notes.h"
 #include "api/ask_partitions.h"
 #include "api/handlers.h"
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "archive/shard_archive.h"
 #include "shard/within.h"
 #include "tributary/control/topic_names.h"
@@ -106,7 +106,7 @@ ErrorCode check(const replica::Partition& partition) {
 }  // namespace
 
 void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& message) {
-  const bool has_archive = request->context<ArchiveContext>().archiver != nullptr;
+  const bool has_archive = request->services().archive.archiver != nullptr;
   const Access access = request->access();
   ask_partitions<wire::DeleteRecordsResponse>(
       std::move(request), message,

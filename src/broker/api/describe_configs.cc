@@ -1,9 +1,9 @@
 // DescribeConfigs and ListConfigResources. They return settings, and the resources that can have some.
 #include "api/access_report.h"
 #include "api/activity_report.h"
-#include "api/broker_context.h"
 #include "api/broker_logger.h"
 #include "api/handlers.h"
+#include "api/services.h"
 #include "archive/archive_report.h"
 #include "cluster/name_check.h"
 #include "health/node_checks.h"
@@ -101,7 +101,7 @@ bool may_have_report(Request& request, const std::string& key) {
 void take_denied_reports(Request& request, wire::DescribeConfigsRequest& message,
                          wire::DescribeConfigsResponse& denied) {
   std::erase_if(message.resources, [&](const Resource& resource) {
-    const auto report = report_asked_for(resource, request.context().node_id);
+    const auto report = report_asked_for(resource, request.node().node_id);
     if (!report || may_have_report(request, *report)) return false;
     denied.results.push_back({.error_code = wire::ErrorCode::kClusterAuthorizationFailed,
                               .error_message = "Cluster authorization failed.",
@@ -134,13 +134,14 @@ void describe_hold(const Hold& hold, const wire::DescribeConfigsRequest& message
 }
 
 wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeConfigsRequest& message) {
-  const BrokerContext& context = request.context<BrokerContext>();
-  auto response = control::describe_configs(*request.shard().image(), request.shard().values(),
-                                            context.node_id, message, request.version(), request.arena());
-  describe_hold(context.hold, message, request.arena(), response);
+  const Services& services = request.services();
+  auto response =
+      control::describe_configs(*request.shard().image(), request.shard().values(), services.node.node_id,
+                                message, request.version(), request.arena());
+  describe_hold(services.links.hold, message, request.arena(), response);
   describe_access(request, message, response);
-  describe_log_levels(message, context.node_id, request.arena(), response);
-  describe_health(context.problems, request.shard().values(), context.node_id,
+  describe_log_levels(message, services.node.node_id, request.arena(), response);
+  describe_health(services.node.problems, request.shard().values(), services.node.node_id,
                   request.shard().image()->offset(), message, request.arena(), response);
   return response;
 }
@@ -150,8 +151,8 @@ wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeCon
 void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message) {
   auto denied = take_denied(request->access(), message, request->arena());
   take_denied_reports(*request, message, denied);
-  BrokerContext& context = request->context<BrokerContext>();
-  const NodeId self = context.node_id;
+  Services& services = request->services();
+  const NodeId self = services.node.node_id;
   std::optional<std::string> report;
   for (const Resource& resource : message.resources)
     if (!report) report = report_asked_for(resource, self);
@@ -171,10 +172,10 @@ void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message)
         });
       };
   if (is_activity) return ask_activity(here, *report, std::move(answer));
-  if (*report == kCutsKey) return context.checks->check_now(std::move(answer));
-  if (report->starts_with(kReachKey)) return try_to_reach(context, *report, std::move(answer));
-  if (*report != kLinksKey) return ask_archive(context, *report, std::move(answer));
-  ask_links(context,
+  if (*report == kCutsKey) return services.health.check_now(std::move(answer));
+  if (report->starts_with(kReachKey)) return try_to_reach(services.cluster, *report, std::move(answer));
+  if (*report != kLinksKey) return ask_archive(services.archive, *report, std::move(answer));
+  ask_links(services.links,
             [answer = std::move(answer), self](const LinksReport& links) { answer(to_json(links, self)); });
 }
 

@@ -35,8 +35,8 @@ class LogDirsOperation : public std::enable_shared_from_this<LogDirsOperation> {
   }
 
   void start() {
-    left_.add(request_->context().shards.size());
-    for (size_t i = 0; i < request_->context().shards.size(); ++i) {
+    left_.add(request_->node().shards.size());
+    for (size_t i = 0; i < request_->node().shards.size(); ++i) {
       request_->shard().submit(i, [self = shared_from_this()](Shard& shard) {
         auto found = self->collect(shard);
         self->request_->shard().post(
@@ -62,31 +62,30 @@ class LogDirsOperation : public std::enable_shared_from_this<LogDirsOperation> {
     std::move(found.begin(), found.end(), std::back_inserter(found_));
     if (!left_.finish_one()) return;
     std::sort(found_.begin(), found_.end(), [](const Found& a, const Found& b) { return a.name < b.name; });
-    net::post(request_->context().control, [self = shared_from_this()] {
-      self->moves_ = self->request_->context<PartitionsContext>().replica_moves->list();
+    net::post(request_->node().control, [self = shared_from_this()] {
+      self->moves_ = self->request_->services().partitions.replica_moves->list();
       self->measure_on_pool();
     });
   }
 
   // Asking a file system for its space may block.
   void measure_on_pool() {
-    net::post(request_->context().disk_pool, [self = shared_from_this()] {
+    net::post(request_->node().disk_pool, [self = shared_from_this()] {
       self->measure();
       self->request_->shard().post([self] { self->answer(); });
     });
   }
 
   void measure() {
-    for (const auto& directory : request_->context<PartitionsContext>().partitions->directories()) {
-      spaces_.push_back(
-          request_->context<PartitionsContext>().partitions->file_system().space(directory->path()));
+    for (const auto& directory : request_->services().partitions.manager->directories()) {
+      spaces_.push_back(request_->services().partitions.manager->file_system().space(directory->path()));
     }
   }
 
   void answer() {
     DescribeLogDirsResponse response;
-    const auto& directories = request_->context<PartitionsContext>().partitions->directories();
-    const LogDirFailures& failures = *request_->context<PartitionsContext>().log_dir_failures;
+    const auto& directories = request_->services().partitions.manager->directories();
+    const LogDirFailures& failures = *request_->services().partitions.log_dir_failures;
     for (size_t i = 0; i < directories.size(); ++i) {
       const auto& directory = directories[i];
       if (failures.has_failed(i)) {
@@ -95,7 +94,7 @@ class LogDirsOperation : public std::enable_shared_from_this<LogDirsOperation> {
       }
       auto& result = response.results.emplace_back();
       result.log_dir = directory->path();
-      result.is_cordoned = request_->context<PartitionsContext>().directory_cordons->is_cordoned(i);
+      result.is_cordoned = request_->services().partitions.directory_cordons->is_cordoned(i);
       if (const auto& space = spaces_[i]) {
         result.total_bytes = static_cast<int64_t>(space->total_bytes);
         result.usable_bytes = static_cast<int64_t>(space->usable_bytes);

@@ -98,7 +98,7 @@ TopicPartitionsResponse describe_topic_partitions(Request& request,
   if (message.cursor && message.cursor->partition_index < 0) return refuse(message);
   const auto& image = *request.shard().image();
   TopicPartitionsResponse response;
-  const int most = request.context().limits.max_partitions_per_answer;
+  const int most = request.node().network.limits.max_partitions_per_answer;
   const Access access = request.access();
   Pager pager(image, access, response,
               static_cast<size_t>(std::clamp(message.response_partition_limit, 1, most)));

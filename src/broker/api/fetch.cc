@@ -4,12 +4,12 @@
 #include <map>
 #include <memory_resource>
 
-#include "api/broker_context.h"
 #include "api/cut_off.h"
 #include "api/fetch_part.h"
 #include "api/fetch_session.h"
 #include "api/handlers.h"
 #include "api/leader_hints.h"
+#include "api/services.h"
 #include "replication/filter_tag.h"
 #include "tributary/base/countdown.h"
 #include "tributary/wire/archive_notes.h"
@@ -134,7 +134,7 @@ FetchOperation::FetchOperation(RequestPtr request, const wire::FetchRequest& mes
     : request_(std::move(request)),
       terms_(terms_of(message, request_->version())),
       max_bytes_(std::min({static_cast<size_t>(std::max(0, message.max_bytes)),
-                           request_->context().limits.fetch_max_bytes,
+                           request_->node().network.limits.fetch_max_bytes,
                            terms_.from_follower() ? SIZE_MAX : request_->quota().largest_fetch()})),
       min_bytes_(std::min(static_cast<size_t>(std::max(0, message.min_bytes)), max_bytes_)),
       max_wait_(std::max(0, message.max_wait_ms)),
@@ -142,12 +142,12 @@ FetchOperation::FetchOperation(RequestPtr request, const wire::FetchRequest& mes
 
 FetchOperation::~FetchOperation() {
   for (auto& part : parts_) part->release();
-  if (session_) request_->context<BrokerContext>().fetch_sessions->give_back(*session_);
+  if (session_) request_->services().apis.fetch_sessions->give_back(*session_);
 }
 
 // Returns false if the request was refused. The response has then been sent.
 bool FetchOperation::resolve_session(const wire::FetchRequest& message) {
-  FetchSessionCache& cache = *request_->context<BrokerContext>().fetch_sessions;
+  FetchSessionCache& cache = *request_->services().apis.fetch_sessions;
   const int64_t now_ms = request_->shard().now_ns() / 1'000'000;
   if (message.session_epoch == kFinalEpoch) {
     cache.close(message.session_id);
@@ -221,7 +221,7 @@ void FetchOperation::deny(const wire::FetchRequest& message) {
   if (terms_.from_follower() && wire::FetchResponse::is_flexible(request_->version()))
     response.unknown_tags.add(wire::kRefusalTag,
                               as_bytes(request_->arena().keep(access.lack_of(AclOperation::kClusterAction))));
-  if (session_) request_->context<BrokerContext>().fetch_sessions->close(session_->id());
+  if (session_) request_->services().apis.fetch_sessions->close(session_->id());
   request_->count_error();
   request_->respond(response);
 }
@@ -239,7 +239,7 @@ FetchPart::Watch FetchOperation::make_watch(size_t shard) const {
     const auto own = std::make_shared<WatchOfOneFetch>(usual_part_);
     return {own, &own->watch};
   }
-  return {new replica::FetchWatch, [&there = *request_->context().shards[shard]](replica::FetchWatch* watch) {
+  return {new replica::FetchWatch, [&there = *request_->node().shards[shard]](replica::FetchWatch* watch) {
             there.post([gone = std::unique_ptr<replica::FetchWatch>(watch)] {});
           }};
 }
@@ -264,7 +264,7 @@ void FetchOperation::take_parts_of_session() {
 }
 
 void FetchOperation::divide_into_parts(const wire::FetchRequest& message) {
-  const size_t shards = request_->context().shards.size();
+  const size_t shards = request_->node().shards.size();
   size_t asked_for = 0;
   for (const auto& topic : message.topics) asked_for += topic.partitions.size();
   usual_part_ = std::min(asked_for, asked_for / shards + 2);
@@ -276,7 +276,7 @@ void FetchOperation::divide_into_parts(const wire::FetchRequest& message) {
     for (const auto& asked : topic.partitions) {
       const auto most = static_cast<size_t>(std::max(0, asked.partition_max_bytes));
       wanted += most;
-      part_on(id ? request_->context().shard_of(*id, asked.partition) : request_->shard().index())
+      part_on(id ? request_->node().shard_of(*id, asked.partition) : request_->shard().index())
           .ask({std::string(topic.topic), topic.topic_id, asked.partition},
                {asked.fetch_offset, asked.current_leader_epoch, asked.last_fetched_epoch,
                 asked.log_start_offset, most,
@@ -402,7 +402,7 @@ void FetchOperation::wait_no_longer() {
 }
 
 void FetchOperation::give_up() {
-  if (session_ && full_) request_->context<BrokerContext>().fetch_sessions->close(session_->id());
+  if (session_ && full_) request_->services().apis.fetch_sessions->close(session_->id());
   answered_ = true;
   waiting_ = false;
   timer_.cancel();
@@ -421,7 +421,7 @@ bool FetchOperation::keep_session() {
     all_found &= !part->has_strays();
     session_->wanted_bytes += part->wanted_bytes();
   }
-  FetchSessionCache& cache = *request_->context<BrokerContext>().fetch_sessions;
+  FetchSessionCache& cache = *request_->services().apis.fetch_sessions;
   const bool is_abandoned = full_ && request_->connection().input_ended();
   if (partitions > 0 && all_found && !is_abandoned && cache.has_room(*session_, partitions)) return true;
   cache.close(session_->id());

@@ -1,5 +1,5 @@
 #include "api/fetch_part.h"
-#include "api/broker_context.h"
+#include "api/services.h"
 
 #include <algorithm>
 
@@ -60,7 +60,7 @@ void FetchPart::read(size_t max_bytes, bool min_one_batch, std::shared_ptr<Reade
   gained_told_ = 0;
   home_.submit(shard_, [self = shared_from_this(), max_bytes, min_one_batch,
                         reader = std::move(reader)](Shard& here) mutable {
-    self->memory_left_ = here.context().response_memory.available();
+    self->memory_left_ = here.node().network.response_memory.available();
     self->bytes_left_ = self->filter_ ? std::min(max_bytes, self->memory_left_) : max_bytes;
     self->nothing_yet_ = min_one_batch;
     self->waiting_ = reader;
@@ -132,7 +132,7 @@ bool may_mislead(Shard& here, const replica::Partition& partition, const FetchIt
                            item.of->ask.offset >= partition.log().start_offset();
   if (is_too_high && !partition.is_leader()) return true;
   return (is_too_high || item.answer.diverging_epoch.end_offset >= 0) &&
-         !here.context<ClusterContext>().may_lead(here.now_ns());
+         !here.services().cluster.may_lead(here.now_ns());
 }
 
 // A follower outside the ISR may never get further records. Clients that know no leader epochs stay with a
@@ -140,7 +140,7 @@ bool may_mislead(Shard& here, const replica::Partition& partition, const FetchIt
 bool has_fallen_behind(Shard& here, const replica::Partition& partition, const FetchItem& item) {
   return !partition.is_leader() && item.answer.error_code == ErrorCode::kNone &&
          item.of->ask.offset >= partition.high_watermark() &&
-         std::ranges::count(partition.state().isr, here.context().node_id) == 0;
+         std::ranges::count(partition.state().isr, here.node().node_id) == 0;
 }
 
 }  // namespace
@@ -198,13 +198,13 @@ void FetchPart::add_notes_for_copies(replica::Partition& partition, FetchItem& i
 // an address on the listener that the consumer uses.
 bool FetchPart::send_elsewhere(Shard& here, const replica::Partition& partition, FetchItem& item) const {
   if (terms_.rack.empty() || terms_.from_follower() || !partition.is_leader()) return false;
-  if (!here.context().limits.rack_aware_reads) return false;
+  if (!here.node().network.limits.rack_aware_reads) return false;
   const auto in_rack = [&](NodeId id) {
     const auto broker = here.image()->find_broker(id);
     return broker && broker->active() && broker->rack == terms_.rack &&
            endpoint_on(*broker, listener_) != nullptr;
   };
-  if (in_rack(here.context().node_id)) return false;
+  if (in_rack(here.node().node_id)) return false;
   const NodeId chosen = partition.in_sync()->most_caught_up(item.of->ask.offset, in_rack);
   if (chosen == kNoNode) return false;
   item.answer.preferred_read_replica = raw(chosen);
@@ -333,7 +333,7 @@ void FetchPart::note_sent(Shard& here, replica::Partition& partition, size_t byt
     here.replicas().note_sent(partition, bytes);
   } else {
     partition.counters().bytes_out.add_unshared(bytes);
-    traffic_of(here).bytes_out += bytes;
+    here.traffic().bytes_out += bytes;
   }
 }
 
@@ -357,7 +357,7 @@ void FetchPart::take_result(FetchItem& item, const storage::ReadPlan::Outcome& o
 }
 
 void FetchPart::read_later(Shard& here) {
-  net::post_at_low_priority(here.context().read_pool, [self = shared_from_this(), &here] {
+  net::post_at_low_priority(here.node().read_pool, [self = shared_from_this(), &here] {
     for (FetchItem& item : self->items_) {
       if (item.later) self->read_blocking(here, item);
     }
@@ -395,9 +395,8 @@ Result<size_t> FetchPart::take_filtered(Shard& here, FetchItem& item, size_t siz
   TRIBUTARY_ASSIGN(auto outcome, item.later->execute(buffer->bytes(), ReadMode::kBlocking));
   if (outcome.bytes == 0) return 0;
   const int64_t begun_ns = here.now_ns();
-  const auto left =
-      filter_->apply(buffer->bytes().first(outcome.bytes), item.of->key->partition, item.inflated_limit,
-                     here.context<BrokerContext>().fetch_sessions->filters());
+  const auto left = filter_->apply(buffer->bytes().first(outcome.bytes), item.of->key->partition,
+                                   item.inflated_limit, here.services().apis.fetch_sessions->filters());
   scan_.bytes += outcome.bytes;
   scan_.ns += here.now_ns() - begun_ns;
   outcome.bytes = left.batches.size();
@@ -427,8 +426,8 @@ void FetchPart::finish(Shard& here) {
     if (item.has_old_records) item.answer.log_start_offset = -1;
   }
   if (buffers_) {
-    here.context().response_memory.take_anyway(buffers_->held);
-    buffers_->share = net::MemoryShare(here.context().response_memory, buffers_->held);
+    here.node().network.response_memory.take_anyway(buffers_->held);
+    buffers_->share = net::MemoryShare(here.node().network.response_memory, buffers_->held);
   }
   // The reader holds this part.
   here.submit(home_.index(), [this, reader = std::move(reading_)](Shard&) { reader->on_read(*this); });
@@ -443,7 +442,7 @@ FetchBuffers& FetchPart::memory() {
 void FetchPart::tell_gain() {
   if (gain_told_ || waiting_.expired()) return;
   gain_told_ = true;
-  Shard& here = *home_.context().shards[shard_];
+  Shard& here = *home_.node().shards[shard_];
   here.schedule([self = shared_from_this(), &here] {
     self->gain_told_ = false;
     here.submit(self->home_.index(), [self, gained = self->gained_, waiting = self->waiting_](Shard&) {

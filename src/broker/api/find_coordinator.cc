@@ -2,10 +2,10 @@
 // The first request creates that topic, and gets its response when the topic exists, if that does not take
 // long.
 #include "api/answer_in_time.h"
-#include "api/broker_context.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
-#include "groups/groups_context.h"
+#include "api/services.h"
+#include "groups/group_service.h"
 #include "replication/shard_replicas.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
@@ -132,7 +132,7 @@ void answer(Request& request, const wire::FindCoordinatorRequest& message) {
 }  // namespace
 
 void find_coordinator(RequestPtr request, const wire::FindCoordinatorRequest& message) {
-  BrokerContext& context = request->context<BrokerContext>();
+  Services& services = request->services();
   const Answer found = [asked = message](Request& now) { answer(now, asked); };
   if (!may_find_some(*request, message)) return answer(*request, message);
   if (request->shard().replicas().is_replaced()) {
@@ -141,7 +141,7 @@ void find_coordinator(RequestPtr request, const wire::FindCoordinatorRequest& me
     });
   }
   const control::Image& image = *request->shard().image();
-  Coordinators::Kind& kind = message.key_type == kGroup ? context.groups : context.transactions;
+  Coordinators::Kind& kind = message.key_type == kGroup ? services.groups.kind : services.transactions.kind;
   if (image.find_topic(kind.view.kind().topic)) return answer(*request, message);
   const bool may_create = message.key_type == kGroup ||
                           (message.key_type == kTransaction && reason_against_transactions(image).empty());

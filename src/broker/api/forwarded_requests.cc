@@ -1,7 +1,7 @@
 // The requests for the cluster's controller that a broker looks into before it forwards them.
-#include "api/broker_context.h"
 #include "api/forwarding.h"
 #include "api/handlers.h"
+#include "api/services.h"
 #include "archive/archive_cache.h"
 #include "tributary/archive/cluster_manifest.h"
 #include "tributary/config/archive_store.h"
@@ -30,22 +30,22 @@ void refuse_users(Request& request, const UsersRequest& message, wire::ErrorCode
 
 // The keys of the users go from the archive to the controller. The client never sees them.
 void restore_users(RequestPtr request, UsersRequest message, std::string cluster_id) {
-  ArchiveContext& context = request->context<ArchiveContext>();
+  Services& services = request->services();
   // The id becomes a part of an object's name, as a topic's name does.
   if (control::topic_name_fault(cluster_id))
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
                         "This is not the id of a cluster.");
-  if (!context.archiver)
+  if (!services.archive.archiver)
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
                         fmt::format("There is no archive; set {}.", config::kAnyArchiveStoreSetting));
   if (is_under_kafkas_controllers(request->shard()))
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
                         "Apache Kafka's controllers cannot take a user without its password. Create the user "
                         "again with kafka-configs.sh.");
-  context.archive_cache->run([&context, request = std::move(request), message = std::move(message),
-                              cluster_id = std::move(cluster_id)]() mutable {
+  services.archive.cache->run([&services, request = std::move(request), message = std::move(message),
+                               cluster_id = std::move(cluster_id)]() mutable {
     auto refused =
-        archive::read_cluster(*context.archive_store, cluster_id).map([&](const std::string& description) {
+        archive::read_cluster(*services.archive.store, cluster_id).map([&](const std::string& description) {
           return control::add_user_keys(description, message, request->arena());
         });
     Shard& home = request->shard();

@@ -1,5 +1,6 @@
 // Forwards a request to the active controller, without the items that this broker has answered itself.
 #pragma once
+#include "api/services.h"
 #include "cluster/remote_controller.h"
 #include "security/denied_items.h"
 #include "shard/shard.h"
@@ -24,7 +25,7 @@ void forward_message(RequestPtr request, const Message& message, RemoteControlle
   request->header().encode(
       frame, wire::request_header_version(static_cast<int16_t>(request->api().key), request->version()));
   message.encode(frame, request->version());
-  RemoteController& controller = *request->context<ClusterContext>().remote_controller;
+  RemoteController& controller = *request->services().cluster.remote_controller;
   controller.forward(std::move(request), frame.buffer(), std::move(then));
 }
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "groups/groups_context.h"
+#include "groups/group_service.h"
 #include "groups/shard_groups.h"
 #include "shard/request.h"
 #include "shard/shard.h"

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "api/broker_context.h"
+#include "api/services.h"
 #include "partitions/partition_manager.h"
 #include "shard/request.h"
 #include "shard/shard.h"
@@ -46,12 +46,12 @@ void control(RequestPtr request) {
   auto message = std::make_shared<Message>();
   wire::Reader reader(request->body());
   if (!message->decode(reader, request->version())) return request->reject_malformed();
-  BrokerContext& context = request->context<BrokerContext>();
-  net::post(context.control, [&context, request = std::move(request), message]() mutable {
+  Services& services = request->services();
+  net::post(services.node.control, [&services, request = std::move(request), message]() mutable {
     auto response = kFunction(*request, *message);
     Shard& home = request->shard();
     home.post([request = std::move(request), message = std::move(message),
-               image = context.partitions->image(),
+               image = services.partitions.manager->image(),
                response = std::move(response)] { request->respond(response); });
   });
 }

@@ -1,7 +1,7 @@
 // InitProducerId. The ids come from blocks that the controller gives to this broker.
 #include "api/answer_in_time.h"
-#include "api/broker_context.h"
 #include "api/cut_off.h"
+#include "api/services.h"
 #include "api/transaction_handlers.h"
 #include "replication/shard_replicas.h"
 #include "shard/shard.h"
@@ -38,11 +38,11 @@ void init_producer_id(RequestPtr request, const wire::InitProducerIdRequest& mes
   if ((message.producer_id == -1) != (message.producer_epoch == -1))
     return request->refuse(ErrorCode::kInvalidRequest);
   if (message.transactional_id) return init_transactional_id(std::move(request), message);
-  BrokerContext& context = request->context<BrokerContext>();
+  Services& services = request->services();
   const Answer late = answer_with(fail(Errc::kBusy, "no controller answered"));
   if (request->shard().replicas().is_replaced()) return relay_init_producer_id(std::move(request), late);
-  net::post(context.control, [&context, end = answer_in_time(std::move(request), late)] {
-    context.producer_ids->next([end](const Result<int64_t>& id) { end(answer_with(id)); });
+  net::post(services.node.control, [&services, end = answer_in_time(std::move(request), late)] {
+    services.transactions.producer_ids->next([end](const Result<int64_t>& id) { end(answer_with(id)); });
   });
 }
 

@@ -137,7 +137,7 @@ class Listing : public std::enable_shared_from_this<Listing> {
 
 void list_groups(RequestPtr request, const wire::ListGroupsRequest& message) {
   Shard& home = request->shard();
-  const size_t shards = home.context().shards.size();
+  const size_t shards = home.node().shards.size();
   const auto listing = std::make_shared<Listing>(std::move(request), message, shards);
   for (size_t i = 0; i < shards; ++i) home.submit(i, [listing](Shard& there) { listing->run(there); });
 }

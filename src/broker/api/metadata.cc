@@ -5,9 +5,9 @@
 
 #include "api/answer_in_time.h"
 #include "api/auto_created_topic.h"
-#include "api/broker_context.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
+#include "api/services.h"
 #include "cluster/node_numbers.h"
 #include "cluster/remote_controller.h"
 #include "partitions/partition_manager.h"
@@ -127,7 +127,7 @@ void refuse_all(Request& request, const wire::MetadataRequest& message) {
 }
 
 bool asks_for_creation(const Request& request, const wire::MetadataRequest& message) {
-  return request.context<BrokerContext>().auto_create_topics && !asks_by_id(message) &&
+  return request.services().apis.auto_create_topics && !asks_by_id(message) &&
          (message.allow_auto_topic_creation || request.version() < 4) &&
          !wants_all(message, request.version());
 }
@@ -172,8 +172,8 @@ void fill_cluster(wire::MetadataResponse& response, Request& request, const cont
     shown.port = endpoint->port;
     if (broker->rack) shown.rack = *broker->rack;
   }
-  response.cluster_id = request.context().cluster_id;
-  response.controller_id = controller_for_clients(image, listener, request.context().node_id);
+  response.cluster_id = request.node().cluster_id;
+  response.controller_id = controller_for_clients(image, listener, request.node().node_id);
 }
 
 // A topic whose records are aside is about to be restored. librdkafka would give up its waiting records if it
@@ -287,16 +287,17 @@ void answer_metadata(Request& request, const wire::MetadataRequest& message) {
 }
 
 // Clients get UNKNOWN_TOPIC_OR_PARTITION and soon ask again. The log tells the operator the reason.
-void log_refusals(BrokerContext& context, const wire::CreateTopicsResponse* made) {
+void log_refusals(Services& services, const wire::CreateTopicsResponse* made) {
   if (made == nullptr) return;
-  CreationFaults& faults = context.creation_faults;
+  CreationFaults& faults = services.apis.creation_faults;
   for (const auto& topic : made->topics) {
     if (topic.error_code == ErrorCode::kNone || topic.error_code == ErrorCode::kTopicAlreadyExists) {
       faults.forget(topic.name);
       continue;
     }
     const std::string_view reason = topic.error_message.value_or(wire::error_name(topic.error_code));
-    if (faults.is_known(topic.name, reason) || !context.creation_log.allow(context.clock.monotonic_ns()))
+    if (faults.is_known(topic.name, reason) ||
+        !services.apis.creation_log.allow(services.node.clock.monotonic_ns()))
       continue;
     faults.note(topic.name, reason);
     spdlog::warn("topic {} was not created automatically: {}", topic.name, reason);
@@ -304,16 +305,17 @@ void log_refusals(BrokerContext& context, const wire::CreateTopicsResponse* made
 }
 
 // Runs on the control thread, and calls `done` there.
-void create_missing(BrokerContext& context, const std::vector<std::string>& names,
+void create_missing(Services& services, const std::vector<std::string>& names,
                     const RemoteController::Client& client, std::function<void()> done) {
   wire::CreateTopicsRequest creation;
   const auto owned = std::make_shared<const std::vector<std::string>>(names);
-  for (const std::string& name : *owned) creation.topics.push_back(auto_created_topic(name, *context.values));
-  context.remote_controller->create_topics_for(
+  for (const std::string& name : *owned)
+    creation.topics.push_back(auto_created_topic(name, *services.node.values));
+  services.cluster.remote_controller->create_topics_for(
       client, std::move(creation),
-      [&context, owned, done = std::move(done)](const wire::CreateTopicsResponse* made) mutable {
-        log_refusals(context, made);
-        context.partitions->when_current(std::move(done));
+      [&services, owned, done = std::move(done)](const wire::CreateTopicsResponse* made) mutable {
+        log_refusals(services, made);
+        services.partitions.manager->when_current(std::move(done));
       });
 }
 
@@ -328,7 +330,7 @@ void answer_with_leaders(RequestPtr request, const wire::MetadataRequest& messag
 }  // namespace
 
 void metadata(RequestPtr request, const wire::MetadataRequest& message) {
-  BrokerContext& context = request->context<BrokerContext>();
+  Services& services = request->services();
   if (refused_by_version(message, request->version())) return refuse_all(*request, message);
   const auto own_answer = [&]() -> Answer {
     return [asked = wire::MetadataRequest(message)](Request& now) { answer_metadata(now, asked); };
@@ -342,9 +344,9 @@ void metadata(RequestPtr request, const wire::MetadataRequest& message) {
   if (names.empty()) return answer_with_leaders(std::move(request), message);
   const Answer answer = own_answer();
   const RemoteController::Client client{request->caller(), std::string(request->client_id())};
-  net::post(context.control,
-            [&context, names, client, answer, end = answer_in_time(std::move(request), answer)] {
-              create_missing(context, names, client, [answer, end] { end(answer); });
+  net::post(services.node.control,
+            [&services, names, client, answer, end = answer_in_time(std::move(request), answer)] {
+              create_missing(services, names, client, [answer, end] { end(answer); });
             });
 }
 
@@ -361,7 +363,7 @@ wire::DescribeClusterResponse describe_cluster(Request& request,
         controllers ? "This listener serves brokers, not controllers" : "Unsupported endpoint type";
     return response;
   }
-  response.cluster_id = request.context().cluster_id;
+  response.cluster_id = request.node().cluster_id;
   for (const auto& [id, broker] : image.brokers()) {
     const auto* endpoint = endpoint_on(*broker, listener);
     if (endpoint == nullptr || (broker->fenced && !message.include_fenced_brokers)) continue;
@@ -372,7 +374,7 @@ wire::DescribeClusterResponse describe_cluster(Request& request,
     if (broker->rack) shown.rack = *broker->rack;
     shown.is_fenced = broker->fenced;
   }
-  response.controller_id = controller_for_clients(image, listener, request.context().node_id);
+  response.controller_id = controller_for_clients(image, listener, request.node().node_id);
   if (message.include_cluster_authorized_operations)
     response.cluster_authorized_operations = request.access().operations_on(AclResource::cluster());
   return response;

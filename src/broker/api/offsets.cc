@@ -6,6 +6,7 @@
 #include "api/ask_partitions.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
+#include "api/services.h"
 #include "archive/shard_archive.h"
 #include "links/shard_links.h"
 #include "replication/filter_tag.h"
@@ -78,7 +79,7 @@ void look_up(Shard& here, storage::TimestampLookup lookup, Visible visible, List
     take(answer, cached);
     return done();
   }
-  net::post(here.context().disk_pool, [lookup, &answer, take, done = std::move(done)]() mutable {
+  net::post(here.node().disk_pool, [lookup, &answer, take, done = std::move(done)]() mutable {
     take(answer, lookup.execute(storage::ReadMode::kBlocking));
     done();
   });
@@ -373,7 +374,7 @@ bool may_see_some(const Request& request, const Message& message) {
 }  // namespace
 
 void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
-  const bool has_lease = request->context<ClusterContext>().may_lead(request->shard().now_ns());
+  const bool has_lease = request->services().cluster.may_lead(request->shard().now_ns());
   const auto only_starts = [](const auto& topic) {
     return std::ranges::all_of(topic.partitions,
                                [](const auto& one) { return asks_for_start(one.timestamp); });
@@ -385,7 +386,7 @@ void list_offsets(RequestPtr request, const wire::ListOffsetsRequest& message) {
 }
 
 void offset_for_leader_epoch(RequestPtr request, const wire::OffsetForLeaderEpochRequest& message) {
-  const bool has_lease = request->context<ClusterContext>().may_lead(request->shard().now_ns());
+  const bool has_lease = request->services().cluster.may_lead(request->shard().now_ns());
   if (has_lease || message.replica_id >= 0 || !may_see_some(*request, message))
     return answer_epochs(std::move(request), message, has_lease);
   after_survey(std::move(request),

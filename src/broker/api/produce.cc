@@ -2,13 +2,13 @@
 // is done.
 #include <memory>
 
-#include "api/broker_context.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
 #include "api/leader_hints.h"
+#include "api/services.h"
 #include "api/silent_leaders.h"
 #include "partitions/full_disks.h"
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "shard/shard.h"
 #include "transactions/add_partitions.h"
 #include "transactions/shard_transactions.h"
@@ -91,12 +91,12 @@ std::optional<storage::AppendError> refuse_append(Shard& owner, const replica::P
   if (auto fault = refuse_topic(partition, may_write_internal)) return fault;
   if (owner.replicas().is_replaced() || owner.replicas().may_be_replaced(partition))
     return storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}};
-  if (!partition.is_leader() || owner.context<PartitionsContext>().full_disks->has_room(partition.log()))
+  if (!partition.is_leader() || owner.services().partitions.full_disks->has_room(partition.log()))
     return std::nullopt;
   return storage::AppendError{
       ErrorCode::kKafkaStorageError,
       fmt::format("The disk of broker {} is full; it takes records again when there is space",
-                  raw(owner.context().node_id)),
+                  raw(owner.node().node_id)),
       {}};
 }
 
@@ -104,7 +104,7 @@ std::optional<storage::AppendError> refuse_append(Shard& owner, const replica::P
 // producer must ask that one: it would give up if it heard of a gap.
 storage::AppendError as_told_to_producer(Shard& owner, storage::AppendError error) {
   const bool may_mislead = error.code == ErrorCode::kOutOfOrderSequenceNumber &&
-                           !owner.context<ClusterContext>().may_lead(owner.now_ns());
+                           !owner.services().cluster.may_lead(owner.now_ns());
   return may_mislead ? storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}} : std::move(error);
 }
 
@@ -116,17 +116,15 @@ RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition,
   if (auto fault = refuse_append(owner, partition, may_write_internal)) return fault;
   Intake intake(partition);
   auto accepted =
-      partition.append(batch, replica::Acks{acks}, owner.context().clock.wall_ms(), std::move(observer), slot,
+      partition.append(batch, replica::Acks{acks}, owner.node().clock.wall_ms(), std::move(observer), slot,
                        storage::AppendOrigin::kClient, std::move(validated));
   if (!accepted) return as_told_to_producer(owner, std::move(accepted.error()));
-  intake.add_to(traffic_of(owner));
+  intake.add_to(owner.traffic());
   owner.schedule_write(partition);
   return std::nullopt;
 }
 
-ProduceState& produce_state(Shard& shard) {
-  return shard.context<BrokerContext>().produce_states[shard.index()];
-}
+ProduceState& produce_state(Shard& shard) { return shard.services().apis.produce_states[shard.index()]; }
 
 bool needs_validation_pool(Shard& owner, const replica::Partition& partition, ByteView batch) {
   return produce_state(owner).validations.has({partition.topic_id(), partition.name().partition}) ||
@@ -136,7 +134,7 @@ bool needs_validation_pool(Shard& owner, const replica::Partition& partition, By
 // A broker that is cut off from the controllers may not be the leader any more. Its successor has a record
 // only if all in-sync replicas have it.
 int16_t acks_to_wait_for(Request& request, int16_t asked) {
-  const bool is_unsure = asked == 1 && !request.context<ClusterContext>().may_lead(request.shard().now_ns());
+  const bool is_unsure = asked == 1 && !request.services().cluster.may_lead(request.shard().now_ns());
   return is_unsure ? int16_t{-1} : asked;
 }
 
@@ -242,8 +240,7 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
     if (partition == nullptr)
       return queue.add_refused(key, {owner_.why_absent(order_.topic, order_.index), {}, {}},
                                std::move(go_on));
-    queue.add(key, order_.batch, partition->log().config(), owner_.context().clock.wall_ms(),
-              std::move(go_on));
+    queue.add(key, order_.batch, partition->log().config(), owner_.node().clock.wall_ms(), std::move(go_on));
   }
 
  private:
@@ -371,8 +368,8 @@ void ProduceOperation::append_later(const PartitionLocation& place, int32_t inde
   LaterAppend::Order order{place.topic_id,      index, batch, range, slot, acks_, may_write_internal(),
                            request_->version(), {}};
   if (range && range->is_transactional) order.transactional_id = *transactional_id_;
-  auto append = std::make_shared<LaterAppend>(*request_, *home.context().shards[place.shard],
-                                              shared_from_this(), std::move(order));
+  auto append = std::make_shared<LaterAppend>(*request_, *home.node().shards[place.shard], shared_from_this(),
+                                              std::move(order));
   home.submit(place.shard, [append = std::move(append)](Shard&) { append->begin(); });
 }
 
@@ -411,7 +408,7 @@ void ProduceOperation::done_one() {
 void ProduceOperation::finish() {
   timeout_.cancel();
   Shard& home = request_->shard();
-  traffic_of(home).produce_us->record_unshared(static_cast<uint64_t>(home.now_ns() - began_ns_) / 1000);
+  home.traffic().produce_us->record_unshared(static_cast<uint64_t>(home.now_ns() - began_ns_) / 1000);
   if (failed_) request_->count_error();
   const control::ImagePtr image = request_->shard().image();  // what hints point into
   // With a hint, the producer that gets a notice would not ask for the leaders.

@@ -34,26 +34,26 @@ struct SilentLeaders::Notice : net::Connection::Note {
 
 void SilentLeaders::follow(const control::ImagePtr& image) {
   const control::ImagePtr before = std::exchange(image_, image);
-  if (!before || &before->brokers() == &image->brokers() || !image->find_broker(context_.node_id) ||
-      !context_.values->get_bool("silent.leader.notice.enable"))
+  if (!before || &before->brokers() == &image->brokers() || !image->find_broker(node_.node_id) ||
+      !node_.values->get_bool("silent.leader.notice.enable"))
     return;
   for (const auto& [id, was] : before->brokers()) {
     const auto is = image->find_broker(id);
-    const control::EndpointImage* at = endpoint_on(*was, context_.inter_broker_listener);
-    if (id == context_.node_id || !was->active() || !is || !is->fenced || at == nullptr ||
+    const control::EndpointImage* at = endpoint_on(*was, node_.inter_broker_listener);
+    if (id == node_.node_id || !was->active() || !is || !is->fenced || at == nullptr ||
         before->load(id).leaders == 0)
       continue;
     // If only the process has ended, the refusal comes at once, and clients get one too.
-    net::check_for_cut(context_.control, {at->listener, at->host, at->port}, kSilenceOfLeader,
-                       [this, lost = id, before, began = context_.clock.monotonic_ns()](bool is_cut) {
-                         const std::chrono::nanoseconds waited(context_.clock.monotonic_ns() - began);
+    net::check_for_cut(node_.control, {at->listener, at->host, at->port}, kSilenceOfLeader,
+                       [this, lost = id, before, began = node_.clock.monotonic_ns()](bool is_cut) {
+                         const std::chrono::nanoseconds waited(node_.clock.monotonic_ns() - began);
                          if (is_cut && waited >= kSilenceOfLeader) announce(lost, *before);
                        });
   }
 }
 
 void SilentLeaders::announce(NodeId lost, const control::Image& before) {
-  const int64_t now_ns = context_.clock.monotonic_ns();
+  const int64_t now_ns = node_.clock.monotonic_ns();
   const auto notice = std::make_shared<Notice>();
   if (notice_ && now_ns < notice_->until_ns) notice->topics = notice_->topics;
   before.for_each_topic([&](const control::TopicPtr& topic) {
@@ -66,7 +66,7 @@ void SilentLeaders::announce(NodeId lost, const control::Image& before) {
       "broker {} is silent: producers of its topics get NOT_LEADER_OR_FOLLOWER once, so that they ask for "
       "the new leaders",
       raw(lost));
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->post([&shard = *shard, notice] {
       shard.for_each_connection([&](net::Connection& connection) { connection.leader_notice = notice; });
     });

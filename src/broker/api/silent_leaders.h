@@ -4,7 +4,7 @@
 //
 // Idempotent producers are left alone: Java's cannot write past the batches that the silent broker has.
 #pragma once
-#include "cluster/cluster_context.h"
+#include "shard/node.h"
 #include "shard/request.h"
 #include "tributary/wire/messages/produce.h"
 
@@ -14,7 +14,7 @@ namespace tributary::broker {
 // thread.
 class SilentLeaders {
  public:
-  explicit SilentLeaders(ClusterContext& context) : context_(context) {}
+  explicit SilentLeaders(Node& node) : node_(node) {}
   void follow(const control::ImagePtr& image);
 
  private:
@@ -23,7 +23,7 @@ class SilentLeaders {
 
   void announce(NodeId lost, const control::Image& before);
 
-  ClusterContext& context_;
+  Node& node_;
   control::ImagePtr image_;
   std::shared_ptr<const Notice> notice_;
 };

@@ -45,7 +45,7 @@ template <typename Message, typename Response>
 void check_stores_and_forward(RequestPtr request, Message rest, Response own, size_t index = 0) {
   StoreChange change;
   for (; index < rest.resources.size(); ++index) {
-    change = store_change_of(request->shard(), request->context().node_id, rest.resources[index]);
+    change = store_change_of(request->shard(), request->node().node_id, rest.resources[index]);
     if (!change.touched.empty()) break;
   }
   if (change.touched.empty()) return forward_rest(std::move(request), rest, std::move(own));
@@ -61,11 +61,10 @@ void check_stores_and_forward(RequestPtr request, Message rest, Response own, si
     rest.resources.erase(rest.resources.begin() + static_cast<ptrdiff_t>(index));
     check_stores_and_forward(std::move(request), std::move(rest), std::move(own), index);
   };
-  net::post(
-      shard.context().disk_pool, [&shard, change = std::move(change), go_on = std::move(go_on)]() mutable {
-        Status good = shard.context().security->tls().check_change(change.dynamic, change.touched);
-        shard.post([go_on = std::move(go_on), good = std::move(good)]() mutable { go_on(std::move(good)); });
-      });
+  net::post(shard.node().disk_pool, [&shard, change = std::move(change), go_on = std::move(go_on)]() mutable {
+    Status good = shard.node().security->tls().check_change(change.dynamic, change.touched);
+    shard.post([go_on = std::move(go_on), good = std::move(good)]() mutable { go_on(std::move(good)); });
+  });
 }
 
 }  // namespace tributary::broker

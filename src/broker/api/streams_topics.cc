@@ -1,7 +1,7 @@
 // Creates the repartition and changelog topics of a streams group.
 #include "api/answer_in_time.h"
-#include "api/broker_context.h"
 #include "api/modern_groups.h"
+#include "api/services.h"
 #include "cluster/remote_controller.h"
 
 namespace tributary::broker {
@@ -42,11 +42,11 @@ void create_for_heartbeat(const RequestPtr& request, const HeldHeartbeatPtr& hel
                                             AclResource::topic(topic.name)))
       return heartbeat_with(held, fmt::format("this user lacks CREATE on topic {}.", topic.name))(*request);
   }
-  auto& context = request->context<BrokerContext>();
+  auto& services = request->services();
   const RemoteController::Client client{request->caller(), std::string(request->client_id())};
-  net::post(context.control,
-            [&context, client, held, end = answer_in_time(request, heartbeat_with(held, {}))] {
-              context.remote_controller->create_topics_for(
+  net::post(services.node.control,
+            [&services, client, held, end = answer_in_time(request, heartbeat_with(held, {}))] {
+              services.cluster.remote_controller->create_topics_for(
                   client, held->heartbeat.missing, [held, end](const wire::CreateTopicsResponse* made) {
                     end(heartbeat_with(held, first_creation_fault(made)));
                   });

@@ -55,7 +55,7 @@ class TransactionListing : public std::enable_shared_from_this<TransactionListin
   TransactionListing(RequestPtr request, TransactionFilter filter)
       : request_(std::move(request)),
         filter_(std::make_shared<TransactionFilter>(std::move(filter))),
-        parts_(request_->context().shards.size()),
+        parts_(request_->node().shards.size()),
         left_(parts_.size()) {}
 
   void start() {
@@ -162,7 +162,7 @@ void list_transactions(RequestPtr request, const wire::ListTransactionsRequest& 
   TransactionFilter filter{{message.state_filters.begin(), message.state_filters.end()},
                            {message.producer_id_filters.begin(), message.producer_id_filters.end()}};
   if (message.duration_filter >= 0)
-    filter.started_before = request->context().clock.wall_ms() - message.duration_filter;
+    filter.started_before = request->node().clock.wall_ms() - message.duration_filter;
   if (const std::string_view pattern = message.transactional_id_pattern.value_or(""); !pattern.empty()) {
     auto compiled = NamePatterns::compile({std::string(pattern)});
     if (!compiled) return request->refuse(ErrorCode::kInvalidRegularExpression);

@@ -165,7 +165,7 @@ void add_offsets_to_txn(RequestPtr request, const wire::AddOffsetsToTxnRequest& 
   // Clients look for the group's coordinator only afterwards, and only the topic tells its partitions.
   const control::TopicPtr& offsets = request->shard().groups().topic();
   if (!offsets) {
-    request->context<GroupsContext>().groups.topic.ensure([] {});
+    request->services().groups.topic.ensure([] {});
     return request->refuse(ErrorCode::kCoordinatorLoadInProgress);
   }
   const int32_t index = partition_of_key(message.group_id, static_cast<int32_t>(offsets->partitions.size()));

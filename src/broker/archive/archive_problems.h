@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "shard/shard_context.h"
+#include "shard/node.h"
 #include "tributary/archive/segment_object.h"
 #include "tributary/base/metrics.h"
 

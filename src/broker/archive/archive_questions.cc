@@ -53,11 +53,11 @@ ReportParts as_rows(const json& rows) { return in_parts(json::object(), "items",
 // ---- what the broker knows
 
 void answer_check(Shard& shard, const json&, const TakeReport& done) {
-  const auto& context = shard.context<ArchiveContext>();
-  context.store_watch->check([&context, done](const std::vector<archive::CheckedAbility>& checked) {
+  const auto& service = shard.archive().service();
+  service.store_watch->check([&service, done](const std::vector<archive::CheckedAbility>& checked) {
     json rows = json::array();
     for (const auto& one : checked) rows.push_back(json::array({name_of(one.ability), one.fault}));
-    done(in_parts({{"store", context.archive_store->name()}}, "items", rows));
+    done(in_parts({{"store", service.store->name()}}, "items", rows));
   });
 }
 
@@ -69,7 +69,7 @@ void answer_chosen(Shard& shard, const json&, const TakeReport& done) {
     const control::ConfigMap* own = image.find_config(control::ResourceType::kTopic, topic->name);
     const storage::LogConfig config =
         own != nullptr && own->contains("remote.storage.enable")
-            ? control::resolve_log_config(image, shard.values(), shard.context().node_id, topic->name)
+            ? control::resolve_log_config(image, shard.values(), shard.node().node_id, topic->name)
             : storage::LogConfig{};
     if (shard.archive().is_uploaded(topic->name, config))
       rows.push_back(json::array({topic->name, topic->id.to_string(), topic->partitions.size()}));
@@ -78,14 +78,14 @@ void answer_chosen(Shard& shard, const json&, const TakeReport& done) {
 }
 
 void answer_partitions(Shard& shard, const json&, const TakeReport& done) {
-  auto& context = shard.context<ArchiveContext>();
-  gather_archive_lags(context, [&context, done](const std::vector<ArchiveLag>& lags) {
+  auto& service = shard.archive().service();
+  gather_archive_lags(service, [&service, done](const std::vector<ArchiveLag>& lags) {
     json rows = json::array();
     for (const ArchiveLag& lag : lags) {
       if (lag.archived < 0) continue;
       rows.push_back(
           json::array({lag.topic_id.to_string(), lag.partition, lag.expected.from, lag.expected.until,
-                       lag.log_end, lag.records(), is_late(context, lag), lag.log_start}));
+                       lag.log_end, lag.records(), is_late(service, lag), lag.log_start}));
     }
     done(as_rows(rows));
   });
@@ -97,9 +97,9 @@ void answer_repair(Shard& shard, const json& question, const TakeReport& done) {
     const auto id = Uuid::parse(text.is_string() ? text.get<std::string>() : "");
     if (id && shard.image()->find_topic(*id)) topics.push_back(*id);
   }
-  shard.context<ArchiveContext>().damaged_objects->read_again();
+  shard.archive().service().damaged_objects->read_again();
   const std::function<void()> answer = [done] { done(as_rows(json::array())); };
-  shard.context<ArchiveContext>().archive_verifier->verify(
+  shard.archive().service().verifier->verify(
       topics, [&shard, once = within(shard, kRepairWait, answer)] { shard.post(once); });
 }
 
@@ -108,7 +108,7 @@ void answer_hourly(Shard& shard, const json&, const TakeReport& done) {
   shard.image()->for_each_topic([&](const control::TopicPtr& topic) {
     if (shard.archive().is_hourly(topic->name)) rows.push_back(topic->name);
   });
-  const auto& writer = shard.context<ArchiveContext>().hourly_writer;
+  const auto& writer = shard.archive().service().hourly_writer;
   if (!writer) return done(as_rows(json::array()));
   const archive::HourlyTarget& target = writer->target();
   done(in_parts({{"folder", target.folder},
@@ -119,22 +119,22 @@ void answer_hourly(Shard& shard, const json&, const TakeReport& done) {
 
 // ---- what the store knows
 
-Result<ReportParts> tell_filed(ArchiveContext& context, const json& question) {
+Result<ReportParts> tell_filed(ArchiveService& service, const json& question) {
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(question));
-  TRIBUTARY_ASSIGN(const auto last, archive::last_decision(*context.archive_store, address));
+  TRIBUTARY_ASSIGN(const auto last, archive::last_decision(*service.store, address));
   const Offset until = !last ? 0 : last->is_done ? last->until : last->from;
   return in_parts({{"until", until}, {"epoch", last ? raw(last->epoch) : 0}}, "items", json::array());
 }
 
 // A file that cannot be decoded is no fault of the request.
-Result<ReportParts> tell_rows(ArchiveContext& context, const json& question) {
+Result<ReportParts> tell_rows(ArchiveService& service, const json& question) {
   constexpr size_t kNumbersInItem = 600, kMostRows = 1 << 21, kMostMemory = 256 << 20;
   const std::string key = text_field(question, "key");
   const auto size = static_cast<uint64_t>(number_field(question, "size"));
-  if (!context.hourly_writer || !key.starts_with(context.hourly_writer->target().folder) ||
+  if (!service.hourly_writer || !key.starts_with(service.hourly_writer->target().folder) ||
       size > 4 * kMostMemory)
     return fail(Errc::kInvalidArgument, "the request names no hourly file");
-  TRIBUTARY_ASSIGN(const auto file, archive::get_in_ranges(*context.archive_store, key, size));
+  TRIBUTARY_ASSIGN(const auto file, archive::get_in_ranges(*service.store, key, size));
   const int64_t partition = number_field(question, "partition");
   const archive::OffsetRange wanted{number_field(question, "from"), number_field(question, "until")};
   std::map<int32_t, std::pair<Offset, Offset>> spans;
@@ -160,19 +160,18 @@ Result<ReportParts> tell_rows(ArchiveContext& context, const json& question) {
   return in_parts({{"spans", spans}}, "items", items);
 }
 
-Result<ReportParts> list_page(ArchiveContext& context, const json& question) {
-  TRIBUTARY_ASSIGN(
-      const archive::Listing page,
-      context.archive_store->list({text_field(question, "prefix"), text_field(question, "after"), ""}));
+Result<ReportParts> list_page(ArchiveService& service, const json& question) {
+  TRIBUTARY_ASSIGN(const archive::Listing page,
+                   service.store->list({text_field(question, "prefix"), text_field(question, "after"), ""}));
   json rows = json::array();
   for (const archive::Listing::Object& object : page.objects)
     rows.push_back(json::array({object.key, object.size}));
   return in_parts({{"next", page.next}}, "items", rows);
 }
 
-Result<ReportParts> list_ends(ArchiveContext& context, const json& question) {
+Result<ReportParts> list_ends(ArchiveService& service, const json& question) {
   TRIBUTARY_ASSIGN(const auto ends,
-                   archive::read_recorded_ends(*context.archive_store, text_field(question, "cluster")));
+                   archive::read_recorded_ends(*service.store, text_field(question, "cluster")));
   json rows = json::array();
   for (const auto& [key, recorded] : ends)
     rows.push_back(json::array({key.first.to_string(), key.second, recorded.end.offset,
@@ -180,31 +179,31 @@ Result<ReportParts> list_ends(ArchiveContext& context, const json& question) {
   return as_rows(rows);
 }
 
-Result<ReportParts> accept_gap(ArchiveContext& context, const json& question) {
+Result<ReportParts> accept_gap(ArchiveService& service, const json& question) {
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(question));
   const archive::OffsetRange gap{number_field(question, "from"), number_field(question, "until")};
-  if (address.cluster_id != context.cluster_id || gap.from < 0 || gap.until <= gap.from)
+  if (address.cluster_id != service.node.cluster_id || gap.from < 0 || gap.until <= gap.from)
     return fail(Errc::kInvalidArgument, "the request names no gap in the archive of this cluster");
-  TRIBUTARY_TRY(archive::accept_gap(*context.archive_store, address, gap));
+  TRIBUTARY_TRY(archive::accept_gap(*service.store, address, gap));
   spdlog::warn("{}-{}: an operator has accepted that the archive lacks {}", address.topic, address.partition,
                archive::to_string(gap));
   return as_rows(json::array());
 }
 
-template <Result<ReportParts> (*ask)(ArchiveContext&, const json&)>
+template <Result<ReportParts> (*ask)(ArchiveService&, const json&)>
 void answer_from_store(Shard& shard, const json& question, const TakeReport& done) {
-  auto& context = shard.context<ArchiveContext>();
-  context.archive_cache->run([&context, question, done] {
-    auto parts = ask(context, question);
+  auto& service = shard.archive().service();
+  service.cache->run([&service, question, done] {
+    auto parts = ask(service, question);
     done(parts ? std::move(*parts) : as_fault(parts.error().message));
   });
 }
 
-Status check_object(ArchiveContext& context, const json& asked) {
-  archive::ObjectStore& store = *context.archive_store;
+Status check_object(ArchiveService& service, const json& asked) {
+  archive::ObjectStore& store = *service.store;
   const std::string key = text_field(asked, "key");
   if (!asked.contains("name"))
-    return archive::check_settings(store, key, !key.starts_with(context.cluster_id + "/"));
+    return archive::check_settings(store, key, !key.starts_with(service.node.cluster_id + "/"));
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked));
   auto object = archive::SegmentObject::parse(text_field(asked, "name"));
   if (!object) return fail(Errc::kInvalidArgument, "the request names no object");
@@ -213,8 +212,8 @@ Status check_object(ArchiveContext& context, const json& asked) {
   Status checked = archive::check_records(store, address, *object);
   if (checked || checked.error().code != Errc::kCorruption) return checked;
   checked.error().message += "; put back a good copy, or else delete it";
-  if (address.cluster_id == context.cluster_id)
-    context.damaged_objects->add(address, *object, checked.error().message);
+  if (address.cluster_id == service.node.cluster_id)
+    service.damaged_objects->add(address, *object, checked.error().message);
   return checked;
 }
 
@@ -223,11 +222,11 @@ void answer_read(Shard& shard, const json& question, const TakeReport& done) {
   const json objects = array_field(question, "objects");
   if (objects.empty() || objects.size() > kMostObjectsAsked)
     return done(as_fault(fmt::format("the request must name 1 to {} objects", kMostObjectsAsked)));
-  auto& context = shard.context<ArchiveContext>();
+  auto& service = shard.archive().service();
   const auto rows = std::make_shared<json>(json::array());
   for (const json& asked : objects) {
-    context.archive_cache->run([&shard, &context, asked, rows, count = objects.size(), done] {
-      const Status checked = check_object(context, asked);
+    service.cache->run([&shard, &service, asked, rows, count = objects.size(), done] {
+      const Status checked = check_object(service, asked);
       const json row = json::array({text_field(asked, "key"), checked ? "" : checked.error().message,
                                     !checked && checked.error().code == Errc::kIo});
       shard.post([rows, row, count, done] {

@@ -31,7 +31,7 @@ class SlowReport : public std::enable_shared_from_this<SlowReport> {
 
  private:
   void look() {
-    const archive::ObjectStore& store = *shard_.context<ArchiveContext>().archive_store;
+    const archive::ObjectStore& store = *shard_.archive().service().store;
     const std::string delay = store.delay();
     if (delay.empty()) return look_after(kStoreWaitStep);
     nlohmann::json fault =
@@ -47,18 +47,18 @@ class SlowReport : public std::enable_shared_from_this<SlowReport> {
 
 // Right after the start, the status waits a moment for the first check of the store.
 void report_status(Shard& shard, TakeReport done) {
-  auto& context = shard.context<ArchiveContext>();
-  const std::function<void()> report = [&context, done = std::make_shared<TakeReport>(std::move(done))] {
-    gather_archive_lags(context,
-                        [&context, done](const auto& lags) { (*done)(archive_status(context, lags)); });
+  auto& service = shard.archive().service();
+  const std::function<void()> report = [&service, done = std::make_shared<TakeReport>(std::move(done))] {
+    gather_archive_lags(service,
+                        [&service, done](const auto& lags) { (*done)(archive_status(service, lags)); });
   };
-  if (context.store_watch->has_checked()) return report();
-  context.store_watch->check(
+  if (service.store_watch->has_checked()) return report();
+  service.store_watch->check(
       [&shard, once = within(shard, kFirstCheckWait, report)](const auto&) { shard.post(once); });
 }
 
 void report_from_store(Shard& shard, const std::string& key, TakeReport done) {
-  auto& context = shard.context<ArchiveContext>();
+  auto& service = shard.archive().service();
   const auto report = std::make_shared<SlowReport>(shard, std::move(done));
   report->look_after(kStoreWait);
   TakeReport answer = [&shard, report](ReportParts parts) {
@@ -66,8 +66,8 @@ void report_from_store(Shard& shard, const std::string& key, TakeReport done) {
   };
   if (key.starts_with(kArchiveQuestionKey))
     return answer_question(shard, read_json(key.substr(kArchiveQuestionKey.size())), answer);
-  context.archive_cache->run([&context, key, answer = std::move(answer)] {
-    const auto contents = contents_of(*context.archive_store, key.substr(kArchiveContentsKey.size()));
+  service.cache->run([&service, key, answer = std::move(answer)] {
+    const auto contents = contents_of(*service.store, key.substr(kArchiveContentsKey.size()));
     answer(contents ? in_parts(nlohmann::json::object(), "items", *contents)
                     : as_fault(contents.error().message));
   });
@@ -89,10 +89,10 @@ bool shows_users_and_rules(std::string_view key) {
   return key.starts_with(kArchiveContentsKey) && key.find("@settings") != std::string_view::npos;
 }
 
-void ask_archive(ArchiveContext& context, std::string key, TakeReport done) {
-  if (!context.archiver)
+void ask_archive(ArchiveService& service, std::string key, TakeReport done) {
+  if (!service.archiver)
     return done(as_fault(fmt::format("there is no archive; set {}", config::kAnyArchiveStoreSetting)));
-  Shard& shard = *context.shards[0];
+  Shard& shard = *service.node.shards[0];
   shard.post([&shard, key = std::move(key), done = std::move(done)]() mutable {
     key == kArchiveStatusKey ? report_status(shard, std::move(done))
                              : report_from_store(shard, key, std::move(done));

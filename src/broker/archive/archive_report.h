@@ -8,7 +8,7 @@
 
 namespace tributary::broker {
 
-struct ArchiveContext;
+class ArchiveService;
 
 // The state of the archive on this broker.
 inline constexpr std::string_view kArchiveStatusKey = "tributary.archive.status";
@@ -23,6 +23,6 @@ bool is_archive_key(std::string_view key);
 bool is_change_of_archive(std::string_view key);
 bool shows_users_and_rules(std::string_view key);
 // Calls `done` once, on any thread.
-void ask_archive(ArchiveContext& context, std::string key, TakeReport done);
+void ask_archive(ArchiveService& service, std::string key, TakeReport done);
 
 }  // namespace tributary::broker

@@ -24,26 +24,26 @@ constexpr ExpiryRule kKeepDeleted{0, false, true};
 // again what its log still has.
 ExpiryRule rule_of(Shard& shard, const std::string& topic, int64_t retention_ms) {
   const auto config =
-      control::resolve_log_config(*shard.image(), shard.values(), shard.context().node_id, topic);
+      control::resolve_log_config(*shard.image(), shard.values(), shard.node().node_id, topic);
   const int64_t kept_ms = config.remote_storage ? config.total_retention_ms : config.retention_ms;
   if (config.compact_policy || !config.delete_policy || kept_ms < 0) return {};
-  const TimestampMs before = shard.context().clock.wall_ms() - std::max(kept_ms, retention_ms);
+  const TimestampMs before = shard.node().clock.wall_ms() - std::max(kept_ms, retention_ms);
   return {std::max<TimestampMs>(before, 0), shard.archive().is_hourly(topic), false};
 }
 
 }  // namespace
 
-bool is_archive_keeper(const ArchiveContext& context, const control::Image& image) {
-  return context.hold_watch->has_ended() && context.may_lead(context.clock.monotonic_ns()) &&
-         link::coordinator_of(link::kArchiveLink, image) == context.node_id;
+bool is_archive_keeper(const ArchiveService& service, const control::Image& image) {
+  return service.hold_watch->has_ended() && service.cluster.may_lead(service.node.clock.monotonic_ns()) &&
+         link::coordinator_of(link::kArchiveLink, image) == service.node.node_id;
 }
 
-ArchiveRetention::ArchiveRetention(ArchiveContext& context, const config::Values& values)
-    : context_(context),
+ArchiveRetention::ArchiveRetention(ArchiveService& service, const config::Values& values)
+    : service_(service),
       retention_(values.get_long("tributary.archive.retention.ms")),
       shortest_pause_(values.get_long("tributary.archive.interval.ms")),
-      problem_(context.archive_problems, ArchiveTrouble::kExpiry),
-      job_(context.archive_pool, [this] { run(); }) {}
+      problem_(service.problems, ArchiveTrouble::kExpiry),
+      job_(service.pool, [this] { run(); }) {}
 
 // The first pass waits, because this broker may not know all topics right after its start.
 void ArchiveRetention::start() {
@@ -55,14 +55,14 @@ void ArchiveRetention::schedule(milliseconds at_most) {
 }
 
 void ArchiveRetention::run() {
-  const auto image = ask_shard(*context_.shards[0], [](Shard& shard) { return shard.image(); });
-  is_archive_keeper(context_, *image) ? delete_old() : problem_.clear();
+  const auto image = ask_shard(*node_.shards[0], [](Shard& shard) { return shard.image(); });
+  is_archive_keeper(service_, *image) ? delete_old() : problem_.clear();
   schedule(problem_.is_raised() ? kPauseAfterFault : kPause);
 }
 
 void ArchiveRetention::delete_old() {
   const archive::Expired expired =
-      archive::expire(*context_.archive_store, context_.cluster_id,
+      archive::expire(*service_.store, node_.cluster_id,
                       [this](const std::string& topic, const Uuid& id) { return rule_for(topic, id); });
   deleted_.add(expired.objects);
   if (expired.objects > 0)
@@ -72,11 +72,11 @@ void ArchiveRetention::delete_old() {
   if (!expired.fault) return problem_.clear();
   failures_.add();
   problem_.raise(fmt::format("cannot delete expired records in {}, trying again later: {}",
-                             context_.archive_store->name(), expired.fault->message));
+                             service_.store->name(), expired.fault->message));
 }
 
 Result<ExpiryRule> ArchiveRetention::rule_for(const std::string& topic, const Uuid& id) const {
-  const auto rule = ask_shard(*context_.shards[0], [&](Shard& shard) {
+  const auto rule = ask_shard(*node_.shards[0], [&](Shard& shard) {
     return shard.image()->find_topic(id) ? std::optional(rule_of(shard, topic, retention_.count()))
                                          : std::nullopt;
   });
@@ -86,15 +86,15 @@ Result<ExpiryRule> ArchiveRetention::rule_for(const std::string& topic, const Uu
 // A topic may have been deleted by mistake. So its records stay for as long after that as the archive keeps
 // any.
 Result<ExpiryRule> ArchiveRetention::rule_for_deleted(const std::string& topic, const Uuid& id) const {
-  archive::ObjectStore& store = *context_.archive_store;
-  const auto found = archive::read_topic(store, context_.cluster_id, topic, id);
+  archive::ObjectStore& store = *service_.store;
+  const auto found = archive::read_topic(store, node_.cluster_id, topic, id);
   if (!found) return tl::unexpected<Error>(found.error());
   if (!found->damage.empty()) {  // the topic may have been compacted
     spdlog::warn("the archive keeps all records of {}: {}", topic, found->damage);
     return kKeepDeleted;
   }
-  const TimestampMs now = context_.clock.wall_ms();
-  if (found->deleted == 0) TRIBUTARY_TRY(archive::mark_deleted(store, context_.cluster_id, topic, id, now));
+  const TimestampMs now = node_.clock.wall_ms();
+  if (found->deleted == 0) TRIBUTARY_TRY(archive::mark_deleted(store, node_.cluster_id, topic, id, now));
   const auto policy = found->manifest.configs.find("cleanup.policy");
   const bool is_compacted =
       policy != found->manifest.configs.end() && policy->second.find("compact") != std::string::npos;

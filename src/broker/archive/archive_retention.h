@@ -3,7 +3,7 @@
 #pragma once
 #include <string>
 
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "tributary/archive/expiry.h"
 #include "tributary/base/metrics.h"
 
@@ -11,11 +11,11 @@ namespace tributary::broker {
 
 // Returns whether this broker looks after the objects of topics that have no leader to do so. Two brokers may
 // believe that for a moment; the second one then finds nothing to do.
-bool is_archive_keeper(const ArchiveContext& context, const control::Image& image);
+bool is_archive_keeper(const ArchiveService& service, const control::Image& image);
 
 class ArchiveRetention {
  public:
-  ArchiveRetention(ArchiveContext& context, const config::Values& values);
+  ArchiveRetention(ArchiveService& service, const config::Values& values);
 
   void start();  // to be called when the shards run
 
@@ -29,11 +29,12 @@ class ArchiveRetention {
   Result<archive::ExpiryRule> rule_for(const std::string& topic, const Uuid& id) const;
   Result<archive::ExpiryRule> rule_for_deleted(const std::string& topic, const Uuid& id) const;
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   const std::chrono::milliseconds retention_, shortest_pause_;
   Counter deleted_, failures_;
   ArchiveProblem problem_;
-  ArchivePool::Job job_;
+  JobPool::Job job_;
 };
 
 }  // namespace tributary::broker

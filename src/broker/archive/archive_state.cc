@@ -16,12 +16,12 @@ uint32_t checksum_of(const archive::TopicManifest& manifest) {
 
 }  // namespace
 
-ArchiveState::ArchiveState(ArchiveContext& context)
-    : context_(context),
-      store_(*context.archive_store),
-      cluster_(store_, context.cluster_id),
-      problem_(context.archive_problems, ArchiveTrouble::kSettings),
-      keeping_(context.archive_pool, [this] { run(); }) {}
+ArchiveState::ArchiveState(ArchiveService& service)
+    : service_(service),
+      store_(*service.store),
+      cluster_(store_, service.node.cluster_id),
+      problem_(service.problems, ArchiveTrouble::kSettings),
+      keeping_(service.pool, [this] { run(); }) {}
 
 void ArchiveState::note_manifest(const Uuid& topic, const archive::TopicManifest& manifest) {
   const uint32_t checksum = checksum_of(manifest);
@@ -38,17 +38,17 @@ void ArchiveState::store_again(const Uuid& topic) {
 }
 
 void ArchiveState::retry_if_failed() {
-  if (context_.archive_problems.has(ArchiveTrouble::kSettings)) keeping_.run_now();
+  if (service_.problems.has(ArchiveTrouble::kSettings)) keeping_.run_now();
 }
 
 void ArchiveState::run() {
   constexpr std::chrono::milliseconds kLongestPause{10'000};
-  if (context_.archive_problems.has(ArchiveTrouble::kHold)) return problem_.clear();
-  const Status kept = context_.hold_watch->allow_writes().and_then([this] { return keep_all(); });
+  if (service_.problems.has(ArchiveTrouble::kHold)) return problem_.clear();
+  const Status kept = service_.hold_watch->allow_writes().and_then([this] { return keep_all(); });
   if (kept) return problem_.clear();
   problem_.raise("cannot archive the settings of the cluster and its topics, trying again later: " +
                  kept.error().message);
-  keeping_.run_after(std::min(context_.archive_interval.load(), kLongestPause));
+  keeping_.run_after(std::min(service_.interval.load(), kLongestPause));
 }
 
 // Topics without records get their manifests only here.
@@ -56,7 +56,7 @@ Status ArchiveState::keep_all() {
   archive::Progress progress;
   std::vector<LedTopic> topics;
   control::ImagePtr image;
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     image = ask_shard(*shard, [&](Shard& here) {
       here.archive().add_progress(progress, topics);
       return here.image();
@@ -69,7 +69,7 @@ Status ArchiveState::keep_all() {
     progress.manifests[topic.id] = checksum_of(topic.manifest);
   }
   if (progress != written_)
-    TRIBUTARY_TRY(archive::write_progress(store_, context_.cluster_id, context_.node_id, progress));
+    TRIBUTARY_TRY(archive::write_progress(store_, node_.cluster_id, node_.node_id, progress));
   written_ = std::move(progress);
   const std::scoped_lock lock(progress_mutex_, mutex_);
   read_.clear();
@@ -84,8 +84,7 @@ Result<ArchiveState::Progresses> ArchiveState::progress_of(const std::vector<Nod
   Progresses all;
   for (const NodeId broker : brokers) {
     if (!read_.contains(broker)) {
-      TRIBUTARY_ASSIGN(archive::Progress progress,
-                       archive::read_progress(store_, context_.cluster_id, broker));
+      TRIBUTARY_ASSIGN(archive::Progress progress, archive::read_progress(store_, node_.cluster_id, broker));
       read_.emplace(broker, std::move(progress));
     }
     all.push_back(&read_.at(broker));
@@ -118,7 +117,7 @@ Status ArchiveState::learn_manifest(const LedTopic& topic) {
 
 Status ArchiveState::keep_manifests(const control::ImagePtr& image, const archive::PartitionAddress& topic,
                                     const archive::TopicManifest& manifest) {
-  if (context_.hold_watch->has_ended()) TRIBUTARY_TRY(keep_cluster(image));
+  if (service_.hold_watch->has_ended()) TRIBUTARY_TRY(keep_cluster(image));
   return keep_topic(topic.topic, topic.topic_id, manifest);
 }
 
@@ -132,8 +131,8 @@ Status ArchiveState::keep_topic(const std::string& topic, const Uuid& id,
       return {};
     manifests_[id] = checksum;
   }
-  const std::string key = archive::manifest_key(context_.cluster_id, topic, id, context_.clock.wall_ms(),
-                                                Random::from_system().next());
+  const std::string key =
+      archive::manifest_key(node_.cluster_id, topic, id, node_.clock.wall_ms(), Random::from_system().next());
   Status stored = store_.put(key, as_bytes(archive::to_json(manifest)));
   if (stored) return stored;
   const std::lock_guard lock(mutex_);
@@ -150,7 +149,7 @@ Status ArchiveState::keep_cluster(const control::ImagePtr& image) {
   if (described_.lock() != image) description_ = control::describe_settings(*image);
   described_ = image;
   if (doubts_cluster_.exchange(false)) cluster_.forget();
-  return cluster_.keep(description_, context_.clock.wall_ms(), Random::from_system().next());
+  return cluster_.keep(description_, node_.clock.wall_ms(), Random::from_system().next());
 }
 
 }  // namespace tributary::broker

@@ -6,8 +6,8 @@
 #include <map>
 #include <mutex>
 
-#include "archive/archive_context.h"
 #include "archive/archive_place.h"
+#include "archive/archive_service.h"
 #include "tributary/archive/cluster_manifest.h"
 #include "tributary/archive/progress.h"
 
@@ -15,11 +15,11 @@ namespace tributary::broker {
 
 class ArchiveState {
  public:
-  explicit ArchiveState(ArchiveContext& context);
+  explicit ArchiveState(ArchiveService& service);
 
   // ---- any thread
 
-  void note_change() { keeping_.run_after(context_.archive_interval); }
+  void note_change() { keeping_.run_after(service_.interval); }
   void note_urgent_change() { keeping_.run_now(); }
   // The settings of a topic may have changed. Another broker may store them, and they may be changed back
   // before this one does.
@@ -48,7 +48,8 @@ class ArchiveState {
   Status learn_manifest(const LedTopic& topic);
   Result<Progresses> progress_of(const std::vector<NodeId>& brokers);
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   archive::ObjectStore& store_;
 
   std::mutex mutex_;
@@ -66,7 +67,7 @@ class ArchiveState {
 
   archive::Progress written_;  // only the job uses these two
   ArchiveProblem problem_;
-  ArchivePool::Job keeping_;
+  JobPool::Job keeping_;
 };
 
 }  // namespace tributary::broker

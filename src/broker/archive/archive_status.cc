@@ -39,57 +39,57 @@ struct TopicLag {
   }
 };
 
-std::map<std::string, TopicLag> by_topic(const ArchiveContext& context, const std::vector<ArchiveLag>& lags) {
+std::map<std::string, TopicLag> by_topic(const ArchiveService& service, const std::vector<ArchiveLag>& lags) {
   std::map<std::string, TopicLag> topics;
   for (const ArchiveLag& lag : lags) {
     TopicLag& topic = topics[lag.topic];
     topic.add(lag);
     if (lag.is_hourly)
       topic.hourly_complete =
-          std::min(topic.hourly_complete.value_or(INT64_MAX), context.hourly_writer->complete_until(lag));
+          std::min(topic.hourly_complete.value_or(INT64_MAX), service.hourly_writer->complete_until(lag));
   }
   return topics;
 }
 
-std::string describe_lateness(const ArchiveContext& context, const ArchiveLag& lag) {
+std::string describe_lateness(const ArchiveService& service, const ArchiveLag& lag) {
   std::string cause = "the store fails or is slow, or there is a backlog";
   if (lag.archived >= lag.stable_end) {
     cause = fmt::format("they are behind a transaction that is open since offset {}", lag.stable_end);
-  } else if (context.archiver->is_throttled()) {
+  } else if (service.archiver->is_throttled()) {
     cause = "remote.log.manager.copy.max.bytes.per.second holds them back";
   }
   return fmt::format("{}-{}: records have waited {} s for {}: {}", lag.topic, lag.partition, lag.ms / 1000,
-                     context.archive_store->name(), cause);
+                     service.store->name(), cause);
 }
 
 // The texts of all problems, by kind. Each kind that can occur has an entry.
-std::map<std::string_view, std::vector<std::string>> problems_of(const ArchiveContext& context,
+std::map<std::string_view, std::vector<std::string>> problems_of(const ArchiveService& service,
                                                                  const std::vector<ArchiveLag>& lags) {
   std::map<std::string_view, std::vector<std::string>> kinds{{kLate, {}}, {kDelay, {}}};
   for (uint8_t kind = 0; kind <= static_cast<uint8_t>(ArchiveTrouble::kGap); ++kind)
     kinds[name_of(ArchiveTrouble{kind})];
-  for (auto& problem : context.archive_problems.list())
+  for (auto& problem : service.problems.list())
     kinds[name_of(problem.kind)].push_back(std::move(problem.text));
-  const archive::ObjectStore& store = *context.archive_store;
+  const archive::ObjectStore& store = *service.store;
   if (const std::string delay = store.delay(); !delay.empty()) {
     kinds[kDelay].push_back(
         fmt::format("a request to {} fails and is being repeated: {}", store.name(), delay));
-  } else if (!context.store_watch->has_checked()) {
+  } else if (!service.store_watch->has_checked()) {
     kinds[kDelay].push_back(fmt::format("{} has not answered its first check yet", store.name()));
   }
-  if (const std::string delay = context.hourly_store ? context.hourly_store->delay() : ""; !delay.empty())
+  if (const std::string delay = service.hourly_store ? service.hourly_store->delay() : ""; !delay.empty())
     kinds[kDelay].push_back(
-        fmt::format("a request to {} fails and is being repeated: {}", context.hourly_store->name(), delay));
+        fmt::format("a request to {} fails and is being repeated: {}", service.hourly_store->name(), delay));
   for (const ArchiveLag& lag : lags) {
-    if (is_late(context, lag)) kinds[kLate].push_back(describe_lateness(context, lag));
+    if (is_late(service, lag)) kinds[kLate].push_back(describe_lateness(service, lag));
   }
   return kinds;
 }
 
 // An outage can give every partition the same problem.
-json shown_problems(const ArchiveContext& context, const std::vector<ArchiveLag>& lags) {
+json shown_problems(const ArchiveService& service, const std::vector<ArchiveLag>& lags) {
   json shown = json::array();
-  for (const auto& [kind, texts] : problems_of(context, lags)) {
+  for (const auto& [kind, texts] : problems_of(service, lags)) {
     for (size_t i = 0; i < std::min(texts.size(), kShownOfKind); ++i)
       shown.push_back({{"kind", kind}, {"reason", texts[i].substr(0, kShownOfProblem)}});
     if (texts.size() > kShownOfKind)
@@ -100,49 +100,51 @@ json shown_problems(const ArchiveContext& context, const std::vector<ArchiveLag>
   return shown;
 }
 
-void collect_problems(MetricSink& sink, const ArchiveContext& context, const std::vector<ArchiveLag>& lags) {
-  const ArchiveProblems& problems = context.archive_problems;
+void collect_problems(MetricSink& sink, const ArchiveService& service, const std::vector<ArchiveLag>& lags) {
+  const ArchiveProblems& problems = service.problems;
   const bool is_down = problems.has(ArchiveTrouble::kStore) || problems.has(ArchiveTrouble::kUpload) ||
                        problems.has(ArchiveTrouble::kSettings);
   sink.gauge("tributary_archive_up", "1 if the store has passed its check, and no write to it keeps failing.",
              {}, is_down ? 0 : 1);
-  for (const auto& [kind, texts] : problems_of(context, lags))
+  for (const auto& [kind, texts] : problems_of(service, lags))
     sink.gauge("tributary_archive_problems", "What stops or delays the archive now.",
                {{"kind", std::string(kind)}}, static_cast<double>(texts.size()));
   sink.counter("tributary_archive_gap_offsets_total", "Offsets that readers did not find in the archive.", {},
                static_cast<double>(problems.gap_offsets()));
 }
 
-void gather_lags_from(size_t index, ArchiveContext& context, std::vector<ArchiveLag> lags, TakeLags take) {
-  if (index == context.shards.size())
-    return net::post(context.disk_pool, [lags = std::move(lags), take = std::move(take)] { take(lags); });
-  context.shards[index]->post([index, &context, lags = std::move(lags), take = std::move(take)]() mutable {
-    std::ranges::move(context.shards[index]->archive().lags(), std::back_inserter(lags));
-    gather_lags_from(index + 1, context, std::move(lags), std::move(take));
-  });
+void gather_lags_from(size_t index, ArchiveService& service, std::vector<ArchiveLag> lags, TakeLags take) {
+  if (index == service.node.shards.size())
+    return net::post(service.node.disk_pool,
+                     [lags = std::move(lags), take = std::move(take)] { take(lags); });
+  service.node.shards[index]->post(
+      [index, &service, lags = std::move(lags), take = std::move(take)]() mutable {
+        std::ranges::move(service.node.shards[index]->archive().lags(), std::back_inserter(lags));
+        gather_lags_from(index + 1, service, std::move(lags), std::move(take));
+      });
 }
 
 }  // namespace
 
-bool is_late(const ArchiveContext& context, const ArchiveLag& lag) {
-  return lag.ms - kUploadAllowanceMs > context.archive_interval.load().count();
+bool is_late(const ArchiveService& service, const ArchiveLag& lag) {
+  return lag.ms - kUploadAllowanceMs > service.interval.load().count();
 }
 
-std::vector<ArchiveLag> archive_lags(ArchiveContext& context) {
+std::vector<ArchiveLag> archive_lags(ArchiveService& service) {
   std::vector<ArchiveLag> lags;
-  for (auto& shard : context.shards)
+  for (auto& shard : service.node.shards)
     std::ranges::move(ask_shard(*shard, [](Shard& here) { return here.archive().lags(); }),
                       std::back_inserter(lags));
   return lags;
 }
 
-void gather_archive_lags(ArchiveContext& context, TakeLags take) {
-  gather_lags_from(0, context, {}, std::move(take));
+void gather_archive_lags(ArchiveService& service, TakeLags take) {
+  gather_lags_from(0, service, {}, std::move(take));
 }
 
-ReportParts archive_status(ArchiveContext& context, const std::vector<ArchiveLag>& lags) {
+ReportParts archive_status(ArchiveService& service, const std::vector<ArchiveLag>& lags) {
   json topics = json::array();
-  for (const auto& [topic, lag] : by_topic(context, lags)) {
+  for (const auto& [topic, lag] : by_topic(service, lags)) {
     topics.push_back({{"topic", topic},
                       {"partitions", lag.partitions},
                       {"index_sum", lag.index_sum},
@@ -151,27 +153,27 @@ ReportParts archive_status(ArchiveContext& context, const std::vector<ArchiveLag
                       {"lag_bytes", lag.bytes},
                       {"lag_seconds", static_cast<double>(lag.ms) / 1000}});
   }
-  add_hourly_progress(context, lags, topics);
-  const json problems = shown_problems(context, lags);
+  add_hourly_progress(service, lags, topics);
+  const json problems = shown_problems(service, lags);
   // Earlier versions of the tool know only "fault".
-  const json head{{"broker", raw(context.node_id)},
-                  {"cluster_id", context.cluster_id},
-                  {"store", context.archive_store->name()},
+  const json head{{"broker", raw(service.node.node_id)},
+                  {"cluster_id", service.node.cluster_id},
+                  {"store", service.store->name()},
                   {"fault", problems.empty() ? json("") : problems.front()["reason"]},
-                  {"last_uploads", context.last_uploads->pending()},
-                  {"stored_bytes", context.archiver->stored_bytes()},
-                  {"stored_objects", context.archiver->stored_objects()}};
+                  {"last_uploads", service.last_uploads->pending()},
+                  {"stored_bytes", service.archiver->stored_bytes()},
+                  {"stored_objects", service.archiver->stored_objects()}};
   ReportParts parts = in_parts(head, "topics", topics);
   if (!problems.empty()) std::ranges::move(in_parts(head, "problems", problems), std::back_inserter(parts));
   return parts;
 }
 
-void collect_archive(MetricSink& sink, const ArchiveContext& context, const std::vector<ArchiveLag>& lags) {
-  const Archiver& archiver = *context.archiver;
+void collect_archive(MetricSink& sink, const ArchiveService& service, const std::vector<ArchiveLag>& lags) {
+  const Archiver& archiver = *service.archiver;
   const auto count = [&](std::string_view name, std::string_view help, uint64_t value) {
     sink.counter(name, help, {}, static_cast<double>(value));
   };
-  collect_problems(sink, context, lags);
+  collect_problems(sink, service, lags);
   count("kafka_server_brokertopicmetrics_remotecopybytes_total", "Bytes stored in the archive.",
         archiver.stored_bytes());
   count("kafka_server_brokertopicmetrics_remotecopyrequests_total", "Objects stored in the archive.",
@@ -180,10 +182,10 @@ void collect_archive(MetricSink& sink, const ArchiveContext& context, const std:
         "Attempts to write to the archive that failed.", archiver.failures());
   count("kafka_server_brokertopicmetrics_remotedeleterequests_total",
         "Objects deleted in the archive because of tributary.archive.retention.ms.",
-        context.archive_retention->deleted_objects());
+        service.retention->deleted_objects());
   count("kafka_server_brokertopicmetrics_remotedeleteerrors_total",
-        "Attempts to delete old objects in the archive that failed.", context.archive_retention->failures());
-  const archive::Traffic traffic = context.archive_store->traffic();
+        "Attempts to delete old objects in the archive that failed.", service.retention->failures());
+  const archive::Traffic traffic = service.store->traffic();
   count("tributary_archive_requests_total", "Requests to the object store of every kind.", traffic.requests);
   count("tributary_archive_request_errors_total", "Requests to the object store that failed.",
         traffic.failures);
@@ -191,15 +193,15 @@ void collect_archive(MetricSink& sink, const ArchiveContext& context, const std:
   count("tributary_archive_received_bytes_total", "Bytes received from the object store.",
         traffic.received_bytes);
   uint64_t lost = 0;
-  for (const auto& shard : context.shards) lost += shard->archive().lost_offsets();
+  for (const auto& shard : service.node.shards) lost += shard->archive().lost_offsets();
   count("tributary_archive_lost_offsets_total", "Offsets that were deleted here before they were archived.",
         lost);
-  count("tributary_archive_hourly_files_total", "Hourly files written.", context.hourly_writer->files());
+  count("tributary_archive_hourly_files_total", "Hourly files written.", service.hourly_writer->files());
   count("tributary_archive_hourly_errors_total", "Failed attempts to write hourly files.",
-        context.hourly_writer->failures());
+        service.hourly_writer->failures());
   count("tributary_archive_hourly_unparsed_total",
-        "Values in hourly files that did not fit the topic's schema.", context.hourly_writer->unparsed());
-  const ArchiveReadProbe& reads = context.archive_cache->probe();
+        "Values in hourly files that did not fit the topic's schema.", service.hourly_writer->unparsed());
+  const ArchiveReadProbe& reads = service.cache->probe();
   count("kafka_server_brokertopicmetrics_remotefetchbytes_total", "Bytes read from the archive.",
         reads.bytes.value());
   count("kafka_server_brokertopicmetrics_remotefetchrequests_total", "Objects read from the archive.",
@@ -207,10 +209,10 @@ void collect_archive(MetricSink& sink, const ArchiveContext& context, const std:
   count("kafka_server_brokertopicmetrics_remotefetcherrors_total", "Reads from the archive that failed.",
         reads.errors.value());
   sink.gauge("tributary_archive_cache_bytes", "Disk space taken by what was read from the archive.", {},
-             static_cast<double>(context.archive_cache->size_bytes()));
+             static_cast<double>(service.cache->size_bytes()));
   // As long as it is not known how far the files are, they lack what came since the start.
-  const TimestampMs begun = context.hourly_writer->begun(), now = context.clock.wall_ms();
-  for (const auto& [topic, sums] : by_topic(context, lags)) {
+  const TimestampMs begun = service.hourly_writer->begun(), now = service.node.clock.wall_ms();
+  for (const auto& [topic, sums] : by_topic(service, lags)) {
     sink.gauge("kafka_server_brokertopicmetrics_remotecopylagbytes", "Bytes that are not in the archive yet.",
                {{"topic", topic}}, static_cast<double>(sums.bytes));
     sink.gauge("tributary_archive_lag_seconds", "How long the oldest records have waited for the archive.",

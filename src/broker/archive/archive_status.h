@@ -9,20 +9,20 @@
 
 namespace tributary::broker {
 
-struct ArchiveContext;
+class ArchiveService;
 
 // Waits for the shards, so it is only for threads that end before them.
-std::vector<ArchiveLag> archive_lags(ArchiveContext& context);
+std::vector<ArchiveLag> archive_lags(ArchiveService& service);
 // Does not wait. Calls `take` in the disk pool, or never if the shards stop first.
 using TakeLags = std::function<void(const std::vector<ArchiveLag>&)>;
-void gather_archive_lags(ArchiveContext& context, TakeLags take);
+void gather_archive_lags(ArchiveService& service, TakeLags take);
 
-ReportParts archive_status(ArchiveContext& context, const std::vector<ArchiveLag>& lags);
+ReportParts archive_status(ArchiveService& service, const std::vector<ArchiveLag>& lags);
 
 // Returns whether records have waited for longer than the manual promises.
-bool is_late(const ArchiveContext& context, const ArchiveLag& lag);
+bool is_late(const ArchiveService& service, const ArchiveLag& lag);
 
 // `lags` are those of all shards.
-void collect_archive(MetricSink& sink, const ArchiveContext& context, const std::vector<ArchiveLag>& lags);
+void collect_archive(MetricSink& sink, const ArchiveService& service, const std::vector<ArchiveLag>& lags);
 
 }  // namespace tributary::broker

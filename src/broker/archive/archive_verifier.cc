@@ -17,8 +17,8 @@ constexpr int kIntervalsUntilFirstPass = 12, kIntervalsBetweenPasses = 72;
 constexpr std::chrono::milliseconds kSuspicionPause{500};  // readers of one gap come in numbers
 constexpr std::chrono::milliseconds kFailedPassPause{10'000};
 
-std::chrono::milliseconds intervals(const ArchiveContext& context, int count) {
-  return count * std::min<std::chrono::milliseconds>(context.archive_interval, std::chrono::hours(1));
+std::chrono::milliseconds intervals(const ArchiveService& service, int count) {
+  return count * std::min<std::chrono::milliseconds>(service.interval, std::chrono::hours(1));
 }
 
 // Returns what is wrong with the partition's objects. Empty: nothing.
@@ -51,16 +51,16 @@ bool ArchiveVerifier::Order::has(const ArchiveLag& lag) const {
   return is_all || topics.contains(lag.topic_id) || partitions.contains({lag.topic_id, lag.partition});
 }
 
-ArchiveVerifier::ArchiveVerifier(ArchiveContext& context)
-    : context_(context),
-      problem_(context.archive_problems, ArchiveTrouble::kVerify),
-      verifying_(context.archive_pool, [this] { run(); }),
-      ordering_(context.archive_pool, [this] {
+ArchiveVerifier::ArchiveVerifier(ArchiveService& service)
+    : service_(service),
+      problem_(service.problems, ArchiveTrouble::kVerify),
+      verifying_(service.pool, [this] { run(); }),
+      ordering_(service.pool, [this] {
         add_order({true, {}, {}, {}}, {});
-        ordering_.run_after(intervals(context_, kIntervalsBetweenPasses));
+        ordering_.run_after(intervals(service_, kIntervalsBetweenPasses));
       }) {
-  ordering_.run_after(intervals(context, kIntervalsUntilFirstPass));
-  context.archive_problems.observe_gaps([this](const archive::PartitionAddress& address) {
+  ordering_.run_after(intervals(service, kIntervalsUntilFirstPass));
+  service.problems.observe_gaps([this](const archive::PartitionAddress& address) {
     add_order({false, {}, {{address.topic_id, address.partition}}, {}}, kSuspicionPause);
   });
 }
@@ -68,7 +68,7 @@ ArchiveVerifier::ArchiveVerifier(ArchiveContext& context)
 void ArchiveVerifier::verify_all(Done done) { add_order({true, {}, {}, {std::move(done)}}, {}); }
 
 void ArchiveVerifier::verify(const std::vector<Uuid>& topics, Done done) {
-  for (const Uuid& topic : topics) context_.archive_state->store_again(topic);
+  for (const Uuid& topic : topics) service_.state->store_again(topic);
   add_order({false, {topics.begin(), topics.end()}, {}, {std::move(done)}}, {});
 }
 
@@ -86,17 +86,17 @@ void ArchiveVerifier::run() {
   if (const Status compared = carry_out(order); !compared) {
     problem_.raise("cannot compare the archive with the logs, trying again later: " +
                    compared.error().message);
-    return add_order(std::move(order), std::min(intervals(context_, 1), kFailedPassPause));
+    return add_order(std::move(order), std::min(intervals(service_, 1), kFailedPassPause));
   }
   problem_.clear();
-  if (!with_gaps_.empty()) verifying_.run_after(intervals(context_, 1));
+  if (!with_gaps_.empty()) verifying_.run_after(intervals(service_, 1));
   for (const Done& done : order.waiting) done();
 }
 
 // The offsets are taken before the listing, so the store must have all that they say.
 Status ArchiveVerifier::carry_out(const Order& order) {
   std::map<Uuid, Partitions> topics;
-  for (const ArchiveLag& lag : archive_lags(context_)) {
+  for (const ArchiveLag& lag : archive_lags(service_)) {
     if (lag.archived > 0 && order.has(lag)) topics[lag.topic_id].try_emplace(lag.partition, lag);
   }
   for (const auto& [id, partitions] : topics) TRIBUTARY_TRY(compare_topic(partitions));
@@ -105,7 +105,7 @@ Status ArchiveVerifier::carry_out(const Order& order) {
 
 Status ArchiveVerifier::compare_topic(const Partitions& partitions) {
   const ArchiveLag& first = partitions.begin()->second;
-  const archive::PartitionAddress address{context_.cluster_id, first.topic, first.topic_id, first.partition};
+  const archive::PartitionAddress address{node_.cluster_id, first.topic, first.topic_id, first.partition};
   // The leader of the first partition looks after the manifest, which is beside the partitions' folders.
   const bool keeps_manifest = first.partition == 0;
   const std::string prefix =
@@ -121,35 +121,35 @@ Status ArchiveVerifier::compare_topic(const Partitions& partitions) {
     return compare(partitions.at(found.partition), stored);
   };
   visitor.on_manifest = [&](const auto&, const auto&) { has_manifest = true; };
-  TRIBUTARY_TRY(archive::walk_archive(
-      [&](const auto& request) { return context_.archive_store->list(request); }, prefix, visitor));
+  TRIBUTARY_TRY(archive::walk_archive([&](const auto& request) { return service_.store->list(request); },
+                                      prefix, visitor));
   for (const auto& [partition, lag] : partitions) {
     if (!listed.contains(partition)) TRIBUTARY_TRY(compare(lag, {}));
   }
-  if (keeps_manifest && !has_manifest) context_.archive_state->store_again(first.topic_id);
+  if (keeps_manifest && !has_manifest) service_.state->store_again(first.topic_id);
   return {};
 }
 
 Status ArchiveVerifier::compare(const ArchiveLag& lag, const archive::SegmentListing& stored) {
-  const archive::PartitionAddress address{context_.cluster_id, lag.topic, lag.topic_id, lag.partition};
+  const archive::PartitionAddress address{node_.cluster_id, lag.topic, lag.topic_id, lag.partition};
   const archive::PartitionFindings found = archive::examine(stored, lag.expected);
   // Without a start mark, other readers would not see that the first objects are missing.
   if (!found.gaps.empty() && !stored.has_marked_start())
     TRIBUTARY_TRY(archive::mark_absent(
-        *context_.archive_store, address,
+        *service_.store, address,
         {0, std::min(found.gaps.front().from,
                      stored.objects.empty() ? INT64_MAX : stored.objects.front().first)}));
   if (!found.gaps.empty() && !stored.had_gap)
-    TRIBUTARY_TRY(archive::mark_gap(*context_.archive_store, address, found.gaps.front()));
-  const bool has_problem = ask_shard(*context_.shards[lag.place.shard], [&](Shard& shard) {
+    TRIBUTARY_TRY(archive::mark_gap(*service_.store, address, found.gaps.front()));
+  const bool has_problem = ask_shard(*node_.shards[lag.place.shard], [&](Shard& shard) {
     LedPartition* led = shard.archive().find(lag.place);
     if (led == nullptr) return false;
     const auto lost = led->upload().repair(found.gaps);
     for (const archive::OffsetRange& gap : archive::without(found.gaps, {lost.begin(), lost.end()}))
       spdlog::warn("{}-{}: the archive lacks {}; they are uploaded again", lag.topic, lag.partition,
                    archive::to_string(gap));
-    const std::string text = describe_loss(address, context_.archive_store->name(), lost, found.too_small);
-    if (text.empty() == led->gap_problem.is_raised()) context_.archive_state->note_change();
+    const std::string text = describe_loss(address, service_.store->name(), lost, found.too_small);
+    if (text.empty() == led->gap_problem.is_raised()) service_.state->note_change();
     text.empty() ? led->gap_problem.clear() : led->gap_problem.raise(text);
     return !text.empty();
   });

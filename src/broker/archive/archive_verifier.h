@@ -8,14 +8,14 @@
 #include <set>
 #include <vector>
 
-#include "archive/archive_context.h"
 #include "archive/archive_place.h"
+#include "archive/archive_service.h"
 
 namespace tributary::broker {
 
 class ArchiveVerifier {
  public:
-  explicit ArchiveVerifier(ArchiveContext& context);
+  explicit ArchiveVerifier(ArchiveService& service);
 
   // `done` is called on a thread of the pool when the comparison has succeeded. It is repeated until then.
   using Done = std::function<void()>;
@@ -42,12 +42,13 @@ class ArchiveVerifier {
   Status compare_topic(const Partitions& partitions);
   Status compare(const ArchiveLag& lag, const archive::SegmentListing& stored);
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   std::mutex mutex_;
   Order order_;              // guarded by the mutex
   std::set<Key> with_gaps_;  // only the job uses these two
   ArchiveProblem problem_;
-  ArchivePool::Job verifying_, ordering_;
+  JobPool::Job verifying_, ordering_;
 };
 
 }  // namespace tributary::broker

@@ -1,7 +1,7 @@
 #include "archive/archived_producers.h"
 
 #include "archive/archive_cache.h"
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "shard/within.h"
 
 namespace tributary::broker {
@@ -12,9 +12,9 @@ constexpr std::chrono::seconds kPatienceForProducers{30};
 
 void find_archived_producers(Shard& shard, const replica::Partition& partition, Offset start,
                              const ShardReplicas::FoundProducers& done) {
-  ArchiveCache* cache = shard.context<ArchiveContext>().archive_cache.get();
+  ArchiveCache* cache = shard.archive().service().cache.get();
   if (cache == nullptr || !partition.log().config().remote_storage || start == 0) return done({});
-  const archive::PartitionAddress address{shard.context().cluster_id, partition.name().topic,
+  const archive::PartitionAddress address{shard.node().cluster_id, partition.name().topic,
                                           partition.topic_id(), partition.name().partition};
   const auto is_over = std::make_shared<std::atomic<bool>>(false);
   const std::function take = [address, done, is_over](const Result<std::vector<uint8_t>>& found) {

@@ -18,9 +18,9 @@ namespace {
 constexpr std::chrono::milliseconds kFirstUploadPause{250}, kLongestUploadPause{10'000}, kThrottled{1'000};
 
 // Calls `use` on the partition's shard and waits for it, unless the term has ended.
-void with_partition(ArchiveContext& context, const ArchivePlace& place,
+void with_partition(ArchiveService& service, const ArchivePlace& place,
                     const std::function<void(LedPartition&)>& use) {
-  ask_shard(*context.shards[place.shard], [&](Shard& shard) {
+  ask_shard(*service.node.shards[place.shard], [&](Shard& shard) {
     LedPartition* led = shard.archive().find(place);
     if (led != nullptr) use(*led);
     return led != nullptr;
@@ -47,13 +47,13 @@ struct Archiver::Assignment {
   std::vector<NodeId> replicas;
 };
 
-Archiver::Archiver(ArchiveContext& context, const config::Values& values)
-    : context_(context),
-      store_(*context.archive_store),
+Archiver::Archiver(ArchiveService& service, const config::Values& values)
+    : service_(service),
+      store_(*service.store),
       threads_(static_cast<size_t>(values.get_int("remote.log.manager.copier.thread.pool.size"))),
       serving_(
-          context.archive_pool, [this] { serve_next(); }, threads_),
-      retrying_(context.archive_pool, [this] { retry(threads_); }) {}
+          service.pool, [this] { serve_next(); }, threads_),
+      retrying_(service.pool, [this] { retry(threads_); }) {}
 
 void Archiver::submit(const ArchivePlace& place) {
   const std::lock_guard lock(mutex_);
@@ -77,7 +77,7 @@ void Archiver::serve_next() {
 Result<bool> Archiver::carry_out(const ArchivePlace& place) {
   TRIBUTARY_ASSIGN(Assignment assignment, assignment_for(place));
   if (std::holds_alternative<std::monostate>(assignment.task)) return false;
-  if (!assignment.manifest.is_tiered_restore()) TRIBUTARY_TRY(context_.hold_watch->allow_writes());
+  if (!assignment.manifest.is_tiered_restore()) TRIBUTARY_TRY(service_.hold_watch->allow_writes());
   const auto* first = std::get_if<archive::TakeOverTask>(&assignment.task);
   const bool takes_over = first != nullptr;
   if (takes_over) {
@@ -90,7 +90,7 @@ Result<bool> Archiver::carry_out(const ArchivePlace& place) {
 }
 
 Result<Archiver::Assignment> Archiver::assignment_for(const ArchivePlace& place) const {
-  return ask_shard(*context_.shards[place.shard], [&](Shard& shard) -> Result<Assignment> {
+  return ask_shard(*node_.shards[place.shard], [&](Shard& shard) -> Result<Assignment> {
     LedPartition* led = shard.archive().find(place);
     if (led == nullptr) return Assignment{};
     TRIBUTARY_ASSIGN(auto task, led->upload().next_task());
@@ -113,32 +113,32 @@ Status Archiver::take_over(const Assignment& assignment, const archive::TakeOver
   std::optional<archive::Progress::Partition> recorded;
   if (is_cleanly_elected(*assignment.image, place) && !task.marks.was_untiered) {
     const archive::Progress::Partition needed{task.log_end, {}, assignment.is_hourly, task.marks.is_tiered};
-    TRIBUTARY_ASSIGN(recorded, context_.archive_state->find_archived(place, assignment.replicas, needed));
+    TRIBUTARY_ASSIGN(recorded, service_.state->find_archived(place, assignment.replicas, needed));
   }
   archive::SegmentListing stored;
   if (!recorded) {
     TRIBUTARY_ASSIGN(stored, archive::take_over(store_, assignment.address, task));
     if (assignment.is_hourly)
-      context_.hourly_writer->begin(place, assignment.address, task.marks.first_expected,
+      service_.hourly_writer->begin(place, assignment.address, task.marks.first_expected,
                                     archive::end_of(stored, task));
   }
-  with_partition(context_, place, [&](LedPartition& led) {
+  with_partition(service_, place, [&](LedPartition& led) {
     recorded ? led.upload().on_recorded(*recorded) : led.upload().on_listed(stored);
     led.find_age();
   });
-  if (assignment.is_hourly && place.partition == 0) context_.hour_marker->wake();
+  if (assignment.is_hourly && place.partition == 0) service_.hour_marker->wake();
   // Retention may have deleted records before their upload, under a leader that could not mark that.
   const Offset start = task.marks.first_expected;
   const bool is_unconnected =
       !recorded && start > 0 && (stored.objects.empty() || stored.objects.front().first > start);
-  if (stored.had_gap || is_unconnected) context_.archive_problems.suspect_gap(assignment.address);
+  if (stored.had_gap || is_unconnected) service_.problems.suspect_gap(assignment.address);
   return {};
 }
 
 Result<archive::UploadRecords> Archiver::read(const Assignment& assignment, archive::UploadTask& task) const {
   auto records = archive::read_records(task, [&](const storage::ReadRequest& request) {
     std::optional<storage::ReadPlan> plan;
-    with_partition(context_, assignment.place, [&](LedPartition& led) {
+    with_partition(service_, assignment.place, [&](LedPartition& led) {
       auto planned = led.partition().log().plan_read(request, led.partition().high_watermark());
       if (planned) plan = std::move(*planned);
     });
@@ -152,20 +152,18 @@ Result<archive::UploadRecords> Archiver::read(const Assignment& assignment, arch
 Status Archiver::upload(const Assignment& assignment, archive::UploadTask& task) {
   const ArchivePlace& place = assignment.place;
   TRIBUTARY_ASSIGN(const archive::UploadRecords records, read(assignment, task));
-  TRIBUTARY_TRY(
-      context_.archive_state->keep_manifests(assignment.image, assignment.address, assignment.manifest));
-  TRIBUTARY_ASSIGN(const auto object,
-                   archive::upload(store_, assignment.address, task, records, Random::from_system().next(),
-                                   context_.clock.wall_ms()));
+  TRIBUTARY_TRY(service_.state->keep_manifests(assignment.image, assignment.address, assignment.manifest));
+  TRIBUTARY_ASSIGN(const auto object, archive::upload(store_, assignment.address, task, records,
+                                                      Random::from_system().next(), node_.clock.wall_ms()));
   if (object) {
     if (assignment.is_hourly)
-      context_.hourly_writer->note(place, assignment.address, *object,
+      service_.hourly_writer->note(place, assignment.address, *object,
                                    {task.complete, task.complete_with(object->next)});
     stored_objects_.add();
     stored_bytes_.add(records.size());
-    (void)throttle_.delay_ns(records.size(), context_.clock.monotonic_ns());
+    (void)throttle_.delay_ns(records.size(), node_.clock.monotonic_ns());
   }
-  with_partition(context_, place, [&](LedPartition& led) {
+  with_partition(service_, place, [&](LedPartition& led) {
     led.upload_problem.clear();
     led.upload().on_uploaded(records.next, records.batches.size());
   });
@@ -174,8 +172,8 @@ Status Archiver::upload(const Assignment& assignment, archive::UploadTask& task)
 
 // Retention or compaction may remove a segment while it is read. That is no failure; the next task goes on.
 void Archiver::note_failure(const ArchivePlace& place, const Error& error) {
-  if (error.code != Errc::kOutOfRange && !context_.archive_problems.has(ArchiveTrouble::kHold)) {
-    with_partition(context_, place, [&](LedPartition& led) {
+  if (error.code != Errc::kOutOfRange && !service_.problems.has(ArchiveTrouble::kHold)) {
+    with_partition(service_, place, [&](LedPartition& led) {
       const auto& name = led.partition().name();
       led.upload_problem.raise(fmt::format("cannot archive {}-{}, trying again until it works: {}",
                                            name.topic, name.partition, error.message));
@@ -190,8 +188,8 @@ void Archiver::note_failure(const ArchivePlace& place, const Error& error) {
 // The store works again, so the others need not wait for the end of their pauses.
 void Archiver::note_recovery() {
   retry(SIZE_MAX);
-  context_.store_watch->check_if_failed();
-  context_.archive_state->retry_if_failed();
+  service_.store_watch->check_if_failed();
+  service_.state->retry_if_failed();
   const std::lock_guard lock(mutex_);
   failed_rounds_ = 0;
 }

@@ -5,8 +5,8 @@
 #include <deque>
 #include <mutex>
 
-#include "archive/archive_context.h"
 #include "archive/archive_place.h"
+#include "archive/archive_service.h"
 #include "tributary/archive/upload.h"
 #include "tributary/base/metrics.h"
 #include "tributary/net/io_throttle.h"
@@ -15,13 +15,13 @@ namespace tributary::broker {
 
 class Archiver {
  public:
-  Archiver(ArchiveContext& context, const config::Values& values);
+  Archiver(ArchiveService& service, const config::Values& values);
 
   // Any thread.
   void submit(const ArchivePlace& place);
   void note_recovery();  // partitions that have failed try again at once
   void set_rate(int64_t bytes_per_second) { throttle_.set_rate(static_cast<double>(bytes_per_second)); }
-  bool is_throttled() { return throttle_.is_busy(context_.clock.monotonic_ns()); }
+  bool is_throttled() { return throttle_.is_busy(node_.clock.monotonic_ns()); }
 
   uint64_t stored_bytes() const { return stored_bytes_.value(); }
   uint64_t stored_objects() const { return stored_objects_.value(); }
@@ -44,7 +44,8 @@ class Archiver {
   void note_failure(const ArchivePlace& place, const Error& error);
   void retry(size_t most);
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   archive::ObjectStore& store_;
   const size_t threads_;
   net::IoThrottle throttle_;
@@ -53,7 +54,7 @@ class Archiver {
   std::deque<Submitted> ready_;
   std::deque<ArchivePlace> failed_;
   int failed_rounds_ = 0;
-  ArchivePool::Job serving_, retrying_;
+  JobPool::Job serving_, retrying_;
 };
 
 }  // namespace tributary::broker

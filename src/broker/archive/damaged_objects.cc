@@ -4,8 +4,8 @@
 
 namespace tributary::broker {
 
-DamagedObjects::DamagedObjects(ArchiveContext& context)
-    : context_(context), job_(context.archive_pool, [this] { run(); }) {}
+DamagedObjects::DamagedObjects(ArchiveService& service)
+    : service_(service), job_(service.pool, [this] { run(); }) {}
 
 void DamagedObjects::add(const archive::PartitionAddress& address, const archive::SegmentObject& object,
                          const std::string& fault) {
@@ -13,10 +13,10 @@ void DamagedObjects::add(const archive::PartitionAddress& address, const archive
   const std::string key = address.prefix() + object.name();
   const std::lock_guard lock(mutex_);
   if (damaged_.size() == kMostKept || damaged_.contains(key)) return;
-  auto problem = std::make_shared<ArchiveProblem>(context_.archive_problems, ArchiveTrouble::kDamage);
-  problem->raise(fmt::format("in {}, {}", context_.archive_store->name(), fault));
+  auto problem = std::make_shared<ArchiveProblem>(service_.problems, ArchiveTrouble::kDamage);
+  problem->raise(fmt::format("in {}, {}", service_.store->name(), fault));
   damaged_.emplace(key, Damaged{address, object, std::move(problem)});
-  job_.run_after(context_.archive_interval);
+  job_.run_after(service_.interval);
 }
 
 void DamagedObjects::run() {
@@ -27,14 +27,14 @@ void DamagedObjects::run() {
     lock.unlock();
     // The object may have been put back together with its index.
     const std::string index = one.address.prefix() + one.object.txn_index_name();
-    one.object.has_txn_index = context_.archive_store->get(index, 0, 1).has_value();
-    const Status checked = archive::check_records(*context_.archive_store, one.address, one.object);
+    one.object.has_txn_index = service_.store->get(index, 0, 1).has_value();
+    const Status checked = archive::check_records(*service_.store, one.address, one.object);
     const bool is_gone = !checked && checked.error().code == Errc::kNotFound;
-    if (is_gone) context_.archive_problems.suspect_gap(one.address);
+    if (is_gone) service_.problems.suspect_gap(one.address);
     lock.lock();
     if (checked || is_gone) damaged_.erase(next.key());
   }
-  if (!damaged_.empty()) job_.run_after(context_.archive_interval);
+  if (!damaged_.empty()) job_.run_after(service_.interval);
 }
 
 }  // namespace tributary::broker

@@ -5,13 +5,13 @@
 #include <mutex>
 #include <string>
 
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 
 namespace tributary::broker {
 
 class DamagedObjects {
  public:
-  explicit DamagedObjects(ArchiveContext& context);
+  explicit DamagedObjects(ArchiveService& service);
 
   // Only the first few are kept, because each one costs a read in each interval.
   void add(const archive::PartitionAddress& address, const archive::SegmentObject& object,
@@ -27,10 +27,10 @@ class DamagedObjects {
 
   void run();
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
   std::mutex mutex_;
   std::map<std::string, Damaged> damaged_;  // by key; guarded by the mutex
-  ArchivePool::Job job_;
+  JobPool::Job job_;
 };
 
 }  // namespace tributary::broker

@@ -10,19 +10,19 @@
 
 namespace tributary::broker {
 
-DeletedHourlyTopics::Topic::Topic(ArchiveContext& context, archive::HourlyTopic archived)
+DeletedHourlyTopics::Topic::Topic(ArchiveService& service, archive::HourlyTopic archived)
     : address(std::move(archived)),
-      rest(context.hourly_writer->target(), address, context.clock.wall_ms()),
-      problem(context.archive_problems, ArchiveTrouble::kHourlyFiles) {}
+      rest(service.hourly_writer->target(), address, service.node.clock.wall_ms()),
+      problem(service.problems, ArchiveTrouble::kHourlyFiles) {}
 
-DeletedHourlyTopics::DeletedHourlyTopics(ArchiveContext& context)
-    : context_(context),
-      survey_(context),
-      job_(context.archive_pool, [this] { run(); }),
-      search_problem_(context.archive_problems, ArchiveTrouble::kHourlyFiles) {}
+DeletedHourlyTopics::DeletedHourlyTopics(ArchiveService& service)
+    : service_(service),
+      survey_(service),
+      job_(service.pool, [this] { run(); }),
+      search_problem_(service.problems, ArchiveTrouble::kHourlyFiles) {}
 
 void DeletedHourlyTopics::run_later() {
-  job_.run_after(std::chrono::milliseconds(archive::allowance_of(context_.hourly_writer->target())));
+  job_.run_after(std::chrono::milliseconds(archive::allowance_of(service_.hourly_writer->target())));
 }
 
 void DeletedHourlyTopics::stop() { survey_.stop(); }
@@ -36,7 +36,7 @@ void DeletedHourlyTopics::add(const archive::HourlyTopic& topic) {
 void DeletedHourlyTopics::run() {
   std::unique_lock lock(mutex_);
   for (const archive::HourlyTopic& topic : std::exchange(added_, {}))
-    topics_.try_emplace(topic.id, context_, topic);
+    topics_.try_emplace(topic.id, service_, topic);
   lock.unlock();
   if (const Status searched = search(); searched) {
     search_problem_.clear();
@@ -51,24 +51,24 @@ void DeletedHourlyTopics::run() {
 
 // A broker that may not lead may not know all topics.
 Status DeletedHourlyTopics::search() {
-  if (!context_.may_lead(context_.clock.monotonic_ns()) || !context_.hold_watch->has_ended()) return {};
-  Shard& shard = *context_.shards[0];
+  if (!service_.cluster.may_lead(node_.clock.monotonic_ns()) || !service_.hold_watch->has_ended()) return {};
+  Shard& shard = *node_.shards[0];
   const std::string patterns = ask_shard(shard, [&](Shard& here) {
-    return control::broker_text(*here.image(), here.values(), context_.node_id,
+    return control::broker_text(*here.image(), here.values(), node_.node_id,
                                 "tributary.archive.hourly.topics");
   });
   if (patterns.empty()) searched_patterns_.clear();
   if (patterns == searched_patterns_) return {};
-  archive::ObjectStore& store = *context_.archive_store;
-  TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, context_.cluster_id + "/"));
+  archive::ObjectStore& store = *service_.store;
+  TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, node_.cluster_id + "/"));
   for (const std::string& name : names) {
     if (!ask_shard(shard, [&](Shard& here) { return here.archive().is_hourly(name); })) continue;
-    TRIBUTARY_ASSIGN(const auto namesakes, archive::list_namesakes(store, context_.cluster_id, name));
+    TRIBUTARY_ASSIGN(const auto namesakes, archive::list_namesakes(store, node_.cluster_id, name));
     const control::ImagePtr image = ask_shard(shard, [](Shard& here) { return here.image(); });
     for (const archive::HourlyTopic& topic : namesakes) {
       if (image->find_topic(topic.id)) continue;
       TRIBUTARY_ASSIGN(const archive::HourlyTopicFolder folder, archive::read_folder(store, topic));
-      if (folder.is_hourly() && !folder.is_closed) topics_.try_emplace(topic.id, context_, topic);
+      if (folder.is_hourly() && !folder.is_closed) topics_.try_emplace(topic.id, service_, topic);
     }
   }
   searched_patterns_ = patterns;
@@ -78,14 +78,14 @@ Status DeletedHourlyTopics::search() {
 bool DeletedHourlyTopics::advance(Topic& topic) {
   control::TopicPtr successor;
   bool is_wanted = false, is_restoring = false;
-  const control::ImagePtr image = ask_shard(*context_.shards[0], [&](Shard& shard) {
+  const control::ImagePtr image = ask_shard(*node_.shards[0], [&](Shard& shard) {
     is_wanted = shard.archive().is_hourly(topic.address.name) && !shard.image()->find_topic(topic.address.id);
     successor = shard.image()->find_topic(topic.address.name);
     is_restoring = successor && is_being_restored(shard, *successor);
     return shard.image();
   });
   if (!is_wanted) return true;
-  const TimestampMs now = context_.clock.wall_ms();
+  const TimestampMs now = node_.clock.wall_ms();
   // The successor's own marker reports a leader that does not answer.
   constexpr archive::HourlyProgress kUnknown{0, 0, 0};
   archive::HourlyProgress progress;

@@ -12,7 +12,7 @@ namespace tributary::broker {
 
 class DeletedHourlyTopics {
  public:
-  explicit DeletedHourlyTopics(ArchiveContext& context);
+  explicit DeletedHourlyTopics(ArchiveService& service);
   void start() { run_later(); }  // to be called when the shards run
   void stop();                   // to be called while they and the control thread still run
 
@@ -20,7 +20,7 @@ class DeletedHourlyTopics {
 
  private:
   struct Topic {
-    Topic(ArchiveContext& context, archive::HourlyTopic archived);
+    Topic(ArchiveService& service, archive::HourlyTopic archived);
 
     const archive::HourlyTopic address;
     archive::DeletedHourlyTopic rest;
@@ -33,9 +33,10 @@ class DeletedHourlyTopics {
   // Returns whether nothing is left to do.
   bool advance(Topic& topic);
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   HourlySurvey survey_;
-  ArchivePool::Job job_;
+  JobPool::Job job_;
   std::mutex mutex_;
   std::vector<archive::HourlyTopic> added_;  // guarded by the mutex
 

@@ -26,32 +26,32 @@ bool asks_for_purge(const control::ConfigMap* configs) {
 
 }  // namespace
 
-DepartedTopics::DepartedTopics(ArchiveContext& context)
-    : context_(context),
-      mark_problem_(context.archive_problems, ArchiveTrouble::kSettings),
-      purge_problem_(context.archive_problems, ArchiveTrouble::kExpiry),
-      job_(context.archive_pool, [this] { run(); }) {}
+DepartedTopics::DepartedTopics(ArchiveService& service)
+    : service_(service),
+      mark_problem_(service.problems, ArchiveTrouble::kSettings),
+      purge_problem_(service.problems, ArchiveTrouble::kExpiry),
+      job_(service.pool, [this] { run(); }) {}
 
 void DepartedTopics::note_change() { job_.run_after(kDepartureDelay); }
 
 control::ImagePtr DepartedTopics::current_image() const {
-  return ask_shard(*context_.shards[0], [](Shard& shard) { return shard.image(); });
+  return ask_shard(*node_.shards[0], [](Shard& shard) { return shard.image(); });
 }
 
 void DepartedTopics::run() {
   const control::ImagePtr image = current_image();
-  if (!is_archive_keeper(context_, *image)) {
+  if (!is_archive_keeper(service_, *image)) {
     handled_ = nullptr;
     purged_.clear();
     mark_problem_.clear();
     purge_problem_.clear();
     // The lease of a broker can begin without a change of the metadata.
-    if (link::coordinator_of(link::kArchiveLink, *image) == context_.node_id) job_.run_after(kDepartureRetry);
+    if (link::coordinator_of(link::kArchiveLink, *image) == node_.node_id) job_.run_after(kDepartureRetry);
     return;
   }
   const auto report = [this](ArchiveProblem& problem, std::string_view task, const Status& done) {
     if (done) return problem.clear();
-    problem.raise(fmt::format("cannot {} in {}, trying again later: {}", task, context_.archive_store->name(),
+    problem.raise(fmt::format("cannot {} in {}, trying again later: {}", task, service_.store->name(),
                               done.error().message));
     job_.run_after(kDepartureRetry);
   };
@@ -66,13 +66,13 @@ void DepartedTopics::run() {
 // Leaves out the names that a topic has now. The archive itself shows that their earlier topics were
 // replaced.
 Status DepartedTopics::mark_all_deleted() {
-  archive::ObjectStore& store = *context_.archive_store;
-  TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, context_.cluster_id + "/"));
+  archive::ObjectStore& store = *service_.store;
+  TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, node_.cluster_id + "/"));
   const control::ImagePtr image = current_image();  // newer than the listing
   for (const std::string& name : names) {
     if (image->find_topic(name)) continue;
     TRIBUTARY_ASSIGN(const auto ids,
-                     archive::list_names(store, fmt::format("{}/{}/", context_.cluster_id, name)));
+                     archive::list_names(store, fmt::format("{}/{}/", node_.cluster_id, name)));
     for (const std::string& text : ids)
       if (const auto id = Uuid::parse(text)) TRIBUTARY_TRY(mark_deleted({name, *id}));
   }
@@ -89,11 +89,11 @@ Status DepartedTopics::mark_newly_deleted(const control::Image& image) {
 }
 
 Status DepartedTopics::mark_deleted(const Topic& topic) {
-  archive::ObjectStore& store = *context_.archive_store;
+  archive::ObjectStore& store = *service_.store;
   const auto& [name, id] = topic;
-  TRIBUTARY_ASSIGN(const auto found, archive::read_topic(store, context_.cluster_id, name, id));
+  TRIBUTARY_ASSIGN(const auto found, archive::read_topic(store, node_.cluster_id, name, id));
   if (found.deleted > 0 || found.manifest.partitions == 0 || current_image()->find_topic(id)) return {};
-  return archive::mark_deleted(store, context_.cluster_id, name, id, context_.clock.wall_ms());
+  return archive::mark_deleted(store, node_.cluster_id, name, id, node_.clock.wall_ms());
 }
 
 // ---- topics that are no longer tiered
@@ -112,7 +112,7 @@ Status DepartedTopics::purge_untiered(const control::Image& image) {
 }
 
 bool DepartedTopics::is_to_be_purged(const Topic& topic) const {
-  return ask_shard(*context_.shards[0], [&](Shard& shard) {
+  return ask_shard(*node_.shards[0], [&](Shard& shard) {
     return shard.image()->find_topic(topic.second) && !shard.archive().is_backed_up(topic.first) &&
            asks_for_purge(shard.image()->find_config(control::ResourceType::kTopic, topic.first));
   });
@@ -122,13 +122,13 @@ bool DepartedTopics::is_to_be_purged(const Topic& topic) const {
 // way.
 Result<bool> DepartedTopics::purge(const Topic& topic) {
   if (!is_to_be_purged(topic)) return true;
-  archive::ObjectStore& store = *context_.archive_store;
+  archive::ObjectStore& store = *service_.store;
   const auto& [name, id] = topic;
-  TRIBUTARY_ASSIGN(const auto found, archive::read_topic(store, context_.cluster_id, name, id));
+  TRIBUTARY_ASSIGN(const auto found, archive::read_topic(store, node_.cluster_id, name, id));
   // If the last manifest is of a topic without tiering, the objects are a former backup.
   const bool is_backup = found.has_manifest && !is_set(&found.manifest.configs, "remote.storage.enable");
   if (is_backup || found.manifest.partitions == 0) return true;
-  const std::string path = fmt::format("{}/{}/{}/", context_.cluster_id, name, id.to_string());
+  const std::string path = fmt::format("{}/{}/{}/", node_.cluster_id, name, id.to_string());
   spdlog::info("{}: deleting {} in {}, because of remote.log.delete.on.disable", name, path, store.name());
   TRIBUTARY_TRY(archive::remove_topic(store, path, [&] { return is_to_be_purged(topic); }));
   job_.run_after(kDepartureRetry);

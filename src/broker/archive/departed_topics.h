@@ -6,14 +6,14 @@
 #include <set>
 #include <string>
 
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "tributary/control/image.h"
 
 namespace tributary::broker {
 
 class DepartedTopics {
  public:
-  explicit DepartedTopics(ArchiveContext& context);
+  explicit DepartedTopics(ArchiveService& service);
 
   // To be called when the metadata has changed. Any thread.
   void note_change();
@@ -30,11 +30,12 @@ class DepartedTopics {
   bool is_to_be_purged(const Topic& topic) const;
   Result<bool> purge(const Topic& topic);
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   control::ImagePtr handled_;  // all topics that were deleted before this image have their marks
   std::set<Uuid> purged_;      // topics with remote.log.delete.on.disable that have nothing left to delete
   ArchiveProblem mark_problem_, purge_problem_;
-  ArchivePool::Job job_;
+  JobPool::Job job_;
 };
 
 }  // namespace tributary::broker

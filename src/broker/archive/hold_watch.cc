@@ -4,6 +4,7 @@
 #include "archive/archiver.h"
 #include "archive/departed_topics.h"
 #include "cluster/controller_access.h"
+#include "cluster/remote_controller.h"
 #include "links/links.h"
 #include "shard/ask_shard.h"
 #include "shard/shard.h"
@@ -18,14 +19,14 @@ constexpr std::string_view kWayOut = "'tributary archive resume' starts anew wit
 
 }  // namespace
 
-HoldWatch::HoldWatch(ArchiveContext& context)
-    : context_(context),
-      problem_(context.archive_problems, ArchiveTrouble::kHold),
-      job_(context.archive_pool, [this] { run(); }) {
-  context.hold.set(fmt::format(
+HoldWatch::HoldWatch(ArchiveService& service)
+    : service_(service),
+      problem_(service.problems, ArchiveTrouble::kHold),
+      job_(service.pool, [this] { run(); }) {
+  service.links.hold.set(fmt::format(
       "{}{} to tell whether it has records of a lost cluster with this id; 'tributary archive status' "
       "shows why, and {}",
-      link::kUndecided, context.archive_store->name(), kWayOut));
+      link::kUndecided, service.store->name(), kWayOut));
 }
 
 void HoldWatch::follow(const control::Image& image) {
@@ -47,11 +48,10 @@ Status HoldWatch::ask_store() {
   const std::lock_guard lock(asking_);
   if (has_ended_ || !lost_topic_.empty()) return {};
   const auto has_topic = [this](const Uuid& id) {
-    return ask_shard(*context_.shards[0],
+    return ask_shard(*node_.shards[0],
                      [&](Shard& shard) { return shard.image()->find_topic(id) != nullptr; });
   };
-  TRIBUTARY_ASSIGN(lost_topic_,
-                   archive::find_lost_topic(*context_.archive_store, context_.cluster_id, has_topic));
+  TRIBUTARY_ASSIGN(lost_topic_, archive::find_lost_topic(*service_.store, node_.cluster_id, has_topic));
   if (lost_topic_.empty()) {
     announce({});
   } else {
@@ -69,31 +69,32 @@ Status HoldWatch::ask_store() {
 
 void HoldWatch::announce(const std::string& reason) {
   const std::lock_guard lock(announcing_);
-  if (has_ended_ || !context_.hold.set(reason)) return;
+  if (has_ended_ || !service_.links.hold.set(reason)) return;
   has_ended_ = reason.empty();
-  net::post(context_.control, [&context = context_] { context.links->plan_again(); });
+  net::post(node_.control, [&service = service_] { service.links.agents->plan_again(); });
 }
 
 void HoldWatch::run() {
   const Status asked = ask_store();
   if (!asked) return job_.run_after(kHoldRetry);  // the check of the store reports it
-  if (!has_ended_) return problem_.raise(context_.hold.reason());
+  if (!has_ended_) return problem_.raise(service_.links.hold.reason());
   if (problem_.is_raised()) {
     spdlog::info("the hold has ended: links, uploads and hourly files go on");
     problem_.clear();
-    context_.archiver->note_recovery();
-    context_.archive_state->note_urgent_change();
-    context_.departed_topics->note_change();
+    service_.archiver->note_recovery();
+    service_.state->note_urgent_change();
+    service_.departed_topics->note_change();
   }
   if (!is_noted_) note_end();
 }
 
 void HoldWatch::note_end() {
-  net::post(context_.control, [&context = context_] {
+  net::post(node_.control, [&service = service_] {
     wire::IncrementalAlterConfigsRequest request;
     request.resources.push_back({static_cast<int8_t>(control::ResourceType::kBroker), "", {}, {}});
     request.resources.back().configs.push_back({link::kNoHoldKey, 0, "true", {}});
-    context.metadata->alter_configs(std::move(request), [](const wire::IncrementalAlterConfigsResponse*) {});
+    service.cluster.remote_controller->alter_configs(std::move(request),
+                                                     [](const wire::IncrementalAlterConfigsResponse*) {});
   });
   job_.run_after(5 * kHoldRetry);
 }

@@ -4,14 +4,14 @@
 #include <atomic>
 #include <mutex>
 
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "tributary/control/image.h"
 
 namespace tributary::broker {
 
 class HoldWatch {
  public:
-  explicit HoldWatch(ArchiveContext& context);
+  explicit HoldWatch(ArchiveService& service);
 
   // To be called with each image, first before links start. Any thread.
   void follow(const control::Image& image);
@@ -26,13 +26,14 @@ class HoldWatch {
   void announce(const std::string& reason);
   void note_end();
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   std::atomic<bool> has_ended_{false}, is_noted_{false};
-  std::mutex announcing_;  // orders the changes of ArchiveContext::hold
+  std::mutex announcing_;  // orders the changes of ArchiveService::hold
   std::mutex asking_;      // guards the next one, and is held while the store is asked
   std::string lost_topic_;
   ArchiveProblem problem_;  // only the job uses it
-  ArchivePool::Job job_;
+  JobPool::Job job_;
 };
 
 }  // namespace tributary::broker

@@ -30,18 +30,18 @@ void add_first_partitions(Shard& shard, std::map<Uuid, FirstPartition>& found) {
 
 }  // namespace
 
-HourMarker::Topic::Topic(ArchiveContext& context, archive::HourlyTopic archived, TimestampMs now)
+HourMarker::Topic::Topic(ArchiveService& service, archive::HourlyTopic archived, TimestampMs now)
     : address(std::move(archived)),
-      marks(context.hourly_writer->target(), address, now),
-      problem(context.archive_problems, ArchiveTrouble::kHourlyFiles),
+      marks(service.hourly_writer->target(), address, now),
+      problem(service.problems, ArchiveTrouble::kHourlyFiles),
       surveyed(now) {}
 
-HourMarker::HourMarker(ArchiveContext& context)
-    : context_(context),
-      survey_(context),
-      deleted_(context),
-      survey_job_(context.archive_pool, [this] { survey(); }),
-      task_job_(context.archive_pool, [this] { run_task(); }, kMarkerThreads) {}
+HourMarker::HourMarker(ArchiveService& service)
+    : service_(service),
+      survey_(service),
+      deleted_(service),
+      survey_job_(service.pool, [this] { survey(); }),
+      task_job_(service.pool, [this] { run_task(); }, kMarkerThreads) {}
 
 void HourMarker::start() {
   survey_job_.run_now();
@@ -55,11 +55,11 @@ void HourMarker::stop() {
 
 // The leaders are asked in each round, because only their answers show that old hours have got files.
 void HourMarker::survey() {
-  survey_job_.run_after(std::chrono::milliseconds(archive::allowance_of(context_.hourly_writer->target())));
-  if (!context_.hold_watch->allow_writes()) return;
+  survey_job_.run_after(std::chrono::milliseconds(archive::allowance_of(service_.hourly_writer->target())));
+  if (!service_.hold_watch->allow_writes()) return;
   control::ImagePtr image;
   const std::vector<control::TopicPtr> led = follow_topics(image);
-  const TimestampMs now = context_.clock.wall_ms();
+  const TimestampMs now = node_.clock.wall_ms();
   auto answers = survey_.ask(*image, led);
   const std::lock_guard lock(mutex_);
   for (size_t i = 0; i < led.size(); ++i) {
@@ -87,7 +87,7 @@ void HourMarker::run_task() {
 
 std::vector<control::TopicPtr> HourMarker::follow_topics(control::ImagePtr& image) {
   std::map<Uuid, FirstPartition> found;
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     image = ask_shard(*shard, [&](Shard& here) {
       add_first_partitions(here, found);
       return here.image();
@@ -98,13 +98,13 @@ std::vector<control::TopicPtr> HourMarker::follow_topics(control::ImagePtr& imag
     if (!image->find_topic(known.first)) deleted_.add(known.second->address);
     return true;
   });
-  const TimestampMs now = context_.clock.wall_ms();
+  const TimestampMs now = node_.clock.wall_ms();
   std::vector<control::TopicPtr> led;
   for (const auto& [id, first] : found) {
     std::shared_ptr<Topic>& known = topics_[id];
     if (!known)
-      known = std::make_shared<Topic>(context_,
-                                      archive::HourlyTopic{context_.cluster_id, first.topic->name, id}, now);
+      known = std::make_shared<Topic>(service_, archive::HourlyTopic{node_.cluster_id, first.topic->name, id},
+                                      now);
     Topic& topic = *known;
     if (topic.has_task) continue;
     if (std::exchange(topic.is_restoring, first.is_restoring)) {
@@ -121,7 +121,7 @@ bool HourMarker::mark(Topic& topic, const Result<archive::HourlyProgress>& progr
   const auto done = progress.and_then([&](const auto& known) { return topic.marks.advance(known, now); });
   // One round without an answer is no problem either.
   const TimestampMs timeout =
-      kLeaderChangeMs + 3 * archive::allowance_of(context_.hourly_writer->target()) / 2;
+      kLeaderChangeMs + 3 * archive::allowance_of(service_.hourly_writer->target()) / 2;
   if (!done && (progress || (topic.marks.is_waiting(now) && now > topic.surveyed + timeout))) {
     topic.problem.raise(
         fmt::format("cannot write _SUCCESS for the hours of {}, trying again until it works: {}",

@@ -11,7 +11,7 @@ namespace tributary::broker {
 
 class HourMarker {
  public:
-  explicit HourMarker(ArchiveContext& context);
+  explicit HourMarker(ArchiveService& service);
   void start();  // to be called when the shards run
   void stop();   // to be called while they and the control thread still run
 
@@ -21,7 +21,7 @@ class HourMarker {
 
  private:
   struct Topic {
-    Topic(ArchiveContext& context, archive::HourlyTopic archived, TimestampMs now);
+    Topic(ArchiveService& service, archive::HourlyTopic archived, TimestampMs now);
 
     const archive::HourlyTopic address;
     std::atomic<bool> has_task = false;  // then only the task's thread uses the members below
@@ -43,11 +43,12 @@ class HourMarker {
   // Returns false if more hours can be marked at once.
   bool mark(Topic& topic, const Result<archive::HourlyProgress>& progress, TimestampMs now);
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   HourlySurvey survey_;
   DeletedHourlyTopics deleted_;
-  ArchivePool::Job survey_job_;
-  ArchivePool::Job task_job_;  // has several threads, so a topic that waits for the store delays no other
+  JobPool::Job survey_job_;
+  JobPool::Job task_job_;  // has several threads, so a topic that waits for the store delays no other
   std::map<Uuid, std::shared_ptr<Topic>> topics_;  // only the survey uses the map
   std::mutex mutex_;
   std::deque<Task> tasks_;  // guarded by the mutex

@@ -65,11 +65,11 @@ Result<HourlyProgress> progress_in(const std::map<std::string, nlohmann::json>& 
 
 }  // namespace
 
-void add_hourly_progress(const ArchiveContext& context, const std::vector<ArchiveLag>& lags,
+void add_hourly_progress(const ArchiveService& service, const std::vector<ArchiveLag>& lags,
                          nlohmann::json& topics) {
   std::map<std::string, HourlyProgress> by_name;
   for (const ArchiveLag& lag : lags)
-    if (lag.is_hourly) merge_progress(by_name[lag.topic], context.hourly_writer->progress_of(lag));
+    if (lag.is_hourly) merge_progress(by_name[lag.topic], service.hourly_writer->progress_of(lag));
   for (nlohmann::json& topic : topics) {
     const auto found = by_name.find(topic["topic"]);
     if (found == by_name.end()) continue;
@@ -88,11 +88,11 @@ bool is_being_restored(Shard& shard, const control::TopicImage& topic) {
          (source->own_id.is_zero() || source->own_id == topic.id);
 }
 
-HourlySurvey::HourlySurvey(ArchiveContext& context)
-    : context_(context), channel_(context.brokers().channel("hourly-files")) {}
+HourlySurvey::HourlySurvey(ArchiveService& service)
+    : service_(service), channel_(service.node.brokers().channel("hourly-files")) {}
 
 void HourlySurvey::stop() {
-  net::post(context_.control, [channel = channel_] { channel->close(); });
+  net::post(node_.control, [channel = channel_] { channel->close(); });
 }
 
 std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& image,
@@ -127,7 +127,7 @@ std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& imag
 Result<HourlySurvey::Report> HourlySurvey::ask_broker(const control::Image& image, NodeId id) {
   const auto broker = image.find_broker(id);
   const control::EndpointImage* address =
-      broker ? endpoint_on(*broker, context_.inter_broker_listener) : nullptr;
+      broker ? endpoint_on(*broker, node_.inter_broker_listener) : nullptr;
   if (address == nullptr) return fail(Errc::kNotFound, "it has no listener for other brokers");
   const std::string name = std::to_string(raw(id));
   wire::DescribeConfigsRequest request;
@@ -142,7 +142,7 @@ Result<HourlySurvey::Report> HourlySurvey::ask_broker(const control::Image& imag
       for (const auto& entry : result.configs) add_reported_topics(entry.value.value_or(""), report);
     answered.set_value(std::move(report));
   };
-  net::post(context_.control, [&] {
+  net::post(node_.control, [&] {
     channel_->call<wire::DescribeConfigsResponse>({"", address->host, address->port}, request,
                                                   kSurveyTimeoutMs, take);
   });

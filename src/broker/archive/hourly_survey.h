@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "archive/shard_archive.h"
 #include "tributary/archive/hour_marks.h"
 #include "tributary/base/json.h"
@@ -15,7 +15,7 @@
 namespace tributary::broker {
 
 // Adds what a survey needs to the topics of this broker's report.
-void add_hourly_progress(const ArchiveContext& context, const std::vector<ArchiveLag>& lags,
+void add_hourly_progress(const ArchiveService& service, const std::vector<ArchiveLag>& lags,
                          nlohmann::json& topics);
 
 // Returns whether records of the topic are still coming from the archive.
@@ -23,7 +23,7 @@ bool is_being_restored(Shard& shard, const control::TopicImage& topic);
 
 class HourlySurvey {
  public:
-  explicit HourlySurvey(ArchiveContext& context);
+  explicit HourlySurvey(ArchiveService& service);
   // Ends a survey that waits. Any thread, while the control thread still runs.
   void stop();
 
@@ -35,7 +35,8 @@ class HourlySurvey {
   using Report = std::map<std::string, nlohmann::json>;  // by topic
   Result<Report> ask_broker(const control::Image& image, NodeId id);
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   const std::shared_ptr<net::PeerChannel> channel_;  // used on the control thread
 };
 

@@ -27,9 +27,9 @@ HourlyStanding standing_of(Shard& shard, const archive::PartitionAddress& addres
   const replica::Partition* partition = shard.find_partition(address.topic_id, address.partition);
   const auto index = static_cast<size_t>(address.partition);
   // The partition and the image change one after the other.
-  const bool leads = (partition != nullptr && partition->is_leader()) ||
-                     (topic && index < topic->partitions.size() &&
-                      topic->partitions[index].leader == shard.context().node_id);
+  const bool leads =
+      (partition != nullptr && partition->is_leader()) ||
+      (topic && index < topic->partitions.size() && topic->partitions[index].leader == shard.node().node_id);
   HourlyStanding standing{!leads && !topic, !leads && topic, shard.archive().is_hourly(address.topic)};
   const link::MirrorTopic* source = shard.links().mirror_of(address.topic);
   if (source != nullptr)
@@ -39,23 +39,23 @@ HourlyStanding standing_of(Shard& shard, const archive::PartitionAddress& addres
 
 }  // namespace
 
-HourlyWriter::Term::Term(ArchiveContext& context, const archive::HourlyTarget& target,
+HourlyWriter::Term::Term(ArchiveService& service, const archive::HourlyTarget& target,
                          const ArchivePlace& led, const archive::PartitionAddress& stored_at)
     : place(led),
       address(stored_at),
       files(target, stored_at),
-      problem(context.archive_problems, ArchiveTrouble::kHourlyFiles),
+      problem(service.problems, ArchiveTrouble::kHourlyFiles),
       backlog(target),
-      notes_version(static_cast<uint64_t>(context.clock.wall_ms())) {}
+      notes_version(static_cast<uint64_t>(service.node.clock.wall_ms())) {}
 
 Status HourlyWriter::open(const config::Values& values) {
   TRIBUTARY_ASSIGN(const archive::HourlyOptions options, read_hourly_options(values));
-  archive::ObjectStore& store = *context_.archive_store;
+  archive::ObjectStore& store = *service_.store;
   archive::FileStore* files = &store;
-  if (context_.hourly_store) files = &hdfs_.emplace(*context_.hourly_store);
+  if (service_.hourly_store) files = &hdfs_.emplace(*service_.hourly_store);
   const std::string prefix = values.get_string("tributary.archive.hourly.prefix");
   archive::HourlyTarget& target = target_.emplace(archive::HourlyTarget{
-      store, *files, prefix.empty() ? fmt::format("hourly/{}/", context_.cluster_id) : prefix,
+      store, *files, prefix.empty() ? fmt::format("hourly/{}/", node_.cluster_id) : prefix,
       values.get_list("tributary.archive.hourly.hdfs.urls"), options,
       2 * values.get_long("tributary.archive.interval.ms")});
   target.schema_of = [directory = values.get_string("tributary.archive.hourly.schema.dir"), options](
@@ -65,17 +65,17 @@ Status HourlyWriter::open(const config::Values& values) {
     unparsed_.add(made.unparsed);
   };
   target.on_gap = [this](const auto& address, const auto& gap, std::string_view consequence) {
-    context_.archive_problems.note_gap(address, gap, consequence);
+    service_.problems.note_gap(address, gap, consequence);
   };
   const int threads = values.get_int("tributary.archive.hourly.threads");
   most_retries_ = std::max(threads / 2, 1);
-  turn_job_.emplace(context_.archive_pool, [this] { take_turn(); }, static_cast<size_t>(threads));
-  review_job_.emplace(context_.archive_pool, [this] { review(); });
+  turn_job_.emplace(service_.pool, [this] { take_turn(); }, static_cast<size_t>(threads));
+  review_job_.emplace(service_.pool, [this] { review(); });
   return {};
 }
 
 void HourlyWriter::start() {
-  begun_ = context_.clock.wall_ms();
+  begun_ = node_.clock.wall_ms();
   review_later();
 }
 
@@ -83,7 +83,7 @@ void HourlyWriter::begin(const ArchivePlace& place, const archive::PartitionAddr
                          Offset log_start, const archive::LogEnd& stored_end) {
   const std::lock_guard lock(mutex_);
   Term& term = term_of(place, address);
-  term.backlog.begin(log_start, context_.clock.wall_ms(), stored_end);
+  term.backlog.begin(log_start, node_.clock.wall_ms(), stored_end);
   enqueue(term);
 }
 
@@ -93,9 +93,9 @@ void HourlyWriter::note(const ArchivePlace& place, const archive::PartitionAddre
   Term& term = term_of(place, address);
   // An upload of an earlier term can end late, and may be of another log.
   if (term.place.term == place.term) {
-    term.backlog.note(object, progress, context_.clock.wall_ms());
+    term.backlog.note(object, progress, node_.clock.wall_ms());
   } else {
-    term.backlog.begin(object.first, context_.clock.wall_ms());
+    term.backlog.begin(object.first, node_.clock.wall_ms());
   }
   enqueue(term);
 }
@@ -124,8 +124,8 @@ HourlyWriter::Term& HourlyWriter::term_of(const ArchivePlace& place,
   if (term && term->place.term >= place.term) return *term;
   const bool was_behind = term && !term->backlog.is_done();
   if (term) dequeue(*term);
-  term = std::make_shared<Term>(context_, *target_, place, address);
-  if (was_behind) term->backlog.begin(0, context_.clock.wall_ms());
+  term = std::make_shared<Term>(service_, *target_, place, address);
+  if (was_behind) term->backlog.begin(0, node_.clock.wall_ms());
   return *term;
 }
 
@@ -162,13 +162,13 @@ HourlyWriter::Queue* HourlyWriter::first_queue() {
 
 void HourlyWriter::schedule() {
   if (const Queue* queue = first_queue())
-    turn_job_->run_after(std::chrono::milliseconds(queue->begin()->first - context_.clock.wall_ms()));
+    turn_job_->run_after(std::chrono::milliseconds(queue->begin()->first - node_.clock.wall_ms()));
 }
 
 void HourlyWriter::take_turn() {
   std::unique_lock lock(mutex_);
   const Queue* queue = first_queue();
-  if (queue == nullptr || queue->begin()->first > context_.clock.wall_ms()) return schedule();
+  if (queue == nullptr || queue->begin()->first > node_.clock.wall_ms()) return schedule();
   const TermPtr term = terms_.at(queue->begin()->second);
   const int retries = queue == &retries_ ? 1 : 0;
   running_retries_ += retries;
@@ -176,11 +176,11 @@ void HourlyWriter::take_turn() {
   enqueue(*term);
   lock.unlock();
 
-  const HourlyStanding standing = ask_shard(*context_.shards[term->place.shard],
+  const HourlyStanding standing = ask_shard(*node_.shards[term->place.shard],
                                             [&](Shard& shard) { return standing_of(shard, term->address); });
   turn.origin = standing.origin;
   archive::HourlyOutcome outcome;
-  if (!standing.has_other_leader) outcome = term->files.advance(turn, context_.clock.wall_ms());
+  if (!standing.has_other_leader) outcome = term->files.advance(turn, node_.clock.wall_ms());
   if (outcome.status) {
     term->problem.clear();
   } else {
@@ -194,12 +194,12 @@ void HourlyWriter::take_turn() {
   running_retries_ -= retries;
   if (standing.has_other_leader) forget(*term);
   if (!is_current(*term)) return schedule();
-  term->backlog.end_turn(outcome, context_.clock.wall_ms());
+  term->backlog.end_turn(outcome, node_.clock.wall_ms());
   if (outcome.has_noted_hours) ++term->notes_version;
   enqueue(*term);
   const bool is_done = term->backlog.is_done();
   lock.unlock();
-  if (is_done) context_.archive_state->note_change();
+  if (is_done) service_.state->note_change();
 }
 
 void HourlyWriter::review_later() {
@@ -216,7 +216,7 @@ void HourlyWriter::review() {
   lock.unlock();
   for (const auto& on_shard : by_shard) {
     const std::vector<TermPtr>& terms = on_shard.second;
-    const auto standings = ask_shard(*context_.shards[on_shard.first], [&](Shard& shard) {
+    const auto standings = ask_shard(*node_.shards[on_shard.first], [&](Shard& shard) {
       std::vector<HourlyStanding> found;
       found.reserve(terms.size());
       for (const TermPtr& term : terms) found.push_back(standing_of(shard, term->address));
@@ -224,7 +224,7 @@ void HourlyWriter::review() {
     });
     for (size_t i = 0; i < terms.size(); ++i) {
       Term& term = *terms[i];
-      if (standings[i].is_deleted) context_.hour_marker->note_deleted(archive::HourlyTopic::of(term.address));
+      if (standings[i].is_deleted) service_.hour_marker->note_deleted(archive::HourlyTopic::of(term.address));
       const std::lock_guard guard(mutex_);
       const bool is_given_up =
           !standings[i].is_hourly && (term.backlog.is_done() || term.backlog.has_failed());

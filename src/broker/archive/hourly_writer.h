@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "archive/hdfs_files.h"
 #include "archive/shard_archive.h"
 #include "tributary/archive/hour_marks.h"
@@ -20,7 +20,7 @@ namespace tributary::broker {
 
 class HourlyWriter {
  public:
-  explicit HourlyWriter(ArchiveContext& context) : context_(context) {}
+  explicit HourlyWriter(ArchiveService& service) : service_(service) {}
 
   // Reads the settings tributary.archive.hourly.*. To be called before all other functions, which any thread
   // may call.
@@ -51,7 +51,7 @@ class HourlyWriter {
   using Key = std::pair<Uuid, int32_t>;
   // A partition during one term as its leader.
   struct Term {
-    Term(ArchiveContext& context, const archive::HourlyTarget& target, const ArchivePlace& led,
+    Term(ArchiveService& service, const archive::HourlyTarget& target, const ArchivePlace& led,
          const archive::PartitionAddress& stored_at);
     Key key() const { return {place.topic_id, place.partition}; }
 
@@ -79,10 +79,11 @@ class HourlyWriter {
   void review_later();
   void review();
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   std::optional<HdfsFiles> hdfs_;
   std::optional<archive::HourlyTarget> target_;
-  std::optional<ArchivePool::Job> turn_job_, review_job_;
+  std::optional<JobPool::Job> turn_job_, review_job_;
   int most_retries_ = 1;  // at a time, so that a topic that fails slowly leaves threads for the others
   std::atomic<TimestampMs> begun_{0};
   Counter files_, unparsed_, failures_;

@@ -7,10 +7,10 @@
 
 namespace tributary::broker {
 
-LastUploads::LastUploads(ArchiveContext& context)
-    : context_(context),
-      problem_(context.archive_problems, ArchiveTrouble::kUpload),
-      job_(context.archive_pool, [this] { run(); }) {}
+LastUploads::LastUploads(ArchiveService& service)
+    : service_(service),
+      problem_(service.problems, ArchiveTrouble::kUpload),
+      job_(service.pool, [this] { run(); }) {}
 
 void LastUploads::add(LastUpload upload) {
   const std::lock_guard lock(mutex_);
@@ -31,14 +31,14 @@ void LastUploads::run() {
                                waiting_.front().address.topic, finished.error().message));
     // The deletion must free the disks, however long the store fails.
     for (LastUpload& last : waiting_) last.task.give_up_records();
-    return job_.run_after(std::min(context_.archive_interval.load(), kLongestPause));
+    return job_.run_after(std::min(service_.interval.load(), kLongestPause));
   }
   problem_.clear();
 }
 
 // A topic that was deleted before the store heard of it stays out of the archive.
 Status LastUploads::finish(LastUpload& last) {
-  archive::ObjectStore& store = *context_.archive_store;
+  archive::ObjectStore& store = *service_.store;
   const archive::PartitionAddress& address = last.address;
   if (!has_manifest_ || has_manifest_->first != address.topic_id) {
     TRIBUTARY_ASSIGN(const auto topic,
@@ -50,12 +50,12 @@ Status LastUploads::finish(LastUpload& last) {
   if (has_manifest_->second) {
     const auto note = [&](const archive::SegmentObject& object) {
       if (last.is_hourly)
-        context_.hourly_writer->note(last.place, address, object,
+        service_.hourly_writer->note(last.place, address, object,
                                      {upload.complete, upload.complete_with(object.next)});
     };
     Random random = Random::from_system();
     TRIBUTARY_ASSIGN(
-        lost, archive::finish_partition(store, address, last.task, random, context_.clock.wall_ms(), note));
+        lost, archive::finish_partition(store, address, last.task, random, node_.clock.wall_ms(), note));
   }
   for (const archive::OffsetRange& offsets : lost) {
     if (offsets.from < offsets.until)

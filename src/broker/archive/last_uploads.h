@@ -5,8 +5,8 @@
 #include <deque>
 #include <mutex>
 
-#include "archive/archive_context.h"
 #include "archive/archive_place.h"
+#include "archive/archive_service.h"
 #include "tributary/archive/last_upload.h"
 
 namespace tributary::broker {
@@ -20,7 +20,7 @@ struct LastUpload {
 
 class LastUploads {
  public:
-  explicit LastUploads(ArchiveContext& context);
+  explicit LastUploads(ArchiveService& service);
   void add(LastUpload upload);                 // any thread
   size_t pending() const { return pending_; }  // any thread
 
@@ -28,14 +28,15 @@ class LastUploads {
   void run();
   Status finish(LastUpload& last);
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   std::atomic<size_t> pending_{0};
   std::mutex mutex_;
   std::deque<LastUpload> added_;                       // guarded by the mutex
   std::deque<LastUpload> waiting_;                     // only the job uses the rest
   std::optional<std::pair<Uuid, bool>> has_manifest_;  // of the topic that was looked up last
   ArchiveProblem problem_;
-  ArchivePool::Job job_;
+  JobPool::Job job_;
 };
 
 }  // namespace tributary::broker

@@ -24,8 +24,8 @@ Result<TimestampMs> first_timestamp(storage::ReadPlan& plan) {
 
 LedPartition::LedPartition(Shard& shard, replica::Partition& partition, uint64_t term,
                            const archive::UploadOptions& options)
-    : upload_problem(shard.context<ArchiveContext>().archive_problems, ArchiveTrouble::kUpload),
-      gap_problem(shard.context<ArchiveContext>().archive_problems, ArchiveTrouble::kGap),
+    : upload_problem(shard.archive().service().problems, ArchiveTrouble::kUpload),
+      gap_problem(shard.archive().service().problems, ArchiveTrouble::kGap),
       shard_(shard),
       partition_(partition),
       term_(term),
@@ -40,8 +40,7 @@ LedPartition::LedPartition(Shard& shard, replica::Partition& partition, uint64_t
 void LedPartition::when_uploaded(Offset offset, std::function<void()> done) {
   constexpr std::chrono::milliseconds kUploadWait{5'000};
   constexpr size_t kMostWaiting = 100;
-  const bool fails =
-      upload_problem.is_raised() || !shard_.context<ArchiveContext>().archive_store->delay().empty();
+  const bool fails = upload_problem.is_raised() || !shard_.archive().service().store->delay().empty();
   if (upload_.next() >= offset || fails || waiting_.size() == kMostWaiting) return done();
   waiting_.emplace_back(offset, within(shard_, kUploadWait, std::move(done)));
   upload_.flush();
@@ -52,7 +51,7 @@ ArchivePlace LedPartition::place() const {
 }
 
 archive::PartitionAddress LedPartition::address() const {
-  return {shard_.context().cluster_id, partition_.name().topic, partition_.topic_id(),
+  return {shard_.node().cluster_id, partition_.name().topic, partition_.topic_id(),
           partition_.name().partition};
 }
 
@@ -75,7 +74,7 @@ ArchiveLag LedPartition::lag() const {
 
 std::optional<archive::Progress::Partition> LedPartition::progress() const {
   const Offset end = upload_.next().value_or(0);
-  const bool is_trusted = shard_.context<ArchiveContext>().store_watch->is_trusted();
+  const bool is_trusted = shard_.archive().service().store_watch->is_trusted();
   if (end == 0 || upload_.has_work_below_next() || !is_trusted) return std::nullopt;
   return archive::Progress::Partition{{end, log().epoch_for_offset(end - 1)},
                                       leader_epoch(),
@@ -86,7 +85,7 @@ std::optional<archive::Progress::Partition> LedPartition::progress() const {
 }
 
 void LedPartition::allow_deletion() {
-  const Offset end = upload_.deletable_end(shard_.context<ArchiveContext>().store_watch->is_trusted());
+  const Offset end = upload_.deletable_end(shard_.archive().service().store_watch->is_trusted());
   const Offset given_up = is_over_limit_ ? log().begin_of_newest(shard_.archive().most_waiting_bytes()) : 0;
   partition_.set_archived_end(std::max(end, given_up));
   partition_.keep_tombstones_for_archive(upload_.deletable_end(true));
@@ -99,7 +98,7 @@ void LedPartition::find_age() {
   if (from >= log().end_offset()) return;
   auto plan = log().plan_read({from, 1, storage::Isolation::kLogEnd, true}, high_watermark());
   if (!plan) return;
-  net::post(shard_.context().disk_pool,
+  net::post(shard_.node().disk_pool,
             [&shard = shard_, plan = std::move(*plan), place = place(), next]() mutable {
               shard.post([&shard, place, next, time = first_timestamp(plan).value_or(kNoTimestamp)] {
                 if (LedPartition* led = shard.archive().find(place))
@@ -108,9 +107,9 @@ void LedPartition::find_age() {
             });
 }
 
-archive::Moment LedPartition::now() const { return {shard_.context().clock.wall_ms(), shard_.now_ns()}; }
+archive::Moment LedPartition::now() const { return {shard_.node().clock.wall_ms(), shard_.now_ns()}; }
 
-void LedPartition::submit() { shard_.context<ArchiveContext>().archiver->submit(place()); }
+void LedPartition::submit() { shard_.archive().service().archiver->submit(place()); }
 
 void LedPartition::start_interval() { shard_.archive().start_interval(place()); }
 
@@ -121,14 +120,14 @@ void LedPartition::on_archived() {
     if (upload_.next() >= one.first) shard_.post(one.second);
     return upload_.next() >= one.first;
   });
-  shard_.context<ArchiveContext>().archive_state->note_change();
+  shard_.archive().service().state->note_change();
 }
 
 void LedPartition::on_lost(const archive::OffsetRange& offsets) {
   shard_.archive().count_lost(offsets);
   spdlog::error("{}-{}: {} were deleted before they were archived", partition_.name().topic,
                 partition_.name().partition, archive::to_string(offsets));
-  shard_.context<ArchiveContext>().archive_problems.suspect_gap(address());
+  shard_.archive().service().problems.suspect_gap(address());
 }
 
 void LedPartition::on_progress(replica::Partition& partition, replica::ProgressHook& hook) {

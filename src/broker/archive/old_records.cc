@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "archive/archive_cache.h"
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "archive/shard_archive.h"
 #include "tributary/archive/succession.h"
 
@@ -42,7 +42,7 @@ ArchiveCache::History history_of(const storage::Log& log, std::shared_ptr<const 
 bool OldRecords::has_some(const replica::Partition& partition, Reach reach) const {
   const bool is_tiered = partition.log().config().remote_storage;
   if (!is_tiered && reach == Reach::kRetained) return false;
-  if (partition.log().start_offset() == 0 || !shard_.context<ArchiveContext>().archive_cache) return false;
+  if (partition.log().start_offset() == 0 || !shard_.archive().service().cache) return false;
   if (reach == Reach::kRetained) return !shard_.archive().awaits_tiering_mark(partition);
   return is_tiered || shard_.archive().is_backed_up(partition.name().topic);
 }
@@ -59,11 +59,10 @@ void OldRecords::stop() {
 }
 
 archive::PartitionAddress OldRecords::address_of(const replica::Partition& partition) const {
-  return {shard_.context().cluster_id, partition.name().topic, partition.topic_id(),
-          partition.name().partition};
+  return {shard_.node().cluster_id, partition.name().topic, partition.topic_id(), partition.name().partition};
 }
 
-ArchiveCache& OldRecords::cache() const { return *shard_.context<ArchiveContext>().archive_cache; }
+ArchiveCache& OldRecords::cache() const { return *shard_.archive().service().cache; }
 
 OldRecords::Known& OldRecords::known_of(const Key& key) {
   Known& known = partitions_[key];
@@ -184,7 +183,7 @@ Offset OldRecords::first_readable(const replica::Partition& partition, Reach rea
   if (reach == Reach::kWhole) return old.first_stored();
   const storage::LogConfig& config = partition.log().config();
   const int64_t retention = config.total_retention_ms;
-  return old.first_retained(retention < 0 ? 0 : shard_.context().clock.wall_ms() - retention,
+  return old.first_retained(retention < 0 ? 0 : shard_.node().clock.wall_ms() - retention,
                             !config.remote_copy_disabled);
 }
 
@@ -195,7 +194,7 @@ void OldRecords::report_gap(const archive::PartitionAddress& address, const arch
   const int64_t now = shard_.now_ns();
   std::erase_if(reported_ns, [now](const auto& one) { return now - one.second >= kGapReportEveryNs; });
   if (reported_ns.try_emplace(gap.from, now).second)
-    shard_.context<ArchiveContext>().archive_problems.note_gap(address, gap, consequence);
+    shard_.archive().service().problems.note_gap(address, gap, consequence);
 }
 
 wire::ArchiveNotes OldRecords::notes_of(const replica::Partition& partition, Reach reach) const {

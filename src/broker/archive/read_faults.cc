@@ -1,7 +1,7 @@
 #include "archive/read_faults.h"
 
 #include "archive/archive_cache.h"
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 
 namespace tributary::broker {
 
@@ -14,7 +14,7 @@ constexpr int64_t kReadFaultLastsNs = 30'000'000'000;
 
 void ReadFaults::begin(const archive::PartitionAddress& address) {
   if (is_stopped_) return;
-  ArchiveProblems& problems = shard_.context<ArchiveContext>().archive_problems;
+  ArchiveProblems& problems = shard_.archive().service().problems;
   Reads& reads =
       partitions_.try_emplace({address.topic_id, address.partition}, problems, address).first->second;
   if (reads.pending++ == 0) reads.waits_since_ns = shard_.now_ns();
@@ -51,7 +51,7 @@ Status ReadFaults::check_pause(const Key& key, const std::string& object) const 
 }
 
 Error ReadFaults::silence(const archive::PartitionAddress& address) const {
-  return explain(address, shard_.context<ArchiveContext>().archive_cache->silence());
+  return explain(address, shard_.archive().service().cache->silence());
 }
 
 void ReadFaults::stop() {
@@ -63,7 +63,7 @@ void ReadFaults::stop() {
 Error ReadFaults::explain(const archive::PartitionAddress& address, const Error& cause) const {
   return {cause.code == Errc::kCorruption ? Errc::kCorruption : Errc::kIo,
           fmt::format("cannot reach the old records of {}-{} in {}: {}", address.topic, address.partition,
-                      shard_.context<ArchiveContext>().archive_store->name(), cause.message)};
+                      shard_.archive().service().store->name(), cause.message)};
 }
 
 void ReadFaults::raise(Reads& reads, const Error& cause, std::optional<std::string> object) {
@@ -81,7 +81,7 @@ void ReadFaults::review_later() {
 void ReadFaults::review() {
   timer_ = {};
   const int64_t now = shard_.now_ns();
-  const ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
+  const ArchiveCache& cache = *shard_.archive().service().cache;
   for (auto at = partitions_.begin(); at != partitions_.end();) {
     Reads& reads = at->second;
     const bool has_failed = reads.fault && now - reads.failed_ns < kReadFaultLastsNs;

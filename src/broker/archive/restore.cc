@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "archive/archive_cache.h"
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "archive/shard_archive.h"
 #include "tributary/archive/fullest_copy.h"
 
@@ -38,7 +38,7 @@ Restore::Restore(Shard& shard, replica::Partition& partition, const link::Mirror
       source_{source.cluster_id, source.topic, source.topic_id, partition.name().partition},
       span_{source.from_ms, source.until_ms},
       reader_(std::make_shared<std::optional<archive::RestoreReader>>()),
-      problem_(shard.context<ArchiveContext>().archive_problems, ArchiveTrouble::kRestore) {
+      problem_(shard.archive().service().problems, ArchiveTrouble::kRestore) {
   if (partition.log().start_offset() == partition.log().end_offset()) progress_.notes.restored_records = 0;
   read_next();
 }
@@ -51,8 +51,8 @@ void Restore::read_next() {
     return;
   }
   progress_.awaits_uploads = false;
-  ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
-  const archive::PartitionAddress copy{shard_.context().cluster_id, partition_.name().topic,
+  ArchiveCache& cache = *shard_.archive().service().cache;
+  const archive::PartitionAddress copy{shard_.node().cluster_id, partition_.name().topic,
                                        partition_.topic_id(), partition_.name().partition};
   watch_store(kRestoreWatchEvery);
   cache.run([&shard = shard_, &cache, reader = reader_, from = partition_.log().end_offset(), copy,
@@ -74,7 +74,7 @@ void Restore::read_next() {
 // A call to the store repeats its request for a long time before it fails. The operator should know earlier.
 void Restore::watch_store(std::chrono::seconds waited) {
   timer_ = shard_.timers().after(kRestoreWatchEvery, [this, waited] {
-    ArchiveCache& cache = *shard_.context<ArchiveContext>().archive_cache;
+    ArchiveCache& cache = *shard_.archive().service().cache;
     if (waited >= kRestoreSilence || !cache.store().delay().empty()) report_fault(cache.silence());
     watch_store(waited + kRestoreWatchEvery);
   });
@@ -109,7 +109,7 @@ void Restore::report_gaps(const std::vector<archive::OffsetRange>& gaps) {
     const auto place = std::ranges::lower_bound(known, noted);
     if (gap.until <= partition_.log().end_offset() || (place != known.end() && *place == noted)) continue;
     known.insert(place, noted);
-    shard_.context<ArchiveContext>().archive_problems.note_gap(
+    shard_.archive().service().problems.note_gap(
         source_, gap, fmt::format("so the restored topic {} lacks them", partition_.name().topic));
   }
 }
@@ -136,7 +136,7 @@ Status Restore::append(Found& found) {
   std::vector<uint8_t>& batches = found.part->batches;
   Intake intake(partition_);
   if (!batches.empty()) TRIBUTARY_TRY(partition_.append_copies(batches));
-  intake.add_to(traffic_of(shard_));
+  intake.add_to(shard_.traffic());
   records_.add(batches, found.begin);
   if (is_counted) progress_.notes.restored_records = records_.count();
   if (was_empty && partition_.log().start_offset() < found.begin) {  // a part of the batch was deleted
@@ -148,9 +148,9 @@ Status Restore::append(Found& found) {
 }
 
 void Restore::report_fault(const Error& error) {
-  progress_.notes.fault = fmt::format("cannot restore {}-{} from {}, trying again until it works: {}",
-                                      partition_.name().topic, partition_.name().partition,
-                                      shard_.context<ArchiveContext>().archive_store->name(), error.message);
+  progress_.notes.fault =
+      fmt::format("cannot restore {}-{} from {}, trying again until it works: {}", partition_.name().topic,
+                  partition_.name().partition, shard_.archive().service().store->name(), error.message);
   progress_.notes.is_damaged = error.code == Errc::kCorruption;
   problem_.raise(progress_.notes.fault);
   shard_.links().note_restored(partition_, progress_);

@@ -8,7 +8,7 @@
 #include "archive/hold_watch.h"
 #include "archive/hourly_writer.h"
 #include "archive/store_watch.h"
-#include "groups/groups_context.h"
+#include "groups/group_service.h"
 #include "links/pattern_list.h"
 #include "links/shard_links.h"
 #include "tributary/archive/offsets_copy.h"
@@ -40,17 +40,16 @@ bool TopicChoice::set(std::string_view setting, std::string patterns) {
 }
 
 void ShardArchive::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
-  if (!shard_.context<ArchiveContext>().archiver) return;
+  if (!service_.archiver) return;
   reconfigure(*now);
   for (LastUpload& last : std::exchange(removed_, {})) {
-    if (!now->find_topic(last.address.topic_id))
-      shard_.context<ArchiveContext>().last_uploads->add(std::move(last));
+    if (!now->find_topic(last.address.topic_id)) service_.last_uploads->add(std::move(last));
   }
   if (shard_.index() == 0) {
-    shard_.context<ArchiveContext>().hold_watch->follow(*now);
-    shard_.context<ArchiveContext>().departed_topics->note_change();
+    service_.hold_watch->follow(*now);
+    service_.departed_topics->note_change();
   }
-  shard_.context<ArchiveContext>().archive_state->note_change();
+  service_.state->note_change();
   const auto defaults_of = [](const control::ImagePtr& of) {
     return of ? of->find_config(control::ResourceType::kBroker, "") : nullptr;
   };
@@ -60,26 +59,26 @@ void ShardArchive::on_image(const control::ImagePtr& before, const control::Imag
 }
 
 void ShardArchive::reconfigure(const control::Image& image) {
-  auto& context = shard_.context<ArchiveContext>();
-  if (!context.archiver) return;
+  auto& service = service_;
+  if (!service.archiver) return;
   const int64_t most = shard_.values().get_long("tributary.archive.max.waiting.bytes");
   most_waiting_bytes_ = most < 0 ? UINT64_MAX : static_cast<uint64_t>(most);
   const std::chrono::milliseconds interval{shard_.values().get_long("tributary.archive.interval.ms")};
-  context.archive_interval = interval;
+  service.interval = interval;
   if (!intervals_.empty()) end_intervals();  // the interval may be shorter now
-  context.archiver->set_rate(control::broker_number(image, shard_.values(), context.node_id, kRate));
+  service.archiver->set_rate(control::broker_number(image, shard_.values(), service.node.node_id, kRate));
   const auto text = [&](std::string_view name) {
-    return control::broker_text(image, shard_.values(), context.node_id, name);
+    return control::broker_text(image, shard_.values(), service.node.node_id, name);
   };
   const bool is_new = stored_.set(kTopics, text(kTopics));
   if (!hourly_.set(kHourlyTopics, text(kHourlyTopics)) && !is_new) return;
-  context.store_watch->set_hourly(!hourly_.is_empty());
+  service.store_watch->set_hourly(!hourly_.is_empty());
   shard_.for_each_partition([this](replica::Partition& partition) { update_upload(partition); });
 }
 
 // A leader that stays begins a new term as well: its log may have been truncated for the new epoch.
 void ShardArchive::on_role(replica::Partition& partition) {
-  if (!shard_.context<ArchiveContext>().archiver) return;
+  if (!service_.archiver) return;
   end_upload(partition);
   restores_.erase(key_of(partition));
   update_restore(partition);
@@ -88,20 +87,20 @@ void ShardArchive::on_role(replica::Partition& partition) {
 }
 
 void ShardArchive::on_config(replica::Partition& partition) {
-  const ArchiveContext& context = shard_.context<ArchiveContext>();
-  if (!context.archiver) return;
+  const ArchiveService& service = service_;
+  if (!service.archiver) return;
   update_tiering(partition, true);
   update_upload(partition);
   old_records_.on_config(partition);
   if (partition.name().partition == 0)
-    context.archive_state->note_manifest(partition.topic_id(), manifest_of(partition));
+    service.state->note_manifest(partition.topic_id(), manifest_of(partition));
 }
 
 void ShardArchive::keep_last_upload(LedPartition& led) {
   if (led.partition().log().end_offset() == 0) return;
   LastUpload last{led.place(), led.address(), led.upload().options().is_hourly, led.upload().last_task()};
   if (shard_.image()->find_topic(last.address.topic_id)) return removed_.push_back(std::move(last));
-  shard_.context<ArchiveContext>().last_uploads->add(std::move(last));
+  service_.last_uploads->add(std::move(last));
 }
 
 void ShardArchive::on_removing(replica::Partition& partition) {
@@ -124,8 +123,7 @@ void ShardArchive::update_restore(replica::Partition& partition) {
                          source->state == link::MirrorTopicState::kPromoting;
   if (!is_wanted) {
     // The manifest says that the restore is unfinished.
-    if (restores_.erase(key_of(partition)) > 0)
-      shard_.context<ArchiveContext>().archive_state->note_urgent_change();
+    if (restores_.erase(key_of(partition)) > 0) service_.state->note_urgent_change();
   } else {
     restores_.try_emplace(key_of(partition), shard_, partition, *source);
   }
@@ -194,7 +192,7 @@ bool ShardArchive::awaits_tiering_mark(const replica::Partition& partition) cons
 void ShardArchive::find_age_later(const ArchivePlace& place) {
   of_unknown_age_.push_back(place);
   if (of_unknown_age_.size() > 1) return;
-  const auto delay = std::min(shard_.context<ArchiveContext>().archive_interval.load(), kUsualListing);
+  const auto delay = std::min(service_.interval.load(), kUsualListing);
   age_timer_ = shard_.timers().after(delay, [this] {
     for (const ArchivePlace& one : std::exchange(of_unknown_age_, {})) {
       if (LedPartition* led = find(one); led != nullptr && !led->upload().next()) led->find_age();
@@ -209,8 +207,7 @@ void ShardArchive::start_interval(const ArchivePlace& place) {
 
 void ShardArchive::end_intervals() {
   constexpr std::chrono::milliseconds kLongest = std::chrono::years(100);  // more would overflow the clock
-  const std::chrono::nanoseconds length =
-      std::min(shard_.context<ArchiveContext>().archive_interval.load(), kLongest);
+  const std::chrono::nanoseconds length = std::min(service_.interval.load(), kLongest);
   while (!intervals_.empty()) {
     const auto left = length - std::chrono::nanoseconds(shard_.now_ns() - intervals_.front().began_ns);
     if (left.count() > 0) {
@@ -290,7 +287,7 @@ bool ShardArchive::is_far_behind(const replica::Partition& partition) const {
 
 void ShardArchive::allow_deletions() {
   for (const auto& [key, led] : partitions_) led->allow_deletion();
-  if (!partitions_.empty()) shard_.context<ArchiveContext>().archive_state->note_change();
+  if (!partitions_.empty()) service_.state->note_change();
 }
 
 std::optional<ArchiveLag> ShardArchive::lag_of(const replica::Partition& partition) const {
@@ -306,7 +303,7 @@ std::vector<ArchiveLag> ShardArchive::lags() const {
 }
 
 void ShardArchive::add_progress(archive::Progress& progress, std::vector<LedTopic>& topics) const {
-  const HourlyWriter& hourly = *shard_.context<ArchiveContext>().hourly_writer;
+  const HourlyWriter& hourly = *service_.hourly_writer;
   for (const auto& [key, led] : partitions_) {
     const replica::Partition& partition = led->partition();
     if (key.second == 0)

@@ -31,7 +31,9 @@ class TopicChoice {
 
 class ShardArchive final : public ShardPart {
  public:
-  explicit ShardArchive(Shard& shard) : shard_(shard), old_records_(shard) {}
+  ShardArchive(Shard& shard, ArchiveService& service)
+      : shard_(shard), service_(service), old_records_(shard) {}
+  ArchiveService& service() const { return service_; }
 
   void on_image(const control::ImagePtr& before, const control::ImagePtr& now) override;
   void on_role(replica::Partition& partition) override;
@@ -106,6 +108,7 @@ class ShardArchive final : public ShardPart {
   void keep_last_upload(LedPartition& led);
 
   Shard& shard_;
+  ArchiveService& service_;
   OldRecords old_records_;
   TopicChoice stored_, hourly_;
   std::unordered_map<Key, std::unique_ptr<LedPartition>, KeyHash> partitions_;

@@ -12,11 +12,11 @@ namespace {
 constexpr std::chrono::milliseconds kCheckPause = std::chrono::minutes(5), kFailedCheckPause{10'000};
 }  // namespace
 
-StoreWatch::StoreWatch(ArchiveContext& context, const config::Values& values)
-    : context_(context),
+StoreWatch::StoreWatch(ArchiveService& service, const config::Values& values)
+    : service_(service),
       deletes_(values.get_long("tributary.archive.retention.ms") >= 0),
-      problem_(context.archive_problems, ArchiveTrouble::kStore),
-      checking_(context.archive_pool, [this] { run(); }) {
+      problem_(service.problems, ArchiveTrouble::kStore),
+      checking_(service.pool, [this] { run(); }) {
   checking_.run_now();
 }
 
@@ -25,7 +25,7 @@ void StoreWatch::set_hourly(bool is_hourly) {
 }
 
 void StoreWatch::check_if_failed() {
-  if (context_.archive_problems.has(ArchiveTrouble::kStore)) checking_.run_now();
+  if (service_.problems.has(ArchiveTrouble::kStore)) checking_.run_now();
 }
 
 void StoreWatch::check(Done done) {
@@ -38,9 +38,9 @@ void StoreWatch::run() {
   std::unique_lock lock(mutex_);
   const std::vector<Done> waiting = std::exchange(waiting_, {});
   lock.unlock();
-  const std::string key = fmt::format("{}/check-{}", context_.cluster_id, raw(context_.node_id));
-  const auto checked = archive::check_store(*context_.archive_store, key, Random::from_system().next(),
-                                            {is_hourly_, deletes_});
+  const std::string key = fmt::format("{}/check-{}", node_.cluster_id, raw(node_.node_id));
+  const auto checked =
+      archive::check_store(*service_.store, key, Random::from_system().next(), {is_hourly_, deletes_});
   std::vector<std::string> faults;
   for (const archive::CheckedAbility& one : checked) {
     if (!one.fault.empty()) faults.push_back(fmt::format("cannot {}: {}", name_of(one.ability), one.fault));
@@ -48,14 +48,13 @@ void StoreWatch::run() {
   if (faults.empty()) {
     problem_.clear();
   } else {
-    problem_.raise(fmt::format("{} has failed its check; brokers {}", context_.archive_store->name(),
+    problem_.raise(fmt::format("{} has failed its check; brokers {}", service_.store->name(),
                                fmt::join(faults, "; and ")));
   }
   update_trust(archive::keeps_records(checked));
   has_checked_ = true;
   for (const Done& done : waiting) done(checked);
-  checking_.run_after(faults.empty() ? kCheckPause
-                                     : std::min(context_.archive_interval.load(), kFailedCheckPause));
+  checking_.run_after(faults.empty() ? kCheckPause : std::min(service_.interval.load(), kFailedCheckPause));
 }
 
 // A store that has failed may have lost what it accepted meanwhile. So it is trusted again only when all logs
@@ -65,7 +64,7 @@ void StoreWatch::update_trust(bool keeps_records) {
   if (!keeps_records) ++failed_checks_;
   if (!keeps_records || failed_checks_ == 0) return set_trusted(keeps_records);
   if (is_trusted_) return;
-  context_.archive_verifier->verify_all([this, failed = failed_checks_] {
+  service_.verifier->verify_all([this, failed = failed_checks_] {
     const std::lock_guard again(mutex_);
     if (failed == failed_checks_) set_trusted(true);
   });
@@ -73,7 +72,7 @@ void StoreWatch::update_trust(bool keeps_records) {
 
 void StoreWatch::set_trusted(bool is_trusted) {
   if (is_trusted_.exchange(is_trusted) == is_trusted) return;
-  for (auto& shard : context_.shards) shard->post([&here = *shard] { here.archive().allow_deletions(); });
+  for (auto& shard : node_.shards) shard->post([&here = *shard] { here.archive().allow_deletions(); });
 }
 
 }  // namespace tributary::broker

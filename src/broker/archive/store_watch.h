@@ -6,14 +6,14 @@
 #include <mutex>
 #include <vector>
 
-#include "archive/archive_context.h"
+#include "archive/archive_service.h"
 #include "tributary/archive/store_check.h"
 
 namespace tributary::broker {
 
 class StoreWatch {
  public:
-  StoreWatch(ArchiveContext& context, const config::Values& values);
+  StoreWatch(ArchiveService& service, const config::Values& values);
 
   // Returns whether records that the store has accepted can be read again.
   bool is_trusted() const { return is_trusted_; }
@@ -31,14 +31,15 @@ class StoreWatch {
   void update_trust(bool keeps_records);
   void set_trusted(bool is_trusted);
 
-  ArchiveContext& context_;
+  ArchiveService& service_;
+  Node& node_ = service_.node;
   const bool deletes_;
   std::atomic<bool> is_hourly_{false}, is_trusted_{false}, has_checked_{false};
   std::mutex mutex_;  // guards the next two
   std::vector<Done> waiting_;
   uint64_t failed_checks_ = 0;
   ArchiveProblem problem_;  // only the job uses it
-  ArchivePool::Job checking_;
+  JobPool::Job checking_;
 };
 
 }  // namespace tributary::broker

@@ -99,36 +99,36 @@ NodeId broker_to_replace(const control::Image& image, NodeId self) {
   return at_address == kNoNode ? in_rack : at_address;
 }
 
-CatchUp::CatchUp(ClusterContext& context)
-    : context_(context), timeout_ms_(context.values->get_long("readiness.catch.up.timeout.ms")) {}
+CatchUp::CatchUp(ClusterService& cluster)
+    : cluster_(cluster), timeout_ms_(cluster.node.values->get_long("readiness.catch.up.timeout.ms")) {}
 
 void CatchUp::begin(bool is_controller) {
   is_controller_ = is_controller;
-  since_ns_ = context_.clock.monotonic_ns();
+  since_ns_ = node_.clock.monotonic_ns();
   const control::ImagePtr image = current_image();
-  is_new_ = image && !has_own_replica(*image, context_.node_id) && !is_additional(*image, context_.node_id);
+  is_new_ = image && !has_own_replica(*image, node_.node_id) && !is_additional(*image, node_.node_id);
 }
 
 control::ImagePtr CatchUp::current_image() const {
   auto answer = std::make_shared<std::promise<control::ImagePtr>>();
   auto image = answer->get_future();
-  Shard& shard = *context_.shards.front();
+  Shard& shard = *node_.shards.front();
   shard.post([answer, &shard] { answer->set_value(shard.image()); });
   return image.wait_for(std::chrono::seconds(1)) == std::future_status::ready ? image.get() : nullptr;
 }
 
 std::string CatchUp::missing() {
-  std::string text = why_left_behind(context_);
+  std::string text = why_left_behind(cluster_);
   if (!text.empty()) {
     done_ = false;
-    since_ns_ = context_.clock.monotonic_ns();
+    since_ns_ = node_.clock.monotonic_ns();
   }
-  if (std::string cause = context_.metadata_source->health().hindrance(); !cause.empty())
+  if (std::string cause = cluster_.metadata_source->health().hindrance(); !cause.empty())
     text = std::move(cause);
-  if (text.empty()) text = first_problem(context_.problems, kAdmitsNobody);
+  if (text.empty()) text = first_problem(node_.problems, kAdmitsNobody);
   if (text.empty() && done_) return text;
   // Alone it does not end the readiness of a node that has caught up: it may be the same on all nodes.
-  if (std::string refusal = first_problem(context_.problems, kPeerConnection); !refusal.empty())
+  if (std::string refusal = first_problem(node_.problems, kPeerConnection); !refusal.empty())
     return text.empty() ? refusal : fmt::format("{}. Also, {}", refusal, text);
   if (!text.empty()) return text;
   const control::ImagePtr image = current_image();
@@ -144,32 +144,32 @@ std::string CatchUp::missing() {
 
 // A node that is a controller, too, is never started first and alone: it would find no majority.
 std::string CatchUp::missing_replicas(const control::Image& image) const {
-  const int64_t waited_ms = (context_.clock.monotonic_ns() - since_ns_) / 1'000'000;
+  const int64_t waited_ms = (node_.clock.monotonic_ns() - since_ns_) / 1'000'000;
   if (waited_ms >= timeout_ms_) return "";
-  if (const size_t count = partitions_without_leader(image, context_.node_id, !is_controller_);
+  if (const size_t count = partitions_without_leader(image, node_.node_id, !is_controller_);
       count > 0 && waited_ms < kLongestWithoutLeaderMs)
     return fmt::format("{} of its partitions have no leader; see: tributary cluster health", count);
-  const size_t behind = replicas_behind(image, context_.node_id);
+  const size_t behind = replicas_behind(image, node_.node_id);
   return behind == 0 ? "" : fmt::format("{} replica(s) not in sync yet", behind);
 }
 
 // A wiped node without node.id looks like an additional one, but the cluster is not whole again with it.
 std::string CatchUp::missing_member(const control::Image& image) const {
   if (!is_new_) return "";
-  if (const NodeId lost = broker_to_replace(image, context_.node_id); lost != kNoNode) {
+  if (const NodeId lost = broker_to_replace(image, node_.node_id); lost != kNoNode) {
     return fmt::format(
         "broker {0} is offline, and this new broker does not have its replicas. Start broker {0}, or wait "
         "until this one has taken over (lost.broker.replacement.delay.ms), or run: tributary broker "
         "replace {0} {1}",
-        raw(lost), raw(context_.node_id));
+        raw(lost), raw(node_.node_id));
   }
-  return context_.metadata_source->health().text(QuorumHealth::Kind::kSilentVoter);
+  return cluster_.metadata_source->health().text(QuorumHealth::Kind::kSilentVoter);
 }
 
 std::string CatchUp::describe_start(const std::string& step) const {
-  if (std::string text = first_problem(context_.problems, kUnreached); !text.empty()) return text;
-  std::string text = first_problem(context_.problems, kPeerConnection);
-  if (text.empty()) text = context_.metadata_source->health().hindrance();
+  if (std::string text = first_problem(node_.problems, kUnreached); !text.empty()) return text;
+  std::string text = first_problem(node_.problems, kPeerConnection);
+  if (text.empty()) text = cluster_.metadata_source->health().hindrance();
   return text.empty() ? step : step + ", but " + text;
 }
 

@@ -5,7 +5,7 @@
 #include <atomic>
 #include <string>
 
-#include "cluster/cluster_context.h"
+#include "cluster/cluster_service.h"
 
 namespace tributary::broker {
 
@@ -22,7 +22,7 @@ NodeId broker_to_replace(const control::Image& image, NodeId self);
 
 class CatchUp {
  public:
-  explicit CatchUp(ClusterContext& context);
+  explicit CatchUp(ClusterService& cluster);
 
   void begin(bool is_controller);  // the broker serves clients now
   // Returns what is missing. Once the broker has caught up, its replicas count again only after it was
@@ -37,7 +37,8 @@ class CatchUp {
   std::string missing_member(const control::Image& image) const;
   std::string missing_replicas(const control::Image& image) const;
 
-  ClusterContext& context_;
+  ClusterService& cluster_;
+  Node& node_ = cluster_.node;
   const int64_t timeout_ms_;
   std::atomic<int64_t> since_ns_{0};
   std::atomic<bool> is_new_{false};  // the node started without replicas, and may stand in for another

@@ -258,10 +258,7 @@ void ClusterMember::say_life() {
 // ----
 
 void ClusterMember::wait_until(int64_t until_ms) {
-  life_timer_.expires_after(std::chrono::milliseconds(std::max<int64_t>(until_ms - now_ms(), 0)));
-  life_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) live();
-  });
+  life_timer_.after(std::chrono::milliseconds(std::max<int64_t>(until_ms - now_ms(), 0)), [this] { live(); });
 }
 
 void ClusterMember::say(Faults& faults, const std::string& fault) {

@@ -3,9 +3,9 @@
 // block on the log's disk.
 #pragma once
 #include <atomic>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
+#include "tributary/net/timer.h"
 
 #include "cluster/metadata_source.h"
 #include "tributary/base/clock.h"
@@ -112,7 +112,7 @@ class ClusterMember {
   control::MetadataFollower& follower_;
   control::BrokerLifecycle life_;
   std::shared_ptr<net::PeerChannel> controller_channel_;
-  boost::asio::steady_timer life_timer_;
+  net::Timer life_timer_;
   std::optional<Endpoint> controller_;  // the last one known
   control::ImagePtr acted_on_;          // the last image that was shown
   std::optional<control::BrokerLifecycle::OutgoingRequest> life_question_;

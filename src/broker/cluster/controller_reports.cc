@@ -2,13 +2,13 @@
 
 namespace tributary::broker {
 
-ControllerReports::ControllerReports(ClusterContext& context, ClusterMember& member, std::string client_id,
+ControllerReports::ControllerReports(ClusterService& cluster, ClusterMember& member, std::string client_id,
                                      std::chrono::milliseconds retry_after)
-    : context_(context),
+    : cluster_(cluster),
       member_(member),
       retry_after_(retry_after),
       channel_(member.make_channel(std::move(client_id))),
-      retry_(context.control) {}
+      retry_(cluster.node.control) {}
 
 void ControllerReports::close() {
   closed_ = true;
@@ -21,7 +21,7 @@ void ControllerReports::follow_controller() {
 }
 
 void ControllerReports::pump() {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   if (closed_ || asking_ || resting_ || empty()) return;
   const auto controller = member_.controller();
   if (!controller || member_.life().epoch() < 0) return later();
@@ -30,16 +30,14 @@ void ControllerReports::pump() {
 }
 
 void ControllerReports::finished(Next next) {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   asking_ = false;
   next == Next::kAtOnce ? pump() : later();
 }
 
 void ControllerReports::later() {
   resting_ = true;
-  retry_.expires_after(retry_after_);
-  retry_.async_wait([this](const boost::system::error_code& error) {
-    if (error) return;
+  retry_.after(retry_after_, [this] {
     resting_ = false;
     pump();
   });

@@ -2,13 +2,13 @@
 // request at a time, with everything that has accumulated, and retries until the controller has received it.
 // Control thread.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <memory>
 #include <string>
+#include "tributary/net/timer.h"
 
-#include "cluster/cluster_context.h"
 #include "cluster/cluster_member.h"
+#include "cluster/cluster_service.h"
 
 namespace tributary::broker {
 
@@ -21,7 +21,7 @@ class ControllerReports {
 
  protected:
   // Both must outlive this object.
-  ControllerReports(ClusterContext& context, ClusterMember& member, std::string client_id,
+  ControllerReports(ClusterService& cluster, ClusterMember& member, std::string client_id,
                     std::chrono::milliseconds retry_after);
 
   virtual bool empty() const = 0;
@@ -33,7 +33,8 @@ class ControllerReports {
   void finished(Next next);
   bool closed() const { return closed_; }
 
-  ClusterContext& context_;
+  ClusterService& cluster_;
+  Node& node_ = cluster_.node;
   ClusterMember& member_;
 
  private:
@@ -41,7 +42,7 @@ class ControllerReports {
 
   const std::chrono::milliseconds retry_after_;
   std::shared_ptr<net::PeerChannel> channel_;
-  boost::asio::steady_timer retry_;
+  net::Timer retry_;
   bool asking_ = false;
   bool resting_ = false;
   bool closed_ = false;

@@ -10,8 +10,8 @@ constexpr auto kAssignmentRetryAfter = std::chrono::milliseconds(500);
 constexpr size_t kMostAtOnce = 2250;  // what Kafka's controller takes in one request
 }  // namespace
 
-DirectoryReports::DirectoryReports(ClusterContext& context, ClusterMember& member)
-    : ControllerReports(context, member, "directory-assignment", kAssignmentRetryAfter) {}
+DirectoryReports::DirectoryReports(ClusterService& cluster, ClusterMember& member)
+    : ControllerReports(cluster, member, "directory-assignment", kAssignmentRetryAfter) {}
 
 void DirectoryReports::report(const Uuid& topic, int32_t partition, const Uuid& directory) {
   waiting_.insert_or_assign({topic, partition}, directory);
@@ -33,7 +33,7 @@ wire::AssignReplicasToDirsRequest DirectoryReports::take_request() {
     sent_.insert(std::move(one));
   }
   wire::AssignReplicasToDirsRequest request;
-  request.broker_id = raw(context_.node_id);
+  request.broker_id = raw(node_.node_id);
   request.broker_epoch = member_.life().epoch();
   for (const auto& [id, topics] : by_directory) {
     auto& directory = request.directories.emplace_back();

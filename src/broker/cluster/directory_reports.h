@@ -11,7 +11,7 @@ namespace tributary::broker {
 class DirectoryReports final : public ControllerReports {
  public:
   // Both must outlive this object.
-  DirectoryReports(ClusterContext& context, ClusterMember& member);
+  DirectoryReports(ClusterService& cluster, ClusterMember& member);
 
   void report(const Uuid& topic, int32_t partition, const Uuid& directory);
 

@@ -13,12 +13,12 @@ constexpr int64_t kAlterPartitionTimeoutMs = 4500;  // if the controller hangs, 
 constexpr auto kAlterPartitionRetryAfter = std::chrono::milliseconds(100);
 }  // namespace
 
-IsrProposals::IsrProposals(ClusterContext& context, ClusterMember& member)
-    : ControllerReports(context, member, "alter-partition", kAlterPartitionRetryAfter) {}
+IsrProposals::IsrProposals(ClusterService& cluster, ClusterMember& member)
+    : ControllerReports(cluster, member, "alter-partition", kAlterPartitionRetryAfter) {}
 
 void IsrProposals::propose(size_t shard, const Uuid& topic, int32_t partition,
                            const replica::IsrProposal& proposal) {
-  net::post(context_.control, [this, shard, topic, partition, proposal] {
+  net::post(node_.control, [this, shard, topic, partition, proposal] {
     waiting_.insert_or_assign({topic, partition}, Proposal{shard, proposal});
     pump();
   });
@@ -34,7 +34,7 @@ void IsrProposals::send(net::PeerChannel& channel, const Endpoint& controller) {
 
 wire::AlterPartitionRequest IsrProposals::request_of_sent() const {
   wire::AlterPartitionRequest request;
-  request.broker_id = raw(context_.node_id);
+  request.broker_id = raw(node_.node_id);
   request.broker_epoch = member_.life().epoch();
   for (const auto& [key, proposal] : sent_) {
     if (request.topics.empty() || request.topics.back().topic_id != key.first)
@@ -84,7 +84,7 @@ void IsrProposals::answer(const Uuid& topic, const wire::AlterPartitionResponse:
   now_valid.leader_epoch = LeaderEpoch{answer.leader_epoch};
   now_valid.partition_epoch = answer.partition_epoch;
   for (const int32_t id : answer.isr) now_valid.isr.push_back(NodeId{id});
-  Shard& shard = *context_.shards[at->second.shard];
+  Shard& shard = *node_.shards[at->second.shard];
   shard.post([&shard, topic, index = answer.partition_index, error = answer.error_code,
               asked = at->second.isr, now_valid = std::move(now_valid)] {
     if (auto* partition = shard.find_partition(topic, index))

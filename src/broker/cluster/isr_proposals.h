@@ -12,7 +12,7 @@ namespace tributary::broker {
 class IsrProposals final : public ControllerReports {
  public:
   // Both must outlive this object.
-  IsrProposals(ClusterContext& context, ClusterMember& member);
+  IsrProposals(ClusterService& cluster, ClusterMember& member);
 
   // `shard` is the partition's. Any thread.
   void propose(size_t shard, const Uuid& topic, int32_t partition, const replica::IsrProposal& proposal);

@@ -22,25 +22,25 @@ constexpr int64_t kReachAnswerMs = 2500;
 constexpr const char* kReached = "yes";
 constexpr const char* kNotReached = "no";
 
-const control::EndpointImage* own_peer_endpoint(const ClusterContext& context) {
-  const auto& endpoints = context.member->endpoints();
+const control::EndpointImage* own_peer_endpoint(const ClusterService& cluster) {
+  const auto& endpoints = cluster.member->endpoints();
   const auto own =
-      std::ranges::find(endpoints, context.inter_broker_listener, &control::EndpointImage::listener);
+      std::ranges::find(endpoints, cluster.node.inter_broker_listener, &control::EndpointImage::listener);
   return own == endpoints.end() ? nullptr : &*own;
 }
 
 // Asks each running broker once. Control thread.
 class ReachRound : public std::enable_shared_from_this<ReachRound> {
  public:
-  explicit ReachRound(ClusterContext& context)
-      : context_(context), key_(fmt::format("{}{}", kReachKey, raw(context.node_id))) {}
+  explicit ReachRound(ClusterService& cluster)
+      : cluster_(cluster), key_(fmt::format("{}{}", kReachKey, raw(cluster.node.node_id))) {}
 
   std::future<std::set<int32_t>> objectors() { return result_.get_future(); }
 
   void begin() {
-    for (const auto& [id, broker] : context_.member->image()->brokers()) {
-      const auto* at = endpoint_on(*broker, context_.inter_broker_listener);
-      if (id != context_.node_id && !broker->fenced && at != nullptr) ask(raw(id), {"", at->host, at->port});
+    for (const auto& [id, broker] : cluster_.member->image()->brokers()) {
+      const auto* at = endpoint_on(*broker, node_.inter_broker_listener);
+      if (id != node_.node_id && !broker->fenced && at != nullptr) ask(raw(id), {"", at->host, at->port});
     }
     finish_one();
   }
@@ -57,7 +57,7 @@ class ReachRound : public std::enable_shared_from_this<ReachRound> {
     question.broker = std::to_string(id);
     question.request.resources.push_back({static_cast<int8_t>(control::ResourceType::kBroker),
                                           question.broker, std::vector<std::string_view>{key_}});
-    question.channel = context_.brokers().channel("name-check");
+    question.channel = node_.brokers().channel("name-check");
     open_.add();
     question.channel->call<wire::DescribeConfigsResponse>(
         address, question.request, kReachAnswerMs,
@@ -74,13 +74,14 @@ class ReachRound : public std::enable_shared_from_this<ReachRound> {
 
   void finish_one() {
     if (!open_.finish_one()) return;
-    net::post(context_.control, [self = shared_from_this()] {
+    net::post(node_.control, [self = shared_from_this()] {
       for (const Question& question : self->questions_) question.channel->close();
       self->result_.set_value(self->objectors_);
     });
   }
 
-  ClusterContext& context_;
+  ClusterService& cluster_;
+  Node& node_ = cluster_.node;
   const std::string key_;
   std::list<Question> questions_;
   Countdown open_{1};
@@ -90,33 +91,33 @@ class ReachRound : public std::enable_shared_from_this<ReachRound> {
 
 }  // namespace
 
-bool advertises_a_name(const ClusterContext& context) {
-  const auto* own = own_peer_endpoint(context);
-  if (context.is_single_node || own == nullptr || is_loopback(own->host)) return false;
+bool advertises_a_name(const ClusterService& cluster) {
+  const auto* own = own_peer_endpoint(cluster);
+  if (cluster.node.is_single_node || own == nullptr || is_loopback(own->host)) return false;
   boost::system::error_code no_address;
   (void)boost::asio::ip::make_address(own->host, no_address);
   return no_address.failed();
 }
 
-std::string why_unreached(ClusterContext& context) {
-  auto round = std::make_shared<ReachRound>(context);
+std::string why_unreached(ClusterService& cluster) {
+  auto round = std::make_shared<ReachRound>(cluster);
   auto answer = round->objectors();
-  net::post(context.control, [round = std::move(round)] { round->begin(); });
+  net::post(cluster.node.control, [round = std::move(round)] { round->begin(); });
   const std::set<int32_t> objectors = answer.get();
-  const auto* own = own_peer_endpoint(context);
+  const auto* own = own_peer_endpoint(cluster);
   if (objectors.empty() || own == nullptr) return "";
   return fmt::format("these brokers cannot connect to this one at {}: {}", join_address(own->host, own->port),
                      fmt::join(objectors, ", "));
 }
 
-void try_to_reach(ClusterContext& context, std::string_view key,
+void try_to_reach(ClusterService& cluster, std::string_view key,
                   std::function<void(std::vector<std::string>)> done) {
   const NodeId id{parse_number<int32_t>(key.substr(kReachKey.size())).value_or(raw(kNoNode))};
-  net::post(context.control, [&context, id, done = std::move(done)]() mutable {
-    const auto broker = context.member->image()->find_broker(id);
-    const auto* at = broker ? endpoint_on(*broker, context.inter_broker_listener) : nullptr;
+  net::post(cluster.node.control, [&cluster, id, done = std::move(done)]() mutable {
+    const auto broker = cluster.member->image()->find_broker(id);
+    const auto* at = broker ? endpoint_on(*broker, cluster.node.inter_broker_listener) : nullptr;
     if (at == nullptr) return done({kNotReached});
-    net::check_connection(context.control, {"", at->host, at->port}, kReachPatience,
+    net::check_connection(cluster.node.control, {"", at->host, at->port}, kReachPatience,
                           [done = std::move(done)](net::Reach reach) {
                             done({reach == net::Reach::kConnected ? kReached : kNotReached});
                           });

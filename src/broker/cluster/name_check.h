@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/cluster_context.h"
+#include "cluster/cluster_service.h"
 
 namespace tributary::broker {
 
@@ -16,14 +16,14 @@ inline constexpr std::string_view kUnreached = "unreached";
 inline constexpr std::string_view kReachKey = "tributary.reach.";
 
 // True if other brokers depend on DNS to reach this one. Any thread.
-bool advertises_a_name(const ClusterContext& context);
+bool advertises_a_name(const ClusterService& cluster);
 
 // Asks all running brokers, and waits for them. Returns who does not reach this one; empty if none says so.
 // Brokers that are silent or do not know the question have no say. Not on the control thread.
-std::string why_unreached(ClusterContext& context);
+std::string why_unreached(ClusterService& cluster);
 
 // Connects to the broker that `key` names. `done` gets the answer on the control thread. Any thread.
-void try_to_reach(ClusterContext& context, std::string_view key,
+void try_to_reach(ClusterService& cluster, std::string_view key,
                   std::function<void(std::vector<std::string>)> done);
 
 }  // namespace tributary::broker

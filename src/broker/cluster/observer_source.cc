@@ -47,10 +47,8 @@ void ObserverSource::follow() {
   if (ended_) return;
   sent_ = observer_->next(now_ms());
   if (!sent_) {
-    timer_.expires_after(std::chrono::milliseconds(std::max<int64_t>(observer_->wake_time() - now_ms(), 0)));
-    return timer_.async_wait([this](const boost::system::error_code& error) {
-      if (!error) follow();
-    });
+    return timer_.after(std::chrono::milliseconds(std::max<int64_t>(observer_->wake_time() - now_ms(), 0)),
+                        [this] { follow(); });
   }
   if (const auto* fetch = std::get_if<wire::FetchRequest>(&sent_->request)) {
     channel_->call<wire::FetchResponse>(

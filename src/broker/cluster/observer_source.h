@@ -1,7 +1,7 @@
 // Follows the metadata log of controllers that are other nodes.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <memory>
+#include "tributary/net/timer.h"
 
 #include "cluster/metadata_source.h"
 #include "tributary/base/clock.h"
@@ -37,7 +37,7 @@ class ObserverSource final : public MetadataSource {
   control::MetadataFollower follower_;
   std::unique_ptr<quorum::Observer> observer_;
   std::shared_ptr<net::PeerChannel> channel_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   std::optional<quorum::Observer::OutgoingRequest> sent_;
   wire::FindFoundersRequest introduction_;
   bool talks_to_founder_ = false;  // an empty node that has no cluster yet

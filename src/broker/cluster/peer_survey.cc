@@ -27,7 +27,7 @@ void PeerSurvey::close() {
 }
 
 bool PeerSurvey::has_controller() const {
-  return context_.may_lead(context_.clock.monotonic_ns()) &&
+  return cluster_.may_lead(node_.clock.monotonic_ns()) &&
          member_.now_ms() - member_.probe().beat_ms < kLongestBeatPauseMs;
 }
 
@@ -38,9 +38,8 @@ void PeerSurvey::look() {
     forget_peers();
     publish();
   }
-  timer_.expires_after(kSurveyEvery);
-  timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error && !closed_) look();
+  timer_.after(kSurveyEvery, [this] {
+    if (!closed_) look();
   });
 }
 
@@ -52,7 +51,7 @@ void PeerSurvey::forget_peers() {
 }
 
 void PeerSurvey::when_renewed(std::function<void()> then) {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   for_next_round_.push_back(std::move(then));
   if (questions_.is_done()) begin_round();
 }
@@ -64,12 +63,12 @@ void PeerSurvey::begin_round() {
   std::erase_if(peers_, [&](const auto& peer) { return !image.find_broker(peer.first); });
   questions_.add();
   for (const auto& [id, broker] : image.brokers()) {
-    const auto* at = endpoint_on(*broker, context_.inter_broker_listener);
-    if (id == context_.node_id || at == nullptr) continue;
+    const auto* at = endpoint_on(*broker, node_.inter_broker_listener);
+    if (id == node_.node_id || at == nullptr) continue;
     Peer& peer = peers_[id];
     peer.address = {"", at->host, at->port};
     for (auto* channel : {&peer.survey, &peer.relay}) {
-      if (!*channel) *channel = context_.brokers().channel("survey");
+      if (!*channel) *channel = node_.brokers().channel("survey");
     }
     questions_.add();
     ask_offset(id);
@@ -103,8 +102,8 @@ void PeerSurvey::ask_brokers(NodeId id, Offset offset) {
   peer.survey->call<wire::MetadataResponse>(
       peer.address, kQuestion, kSurveyTimeoutMs, [this, id, offset](const wire::MetadataResponse* answer) {
         if (closed_) return;
-        const bool answered = answer != nullptr && answer->cluster_id == context_.cluster_id;
-        const auto is_self = [this](const auto& broker) { return broker.node_id == raw(context_.node_id); };
+        const bool answered = answer != nullptr && answer->cluster_id == node_.cluster_id;
+        const auto is_self = [this](const auto& broker) { return broker.node_id == raw(node_.node_id); };
         if (answered && offset >= fenced_at_ && std::ranges::none_of(answer->brokers, is_self)) {
           informed_ = id;
           if (std::exchange(fenced_at_, offset) != offset)
@@ -137,14 +136,14 @@ void PeerSurvey::publish() {
     standing.unheard.push_back(id);
     if (member_.now_ms() - *peer.unheard_since_ms >= kSilentAfterMs) standing.silent.push_back(id);
   }
-  for (auto& shard : context_.shards)
+  for (auto& shard : node_.shards)
     shard->post([&shard = *shard, standing] { shard.roles().set_standing(standing); });
   report(standing);
 }
 
 void PeerSurvey::report(const replica::Standing& standing) {
   // A broker that starts or stops has no lease either.
-  if (member_.now_ms() - member_.probe().beat_ms < kSurveyTimeoutMs) return context_.problems.clear(kCutOff);
+  if (member_.now_ms() - member_.probe().beat_ms < kSurveyTimeoutMs) return node_.problems.clear(kCutOff);
   std::string text;
   if (standing.fenced_at > member_.image()->offset() && !peers_.empty()) {
     text =
@@ -157,8 +156,8 @@ void PeerSurvey::report(const replica::Standing& standing) {
         "look at their logs and at the way to them",
         fmt::join(node_numbers(standing.silent), ", "));
   }
-  if (text.empty()) return context_.problems.clear(kCutOff);
-  context_.problems.raise({std::string(kCutOff), "", std::move(text)});
+  if (text.empty()) return node_.problems.clear(kCutOff);
+  node_.problems.raise({std::string(kCutOff), "", std::move(text)});
 }
 
 }  // namespace tributary::broker

@@ -2,11 +2,11 @@
 // controller at all, and this broker still leads. Or only this broker is cut off, and others have taken over.
 // The shards get the result as a replica::Standing. Control thread.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <map>
+#include "tributary/net/timer.h"
 
-#include "cluster/cluster_context.h"
 #include "cluster/cluster_member.h"
+#include "cluster/cluster_service.h"
 #include "tributary/base/countdown.h"
 #include "tributary/replica/standing.h"
 
@@ -15,8 +15,8 @@ namespace tributary::broker {
 class PeerSurvey {
  public:
   // Both must outlive this object.
-  PeerSurvey(ClusterContext& context, ClusterMember& member)
-      : context_(context), member_(member), timer_(context.control) {}
+  PeerSurvey(ClusterService& cluster, ClusterMember& member)
+      : cluster_(cluster), member_(member), timer_(cluster.node.control) {}
 
   void start() { look(); }  // the shards have an image
   void close();
@@ -53,9 +53,10 @@ class PeerSurvey {
   void publish();
   void report(const replica::Standing& standing);
 
-  ClusterContext& context_;
+  ClusterService& cluster_;
+  Node& node_ = cluster_.node;
   ClusterMember& member_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   std::map<NodeId, Peer> peers_;
   Countdown questions_;  // of this round
   std::vector<std::function<void()>> in_round_, for_next_round_;

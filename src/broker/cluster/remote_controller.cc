@@ -119,17 +119,16 @@ struct RemoteController::Forwarded {
   Then then;
 };
 
-RemoteController::RemoteController(ClusterContext& context, ClusterMember& member)
-    : context_(context),
+RemoteController::RemoteController(ClusterService& cluster, ClusterMember& member)
+    : cluster_(cluster),
       member_(member),
       channel_(member.make_channel("forwarding")),
-      patience_(context.control) {}
+      patience_(cluster.node.control) {}
 
 void RemoteController::close() {
   closed_ = true;
   patience_.cancel();
   channel_->close();
-  waits_.clear();
 }
 
 template <typename Request, typename Response>
@@ -141,7 +140,7 @@ std::shared_ptr<RemoteController::Call<Request, Response>> RemoteController::mak
 
 template <typename Request, typename Response>
 void RemoteController::attempt(std::shared_ptr<Call<Request, Response>> call) {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   if (call->answered_here && call->answered_here()) return;
   if (asked_) return attempts_.push_back([this, call = std::move(call)] { attempt(call); });
   const int64_t left = call->until_ms - member_.now_ms();
@@ -172,33 +171,26 @@ void RemoteController::begin_next() {
 // The old controller may have done what was asked, and its response may be on its way. The new one would say
 // that the topic exists already, or that the voter is gone.
 void RemoteController::follow_controller() {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   if (!asked_ || asked_ == member_.controller()) return;
-  patience_.expires_after(kOldControllerPatience);
-  patience_.async_wait([this](const boost::system::error_code& error) {
-    if (!error && asked_ && asked_ != member_.controller())
-      channel_->abandon("another node has become the controller");
+  patience_.after(kOldControllerPatience, [this] {
+    if (asked_ && asked_ != member_.controller()) channel_->abandon("another node has become the controller");
   });
 }
 
 template <typename Request, typename Response>
 void RemoteController::again(std::shared_ptr<Call<Request, Response>> call) {
   if (closed_) return call->done(nullptr);
-  auto timer = std::make_shared<boost::asio::steady_timer>(context_.control, kForwardRetryAfter);
-  waits_.insert(timer);
-  timer->async_wait([this, timer, call = std::move(call)](const boost::system::error_code&) {
-    waits_.erase(timer);
-    attempt(call);
-  });
+  net::post_after(node_.control, kForwardRetryAfter, [this, call = std::move(call)] { attempt(call); });
 }
 
 void RemoteController::forward(RequestPtr request, ByteView frame, Then then) {
   const auto forwarded =
       std::make_shared<Forwarded>(Forwarded{{request->caller(), frame}, std::move(request), std::move(then)});
-  net::post(context_.control, [this, forwarded] {
+  net::post(node_.control, [this, forwarded] {
     auto call = make_call<wire::EnvelopeRequest, wire::EnvelopeResponse>(
         forwarded->content.envelope(),
-        [forwarded](const wire::EnvelopeResponse* response) { answer(forwarded, response); });
+        [this, forwarded](const wire::EnvelopeResponse* response) { answer(forwarded, response); });
     call->answered_here = [this, forwarded] { return describe_quorum(forwarded->request); };
     attempt(std::move(call));
   });
@@ -208,12 +200,12 @@ void RemoteController::forward(RequestPtr request, ByteView frame, Then then) {
 // do not run. Returns false if the active controller should answer, or if this node does not know the voters.
 bool RemoteController::describe_quorum(const RequestPtr& request) const {
   const bool elects = member_.now_ms() - member_.probe().beat_ms < kElectionMs;
-  if (request->api().key != ApiKey::kDescribeQuorum || elects || closed_ || context_.is_single_node)
+  if (request->api().key != ApiKey::kDescribeQuorum || elects || closed_ || node_.is_single_node)
     return false;
-  quorum::QuorumFacts facts = context_.metadata_source->quorum().describe(context_.clock.wall_ms());
+  quorum::QuorumFacts facts = cluster_.metadata_source->quorum().describe(node_.clock.wall_ms());
   if (facts.voters.empty()) return false;
   facts.leader.leader = kNoNode;
-  std::string cause = context_.metadata_source->health().missing_controller();
+  std::string cause = cluster_.metadata_source->health().missing_controller();
   request->shard().post([request, facts = std::move(facts), cause = std::move(cause)] {
     wire::DescribeQuorumRequest message;
     wire::Reader in(request->body());
@@ -260,9 +252,8 @@ void RemoteController::answer(const std::shared_ptr<Forwarded>& forwarded,
   };
   // A single node waits until it has applied a change, so that a client can produce to a new partition at
   // once.
-  auto& context = request->context<ClusterContext>();
-  if (!context.is_single_node) return home.post(respond);
-  context.when_applied([&home, respond] { home.post(respond); });
+  if (!node_.is_single_node) return home.post(respond);
+  cluster_.when_applied([&home, respond] { home.post(respond); });
 }
 
 // Skips topics that are being created already: clients repeat Metadata requests until a topic exists. On
@@ -271,7 +262,7 @@ ControllerAccess::TopicsMade RemoteController::claim_topics(wire::CreateTopicsRe
                                                             TopicsMade done) {
   std::erase_if(request.topics, [&](const auto& topic) {
     if (reserved_.contains(topic.name)) return true;
-    return !creating_.emplace(topic.name).second && !context_.is_single_node;
+    return !creating_.emplace(topic.name).second && !node_.is_single_node;
   });
   if (request.topics.empty()) {
     const wire::CreateTopicsResponse nothing;
@@ -343,7 +334,7 @@ void RemoteController::create_partitions(wire::CreatePartitionsRequest request, 
 void RemoteController::alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) {
   auto call = make_call<wire::IncrementalAlterConfigsRequest, wire::IncrementalAlterConfigsResponse>(
       std::move(request), std::move(done));
-  const auto& images = context_.metadata_source->follower();
+  const auto& images = cluster_.metadata_source->follower();
   call->renew = [&images, planned_on = images.image()](auto& waiting) {
     drop_overtaken(waiting, *planned_on, *images.image());
   };
@@ -352,7 +343,7 @@ void RemoteController::alter_configs(wire::IncrementalAlterConfigsRequest reques
 
 void RemoteController::allocate_producer_ids(IdsGiven done) {
   wire::AllocateProducerIdsRequest request;
-  request.broker_id = raw(context_.node_id);
+  request.broker_id = raw(node_.node_id);
   attempt(make_call<wire::AllocateProducerIdsRequest, wire::AllocateProducerIdsResponse>(
       request, [done = std::move(done)](const wire::AllocateProducerIdsResponse* response) {
         if (response == nullptr) return done(fail(Errc::kBusy, "no controller answered"));

@@ -4,13 +4,13 @@
 // just changed, the request is retried until its time is up. If there is none for long, this node itself
 // describes the quorum. Control thread, except for forward().
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <deque>
 #include <memory>
 #include <set>
+#include "tributary/net/timer.h"
 
-#include "cluster/cluster_context.h"
 #include "cluster/cluster_member.h"
+#include "cluster/cluster_service.h"
 #include "cluster/controller_access.h"
 #include "shard/request.h"
 #include "tributary/wire/messages/envelope.h"
@@ -22,7 +22,7 @@ bool is_under_kafkas_controllers(const Shard& shard);
 class RemoteController final : public ControllerAccess {
  public:
   // Both must outlive this object.
-  RemoteController(ClusterContext& context, ClusterMember& member);
+  RemoteController(ClusterService& cluster, ClusterMember& member);
 
   // Call this on the request's shard. `frame` is the request as it arrived, or a part of it, without its
   // length. The response's body is sent to the client, or passed to `then` on that shard.
@@ -59,18 +59,18 @@ class RemoteController final : public ControllerAccess {
   template <typename Request, typename Response>
   std::shared_ptr<Call<Request, Response>> make_call(Request request,
                                                      std::function<void(const Response*)> done);
-  static void answer(const std::shared_ptr<Forwarded>& forwarded, const wire::EnvelopeResponse* response);
+  void answer(const std::shared_ptr<Forwarded>& forwarded, const wire::EnvelopeResponse* response);
   // Returns null if no topic is left.
   TopicsMade claim_topics(wire::CreateTopicsRequest& request, TopicsMade done);
   bool describe_quorum(const RequestPtr& request) const;
 
-  ClusterContext& context_;
+  ClusterService& cluster_;
+  Node& node_ = cluster_.node;
   ClusterMember& member_;
   std::shared_ptr<net::PeerChannel> channel_;
-  std::optional<Endpoint> asked_;                               // while a request to it is in progress
-  std::deque<std::function<void()>> attempts_;                  // wait for that request to end
-  std::set<std::shared_ptr<boost::asio::steady_timer>> waits_;  // before another attempt
-  boost::asio::steady_timer patience_;           // with a node that no longer is the controller
+  std::optional<Endpoint> asked_;                // while a request to it is in progress
+  std::deque<std::function<void()>> attempts_;   // wait for that request to end
+  net::Timer patience_;                          // with a node that no longer is the controller
   std::set<std::string, std::less<>> creating_;  // topics with an unanswered request
   std::set<std::string, std::less<>> reserved_;
   bool closed_ = false;

@@ -2,7 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include <boost/asio/post.hpp>
+#include "tributary/net/executors.h"
 
 #include "tributary/config/resolve.h"
 #include "tributary/net/service_lookup.h"
@@ -51,14 +51,13 @@ Seeds::Found Seeds::look_up() const {
 void SeedSearch::search() {
   if (!seeds_.has_services() || std::exchange(busy_, true)) return;
   if (!thread_) thread_.emplace(1);
-  boost::asio::post(*thread_, [this] {
-    boost::asio::post(context_, [this, found = seeds_.look_up()]() mutable { take(std::move(found)); });
+  net::post(*thread_, [this] {
+    net::post(context_, [this, found = seeds_.look_up()]() mutable { take(std::move(found)); });
   });
 }
 
 void SeedSearch::take(Seeds::Found found) {
-  pause_.expires_after(kPause);
-  pause_.async_wait([this](const boost::system::error_code&) { busy_ = false; });
+  pause_.after(kPause, [this] { busy_ = false; });
   if (found.fault.empty()) found_(std::move(found.servers));
   if (found.fault == logged_) return;
   logged_ = std::move(found.fault);

@@ -2,12 +2,12 @@
 // the servers that DNS lists, which may change.
 #pragma once
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/thread_pool.hpp>
 #include <functional>
 #include <optional>
 #include <string>
 #include <vector>
+#include "tributary/net/executors.h"
+#include "tributary/net/timer.h"
 
 #include "tributary/base/endpoint.h"
 #include "tributary/base/result.h"
@@ -48,10 +48,10 @@ class SeedSearch {
   boost::asio::io_context& context_;
   const Seeds seeds_;
   const std::function<void(std::vector<Endpoint>)> found_;
-  boost::asio::steady_timer pause_;
+  net::Timer pause_;
   bool busy_ = false;
   std::string logged_;
-  std::optional<boost::asio::thread_pool> thread_;
+  std::optional<net::WorkerPool> thread_;
 };
 
 }  // namespace tributary::broker

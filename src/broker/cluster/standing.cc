@@ -57,21 +57,21 @@ void find_stranded_replicas(const control::Image& image, NodeId self, HealthProb
        HealthProblem::Severity::kWarning});
 }
 
-std::string why_fenced(ClusterContext& context) {
-  if (!context.may_lead(context.clock.monotonic_ns()))
+std::string why_fenced(ClusterService& cluster) {
+  if (!cluster.may_lead(cluster.node.clock.monotonic_ns()))
     return "fenced: no controller confirms that this broker may lead";
   auto answer = std::make_shared<std::promise<control::ImagePtr>>();
   auto image = answer->get_future();
-  Shard& shard = *context.shards.front();
+  Shard& shard = *cluster.node.shards.front();
   shard.post([answer, &shard] { answer->set_value(shard.image()); });
   if (image.wait_for(std::chrono::seconds(1)) != std::future_status::ready) return "a thread does not answer";
-  const auto own = image.get()->find_broker(context.node_id);
+  const auto own = image.get()->find_broker(cluster.node.node_id);
   return own && own->active() ? "" : kFencedByController;
 }
 
-std::string why_left_behind(const ClusterContext& context) {
-  if (context.leads_until_ms == 0) return kFencedByController;
-  return first_problem(context.problems, kCutOff);
+std::string why_left_behind(const ClusterService& cluster) {
+  if (cluster.leads_until_ms == 0) return kFencedByController;
+  return first_problem(cluster.node.problems, kCutOff);
 }
 
 }  // namespace tributary::broker

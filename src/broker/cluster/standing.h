@@ -2,7 +2,7 @@
 #pragma once
 #include <string>
 
-#include "cluster/cluster_context.h"
+#include "cluster/cluster_service.h"
 
 namespace tributary::broker {
 
@@ -17,8 +17,8 @@ void find_shared_addresses(const control::Image& image, NodeId self, HealthProbl
 void find_stranded_replicas(const control::Image& image, NodeId self, HealthProblems& problems);
 
 // Returns why this broker, which has started, may not lead partitions. Empty if it may. Admin thread.
-std::string why_fenced(ClusterContext& context);
+std::string why_fenced(ClusterService& cluster);
 // The same, but empty also if the controllers are only gone for all brokers alike. Any thread.
-std::string why_left_behind(const ClusterContext& context);
+std::string why_left_behind(const ClusterService& cluster);
 
 }  // namespace tributary::broker

@@ -46,7 +46,7 @@ struct Asked {
   std::string client_id;
   control::ImagePtr image;  // with the rules of `access`; null until they are loaded
   Access access;
-  ClusterContext* context = nullptr;             // of this node; null inside an envelope
+  ControllerService* service = nullptr;          // of this node; null inside an envelope
   const net::BoundListener* listener = nullptr;  // null without a connection
 };
 using AskedPtr = std::shared_ptr<Asked>;
@@ -149,7 +149,7 @@ void alter_tokens(QuorumNode& node, const AskedPtr& asked) {
   const auto message = decode<Message>(asked);
   if (!message) return;
   const security::Principal caller = asked->caller ? asked->caller->principal : security::Principal{};
-  const ErrorCode error = check_token_request(*message, caller, asked->access, asked->context == nullptr);
+  const ErrorCode error = check_token_request(*message, caller, asked->access, asked->service == nullptr);
   if (error != ErrorCode::kNone) return refuse(*asked, Message::kKey, {error, {}});
   node.active_controller().handle_token<Message, Response>(
       *message, caller.text, {asked->version, asked->arena, node.now()},
@@ -222,13 +222,13 @@ void describe_configs(QuorumNode& node, const AskedPtr& asked) {
     const config::Values& values = node.active_controller().values();
     auto response = control::describe_configs(image ? *image : control::Image{}, values, self, request,
                                               asked->version, asked->arena);
-    describe_health(asked->context->problems, values, self, image ? image->offset() : -1, request,
+    describe_health(asked->service->node.problems, values, self, image ? image->offset() : -1, request,
                     asked->arena, response);
     add_report(kCutsKey, cuts, self, response);
     respond(*asked, joined(std::move(response), denied));
   };
   if (!asks_for_report(*message, kCutsKey, self)) return answer({});
-  asked->context->checks->check_now(answer);
+  asked->service->health.check_now(answer);
 }
 
 void api_versions(QuorumNode& node, const AskedPtr& asked);
@@ -379,7 +379,7 @@ void api_versions(QuorumNode& node, const AskedPtr& asked) {
   const auto probe =
       message.decode(in, asked->version) ? wire::find_own_tag(message.unknown_tags) : std::nullopt;
   if (probe && asked->caller && asked->listener != nullptr) {
-    std::string answer = asked->context->checks->answer(as_text(*probe), *asked->caller, *asked->listener);
+    std::string answer = asked->service->health.answer(as_text(*probe), *asked->caller, *asked->listener);
     response.unknown_tags.add(wire::kOwnTag, as_bytes(asked->arena.keep(std::move(answer))));
   }
   respond(*asked, response);
@@ -440,34 +440,34 @@ void open_envelope(QuorumNode& node, const AskedPtr& asked) {
 // ---- from the connection's shard and back
 
 // Nearly every voter and broker has a fetch waiting here. Its lost connection is the first sign of their end.
-void watch_sender(const RequestPtr& request, ControllerContext& context) {
-  request->on_close([&context, weak = std::weak_ptr(request)] {
+void watch_sender(const RequestPtr& request, ControllerService& service) {
+  request->on_close([&service, weak = std::weak_ptr(request)] {
     const RequestPtr lost = weak.lock();
     wire::FetchRequest fetch;
     if (!lost) return;
     wire::Reader in(lost->body());
     if (!fetch.decode(in, lost->version())) return;
-    net::post(context.control,
-              [&context, caller = lost->caller(), sender = NodeId{fetch.replica_state.replica_id}] {
-                const control::ImagePtr image = context.quorum_node->follower().image();
-                const Access access(*context.access_control, image.get(), caller, wire::ApiKey::kFetch);
+    net::post(service.node.control,
+              [&service, caller = lost->caller(), sender = NodeId{fetch.replica_state.replica_id}] {
+                const control::ImagePtr image = service.quorum_node->follower().image();
+                const Access access(*service.node.access_control, image.get(), caller, wire::ApiKey::kFetch);
                 if (access.allows(AclOperation::kClusterAction, AclResource::cluster()))
-                  context.quorum_node->suspect(sender);
+                  service.quorum_node->suspect(sender);
               });
   });
 }
 
 void answer_on_control_thread(RequestPtr request) {
   request->copy_out_of_input_chunk();
-  auto& context = request->context<ControllerContext>();
-  if (request->api().key == wire::ApiKey::kFetch) watch_sender(request, context);
-  net::post(context.control, [&context, request = std::move(request)] {
+  auto& service = request->shard().controller();
+  if (request->api().key == wire::ApiKey::kFetch) watch_sender(request, service);
+  net::post(service.node.control, [&service, request = std::move(request)] {
     const auto asked = std::make_shared<Asked>();
     asked->version = request->version();
     asked->body = request->body();
     asked->caller = request->caller();
     asked->client_id = request->client_id();
-    asked->context = &context;
+    asked->service = &service;
     asked->listener = &request->connection().listener();
     asked->respond = [request](std::vector<uint8_t> body) {
       const auto bytes = std::make_shared<const std::vector<uint8_t>>(std::move(body));
@@ -477,8 +477,8 @@ void answer_on_control_thread(RequestPtr request) {
     asked->hang_up = [request] {
       request->shard().post([request] { request->close_connection("it was denied"); });
     };
-    serve(*context.quorum_node, request->api(), asked);
-    context.quorum_node->run();
+    serve(*service.quorum_node, request->api(), asked);
+    service.quorum_node->run();
   });
 }
 

@@ -1,7 +1,7 @@
 // The APIs on the controllers' listener: what voters, brokers and tools ask a controller. Requests that a
 // broker passes on in an Envelope (KIP-590) are answered by the same functions.
 #pragma once
-#include "controller/controller_context.h"
+#include "controller/controller_service.h"
 #include "shard/api.h"
 #include "tributary/net/peer_channel.h"
 

@@ -12,9 +12,6 @@
 namespace tributary::broker {
 namespace {
 
-namespace asio = boost::asio;
-using boost::system::error_code;
-
 constexpr auto kPatience = std::chrono::seconds(1);
 // Longer than the pause of a broker that looks for its controllers.
 constexpr auto kTimeForBrokers = std::chrono::milliseconds(1200);
@@ -24,7 +21,7 @@ constexpr int kDoublings = 4;  // up to 0.8 s
 
 }  // namespace
 
-Result<quorum::Founding::Outcome> FoundingHost::run(ShardContext& node, const config::Listeners& listeners,
+Result<quorum::Founding::Outcome> FoundingHost::run(Node& node, const config::Listeners& listeners,
                                                     quorum::FoundingOptions options) {
   const config::Values& values = *node.values;
   security_ = node.to_controllers;
@@ -34,7 +31,7 @@ Result<quorum::Founding::Outcome> FoundingHost::run(ShardContext& node, const co
     const config::Listener& advertised = listeners.controller_advertised.front();
     const auto bind = std::ranges::find(listeners.bind, advertised.name, &config::Listener::name);
     listener_name_ = bind->name;
-    listener.emplace(node, values, node.security->protect(*bind, true), context_,
+    listener.emplace(node.network, values, node.security->protect(*bind, true), context_,
                      [this](const auto& request, const auto& respond) { answer(request, respond); });
     options.self.endpoints = {{advertised.name, advertised.host, advertised.port}};
     options.size = config::quorum_size(values);
@@ -76,9 +73,7 @@ std::optional<std::string> FoundingHost::describe() const {
 }
 
 void FoundingHost::wait_for_founders() {
-  patience_.expires_after(kPatience);
-  patience_.async_wait([this](const error_code& error) {
-    if (error) return;
+  patience_.after(kPatience, [this] {
     is_patience_over_ = true;
     tell_of_waiting();
   });
@@ -95,9 +90,7 @@ void FoundingHost::tell_of_waiting() {
 // If all controllers have lost their disks, only the brokers can tell that the cluster exists.
 void FoundingHost::wait_for_brokers() {
   waits_for_brokers_ = true;
-  brokers_.expires_after(kTimeForBrokers);
-  brokers_.async_wait([this](const error_code& error) {
-    if (error) return;
+  brokers_.after(kTimeForBrokers, [this] {
     waits_for_brokers_ = false;
     for (const SeedPtr& seed : seeds_) ask(seed);
     tell_of_waiting();
@@ -118,7 +111,7 @@ void FoundingHost::answer(const wire::FindFoundersRequest& request,
   const quorum::Introduction own = founding_->introduce();
   respond(message_of<wire::FindFoundersResponse>(own));
   // Runs later, so that the response is sent first.
-  asio::post(context_, [this, taken = std::move(taken)] { settle(taken); });
+  net::post(context_, [this, taken = std::move(taken)] { settle(taken); });
 }
 
 // ---- asking the others
@@ -170,11 +163,10 @@ void FoundingHost::ask(const SeedPtr& seed) {
 }
 
 void FoundingHost::ask_later(const SeedPtr& seed) {
-  seed->timer.expires_after(
-      std::chrono::milliseconds(kFirstPauseMs << std::min(seed->failures++, kDoublings)));
-  seed->timer.async_wait([this, seed](const error_code& error) {
-    if (!error && !seed->gone) ask(seed);
-  });
+  seed->timer.after(std::chrono::milliseconds(kFirstPauseMs << std::min(seed->failures++, kDoublings)),
+                    [this, seed] {
+                      if (!seed->gone) ask(seed);
+                    });
 }
 
 void FoundingHost::take(const SeedPtr& seed, const wire::FindFoundersResponse* response) {

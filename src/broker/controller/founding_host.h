@@ -2,14 +2,14 @@
 // listeners, this serves the controllers' port and talks to the other founders.
 #pragma once
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <memory>
 #include <mutex>
 #include <vector>
+#include "tributary/net/timer.h"
 
 #include "cluster/seeds.h"
 #include "controller/founding_listener.h"
-#include "shard/shard_context.h"
+#include "shard/node.h"
 #include "tributary/config/resolve.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/quorum/founding.h"
@@ -24,7 +24,7 @@ class FoundingHost {
 
   // Returns when the cluster exists, or with kCancelled after cancel(). Fills in the addresses and the size
   // of `options`. A node that is no controller only joins, and listens on no port.
-  Result<quorum::Founding::Outcome> run(ShardContext& node, const config::Listeners& listeners,
+  Result<quorum::Founding::Outcome> run(Node& node, const config::Listeners& listeners,
                                         quorum::FoundingOptions options);
   void cancel();  // any thread
   // True once on_waiting was called, until run() ends or finds a cluster that exists. Any thread.
@@ -38,7 +38,7 @@ class FoundingHost {
         : endpoint(std::move(where)), channel(founders.channel("founding")), timer(founders.context) {}
     Endpoint endpoint;
     std::shared_ptr<net::PeerChannel> channel;
-    boost::asio::steady_timer timer;
+    net::Timer timer;
     wire::FindFoundersRequest request;
     quorum::Introduction told;  // what the request's views point into
     int failures = 0;
@@ -74,8 +74,8 @@ class FoundingHost {
   std::string listener_name_;
   client::Security security_;
   boost::asio::io_context context_;
-  boost::asio::steady_timer patience_{context_};
-  boost::asio::steady_timer brokers_{context_};
+  net::Timer patience_{context_};
+  net::Timer brokers_{context_};
   bool is_patience_over_ = false;  // and on_waiting is still to be called
   bool waits_for_brokers_ = false;
   std::optional<quorum::Founding> founding_;

@@ -1,6 +1,6 @@
 #include "controller/founding_listener.h"
 
-#include <boost/asio/post.hpp>
+#include "tributary/net/executors.h"
 
 #include "tributary/security/authorizer.h"
 #include "tributary/wire/api_versions_table.h"
@@ -105,8 +105,8 @@ void FoundingListener::dispatch(std::shared_ptr<net::Connection> connection, uin
         fmt::format("nodes log in as {:?}, which is not in super.users; only super users can form a cluster",
                     std::string_view(principal.text).substr(0, 200)));
   const ByteView body = frame.last(in.remaining());
-  boost::asio::post(host_loop_, [this, weak = std::weak_ptr(connection), sequence, header,
-                                 body = std::vector(body.begin(), body.end())] {
+  net::post(host_loop_, [this, weak = std::weak_ptr(connection), sequence, header,
+                         body = std::vector(body.begin(), body.end())] {
     wire::Reader reader(body);
     wire::FindFoundersRequest request;
     std::vector<uint8_t> answer;

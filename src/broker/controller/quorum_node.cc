@@ -15,8 +15,6 @@
 namespace tributary::broker {
 namespace {
 
-namespace asio = boost::asio;
-using boost::system::error_code;
 using quorum::RaftNode;
 
 constexpr auto kHandoverLimit = std::chrono::milliseconds(500);
@@ -276,10 +274,7 @@ void QuorumNode::ask_for_answer(NodeId id, const Endpoint& address, client::Secu
 void QuorumNode::hand_over(std::function<void()> done) {
   handed_over_ = std::move(done);
   if (ended_ || is_single_node() || raft_->leader().leader != options_.raft.self.id) return end_handover();
-  handover_timer_.expires_after(kHandoverLimit);
-  handover_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) end_handover();
-  });
+  handover_timer_.after(kHandoverLimit, [this] { end_handover(); });
   if (!end_if_failed(raft_->resign(now()))) run();
 }
 
@@ -294,10 +289,7 @@ void QuorumNode::wake_later() {
     timer_.cancel();
     return;
   }
-  timer_.expires_after(std::chrono::milliseconds(std::max<int64_t>(at - now().monotonic_ms, 0)));
-  timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) run();
-  });
+  timer_.after(std::chrono::milliseconds(std::max<int64_t>(at - now().monotonic_ms, 0)), [this] { run(); });
 }
 
 void QuorumNode::ask(const RaftNode::Request& request, RaftNode::Answer answer) {

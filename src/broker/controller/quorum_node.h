@@ -3,10 +3,10 @@
 // quorum. Control thread.
 #pragma once
 #include <atomic>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <map>
 #include <memory>
+#include "tributary/net/timer.h"
 
 #include "cluster/metadata_source.h"
 #include "controller/controller_registration.h"
@@ -112,13 +112,13 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   ControllerRegistration registration_;
   // By address. Fetches have their own, because they wait for news.
   std::map<std::pair<std::string, bool>, std::shared_ptr<net::PeerChannel>> channels_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   quorum::LeaderAndEpoch leader_;   // as the quorum told it
   LeaderEpoch active_epoch_{-1};    // in which the controller became active
   std::atomic<bool> leads_{false};  // the controller is active
   bool held_seat_ = false;          // this node has been a voter
   QuorumProbe probe_;
-  boost::asio::steady_timer handover_timer_;
+  net::Timer handover_timer_;
   std::function<void()> handed_over_;
   bool running_ = false;
   bool ended_ = false;

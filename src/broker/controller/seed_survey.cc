@@ -1,6 +1,6 @@
 #include "controller/seed_survey.h"
 
-#include <boost/asio/post.hpp>
+#include "tributary/net/executors.h"
 
 #include "controller/introductions.h"
 #include "tributary/wire/own_tags.h"
@@ -22,7 +22,7 @@ SeedSurvey::SeedSurvey(const net::Peers& controllers, std::string cluster_id, No
 void SeedSurvey::ask(const std::vector<Endpoint>& addresses, Done done) {
   done_ = std::move(done);
   awaited_ = addresses.size() + 1;
-  boost::asio::post(controllers_.context, [this] { take({}, nullptr); });  // ends a survey without addresses
+  net::post(controllers_.context, [this] { take({}, nullptr); });  // ends a survey without addresses
   for (const Endpoint& address : addresses) {
     channels_.push_back(controllers_.channel("survey"));
     channels_.back()->call<wire::FindFoundersResponse>(

@@ -15,9 +15,9 @@ constexpr std::chrono::milliseconds kLongestRetry{10'000};
 constexpr std::string_view kCleanerCheckpoint = "cleaner-offset-checkpoint";
 
 // Runs on the pool. If the checkpoint cannot be read, the whole log may have been cleaned.
-Offset cleaned_to(const PartitionsContext& context, const storage::TopicPartition& name,
+Offset cleaned_to(const PartitionService& partitions, const storage::TopicPartition& name,
                   const std::string& log_directory) {
-  for (const auto& directory : context.partitions->directories()) {
+  for (const auto& directory : partitions.manager->directories()) {
     if (directory->partition_path(name) != log_directory) continue;
     const auto checkpoint = directory->read_checkpoint(kCleanerCheckpoint);
     if (!checkpoint) return INT64_MAX;
@@ -74,7 +74,7 @@ void CoordinatorHost::look_once_visible() {
     return;
   }
   const LogName log{partition_->name(), partition_->log().directory()};
-  net::post(shard_.context().disk_pool, [self = shared_from_this(), log] {
+  net::post(shard_.node().disk_pool, [self = shared_from_this(), log] {
     auto found = std::make_shared<Found>(self->look(log));
     self->shard_.post([self, found] {
       if (self->partition_ != nullptr) self->check(*found);
@@ -92,7 +92,7 @@ CoordinatorHost::Found CoordinatorHost::look(const LogName& log) const {
   if (!view) return {.view = tl::unexpected(view.error()), .position = {}};
   return {.view = {},
           .position = (*view)->position(index_),
-          .cleaned_to = cleaned_to(shard_.context<PartitionsContext>(), log.name, log.directory)};
+          .cleaned_to = cleaned_to(view_.partitions(), log.name, log.directory)};
 }
 
 void CoordinatorHost::check(const Found& found) {
@@ -113,7 +113,7 @@ void CoordinatorHost::check(const Found& found) {
 }
 
 void CoordinatorHost::make_anew(Offset before_all) {
-  net::post(shard_.context().disk_pool, [self = shared_from_this(), before_all] {
+  net::post(shard_.node().disk_pool, [self = shared_from_this(), before_all] {
     const Status dropped = self->drop_view();
     self->shard_.post([self, dropped, before_all] {
       if (self->partition_ == nullptr) return;
@@ -177,7 +177,7 @@ void CoordinatorHost::say_loaded() const {
 }
 
 void CoordinatorHost::fail(const Error& error) {
-  if (shard_.context().storage_log.allow(shard_.now_ns()))
+  if (shard_.node().storage_log.allow(shard_.now_ns()))
     spdlog::error("cannot load {}-{}, will retry: {}", view_.kind().topic, index_, error.message);
   probe_.failed.add_unshared();
   state_ = State::kFailed;

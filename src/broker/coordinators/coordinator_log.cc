@@ -6,7 +6,7 @@ using wire::ErrorCode;
 
 void CoordinatorLog::append(std::vector<coordinator::Record> records, const wire::BatchOptions& options,
                             AppendDone done) {
-  const TimestampMs now = shard_.context().clock.wall_ms();
+  const TimestampMs now = shard_.node().clock.wall_ms();
   wire::BatchBuilder builder(options);
   for (const coordinator::Record& record : records) builder.append(now, record.key, record.value);
   if (options.transactional) records.clear();
@@ -14,7 +14,7 @@ void CoordinatorLog::append(std::vector<coordinator::Record> records, const wire
 }
 
 void CoordinatorLog::append_marker(const wire::EndTxnMarker& marker, AppendDone done) {
-  const TimestampMs now = shard_.context().clock.wall_ms();
+  const TimestampMs now = shard_.node().clock.wall_ms();
   stage({{}, wire::end_txn_batch(marker, now), std::move(done), std::nullopt, {}}, now);
 }
 

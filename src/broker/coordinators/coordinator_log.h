@@ -85,7 +85,7 @@ class LogEnvironment : public Interface {
  public:
   LogEnvironment(CoordinatorLog& log, wire::Codec codec) : log_(log), shard_(log.shard()), codec_(codec) {}
 
-  TimestampMs wall_ms() const final { return shard_.context().clock.wall_ms(); }
+  TimestampMs wall_ms() const final { return shard_.node().clock.wall_ms(); }
   int64_t monotonic_ms() const final { return shard_.now_ns() / 1'000'000; }
   void append(std::vector<coordinator::Record> records, CoordinatorLog::AppendDone done) final {
     log_.append(std::move(records), {.codec = codec_}, std::move(done));

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "coordinators/coordinator_kind.h"
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "tributary/base/java_hash.h"
 #include "tributary/wire/messages/create_topics.h"
 
@@ -15,8 +15,8 @@ namespace tributary::broker {
 // Creates the topic when a coordinator is looked up for the first time.
 class CoordinatorTopic {
  public:
-  CoordinatorTopic(PartitionsContext& context, const CoordinatorKind& kind)
-      : context_(context), kind_(kind) {}
+  CoordinatorTopic(PartitionService& partitions, const CoordinatorKind& kind)
+      : partitions_(partitions), kind_(kind) {}
   // `done` runs on the control thread when the topic exists or could not be created. If this node's own
   // controller created it, all shards have it by then. Any thread.
   void ensure(std::function<void()> done);
@@ -32,7 +32,8 @@ class CoordinatorTopic {
   void make();
   void say(const wire::CreateTopicsResponse& made);
 
-  PartitionsContext& context_;
+  PartitionService& partitions_;
+  Node& node_ = partitions_.node;
   const CoordinatorKind& kind_;
   std::vector<std::function<void()>> waiting_;  // while it is being made
 };

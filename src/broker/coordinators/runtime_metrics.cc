@@ -9,10 +9,10 @@ std::string own_metric(const CoordinatorKind& kind, std::string_view name) {
   return fmt::format("tributary_{}_{}", kind.name, name);
 }
 
-void show_loads(MetricSink& sink, const ShardContext& context, const CoordinatorKind& kind) {
+void show_loads(MetricSink& sink, const Node& node, const CoordinatorKind& kind) {
   const auto sum = [&](auto member) {
     double total = 0;
-    for (const auto& shard : context.shards)
+    for (const auto& shard : node.shards)
       total += static_cast<double>((coordinators_of(*shard, kind.topic)->loads().*member).value());
     return total;
   };
@@ -31,8 +31,7 @@ void show_loads(MetricSink& sink, const ShardContext& context, const Coordinator
              fmt::format("Partitions of {} with an active coordinator.", kind.topic), {{"state", "active"}},
              sum(&LoadProbe::active));
   Histogram took;
-  for (const auto& shard : context.shards)
-    coordinators_of(*shard, kind.topic)->loads().load_ms.merge_into(took);
+  for (const auto& shard : node.shards) coordinators_of(*shard, kind.topic)->loads().load_ms.merge_into(took);
   sink.histogram(kafkas + "partition_load_time_ms",
                  fmt::format("Time to load a partition of {}, milliseconds.", kind.topic), {}, took, 1);
 }
@@ -55,8 +54,8 @@ void show_view(MetricSink& sink, const SharedView& shared) {
 
 }  // namespace
 
-void show_runtime(MetricSink& sink, const ShardContext& context, const SharedView& view) {
-  show_loads(sink, context, view.kind());
+void show_runtime(MetricSink& sink, const Node& node, const SharedView& view) {
+  show_loads(sink, node, view.kind());
   show_view(sink, view);
 }
 

@@ -1,11 +1,11 @@
 // Reports the loads and the view of one kind of coordinator.
 #pragma once
 #include "coordinators/shared_view.h"
-#include "shard/shard_context.h"
+#include "shard/node.h"
 
 namespace tributary::broker {
 
 // Any thread.
-void show_runtime(MetricSink& sink, const ShardContext& context, const SharedView& view);
+void show_runtime(MetricSink& sink, const Node& node, const SharedView& view);
 
 }  // namespace tributary::broker

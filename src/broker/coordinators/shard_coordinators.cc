@@ -14,10 +14,10 @@ ShardCoordinators* coordinators_of(Shard& shard, std::string_view topic) {
 }
 
 std::optional<ShardCoordinators::Place> ShardCoordinators::place_of(std::string_view key) {
-  const bool may_lead = shard_.context<ClusterContext>().may_lead(shard_.now_ns());
+  const bool may_lead = view_.partitions().cluster.may_lead(shard_.now_ns());
   if (!topic() || !may_lead || shard_.roles().is_replaced()) return std::nullopt;
   const int32_t partition = partition_of_key(key, static_cast<int32_t>(topic_->partitions.size()));
-  return Place{shard_.context().shard_of(topic_->id, partition), partition};
+  return Place{shard_.node().shard_of(topic_->id, partition), partition};
 }
 
 void ShardCoordinators::release() {

@@ -1,5 +1,5 @@
 #include "coordinators/shared_view.h"
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 
 #include <unistd.h>
 
@@ -34,8 +34,8 @@ int keep_last(const std::string& directory) {
 
 }  // namespace
 
-SharedView::SharedView(PartitionsContext& context, const CoordinatorKind& kind, std::string directory)
-    : context_(context), kind_(kind), directory_(std::move(directory)) {}
+SharedView::SharedView(PartitionService& partitions, const CoordinatorKind& kind, std::string directory)
+    : partitions_(partitions), node_(partitions.node), kind_(kind), directory_(std::move(directory)) {}
 
 Status SharedView::check_directory() const {
   std::error_code error;
@@ -134,8 +134,8 @@ void SharedView::begin_wanted_round() {
 }
 
 void SharedView::hold_all() {
-  auto round = std::make_shared<Round>(context_.shards.size());
-  for (auto& shard : context_.shards) {
+  auto round = std::make_shared<Round>(node_.shards.size());
+  for (auto& shard : node_.shards) {
     shard->post([this, round, &shard = *shard] {
       coordinators_of(shard, kind_.topic)->hold([this, round](const Status& synced) {
         const std::lock_guard lock(round->mutex);
@@ -147,7 +147,7 @@ void SharedView::hold_all() {
 }
 
 void SharedView::all_held(const Round& round) {
-  net::post(context_.disk_pool, [this, synced = round.outcome] {
+  net::post(node_.disk_pool, [this, synced = round.outcome] {
     if (damaged_.load()) return end_round(replace(), RoundEnd::kReplaced);
     if (!synced) return end_round(synced, RoundEnd::kFlushed);
     changed_.store(false);
@@ -172,10 +172,10 @@ void SharedView::end_round(const Status& outcome, RoundEnd end) {
   if (!outcome) {
     failed_flushes.add();
     changed_.store(true);
-    if (context_.storage_log.allow(context_.clock.monotonic_ns()))
+    if (node_.storage_log.allow(node_.clock.monotonic_ns()))
       spdlog::error("cannot flush the {} view to disk: {}", kind_.name, outcome.error().message);
   }
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->post([&hosts = *coordinators_of(*shard, kind_.topic), replaced, flushed = outcome.has_value()] {
       replaced ? hosts.reload() : hosts.go_on(flushed);
     });
@@ -185,7 +185,7 @@ void SharedView::end_round(const Status& outcome, RoundEnd end) {
 }
 
 Status SharedView::finish() {
-  for (auto& shard : context_.shards) coordinators_of(*shard, kind_.topic)->apply_rest();
+  for (auto& shard : node_.shards) coordinators_of(*shard, kind_.topic)->apply_rest();
   const ViewPtr view = opened();
   return view == nullptr ? Status{} : view->flush();
 }

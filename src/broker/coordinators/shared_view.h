@@ -19,11 +19,13 @@
 
 namespace tributary::broker {
 
-struct PartitionsContext;
+class PartitionService;
+struct Node;
 
 class SharedView {
  public:
-  SharedView(PartitionsContext& context, const CoordinatorKind& kind, std::string directory);
+  SharedView(PartitionService& partitions, const CoordinatorKind& kind, std::string directory);
+  PartitionService& partitions() const { return partitions_; }
   const CoordinatorKind& kind() const { return kind_; }
 
   // Checks that the directory can be created and written to. To be called first.
@@ -78,7 +80,8 @@ class SharedView {
   void note_outcome(const Status& outcome);
   std::string directory_of(int number) const;
 
-  PartitionsContext& context_;
+  PartitionService& partitions_;
+  Node& node_;
   const CoordinatorKind& kind_;
   const std::string directory_;  // has a numbered directory for each view; the last one is used
   const coordinator::View::Options options_;

@@ -16,7 +16,7 @@ ViewFeed::ViewFeed(Shard& shard, replica::Partition& partition, SharedView& view
       partition_(&partition),
       view_(view),
       place_{partition.name().partition, partition.topic_id(), view.next_claimant()},
-      read_bytes_(static_cast<size_t>(shard.context().values->get_int(view.kind().load_buffer_setting))) {}
+      read_bytes_(static_cast<size_t>(shard.node().values->get_int(view.kind().load_buffer_setting))) {}
 
 void ViewFeed::start(Offset applied, std::function<void(const Status&)> done) {
   applied_ = applied;
@@ -84,7 +84,7 @@ void ViewFeed::pump() {
 
 void ViewFeed::begin(std::shared_ptr<ViewPiece> piece) {
   working_ = std::move(piece);
-  net::post(shard_.context().disk_pool, [self = shared_from_this(), work = working_] {
+  net::post(shard_.node().disk_pool, [self = shared_from_this(), work = working_] {
     work->run(self->view_, self->place_);
     self->shard_.post([self, work] { self->finished(*work); });
   });
@@ -137,7 +137,7 @@ void ViewFeed::failed(ViewPiece& piece) {
   }
   begun_ = on_started_ == nullptr;
   if (!begun_) return tell_started(piece.status);
-  if (shard_.context().storage_log.allow(shard_.now_ns())) {
+  if (shard_.node().storage_log.allow(shard_.now_ns())) {
     spdlog::error("cannot update the view of {}-{} past offset {}, will retry: {}", view_.kind().topic,
                   place_.partition, applied_, piece.status.error().message);
   }

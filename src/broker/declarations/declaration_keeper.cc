@@ -25,22 +25,23 @@ bool is_unanswered(const declared::Outcomes::value_type& named) {
 
 void DeclarationKeeper::start(DeclarationsPtr declarations, control::ImagePtr image) {
   if (!declarations) declarations = std::make_shared<const config::Declarations>();
-  if (!config::has_role(*context_.values, "broker")) {
+  if (!config::has_role(*node_.values, "broker")) {
     if (declarations->size() > 0)
       spdlog::info(
           "this node is only a controller: topics, users, acls and quotas count in the brokers' files");
     return;
   }
-  inputs_ = {std::move(declarations), std::move(image), context_.values};
+  inputs_ = {std::move(declarations), std::move(image), node_.values};
   declared::Facts facts =
-      declared::facts_of(*inputs_.declarations, *inputs_.image, *inputs_.values, context_.node_id);
+      declared::facts_of(*inputs_.declarations, *inputs_.image, *inputs_.values, node_.node_id);
   if (inputs_.declarations->size() == 0 && facts.marks.empty()) return;
   if (inputs_.image->topic_count() == 0) report_.set_cluster_is_new();
   facts.brokers = INT32_MAX;  // not even this one runs yet
   declared::Plan plan = make_plan(*inputs_.declarations, facts);
   std::erase_if(plan.differences, [](const auto& one) { return one.step != declared::Step::kCreate; });
   publish(inputs_, plan);
-  start_thread();
+  is_active_ = true;
+  job_.run_now();
 }
 
 void DeclarationKeeper::reload(DeclarationsPtr declarations) {
@@ -51,15 +52,16 @@ void DeclarationKeeper::reload(DeclarationsPtr declarations) {
   for (const auto& [name, topic] : declarations->topics) names.insert(name);
   reserve(std::move(names));
   inputs_.declarations = std::move(declarations);
-  if (inputs_.declarations->size() > 0) start_thread();
-  changed_.notify_all();
+  is_active_ = is_active_ || inputs_.declarations->size() > 0;
+  if (is_active_) job_.run_now();
 }
 
 void DeclarationKeeper::follow(control::ImagePtr image) {
   const std::lock_guard lock(mutex_);
   inputs_.image = std::move(image);
-  inputs_.values = context_.values;
-  changed_.notify_all();
+  inputs_.values = node_.values;
+  if (rests_until_ms_ != INT64_MAX)
+    job_.run_after(std::chrono::milliseconds(rests_until_ms_ - cluster_.member->now_ms()));
 }
 
 void DeclarationKeeper::stop() {
@@ -68,44 +70,37 @@ void DeclarationKeeper::stop() {
     stopping_ = true;
   }
   changed_.notify_all();
-  if (thread_.joinable()) thread_.join();
+  job_.stop();
   if (channel_) channel_->close();
 }
 
-void DeclarationKeeper::start_thread() {
-  if (!thread_.joinable()) thread_ = std::thread([this] { run(); });
-}
-
 void DeclarationKeeper::run() {
-  Inputs seen;
   std::unique_lock lock(mutex_);
-  while (!stopping_) {
-    if (seen.declarations != inputs_.declarations) retry_at_ms_ = retry_after_ms_ = 0;
-    seen = inputs_;
-    lock.unlock();
-    const int64_t began = context_.member->now_ms();
-    const bool has_work = compare(seen);
-    const int64_t rest = std::clamp<int64_t>(kRestPerWork * (context_.member->now_ms() - began),
-                                             kShortestRestMs, kLongestRestMs);
-    lock.lock();
-    changed_.wait_for(lock, std::chrono::milliseconds(rest),
-                      [&] { return stopping_ || seen.declarations != inputs_.declarations; });
-    changed_.wait(lock, [&] { return stopping_ || has_work || seen != inputs_; });
-  }
+  if (seen_.declarations != inputs_.declarations) retry_at_ms_ = retry_after_ms_ = 0;
+  seen_ = inputs_;
+  rests_until_ms_ = INT64_MAX;
+  lock.unlock();
+  const int64_t began = cluster_.member->now_ms();
+  const bool has_work = compare(seen_);
+  const int64_t ended = cluster_.member->now_ms();
+  const int64_t rest = std::clamp<int64_t>(kRestPerWork * (ended - began), kShortestRestMs, kLongestRestMs);
+  lock.lock();
+  rests_until_ms_ = ended + rest;
+  if (has_work || seen_ != inputs_) job_.run_after(std::chrono::milliseconds(rest));
 }
 
 bool DeclarationKeeper::compare(const Inputs& inputs) {
   const control::Image& image = *inputs.image;
   note_brokers(image);
   // The image of a fenced broker may be old.
-  if (!running_.contains(context_.node_id) || !context_.member->is_registered_in(image)) return false;
-  declared::Facts facts = declared::facts_of(*inputs.declarations, image, *inputs.values, context_.node_id);
+  if (!running_.contains(node_.node_id) || !cluster_.member->is_registered_in(image)) return false;
+  declared::Facts facts = declared::facts_of(*inputs.declarations, image, *inputs.values, node_.node_id);
   facts.marks.merge(marks_);
   passwords_.fill(facts, *inputs.declarations, image, [this] { return !stopping_; });
   if (stopping_) return false;
   const declared::Plan plan = make_plan(*inputs.declarations, facts);
   marks_ = plan.marks;
-  const bool may_ask = context_.member->now_ms() >= retry_at_ms_;
+  const bool may_ask = cluster_.member->now_ms() >= retry_at_ms_;
   // The marks come first: whoever sees a healthy cluster may delete something at once.
   const bool has_marks = may_ask && keep_marks(image);
   publish(inputs, plan);
@@ -120,7 +115,7 @@ void DeclarationKeeper::note_brokers(const control::Image& image) {
     if (broker->active()) running.insert(id);
   if (running == running_) return;
   running_ = std::move(running);
-  running_since_ms_ = context_.member->now_ms();
+  running_since_ms_ = cluster_.member->now_ms();
   retry_at_ms_ = retry_after_ms_ = 0;
 }
 
@@ -137,15 +132,14 @@ void DeclarationKeeper::publish(const Inputs& inputs, const declared::Plan& plan
 }
 
 void DeclarationKeeper::reserve(std::set<std::string, std::less<>> topics) {
-  net::post(context_.control, [this, topics = std::move(topics)]() mutable {
-    context_.remote_controller->reserve_topics(std::move(topics));
+  net::post(node_.control, [this, topics = std::move(topics)]() mutable {
+    cluster_.remote_controller->reserve_topics(std::move(topics));
   });
 }
 
 void DeclarationKeeper::create(const declared::Plan& plan, const control::Image& image,
                                int32_t default_replicas) {
-  const int64_t settled_ms =
-      context_.is_single_node ? INT64_MAX : context_.member->now_ms() - running_since_ms_;
+  const int64_t settled_ms = node_.is_single_node ? INT64_MAX : cluster_.member->now_ms() - running_since_ms_;
   std::vector<const declared::Difference*> due;
   DeclarationReport::Refusals refusals;
   for (const declared::Difference& one : plan.differences) {
@@ -177,7 +171,7 @@ bool DeclarationKeeper::keep_marks(const control::Image& image) {
   std::set<NodeId> registered;
   for (const auto& [id, broker] : image.brokers()) registered.insert(id);
   const auto changes =
-      declared::store_marks(marks_, context_.node_id, registered, declared::broker_defaults(image));
+      declared::store_marks(marks_, node_.node_id, registered, declared::broker_defaults(image));
   if (!changes.empty()) {
     declared::AnyCall call = declared::SettingsCall{};
     auto& resource = std::get<declared::SettingsCall>(call).request.resources.emplace_back();
@@ -186,35 +180,34 @@ bool DeclarationKeeper::keep_marks(const control::Image& image) {
       resource.configs.push_back({key, value ? kSet : kDelete, value, {}});
     auto outcomes = send(call);
     if (outcomes && !(*outcomes)[""].is_done())
-      context_.problems.raise(
-          {kUnrecorded, "",
-           "the cluster cannot record which declarations exist, so a restart would create "
-           "deleted ones again: " +
-               (*outcomes)[""].text(),
-           HealthProblem::Severity::kWarning});
+      node_.problems.raise({kUnrecorded, "",
+                            "the cluster cannot record which declarations exist, so a restart would create "
+                            "deleted ones again: " +
+                                (*outcomes)[""].text(),
+                            HealthProblem::Severity::kWarning});
     if (!outcomes || !(*outcomes)[""].is_done()) return back_off(), false;
   }
-  context_.problems.clear(kUnrecorded);
+  node_.problems.clear(kUnrecorded);
   return true;
 }
 
 void DeclarationKeeper::back_off() {
   retry_after_ms_ = std::clamp(2 * retry_after_ms_, kFirstRetryMs, kLastRetryMs);
-  retry_at_ms_ = context_.member->now_ms() + retry_after_ms_;
+  retry_at_ms_ = cluster_.member->now_ms() + retry_after_ms_;
 }
 
 // Never repeats a request: the next round plans on a newer image.
 template <typename Call>
 void DeclarationKeeper::ask_controller(Call& call) {
-  const auto controller = context_.member->controller();
+  const auto controller = cluster_.member->controller();
   if (!controller) return answer(fail(Errc::kBusy, "there is no active controller"));
   declared::Outcomes refused;
   if constexpr (std::is_same_v<Call, declared::TopicsCall>) {
     wire::Arena arena;
-    if (const control::ImagePtr image = context_.member->image_under_kafka())
+    if (const control::ImagePtr image = cluster_.member->image_under_kafka())
       refused = declared::outcomes_of(control::refuse_tiered(*image, call.request, arena));
   }
-  if (!channel_) channel_ = context_.member->make_channel("declarations");
+  if (!channel_) channel_ = cluster_.member->make_channel("declarations");
   channel_->call<typename Call::Response>(*controller, call.request, declared::kRequestTimeoutMs,
                                           [this, refused](const auto* response) {
                                             if (response == nullptr)
@@ -228,7 +221,7 @@ void DeclarationKeeper::ask_controller(Call& call) {
 }
 
 Result<declared::Outcomes> DeclarationKeeper::send(declared::AnyCall& call) {
-  net::post(context_.control,
+  net::post(node_.control,
             [this, &call] { std::visit([this](auto& one) { this->ask_controller(one); }, call); });
   std::unique_lock lock(mutex_);
   changed_.wait(lock, [this] { return stopping_ || answer_.has_value(); });

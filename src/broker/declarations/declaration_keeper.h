@@ -1,12 +1,11 @@
 // Creates what this broker's files declare and the cluster has never had, and reports other differences.
 // It changes nothing that exists, so brokers with different files cannot undo each other's work. Passwords
-// are slow to compute, so it has a thread of its own, which starts only if there is something to do.
+// are slow to compute, so it is a job, which runs only if there is something to do.
 #pragma once
 #include <condition_variable>
 #include <mutex>
-#include <thread>
 
-#include "cluster/cluster_context.h"
+#include "cluster/cluster_service.h"
 #include "declarations/declaration_report.h"
 #include "tributary/declared/image_facts.h"
 #include "tributary/declared/requests.h"
@@ -21,7 +20,7 @@ class DeclarationKeeper {
  public:
   using DeclarationsPtr = std::shared_ptr<const config::Declarations>;
 
-  explicit DeclarationKeeper(ClusterContext& context) : context_(context), report_(context.problems) {}
+  explicit DeclarationKeeper(ClusterService& cluster) : cluster_(cluster), report_(cluster.node.problems) {}
 
   // Main thread, before links and clients can create topics or ask for the node's health.
   void start(DeclarationsPtr declarations, control::ImagePtr image);
@@ -38,7 +37,6 @@ class DeclarationKeeper {
     bool operator==(const Inputs&) const = default;
   };
 
-  void start_thread();
   void run();
   // Returns whether something is left to do.
   bool compare(const Inputs& inputs);
@@ -54,7 +52,8 @@ class DeclarationKeeper {
   void ask_controller(Call& call);
   void answer(Result<declared::Outcomes> outcomes);
 
-  ClusterContext& context_;
+  ClusterService& cluster_;
+  Node& node_ = cluster_.node;
   DeclarationReport report_;
   std::shared_ptr<net::PeerChannel> channel_;  // control thread
 
@@ -62,15 +61,18 @@ class DeclarationKeeper {
   std::condition_variable changed_;
   Inputs inputs_;
   std::optional<Result<declared::Outcomes>> answer_;
+  bool is_active_ = false;              // there have been declarations
+  int64_t rests_until_ms_ = INT64_MAX;  // also while the job runs, because it then plans its next run
   std::atomic<bool> stopping_{false};
 
-  // Of the own thread.
+  // Of the job.
+  Inputs seen_;
   declared::PasswordChecks passwords_;
   declared::Marks marks_;
   DeclarationReport::Refusals refusals_;
   std::set<NodeId> running_;
   int64_t running_since_ms_ = 0, retry_at_ms_ = 0, retry_after_ms_ = 0;
-  std::thread thread_;
+  JobPool::Job job_{node_.jobs, [this] { run(); }};
 };
 
 }  // namespace tributary::broker

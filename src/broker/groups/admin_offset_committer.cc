@@ -13,12 +13,12 @@ constexpr int16_t kFindsMany = 4;
 constexpr int16_t kFetchesMany = 8;
 }  // namespace
 
-AdminOffsetCommitter::AdminOffsetCommitter(GroupsContext& context, const std::string& link,
+AdminOffsetCommitter::AdminOffsetCommitter(GroupService& service, const std::string& link,
                                            link::GroupOffsets& known, std::function<void(std::string)> fault)
-    : context_(context),
+    : service_(service),
       known_(known),
       fault_(std::move(fault)),
-      channel_(context.brokers().channel(fmt::format("link-{}-groups", link))) {}
+      channel_(service.node.brokers().channel(fmt::format("link-{}-groups", link))) {}
 
 AdminOffsetCommitter::~AdminOffsetCommitter() {
   while_alive_ = {};
@@ -39,14 +39,14 @@ void AdminOffsetCommitter::ask(const Request& request, int16_t min_version) {
 void AdminOffsetCommitter::commit(std::vector<link::GroupOffset> offsets, std::function<void()> done) {
   done_ = std::move(done);
   groups_.clear();
-  const control::ImagePtr& image = context_.partitions->image();
+  const control::ImagePtr& image = service_.partitions.manager->image();
   for (link::GroupOffset& offset : offsets) {
     const control::TopicPtr topic = image->find_topic(offset.feed().into);
     if (topic)
       groups_[offset.group].emplace(Place(topic->name, offset.feed().into_partition), std::move(offset));
   }
-  const auto self = image->find_broker(context_.node_id);
-  const auto* address = self ? endpoint_on(*self, context_.inter_broker_listener) : nullptr;
+  const auto self = image->find_broker(node_.node_id);
+  const auto* address = self ? endpoint_on(*self, node_.inter_broker_listener) : nullptr;
   if (groups_.empty() || address == nullptr) return done_();
   asked_ = {"", address->host, address->port};
   find_request_ = {};

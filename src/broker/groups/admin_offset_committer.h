@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "groups/groups_context.h"
+#include "groups/group_service.h"
 #include "tributary/link/group_offsets.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/net/while_alive.h"
@@ -19,7 +19,7 @@ namespace tributary::broker {
 class AdminOffsetCommitter {
  public:
   // All arguments must outlive this object. `fault` is called for each offset that could not be committed.
-  AdminOffsetCommitter(GroupsContext& context, const std::string& link, link::GroupOffsets& known,
+  AdminOffsetCommitter(GroupService& service, const std::string& link, link::GroupOffsets& known,
                        std::function<void(std::string)> fault);
   ~AdminOffsetCommitter();
 
@@ -43,7 +43,8 @@ class AdminOffsetCommitter {
   template <typename Response, typename Request>
   void ask(const Request& request, int16_t min_version = Request::kMinVersion);
 
-  GroupsContext& context_;
+  GroupService& service_;
+  Node& node_ = service_.node;
   link::GroupOffsets& known_;
   const std::function<void(std::string)> fault_;
   uint64_t committed_ = 0;

@@ -58,7 +58,7 @@ void GroupEnvironment::for_each_topic(const std::function<void(std::string_view)
 
 group::GroupSettings GroupEnvironment::settings(group::GroupType type, std::string_view group) const {
   const auto get = [&](std::string_view name) {
-    return control::group_setting(*shard_.image(), shard_.values(), shard_.context().node_id, group,
+    return control::group_setting(*shard_.image(), shard_.values(), shard_.node().node_id, group,
                                   fmt::format("{}.{}", type_name(type), name));
   };
   group::GroupSettings found{get("session.timeout.ms"), get("heartbeat.interval.ms"),

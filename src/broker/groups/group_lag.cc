@@ -15,26 +15,26 @@ bool has_remote_storage(const control::Image& image, const std::string& topic) {
 
 }  // namespace
 
-GroupLag::GroupLag(GroupsContext& context)
-    : context_(context), interval_ms_(context.values->get_long("group.lag.interval.ms")) {}
+GroupLag::GroupLag(GroupService& service)
+    : service_(service), interval_ms_(service.node.values->get_long("group.lag.interval.ms")) {}
 
 void GroupLag::measure() {
-  if (awaited_ > 0 || !context_.partitions->image()->find_topic(kOffsetsTopic)) return;
+  if (awaited_ > 0 || !service_.partitions.manager->image()->find_topic(kOffsetsTopic)) return;
   awaited_ = 1;
-  began_ns_ = context_.clock.monotonic_ns();
-  read_lag_offsets(context_,
-                   static_cast<size_t>(context_.values->get_long("group.lag.max.offsets.per.partition")),
+  began_ns_ = node_.clock.monotonic_ns();
+  read_lag_offsets(service_,
+                   static_cast<size_t>(node_.values->get_long("group.lag.max.offsets.per.partition")),
                    [this](LagOffsets offsets) { take(std::move(offsets)); });
 }
 
 void GroupLag::refresh() {
-  if (interval_ms_ > 0 && context_.clock.monotonic_ns() >= fresh_until_ns_) measure();
+  if (interval_ms_ > 0 && node_.clock.monotonic_ns() >= fresh_until_ns_) measure();
 }
 
 void GroupLag::take(LagOffsets offsets) {
   offsets_ = std::move(offsets);
-  image_ = context_.partitions->image();
-  now_ = context_.clock.wall_ms();
+  image_ = service_.partitions.manager->image();
+  now_ = node_.clock.wall_ms();
   for (auto& [id, partition] : partitions_) partition.begin_round();
   for (auto& [names, all] : offsets_.by_group_and_topic) {
     const control::TopicPtr topic = image_->find_topic(names.second);
@@ -59,10 +59,10 @@ void GroupLag::ask_leaders() {
   std::erase_if(probes_, [&](const auto& probe) { return !by_leader.contains(probe.first); });
   for (auto& [leader, partitions] : by_leader) {
     const auto broker = image_->find_broker(leader);
-    const auto* address = broker ? endpoint_on(*broker, context_.inter_broker_listener) : nullptr;
+    const auto* address = broker ? endpoint_on(*broker, node_.inter_broker_listener) : nullptr;
     if (address == nullptr) continue;
     ++awaited_;
-    LagProbe& probe = probes_.try_emplace(leader, context_.brokers()).first->second;
+    LagProbe& probe = probes_.try_emplace(leader, node_.brokers()).first->second;
     probe.run(address_of(leader, *address), std::move(partitions), now_, [this] { one_answered(); });
   }
 }
@@ -70,8 +70,8 @@ void GroupLag::ask_leaders() {
 // The advertised address of a single node may work only for its clients, as outside a container. With TLS,
 // the certificate names that address.
 Endpoint GroupLag::address_of(NodeId broker, const control::EndpointImage& advertised) const {
-  const auto own = std::ranges::find(context_.listeners, advertised.listener, &net::BoundListener::name);
-  if (broker != context_.node_id || !context_.is_single_node || own == context_.listeners.end() || own->tls)
+  const auto own = std::ranges::find(node_.listeners, advertised.listener, &net::BoundListener::name);
+  if (broker != node_.node_id || !node_.is_single_node || own == node_.listeners.end() || own->tls)
     return {"", advertised.host, advertised.port};
   return {"", is_every_interface(own->host) ? "127.0.0.1" : own->host, own->port};
 }
@@ -80,14 +80,14 @@ void GroupLag::one_answered() {
   constexpr int64_t kFreshNs = 5'000'000'000, kPausePerRound = 20;
   if (--awaited_ > 0) return;
   publish();
-  const int64_t now_ns = context_.clock.monotonic_ns();
+  const int64_t now_ns = node_.clock.monotonic_ns();
   fresh_until_ns_ = now_ns + std::max(kFreshNs, kPausePerRound * (now_ns - began_ns_));
   offsets_ = {};
   image_.reset();
 }
 
 void GroupLag::publish() {
-  Report report{{}, offsets_.incomplete, context_.clock.monotonic_ns()};
+  Report report{{}, offsets_.incomplete, node_.clock.monotonic_ns()};
   for (const auto& [names, all] : offsets_.by_group_and_topic) {
     if (all.empty()) continue;
     const Uuid topic = image_->find_topic(names.second)->id;
@@ -128,8 +128,7 @@ void GroupLag::show(MetricSink& sink) const {
   std::unique_lock lock(mutex_);
   const auto report = report_;
   lock.unlock();
-  if (!report ||
-      (context_.clock.monotonic_ns() - report->made_ns) / 1'000'000 > interval_ms_ + kLongestRoundMs)
+  if (!report || (node_.clock.monotonic_ns() - report->made_ns) / 1'000'000 > interval_ms_ + kLongestRoundMs)
     return;
   sink.gauge("tributary_consumergroup_lag_incomplete",
              "Partitions of __consumer_offsets with groups whose lag is not measured.", {},

@@ -12,7 +12,7 @@ namespace tributary::broker {
 
 class GroupLag {
  public:
-  explicit GroupLag(GroupsContext& context);
+  explicit GroupLag(GroupService& service);
 
   int64_t interval_ms() const { return interval_ms_; }  // 0: never
   void measure();                                       // does nothing while a round runs
@@ -41,7 +41,8 @@ class GroupLag {
   void publish();
   static std::vector<LagHistory::Lag> by_group(const std::vector<Row>& rows);
 
-  GroupsContext& context_;
+  GroupService& service_;
+  Node& node_ = service_.node;
   const int64_t interval_ms_;
   std::map<std::pair<Uuid, int32_t>, link::PartitionLag> partitions_;
   std::map<NodeId, LagProbe> probes_;

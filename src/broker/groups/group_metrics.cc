@@ -10,13 +10,13 @@ namespace {
 using group::CoordinatorProbe;
 
 template <typename Read>
-double sum(const GroupsContext& context, Read read) {
+double sum(const GroupService& service, Read read) {
   double total = 0;
-  for (const auto& shard : context.shards) total += static_cast<double>(read(shard->groups()));
+  for (const auto& shard : service.node.shards) total += static_cast<double>(read(shard->groups()));
   return total;
 }
 
-void show_by_state(MetricSink& sink, const GroupsContext& context) {
+void show_by_state(MetricSink& sink, const GroupService& service) {
   constexpr std::string_view kPrefix = "kafka_coordinator_group_groupmetadatamanager_numgroups";
   struct State {
     std::string_view suffix;
@@ -28,15 +28,15 @@ void show_by_state(MetricSink& sink, const GroupsContext& context) {
                                {"empty", &CoordinatorProbe::empty},
                                {"dead", &CoordinatorProbe::dead}};
   sink.gauge(kPrefix, "Groups in memory. Groups without members may be only in the group view.", {},
-             sum(context, [](ShardGroups& groups) { return groups.coordinators().cached_groups.value(); }));
+             sum(service, [](ShardGroups& groups) { return groups.coordinators().cached_groups.value(); }));
   for (const State& state : kStates) {
     sink.gauge(
         std::string(kPrefix).append(state.suffix), "Classic groups in memory that are in this state.", {},
-        sum(context, [&](ShardGroups& groups) { return (groups.coordinators().*state.groups).value(); }));
+        sum(service, [&](ShardGroups& groups) { return (groups.coordinators().*state.groups).value(); }));
   }
 }
 
-void show_modern(MetricSink& sink, const GroupsContext& context, group::GroupType type) {
+void show_modern(MetricSink& sink, const GroupService& service, group::GroupType type) {
   constexpr std::array<std::string_view, group::kModernStateNames.size()> kLabels{
       "empty", "assigning", "reconciling", "stable", "not_ready"};
   const std::string prefix = fmt::format("kafka_server_group_coordinator_metrics_{}_group", type_name(type));
@@ -46,17 +46,17 @@ void show_modern(MetricSink& sink, const GroupsContext& context, group::GroupTyp
       continue;
     sink.gauge(
         prefix + "_count", "Groups of this protocol in memory, by state.", {{"state", kLabels[i]}},
-        sum(context, [&](ShardGroups& groups) { return groups.coordinators().of(type).groups[i].value(); }));
+        sum(service, [&](ShardGroups& groups) { return groups.coordinators().of(type).groups[i].value(); }));
   }
   sink.counter(
       prefix + "_rebalance_count", "New epochs of groups of this protocol.", {},
-      sum(context, [&](ShardGroups& groups) { return groups.coordinators().of(type).rebalances.value(); }));
+      sum(service, [&](ShardGroups& groups) { return groups.coordinators().of(type).rebalances.value(); }));
 }
 
-void show_coordinators(MetricSink& sink, const GroupsContext& context) {
+void show_coordinators(MetricSink& sink, const GroupService& service) {
   const auto count = [&](std::string_view name, std::string_view help, Counter CoordinatorProbe::* counter) {
     sink.counter(name, help, {},
-                 sum(context, [&](ShardGroups& groups) { return (groups.coordinators().*counter).value(); }));
+                 sum(service, [&](ShardGroups& groups) { return (groups.coordinators().*counter).value(); }));
   };
   count("kafka_server_group_coordinator_metrics_group_completed_rebalance_count", "Rebalances completed.",
         &CoordinatorProbe::completed_rebalances);
@@ -72,17 +72,17 @@ void show_coordinators(MetricSink& sink, const GroupsContext& context) {
         "Idle groups dropped from memory to stay within its limit; the group view keeps them.",
         &CoordinatorProbe::evicted_groups);
   sink.gauge("tributary_group_cached_offsets", "Committed offsets in memory.", {},
-             sum(context, [](ShardGroups& groups) { return groups.coordinators().cached_offsets.value(); }));
+             sum(service, [](ShardGroups& groups) { return groups.coordinators().cached_offsets.value(); }));
 }
 
 }  // namespace
 
-void show_groups(MetricSink& sink, const GroupsContext& context) {
-  show_by_state(sink, context);
-  show_modern(sink, context, group::GroupType::kConsumer);
-  show_modern(sink, context, group::GroupType::kStreams);
-  show_coordinators(sink, context);
-  show_runtime(sink, context, context.groups.view);
+void show_groups(MetricSink& sink, const GroupService& service) {
+  show_by_state(sink, service);
+  show_modern(sink, service, group::GroupType::kConsumer);
+  show_modern(sink, service, group::GroupType::kStreams);
+  show_coordinators(sink, service);
+  show_runtime(sink, service.node, service.view);
 }
 
 }  // namespace tributary::broker

@@ -1,12 +1,12 @@
 // Reports the counters of the coordinators and their view, with the names of Kafka's dashboards if there are
 // any.
 #pragma once
-#include "groups/groups_context.h"
+#include "groups/group_service.h"
 #include "tributary/base/metrics.h"
 
 namespace tributary::broker {
 
 // Any thread.
-void show_groups(MetricSink& sink, const GroupsContext& context);
+void show_groups(MetricSink& sink, const GroupService& service);
 
 }  // namespace tributary::broker

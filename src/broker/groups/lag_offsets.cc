@@ -58,10 +58,10 @@ Status read_offsets_of(group::View& view, const control::Image& image, int32_t p
 // Reports when nobody holds it any more: a coordinator that ends drops its questions.
 class LagOffsetsCollector {
  public:
-  LagOffsetsCollector(GroupsContext& context, std::function<void(LagOffsets)> done)
-      : image(context.partitions->image()), context_(context), done_(std::move(done)) {}
+  LagOffsetsCollector(GroupService& service, std::function<void(LagOffsets)> done)
+      : image(service.partitions.manager->image()), service_(service), done_(std::move(done)) {}
   ~LagOffsetsCollector() {
-    net::post(context_.control,
+    net::post(node_.control,
               [done = std::move(done_), all = std::move(all_)]() mutable { done(std::move(all)); });
   }
 
@@ -74,7 +74,8 @@ class LagOffsetsCollector {
   const control::ImagePtr image;
 
  private:
-  GroupsContext& context_;
+  GroupService& service_;
+  Node& node_ = service_.node;
   std::function<void(LagOffsets)> done_;
   std::mutex mutex_;
   LagOffsets all_;
@@ -94,9 +95,9 @@ void ask_for_offsets(GroupHost& host, size_t limit, const std::shared_ptr<LagOff
 
 }  // namespace
 
-void read_lag_offsets(GroupsContext& context, size_t limit, std::function<void(LagOffsets)> done) {
-  const auto collector = std::make_shared<LagOffsetsCollector>(context, std::move(done));
-  for (auto& shard : context.shards) {
+void read_lag_offsets(GroupService& service, size_t limit, std::function<void(LagOffsets)> done) {
+  const auto collector = std::make_shared<LagOffsetsCollector>(service, std::move(done));
+  for (auto& shard : service.node.shards) {
     shard->post([&shard = *shard, limit, collector] {
       shard.groups().for_each([&](GroupHost& host) { ask_for_offsets(host, limit, collector); });
     });

@@ -1,7 +1,7 @@
 // Reads the committed offsets and the assigned partitions of the groups that this broker coordinates, for
 // GroupLag.
 #pragma once
-#include "groups/groups_context.h"
+#include "groups/group_service.h"
 
 namespace tributary::broker {
 
@@ -16,6 +16,6 @@ struct LagOffsets {
 
 // Reads from the view, so no group is loaded into its coordinator. `limit` is the number of offsets after
 // which a partition's other groups are left out. Calls `done` on the control thread.
-void read_lag_offsets(GroupsContext& context, size_t limit, std::function<void(LagOffsets)> done);
+void read_lag_offsets(GroupService& service, size_t limit, std::function<void(LagOffsets)> done);
 
 }  // namespace tributary::broker

@@ -44,10 +44,10 @@ group::CoordinatorConfig config_of(const config::Values& values) {
 
 }  // namespace
 
-ShardGroups::ShardGroups(Shard& shard)
-    : ShardHosts(shard, shard.context<GroupsContext>().groups.view),
-      config_(config_of(*shard.context().values)),
-      protocols_(shard.context().values->get_list("group.coordinator.rebalance.protocols")) {}
+ShardGroups::ShardGroups(Shard& shard, GroupService& service)
+    : ShardHosts(shard, service.view),
+      config_(config_of(*shard.node().values)),
+      protocols_(shard.node().values->get_list("group.coordinator.rebalance.protocols")) {}
 
 void ShardGroups::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
   if (before && now) cluster_.follow(*before, *now);

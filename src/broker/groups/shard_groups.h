@@ -3,13 +3,13 @@
 #include "coordinators/shard_coordinators.h"
 #include "groups/cluster_watch.h"
 #include "groups/group_host.h"
-#include "groups/groups_context.h"
+#include "groups/group_service.h"
 
 namespace tributary::broker {
 
 class ShardGroups final : public ShardHosts<GroupHost> {
  public:
-  explicit ShardGroups(Shard& shard);
+  ShardGroups(Shard& shard, GroupService& service);
 
   void on_image(const control::ImagePtr& before, const control::ImagePtr& now) override;
   void on_deleted_topics(const std::shared_ptr<const std::vector<std::string>>& names) override;

@@ -25,14 +25,14 @@ constexpr size_t kBrokersOfRound = 6;
 // A load also depends on what no stamp shows, such as the time or a keytab.
 constexpr std::chrono::milliseconds kLoadAgeOfRound{5000}, kLoadAgeAfterFault{15'000}, kLoadAge{600'000};
 
-PeerRoutes running_routes(const ClusterContext& context, const config::Listeners& listeners) {
+PeerRoutes running_routes(const ClusterService& cluster, const config::Listeners& listeners) {
   PeerRoutes routes;
-  if (context.is_single_node) return routes;
+  if (cluster.node.is_single_node) return routes;
   if (!listeners.controller.empty())
-    routes.to_controllers = PeerRoute{listeners.controller.front(), context.to_controllers};
-  if (config::has_role(*context.values, "broker"))
-    routes.to_brokers = PeerRoute{listeners.inter_broker, context.to_brokers};
-  if (const auto seeds = Seeds::from(*context.values); seeds && !seeds->has_services())
+    routes.to_controllers = PeerRoute{listeners.controller.front(), cluster.node.to_controllers};
+  if (config::has_role(*cluster.node.values, "broker"))
+    routes.to_brokers = PeerRoute{listeners.inter_broker, cluster.node.to_brokers};
+  if (const auto seeds = Seeds::from(*cluster.node.values); seeds && !seeds->has_services())
     routes.seeds = seeds->look_up().servers;
   return routes;
 }
@@ -64,45 +64,45 @@ std::string cut_json(PeerId id, const Endpoint& address, std::string_view cause)
 
 }  // namespace
 
-NodeChecks::NodeChecks(ClusterContext& context, const config::Listeners& listeners,
-                       NextStartReader::Files files)
-    : context_(context),
-      probes_(std::make_shared<PeerProbes>(context, running_routes(context, listeners), false,
-                                           [this] { on_progress(); })),
-      start_check_(context, std::move(files), *probes_, [this] { on_progress(); }),
-      timer_(context.control),
-      values_(context.values),
-      settings_(shared_settings(*values_)) {
-  context.checks = this;
+void NodeChecks::start(const config::Listeners& listeners, NextStartReader::Files files) {
+  const auto progress = [this] { on_progress(); };
+  probes_ = std::make_shared<PeerProbes>(cluster_, running_routes(cluster_, listeners), false, progress);
+  start_check_.emplace(cluster_, std::move(files), *probes_, progress);
+  values_ = node_.values;
+  settings_ = shared_settings(*values_);
+  net::post(node_.control, [this] { tick(); });
+  node_.every(std::chrono::milliseconds(kCheckTick).count(), [this] { tick(); });
 }
 
-void NodeChecks::start() {
-  net::post(context_.control, [this] { tick(); });
+void NodeChecks::release() {
+  rounds_.clear();
+  start_check_.reset();
+  probes_.reset();
 }
 
 void NodeChecks::each_probes(const std::function<void(PeerProbes&)>& work) {
   work(*probes_);
-  if (PeerProbes* rehearsal = start_check_.rehearsal()) work(*rehearsal);
+  if (PeerProbes* rehearsal = start_check_->rehearsal()) work(*rehearsal);
 }
 
 // Rules count only while this node depends on one.
 bool NodeChecks::have_credentials_changed() {
-  const control::ImagePtr image = context_.metadata_source->follower().image();
-  const uint64_t rules = image ? image->rules().fingerprint() : 0, tls = context_.security->tls().changes();
+  const control::ImagePtr image = cluster_.metadata_source->follower().image();
+  const uint64_t rules = image ? image->rules().fingerprint() : 0, tls = node_.security->tls().changes();
   const bool has_other_rules =
       std::exchange(rules_, rules) != rules &&
       std::ranges::any_of(probes_->peers(), [](const auto& peer) { return peer.second.answer.is_by_rule; });
-  const bool was_reloaded = std::exchange(values_, context_.values) != context_.values;
+  const bool was_reloaded = std::exchange(values_, node_.values) != node_.values;
   if (was_reloaded) settings_ = shared_settings(*values_);
   return std::exchange(tls_changes_, tls) != tls || was_reloaded || has_other_rules;
 }
 
 // A peer that does not answer is mostly down, and says so itself when it is back.
 void NodeChecks::tick() {
-  const bool has_changed = have_credentials_changed(), has_fault = start_check_.has_fault();
-  start_check_.read_files(has_changed ? std::chrono::milliseconds(0)
-                          : has_fault ? kLoadAgeAfterFault
-                                      : kLoadAge);
+  const bool has_changed = have_credentials_changed(), has_fault = start_check_->has_fault();
+  start_check_->read_files(has_changed ? std::chrono::milliseconds(0)
+                           : has_fault ? kLoadAgeAfterFault
+                                       : kLoadAge);
   if (++ticks_ % kTicksPerProbe == 0) probes_->make_oldest_due(1);
   probes_->make_due([](PeerId, const ProbedPeer& peer) { return peer.outcome == ProbeOutcome::kRefused; });
   each_probes([&](PeerProbes& probes) {
@@ -112,19 +112,15 @@ void NodeChecks::tick() {
     probes.run();
   });
   on_progress();
-  timer_.expires_after(kCheckTick);
-  timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) tick();
-  });
 }
 
 void NodeChecks::check_now(Done done) {
-  net::post(context_.control, [this, done = std::move(done)]() mutable { begin_round(std::move(done)); });
+  net::post(node_.control, [this, done = std::move(done)]() mutable { begin_round(std::move(done)); });
 }
 
 void NodeChecks::begin_round(Done done) {
   const bool has_changed = have_credentials_changed();
-  start_check_.read_files(has_changed ? std::chrono::milliseconds(0) : kLoadAgeOfRound);
+  start_check_->read_files(has_changed ? std::chrono::milliseconds(0) : kLoadAgeOfRound);
   each_probes([&](PeerProbes& probes) {
     probes.follow_cluster();
     if (has_changed) probes.make_all_due();
@@ -132,16 +128,16 @@ void NodeChecks::begin_round(Done done) {
     probes.make_oldest_due(kBrokersOfRound);
     probes.run();
   });
-  const auto round = rounds_.emplace_back(std::make_shared<Round>(
-      Round{std::move(done), boost::asio::steady_timer(context_.control, kCutPatience)}));
-  round->deadline.async_wait([this, round](const boost::system::error_code& error) {
+  const auto round =
+      rounds_.emplace_back(std::make_shared<Round>(Round{std::move(done), net::Timer(node_.control)}));
+  round->deadline.after(kCutPatience, [this, round] {
     round->is_overdue = true;
-    if (!error) on_progress();
+    on_progress();
   });
   for (const auto& [id, peer] : probes_->peers()) {
     if (peer.address.host.empty()) continue;
     ++round->open_connections;
-    net::check_for_cut(context_.control, peer.address, kCutPatience,
+    net::check_for_cut(node_.control, peer.address, kCutPatience,
                        [this, round, key = id, address = peer.address](bool is_cut) {
                          if (is_cut) round->cuts.emplace(key, address);
                          if (--round->open_connections == 0) on_progress();
@@ -169,11 +165,11 @@ std::vector<std::string> NodeChecks::cuts_of(const Round& round) const {
 void NodeChecks::on_progress() {
   publish_peers();
   note_controller_logins();
-  start_check_.publish();
-  const bool is_settled = probes_->is_settled() && start_check_.is_settled();
+  start_check_->publish();
+  const bool is_settled = probes_->is_settled() && start_check_->is_settled();
   std::erase_if(rounds_, [&](const std::shared_ptr<Round>& round) {
     if (round->open_connections > 0 || !(is_settled || round->is_overdue)) return false;
-    start_check_.note_delay();
+    start_check_->note_delay();
     round->deadline.cancel();
     std::exchange(round->done, nullptr)(cuts_of(*round));
     return true;
@@ -185,14 +181,13 @@ void NodeChecks::publish_peers() {
   std::map<NodeId, const SharedSettings*> settings;
   std::map<NodeId, int64_t> told_ms;
   for (const auto& [id, peer] : probes_->peers()) {
-    if (peer.outcome == ProbeOutcome::kRefused)
-      refusals.push_back(refusal_problem(context_.node_id, id, peer));
+    if (peer.outcome == ProbeOutcome::kRefused) refusals.push_back(refusal_problem(node_.node_id, id, peer));
     if (peer.outcome != ProbeOutcome::kAdmitted || id.is_seed() || peer.tried_ms < told_ms[id.node]) continue;
     told_ms[id.node] = peer.tried_ms;
     settings[id.node] = &peer.answer.settings;
   }
-  replace_problems(context_.problems, kPeerConnection, std::move(refusals));
-  replace_problems(context_.problems, kSettingsDiffer, compare_settings(settings_, settings));
+  replace_problems(node_.problems, kPeerConnection, std::move(refusals));
+  replace_problems(node_.problems, kSettingsDiffer, compare_settings(settings_, settings));
 }
 
 void NodeChecks::note_controller_logins() {
@@ -217,40 +212,40 @@ std::string NodeChecks::answer(std::string_view question, const security::Caller
                                const net::BoundListener& listener) {
   const auto asked = read_probe_question(question);
   if (!asked || (listener.sasl && caller.principal.is_anonymous())) return "";
-  const control::ImagePtr image = context_.metadata_source->follower().image();
+  const control::ImagePtr image = cluster_.metadata_source->follower().image();
   ProbeAnswer answer;
-  if (const auto& authorizer = context_.access_control->authorizer) {
+  if (const auto& authorizer = node_.access_control->authorizer) {
     if (!authorizer
              ->decide(image ? &image->rules() : nullptr, caller, security::AclOperation::kClusterAction,
                       security::AclResource::cluster())
              .allowed) {
       answer.refusal = fmt::format("this node logs in as {}, which is not in super.users of node {}",
-                                   security::shown(caller.principal.text), raw(context_.node_id));
+                                   security::shown(caller.principal.text), raw(node_.node_id));
       return to_text(answer);
     }
     answer.is_by_rule = !authorizer->is_super_user(caller.principal);
   }
   answer.settings = settings_;
-  for (const NodeSasl::Login& login : context_.security->sasl().own_logins()) {
+  for (const NodeSasl::Login& login : node_.security->sasl().own_logins()) {
     if (!login.user.empty() && !login.is_refused && !config::has_role(*values_, "broker"))
       answer.logins.emplace_back(login.mechanism, login.user);
   }
   if (asked->is_rehearsal) {
-    const Status trusted = context_.security->tls().check_server(listener.name, asked->chain, asked->host);
+    const Status trusted = node_.security->tls().check_server(listener.name, asked->chain, asked->host);
     if (!trusted) answer.refusal = "that node would not trust this one: " + trusted.error().message;
     return to_text(answer);
   }
   if ((image && image->find_broker(asked->node)) || probes_->peers().contains({false, asked->node}))
-    start_check_.note_visitor(
+    start_check_->note_visitor(
         {!listener.for_controllers, asked->node},
         {listener.name, caller, asked->mechanism,
-         context_.security->sasl().plain_password(listener.name, caller.principal.name()), asked->subject});
+         node_.security->sasl().plain_password(listener.name, caller.principal.name()), asked->subject});
   if (asked->wants_probe) {
     each_probes([&](PeerProbes& probes) {
       probes.make_due([&](PeerId id, const ProbedPeer&) { return id.node == asked->node; });
     });
   }
-  start_check_.publish();
+  start_check_->publish();
   return to_text(answer);
 }
 

@@ -7,6 +7,7 @@
 
 #include "health/start_check.h"
 #include "tributary/config/resolve.h"
+#include "tributary/net/timer.h"
 
 namespace tributary::broker {
 
@@ -17,9 +18,10 @@ class NodeChecks {
  public:
   using Done = std::function<void(std::vector<std::string>)>;
 
-  // The metadata source must be there.
-  NodeChecks(ClusterContext& context, const config::Listeners& listeners, NextStartReader::Files files);
-  void start();  // any thread
+  explicit NodeChecks(ClusterService& cluster) : cluster_(cluster) {}
+  // When the cluster is open, and before the control thread runs.
+  void start(const config::Listeners& listeners, NextStartReader::Files files);
+  void release();  // destroys what may hold requests
 
   // `done` gets a JSON object for each peer that cannot be reached, on the control thread. The node's
   // problems are up to date then. Any thread.
@@ -29,7 +31,7 @@ class NodeChecks {
                      const net::BoundListener& listener);
 
   // Says which node would be locked out if the logins in these settings were taken over. Control thread.
-  std::string lockout_by(const config::Values& reloaded) const { return start_check_.lockout_by(reloaded); }
+  std::string lockout_by(const config::Values& reloaded) const { return start_check_->lockout_by(reloaded); }
 
   // Those of the controllers, which the tool may not be able to ask. Any thread.
   std::set<UserLogin> controller_logins() const;
@@ -37,7 +39,7 @@ class NodeChecks {
  private:
   struct Round {
     Done done;
-    boost::asio::steady_timer deadline;
+    net::Timer deadline;
     std::map<PeerId, Endpoint> cuts = {};
     size_t open_connections = 0;
     bool is_overdue = false;
@@ -52,10 +54,10 @@ class NodeChecks {
   void publish_peers();
   void note_controller_logins();
 
-  ClusterContext& context_;
-  const std::shared_ptr<PeerProbes> probes_;
-  StartCheck start_check_;
-  boost::asio::steady_timer timer_;
+  ClusterService& cluster_;
+  Node& node_ = cluster_.node;
+  std::shared_ptr<PeerProbes> probes_;
+  std::optional<StartCheck> start_check_;
   uint64_t ticks_ = 0;
   std::list<std::shared_ptr<Round>> rounds_;
   mutable std::mutex mutex_;

@@ -19,9 +19,9 @@ struct SentProbe {
 
 }  // namespace
 
-PeerProbes::PeerProbes(ClusterContext& context, PeerRoutes routes, bool is_rehearsal,
+PeerProbes::PeerProbes(ClusterService& cluster, PeerRoutes routes, bool is_rehearsal,
                        std::function<void()> on_outcome)
-    : context_(context),
+    : cluster_(cluster),
       routes_(std::move(routes)),
       is_rehearsal_(is_rehearsal),
       on_outcome_(std::move(on_outcome)) {}
@@ -33,9 +33,9 @@ bool PeerProbes::is_settled() const {
 // Voters that are fixed in the files have only one address, whatever listeners they have.
 std::map<PeerId, Endpoint> PeerProbes::find_peers() const {
   std::map<PeerId, Endpoint> found;
-  MetadataSource& source = *context_.metadata_source;
+  MetadataSource& source = *cluster_.metadata_source;
   if (routes_.to_controllers) {
-    for (const quorum::Voter& voter : source.quorum().describe(context_.clock.wall_ms()).nodes) {
+    for (const quorum::Voter& voter : source.quorum().describe(node_.clock.wall_ms()).nodes) {
       const auto named =
           std::ranges::find(voter.endpoints, routes_.to_controllers->listener, &Endpoint::name);
       if (named != voter.endpoints.end()) {
@@ -54,7 +54,7 @@ std::map<PeerId, Endpoint> PeerProbes::find_peers() const {
       if (!broker->fenced) found[{true, id}] = at != nullptr ? Endpoint{"", at->host, at->port} : Endpoint{};
     }
   }
-  std::erase_if(found, [&](const auto& peer) { return peer.first.node == context_.node_id; });
+  std::erase_if(found, [&](const auto& peer) { return peer.first.node == node_.node_id; });
   return found;
 }
 
@@ -99,20 +99,20 @@ void PeerProbes::begin(PeerId id, ProbedPeer& peer) {
   const std::optional<PeerRoute>& route = id.is_broker ? routes_.to_brokers : routes_.to_controllers;
   TRIBUTARY_ASSERT(route.has_value(), "there is no way to {} {}", id.role(), raw(id.node));
   peer.is_due = false;
-  peer.tried_ms = context_.clock.monotonic_ns() / 1'000'000;
+  peer.tried_ms = node_.clock.monotonic_ns() / 1'000'000;
   if (peer.address.host.empty()) {
     peer.outcome = ProbedPeer::Outcome::kRefused;
     peer.cause = fmt::format("it has no listener {}", route->listener);
     return;
   }
   const auto sent = std::make_shared<SentProbe>();
-  sent->text = to_text(ProbeQuestion{
-      context_.node_id, std::string(route->security.sasl ? route->security.sasl->mechanism() : ""),
-      peer.wants_probe && !is_rehearsal_, is_rehearsal_, route->chain, route->host,
-      context_.security->tls().own_subject(route->listener)});
+  sent->text = to_text(
+      ProbeQuestion{node_.node_id, std::string(route->security.sasl ? route->security.sasl->mechanism() : ""),
+                    peer.wants_probe && !is_rehearsal_, is_rehearsal_, route->chain, route->host,
+                    node_.security->tls().own_subject(route->listener)});
   sent->request.unknown_tags.add(wire::kOwnTag, as_bytes(sent->text));
   peer.wants_probe = false;
-  peer.channel = net::Peers{context_.control, route->security}.channel("probe");
+  peer.channel = net::Peers{node_.control, route->security}.channel("probe");
   peer.channel->call<wire::ApiVersionsResponse>(peer.address, sent->request, kProbeTimeoutMs,
                                                 [weak = weak_from_this(), id, sent, &channel = *peer.channel](
                                                     const wire::ApiVersionsResponse* response) {

@@ -5,7 +5,7 @@
 #include <map>
 #include <memory>
 
-#include "cluster/cluster_context.h"
+#include "cluster/cluster_service.h"
 #include "health/probe_messages.h"
 #include "tributary/wire/messages/api_versions.h"
 
@@ -51,7 +51,7 @@ struct ProbedPeer {
 class PeerProbes : public std::enable_shared_from_this<PeerProbes> {
  public:
   // `on_outcome` is called after each probe.
-  PeerProbes(ClusterContext& context, PeerRoutes routes, bool is_rehearsal, std::function<void()> on_outcome);
+  PeerProbes(ClusterService& cluster, PeerRoutes routes, bool is_rehearsal, std::function<void()> on_outcome);
 
   // The voters, and on a broker also the brokers that are not fenced.
   const std::map<PeerId, ProbedPeer>& peers() const { return peers_; }
@@ -70,7 +70,8 @@ class PeerProbes : public std::enable_shared_from_this<PeerProbes> {
   void begin(PeerId id, ProbedPeer& peer);
   void take(PeerId id, const net::PeerChannel& channel, const wire::ApiVersionsResponse* response);
 
-  ClusterContext& context_;
+  ClusterService& cluster_;
+  Node& node_ = cluster_.node;
   const PeerRoutes routes_;
   const bool is_rehearsal_;
   const std::function<void()> on_outcome_;

@@ -19,26 +19,26 @@ constexpr int kMostReads = 2;  // one may have begun before the last change
 
 }  // namespace
 
-StartCheck::StartCheck(ClusterContext& context, NextStartReader::Files files, const PeerProbes& running,
+StartCheck::StartCheck(ClusterService& cluster, NextStartReader::Files files, const PeerProbes& running,
                        std::function<void()> on_progress)
-    : context_(context),
+    : cluster_(cluster),
       running_(running),
       on_progress_(std::move(on_progress)),
       has_files_(files.load != nullptr),
-      reader_(std::move(files), context.values) {}
+      reader_(std::move(files), cluster.node.values) {}
 
 void StartCheck::read_files(std::chrono::milliseconds most_age) {
   if (!has_files_ || reads_ == kMostReads) return;
   ++reads_;
-  const int64_t now_ns = context_.clock.monotonic_ns();
+  const int64_t now_ns = node_.clock.monotonic_ns();
   const bool is_forced = std::chrono::nanoseconds(now_ns - loaded_ns_) >= most_age;
   if (is_forced) loaded_ns_ = now_ns;
-  net::post(reader_thread_, [this, is_forced, has_moved_on = context_.security->tls().changes() > 0] {
-    net::post(context_.control, [this, next = reader_.read(is_forced, has_moved_on)]() mutable {
+  net::post(reader_thread_, [this, is_forced, has_moved_on = node_.security->tls().changes() > 0] {
+    net::post(node_.control, [this, next = reader_.read(is_forced, has_moved_on)]() mutable {
       --reads_;
       const bool is_new = next.has_value();
       if (is_new) take(*std::move(next));
-      const control::ImagePtr image = context_.metadata_source->follower().image();
+      const control::ImagePtr image = cluster_.metadata_source->follower().image();
       const uint64_t rules = image ? image->rules().fingerprint() : 0;
       if (std::exchange(rules_, rules) != rules || is_new) {
         for (auto& [id, visitor] : visitors_) judge(visitor);
@@ -52,7 +52,7 @@ void StartCheck::take(NextStart next) {
   if (!next.values) {
     rehearsal_.reset();
   } else if (!rehearsal_ || next.stamp != next_.stamp) {
-    rehearsal_ = std::make_shared<PeerProbes>(context_, next.routes, true, on_progress_);
+    rehearsal_ = std::make_shared<PeerProbes>(cluster_, next.routes, true, on_progress_);
     rehearsal_->follow_cluster();
     rehearsal_->run();
   }
@@ -62,20 +62,19 @@ void StartCheck::take(NextStart next) {
 void StartCheck::note_visitor(PeerId id, Visitor visitor) { judge(visitors_[id] = {std::move(visitor)}); }
 
 void StartCheck::judge(JudgedVisitor& visitor) const {
-  const control::ImagePtr image = context_.metadata_source->follower().image();
+  const control::ImagePtr image = cluster_.metadata_source->follower().image();
   visitor.why_shut_out =
       next_.values ? why_shut_out(visitor, *next_.values, image ? &image->rules() : nullptr) : "";
 }
 
 std::string StartCheck::identity_fault(const config::Values& next) const {
   const std::string cluster = next.get_string("cluster.id");
-  if (!cluster.empty() && cluster != context_.cluster_id)
-    return fmt::format("cluster.id is {}, but the data belongs to cluster {}", cluster, context_.cluster_id);
-  if (next.is_set("node.id") && next.get_int("node.id") >= 0 &&
-      next.get_int("node.id") != raw(context_.node_id))
+  if (!cluster.empty() && cluster != node_.cluster_id)
+    return fmt::format("cluster.id is {}, but the data belongs to cluster {}", cluster, node_.cluster_id);
+  if (next.is_set("node.id") && next.get_int("node.id") >= 0 && next.get_int("node.id") != raw(node_.node_id))
     return fmt::format("node.id is {}, but the data belongs to node {}", next.get_int("node.id"),
-                       raw(context_.node_id));
-  const control::ImagePtr image = context_.metadata_source->follower().image();
+                       raw(node_.node_id));
+  const control::ImagePtr image = cluster_.metadata_source->follower().image();
   if (image && image->rules().size() > 0 && !control::accepts_rules(next))
     return "the cluster has ACLs, but authorizer.class.name is not set";
   return "";
@@ -83,15 +82,15 @@ std::string StartCheck::identity_fault(const config::Values& next) const {
 
 std::string StartCheck::role_fault(const config::Values& next) const {
   const auto drops = [&](const char* role) {
-    return config::has_role(*context_.values, role) && !config::has_role(next, role);
+    return config::has_role(*node_.values, role) && !config::has_role(next, role);
   };
-  if (context_.is_single_node || config::is_single_node(next)) return "";
+  if (node_.is_single_node || config::is_single_node(next)) return "";
   if (drops("controller") &&
-      std::ranges::count(context_.metadata_source->quorum().describe(context_.clock.wall_ms()).nodes,
-                         context_.node_id, &quorum::Voter::id) > 0)
+      std::ranges::count(cluster_.metadata_source->quorum().describe(node_.clock.wall_ms()).nodes,
+                         node_.node_id, &quorum::Voter::id) > 0)
     return "it is a voter, but process.roles lacks controller; see: tributary quorum remove";
-  const control::ImagePtr image = context_.metadata_source->follower().image();
-  if (drops("broker") && image && has_own_replica(*image, context_.node_id))
+  const control::ImagePtr image = cluster_.metadata_source->follower().image();
+  if (drops("broker") && image && has_own_replica(*image, node_.node_id))
     return "it has replicas, but process.roles lacks broker; see: tributary broker decommission";
   return "";
 }
@@ -119,7 +118,7 @@ std::string StartCheck::rehearsal_fault() const {
 }
 
 bool StartCheck::is_member(NodeId node) const {
-  const control::ImagePtr image = context_.metadata_source->follower().image();
+  const control::ImagePtr image = cluster_.metadata_source->follower().image();
   const auto broker = image ? image->find_broker(node) : nullptr;
   return (broker && !broker->fenced) || running_.peers().contains({false, node});
 }
@@ -151,7 +150,7 @@ std::string StartCheck::find_fault() const {
 }
 
 void StartCheck::publish() {
-  HealthProblems& problems = context_.problems;
+  HealthProblems& problems = node_.problems;
   const std::string fault = find_fault();
   has_fault_ = !fault.empty();
   if (is_settled()) problems.clear(kStartNotChecked, kLateCheck);
@@ -187,11 +186,10 @@ void StartCheck::note_delay() {
            (now == running_.peers().end() || now->second.is_settled());
   };
   if (reads_ == 0 && (!rehearsal_ || std::ranges::none_of(rehearsal_->peers(), is_open))) return;
-  context_.problems.raise(
-      {std::string(kStartNotChecked), kLateCheck,
-       "this node has not finished the check of its files. If that lasts, look at the disk "
-       "that has them, and at DNS",
-       HealthProblem::Severity::kWarning});
+  node_.problems.raise({std::string(kStartNotChecked), kLateCheck,
+                        "this node has not finished the check of its files. If that lasts, look at the disk "
+                        "that has them, and at DNS",
+                        HealthProblem::Severity::kWarning});
 }
 
 }  // namespace tributary::broker

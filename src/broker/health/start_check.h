@@ -9,7 +9,7 @@ namespace tributary::broker {
 class StartCheck {
  public:
   // `running` has the probes with the credentials in use. `on_progress` is called after each result.
-  StartCheck(ClusterContext& context, NextStartReader::Files files, const PeerProbes& running,
+  StartCheck(ClusterService& cluster, NextStartReader::Files files, const PeerProbes& running,
              std::function<void()> on_progress);
   ~StartCheck() { reader_thread_.drop_handlers(); }
 
@@ -39,7 +39,8 @@ class StartCheck {
   bool is_member(NodeId node) const;
   std::string visitor_fault(const config::Values& next) const;
 
-  ClusterContext& context_;
+  ClusterService& cluster_;
+  Node& node_ = cluster_.node;
   const PeerProbes& running_;
   const std::function<void()> on_progress_;
   const bool has_files_;

@@ -1,6 +1,6 @@
 #include "links/gathering.h"
 
-#include "activity/activity_context.h"
+#include "activity/traffic.h"
 #include "partitions/log_reader.h"
 
 namespace tributary::broker {
@@ -14,7 +14,7 @@ constexpr int64_t kRestMs = 1'000;  // before a retry
 Gathering::Gathering(Shard& shard, replica::Partition& partition, link::GatherTools& tools)
     : shard_(shard),
       partition_(partition),
-      gather_(partition, shard.context().cluster_id, tools, [this] { flush_soon(); }) {
+      gather_(partition, shard.node().cluster_id, tools, [this] { flush_soon(); }) {
   read_on();
 }
 
@@ -77,8 +77,8 @@ void Gathering::flush() {
   flush_due_ = false;
   const Offset end = partition_.log().end_offset();
   Intake intake(partition_);
-  const Status stored = gather_.flush(shard_.context().clock.wall_ms());
-  intake.add_to(traffic_of(shard_));
+  const Status stored = gather_.flush(shard_.node().clock.wall_ms());
+  intake.add_to(shard_.traffic());
   if (partition_.log().end_offset() > end) shard_.appended(partition_);
   if (!stored) {
     say(stored.error());
@@ -86,13 +86,13 @@ void Gathering::flush() {
   }
   const TimestampMs wake = gather_.wake_time();
   if (wake == INT64_MAX) return wake_.cancel();
-  const int64_t wait = wake - shard_.context().clock.wall_ms();
+  const int64_t wait = wake - shard_.node().clock.wall_ms();
   wake_ = shard_.timers().after(std::chrono::milliseconds(std::max(wait, stored ? 1 : kRestMs)),
                                 [this] { flush(); });
 }
 
 void Gathering::say(const Error& error) const {
-  if (!shard_.context().storage_log.allow(shard_.now_ns())) return;
+  if (!shard_.node().storage_log.allow(shard_.now_ns())) return;
   spdlog::error("cannot gather into {}-{}: {}", partition_.name().topic, partition_.name().partition,
                 error.message);
 }

@@ -23,14 +23,14 @@ bool fetches_many(const net::PeerChannel::Served& served) {
 
 }  // namespace
 
-GroupOffsetReplicator::GroupOffsetReplicator(LinksContext& context, const net::Peers& source,
+GroupOffsetReplicator::GroupOffsetReplicator(LinkService& service, const net::Peers& source,
                                              std::shared_ptr<const link::LinkDefinition> link)
-    : context_(context),
+    : service_(service),
       link_(std::move(link)),
       patterns_(*NamePatterns::compile(link_->groups, link_->exclude_groups)),
-      commits_(context, link_->name, offsets_, [this](std::string fault) { note(std::move(fault)); }),
+      commits_(service.groups, link_->name, offsets_, [this](std::string fault) { note(std::move(fault)); }),
       channel_(source.channel(fmt::format("link-{}-groups", link_->name))),
-      timer_(context.control) {
+      timer_(service.node.control) {
   channel_->on_greeting(
       [this](const net::PeerChannel::Served& served) { takes_many_ = fetches_many(served); });
   if (!link_->groups.empty()) rest();
@@ -63,10 +63,9 @@ GroupSyncReport GroupOffsetReplicator::report() const {
 
 void GroupOffsetReplicator::rest() {
   const bool hurries = std::ranges::any_of(promoting_, [](const auto& one) { return !one.second; });
-  timer_.expires_after(std::chrono::milliseconds(hurries ? kWhilePromotingMs : link_->group_sync_ms));
-  timer_.async_wait(while_alive_([this](const boost::system::error_code& error) {
-    if (!error && brokers_.empty()) begin();
-  }));
+  timer_.after(std::chrono::milliseconds(hurries ? kWhilePromotingMs : link_->group_sync_ms), [this] {
+    if (brokers_.empty()) begin();
+  });
 }
 
 void GroupOffsetReplicator::begin() {
@@ -124,13 +123,13 @@ void GroupOffsetReplicator::take(const wire::OffsetFetchResponse* answer) {
   for (const auto& [group, error] : committed.refused)
     note(fmt::format("group {} at the source: {}", group, wire::error_name(error)));
   translate_offsets(
-      context_, link_->name,
+      service_, link_->name,
       offsets_.take(committed, [this](const link::GroupOffset& offset) { return limit_of(offset); }),
       while_alive_([this](std::vector<link::GroupOffset> offsets) { commit(std::move(offsets)); }));
 }
 
 Offset GroupOffsetReplicator::limit_of(const link::GroupOffset& offset) {
-  const Links::Limit limit = context_.links->limit_of(link_->name, offset);
+  const Links::Limit limit = service_.agents->limit_of(link_->name, offset);
   if (limit.offset < 0 && waits_.empty())
     waits_ = fmt::format(
         "group {} waits for its offsets at the source of link {}, which gathers into the same topic",
@@ -156,7 +155,7 @@ void GroupOffsetReplicator::end() {
     offsets_.forget_others();
     for (auto& [partition, is_done] : promoting_) is_done |= last_for_.contains(partition);
     const std::chrono::seconds retention =
-        std::chrono::minutes(context_.values->get_int("offsets.retention.minutes"));
+        std::chrono::minutes(node_.values->get_int("offsets.retention.minutes"));
     if (refreshes_)
       refresh_due_ = std::chrono::steady_clock::now() + std::min(retention / 4, kLongestRefresh);
   }

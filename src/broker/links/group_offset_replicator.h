@@ -3,10 +3,10 @@
 // its groups, and for the offsets of a few groups at a time, so that no more than these are in memory.
 // Control thread.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <memory>
 #include <string>
 #include <vector>
+#include "tributary/net/timer.h"
 
 #include "groups/admin_offset_committer.h"
 #include "links/link_report.h"
@@ -17,7 +17,7 @@ namespace tributary::broker {
 
 class GroupOffsetReplicator {
  public:
-  GroupOffsetReplicator(LinksContext& context, const net::Peers& source,
+  GroupOffsetReplicator(LinkService& service, const net::Peers& source,
                         std::shared_ptr<const link::LinkDefinition> link);
   ~GroupOffsetReplicator();
 
@@ -38,7 +38,8 @@ class GroupOffsetReplicator {
   void note(std::string fault);
   Offset limit_of(const link::GroupOffset& offset);
 
-  LinksContext& context_;
+  LinkService& service_;
+  Node& node_ = service_.node;
   const std::shared_ptr<const link::LinkDefinition> link_;
   const NamePatterns patterns_;
   link::CatalogPtr source_;
@@ -52,7 +53,7 @@ class GroupOffsetReplicator {
   std::map<SourcePartition, bool> promoting_;
   std::chrono::steady_clock::time_point refresh_due_ = {};
   std::shared_ptr<net::PeerChannel> channel_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
 
   // The current round.
   std::set<SourcePartition> last_for_;  // those of promoting_ for which it can be the last one

@@ -27,20 +27,20 @@ std::vector<std::shared_ptr<const link::GatherFlow>> compile(const link::LinkDef
 }
 }  // namespace
 
-LinkAgent::LinkAgent(LinksContext& context, link::LinkDefinition definition, client::Security security)
-    : context_(context),
+LinkAgent::LinkAgent(LinkService& service, link::LinkDefinition definition, client::Security security)
+    : service_(service),
       link_(std::make_shared<const link::LinkDefinition>(std::move(definition))),
       security_(std::make_shared<const client::Security>(std::move(security))),
       gathers_(compile(*link_)),
       throttle_(throttle_of(*link_)),
-      source_({context.control, *security_}, link_, [this] { plan_soon(); }),
-      coordinator_(context, link_->name, [this] { plan_soon(); }),
-      groups_(context, {context.control, *security_}, link_),
-      plan_timer_(context.control),
-      work_(context.shards.size()) {}
+      source_({service.node.control, *security_}, link_, [this] { plan_soon(); }),
+      coordinator_(service, link_->name, [this] { plan_soon(); }),
+      groups_(service, {service.node.control, *security_}, link_),
+      plan_timer_(service.node.control),
+      work_(service.node.shards.size()) {}
 
 LinkAgent::~LinkAgent() {
-  for (auto& shard : context_.shards)
+  for (auto& shard : node_.shards)
     shard->post([&shard = *shard, name = link_->name] { shard.links().set(name, nullptr); });
 }
 
@@ -76,16 +76,15 @@ LinkReport LinkAgent::report() const {
 
 void LinkAgent::plan_soon() {
   if (std::exchange(plan_due_, true)) return;
-  plan_timer_.expires_after(kPlanAfter);
-  plan_timer_.async_wait(while_alive_([this](const boost::system::error_code& error) {
+  plan_timer_.after(kPlanAfter, [this] {
     plan_due_ = false;
-    if (!error) plan();
-  }));
+    plan();
+  });
 }
 
 void LinkAgent::plan() {
-  context_.control.assert_owner();
-  speaks_ = link::coordinator_of(link_->name, *image_) == context_.node_id;
+  node_.control.assert_owner();
+  speaks_ = link::coordinator_of(link_->name, *image_) == node_.node_id;
   source_.want_configs(speaks_);
   if (!source_.catalog()) return;
   link::Plan plan = make_plan();
@@ -99,19 +98,19 @@ void LinkAgent::plan() {
 // Replays go on in a cluster that is held, because a recovery needs them.
 link::Plan LinkAgent::make_plan() const {
   const link::SourceCatalog& source = *source_.catalog();
-  if (std::string held = context_.hold.reason(); !held.empty() && source.cluster_id != context_.cluster_id) {
+  if (std::string held = service_.hold.reason(); !held.empty() && source.cluster_id != node_.cluster_id) {
     link::Plan plan;
     plan.fault = std::move(held);
     plan.is_held = true;
     return plan;
   }
-  link::Destination here{*image_, *mirrors_, context_.cluster_id, context_.node_id};
+  link::Destination here{*image_, *mirrors_, node_.cluster_id, node_.node_id};
   for (const std::string_view name : link::mirrored_configs())
-    here.defaults.emplace(name, control::topic_default(*image_, *context_.values, context_.node_id, name));
+    here.defaults.emplace(name, control::topic_default(*image_, *node_.values, node_.node_id, name));
   here.is_archived = [this](const std::string& topic) {
-    const auto patterns = NamePatterns::compile(patterns_in(
-        control::broker_text(*image_, *context_.values, context_.node_id, "tributary.archive.topics")));
-    return context_.has_archive && patterns && patterns->match(topic);
+    const auto patterns = NamePatterns::compile(
+        patterns_in(control::broker_text(*image_, *node_.values, node_.node_id, "tributary.archive.topics")));
+    return service_.has_archive && patterns && patterns->match(topic);
   };
   return link::make_plan(*link_, source, source_.topics(), here);
 }
@@ -147,11 +146,11 @@ void LinkAgent::share_out(std::vector<link::Feed> feeds) {
       work_.size(),
       LinkWork{link_, security_, gathers_, throttle_, source.cluster_id, source.brokers, topic_ids, {}});
   for (link::Feed& feed : feeds)
-    parts[context_.shard_of(feed.into, feed.into_partition)].feeds.push_back(std::move(feed));
+    parts[node_.shard_of(feed.into, feed.into_partition)].feeds.push_back(std::move(feed));
   for (size_t i = 0; i < parts.size(); ++i) {
     if (work_[i] && *work_[i] == parts[i]) continue;
     work_[i] = std::make_shared<const LinkWork>(std::move(parts[i]));
-    Shard& shard = *context_.shards[i];
+    Shard& shard = *node_.shards[i];
     shard.post([&shard, work = work_[i]] { shard.links().set(work->link->name, work); });
   }
 }

@@ -2,16 +2,16 @@
 // its work. If this broker coordinates the link, it also requests the missing topics and settings from the
 // controller. Control thread.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
+#include "tributary/net/timer.h"
 
 #include "links/group_offset_replicator.h"
 #include "links/link_coordinator.h"
 #include "links/link_report.h"
-#include "links/links_context.h"
+#include "links/link_service.h"
 #include "links/shard_links.h"
 #include "links/source_watch.h"
 
@@ -19,7 +19,7 @@ namespace tributary::broker {
 
 class LinkAgent {
  public:
-  LinkAgent(LinksContext& context, link::LinkDefinition definition, client::Security security);
+  LinkAgent(LinkService& service, link::LinkDefinition definition, client::Security security);
   ~LinkAgent();  // the shards stop copying for this link
   LinkAgent(const LinkAgent&) = delete;
   LinkAgent& operator=(const LinkAgent&) = delete;
@@ -37,7 +37,8 @@ class LinkAgent {
   void say_news(const link::Plan& plan);
   void share_out(std::vector<link::Feed> feeds);
 
-  LinksContext& context_;
+  LinkService& service_;
+  Node& node_ = service_.node;
   const std::shared_ptr<const link::LinkDefinition> link_;
   const std::shared_ptr<const client::Security> security_;
   const std::vector<std::shared_ptr<const link::GatherFlow>> gathers_;  // by flow
@@ -47,7 +48,7 @@ class LinkAgent {
   SourceWatch source_;
   LinkCoordinator coordinator_;
   GroupOffsetReplicator groups_;
-  boost::asio::steady_timer plan_timer_;
+  net::Timer plan_timer_;
   bool plan_due_ = false;
   std::map<std::string, std::string> refused_;  // of the last plan, like the next three
   std::map<std::string, std::string> remarks_;
@@ -57,7 +58,6 @@ class LinkAgent {
   bool is_held_ = false;           // that is because of a hold
   bool speaks_ = false;            // this broker coordinates the link
   std::vector<LinkWorkPtr> work_;  // by shard
-  net::WhileAlive while_alive_;
 };
 
 }  // namespace tributary::broker

@@ -1,5 +1,7 @@
 #include "links/link_coordinator.h"
 
+#include "cluster/remote_controller.h"
+
 #include <spdlog/spdlog.h>
 
 #include <deque>
@@ -29,11 +31,11 @@ struct LinkCoordinator::Order {
   std::deque<std::string> texts;
 };
 
-LinkCoordinator::LinkCoordinator(LinksContext& context, std::string link, std::function<void()> plan_again)
-    : controller_(*context.metadata),
+LinkCoordinator::LinkCoordinator(LinkService& service, std::string link, std::function<void()> plan_again)
+    : controller_(*service.cluster.remote_controller),
       link_(std::move(link)),
       plan_again_(std::move(plan_again)),
-      rest_(context.control) {}
+      rest_(service.node.control) {}
 
 void LinkCoordinator::carry_out(link::Plan plan) {
   unmade_.clear();
@@ -183,11 +185,10 @@ void LinkCoordinator::one_done() {
 
 void LinkCoordinator::rest() {
   outstanding_.add();
-  rest_.expires_after(kRest);
-  rest_.async_wait(while_alive_([this](const boost::system::error_code&) {
+  rest_.after(kRest, [this] {
     outstanding_ = Countdown();
     plan_again_();
-  }));
+  });
 }
 
 }  // namespace tributary::broker

@@ -2,15 +2,15 @@
 // adds partitions, and copies the source's settings. Only on the broker that coordinates the link. Control
 // thread.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include "tributary/net/timer.h"
 
 #include "cluster/controller_access.h"
-#include "links/links_context.h"
+#include "links/link_service.h"
 #include "tributary/base/countdown.h"
 #include "tributary/link/plan.h"
 #include "tributary/net/while_alive.h"
@@ -21,7 +21,7 @@ class LinkCoordinator {
  public:
   // `plan_again` is called if there was more to do while the controller was busy, and some time after it has
   // refused something.
-  LinkCoordinator(LinksContext& context, std::string link, std::function<void()> plan_again);
+  LinkCoordinator(LinkService& service, std::string link, std::function<void()> plan_again);
 
   void carry_out(link::Plan plan);
   // Returns the topics here that the controller does not create or extend as the link needs, and why.
@@ -53,7 +53,7 @@ class LinkCoordinator {
   ControllerAccess& controller_;
   const std::string link_;
   const std::function<void()> plan_again_;
-  boost::asio::steady_timer rest_;
+  net::Timer rest_;
   Countdown outstanding_;  // requests; the back-off after a fault counts as one
   bool more_ = false;
   Faults faults_;                 // of the current order

@@ -15,7 +15,7 @@ namespace tributary::broker {
 
 using nlohmann::json;
 
-void ask_links(LinksContext& context, std::function<void(const LinksReport&)> done) {
+void ask_links(LinkService& service, std::function<void(const LinksReport&)> done) {
   struct Asked {
     std::mutex mutex;
     LinksReport report;
@@ -23,7 +23,7 @@ void ask_links(LinksContext& context, std::function<void(const LinksReport&)> do
     std::function<void(const LinksReport&)> done;
   };
   auto asked = std::make_shared<Asked>();
-  asked->left.add(context.shards.size() + 1);
+  asked->left.add(service.node.shards.size() + 1);
   asked->done = std::move(done);
   const auto take = [asked](auto add) {
     const std::lock_guard lock(asked->mutex);
@@ -32,9 +32,10 @@ void ask_links(LinksContext& context, std::function<void(const LinksReport&)> do
     asked->report.conclude();
     asked->done(asked->report);
   };
-  net::post(context.control,
-            [&context, take] { take([&](LinksReport& report) { report.links = context.links->report(); }); });
-  for (auto& shard : context.shards) {
+  net::post(service.node.control, [&service, take] {
+    take([&](LinksReport& report) { report.links = service.agents->report(); });
+  });
+  for (auto& shard : service.node.shards) {
     shard->post([&shard = *shard, take] {
       std::vector<CopyReport> mine;
       shard.links().report(mine);

@@ -8,7 +8,7 @@
 #include <tuple>
 #include <vector>
 
-#include "links/links_context.h"
+#include "links/link_service.h"
 #include "tributary/base/metrics.h"
 #include "tributary/link/mirror_topic.h"
 
@@ -93,7 +93,7 @@ struct LinksReport {
 };
 
 // `done` is called once, when all shards have answered, on one of their threads. Any thread.
-void ask_links(LinksContext& context, std::function<void(const LinksReport&)> done);
+void ask_links(LinkService& service, std::function<void(const LinksReport&)> done);
 // Returns the JSON that `tributary link` reads. Each text is a complete object, and short enough for a string
 // in a response.
 std::vector<std::string> to_json(const LinksReport& report, NodeId broker);

@@ -21,28 +21,27 @@ void log_mirror_steps(const link::MirrorTopics& before, const link::MirrorTopics
 }
 
 // A link from this cluster itself uses the node's login. So the definition must not choose the address.
-Result<client::Security> turn_to_own_brokers(link::LinkDefinition& link, const ClusterContext& context) {
-  const auto& endpoints = context.member->endpoints();
+Result<client::Security> turn_to_own_brokers(link::LinkDefinition& link, const ClusterService& cluster) {
+  const auto& endpoints = cluster.member->endpoints();
   const auto own =
-      std::ranges::find(endpoints, context.inter_broker_listener, &control::EndpointImage::listener);
+      std::ranges::find(endpoints, cluster.node.inter_broker_listener, &control::EndpointImage::listener);
   if (own == endpoints.end()) return {};  // this node is only a controller, and copies nothing
   link.bootstrap = {join_address(own->host, own->port)};
-  return context.to_brokers;
+  return cluster.node.to_brokers;
 }
 }  // namespace
 
 void Links::reconfigure(const control::ImagePtr& image) {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   const auto defaults_of = [](const control::ImagePtr& of) {
     return of ? of->find_config(control::ResourceType::kBroker, "") : nullptr;
   };
   const control::ConfigMap* defaults = defaults_of(image);
   // Revisions share the parts that did not change, so it is enough to compare pointers.
-  if (!image_ || defaults != defaults_of(image_) || values_ != context_.values) {
+  if (!image_ || defaults != defaults_of(image_) || values_ != node_.values) {
     const auto before = std::exchange(mirrors_, link::MirrorTopics::read(defaults, *mirrors_));
     log_mirror_steps(*before, *mirrors_);
-    if (std::exchange(values_, context_.values) != context_.values && defaults != nullptr)
-      say_unused(defaults);
+    if (std::exchange(values_, node_.values) != node_.values && defaults != nullptr) say_unused(defaults);
     const auto wanted = definitions(defaults);
     std::erase_if(links_, [&](const auto& link) { return !wanted.contains(link.first); });
     for (const auto& [name, text] : wanted) {
@@ -74,7 +73,7 @@ void for_each_link(const Configs& configs, Visit visit) {
 
 std::map<std::string, std::string> Links::definitions(const control::ConfigMap* defaults) const {
   std::map<std::string, std::string> found;
-  for_each_link(context_.values->explicit_values(),
+  for_each_link(node_.values->explicit_values(),
                 [&](const std::string& name, const auto& entry) { found[name] = entry.value; });
   if (defaults == nullptr) return found;
   for_each_link(*defaults, [&](const std::string& name, const std::string& text) {
@@ -90,7 +89,7 @@ std::map<std::string, std::string> Links::definitions(const control::ConfigMap* 
 
 // Logs which definitions in this node's own configuration are not used.
 void Links::say_unused(const control::ConfigMap* defaults) const {
-  for_each_link(context_.values->explicit_values(), [&](const std::string& name, const auto& entry) {
+  for_each_link(node_.values->explicit_values(), [&](const std::string& name, const auto& entry) {
     const auto changed = defaults->find(std::string(link::kLinkConfigPrefix) + name);
     if (changed == defaults->end() || changed->second == entry.value) return;
     if (!link::is_deleted(changed->second)) {
@@ -128,12 +127,11 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
   held.gathered.add(*link);
   if (!link->groups.empty()) held.groups = NamePatterns::compile(link->groups, link->exclude_groups).value();
   if (link->paused) return spdlog::info("link {} is paused", name);
-  auto security = is_replay(*link, context_.cluster_id)
-                      ? turn_to_own_brokers(*link, context_)
-                      : link_security(*values_, *link, context_.security->tls());
+  auto security = is_replay(*link, node_.cluster_id) ? turn_to_own_brokers(*link, service_.cluster)
+                                                     : link_security(*values_, *link, node_.security->tls());
   if (!security) return refuse(fmt::format("link {}: {}", name, security.error().message));
   spdlog::info("link {} copies from {}", name, fmt::join(link->bootstrap, ","));
-  held.agent = std::make_unique<LinkAgent>(context_, std::move(*link), std::move(*security));
+  held.agent = std::make_unique<LinkAgent>(service_, std::move(*link), std::move(*security));
 }
 
 // Includes paused links: without the positions, they would copy the same records again when they continue.
@@ -144,7 +142,7 @@ void Links::tell_shards(const std::map<std::string, std::string>& definitions) c
     names.insert(name);
     if (const auto link = link::parse_link(name, text)) topics->add(*link);
   }
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->post([&shard = *shard, topics, names] {
       shard.links().set_gathered(topics);
       shard.links().keep_counts_of(names);
@@ -153,7 +151,7 @@ void Links::tell_shards(const std::map<std::string, std::string>& definitions) c
 }
 
 void Links::request_metadata_refresh(const std::string& link) {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   const auto at = links_.find(link);
   if (at != links_.end() && at->second.agent) at->second.agent->request_metadata_refresh();
 }

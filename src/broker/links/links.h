@@ -9,7 +9,7 @@
 
 #include "links/link_agent.h"
 #include "links/link_report.h"
-#include "links/links_context.h"
+#include "links/link_service.h"
 #include "links/promotions.h"
 #include "tributary/link/mirror_topic.h"
 
@@ -17,7 +17,7 @@ namespace tributary::broker {
 
 class Links {
  public:
-  explicit Links(LinksContext& context) : context_(context), promotions_(context) {}
+  explicit Links(LinkService& service) : service_(service), promotions_(service) {}
 
   // The metadata has a new revision, or the static configuration has changed.
   void reconfigure(const control::ImagePtr& image);
@@ -50,7 +50,8 @@ class Links {
   void define(const std::string& name, const std::string& text, Held& held);
   void tell_shards(const std::map<std::string, std::string>& definitions) const;
 
-  LinksContext& context_;
+  LinkService& service_;
+  Node& node_ = service_.node;
   control::ImagePtr image_;
   std::shared_ptr<const config::Values> values_;
   std::shared_ptr<const link::MirrorTopics> mirrors_ = std::make_shared<const link::MirrorTopics>();

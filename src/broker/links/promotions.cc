@@ -29,11 +29,11 @@ void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& en
 
 }  // namespace
 
-Promotions::Promotions(LinksContext& context)
-    : context_(context),
-      writer_(context, "promotion", [this] { ask_again(); }),
-      channel_(context.brokers().channel("link-promotion")),
-      timer_(context.control) {}
+Promotions::Promotions(LinkService& service)
+    : service_(service),
+      writer_(service, "promotion", [this] { ask_again(); }),
+      channel_(service.node.brokers().channel("link-promotion")),
+      timer_(service.node.control) {}
 
 Promotions::~Promotions() {
   while_alive_ = {};
@@ -41,7 +41,7 @@ Promotions::~Promotions() {
 }
 
 void Promotions::follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors) {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   image_ = std::move(image);
   if (mirrors_ != mirrors) {
     mirrors_ = std::move(mirrors);
@@ -68,7 +68,7 @@ void Promotions::ask_next() {
     resource_ = std::to_string(raw(leaders_.front()));
     leader = image_->find_broker(leaders_.front());
     leaders_.pop_front();
-    if (leader) address = endpoint_on(*leader, context_.inter_broker_listener);
+    if (leader) address = endpoint_on(*leader, node_.inter_broker_listener);
   }
   request_ = {};
   auto& resource = request_.resources.emplace_back();
@@ -100,11 +100,10 @@ void Promotions::finish() {
 
 void Promotions::ask_again() {
   if (std::exchange(asking_, true)) return;
-  timer_.expires_after(kAskEvery);
-  timer_.async_wait(while_alive_([this](const boost::system::error_code& error) {
+  timer_.after(kAskEvery, [this] {
     asking_ = false;
-    if (!error) ask();
-  }));
+    ask();
+  });
 }
 
 }  // namespace tributary::broker

@@ -2,12 +2,12 @@
 // broker coordinates. Asks the leaders of their partitions for their progress, and writes the next step. Does
 // nothing if there are no such mirrors. Control thread.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <deque>
 #include <memory>
+#include "tributary/net/timer.h"
 
 #include "links/link_coordinator.h"
-#include "links/links_context.h"
+#include "links/link_service.h"
 #include "tributary/link/promotion.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/net/while_alive.h"
@@ -17,26 +17,27 @@ namespace tributary::broker {
 
 class Promotions {
  public:
-  explicit Promotions(LinksContext& context);
+  explicit Promotions(LinkService& service);
   ~Promotions();
 
   // This cluster's metadata has a new revision.
   void follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors);
 
  private:
-  link::PromotionView here() const { return {*mirrors_, *image_, context_.node_id}; }
+  link::PromotionView here() const { return {*mirrors_, *image_, node_.node_id}; }
   void ask();
   void ask_next();
   void take(const wire::DescribeConfigsResponse* answer);
   void finish();
   void ask_again();
 
-  LinksContext& context_;
+  LinkService& service_;
+  Node& node_ = service_.node;
   control::ImagePtr image_;
   std::shared_ptr<const link::MirrorTopics> mirrors_;
   LinkCoordinator writer_;
   std::shared_ptr<net::PeerChannel> channel_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   bool any_ = false;            // there are mirrors in such a step, of any link
   bool asking_ = false;         // or waiting to ask
   std::string fault_;           // of the last leader that was asked

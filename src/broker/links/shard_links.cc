@@ -138,7 +138,7 @@ SourceFetch& ShardLink::lane_of(Copy& copy, const link::ReadRoute& route, bool i
   const auto connections = static_cast<size_t>(std::max(work_->link->connections / 2, 1));
   // The hash has chosen the shard. The rest of it spreads the shard's partitions over the connections.
   const size_t spread = (UuidHash{}(copy.feed.into) + static_cast<size_t>(copy.feed.into_partition)) /
-                        shard_.context().shards.size();
+                        shard_.node().shards.size();
   const SourceIsolation isolation = copy.mirror ? SourceIsolation::kAll : SourceIsolation::kCommitted;
   const link::FlowDefinition& flow = work_->link->flows[copy.feed.flow];
   const SourceFetch::Way way{route.broker, route.tells_rack, isolation, flow.filter, flow.archive, is_behind};
@@ -335,8 +335,9 @@ void ShardLink::request_metadata_refresh() {
   const int64_t now_ms = shard_.now_ns() / 1'000'000;
   if (now_ms - doubted_ms_ < kDoubtEveryMs) return;
   doubted_ms_ = now_ms;
-  net::post(shard_.context().control, [&links = *shard_.context<LinksContext>().links,
-                                       name = work_->link->name] { links.request_metadata_refresh(name); });
+  net::post(shard_.node().control, [&service = shard_.links().service(), name = work_->link->name] {
+    service.agents->request_metadata_refresh(name);
+  });
 }
 
 void ShardLinks::set(const std::string& name, LinkWorkPtr work) {
@@ -523,7 +524,7 @@ void ShardLinks::take_step(replica::Partition& partition) {
 }
 
 void ShardLinks::end_open_transactions(replica::Partition& partition) {
-  const Status ended = link::abort_open_transactions(partition, shard_.context().clock.wall_ms());
+  const Status ended = link::abort_open_transactions(partition, shard_.node().clock.wall_ms());
   if (ended) return shard_.appended(partition);
   spdlog::error("{}-{}: cannot end the transactions that the source left open: {}", partition.name().topic,
                 partition.name().partition, ended.error().message);

@@ -133,7 +133,9 @@ class ShardLink {
 
 class ShardLinks final : public ShardPart {
  public:
-  explicit ShardLinks(Shard& shard) : shard_(shard), gatherings_(shard), cuts_(shard) {}
+  ShardLinks(Shard& shard, LinkService& service)
+      : shard_(shard), service_(service), gatherings_(shard), cuts_(shard, service.groups.partitions) {}
+  LinkService& service() const { return service_; }
 
   // Null: the link no longer exists.
   void set(const std::string& name, LinkWorkPtr work);
@@ -180,6 +182,7 @@ class ShardLinks final : public ShardPart {
                        CopyReport& report);
 
   Shard& shard_;
+  LinkService& service_;
   Gatherings gatherings_;
   LogCuts cuts_;
   control::ImagePtr with_side_topics_;  // the newest image, if it has any; see link/aside_topic.h

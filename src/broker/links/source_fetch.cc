@@ -1,6 +1,6 @@
 #include "links/source_fetch.h"
 
-#include "activity/activity_context.h"
+#include "activity/traffic.h"
 #include "links/shard_links.h"
 #include "partitions/log_reader.h"
 #include "shard/shard.h"
@@ -37,7 +37,7 @@ PeerFetchOptions options_of(Shard& shard, const LinkWork& work, const SourceFetc
   const link::LinkDefinition& link = *work.link;
   PeerFetchOptions options;
   options.role = fmt::format("link {}, source broker {}", link.name, raw(way.broker));
-  options.client_id = fmt::format("link-{}-{}", link.name, raw(shard.context().node_id));
+  options.client_id = fmt::format("link-{}-{}", link.name, raw(shard.node().node_id));
   options.timeout_ms = link.fetch_max_wait_ms + kSourceFetchTimeoutMs;
   options.asks_versions = true;
   options.security = *work.security;
@@ -150,7 +150,7 @@ void SourceFetch::fetched(const Key& key, Partition& partition,
   }
   find_route(key, copy, part);
   if (copy.gathering != nullptr) return copy.gathering->flush_soon();
-  copy.intake->add_to(traffic_of(shard_));
+  copy.intake->add_to(shard_.traffic());
   if (part.records && !part.records->empty()) shard_.appended(partition);
 }
 

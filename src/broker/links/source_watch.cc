@@ -61,7 +61,7 @@ SourceWatch::~SourceWatch() {
 
 void SourceWatch::request_metadata_refresh() {
   doubted_ = true;
-  if (!looking_ && timer_.expiry() > steady_clock::now() + rest_) look_in(rest_);
+  if (!looking_ && timer_.time_left() > rest_) look_in(rest_);
 }
 
 void SourceWatch::want_configs(bool wanted) {
@@ -77,10 +77,9 @@ void SourceWatch::want_ends(std::set<std::string> topics) {
 }
 
 void SourceWatch::look_in(milliseconds wait) {
-  timer_.expires_after(wait);
-  timer_.async_wait(while_alive_([this](const boost::system::error_code& error) {
-    if (!error && !looking_) look();
-  }));
+  timer_.after(wait, [this] {
+    if (!looking_) look();
+  });
 }
 
 void SourceWatch::look() {

@@ -1,13 +1,13 @@
 // Watches a link's source: regularly requests its metadata, and more details about the topics that the link
 // selects, from the known brokers. Control thread.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
+#include "tributary/net/timer.h"
 
 #include "links/source_details.h"
 #include "tributary/link/plan.h"
@@ -47,7 +47,7 @@ class SourceWatch {
   const std::shared_ptr<const link::LinkDefinition> link_;
   const std::function<void()> changed_;
   std::shared_ptr<net::PeerChannel> channel_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   std::vector<Endpoint> addresses_;  // the link's bootstrap addresses, then the source's brokers
   size_t turn_ = 0;
   bool looking_ = false;

@@ -19,7 +19,7 @@ TopicWriter::TopicWriter(Shard& shard, std::string client_id)
     : shard_(shard),
       client_id_(std::move(client_id)),
       socket_(std::make_shared<net::PeerSocket>(
-          shard, client::ChannelOptions{client_id_, shard.context().to_brokers, kMostAnswerBytes, false})) {}
+          shard, client::ChannelOptions{client_id_, shard.node().to_brokers, kMostAnswerBytes, false})) {}
 
 // The event loop may still hold an event of the connection, so the socket is destroyed later.
 TopicWriter::~TopicWriter() {
@@ -40,7 +40,7 @@ void TopicWriter::next() {
   const control::TopicPtr topic = shard_.image()->find_topic(order.topic);
   if (!topic) return finish(fail(Errc::kNotFound, fmt::format("topic {} does not exist yet", order.topic)));
   const auto leader = shard_.image()->find_broker(topic->partitions[kPartition].leader);
-  const auto* address = leader ? endpoint_on(*leader, shard_.context().inter_broker_listener) : nullptr;
+  const auto* address = leader ? endpoint_on(*leader, shard_.node().inter_broker_listener) : nullptr;
   if (address == nullptr) return finish(fail(Errc::kBusy, fmt::format("{} has no leader", order.topic)));
   wire::ProduceRequest request;
   request.acks = -1;

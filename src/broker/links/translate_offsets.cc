@@ -7,24 +7,24 @@ namespace tributary::broker {
 
 using Offsets = std::vector<link::GroupOffset>;
 
-void translate_offsets(LinksContext& context, const std::string& link, Offsets offsets,
+void translate_offsets(LinkService& service, const std::string& link, Offsets offsets,
                        std::function<void(Offsets)> done) {
   // When the last reference is released, the deleter passes the offsets to `done`.
   const std::shared_ptr<Offsets> all(
-      new Offsets(std::move(offsets)), [&context, done = std::move(done)](Offsets* translated) {
-        net::post(context.control, [done, translated = std::unique_ptr<Offsets>(translated)] {
+      new Offsets(std::move(offsets)), [&service, done = std::move(done)](Offsets* translated) {
+        net::post(service.node.control, [done, translated = std::unique_ptr<Offsets>(translated)] {
           done(std::move(*translated));
         });
       });
-  std::vector<std::shared_ptr<OffsetsToTranslate>> parts(context.shards.size());
+  std::vector<std::shared_ptr<OffsetsToTranslate>> parts(service.node.shards.size());
   for (link::GroupOffset& offset : *all) {
-    auto& part = parts[context.shard_of(offset.feed().into, offset.feed().into_partition)];
+    auto& part = parts[service.node.shard_of(offset.feed().into, offset.feed().into_partition)];
     if (!part) part = std::make_shared<OffsetsToTranslate>(OffsetsToTranslate{all, {}});
     for (link::SourceOffset& source : offset.sources) part->mine.push_back(&source);
   }
   for (size_t i = 0; i < parts.size(); ++i) {
     if (!parts[i]) continue;
-    Shard& shard = *context.shards[i];
+    Shard& shard = *service.node.shards[i];
     shard.post([&shard, link, part = std::move(parts[i])] { shard.links().translate(link, part); });
   }
 }

@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "links/links_context.h"
+#include "links/link_service.h"
 #include "tributary/link/group_offsets.h"
 
 namespace tributary::broker {
 
-void translate_offsets(LinksContext& context, const std::string& link, std::vector<link::GroupOffset> offsets,
+void translate_offsets(LinkService& service, const std::string& link, std::vector<link::GroupOffset> offsets,
                        std::function<void(std::vector<link::GroupOffset>)> done);
 
 // The offsets of one shard, which are translated one after another.

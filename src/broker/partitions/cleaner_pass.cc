@@ -1,7 +1,5 @@
 #include "partitions/cleaner_pass.h"
 
-#include <boost/asio/steady_timer.hpp>
-
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
 
@@ -19,15 +17,15 @@ uint64_t bytes_moved(const storage::CleaningStats& stats) {
 
 }  // namespace
 
-CleanerPass::CleanerPass(PartitionsContext& context, net::WorkerPool& pool, net::IoThrottle& throttle,
+CleanerPass::CleanerPass(PartitionService& service, net::WorkerPool& pool, net::IoThrottle& throttle,
                          CleanerCandidate candidate, std::unique_ptr<Cleaning> cleaning, Ended ended)
-    : context_(context),
+    : service_(service),
       pool_(pool),
       throttle_(throttle),
       candidate_(std::move(candidate)),
       cleaning_(std::move(cleaning)),
       ended_(std::move(ended)),
-      begun_ns_(context.clock.monotonic_ns()) {}
+      begun_ns_(service.node.clock.monotonic_ns()) {}
 
 void CleanerPass::start() { step_on(); }
 
@@ -43,32 +41,28 @@ void CleanerPass::run() {
     if (*next == Cleaning::Next::kDone) return end({});
     if (*next == Cleaning::Next::kCancelled) return end(fail(Errc::kBusy, "the log was truncated or closed"));
     const uint64_t moved = bytes_moved(cleaning_->stats());
-    const int64_t delay_ns = throttle_.delay_ns(moved - bytes_paid_, context_.clock.monotonic_ns());
+    const int64_t delay_ns = throttle_.delay_ns(moved - bytes_paid_, node_.clock.monotonic_ns());
     bytes_paid_ = moved;
     if (delay_ns >= kShortestDelayNs) return wait(delay_ns);
   }
 }
 
 void CleanerPass::wait(int64_t delay_ns) {
-  auto timer = std::make_shared<boost::asio::steady_timer>(pool_, std::chrono::nanoseconds(delay_ns));
-  timer->async_wait([self = shared_from_this(), timer](const boost::system::error_code& error) {
-    if (!error) self->run();
-  });
+  net::post_after(pool_, std::chrono::nanoseconds(delay_ns), [self = shared_from_this()] { self->run(); });
 }
 
 void CleanerPass::swap() {
-  context_.shards[candidate_.shard]->post([self = shared_from_this()] { self->swap_here(); });
+  node_.shards[candidate_.shard]->post([self = shared_from_this()] { self->swap_here(); });
 }
 
 void CleanerPass::swap_here() {
   auto* partition =
-      context_.shards[candidate_.shard]->find_partition(candidate_.topic_id, candidate_.name.partition);
+      node_.shards[candidate_.shard]->find_partition(candidate_.topic_id, candidate_.name.partition);
   Status swapped = fail(Errc::kBusy, "this broker no longer has the partition");
   if (partition != nullptr) {
     auto removal = partition->log().swap_cleaned(*cleaning_);
     if (removal) {
-      context_.partitions->remove_segments(std::move(*removal),
-                                           partition->log().config().file_delete_delay_ms);
+      service_.manager->remove_segments(std::move(*removal), partition->log().config().file_delete_delay_ms);
       return step_on();
     }
     swapped = tl::unexpected<Error>(removal.error());
@@ -82,13 +76,13 @@ void CleanerPass::end(Status status) {
 }
 
 void CleanerPass::release(std::function<void(storage::Log&)> before, std::function<void()> then) {
-  Shard& shard = *context_.shards[candidate_.shard];
+  Shard& shard = *node_.shards[candidate_.shard];
   shard.post([self = shared_from_this(), &shard, before = std::move(before), then = std::move(then)] {
     if (auto* partition = shard.find_partition(self->candidate_.topic_id, self->candidate_.name.partition)) {
       before(partition->log());
       partition->log().end_cleaning(*self->cleaning_);
     }
-    net::post(self->context_.control, then);
+    net::post(self->node_.control, then);
   });
 }
 

@@ -5,7 +5,7 @@
 #include <functional>
 #include <memory>
 
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "tributary/base/uuid.h"
 #include "tributary/net/io_throttle.h"
 #include "tributary/storage/cleaner.h"
@@ -26,7 +26,7 @@ struct CleanerCandidate {
 class CleanerPass : public std::enable_shared_from_this<CleanerPass> {
  public:
   using Ended = std::function<void(std::shared_ptr<CleanerPass>, Status)>;
-  CleanerPass(PartitionsContext& context, net::WorkerPool& pool, net::IoThrottle& throttle,
+  CleanerPass(PartitionService& service, net::WorkerPool& pool, net::IoThrottle& throttle,
               CleanerCandidate candidate, std::unique_ptr<storage::Cleaning> cleaning, Ended ended);
 
   void start();
@@ -47,7 +47,8 @@ class CleanerPass : public std::enable_shared_from_this<CleanerPass> {
   void swap_here();
   void end(Status status);
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   net::WorkerPool& pool_;
   net::IoThrottle& throttle_;
   const CleanerCandidate candidate_;

@@ -3,23 +3,22 @@
 #include <algorithm>
 
 #include "cluster/cluster_member.h"
-#include "partitions/node_directories.h"
-#include "partitions/partitions_context.h"
+#include "cluster/node_directories.h"
+#include "partitions/partition_service.h"
 #include "tributary/control/current_settings.h"
 
 namespace tributary::broker {
 
-DirectoryCordons::DirectoryCordons(PartitionsContext& context, const NodeDirectories& directories)
-    : context_(context), ids_(directories.ids), cordoned_(directories.logs.size()) {
+DirectoryCordons::DirectoryCordons(PartitionService& service, const NodeDirectories& directories)
+    : service_(service), ids_(directories.ids), cordoned_(directories.logs.size()) {
   for (const auto& directory : directories.logs) paths_.push_back(directory->path());
 }
 
 void DirectoryCordons::reconfigure(const control::Image& image) {
-  const std::string entries =
-      control::broker_text(image, *context_.values, context_.node_id, "cordoned.log.dirs");
+  const std::string entries = control::broker_text(image, *node_.values, node_.node_id, "cordoned.log.dirs");
   if (entries_ == entries) return;
   entries_ = entries;
-  const auto named = config::cordoned_log_dirs(*context_.values, entries);
+  const auto named = config::cordoned_log_dirs(*node_.values, entries);
   if (!named) return spdlog::error("ignoring the new value of cordoned.log.dirs: {}", named.error().message);
   std::vector<Uuid> ids;
   for (size_t i = 0; i < paths_.size(); ++i) {
@@ -30,7 +29,7 @@ void DirectoryCordons::reconfigure(const control::Image& image) {
         "log directory {} {}", paths_[i],
         now ? "is cordoned: it gets no new replicas" : "is no longer cordoned: it can get new replicas");
   }
-  context_.member->set_cordoned_directories(std::move(ids));
+  service_.cluster.member->set_cordoned_directories(std::move(ids));
 }
 
 size_t DirectoryCordons::count() const {

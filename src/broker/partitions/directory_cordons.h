@@ -6,18 +6,18 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include "partitions/partition_service.h"
 
 #include "tributary/base/uuid.h"
 #include "tributary/control/image.h"
 
 namespace tributary::broker {
 
-struct PartitionsContext;
 struct NodeDirectories;
 
 class DirectoryCordons {
  public:
-  DirectoryCordons(PartitionsContext& context, const NodeDirectories& directories);
+  DirectoryCordons(PartitionService& service, const NodeDirectories& directories);
 
   // Applies the setting if it has changed, and tells the controllers. Control thread.
   void reconfigure(const control::Image& image);
@@ -26,7 +26,8 @@ class DirectoryCordons {
   size_t count() const;
 
  private:
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   std::vector<std::string> paths_;
   std::vector<Uuid> ids_;
   std::vector<std::atomic<bool>> cordoned_;

@@ -1,8 +1,8 @@
 #include "partitions/full_disks.h"
 
 #include "cluster/cluster_member.h"
+#include "cluster/node_directories.h"
 #include "partitions/log_dir_failures.h"
-#include "partitions/node_directories.h"
 #include "partitions/partition_manager.h"
 #include "partitions/reserving_file_system.h"
 
@@ -14,8 +14,8 @@ constexpr std::string_view kDiskFull = "disk_full";
 
 }  // namespace
 
-FullDisks::FullDisks(PartitionsContext& context, DiskReserves& reserves, const NodeDirectories& directories)
-    : context_(context), timer_(context.control) {
+FullDisks::FullDisks(PartitionService& service, DiskReserves& reserves, const NodeDirectories& directories)
+    : service_(service), timer_(service.node.control) {
   for (size_t i = 0; i < directories.logs.size(); ++i)
     disks_.push_back({&reserves.of(directories.logs[i]->path()), directories.ids[i]});
   if (directories.metadata) disks_.push_back({&reserves.of(directories.metadata_path), std::nullopt});
@@ -49,22 +49,22 @@ bool FullDisks::any_is_full() const {
 }
 
 void FullDisks::remove_after(int64_t delay_ms, std::function<void()> removal) {
-  const auto timer = removals_.emplace(removals_.end(), context_.control,
-                                       std::chrono::milliseconds(any_is_full() ? 0 : delay_ms));
-  timer->async_wait([this, timer, removal = std::move(removal)](const boost::system::error_code&) {
+  const auto timer = removals_.emplace(removals_.end(), node_.control);
+  const std::chrono::milliseconds delay(any_is_full() ? 0 : delay_ms);
+  timer->after(delay, [this, timer, removal = std::move(removal)] {
     removals_.erase(timer);
     removal();
   });
 }
 
 void FullDisks::refill() {
-  net::post(context_.disk_pool, [this] {
+  net::post(node_.disk_pool, [this] {
     for (size_t i = 0; i < disks_.size(); ++i) {
-      if (disks_[i].id && context_.log_dir_failures->has_failed(i)) continue;
-      if (context_.log_dir_failures->confirm_present(disks_[i].reserve->directory()))
+      if (disks_[i].id && service_.log_dir_failures->has_failed(i)) continue;
+      if (service_.log_dir_failures->confirm_present(disks_[i].reserve->directory()))
         disks_[i].reserve->refill();
     }
-    net::post(context_.control, [this] { look(); });
+    net::post(node_.control, [this] { look(); });
   });
 }
 
@@ -77,28 +77,25 @@ void FullDisks::look() {
     if (is_full && disk.was_full && disk.id) full.push_back(*disk.id);
     if (std::exchange(disk.was_full, is_full) != is_full) report(disk, is_full);
   }
-  if (std::exchange(told_, full) != full) context_.member->set_full_directories(full);
+  if (std::exchange(told_, full) != full) service_.cluster.member->set_full_directories(full);
   if (any_is_full()) {
-    for (auto& timer : removals_) timer.cancel();
-    context_.partitions->apply_retention();
+    for (auto& timer : removals_) timer.hurry();
+    service_.manager->apply_retention();
   }
-  timer_.expires_after(kDiskLookEvery);
-  timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) refill();
-  });
+  timer_.after(kDiskLookEvery, [this] { refill(); });
 }
 
 void FullDisks::report(const Disk& disk, bool is_full) {
   const std::string& directory = disk.reserve->directory();
   if (!is_full) {
     spdlog::info("the disk of {} has space again", directory);
-    return context_.problems.clear(kDiskFull, directory);
+    return node_.problems.clear(kDiskFull, directory);
   }
   const std::string_view next_step =
       disk.id ? "it takes no records; delete other files or enlarge it, or make space with `tributary topic "
                 "trim-prefix`, `tributary topic delete` or a lower retention.ms"
               : "the metadata log is using the reserved space; delete other files or enlarge the disk";
-  context_.problems.raise(
+  node_.problems.raise(
       {std::string(kDiskFull), directory, fmt::format("the disk of {} is full: {}", directory, next_step)});
 }
 

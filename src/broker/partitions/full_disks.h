@@ -2,10 +2,11 @@
 // as often, removes deleted files without the usual delay, and has the controller move leaders away. Control
 // thread, unless stated otherwise.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <list>
 #include <vector>
+#include "partitions/partition_service.h"
+#include "tributary/net/timer.h"
 
 #include "tributary/base/uuid.h"
 #include "tributary/storage/log.h"
@@ -15,12 +16,11 @@ namespace tributary::broker {
 class DiskReserve;
 class DiskReserves;
 struct NodeDirectories;
-struct PartitionsContext;
 
 class FullDisks {
  public:
-  // Main thread, when the directories are locked. `context` and `reserves` must outlive this object.
-  FullDisks(PartitionsContext& context, DiskReserves& reserves, const NodeDirectories& directories);
+  // Main thread, when the directories are locked. `reserves` must outlive this object.
+  FullDisks(PartitionService& service, DiskReserves& reserves, const NodeDirectories& directories);
 
   void start();           // the logs are open
   void begin_shutdown();  // the logs are about to be closed; any thread
@@ -46,11 +46,12 @@ class FullDisks {
   void look();
   void report(const Disk& disk, bool is_full);
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   std::vector<Disk> disks_;
   std::vector<Uuid> told_;  // to the controller
-  boost::asio::steady_timer timer_;
-  std::list<boost::asio::steady_timer> removals_;
+  net::Timer timer_;
+  std::list<net::Timer> removals_;
 };
 
 }  // namespace tributary::broker

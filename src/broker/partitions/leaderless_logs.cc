@@ -28,16 +28,16 @@ void LeaderlessLogs::note_change(const Key& key) {
 
 void LeaderlessLogs::report_soon() {
   has_changed_ = true;
-  if (!std::exchange(is_collecting_, true)) net::post(context_.control, [this] { collect(); });
+  if (!std::exchange(is_collecting_, true)) net::post(node_.control, [this] { collect(); });
 }
 
 void LeaderlessLogs::collect() {
   has_changed_ = false;
   const auto round = std::make_shared<Round>();
-  std::vector<std::vector<Key>> by_shard(context_.shards.size());
+  std::vector<std::vector<Key>> by_shard(node_.shards.size());
   for (const auto& [key, leader_epoch] : leaderless_) {
     if (!is_unusable_(key)) {
-      by_shard[context_.shard_of(key.first, key.second)].push_back(key);
+      by_shard[node_.shard_of(key.first, key.second)].push_back(key);
       continue;
     }
     round->logs.push_back({.topic_id = key.first,
@@ -47,7 +47,7 @@ void LeaderlessLogs::collect() {
   }
   round->shards.add(by_shard.size());
   for (size_t i = 0; i < by_shard.size(); ++i) {
-    context_.shards[i]->post([this, round, &shard = *context_.shards[i], keys = std::move(by_shard[i])] {
+    node_.shards[i]->post([this, round, &shard = *node_.shards[i], keys = std::move(by_shard[i])] {
       std::vector<control::LogEnd> logs;
       for (const auto& [topic, index] : keys) {
         const replica::Partition* partition = shard.find_partition(topic, index);
@@ -55,7 +55,7 @@ void LeaderlessLogs::collect() {
         logs.push_back(control::log_end_of(topic, partition->leader_epoch(), partition->log(),
                                            partition->high_watermark()));
       }
-      net::post(context_.control, [this, round, logs = std::move(logs)] {
+      net::post(node_.control, [this, round, logs = std::move(logs)] {
         round->logs.insert(round->logs.end(), logs.begin(), logs.end());
         if (round->shards.finish_one()) finish(*round);
       });
@@ -64,7 +64,7 @@ void LeaderlessLogs::collect() {
 }
 
 void LeaderlessLogs::finish(Round& round) {
-  context_.member->set_log_ends(std::move(round.logs));
+  service_.cluster.member->set_log_ends(std::move(round.logs));
   is_collecting_ = false;
   if (has_changed_) report_soon();
 }

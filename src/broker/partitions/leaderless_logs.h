@@ -4,7 +4,7 @@
 #include <functional>
 #include <map>
 
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "tributary/control/log_ends.h"
 
 namespace tributary::broker {
@@ -15,8 +15,8 @@ class LeaderlessLogs {
   // Returns true if the log cannot be opened. A log that is only away from its shard is reported later.
   using IsUnusable = std::function<bool(const Key&)>;
 
-  LeaderlessLogs(PartitionsContext& context, IsUnusable is_unusable)
-      : context_(context), is_unusable_(std::move(is_unusable)) {}
+  LeaderlessLogs(PartitionService& service, IsUnusable is_unusable)
+      : service_(service), is_unusable_(std::move(is_unusable)) {}
 
   // To be called after the role was posted to the partition's shard.
   void set_role(const Key& key, const control::PartitionImage& partition);
@@ -30,7 +30,8 @@ class LeaderlessLogs {
   void collect();
   void finish(Round& round);
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   const IsUnusable is_unusable_;
   std::map<Key, LeaderEpoch> leaderless_;
   bool is_collecting_ = false;

@@ -41,29 +41,28 @@ void collect_candidates(Shard& shard, TimestampMs now, std::vector<CleanerCandid
 
 }  // namespace
 
-LogCleaner::LogCleaner(PartitionsContext& context, const CleanerCheckpoints::Directories& directories,
+LogCleaner::LogCleaner(PartitionService& service, const CleanerCheckpoints::Directories& directories,
                        Cleaned on_cleaned)
-    : context_(context),
+    : service_(service),
       on_cleaned_(std::move(on_cleaned)),
       directories_(directories),
       checkpoints_(directories),
       random_(Random::from_system()),
-      timer_(context.control),
+      timer_(service.node.control),
       uncleanable_in_(directories.size()) {}
 
 LogCleaner::~LogCleaner() = default;
 
 Status LogCleaner::start() {
   TRIBUTARY_TRY(checkpoints_.settle());
-  last_look_ms_.set(context_.clock.wall_ms());
+  last_look_ms_.set(node_.clock.wall_ms());
   take_settings();
   look();
   return {};
 }
 
 void LogCleaner::take_settings() {
-  settings_ =
-      control::resolve_cleaner_config(*context_.partitions->image(), *context_.values, context_.node_id);
+  settings_ = control::resolve_cleaner_config(*service_.manager->image(), *node_.values, node_.node_id);
   throttle_.set_rate(settings_.io_bytes_per_second);
 }
 
@@ -91,16 +90,13 @@ void LogCleaner::look() {
   if (looking_ || !settings_.enabled || running() >= static_cast<size_t>(std::max(settings_.threads, 0)))
     return;
   looking_ = true;
-  last_look_ms_.set(context_.clock.wall_ms());
+  last_look_ms_.set(node_.clock.wall_ms());
   gather(Checkpoint::kAsItIs);
 }
 
 void LogCleaner::look_later() {
   looking_ = false;
-  timer_.expires_after(std::chrono::milliseconds(std::max<int64_t>(settings_.backoff_ms, 1)));
-  timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) look();
-  });
+  timer_.after(std::chrono::milliseconds(std::max<int64_t>(settings_.backoff_ms, 1)), [this] { look(); });
 }
 
 void LogCleaner::gather(Checkpoint checkpoint) {
@@ -110,16 +106,15 @@ void LogCleaner::gather(Checkpoint checkpoint) {
     Countdown left;
   };
   auto gathered_here = std::make_shared<Gathered>();
-  gathered_here->left.add(context_.shards.size());
-  for (auto& shard : context_.shards) {
+  gathered_here->left.add(node_.shards.size());
+  for (auto& shard : node_.shards) {
     shard->post([this, gathered_here, checkpoint, &shard = *shard] {
       Candidates mine;
-      collect_candidates(shard, context_.clock.wall_ms(), mine);
+      collect_candidates(shard, node_.clock.wall_ms(), mine);
       const std::lock_guard lock(gathered_here->mutex);
       std::move(mine.begin(), mine.end(), std::back_inserter(*gathered_here->all));
       if (!gathered_here->left.finish_one()) return;
-      net::post(context_.control,
-                [this, all = gathered_here->all, checkpoint] { gathered(all, checkpoint); });
+      net::post(node_.control, [this, all = gathered_here->all, checkpoint] { gathered(all, checkpoint); });
     });
   }
 }
@@ -128,12 +123,12 @@ void LogCleaner::gathered(const std::shared_ptr<Candidates>& all, Checkpoint che
   const bool lags =
       std::any_of(all->begin(), all->end(), [](const auto& one) { return one.checkpoint_lags; });
   if (lags && checkpoint == Checkpoint::kAsItIs) {
-    return context_.partitions->checkpoint([this](const Status&) { gather(Checkpoint::kWritten); });
+    return service_.manager->checkpoint([this](const Status&) { gather(Checkpoint::kWritten); });
   }
   // The age of a segment may have to be read from its file.
-  net::post(context_.disk_pool, [this, all] {
+  net::post(node_.disk_pool, [this, all] {
     for (CleanerCandidate& one : *all) one.overdue_ms = one.found.overdue_ms().value_or(0);
-    net::post(context_.control, [this, all] { choose(*all); });
+    net::post(node_.control, [this, all] { choose(*all); });
   });
 }
 
@@ -167,7 +162,7 @@ void LogCleaner::choose(const Candidates& all) {
   const CleanerCandidate* filthiest = nullptr;
   for (const CleanerCandidate& one : all) {
     if (uncleanable_.contains(one.name) || !one.found.worth_cleaning(one.overdue_ms)) continue;
-    if (context_.replica_moves->is_moving({one.topic_id, one.name.partition})) continue;
+    if (service_.replica_moves->is_moving({one.topic_id, one.name.partition})) continue;
     if (filthiest == nullptr || one.found.dirty_ratio() > filthiest->found.dirty_ratio()) filthiest = &one;
   }
   if (filthiest == nullptr) return look_later();
@@ -188,13 +183,13 @@ LogCleaner::Worker* LogCleaner::idle_worker() {
 void LogCleaner::begin(const CleanerCandidate& candidate) {
   const int64_t threads = std::max(settings_.threads, 1);
   storage::CleaningOptions options;
-  options.now = context_.clock.wall_ms();
+  options.now = node_.clock.wall_ms();
   options.map_bytes = static_cast<size_t>(settings_.dedupe_buffer_bytes / threads);
   options.map_load_factor = settings_.load_factor;
   options.io_buffer_bytes =
       static_cast<size_t>(std::max(settings_.io_buffer_bytes / threads / 2, kLeastIoBuffer));
   options.hash_secret = {random_.next(), random_.next()};
-  Shard& shard = *context_.shards[candidate.shard];
+  Shard& shard = *node_.shards[candidate.shard];
   shard.post([this, &shard, candidate, options]() mutable {
     Result<std::unique_ptr<Cleaning>> cleaning =
         fail(Errc::kNotFound, "this broker no longer has the partition");
@@ -202,7 +197,7 @@ void LogCleaner::begin(const CleanerCandidate& candidate) {
       options.tombstones_kept_from = partition->tombstones_kept_from();
       cleaning = partition->log().begin_cleaning(options, partition->high_watermark());
     }
-    net::post(context_.control, [this, candidate, cleaning = std::move(cleaning)]() mutable {
+    net::post(node_.control, [this, candidate, cleaning = std::move(cleaning)]() mutable {
       started(candidate, std::move(cleaning));
     });
   });
@@ -213,10 +208,10 @@ void LogCleaner::started(const CleanerCandidate& candidate, Result<std::unique_p
   looking_ = false;
   Worker& worker = *idle_worker();
   const auto on_end = [this, &worker](std::shared_ptr<CleanerPass> pass, Status status) {
-    net::post(context_.control,
+    net::post(node_.control,
               [this, &worker, pass = std::move(pass), status = std::move(status)] { ended(worker, status); });
   };
-  worker.pass = std::make_shared<CleanerPass>(context_, worker.pool, throttle_, candidate,
+  worker.pass = std::make_shared<CleanerPass>(service_, worker.pool, throttle_, candidate,
                                               std::move(*cleaning), on_end);
   worker.pass->start();
   look();  // other threads may have work too
@@ -254,7 +249,7 @@ void LogCleaner::set_aside(const CleanerCandidate& candidate, const Error& error
   }
   uncleanable_[candidate.name] = candidate.directory;
   if (error.code == Errc::kCorruption) {
-    context_.scrubber->check_soon(
+    service_.scrubber->check_soon(
         {candidate.shard, candidate.topic_id, candidate.name.partition, candidate.found.first_uncleanable});
   }
   spdlog::error(
@@ -265,7 +260,7 @@ void LogCleaner::set_aside(const CleanerCandidate& candidate, const Error& error
 
 void LogCleaner::note_pass(Worker& worker, const CleanerPass& pass, const storage::CleaningStats& stats) {
   const CleanerCandidate& log = pass.candidate();
-  worker.seconds = static_cast<double>(context_.clock.monotonic_ns() - pass.begun_ns()) / 1e9;
+  worker.seconds = static_cast<double>(node_.clock.monotonic_ns() - pass.begun_ns()) / 1e9;
   worker.recopied =
       static_cast<double>(stats.bytes_written) / static_cast<double>(std::max<uint64_t>(stats.bytes_read, 1));
   worker.map_utilization = stats.map_utilization;
@@ -310,7 +305,7 @@ void LogCleaner::collect(MetricSink& sink) const {
         static_cast<double>(max_dirty_percent_.value()));
   gauge("kafka_log_logcleanermanager_time_since_last_run_ms",
         "Time since the log cleaner last looked for logs to compact, milliseconds.",
-        static_cast<double>(context_.clock.wall_ms() - last_look_ms_.value()));
+        static_cast<double>(node_.clock.wall_ms() - last_look_ms_.value()));
   gauge("kafka_log_logcleaner_cleaner_recopy_percent",
         "Share of the bytes that the last compaction kept, percent.",
         static_cast<double>(recopy_percent_.value()));

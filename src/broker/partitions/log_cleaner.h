@@ -7,15 +7,15 @@
 // map) is logged and skipped until the cleaner's settings change or the broker restarts. If a disk fails,
 // cleaning is retried.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <map>
 #include <memory>
 #include <set>
 #include <vector>
+#include "tributary/net/timer.h"
 
 #include "partitions/cleaner_checkpoints.h"
 #include "partitions/cleaner_pass.h"
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "tributary/base/metrics.h"
 #include "tributary/base/random.h"
 #include "tributary/control/current_settings.h"
@@ -26,7 +26,7 @@ class LogCleaner {
  public:
   // Called on the control thread after each pass that has cleaned its log.
   using Cleaned = std::function<void(const storage::TopicPartition&)>;
-  LogCleaner(PartitionsContext& context, const CleanerCheckpoints::Directories& directories,
+  LogCleaner(PartitionService& service, const CleanerCheckpoints::Directories& directories,
              Cleaned on_cleaned);
   ~LogCleaner();
 
@@ -66,14 +66,15 @@ class LogCleaner {
   void note_pass(Worker& worker, const CleanerPass& pass, const storage::CleaningStats& stats);
   void set_aside(const CleanerCandidate& candidate, const Error& error);
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   const Cleaned on_cleaned_;
   const CleanerCheckpoints::Directories& directories_;
   CleanerCheckpoints checkpoints_;
   control::CleanerConfig settings_;
   net::IoThrottle throttle_;
   Random random_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   bool looking_ = false;
   std::vector<std::unique_ptr<Worker>> workers_;
   std::map<storage::TopicPartition, std::string> uncleanable_;  // and the log's directory

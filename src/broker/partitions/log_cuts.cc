@@ -68,11 +68,11 @@ void LogCuts::expect(const Cut& cut) {
     return;
   }
   partition->log().announce_truncation(cut.end);
-  shard_.context<PartitionsContext>().partitions->checkpoint(on_shard([this, cut](const Status& written) {
-                                                               if (written) return carry_out(cut);
-                                                               finish(cut, written);
-                                                             }),
-                                                             partition->name());
+  service_.manager->checkpoint(on_shard([this, cut](const Status& written) {
+                                 if (written) return carry_out(cut);
+                                 finish(cut, written);
+                               }),
+                               partition->name());
 }
 
 void LogCuts::carry_out(const Cut& cut) {
@@ -84,9 +84,9 @@ void LogCuts::carry_out(const Cut& cut) {
   const auto outcome = std::make_shared<Status>(fail(Errc::kBusy, "the log is not open"));
   const auto done = on_shard([this, cut](const Status& status) { finish(cut, status); });
   // The control thread sees new metadata first. The mirror's next state has to wait for this shard's report.
-  net::post(shard_.context().control, [&context = shard_.context<PartitionsContext>(), cut, outcome, done] {
-    if (!is_wanted(*context.partitions->image(), cut)) return done({});
-    context.partitions->borrow_log(
+  net::post(shard_.node().control, [&service = service_, cut, outcome, done] {
+    if (!is_wanted(*service.manager->image(), cut)) return done({});
+    service.manager->borrow_log(
         {cut.topic, cut.partition},
         [cut, outcome](storage::Log& log) {
           *outcome = cut.anew_in == kNoLeaderEpoch ? cut_back(log, cut.end) : log.begin_copy_anew();

@@ -16,7 +16,7 @@ class Shard;
 
 class LogCuts {
  public:
-  explicit LogCuts(Shard& shard) : shard_(shard) {}
+  LogCuts(Shard& shard, PartitionService& service) : shard_(shard), service_(service) {}
 
   // Truncates a partition that is led here. Does nothing if it has no records from `end` on, or if this is in
   // progress. A compacted one loses all its records. The partition is removed from the shard during the
@@ -47,6 +47,7 @@ class LogCuts {
   auto on_shard(Work work);
 
   Shard& shard_;
+  PartitionService& service_;
   std::map<Cut, net::TimerQueue::Handle> under_way_;  // in progress, each with its next attempt
   net::WhileAlive while_alive_;
 };

@@ -1,7 +1,7 @@
 #include "partitions/log_dir_failures.h"
 
 #include "cluster/cluster_member.h"
-#include "partitions/node_directories.h"
+#include "cluster/node_directories.h"
 #include "partitions/partition_manager.h"
 
 namespace tributary::broker {
@@ -14,9 +14,9 @@ bool lies_in(std::string_view path, std::string_view directory) {
 
 }  // namespace
 
-LogDirFailures::LogDirFailures(PartitionsContext& context, storage::FileSystem& fs,
+LogDirFailures::LogDirFailures(PartitionService& service, storage::FileSystem& fs,
                                const NodeDirectories& directories, std::function<void(const Error&)> on_fault)
-    : context_(context),
+    : service_(service),
       fs_(fs),
       on_fault_(std::move(on_fault)),
       unreadable_(directories.unreadable),
@@ -45,7 +45,7 @@ void LogDirFailures::fail_directory(size_t directory, const Error& error) {
   spdlog::critical("log directory {} is offline until the broker is restarted: {}", paths_[directory],
                    error.message);
   if (++failed_count_ == paths_.size()) return end_node(error);
-  if (started_) net::post(context_.control, [this, directory] { act(directory); });
+  if (started_) net::post(node_.control, [this, directory] { act(directory); });
 }
 
 void LogDirFailures::end_node(const Error& error) {
@@ -55,7 +55,7 @@ void LogDirFailures::end_node(const Error& error) {
 
 void LogDirFailures::start() {
   started_ = true;
-  net::post(context_.control, [this] {
+  net::post(node_.control, [this] {
     for (size_t i = 0; i < failed_.size(); ++i) {
       if (failed_[i]) act(i);
     }
@@ -63,12 +63,12 @@ void LogDirFailures::start() {
 }
 
 void LogDirFailures::act(size_t directory) {
-  context_.partitions->take_offline(directory);
+  service_.manager->take_offline(directory);
   std::vector<Uuid> offline;
   for (size_t i = 0; i < failed_.size(); ++i) {
     if (failed_[i]) offline.push_back(ids_[i]);
   }
-  context_.member->set_offline_directories(std::move(offline));
+  service_.cluster.member->set_offline_directories(std::move(offline));
 }
 
 }  // namespace tributary::broker

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include "partitions/partition_service.h"
 
 #include "tributary/base/result.h"
 #include "tributary/base/uuid.h"
@@ -16,13 +17,12 @@
 
 namespace tributary::broker {
 
-struct PartitionsContext;
 struct NodeDirectories;
 
 class LogDirFailures {
  public:
   // `on_fault` is called once, from any thread, when the node cannot continue.
-  LogDirFailures(PartitionsContext& context, storage::FileSystem& fs, const NodeDirectories& directories,
+  LogDirFailures(PartitionService& service, storage::FileSystem& fs, const NodeDirectories& directories,
                  std::function<void(const Error&)> on_fault);
 
   // Ignores paths outside the log and metadata directories. Any thread.
@@ -46,7 +46,8 @@ class LogDirFailures {
   void end_node(const Error& error);
   void act(size_t directory);
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   storage::FileSystem& fs_;
   const std::function<void(const Error&)> on_fault_;
   const std::vector<std::string> unreadable_;  // paths

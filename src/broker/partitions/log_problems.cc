@@ -60,12 +60,12 @@ uint64_t size_of_folder(storage::FileSystem& fs, const std::string& folder) {
 
 }  // namespace
 
-void find_future_timestamps(PartitionsContext& context) {
+void find_future_timestamps(PartitionService& service) {
   const auto all = std::make_shared<FutureTimestamps>();
-  all->shards_left = context.shards.size();
-  for (auto& shard : context.shards) {
-    shard->post([&context, all, &shard = *shard] {
-      const TimestampMs now = context.clock.wall_ms();
+  all->shards_left = service.node.shards.size();
+  for (auto& shard : service.node.shards) {
+    shard->post([&service, all, &shard = *shard] {
+      const TimestampMs now = service.node.clock.wall_ms();
       std::vector<HealthProblem> found;
       shard.for_each_partition([&](replica::Partition& partition) {
         if (auto problem = future_timestamp_in(partition.log(), now)) found.push_back(std::move(*problem));
@@ -73,7 +73,7 @@ void find_future_timestamps(PartitionsContext& context) {
       const std::lock_guard lock(all->mutex);
       std::ranges::move(found, std::back_inserter(all->found));
       if (--all->shards_left == 0)
-        replace_problems(context.problems, kFutureTimestamp, std::move(all->found));
+        replace_problems(service.node.problems, kFutureTimestamp, std::move(all->found));
     });
   }
 }
@@ -81,11 +81,11 @@ void find_future_timestamps(PartitionsContext& context) {
 void StrayLogs::find() {
   if (is_busy_.exchange(true)) return;
   std::vector<std::string> log_dirs;
-  const auto& directories = context_.partitions->directories();
+  const auto& directories = service_.manager->directories();
   for (size_t i = 0; i < directories.size(); ++i) {
-    if (!context_.log_dir_failures->has_failed(i)) log_dirs.push_back(directories[i]->path());
+    if (!service_.log_dir_failures->has_failed(i)) log_dirs.push_back(directories[i]->path());
   }
-  net::post(context_.disk_pool, [self = shared_from_this(), log_dirs = std::move(log_dirs)] {
+  net::post(node_.disk_pool, [self = shared_from_this(), log_dirs = std::move(log_dirs)] {
     self->measure(log_dirs);
     self->is_busy_ = false;
   });
@@ -118,7 +118,7 @@ void StrayLogs::measure(const std::vector<std::string>& log_dirs) {
                      folders, log_dir, static_cast<double>(bytes) / (1 << 20)),
          HealthProblem::Severity::kWarning});
   }
-  replace_problems(context_.problems, kStrayLogs, std::move(found));
+  replace_problems(node_.problems, kStrayLogs, std::move(found));
 }
 
 }  // namespace tributary::broker

@@ -21,7 +21,7 @@ void read_log(Shard& shard, const replica::Partition& partition, Offset offset, 
   if (!plan) return done(tl::unexpected(std::move(plan.error())));
   auto batches = read(*plan, storage::ReadMode::kCached);
   if (batches || batches.error().code != Errc::kWouldBlock) return done(std::move(batches));
-  net::post(shard.context().disk_pool, [&shard, cold = std::move(*plan), done = std::move(done)]() mutable {
+  net::post(shard.node().disk_pool, [&shard, cold = std::move(*plan), done = std::move(done)]() mutable {
     shard.post(
         [done = std::move(done), batches = read(cold, storage::ReadMode::kBlocking)] { done(batches); });
   });

@@ -6,7 +6,6 @@
 #include "partitions/partition_manager.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/random.h"
-#include "tributary/base/thread_priority.h"
 #include "tributary/storage/segment_files.h"
 
 namespace tributary::broker {
@@ -16,53 +15,60 @@ using storage::SegmentCheck;
 namespace {
 
 constexpr std::chrono::hours kBetweenPasses{24};
-constexpr int kScrubberNiceness = 10;
+constexpr std::chrono::milliseconds kShortestPause{10};
+constexpr int kMostSteps = 16;  // stop() waits for them
 
 }  // namespace
 
-void LogScrubber::start(int64_t bytes_per_second) {
-  set_rate(bytes_per_second);
-  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
-}
-
 void LogScrubber::set_rate(int64_t bytes_per_second) {
-  const std::lock_guard lock(mutex_);
   rate_ = bytes_per_second;
-  changed_.notify_all();
-}
-
-void LogScrubber::run(const std::stop_token& stop) {
-  lower_thread_priority(kScrubberNiceness);
-  while (!stop.stop_requested()) {
-    for (const Place& place : partitions()) {
-      check_urgent(stop);
-      check(place, stop);
-    }
-    const auto next_pass = std::chrono::steady_clock::now() + kBetweenPasses;
-    for (bool is_asked = true; is_asked && !stop.stop_requested();) {
-      check_urgent(stop);
-      std::unique_lock lock(mutex_);
-      is_asked = changed_.wait_until(lock, stop, next_pass, [this] { return !urgent_.empty(); });
-    }
-  }
+  job_.run_now();
 }
 
 void LogScrubber::check_soon(const Place& place) {
   const std::lock_guard lock(mutex_);
   urgent_.push_back(place);
-  changed_.notify_all();
+  job_.run_now();
 }
 
-void LogScrubber::check_urgent(const std::stop_token& stop) {
-  std::unique_lock lock(mutex_);
-  const std::vector<Place> places = std::exchange(urgent_, {});
-  lock.unlock();
-  for (const Place& place : places) check(place, stop);
+// Reads until the rate demands a pause that is worth a timer.
+void LogScrubber::run() {
+  using std::chrono::milliseconds;
+  const int64_t rate = rate_;
+  if (rate <= 0) return;
+  std::chrono::duration<double> pause{};
+  for (int steps = 0; steps < kMostSteps && pause < kShortestPause; ++steps) {
+    if (!reading_) {
+      const auto place = next_place();
+      if (!place) return job_.run_after(ceil<milliseconds>(*next_pass_ - std::chrono::steady_clock::now()));
+      reading_ = Reading{*place};
+    }
+    const auto bytes = step(*reading_);
+    if (!bytes) reading_.reset();
+    pause +=
+        std::chrono::duration<double>(static_cast<double>(bytes.value_or(0)) / static_cast<double>(rate));
+  }
+  job_.run_after(ceil<milliseconds>(pause));
+}
+
+std::optional<LogScrubber::Place> LogScrubber::next_place() {
+  const auto now = std::chrono::steady_clock::now();
+  if (next_pass_ && now >= *next_pass_) {
+    pass_ = partitions();
+    next_pass_.reset();
+  }
+  if (pass_.empty() && !next_pass_) next_pass_ = now + kBetweenPasses;
+  const std::lock_guard lock(mutex_);
+  std::vector<Place>& places = urgent_.empty() ? pass_ : urgent_;
+  if (places.empty()) return std::nullopt;
+  const Place place = places.back();
+  places.pop_back();
+  return place;
 }
 
 std::vector<LogScrubber::Place> LogScrubber::partitions() {
   std::vector<Place> all;
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     const auto here = ask_shard(*shard, [](Shard& asked) {
       std::vector<Place> places;
       asked.for_each_partition([&](const replica::Partition& partition) {
@@ -80,57 +86,39 @@ std::vector<LogScrubber::Place> LogScrubber::partitions() {
 }
 
 std::optional<SegmentCheck> LogScrubber::segment_from(const Place& place, Offset offset) {
-  return ask_shard(*context_.shards[place.shard], [&](Shard& here) -> std::optional<SegmentCheck> {
+  return ask_shard(*node_.shards[place.shard], [&](Shard& here) -> std::optional<SegmentCheck> {
     const auto* partition = here.find_partition(place.topic_id, place.partition);
     if (partition == nullptr) return std::nullopt;
     if (auto closed = partition->log().closed_segment_from(offset)) return closed;
-    auto active = storage::check_of_active_segment(partition->log(), context_.partitions->file_system());
+    auto active = storage::check_of_active_segment(partition->log(), service_.manager->file_system());
     return active && active->base_offset() >= offset ? active : std::nullopt;
   });
 }
 
-// It holds one segment at a time, because a segment that is held keeps its disk space when it is deleted.
 // The log may truncate or replace a segment during its check, so damage counts when it is found twice.
-void LogScrubber::check(const Place& place, const std::stop_token& stop) {
-  Offset suspect = -1;
-  for (Offset from = 0; !stop.stop_requested();) {
-    auto segment = segment_from(place, from);
-    if (!segment || segment->base_offset() >= place.end) return;
-    from = segment->base_offset();
-    const auto damage = find_damage(*segment, stop);
-    if (damage && std::exchange(suspect, from) != from) continue;
-    if (damage) report(place, from, *damage);
-    ++from;
-  }
-}
-
-std::optional<Error> LogScrubber::find_damage(SegmentCheck& segment, const std::stop_token& stop) {
-  Result<uint64_t> checked = 0;
-  do {
-    wait_after(*checked, stop);
-    if (stop.stop_requested()) return std::nullopt;
-    checked = segment.step();
-    checked_bytes_.add(checked.value_or(0));
-  } while (checked && *checked > 0);
-  return !checked && checked.error().code == Errc::kCorruption ? std::optional(checked.error())
-                                                               : std::nullopt;
+std::optional<uint64_t> LogScrubber::step(Reading& reading) {
+  auto& [place, from, suspect, segment] = reading;
+  if (!segment) segment = segment_from(place, from);
+  if (!segment || segment->base_offset() >= place.end) return std::nullopt;
+  from = segment->base_offset();
+  const Result<uint64_t> checked = segment->step();
+  checked_bytes_.add(checked.value_or(0));
+  if (checked.value_or(0) > 0) return *checked;
+  segment.reset();
+  const bool is_damaged = !checked && checked.error().code == Errc::kCorruption;
+  if (is_damaged && std::exchange(suspect, from) != from) return 0;
+  if (is_damaged) report(place, from, checked.error());
+  ++from;
+  return 0;
 }
 
 void LogScrubber::report(const Place& place, Offset base, const Error& error) {
-  Shard& shard = *context_.shards[place.shard];
+  Shard& shard = *node_.shards[place.shard];
   shard.probe().log.corrupt_batches.add();
   shard.post([&shard, on_damage = on_damage_, place, base, error] {
     if (auto* partition = shard.find_partition(place.topic_id, place.partition))
       on_damage(shard, *partition, base, error);
   });
-}
-
-void LogScrubber::wait_after(uint64_t bytes, const std::stop_token& stop) {
-  std::unique_lock lock(mutex_);
-  changed_.wait(lock, stop, [this] { return rate_ > 0; });
-  if (bytes == 0 || stop.stop_requested()) return;
-  const std::chrono::duration<double> pause(static_cast<double>(bytes) / static_cast<double>(rate_));
-  changed_.wait_for(lock, stop, pause, [] { return false; });
 }
 
 }  // namespace tributary::broker

@@ -1,15 +1,13 @@
 // Reads the segments of all logs again, slowly, so that a disk that returns wrong bytes is noticed
-// while other replicas are good. It has a thread of its own with low priority. The first pass begins at the
-// start, the next a day after the one before has ended.
+// while other replicas are good. The first pass begins at the start, the next a day after the one before has
+// ended.
 #pragma once
-#include <condition_variable>
 #include <functional>
 #include <mutex>
 #include <optional>
-#include <thread>
 #include <vector>
 
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "tributary/base/metrics.h"
 #include "tributary/replica/partition.h"
 #include "tributary/storage/segment_check.h"
@@ -18,8 +16,7 @@ namespace tributary::broker {
 
 class LogScrubber {
  public:
-  // Called on the partition's shard, with an offset of the damaged segment.
-  using OnDamage = std::function<void(Shard&, replica::Partition&, Offset, const Error&)>;
+  using OnDamage = PartitionService::OnDamage;
 
   struct Place {
     size_t shard;
@@ -28,37 +25,46 @@ class LogScrubber {
     Offset end;  // when the pass began: a log may grow faster than it is checked
   };
 
-  LogScrubber(PartitionsContext& context, OnDamage on_damage)
-      : context_(context), on_damage_(std::move(on_damage)) {}
+  LogScrubber(PartitionService& service, OnDamage on_damage)
+      : service_(service), on_damage_(std::move(on_damage)) {}
 
-  // To be called when all logs are open.
-  void start(int64_t bytes_per_second);
-  void set_rate(int64_t bytes_per_second);  // 0: pause
+  // 0: pause. The first call starts it, when all logs are open.
+  void set_rate(int64_t bytes_per_second);
   // Checks this log before the next one of the pass, or at once between passes. Any thread.
   void check_soon(const Place& place);
   // To be called while the shards still run.
-  void stop() { thread_ = {}; }
+  void stop() { job_.stop(); }
   uint64_t checked_bytes() const { return checked_bytes_.value(); }  // any thread
 
  private:
-  void run(const std::stop_token& stop);
-  void check_urgent(const std::stop_token& stop);
+  // It holds one segment at a time, because a segment that is held keeps its disk space when it is deleted.
+  struct Reading {
+    Place place;
+    Offset from = 0;
+    Offset suspect = -1;  // the segment in which damage was found once
+    std::optional<storage::SegmentCheck> segment = {};
+  };
+
+  void run();
+  std::optional<Place> next_place();
   std::vector<Place> partitions();
   std::optional<storage::SegmentCheck> segment_from(const Place& place, Offset offset);
-  void check(const Place& place, const std::stop_token& stop);
-  std::optional<Error> find_damage(storage::SegmentCheck& segment, const std::stop_token& stop);
+  // Returns the bytes that it has read, or nothing at the end of the log.
+  std::optional<uint64_t> step(Reading& reading);
   void report(const Place& place, Offset base, const Error& error);
-  // Waits as long as the rate demands after reading so much.
-  void wait_after(uint64_t bytes, const std::stop_token& stop);
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   const OnDamage on_damage_;
+  std::atomic<int64_t> rate_{0};
   std::mutex mutex_;
-  std::condition_variable_any changed_;
-  int64_t rate_ = 0;           // guarded by the mutex
   std::vector<Place> urgent_;  // guarded by the mutex
   Counter checked_bytes_;
-  std::jthread thread_;
+  // Of the job.
+  std::vector<Place> pass_;  // what is left of it
+  std::optional<Reading> reading_;
+  std::optional<std::chrono::steady_clock::time_point> next_pass_{std::in_place};  // none during a pass
+  JobPool::Job job_{node_.jobs, [this] { run(); }};
 };
 
 }  // namespace tributary::broker

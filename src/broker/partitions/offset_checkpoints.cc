@@ -63,12 +63,12 @@ struct OffsetCheckpoints::Round {
   }
 };
 
-OffsetCheckpoints::OffsetCheckpoints(PartitionsContext& context, const Directories& directories)
-    : context_(context), directories_(directories), absent_(context.shards.size()) {}
+OffsetCheckpoints::OffsetCheckpoints(PartitionService& service, const Directories& directories)
+    : service_(service), directories_(directories), absent_(service.node.shards.size()) {}
 OffsetCheckpoints::~OffsetCheckpoints() = default;
 
 void OffsetCheckpoints::write(Written then, std::optional<TopicPartition> log) {
-  net::post(context_.control, [this, asked = Asked{std::move(then), std::move(log)}]() mutable {
+  net::post(node_.control, [this, asked = Asked{std::move(then), std::move(log)}]() mutable {
     awaiting_.push_back(std::move(asked));
     if (!std::exchange(under_way_, true)) next_round();
   });
@@ -91,17 +91,17 @@ void OffsetCheckpoints::next_round() {
   if (!under_way_) return;
   auto round = std::make_shared<Round>();
   round->served = std::exchange(awaiting_, {});
-  round->all.resize(context_.shards.size());
-  round->left.add(context_.shards.size());
-  known_.resize(context_.shards.size());
-  for (auto& shard : context_.shards) {
+  round->all.resize(node_.shards.size());
+  round->left.add(node_.shards.size());
+  known_.resize(node_.shards.size());
+  for (auto& shard : node_.shards) {
     shard->post([this, round, &shard = *shard] {
       ShardOffsets& known = known_[shard.index()];
       if (!known || !absent_[shard.index()].empty() || !are_current(*known, shard)) known = collect(shard);
       round->all[shard.index()] = known;
       shard.for_each_partition(
           [&](const replica::Partition& partition) { round->bytes += partition.log().size_bytes(); });
-      if (round->left.finish_one()) net::post(context_.disk_pool, [this, round] { write_round(round); });
+      if (round->left.finish_one()) net::post(node_.disk_pool, [this, round] { write_round(round); });
     });
   }
 }
@@ -132,7 +132,7 @@ void OffsetCheckpoints::write_round(const std::shared_ptr<Round>& round) {
   if (finished_) return;
   write_forgotten();
   round->inodes = inodes_for(round->all);
-  const int64_t now_ns = context_.clock.monotonic_ns();
+  const int64_t now_ns = node_.clock.monotonic_ns();
   if (written_ == round->all && now_ns - written_ns_ < kLongestRestNs) return end_round(round, {});
   const Status outcome = write_all(*round);
   written_ = outcome ? round->all : AllOffsets{};
@@ -143,16 +143,16 @@ void OffsetCheckpoints::write_round(const std::shared_ptr<Round>& round) {
 uint64_t OffsetCheckpoints::inodes_for(const AllOffsets& all) const {
   std::vector<std::string> paths;
   for (size_t i = 0; i < directories_.size(); ++i)
-    if (!context_.log_dir_failures->has_failed(i)) paths.push_back(directories_[i]->path());
+    if (!service_.log_dir_failures->has_failed(i)) paths.push_back(directories_[i]->path());
   uint64_t logs = 0;
   for (const ShardOffsets& shard : all) logs += shard->size();
-  return control::count_inodes(context_.partitions->file_system(), paths, logs);
+  return control::count_inodes(service_.manager->file_system(), paths, logs);
 }
 
 void OffsetCheckpoints::write_forgotten() const {
   for (size_t i = 0; i < directories_.size(); ++i) {
-    if (context_.log_dir_failures->has_failed(i)) continue;
-    if (Status written = context_.cleaner->checkpoints().write_forgotten(i); !written)
+    if (service_.log_dir_failures->has_failed(i)) continue;
+    if (Status written = service_.cleaner->checkpoints().write_forgotten(i); !written)
       spdlog::error("cannot write the log cleaner's checkpoint: {}", written.error().message);
   }
 }
@@ -160,7 +160,7 @@ void OffsetCheckpoints::write_forgotten() const {
 Status OffsetCheckpoints::write_all(Round& round) const {
   Status outcome;
   for (size_t i = 0; i < directories_.size(); ++i) {
-    if (context_.log_dir_failures->has_failed(i)) continue;
+    if (service_.log_dir_failures->has_failed(i)) continue;
     const auto& directory = directories_[i];
     if (Status written = write_to(*directory, round.all, {}); !written) {
       outcome = written;
@@ -196,8 +196,8 @@ Status OffsetCheckpoints::write_to(LogDirectory& directory, const AllOffsets& al
 
 // Tells the shards which recovery points are on disk. The log cleaner may clean up to these.
 void OffsetCheckpoints::tell_shards(const std::shared_ptr<Round>& round, const Status& outcome) {
-  round->left.add(context_.shards.size());
-  for (auto& shard : context_.shards) {
+  round->left.add(node_.shards.size());
+  for (auto& shard : node_.shards) {
     shard->post([this, &shard = *shard, round, outcome] {
       for (const Offsets& offsets : *round->all[shard.index()]) {
         if (!round->has_written(offsets)) continue;
@@ -210,8 +210,8 @@ void OffsetCheckpoints::tell_shards(const std::shared_ptr<Round>& round, const S
 }
 
 void OffsetCheckpoints::end_round(const std::shared_ptr<Round>& round, const Status& outcome) {
-  net::post(context_.control, [this, round, outcome] {
-    context_.member->set_disk_use(round->bytes, round->inodes);
+  net::post(node_.control, [this, round, outcome] {
+    service_.cluster.member->set_disk_use(round->bytes, round->inodes);
     for (const auto& [then, log] : round->served) then(log && round->has_written(*log) ? Status{} : outcome);
     next_round();
   });
@@ -221,9 +221,9 @@ Status OffsetCheckpoints::finish(bool whole) {
   const std::lock_guard lock(writing_);
   finished_ = true;
   AllOffsets all;
-  for (auto& shard : context_.shards) all.push_back(collect(*shard));
+  for (auto& shard : node_.shards) all.push_back(collect(*shard));
   for (size_t i = 0; i < directories_.size(); ++i) {
-    if (context_.log_dir_failures->has_failed(i)) continue;
+    if (service_.log_dir_failures->has_failed(i)) continue;
     const auto& directory = directories_[i];
     TRIBUTARY_TRY(directory->sync());
     Checkpoints there;

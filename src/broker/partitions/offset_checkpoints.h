@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "tributary/replica/partition.h"
 #include "tributary/storage/log_directory.h"
 
@@ -22,7 +22,7 @@ class OffsetCheckpoints {
   using Written = std::function<void(const Status&)>;
 
   // Both must outlive this object.
-  OffsetCheckpoints(PartitionsContext& context, const Directories& directories);
+  OffsetCheckpoints(PartitionService& service, const Directories& directories);
   ~OffsetCheckpoints();
 
   // If `log` is given, `then` only gets the result for that log's directory, so a full disk does not affect
@@ -59,7 +59,8 @@ class OffsetCheckpoints {
   static Result<Checkpoints> read(const storage::LogDirectory& directory);
   static Status write_to(storage::LogDirectory& directory, const AllOffsets& all, Checkpoints&& there);
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   const Directories& directories_;
   std::vector<std::vector<Offsets>> absent_;  // each shard uses its own
   // Control thread.

@@ -1,6 +1,5 @@
 #include "partitions/partition_manager.h"
 
-#include <boost/asio/steady_timer.hpp>
 #include <future>
 
 #include "cluster/cluster_member.h"
@@ -54,34 +53,24 @@ void take_as_original(storage::FileSystem& fs, const LogDirectory& directory) {
 constexpr int64_t kOpenAgainMs = 2'000;
 constexpr std::string_view kMetadataTopic = "__cluster_metadata";
 
-// Runs `work` on the control thread after a delay. If the process stops before that, the next start does the
-// work.
-void after(PartitionsContext& context, int64_t delay_ms, std::function<void()> work) {
-  auto timer =
-      std::make_shared<boost::asio::steady_timer>(context.control, std::chrono::milliseconds(delay_ms));
-  timer->async_wait([timer, work = std::move(work)](const boost::system::error_code& error) {
-    if (!error) work();
-  });
-}
-
 }  // namespace
 
-PartitionManager::PartitionManager(PartitionsContext& context, storage::FileSystem& fs,
+PartitionManager::PartitionManager(PartitionService& service, storage::FileSystem& fs,
                                    std::vector<std::unique_ptr<storage::LogDirectory>> directories)
-    : context_(context),
+    : service_(service),
       fs_(fs),
       directories_(std::move(directories)),
-      checkpoints_(context, directories_),
+      checkpoints_(service, directories_),
       partitions_in_(directories_.size()),
-      leaderless_logs_(context,
+      leaderless_logs_(service,
                        [this](const Key& key) {
                          const HostState state = hosted_.at(key).state;
                          return state == HostState::kOffline || state == HostState::kRetrying;
                        }),
-      truncated_folders_(context) {}
+      truncated_folders_(service) {}
 
 storage::LogConfig PartitionManager::config_of(const control::Image& image, std::string_view topic) const {
-  return control::resolve_log_config(image, *context_.values, context_.node_id, topic);
+  return control::resolve_log_config(image, *node_.values, node_.node_id, topic);
 }
 
 Status PartitionManager::read_checkpoints() {
@@ -146,12 +135,12 @@ Status PartitionManager::load(const control::ImagePtr& image) {
   image_ = image;
   take_registration(*image);
   // The shards need the image before they get partitions, because the partitions' roles refer to it.
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->post([&shard = *shard, image] { shard.set_image(image); });
   }
   set_limits();
   image->for_each_topic([&](const control::TopicPtr& topic) {
-    pass_throttles(topic->id, throttles_of(*image, topic->name, context_.node_id));
+    pass_throttles(topic->id, throttles_of(*image, topic->name, node_.node_id));
   });
   TRIBUTARY_TRY(read_checkpoints());
   TRIBUTARY_ASSIGN(const auto found, scan(*image));
@@ -181,12 +170,12 @@ Status PartitionManager::load(const control::ImagePtr& image) {
   TRIBUTARY_TRY(open_all(work));
   for (const auto& directory : directories_) take_as_original(fs_, *directory);
   incomplete_logs_.log_summary();
-  net::post(context_.control, [this] {
-    if (incomplete_logs_.any()) context_.member->disown_clean_shutdown();
+  net::post(node_.control, [this] {
+    if (incomplete_logs_.any()) service_.cluster.member->disown_clean_shutdown();
     check_truncated_folders();
   });
-  net::post(context_.control, [this, image] { report_directories(*image); });
-  if (!futures_.empty()) net::post(context_.control, [this] { resume_moves(); });
+  net::post(node_.control, [this, image] { report_directories(*image); });
+  if (!futures_.empty()) net::post(node_.control, [this] { resume_moves(); });
   loaded_ = true;
   return {};
 }
@@ -195,7 +184,7 @@ Status PartitionManager::load(const control::ImagePtr& image) {
 // logs are opened at the same time, even if the disk pool has few threads.
 Status PartitionManager::open_all(const std::vector<std::function<Status()>>& work) {
   constexpr int64_t kLeastThreads = 16;
-  net::WorkerPool pool(static_cast<size_t>(std::max(kLeastThreads, context_.values->get_long("io.threads"))));
+  net::WorkerPool pool(static_cast<size_t>(std::max(kLeastThreads, node_.values->get_long("io.threads"))));
   progress_.total = work.size();
   std::vector<std::future<Status>> results;
   results.reserve(work.size());
@@ -218,16 +207,16 @@ storage::LogOptions PartitionManager::options_of(const control::TopicPtr& topic,
   options.name = {topic->name, index};
   options.directory = directories_[directory]->partition_path(options.name);
   options.config = config_of(*image_, topic->name);
-  options.probe = &context_.shards[context_.shard_of(topic->id, index)]->probe().log;
-  options.clock = &context_.clock;
-  options.now = context_.clock.wall_ms();
+  options.probe = &node_.shards[node_.shard_of(topic->id, index)]->probe().log;
+  options.clock = &node_.clock;
+  options.now = node_.clock.wall_ms();
   options.topic_id = topic->id;
   return options;
 }
 
 Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index, size_t directory,
                                   bool is_found) {
-  if (context_.start_cancelled) return fail(Errc::kCancelled, "startup was cancelled");
+  if (service_.start_cancelled) return fail(Errc::kCancelled, "startup was cancelled");
   const TopicPartition name{topic->name, index};
   // The directory may belong to an earlier topic with this name.
   const auto id = storage::read_partition_metadata(fs_, directories_[directory]->partition_path(name));
@@ -242,19 +231,19 @@ Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index,
   options.high_watermark = checkpoint(high_watermarks_[directory]);
   const auto& log_starts = log_starts_[directory];
   if (log_starts) options.log_start_offset = checkpoint(*log_starts);
-  options.first_dirty_offset = context_.cleaner->checkpoints().find(directory, name);
+  options.first_dirty_offset = service_.cleaner->checkpoints().find(directory, name);
   // Records that are readable again need their leader epochs, which only a recovery finds.
   options.clean_shutdown =
       directories_[directory]->was_clean() && log_starts && !copies_taken_.contains(name);
-  options.cancelled = &context_.start_cancelled;
+  options.cancelled = &service_.start_cancelled;
   auto log = Log::open(std::move(options));
   // A full disk has not let this log be created so far. It must not keep the others from being deleted.
-  if (!log && log.error().code == Errc::kNoSpace && context_.full_disks->is_full(directory) && !(id && *id) &&
+  if (!log && log.error().code == Errc::kNoSpace && service_.full_disks->is_full(directory) && !(id && *id) &&
       !recovery_points_[directory].contains(name)) {
-    net::post(context_.control, [this, fresh = NewPartition{topic, index, directory}] { try_again(fresh); });
+    net::post(node_.control, [this, fresh = NewPartition{topic, index, directory}] { try_again(fresh); });
     return {};
   }
-  if (!log && context_.log_dir_failures->has_failed(directory)) {
+  if (!log && service_.log_dir_failures->has_failed(directory)) {
     say_offline({topic->id, index});
     return {};
   }
@@ -272,7 +261,7 @@ Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index,
   if (is_found && (synced == recovery_points_[directory].end() || synced->second != (*log)->end_offset()))
     incomplete_logs_.note_unproven();
   incomplete_logs_.check(**log);
-  context_.cleaner->checkpoints().opened(directory, name, (*log)->first_dirty_offset());
+  service_.cleaner->checkpoints().opened(directory, name, (*log)->first_dirty_offset());
   hand_over(topic, index, std::move(*log), checkpoint(high_watermarks_[directory]));
   ++progress_.opened;
   return {};
@@ -280,13 +269,13 @@ Status PartitionManager::open_one(const control::TopicPtr& topic, int32_t index,
 
 bool PartitionManager::is_ours(const control::TopicImage& topic, int32_t index) const {
   const auto at = static_cast<size_t>(index);
-  return at < topic.partitions.size() && std::ranges::find(topic.partitions[at].replicas, context_.node_id) !=
+  return at < topic.partitions.size() && std::ranges::find(topic.partitions[at].replicas, node_.node_id) !=
                                              topic.partitions[at].replicas.end();
 }
 
 void PartitionManager::hand_over(const control::TopicPtr& topic, int32_t index, std::unique_ptr<Log> log,
                                  Offset high_watermark) {
-  Shard& shard = *context_.shards[context_.shard_of(topic->id, index)];
+  Shard& shard = *node_.shards[node_.shard_of(topic->id, index)];
   shard.post([&shard, id = topic->id, role = role_here(topic->partitions[static_cast<size_t>(index)]),
               high_watermark, log = std::move(log)]() mutable {
     shard.add_partition(
@@ -318,11 +307,11 @@ void PartitionManager::set_aside(const TopicPartition& name, size_t directory) c
 size_t PartitionManager::emptiest_directory() const {
   size_t emptiest = LogDirFailures::kNowhere;
   const auto cost = [&](size_t i) {
-    return std::tuple(context_.directory_cordons->is_cordoned(i), context_.full_disks->is_full(i),
+    return std::tuple(service_.directory_cordons->is_cordoned(i), service_.full_disks->is_full(i),
                       partitions_in_[i]);
   };
   for (size_t i = 0; i < directories_.size(); ++i) {
-    if (context_.log_dir_failures->has_failed(i)) continue;
+    if (service_.log_dir_failures->has_failed(i)) continue;
     if (emptiest == LogDirFailures::kNowhere || cost(i) < cost(emptiest)) emptiest = i;
   }
   return emptiest;
@@ -331,7 +320,7 @@ size_t PartitionManager::emptiest_directory() const {
 // ---- following the image
 
 void PartitionManager::apply(const control::ImagePtr& image) {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   const control::ImagePtr before = std::exchange(image_, image);
   const bool just_registered = take_registration(*image);
   outstanding_.add();  // when_current() must wait until all of this has begun
@@ -351,7 +340,7 @@ void PartitionManager::apply(const control::ImagePtr& image) {
       if (!is_ours(*now, i)) continue;
       const bool fresh = !hosted_.contains({now->id, i});
       if (fresh) create(now, i);
-      if (!context_.is_single_node) report_directory(*now, i);
+      if (!node_.is_single_node) report_directory(*now, i);
       if (fresh) {
         report_leaderless(*now, i);
         continue;
@@ -386,7 +375,7 @@ void PartitionManager::pass_changed_configs(const control::Image& before) {
   std::vector<control::TopicPtr> changed;
   control::Image::for_each_config_change(before, *image_, [&](const control::ConfigResource& resource) {
     if (resource.type == control::ResourceType::kBroker &&
-        (resource.name.empty() || resource.name == std::to_string(raw(context_.node_id))))
+        (resource.name.empty() || resource.name == std::to_string(raw(node_.node_id))))
       defaults_changed |= settings_of_logs(before, resource.name) != settings_of_logs(*image_, resource.name);
     if (resource.type != control::ResourceType::kTopic) return;
     if (auto topic = image_->find_topic(resource.name)) changed.push_back(std::move(topic));
@@ -397,9 +386,9 @@ void PartitionManager::pass_changed_configs(const control::Image& before) {
 
 void PartitionManager::pass_config(const control::TopicPtr& topic) {
   const storage::LogConfig config = config_of(*image_, topic->name);
-  for (auto& shard : context_.shards)
+  for (auto& shard : node_.shards)
     shard->post([&shard = *shard, id = topic->id, config] { shard.set_config(id, config); });
-  pass_throttles(topic->id, throttles_of(*image_, topic->name, context_.node_id));
+  pass_throttles(topic->id, throttles_of(*image_, topic->name, node_.node_id));
 }
 
 void PartitionManager::pass_throttles(const Uuid& topic, const TopicThrottles& throttles) {
@@ -408,28 +397,28 @@ void PartitionManager::pass_throttles(const Uuid& topic, const TopicThrottles& t
   } else {
     throttled_.insert(topic);
   }
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->post([&shard = *shard, topic, throttles] { shard.roles().set_throttles(topic, throttles); });
   }
 }
 
 void PartitionManager::set_limits() {
   const auto rate = [&](std::string_view name) {
-    return static_cast<double>(control::broker_number(*image_, *context_.values, context_.node_id, name));
+    return static_cast<double>(control::broker_number(*image_, *node_.values, node_.node_id, name));
   };
-  context_.leader_throttle.set_rate(rate("leader.replication.throttled.rate"));
-  context_.follower_throttle.set_rate(rate("follower.replication.throttled.rate"));
-  context_.spread_throttle.set_rate(rate("rack.spread.max.bytes.per.second"));
+  service_.leader_throttle.set_rate(rate("leader.replication.throttled.rate"));
+  service_.follower_throttle.set_rate(rate("follower.replication.throttled.rate"));
+  service_.spread_throttle.set_rate(rate("rack.spread.max.bytes.per.second"));
   std::string overrides =
-      control::broker_text(*image_, *context_.values, context_.node_id, "max.connections.per.ip.overrides");
+      control::broker_text(*image_, *node_.values, node_.node_id, "max.connections.per.ip.overrides");
   // To apply them takes time, because they can have host names.
-  if (std::exchange(overrides_, overrides) != overrides) apply_connection_overrides(context_, *image_);
+  if (std::exchange(overrides_, overrides) != overrides) apply_connection_overrides(node_, *image_);
 }
 
 // A single node only reports the replicas that it has moved. It has no other replicas to elect if a directory
 // fails, and it refuses to start without a directory that the metadata names.
 void PartitionManager::report_directories(const control::Image& image) {
-  if (context_.is_single_node) return;
+  if (node_.is_single_node) return;
   image.for_each_topic([&](const control::TopicPtr& topic) {
     for (int32_t i = 0; i < static_cast<int32_t>(topic->partitions.size()); ++i) {
       if (is_ours(*topic, i)) report_directory(*topic, i);
@@ -442,18 +431,18 @@ void PartitionManager::report_directory(const control::TopicImage& topic, int32_
   const bool nowhere = hosted.directory == LogDirFailures::kNowhere;
   if (nowhere || !knows_directories(*image_)) return;
   const auto& partition = topic.partitions[static_cast<size_t>(index)];
-  const auto place = std::ranges::find(partition.replicas, context_.node_id) - partition.replicas.begin();
+  const auto place = std::ranges::find(partition.replicas, node_.node_id) - partition.replicas.begin();
   const Uuid& here = directories_[hosted.directory]->identity()->directory_id;
   const auto at = static_cast<size_t>(place);
   if (at < partition.directories.size() && partition.directories[at] == here) return;
-  context_.directory_reports->report(topic.id, index, here);
+  service_.cluster.directory_reports->report(topic.id, index, here);
 }
 
 // Until this process is registered, the metadata has the roles of the previous one, which may have had more
 // records. Its followers would truncate their logs. Returns true for the first image with this process.
 bool PartitionManager::take_registration(const control::Image& image) {
   if (registered_) return false;
-  registered_ = context_.member->is_registered_in(image);
+  registered_ = service_.cluster.member->is_registered_in(image);
   return registered_;
 }
 
@@ -472,7 +461,7 @@ void PartitionManager::pass_roles() {
 
 // A partition that is still being opened is ignored here: it gets its role in hand_over().
 void PartitionManager::pass_role(const control::TopicPtr& topic, int32_t index) {
-  Shard& shard = *context_.shards[context_.shard_of(topic->id, index)];
+  Shard& shard = *node_.shards[node_.shard_of(topic->id, index)];
   shard.post(
       [&shard, id = topic->id, index, role = role_here(topic->partitions[static_cast<size_t>(index)])] {
         shard.set_role(id, index, role);
@@ -485,7 +474,7 @@ void PartitionManager::report_leaderless(const control::TopicImage& topic, int32
 }
 
 void PartitionManager::forget_offsets_of(const std::shared_ptr<const std::vector<std::string>>& deleted) {
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->post([&shard = *shard, deleted] {
       shard.for_each_part([&](ShardPart& part) { part.on_deleted_topics(deleted); });
     });
@@ -498,7 +487,7 @@ void PartitionManager::reconfigure() {
 }
 
 void PartitionManager::pass_to_shards(const control::ImagePtr& image) {
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->post([&shard = *shard, image] { shard.set_image(image); });
     await(*shard);
   }
@@ -520,8 +509,8 @@ void PartitionManager::create(const control::TopicPtr& topic, int32_t index) {
 void PartitionManager::open_new(const NewPartition& fresh) {
   set_state(fresh.key(), HostState::kOpening);
   storage::LogOptions options = options_of(fresh.topic, fresh.index, fresh.directory);
-  net::post(context_.disk_pool, [this, fresh, options = std::move(options)]() mutable {
-    net::post(context_.control, [this, fresh, log = Log::open(std::move(options))]() mutable {
+  net::post(node_.disk_pool, [this, fresh, options = std::move(options)]() mutable {
+    net::post(node_.control, [this, fresh, log = Log::open(std::move(options))]() mutable {
       opened(fresh, std::move(log));
       one_done();
     });
@@ -530,11 +519,11 @@ void PartitionManager::open_new(const NewPartition& fresh) {
 
 void PartitionManager::opened(const NewPartition& fresh, Result<std::unique_ptr<Log>> log) {
   const bool wanted = is_opening(fresh.key());
-  if (wanted && context_.log_dir_failures->has_failed(fresh.directory)) {
+  if (wanted && service_.log_dir_failures->has_failed(fresh.directory)) {
     set_state(fresh.key(), HostState::kOffline);
     if (log) drop(std::move(*log));
   } else if (!log) {
-    if (context_.storage_log.allow(context_.clock.monotonic_ns()))
+    if (node_.storage_log.allow(node_.clock.monotonic_ns()))
       spdlog::error("cannot open the log of {}-{}: {}", fresh.topic->name, fresh.index, log.error().message);
     wanted ? try_again(fresh) : gone(fresh.name());
   } else if (wanted) {
@@ -543,7 +532,7 @@ void PartitionManager::opened(const NewPartition& fresh, Result<std::unique_ptr<
     (*log)->set_config(config_of(*image_, fresh.topic->name));
     const control::TopicPtr now = image_->find_topic(fresh.topic->id);
     hand_over(now ? now : fresh.topic, fresh.index, std::move(*log), 0);
-    await(*context_.shards[context_.shard_of(fresh.topic->id, fresh.index)]);
+    await(*node_.shards[node_.shard_of(fresh.topic->id, fresh.index)]);
   } else {  // removed meanwhile
     finish_removal(std::move(*log));
   }
@@ -564,7 +553,7 @@ void PartitionManager::set_state(const Key& key, HostState state) {
 
 void PartitionManager::try_again(const NewPartition& fresh) {
   set_state(fresh.key(), HostState::kRetrying);
-  after(context_, kOpenAgainMs, [this, fresh] {
+  net::post_after(node_.control, std::chrono::milliseconds(kOpenAgainMs), [this, fresh] {
     const auto at = hosted_.find(fresh.key());
     if (at == hosted_.end() || at->second.state != HostState::kRetrying) return;
     outstanding_.add();
@@ -576,7 +565,7 @@ void PartitionManager::try_again(const NewPartition& fresh) {
 void PartitionManager::remove(const Key& key, bool elsewhere) {
   const auto found = hosted_.find(key);
   if (found == hosted_.end()) return;
-  context_.replica_moves->cancel(key);
+  service_.replica_moves->cancel(key);
   const Hosted gone = std::move(found->second);
   hosted_.erase(found);
   leaderless_logs_.remove(key);
@@ -601,11 +590,11 @@ void PartitionManager::remove(const Key& key, bool elsewhere) {
 }
 
 void PartitionManager::take_from_shard(const Key& key, const TopicPartition& name, wire::ErrorCode why) {
-  Shard& shard = *context_.shards[context_.shard_of(key.first, key.second)];
+  Shard& shard = *node_.shards[node_.shard_of(key.first, key.second)];
   shard.post([this, &shard, key, name, why] {
     auto partition = shard.remove_partition(key.first, key.second);
     if (partition) partition->abandon(why);
-    net::post(context_.control, [this, name, log = partition ? partition->take_log() : nullptr]() mutable {
+    net::post(node_.control, [this, name, log = partition ? partition->take_log() : nullptr]() mutable {
       if (log) return finish_removal(std::move(log));
       gone(name);
     });
@@ -617,12 +606,12 @@ void PartitionManager::finish_removal(std::unique_ptr<Log> log) {
   const int64_t delay = log->config().file_delete_delay_ms;
   const auto aside = log->mark_deleted(Uuid::generate(random));
   if (aside) {
-    context_.full_disks->remove_after(delay, [this, path = *aside] { delete_later(path); });
+    service_.full_disks->remove_after(delay, [this, path = *aside] { delete_later(path); });
   } else {
     spdlog::error("cannot delete {}: {}", log->directory(), aside.error().message);
   }
   // The cleaner's offset must not apply to a new topic with the same name.
-  context_.cleaner->forget(log->name());
+  service_.cleaner->forget(log->name());
   // The name becomes free when no checkpoint has this log any more. Otherwise the next log with this name
   // would use the recovery point of this one.
   checkpoint([this, name = log->name()](const Status&) { gone(name); });
@@ -635,7 +624,7 @@ void PartitionManager::gone(const TopicPartition& name) {
 }
 
 void PartitionManager::delete_later(std::string path) {
-  net::post(context_.disk_pool, [this, path = std::move(path)] {
+  net::post(node_.disk_pool, [this, path = std::move(path)] {
     if (Status removed = fs_.remove_all(path); !removed) spdlog::error("{}", removed.error().message);
   });
 }
@@ -643,7 +632,7 @@ void PartitionManager::delete_later(std::string path) {
 // Makes when_current() wait until the shard has done everything that was posted to it so far.
 void PartitionManager::await(Shard& shard) {
   outstanding_.add();
-  shard.post([this] { net::post(context_.control, [this] { one_done(); }); });
+  shard.post([this] { net::post(node_.control, [this] { one_done(); }); });
 }
 
 void PartitionManager::one_done() {
@@ -652,7 +641,7 @@ void PartitionManager::one_done() {
 }
 
 void PartitionManager::when_current(std::function<void()> action) {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   if (outstanding_.is_done()) return action();
   waiting_.push_back(std::move(action));
 }

@@ -12,7 +12,7 @@
 #include "partitions/incomplete_logs.h"
 #include "partitions/leaderless_logs.h"
 #include "partitions/offset_checkpoints.h"
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "partitions/truncated_folders.h"
 #include "tributary/base/countdown.h"
 #include "tributary/replica/partition.h"
@@ -26,7 +26,7 @@ struct TopicThrottles;
 
 class PartitionManager {
  public:
-  PartitionManager(PartitionsContext& context, storage::FileSystem& fs,
+  PartitionManager(PartitionService& service, storage::FileSystem& fs,
                    std::vector<std::unique_ptr<storage::LogDirectory>> directories);
 
   // Opens all of this broker's partitions in the image, with recovery after an unclean shutdown, and returns
@@ -168,7 +168,8 @@ class PartitionManager {
   void await(Shard& shard);
   storage::LogConfig config_of(const control::Image& image, std::string_view topic) const;
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   storage::FileSystem& fs_;
   std::vector<std::unique_ptr<storage::LogDirectory>> directories_;
   OffsetCheckpoints checkpoints_;

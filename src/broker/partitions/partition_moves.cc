@@ -26,7 +26,7 @@ Status PartitionManager::settle_futures(const control::Image& image,
     }
     const TopicPartition name{topic->name, future.found.partition};
     const auto live = found.find(name);
-    if (live == found.end() && !context_.log_dir_failures->unreadable().empty()) continue;
+    if (live == found.end() && !service_.log_dir_failures->unreadable().empty()) continue;
     if (live == found.end()) {
       const auto& directory = directories_[future.directory];
       TRIBUTARY_TRY(fs_.rename(future.found.directory, directory->partition_path(name)));
@@ -50,7 +50,7 @@ void PartitionManager::resume_moves() {
     if (!topic || !hosted_.contains({topic->id, future.found.partition})) {
       delete_later(future.found.directory);
     } else {
-      context_.replica_moves->resume(topic, future.found.partition, future.directory, future.found.directory);
+      service_.replica_moves->resume(topic, future.found.partition, future.directory, future.found.directory);
     }
   }
 }
@@ -75,8 +75,8 @@ void PartitionManager::prefer_directory(TopicPartition name, size_t directory) {
 
 size_t PartitionManager::directory_for_new(const TopicPartition& name) {
   const auto preferred = preferred_.extract(name);
-  const bool usable = preferred && !context_.log_dir_failures->has_failed(preferred.mapped()) &&
-                      !context_.directory_cordons->is_cordoned(preferred.mapped());
+  const bool usable = preferred && !service_.log_dir_failures->has_failed(preferred.mapped()) &&
+                      !service_.directory_cordons->is_cordoned(preferred.mapped());
   return usable ? preferred.mapped() : emptiest_directory();
 }
 
@@ -87,30 +87,30 @@ void PartitionManager::replace_log(const Key& key, size_t directory, Swap swap,
     return done(fail(Errc::kNotFound, "this broker no longer has the partition"));
   set_state(key, HostState::kOpening);
   outstanding_.add();
-  Shard& shard = *context_.shards[context_.shard_of(key.first, key.second)];
+  Shard& shard = *node_.shards[node_.shard_of(key.first, key.second)];
   auto result = std::make_shared<Swapped>();
   result->key = key;
   result->name = {hosted->second.topic, key.second};
   result->directory = directory;
-  shard.post([this, &shard, result = std::move(result), swap = std::move(swap),
-              done = std::move(done)]() mutable {
-    auto partition = shard.remove_partition(result->key.first, result->key.second);
-    if (partition) {
-      // Answers waiting requests, and frees the log's staged batches: the log may come back.
-      (void)partition->flush();
-      checkpoints_.begin_absence(shard, *partition);
-      result->high_watermark = partition->high_watermark();
-      partition->abandon(wire::ErrorCode::kNotLeaderOrFollower);
-      result->live = partition->take_log();
-    }
-    net::post(context_.disk_pool, [this, result, swap = std::move(swap), done = std::move(done)]() mutable {
-      if (result->live) result->promoted = swap(*result->live);
-      net::post(context_.control, [this, result, done = std::move(done)] {
-        swapped(std::move(*result), done);
-        one_done();
+  shard.post(
+      [this, &shard, result = std::move(result), swap = std::move(swap), done = std::move(done)]() mutable {
+        auto partition = shard.remove_partition(result->key.first, result->key.second);
+        if (partition) {
+          // Answers waiting requests, and frees the log's staged batches: the log may come back.
+          (void)partition->flush();
+          checkpoints_.begin_absence(shard, *partition);
+          result->high_watermark = partition->high_watermark();
+          partition->abandon(wire::ErrorCode::kNotLeaderOrFollower);
+          result->live = partition->take_log();
+        }
+        net::post(node_.disk_pool, [this, result, swap = std::move(swap), done = std::move(done)]() mutable {
+          if (result->live) result->promoted = swap(*result->live);
+          net::post(node_.control, [this, result, done = std::move(done)] {
+            swapped(std::move(*result), done);
+            one_done();
+          });
+        });
       });
-    });
-  });
 }
 
 void PartitionManager::borrow_log(const Key& key, std::function<void(Log&)> work,
@@ -118,7 +118,7 @@ void PartitionManager::borrow_log(const Key& key, std::function<void(Log&)> work
   auto in_place = [this, work = std::move(work)](Log& log) {
     work(log);
     // After a restart, the cleaner would take what is appended behind a truncation for compacted.
-    context_.cleaner->checkpoints().lower(log.name(), log.first_dirty_offset());
+    service_.cleaner->checkpoints().lower(log.name(), log.first_dirty_offset());
     return storage::FutureLog::Promoted{fail(Errc::kCancelled, "the log stays in its directory"), {}, true};
   };
   replace_log(key, 0, std::move(in_place), [done = std::move(done)](const Status&) { done(); });
@@ -132,10 +132,10 @@ void PartitionManager::swapped(Swapped result, const std::function<void(const St
                              : result.promoted.live_intact ? std::move(result.live)
                                                            : nullptr;
   const bool wanted = is_opening(result.key);
-  Shard& shard = *context_.shards[context_.shard_of(result.key.first, result.key.second)];
+  Shard& shard = *node_.shards[node_.shard_of(result.key.first, result.key.second)];
   const Status outcome = moved ? Status{} : tl::unexpected(result.promoted.log.error());
   if (moved) delete_later(result.promoted.old_directory);
-  const auto failed = [&] { return context_.log_dir_failures->has_failed(hosted_.at(result.key).directory); };
+  const auto failed = [&] { return service_.log_dir_failures->has_failed(hosted_.at(result.key).directory); };
   if (wanted && left && (moved || !failed())) {
     Hosted& hosted = hosted_.at(result.key);
     --partitions_in_[hosted.directory];

@@ -9,14 +9,14 @@ namespace tributary::broker {
 
 void PartitionManager::apply_retention() {
   check_truncated_folders();
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->post([this, &shard = *shard] {
       shard.for_each_partition([&](replica::Partition& partition) {
-        auto removal = partition.log().apply_retention(context_.clock.wall_ms(), partition.high_watermark(),
+        auto removal = partition.log().apply_retention(node_.clock.wall_ms(), partition.high_watermark(),
                                                        partition.retention_end());
         shard.watch_sync(partition);  // a segment may have been closed
         if (!removal) {
-          if (context_.storage_log.allow(shard.now_ns()))
+          if (node_.storage_log.allow(shard.now_ns()))
             spdlog::error("cannot apply retention to {}: {}", partition.log().directory(),
                           removal.error().message);
           return;
@@ -32,33 +32,33 @@ void PartitionManager::apply_retention() {
 // Until the checkpoint has the new log start, the renamed files tell a start after a crash that the segments
 // were deleted on purpose.
 void PartitionManager::remove_segments(storage::SegmentRemoval removal, int64_t delay_ms) {
-  net::post(context_.control, [this, delay_ms, removal = std::move(removal)]() mutable {
-    context_.full_disks->remove_after(delay_ms, [this, removal = std::move(removal)] {
+  net::post(node_.control, [this, delay_ms, removal = std::move(removal)]() mutable {
+    service_.full_disks->remove_after(delay_ms, [this, removal = std::move(removal)] {
       checkpoint([this, removal](const Status&) {
-        net::post(context_.disk_pool, [files = removal]() mutable { files.run(); });
+        net::post(node_.disk_pool, [files = removal]() mutable { files.run(); });
       });
     });
   });
 }
 
 void PartitionManager::expire_producers() {
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->post([this, &shard = *shard] {
       shard.for_each_partition(
-          [&](replica::Partition& partition) { partition.log().expire_producers(context_.clock.wall_ms()); });
+          [&](replica::Partition& partition) { partition.log().expire_producers(node_.clock.wall_ms()); });
     });
   }
 }
 
 Status PartitionManager::close() {
-  context_.full_disks->begin_shutdown();
+  service_.full_disks->begin_shutdown();
   std::vector<std::future<Status>> results;
-  for (auto& shard : context_.shards) {
+  for (auto& shard : node_.shards) {
     shard->for_each_partition([&](replica::Partition& partition) {
       auto task = std::make_shared<std::packaged_task<Status()>>(
           [&partition] { return partition.log().close(storage::CloseSync::kLater); });
       results.push_back(task->get_future());
-      net::post(context_.disk_pool, [task] { (*task)(); });
+      net::post(node_.disk_pool, [task] { (*task)(); });
     });
   }
   Status outcome;

@@ -1,5 +1,7 @@
 #include "partitions/replica_moves.h"
 
+#include "tributary/net/timer.h"
+
 #include "partitions/log_cleaner.h"
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
@@ -27,7 +29,7 @@ struct ReplicaMoves::Move {
   std::unique_ptr<FutureLog> copy;  // the pool's while a step is under way
   Offset end_offset = 0;            // of the copy, as seen last
   uint64_t size_bytes = 0;
-  std::optional<boost::asio::steady_timer> pause;
+  std::optional<net::Timer> pause;
 
   Key key() const { return {topic->id, index}; }
   storage::TopicPartition name() const { return {topic->name, index}; }
@@ -43,7 +45,7 @@ void ReplicaMoves::begin(const control::TopicPtr& topic, int32_t index, size_t t
   }
   Random random = Random::from_system();
   const std::string name = storage::future_directory_name({topic->name, index}, Uuid::generate(random));
-  resume(topic, index, to, context_.partitions->directories()[to]->path() + "/" + name);
+  resume(topic, index, to, service_.manager->directories()[to]->path() + "/" + name);
 }
 
 void ReplicaMoves::resume(const control::TopicPtr& topic, int32_t index, size_t to, std::string path) {
@@ -57,7 +59,7 @@ void ReplicaMoves::resume(const control::TopicPtr& topic, int32_t index, size_t 
 
 void ReplicaMoves::add(MovePtr move) {
   spdlog::info("moving {}-{} to {}", move->topic->name, move->index,
-               context_.partitions->directories()[move->to]->path());
+               service_.manager->directories()[move->to]->path());
   moves_[move->key()] = move;
   end_cleaning(move->key());
   probe_.under_way.add(1);
@@ -67,29 +69,29 @@ void ReplicaMoves::add(MovePtr move) {
 
 // Ends the current cleaning pass of the log. No other pass begins during the move.
 void ReplicaMoves::end_cleaning(const Key& key) {
-  Shard& shard = *context_.shards[context_.shard_of(key.first, key.second)];
+  Shard& shard = *node_.shards[node_.shard_of(key.first, key.second)];
   shard.post([&shard, key] {
     if (auto* partition = shard.find_partition(key.first, key.second)) partition->log().cancel_cleaning();
   });
 }
 
 void ReplicaMoves::start_waiting() {
-  while (!stopped_ && !waiting_.empty() && active_ < context_.partitions->directories().size()) {
+  while (!stopped_ && !waiting_.empty() && active_ < service_.manager->directories().size()) {
     const MovePtr move = std::move(waiting_.front());
     waiting_.pop_front();
     if (move->cancelled) continue;
     ++active_;
-    move->began_ns = context_.clock.monotonic_ns();
+    move->began_ns = node_.clock.monotonic_ns();
     open(move);
   }
 }
 
 void ReplicaMoves::open(const MovePtr& move) {
-  storage::LogOptions options = context_.partitions->options_of(move->topic, move->index, move->to);
+  storage::LogOptions options = service_.manager->options_of(move->topic, move->index, move->to);
   options.directory = move->path;
-  net::post(context_.disk_pool, [this, move, options = std::move(options)]() mutable {
+  net::post(node_.disk_pool, [this, move, options = std::move(options)]() mutable {
     auto opened = FutureLog::open(std::move(options));
-    net::post(context_.control, [this, move, opened = std::move(opened)]() mutable {
+    net::post(node_.control, [this, move, opened = std::move(opened)]() mutable {
       if (!opened) return fail(move, opened.error());
       move->copy = std::move(*opened);
       look(move);
@@ -102,13 +104,13 @@ void ReplicaMoves::look(const MovePtr& move) {
   if (move->cancelled) return end(move);
   move->end_offset = move->copy->end_offset();
   move->size_bytes = move->copy->size_bytes();
-  Shard& shard = *context_.shards[context_.shard_of(move->topic->id, move->index)];
+  Shard& shard = *node_.shards[node_.shard_of(move->topic->id, move->index)];
   shard.post([this, &shard, move] {
     Result<FutureLog::Step> step =
         tributary::fail(Errc::kNotFound, "this broker no longer has the partition");
     if (auto* partition = shard.find_partition(move->topic->id, move->index))
       step = move->copy->next(partition->log(), kPiece);
-    net::post(context_.control, [this, move, step = std::move(step)]() mutable {
+    net::post(node_.control, [this, move, step = std::move(step)]() mutable {
       if (!step) return fail(move, step.error());
       if (move->cancelled) return end(move);
       if (step->caught_up) return finish(move);
@@ -118,9 +120,9 @@ void ReplicaMoves::look(const MovePtr& move) {
 }
 
 void ReplicaMoves::run(const MovePtr& move, std::shared_ptr<FutureLog::Step> step) {
-  net::post(context_.disk_pool, [this, move, step = std::move(step)] {
+  net::post(node_.disk_pool, [this, move, step = std::move(step)] {
     auto bytes = move->copy->run(*step);
-    net::post(context_.control,
+    net::post(node_.control,
               [this, move, bytes = std::move(bytes)]() mutable { copied(move, std::move(bytes)); });
   });
 }
@@ -130,25 +132,24 @@ void ReplicaMoves::copied(const MovePtr& move, Result<size_t> bytes) {
   move->bytes += *bytes;
   probe_.bytes.add(*bytes);
   throttle_.set_rate(static_cast<double>(
-      control::broker_number(*context_.partitions->image(), *context_.values, context_.node_id, kRate)));
-  const int64_t delay = *bytes == 0 ? 0 : throttle_.delay_ns(*bytes, context_.clock.monotonic_ns());
+      control::broker_number(*service_.manager->image(), *node_.values, node_.node_id, kRate)));
+  const int64_t delay = *bytes == 0 ? 0 : throttle_.delay_ns(*bytes, node_.clock.monotonic_ns());
   if (delay <= 0) return look(move);
-  move->pause.emplace(context_.control, std::chrono::nanoseconds(delay));
-  move->pause->async_wait([this, move](const boost::system::error_code&) { look(move); });
+  move->pause.emplace(node_.control).after(std::chrono::nanoseconds(delay), [this, move] { look(move); });
 }
 
 void ReplicaMoves::finish(const MovePtr& move) {
   move->finishing = true;
   Random random = Random::from_system();
-  storage::LogOptions options = context_.partitions->options_of(move->topic, move->index, move->to);
-  context_.partitions->replace_log(
+  storage::LogOptions options = service_.manager->options_of(move->topic, move->index, move->to);
+  service_.manager->replace_log(
       move->key(), move->to,
       [this, move, options = std::move(options),
        unique = Uuid::generate(random)](storage::Log& live) mutable {
         // The copy lacks the cleaned records too, and its checkpoint must say so before the copy is opened.
         const Offset first_dirty = live.first_dirty_offset();
         options.first_dirty_offset = first_dirty;
-        if (Status told = context_.cleaner->checkpoints().set(options.directory, move->name(), first_dirty);
+        if (Status told = service_.cleaner->checkpoints().set(options.directory, move->name(), first_dirty);
             !told)
           return FutureLog::Promoted{tl::unexpected(std::move(told.error())), {}, true};
         return move->copy->take_place_of(live, std::move(options), unique);
@@ -160,8 +161,8 @@ void ReplicaMoves::finished(const MovePtr& move, const Status& status) {
   if (!status) return fail(move, status.error());
   probe_.completed.add();
   spdlog::info("moved {}-{} to {}: copied {} bytes in {:.1f} s", move->topic->name, move->index,
-               context_.partitions->directories()[move->to]->path(), move->bytes,
-               static_cast<double>(context_.clock.monotonic_ns() - move->began_ns) / 1e9);
+               service_.manager->directories()[move->to]->path(), move->bytes,
+               static_cast<double>(node_.clock.monotonic_ns() - move->began_ns) / 1e9);
   end(move);
 }
 
@@ -169,7 +170,7 @@ void ReplicaMoves::fail(const MovePtr& move, const Error& why) {
   if (!move->cancelled) {
     probe_.failed.add();
     spdlog::error("cannot move {}-{} to {}: {}", move->topic->name, move->index,
-                  context_.partitions->directories()[move->to]->path(), why.message);
+                  service_.manager->directories()[move->to]->path(), why.message);
   }
   end(move);
 }
@@ -187,9 +188,9 @@ void ReplicaMoves::end(const MovePtr& move) {
 
 // Keeps the copy if the live log's disk has failed: it may be all that is left.
 void ReplicaMoves::remove_copy(const MovePtr& move) {
-  const bool stays = (move->copy && move->copy->is_the_log()) || context_.partitions->is_offline(move->key());
+  const bool stays = (move->copy && move->copy->is_the_log()) || service_.manager->is_offline(move->key());
   move->copy.reset();
-  if (!stays) context_.partitions->remove_directory(move->path);
+  if (!stays) service_.manager->remove_directory(move->path);
 }
 
 void ReplicaMoves::cancel(const Key& key) {
@@ -197,13 +198,13 @@ void ReplicaMoves::cancel(const Key& key) {
   if (at == moves_.end() || at->second->finishing) return;
   const MovePtr move = at->second;
   spdlog::info("cancelled the move of {}-{} to {}", move->topic->name, move->index,
-               context_.partitions->directories()[move->to]->path());
+               service_.manager->directories()[move->to]->path());
   move->cancelled = true;
   moves_.erase(at);
   probe_.under_way.add(-1);
   // If the move has begun, its next step ends it.
   if (move->began_ns == 0) remove_copy(move);
-  if (move->pause) move->pause->cancel();
+  if (move->pause) move->pause->hurry();
 }
 
 void ReplicaMoves::cancel_all_to(size_t directory) {
@@ -220,7 +221,7 @@ std::vector<ReplicaMoves::Shown> ReplicaMoves::list() const {
   std::vector<Shown> shown;
   shown.reserve(moves_.size());
   for (const auto& [key, move] : moves_) {
-    shown.push_back({move->name(), context_.partitions->directories()[move->to]->path(), move->end_offset,
+    shown.push_back({move->name(), service_.manager->directories()[move->to]->path(), move->end_offset,
                      move->size_bytes});
   }
   return shown;

@@ -6,14 +6,13 @@
 // During a move, the live log is not cleaned. The copy still has the records that cleaning would remove, and
 // after the swap nothing would look for them again.
 #pragma once
-#include <boost/asio/steady_timer.hpp>
 #include <deque>
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "tributary/base/metrics.h"
 #include "tributary/net/io_throttle.h"
 #include "tributary/storage/future_log.h"
@@ -22,7 +21,7 @@ namespace tributary::broker {
 
 class ReplicaMoves {
  public:
-  explicit ReplicaMoves(PartitionsContext& context) : context_(context) {}
+  explicit ReplicaMoves(PartitionService& service) : service_(service) {}
   ~ReplicaMoves();
 
   using Key = std::pair<Uuid, int32_t>;
@@ -66,7 +65,8 @@ class ReplicaMoves {
   void end(const MovePtr& move);
   void remove_copy(const MovePtr& move);
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   net::IoThrottle throttle_;
   std::map<Key, MovePtr> moves_;
   std::deque<MovePtr> waiting_;

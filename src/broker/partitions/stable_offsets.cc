@@ -5,11 +5,11 @@
 
 namespace tributary::broker {
 
-StableOffsets::StableOffsets(PartitionsContext& context)
-    : context_(context), late_ms_(context.values->get_long("transaction.max.timeout.ms")) {}
+StableOffsets::StableOffsets(Node& node)
+    : node_(node), late_ms_(node.values->get_long("transaction.max.timeout.ms")) {}
 
 void StableOffsets::check() {
-  for (auto& shard : context_.shards) shard->post([this, &shard = *shard] { check(shard); });
+  for (auto& shard : node_.shards) shard->post([this, &shard = *shard] { check(shard); });
 }
 
 void StableOffsets::check(Shard& shard) {
@@ -40,7 +40,7 @@ void StableOffsets::check(Shard& shard) {
       late.push_back({kLateTransaction, fmt::format("{}-{}", stall.name.topic, stall.name.partition),
                       describe(stall), HealthProblem::Severity::kWarning});
   }
-  replace_problems(context_.problems, kLateTransaction, std::move(late));
+  replace_problems(node_.problems, kLateTransaction, std::move(late));
 }
 
 std::string StableOffsets::describe(const Stall& stall) {

@@ -3,7 +3,7 @@
 #include <map>
 #include <mutex>
 
-#include "partitions/partitions_context.h"
+#include "shard/node.h"
 #include "tributary/storage/log.h"
 
 namespace tributary::broker {
@@ -12,7 +12,7 @@ class StableOffsets {
  public:
   static constexpr int64_t kIntervalMs = 5'000;
 
-  explicit StableOffsets(PartitionsContext& context);
+  explicit StableOffsets(Node& node);
 
   void check();                       // control thread; the shards do the work
   void show(MetricSink& sink) const;  // any thread
@@ -32,7 +32,7 @@ class StableOffsets {
   std::vector<Stall> longest() const;  // of those led here; needs the lock
   static std::string describe(const Stall& stall);
 
-  PartitionsContext& context_;
+  Node& node_;
   const int64_t late_ms_;
   mutable std::mutex mutex_;
   std::map<size_t, Stalls> by_shard_;

@@ -29,18 +29,18 @@ HealthProblem truncated_records_problem(const std::string& path, const storage::
 
 void TruncatedFolders::check() {
   std::vector<std::string> paths;
-  const auto& directories = context_.partitions->directories();
+  const auto& directories = service_.manager->directories();
   for (size_t i = 0; i < directories.size(); ++i) {
-    if (!context_.log_dir_failures->has_failed(i)) paths.push_back(directories[i]->path());
+    if (!service_.log_dir_failures->has_failed(i)) paths.push_back(directories[i]->path());
   }
-  const int64_t retention_ms = context_.values->get_long("log.truncated.retention.ms");
-  net::post(context_.disk_pool,
+  const int64_t retention_ms = node_.values->get_long("log.truncated.retention.ms");
+  net::post(node_.disk_pool,
             [this, paths = std::move(paths), retention_ms] { check_now(paths, retention_ms); });
 }
 
 void TruncatedFolders::check_now(const std::vector<std::string>& directories, int64_t retention_ms) {
   const std::lock_guard lock(mutex_);
-  storage::FileSystem& fs = context_.partitions->file_system();
+  storage::FileSystem& fs = service_.manager->file_system();
   std::vector<HealthProblem> found;
   for (const std::string& directory : directories) {
     for (const auto& entry : fs.list(directory).value_or(std::vector<storage::DirectoryEntry>())) {
@@ -48,7 +48,7 @@ void TruncatedFolders::check_now(const std::vector<std::string>& directories, in
       if (!folder) continue;
       const std::string path = fmt::format("{}/{}", directory, entry.name);
       const bool has_expired =
-          retention_ms >= 0 && context_.clock.wall_ms() - folder->created_ms >= retention_ms;
+          retention_ms >= 0 && node_.clock.wall_ms() - folder->created_ms >= retention_ms;
       if (has_expired && fs.remove_all(path)) {
         spdlog::warn("deleted {}: it is older than log.truncated.retention.ms", path);
         continue;
@@ -56,7 +56,7 @@ void TruncatedFolders::check_now(const std::vector<std::string>& directories, in
       found.push_back(truncated_records_problem(path, folder->partition));
     }
   }
-  replace_problems(context_.problems, kTruncatedRecords, std::move(found));
+  replace_problems(node_.problems, kTruncatedRecords, std::move(found));
 }
 
 }  // namespace tributary::broker

@@ -5,13 +5,13 @@
 #include <string>
 #include <vector>
 
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 
 namespace tributary::broker {
 
 class TruncatedFolders {
  public:
-  explicit TruncatedFolders(PartitionsContext& context) : context_(context) {}
+  explicit TruncatedFolders(PartitionService& service) : service_(service) {}
 
   // Looks at the log directories on the disk pool, and deletes the folders that have expired. Control thread.
   void check();
@@ -19,7 +19,8 @@ class TruncatedFolders {
  private:
   void check_now(const std::vector<std::string>& directories, int64_t retention_ms);
 
-  PartitionsContext& context_;
+  PartitionService& service_;
+  Node& node_ = service_.node;
   std::mutex mutex_;  // one check runs at a time
 };
 

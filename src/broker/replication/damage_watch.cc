@@ -4,7 +4,8 @@
 
 #include "partitions/log_dir_failures.h"
 #include "partitions/log_reader.h"
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
+#include "replication/shard_replicas.h"
 #include "shard/shard.h"
 #include "shard/shard_part.h"
 #include "tributary/storage/segment_files.h"
@@ -65,7 +66,7 @@ void DamageWatch::look_at_some() {
   }
   if (logs.empty()) return end_look({});
   auto done = while_alive_([this](const std::vector<Key>& suspects) { end_look(suspects); });
-  net::post(shard_.context().disk_pool, [&shard = shard_, logs = std::move(logs), done = std::move(done)] {
+  net::post(shard_.node().disk_pool, [&shard = shard_, logs = std::move(logs), done = std::move(done)] {
     std::vector<Key> suspects;
     for (const auto& [key, files] : logs) {
       if (find_damaged_files(files)) suspects.push_back(key);
@@ -89,7 +90,7 @@ void DamageWatch::confirm_files(replica::Partition& partition) {
   auto damage = find_damaged_files(storage::segment_files(log));
   if (!damage) return;
   const std::string log_dir = std::filesystem::path(log.directory()).parent_path();
-  if (!shard_.context<PartitionsContext>().log_dir_failures->confirm_present(log_dir)) return;
+  if (!shard_.replicas().partitions().log_dir_failures->confirm_present(log_dir)) return;
   damage->to = std::max(damage->to, log.start_offset() + 1);  // an empty log would lose its next record
   found_(partition, *damage);
 }

@@ -35,7 +35,7 @@ void FollowerWatch::note_fetch(NodeId follower) {
 void FollowerWatch::note_reached(NodeId id, Follower& follower) {
   follower.heard_ms = now_ms();
   if (std::exchange(follower.is_cut, false))
-    shard_.context().problems.clear(kUnreachableFollower, subject_of(id));
+    shard_.node().problems.clear(kUnreachableFollower, subject_of(id));
 }
 
 void FollowerWatch::look() {
@@ -52,17 +52,17 @@ void FollowerWatch::look() {
 }
 
 bool FollowerWatch::begin_check(NodeId id) {
-  ShardContext& context = shard_.context();
+  Node& node = shard_.node();
   const auto broker = shard_.image()->find_broker(id);
-  const auto* at = broker && !broker->fenced ? endpoint_on(*broker, context.inter_broker_listener) : nullptr;
+  const auto* at = broker && !broker->fenced ? endpoint_on(*broker, node.inter_broker_listener) : nullptr;
   if (at == nullptr) return false;
   bool follows = false;
   shard_.for_each_partition([&](const replica::Partition& partition) {
     follows = follows || (partition.is_leader() && std::ranges::count(partition.state().replicas, id) > 0);
   });
   if (!follows) return false;
-  net::post(context.control, [this, &context, id, address = Endpoint{"", at->host, at->port}] {
-    net::check_for_cut(context.control, address, kConnectPatience, [this, id](bool is_cut) {
+  net::post(node.control, [this, &node, id, address = Endpoint{"", at->host, at->port}] {
+    net::check_for_cut(node.control, address, kConnectPatience, [this, id](bool is_cut) {
       shard_.post([this, id, is_cut] { end_check(id, is_cut); });
     });
   });
@@ -79,12 +79,12 @@ void FollowerWatch::end_check(NodeId id, bool is_cut) {
     note_reached(id, follower);
   } else if (now_ms() - follower.heard_ms >= kShortestCutMs) {
     follower.is_cut = true;
-    shard_.context().problems.raise(
+    shard_.node().problems.raise(
         {std::string(kUnreachableFollower), subject_of(id),
          fmt::format("broker {0} sends no fetches to broker {1} and accepts no connection from it, so it "
                      "cannot stay in sync; start it if it is down, or else check the network between brokers "
                      "{1} and {0} in both directions",
-                     raw(id), raw(shard_.context().node_id))});
+                     raw(id), raw(shard_.node().node_id))});
   }
   std::vector<NodeId> cut;
   for (const auto& [other, state] : followers_) {

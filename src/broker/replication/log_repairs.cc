@@ -1,6 +1,7 @@
 #include "replication/log_repairs.h"
 
 #include "cluster/isr_proposals.h"
+#include "replication/shard_replicas.h"
 #include "shard/shard.h"
 #include "shard/shard_part.h"
 
@@ -91,7 +92,7 @@ void LogRepairs::on_role(Partition& partition) {
     return is_final ? end(partition) : advance(partition, repair);
   }
   if (repair.has_gap || !repair.has_witness || partition.follower() == nullptr ||
-      !is_in_isr(partition, repair.asked) || is_in_isr(partition, shard_.context().node_id))
+      !is_in_isr(partition, repair.asked) || is_in_isr(partition, shard_.node().node_id))
     return;
   set_gap(partition, repair.damage);
   repair.has_gap = true;
@@ -135,16 +136,16 @@ void LogRepairs::advance(Partition& partition, Repair& repair) {
   if (is_due && repair.has_witness && (!repair.has_gap || is_counted_on(partition)))
     ask_to_leave(partition, repair);
   const LogDamage& damage = repair.damage;
-  shard_.context().problems.raise(
+  shard_.node().problems.raise(
       {std::string(kDamagedLog), repair_subject(partition),
        fmt::format("the replica of {} on broker {} has lost records between offsets {} and {}: {}. {}",
-                   repair_subject(partition), raw(shard_.context().node_id), damage.from, damage.to - 1,
+                   repair_subject(partition), raw(shard_.node().node_id), damage.from, damage.to - 1,
                    damage.cause, next_step(partition, repair))});
 }
 
 // A check that has failed goes on where it stopped, so repeating it costs one fetch.
 void LogRepairs::begin_check(Partition& partition, Repair& repair) {
-  const NodeId peer = next_to_check(partition, shard_.context().node_id, repair.asked);
+  const NodeId peer = next_to_check(partition, shard_.node().node_id, repair.asked);
   if (peer == kNoNode) return;
   repair.asked = peer;
   const storage::Log& log = partition.log();
@@ -186,17 +187,17 @@ void LogRepairs::ask_to_leave(const Partition& partition, Repair& repair) {
   const replica::PartitionRegistration& state = partition.state();
   replica::IsrProposal proposal{state.leader_epoch, state.partition_epoch, {}, true};
   for (const NodeId member : state.isr) {
-    if (member != shard_.context().node_id) proposal.isr.push_back({member});
+    if (member != shard_.node().node_id) proposal.isr.push_back({member});
   }
-  shard_.context<ClusterContext>().isr_proposals->propose(shard_.index(), partition.topic_id(),
-                                                          partition.name().partition, proposal);
+  shard_.replicas().cluster().isr_proposals->propose(shard_.index(), partition.topic_id(),
+                                                     partition.name().partition, proposal);
   repair.next_try_ms = shard_.roles().now_ms() + kRepairRetryMs;
 }
 
 // The controller would elect such a replica without a look at its log. A shard hears of a new role before it
 // gets the image.
 bool LogRepairs::is_counted_on(const Partition& partition) const {
-  const NodeId self = shard_.context().node_id;
+  const NodeId self = shard_.node().node_id;
   const control::TopicPtr topic = shard_.image()->find_topic(partition.topic_id());
   const auto index = static_cast<size_t>(partition.name().partition);
   if (!topic || index >= topic->partitions.size()) return true;
@@ -209,7 +210,7 @@ bool LogRepairs::is_counted_on(const Partition& partition) const {
 // records to catch up.
 bool LogRepairs::is_needed_for_writes(const Partition& partition) const {
   const replica::PartitionRegistration& state = partition.state();
-  return !partition.is_leader() && is_in_isr(partition, shard_.context().node_id) &&
+  return !partition.is_leader() && is_in_isr(partition, shard_.node().node_id) &&
          state.isr.size() < state.replicas.size() &&
          std::cmp_equal(state.isr.size(), partition.log().config().min_insync_replicas);
 }
@@ -242,7 +243,7 @@ void LogRepairs::end(const Partition& partition) {
   if (found == repairs_.end()) return;
   forget_check(partition, found->second);
   repairs_.erase(found);
-  shard_.context().problems.clear(kDamagedLog, repair_subject(partition));
+  shard_.node().problems.clear(kDamagedLog, repair_subject(partition));
 }
 
 }  // namespace tributary::broker

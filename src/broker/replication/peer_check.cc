@@ -10,7 +10,7 @@ namespace {
 PeerFetchOptions check_options(const Shard& shard, NodeId peer) {
   PeerFetchOptions options;
   options.role = fmt::format("checking the replicas on broker {}", raw(peer));
-  options.client_id = fmt::format("broker-{}-check-{}", raw(shard.context().node_id), shard.index());
+  options.client_id = fmt::format("broker-{}-check-{}", raw(shard.node().node_id), shard.index());
   options.asks_versions = true;
   return options;
 }

@@ -1,5 +1,5 @@
 #include "replication/peer_fetch.h"
-#include "cluster/cluster_context.h"
+#include "cluster/cluster_service.h"
 
 #include <algorithm>
 
@@ -36,14 +36,14 @@ PeerFetch::PeerFetch(Shard& shard, PeerFetchOptions options, FetchProbe& probe)
     : shard_(shard),
       options_(std::move(options)),
       probe_(probe),
-      fetcher_(with_clock(options_.fetcher, shard.context().clock),
+      fetcher_(with_clock(options_.fetcher, shard.node().clock),
                [this](const Key& key) {
                  const auto at = members_.find(key);
                  return at != members_.end() && held_back(key, *at->second.partition);
                }),
       socket_(std::make_shared<net::PeerSocket>(
           shard,
-          client::ChannelOptions{options_.client_id, options_.security.value_or(shard.context().to_brokers),
+          client::ChannelOptions{options_.client_id, options_.security.value_or(shard.node().to_brokers),
                                  kMostAnswerBytes, options_.asks_versions})),
       answered_ms_(now_ms()) {}
 
@@ -58,7 +58,7 @@ int64_t PeerFetch::now_ms() const { return shard_.now_ns() / 1'000'000; }
 Result<Endpoint> PeerFetch::address_of_broker(NodeId id) const {
   // Another shard of this thread may get its first partition before this one gets its first image.
   const auto broker = shard_.image() ? shard_.image()->find_broker(id) : nullptr;
-  const auto* found = broker ? endpoint_on(*broker, shard_.context().inter_broker_listener) : nullptr;
+  const auto* found = broker ? endpoint_on(*broker, shard_.node().inter_broker_listener) : nullptr;
   if (found == nullptr) return fail(Errc::kNotFound, "the metadata has no address for this broker");
   return Endpoint{found->listener, found->host, found->port};
 }
@@ -178,7 +178,7 @@ void PeerFetch::take_versions(const client::Greeting& greeting) {
 // ---- fetching
 
 void PeerFetch::ask_fetch() {
-  fetcher_.set_broker_epoch(shard_.context<ClusterContext>().broker_epoch);
+  fetcher_.set_broker_epoch(shard_.replicas().cluster().broker_epoch);
   auto request = fetcher_.next(now_ms());
   if (!request) return;
   request->replica_id = raw(options_.fetcher.self);  // the field for versions before 15

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "controller/controller_context.h"
+#include "controller/controller_service.h"
 #include "controller/quorum_node.h"
 #include "partitions/partition_manager.h"
 #include "replication/shard_replicas.h"
@@ -34,9 +34,9 @@ PeerFetchOptions options_of(Shard& shard, const control::Image& image, NodeId le
   const config::Values& values = shard.values();
   PeerFetchOptions options;
   options.role = fmt::format("fetching from broker {}", raw(leader));
-  options.client_id = fmt::format("broker-{}-fetcher-{}", raw(shard.context().node_id), shard.index());
+  options.client_id = fmt::format("broker-{}-fetcher-{}", raw(shard.node().node_id), shard.index());
   options.timeout_ms = values.get_int("replica.socket.timeout.ms");
-  options.fetcher.self = shard.context().node_id;
+  options.fetcher.self = shard.node().node_id;
   options.fetcher.max_wait_ms = values.get_int("replica.fetch.wait.max.ms");
   options.fetcher.min_bytes = values.get_int("replica.fetch.min.bytes");
   options.fetcher.max_bytes = values.get_int("replica.fetch.response.max.bytes");
@@ -62,7 +62,7 @@ ReplicaFetcher::ReplicaFetcher(Shard& shard, const control::Image& image, NodeId
       leader_(leader) {}
 
 Shard& ReplicaFetcher::owner_of(const Key& key) const {
-  return *shard_.context().shards[shard_.context().shard_of(key.topic_id, key.partition)];
+  return *shard_.node().shards[shard_.node().shard_of(key.topic_id, key.partition)];
 }
 
 void ReplicaFetcher::add(Partition& partition) {
@@ -82,16 +82,17 @@ void ReplicaFetcher::remove(Partition& partition) {
 }
 
 Result<Endpoint> ReplicaFetcher::where() const {
-  if (shard_.context<ClusterContext>().broker_epoch < 0)
+  if (shard_.replicas().cluster().broker_epoch < 0)
     return fail(Errc::kBusy, "this broker has not registered with the controller yet");
   return address_of_broker(leader_);
 }
 
 // Tells the controller in this process, because it may not have a connection to the lost broker itself.
 void ReplicaFetcher::on_lost_peer() {
-  auto& context = shard_.context<ControllerContext>();
-  if (context.quorum_node == nullptr) return;
-  net::post(context.control, [&context, leader = leader_] { context.quorum_node->suspect(leader); });
+  auto& controller = shard_.replicas().controller();
+  if (controller.quorum_node == nullptr) return;
+  net::post(controller.node.control,
+            [&controller, leader = leader_] { controller.quorum_node->suspect(leader); });
 }
 
 void ReplicaFetcher::fetched(const Key& key, Partition& partition,
@@ -159,8 +160,7 @@ std::function<void(const Status&)> ReplicaFetcher::on_own_shard(const Key& key,
 // Writes the checkpoint of the partition, and calls `then` on this shard.
 void ReplicaFetcher::checkpoint(const Key& key, const Partition& partition,
                                 std::function<void(const Status&)> then) {
-  shard_.context<PartitionsContext>().partitions->checkpoint(on_own_shard(key, std::move(then)),
-                                                             partition.name());
+  shard_.replicas().partitions().manager->checkpoint(on_own_shard(key, std::move(then)), partition.name());
 }
 
 // A log that starts again at its own end keeps its producers.

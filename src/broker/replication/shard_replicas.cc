@@ -4,7 +4,7 @@
 
 #include "cluster/isr_proposals.h"
 #include "coordinators/shard_coordinators.h"
-#include "partitions/partitions_context.h"
+#include "partitions/partition_service.h"
 #include "shard/shard.h"
 
 namespace tributary::broker {
@@ -32,10 +32,13 @@ std::string describe_role(const replica::Partition& partition) {
 
 }  // namespace
 
-ShardReplicas::ShardReplicas(Shard& shard, FindProducers find_producers)
+ShardReplicas::ShardReplicas(Shard& shard, ControllerService& controller, PartitionService& partitions,
+                             FindProducers find_producers)
     : shard_(shard),
+      controller_(controller),
+      partitions_(partitions),
       find_producers_(find_producers),
-      max_lag_ms_(shard.context().values->get_long("replica.lag.time.max.ms")) {}
+      max_lag_ms_(shard.node().values->get_long("replica.lag.time.max.ms")) {}
 ShardReplicas::~ShardReplicas() = default;
 
 void ShardReplicas::start() {
@@ -59,13 +62,12 @@ void ShardReplicas::stop() {
   links_.clear();
 }
 
-NodeId ShardReplicas::self() const { return shard_.context().node_id; }
+NodeId ShardReplicas::self() const { return shard_.node().node_id; }
 
 int64_t ShardReplicas::now_ms() const { return shard_.now_ns() / 1'000'000; }
 
 std::optional<int64_t> ShardReplicas::active_epoch(NodeId broker) const {
-  if (const int64_t own = shard_.context<ClusterContext>().broker_epoch; broker == self() && own >= 0)
-    return own;
+  if (const int64_t own = cluster().broker_epoch; broker == self() && own >= 0) return own;
   const auto found = shard_.image()->find_broker(broker);
   return found && found->active() ? std::optional(found->epoch) : std::nullopt;
 }
@@ -158,8 +160,8 @@ void ShardReplicas::on_removing(replica::Partition& partition) {
 }
 
 void ShardReplicas::propose_isr(replica::Partition& partition, const replica::IsrProposal& proposal) {
-  shard_.context<ClusterContext>().isr_proposals->propose(shard_.index(), partition.topic_id(),
-                                                          partition.name().partition, proposal);
+  cluster().isr_proposals->propose(shard_.index(), partition.topic_id(), partition.name().partition,
+                                   proposal);
   if (proposal.wants_new_epoch) return;
   const bool grows = proposal.isr.size() > partition.state().isr.size();
   (grows ? probe_.isr_expands : probe_.isr_shrinks).add_unshared();
@@ -189,8 +191,7 @@ bool ShardReplicas::is_replaced() const {
 }
 
 bool ShardReplicas::is_cut_off() const {
-  return !standing_.silent.empty() && !is_replaced() &&
-         !shard_.context<ClusterContext>().may_lead(shard_.now_ns());
+  return !standing_.silent.empty() && !is_replaced() && !cluster().may_lead(shard_.now_ns());
 }
 
 bool ShardReplicas::may_be_replaced(const replica::Partition& partition) const {
@@ -224,18 +225,18 @@ bool ShardReplicas::holds_back(const replica::Partition& partition, NodeId follo
   if (found == nullptr || !found->leader.contains(partition.name().partition)) return false;
   const auto* in_sync = partition.in_sync();
   if (in_sync != nullptr && std::ranges::find(in_sync->isr(), follower) != in_sync->isr().end()) return false;
-  return shard_.context<PartitionsContext>().leader_throttle.is_busy(shard_.now_ns());
+  return partitions_.leader_throttle.is_busy(shard_.now_ns());
 }
 
 net::IoThrottle* ShardReplicas::follower_throttle(const replica::Partition& partition) const {
-  auto& context = shard_.context<PartitionsContext>();
+  auto& partitions = partitions_;
   const TopicThrottles* found = throttles(partition);
   if (found != nullptr && found->follower.contains(partition.name().partition))
-    return &context.follower_throttle;
+    return &partitions.follower_throttle;
   if (std::ranges::count(partition.state().isr, self()) > 0) return nullptr;
   const control::TopicPtr topic = shard_.image()->find_topic(partition.topic_id());
   const auto index = static_cast<size_t>(partition.name().partition);
-  return topic && is_spread_to(topic->partitions.at(index), self()) ? &context.spread_throttle : nullptr;
+  return topic && is_spread_to(topic->partitions.at(index), self()) ? &partitions.spread_throttle : nullptr;
 }
 
 bool ShardReplicas::holds_back(const replica::Partition& partition) const {
@@ -247,7 +248,7 @@ void ShardReplicas::note_sent(const replica::Partition& partition, size_t bytes)
   probe_.bytes_to_followers.add_unshared(bytes);
   const TopicThrottles* found = throttles(partition);
   if (found != nullptr && found->leader.contains(partition.name().partition))
-    shard_.context<PartitionsContext>().leader_throttle.delay_ns(bytes, shard_.now_ns());
+    partitions_.leader_throttle.delay_ns(bytes, shard_.now_ns());
 }
 
 void ShardReplicas::note_fetched(const replica::Partition& partition, size_t bytes) const {

@@ -37,8 +37,12 @@ class ShardReplicas final : public ReplicaRoles {
   using FoundProducers = std::function<void(const std::vector<uint8_t>&)>;
   using FindProducers = void (*)(Shard&, const replica::Partition&, Offset, const FoundProducers&);
 
-  ShardReplicas(Shard& shard, FindProducers find_producers);
+  ShardReplicas(Shard& shard, ControllerService& controller, PartitionService& partitions,
+                FindProducers find_producers);
   ~ShardReplicas() override;
+  ClusterService& cluster() const { return partitions_.cluster; }
+  ControllerService& controller() const { return controller_; }
+  PartitionService& partitions() const { return partitions_; }
 
   void start() override;
   void set_role(replica::Partition& partition, const ReplicaRole& role) override;
@@ -103,6 +107,8 @@ class ShardReplicas final : public ReplicaRoles {
   void end_wait();
 
   Shard& shard_;
+  ControllerService& controller_;
+  PartitionService& partitions_;
   const FindProducers find_producers_;
   const int64_t max_lag_ms_;
   ReplicaProbe probe_;

@@ -110,12 +110,12 @@ void TruncationQueue::keep_beginning(const replica::Partition& partition, const 
     if (same != nullptr && was_elected_uncleanly(*same, before.latest_epoch))
       link_beginning(same->log(), before.start);
   };
-  net::post(shard_.context().control, [&shard = shard_, decide] { shard.post(decide); });
+  net::post(shard_.node().control, [&shard = shard_, decide] { shard.post(decide); });
 }
 
 // The segments stay in the log until retention removes them, so the folder gets hard links.
 void TruncationQueue::link_beginning(const storage::Log& log, Offset from) {
-  const std::filesystem::path folder = storage::truncated_folder_of(log, shard_.context().clock.wall_ms());
+  const std::filesystem::path folder = storage::truncated_folder_of(log, shard_.node().clock.wall_ms());
   const auto fs = storage::make_posix_file_system();
   Status linked = fs->create_directories(folder);
   for (const storage::SegmentFile& file : storage::segment_files(log, from)) {
@@ -126,8 +126,8 @@ void TruncationQueue::link_beginning(const storage::Log& log, Offset from) {
       "the leader of {}-{} was elected uncleanly and lacks offsets {} to {}; {}", log.name().topic,
       log.name().partition, from, log.start_offset() - 1,
       linked ? "they are kept in " + folder.string() : "they cannot be kept: " + linked.error().message);
-  auto& context = shard_.context<PartitionsContext>();
-  net::post(context.control, [&context] { context.partitions->check_truncated_folders(); });
+  auto& partitions = shard_.replicas().partitions();
+  net::post(partitions.node.control, [&partitions] { partitions.manager->check_truncated_folders(); });
 }
 
 void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,
@@ -144,7 +144,7 @@ void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,
                                               partition.leader_epoch(),
                                               partition.log().end_offset(),
                                               action,
-                                              shard_.context().clock.wall_ms(),
+                                              shard_.node().clock.wall_ms(),
                                               may_lose_records,
                                               keeps_records});
   auto done = [this, truncation, refused = std::move(refused)] {
@@ -154,8 +154,8 @@ void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,
     });
   };
   // The control thread sees new metadata first, so the partition gets no new role before it leaves the shard.
-  auto& context = shard_.context<PartitionsContext>();
-  net::post(context.control, [&partitions = *context.partitions, truncation, done = std::move(done)] {
+  auto& partitions = shard_.replicas().partitions();
+  net::post(partitions.node.control, [&partitions = *partitions.manager, truncation, done = std::move(done)] {
     if (!truncation->has_same_leader(*partitions.image())) return done();
     partitions.borrow_log(
         truncation->partition, [truncation](storage::Log& log) { truncation->apply_to(log); },

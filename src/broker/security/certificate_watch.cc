@@ -1,6 +1,5 @@
 #include "security/certificate_watch.h"
 
-#include <pthread.h>
 #include <spdlog/spdlog.h>
 
 #include "shard/health_report.h"
@@ -25,22 +24,13 @@ HealthProblem expiry_problem(const transport::CertificateInUse& certificate, std
 
 }  // namespace
 
-CertificateWatch::CertificateWatch(HealthProblems& problems)
-    : problems_(problems), thread_([this] { run(); }) {}
-
-CertificateWatch::~CertificateWatch() {
-  {
-    const std::scoped_lock lock(mutex_);
-    stopping_ = true;
-  }
-  changed_.notify_all();
-  thread_.join();
-}
+CertificateWatch::CertificateWatch(HealthProblems& problems, JobPool& pool)
+    : problems_(problems), job_(pool, [this] { run(); }) {}
 
 void CertificateWatch::hurry() {
   std::unique_lock lock(mutex_);
   const uint64_t own = ++asked_;
-  changed_.notify_all();
+  job_.run_now();
   changed_.wait_for(lock, kLongestHurry, [&] { return answered_ >= own; });
 }
 
@@ -48,6 +38,7 @@ void CertificateWatch::add(const std::shared_ptr<ReloadableTls>& tls, const std:
   const std::lock_guard lock(mutex_);
   std::erase_if(watched_, [](const auto& one) { return one.first.expired(); });
   watched_.emplace_back(tls, listener);
+  job_.run_after(kStoreInterval);
 }
 
 std::vector<std::pair<std::shared_ptr<ReloadableTls>, std::string>> CertificateWatch::in_use() const {
@@ -60,18 +51,14 @@ std::vector<std::pair<std::shared_ptr<ReloadableTls>, std::string>> CertificateW
 }
 
 void CertificateWatch::run() {
-  pthread_setname_np(pthread_self(), "certificates");
   std::unique_lock lock(mutex_);
-  for (;;) {
-    changed_.wait_for(lock, kStoreInterval, [&] { return stopping_ || asked_ != answered_; });
-    if (stopping_) return;
-    const uint64_t asked = asked_;
-    lock.unlock();
-    look();
-    lock.lock();
-    answered_ = asked;
-    changed_.notify_all();
-  }
+  const uint64_t asked = asked_;
+  lock.unlock();
+  look();
+  lock.lock();
+  answered_ = asked;
+  changed_.notify_all();
+  if (!watched_.empty()) job_.run_after(kStoreInterval);
 }
 
 // A listener and the node's connections to it have the same name, and count once.

@@ -1,13 +1,13 @@
 // Reloads the stores of this node when they change, and reports failed reloads and certificates that
-// expire. It has a thread of its own, because files may be slow, and because it also works while the node
-// waits for its cluster.
+// expire. It is a job, because files may be slow, and because it also works while the node waits for its
+// cluster.
 #pragma once
 #include <condition_variable>
 #include <map>
 #include <mutex>
-#include <thread>
 
 #include "shard/health_problems.h"
+#include "shard/job_pool.h"
 #include "tributary/base/clock.h"
 #include "tributary/base/metrics.h"
 #include "tributary/transport/reloadable_tls.h"
@@ -16,8 +16,7 @@ namespace tributary::broker {
 
 class CertificateWatch {
  public:
-  explicit CertificateWatch(HealthProblems& problems);
-  ~CertificateWatch();
+  CertificateWatch(HealthProblems& problems, JobPool& pool);
 
   // Watches it as long as somebody uses it. `listener` is the one whose server it is, if any. Any thread.
   void add(const std::shared_ptr<transport::ReloadableTls>& tls, const std::string& listener = {});
@@ -40,13 +39,12 @@ class CertificateWatch {
   Counter reloads_;
   Counter failed_reloads_;
   Counter changed_problems_;
-  mutable std::mutex mutex_;                                                              // for the next four
+  mutable std::mutex mutex_;  // for the next three
   std::vector<std::pair<std::weak_ptr<transport::ReloadableTls>, std::string>> watched_;  // with the listener
   uint64_t asked_ = 0;
   uint64_t answered_ = 0;
-  bool stopping_ = false;
   std::condition_variable changed_;
-  std::thread thread_;
+  JobPool::Job job_;
 };
 
 }  // namespace tributary::broker

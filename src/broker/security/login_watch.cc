@@ -1,7 +1,6 @@
 #include "security/login_watch.h"
 
 #include <fmt/format.h>
-#include <pthread.h>
 
 #include "shard/health_report.h"
 
@@ -26,43 +25,24 @@ HealthProblem problem_of_listener(const std::string& listener, const sasl::Troub
 
 }  // namespace
 
-LoginWatch::~LoginWatch() {
-  {
-    const std::lock_guard lock(signals_->mutex);
-    signals_->stops = true;
-  }
-  signals_->changed.notify_all();
-  if (thread_.joinable()) thread_.join();
-}
-
 void LoginWatch::add(const std::string& listener, std::shared_ptr<const sasl::ListenerServer> server) {
   if (!server->can_have_troubles()) return;
   const std::lock_guard lock(mutex_);
   watched_.push_back({listener, std::move(server)});
   look_at(watched_.back());
-  if (!thread_.joinable()) thread_ = std::thread([this] { run(); });
+  job_->run_after(kLoginWatchInterval);
 }
 
 std::function<void()> LoginWatch::waker() const {
-  return [signals = signals_] {
-    const std::lock_guard lock(signals->mutex);
-    signals->is_due = true;
-    signals->changed.notify_all();
+  return [weak = std::weak_ptr(job_)] {
+    if (const auto job = weak.lock()) job->run_now();
   };
 }
 
 void LoginWatch::run() {
-  pthread_setname_np(pthread_self(), "login-watch");
-  for (Signals& signals = *signals_;;) {
-    {
-      std::unique_lock lock(signals.mutex);
-      signals.changed.wait_for(lock, kLoginWatchInterval, [&] { return signals.stops || signals.is_due; });
-      if (signals.stops) return;
-      signals.is_due = false;
-    }
-    const std::lock_guard lock(mutex_);
-    for (Watched& watched : watched_) look_at(watched);
-  }
+  const std::lock_guard lock(mutex_);
+  for (Watched& watched : watched_) look_at(watched);
+  job_->run_after(kLoginWatchInterval);
 }
 
 // New problems come before old ones go, so that health is never green in between.

@@ -1,20 +1,20 @@
 // Reports listeners whose mechanisms lack something outside this node: an identity provider's keys, or a
-// keytab. It has a thread of its own, because files may be slow.
+// keytab. It is a job, because files may be slow.
 #pragma once
-#include <condition_variable>
 #include <map>
 #include <mutex>
-#include <thread>
 
 #include "shard/health_problems.h"
+#include "shard/job_pool.h"
 #include "tributary/sasl/listener_server.h"
 
 namespace tributary::broker {
 
 class LoginWatch {
  public:
-  explicit LoginWatch(HealthProblems& problems) : problems_(problems) {}
-  ~LoginWatch();
+  LoginWatch(HealthProblems& problems, JobPool& pool)
+      : problems_(problems), job_(std::make_shared<JobPool::Job>(pool, [this] { run(); })) {}
+  ~LoginWatch() { job_->stop(); }
 
   // Looks at the server at once, so that a node is never ready before it has keys. One thread at a time.
   void add(const std::string& listener, std::shared_ptr<const sasl::ListenerServer> server);
@@ -22,11 +22,6 @@ class LoginWatch {
   std::function<void()> waker() const;
 
  private:
-  struct Signals {
-    std::mutex mutex;
-    std::condition_variable changed;
-    bool is_due = false, stops = false;
-  };
   struct Watched {
     std::string listener;
     std::shared_ptr<const sasl::ListenerServer> server;
@@ -37,10 +32,9 @@ class LoginWatch {
   void look_at(Watched& watched);
 
   HealthProblems& problems_;
-  const std::shared_ptr<Signals> signals_ = std::make_shared<Signals>();
   std::mutex mutex_;  // for watched_
   std::vector<Watched> watched_;
-  std::thread thread_;
+  const std::shared_ptr<JobPool::Job> job_;
 };
 
 }  // namespace tributary::broker

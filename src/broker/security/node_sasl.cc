@@ -123,13 +123,13 @@ struct NodeSasl::Impl {
 
   void check_initial_users() {
     std::vector<std::string> outdated;
-    for (const auto& [name, password] : initial_users(*context.values).value_or(sasl::JaasOptions{})) {
+    for (const auto& [name, password] : initial_users(*node.values).value_or(sasl::JaasOptions{})) {
       if (compare(sasl::ScramHash::kSha256, name, password) != Match::kSame &&
           compare(sasl::ScramHash::kSha512, name, password) != Match::kSame)
         outdated.push_back(name);
     }
-    if (outdated.empty()) return context.problems.clear(kOutdatedUsers);
-    context.problems.raise(
+    if (outdated.empty()) return node.problems.clear(kOutdatedUsers);
+    node.problems.raise(
         {std::string(kOutdatedUsers), "",
          fmt::format(
              "{} counts only when a cluster is founded, and this one has no user {} with that password, but "
@@ -159,7 +159,7 @@ struct NodeSasl::Impl {
   // Says why the logins in the files would lock this node out. If the present ones do, nothing can be lost.
   std::string find_lockout() {
     for (const auto& own : clients) {
-      const auto next = own->successor(*context.values);
+      const auto next = own->successor(*node.values);
       const std::string fault = next && newest && fault_of(*own).empty() ? fault_of(**next) : "";
       if (!fault.empty())
         return fmt::format("this node would log in at listener {} as {}, but {}", own->listener(),
@@ -173,24 +173,24 @@ struct NodeSasl::Impl {
     for (const auto& own : clients) {
       const std::string fault = fault_of(*own);
       if (fault.empty()) {
-        context.problems.clear(kOwnLogin, own->listener());
+        node.problems.clear(kOwnLogin, own->listener());
         continue;
       }
       // Controllers that have admitted this login have it in their files, too.
       const bool has_worked = own->is_of_controllers() && !own->has_changed();
-      context.problems.raise(
+      node.problems.raise(
           {std::string(kOwnLogin), own->listener(),
            fmt::format("this node's next connections to listener {} {} fail: it logs in as {}, but {}",
                        own->listener(), has_worked ? "may" : "will", own->password_login()->user, fault),
-           context.is_single_node || has_worked ? HealthProblem::Severity::kWarning
-                                                : HealthProblem::Severity::kUnhealthy});
+           node.is_single_node || has_worked ? HealthProblem::Severity::kWarning
+                                             : HealthProblem::Severity::kUnhealthy});
     }
   }
 
   // Apache Kafka's controllers may have stored them.
   void warn_of_dynamic_settings(const control::Image& image) {
     const auto* settings =
-        image.find_config(control::ResourceType::kBroker, std::to_string(raw(context.node_id)));
+        image.find_config(control::ResourceType::kBroker, std::to_string(raw(node.node_id)));
     std::vector<std::string> names;
     for (const auto& [name, value] : settings != nullptr ? *settings : kNoSettings)
       if (name.find("sasl.") != std::string::npos) names.push_back(name);
@@ -206,22 +206,22 @@ struct NodeSasl::Impl {
   static constexpr std::string_view kRefusedLogins = "logins_not_reloaded";
   static inline const control::ConfigMap kNoSettings;
 
-  ShardContext& context;
+  Node& node;
   std::vector<Served> served = {};
   std::vector<std::shared_ptr<ReloadedClient>> clients = {};
   control::ImagePtr newest = {};
   std::map<std::tuple<sasl::ScramHash, std::string, std::string>, sasl::ScramCredential> hashed_passwords =
       {};
   std::vector<std::string> dynamic_names = {};
-  std::unique_ptr<LoginWatch> watch = std::make_unique<LoginWatch>(context.problems);
+  std::unique_ptr<LoginWatch> watch = std::make_unique<LoginWatch>(node.problems, node.jobs);
   bool is_reload_held = false;  // until the metadata has the login of the files
 };
 
-NodeSasl::NodeSasl(ShardContext& context) : impl_(std::make_unique<Impl>(Impl{context})) {}
+NodeSasl::NodeSasl(Node& node) : impl_(std::make_unique<Impl>(Impl{node})) {}
 NodeSasl::~NodeSasl() = default;
 
 Result<std::shared_ptr<const sasl::Server>> NodeSasl::server(const config::Listener& listener) {
-  const config::Values& values = *impl_->context.values;
+  const config::Values& values = *impl_->node.values;
   TRIBUTARY_ASSIGN(const config::Listeners listeners, config::resolve_listeners(values));
   Impl::Served served{listener.name, std::ranges::count(listeners.controller, listener.name) > 0,
                       std::make_shared<NodeUsers>(values), nullptr};
@@ -230,11 +230,11 @@ Result<std::shared_ptr<const sasl::Server>> NodeSasl::server(const config::Liste
   const auto warn = [name = listener.name](const std::string& text) {
     spdlog::warn("listener {}: {}", name, text);
   };
-  sasl::ServerOptions options{impl_->context.clock, served.users, warn};
+  sasl::ServerOptions options{impl_->node.clock, served.users, warn};
   options.on_change = impl_->watch->waker();
   // Saved keys would not help a node that needs a token itself to come back.
   const bool is_for_nodes = served.for_controllers || listener.name == listeners.inter_broker;
-  if (impl_->context.is_single_node || !is_for_nodes ||
+  if (impl_->node.is_single_node || !is_for_nodes ||
       values.get_string(own_mechanism_key(served.for_controllers)) != "OAUTHBEARER")
     options.key_folder = fmt::format("{}/jwks/{}", state_directory(values), listener.name);
   TRIBUTARY_ASSIGN(served.server, sasl::make_server(values, listener.name, std::move(options)));
@@ -244,7 +244,7 @@ Result<std::shared_ptr<const sasl::Server>> NodeSasl::server(const config::Liste
 
 Result<std::shared_ptr<const sasl::Client>> NodeSasl::client(const std::string& listener,
                                                              bool of_controllers) {
-  TRIBUTARY_ASSIGN(OwnLogin login, own_login(*impl_->context.values, listener, of_controllers));
+  TRIBUTARY_ASSIGN(OwnLogin login, own_login(*impl_->node.values, listener, of_controllers));
   return impl_->clients.emplace_back(
       std::make_shared<ReloadedClient>(listener, of_controllers, std::move(login)));
 }
@@ -252,7 +252,7 @@ Result<std::shared_ptr<const sasl::Client>> NodeSasl::client(const std::string& 
 void NodeSasl::reconfigure(const control::ImagePtr& image) {
   Impl& impl = *impl_;
   if (impl.served.empty() || image->features().empty()) return;
-  for (const Impl::Served& one : impl.served) one.users->set_image(image, impl.context.cluster_id);
+  for (const Impl::Served& one : impl.served) one.users->set_image(image, impl.node.cluster_id);
   impl.newest = image;
   impl.check_initial_users();
   impl.warn_of_dynamic_settings(*image);
@@ -267,8 +267,8 @@ std::string NodeSasl::plain_password(const std::string& listener, std::string_vi
 }
 
 void NodeSasl::reload(const std::string& objection) {
-  const config::Values& values = *impl_->context.values;
-  HealthProblems& problems = impl_->context.problems;
+  const config::Values& values = *impl_->node.values;
+  HealthProblems& problems = impl_->node.problems;
   problems.clear(Impl::kRefusedLogins);
   const auto note = [&](const Status& done) {
     if (done) return;
@@ -292,7 +292,7 @@ void NodeSasl::reload(const std::string& objection) {
 }
 
 std::vector<NodeSasl::Login> NodeSasl::own_logins() const {
-  const std::vector<HealthProblem> problems = impl_->context.problems.list();
+  const std::vector<HealthProblem> problems = impl_->node.problems.list();
   std::vector<Login> logins;
   for (const auto& own : impl_->clients) {
     const auto login = own->password_login();

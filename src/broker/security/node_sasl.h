@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "shard/shard_context.h"
+#include "shard/node.h"
 #include "tributary/base/metrics.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/security_settings.h"
@@ -16,7 +16,7 @@ namespace tributary::broker {
 
 class NodeSasl {
  public:
-  explicit NodeSasl(ShardContext& context);
+  explicit NodeSasl(Node& node);
   ~NodeSasl();
 
   // These are called at the start, before any thread runs and before the node has an id or metadata.

@@ -8,28 +8,26 @@
 
 namespace tributary::broker {
 
-NodeSecurity::NodeSecurity(ShardContext& context) : context_(context), tls_(context), sasl_(context) {
-  context.security = this;
-}
+NodeSecurity::NodeSecurity(Node& node) : node_(node), tls_(node), sasl_(node) { node.security = this; }
 
 Status NodeSecurity::open(const config::Listeners& listeners) {
   for (const config::Listener& listener : listeners.bind) {
     const bool is_unused =
-        std::ranges::count(listeners.controller, listener.name) > 0 && context_.is_single_node;
+        std::ranges::count(listeners.controller, listener.name) > 0 && node_.is_single_node;
     if (!is_unused) TRIBUTARY_TRY(open_listener(listener));
   }
-  if (!context_.is_single_node && !listeners.controller.empty()) {
-    TRIBUTARY_ASSIGN(context_.to_controllers,
+  if (!node_.is_single_node && !listeners.controller.empty()) {
+    TRIBUTARY_ASSIGN(node_.to_controllers,
                      own_client(listeners.controller.front(), listeners.controller_protocol, true));
   }
   auto to_brokers = own_client(listeners.inter_broker, listeners.inter_broker_protocol, false);
-  if (to_brokers) return context_.to_brokers = std::move(*to_brokers), Status{};
-  if (!context_.is_single_node && config::has_role(*context_.values, "broker"))
+  if (to_brokers) return node_.to_brokers = std::move(*to_brokers), Status{};
+  if (!node_.is_single_node && config::has_role(*node_.values, "broker"))
     return tl::unexpected(to_brokers.error());
   // Such a node replicates nothing, so it can work without. check_security() has warned of it.
   Error why{Errc::kDenied, fmt::format("this node cannot connect to listener {}: {}", listeners.inter_broker,
                                        to_brokers.error().message)};
-  context_.to_brokers.check_address = [why = std::move(why)](const Endpoint&) -> Status {
+  node_.to_brokers.check_address = [why = std::move(why)](const Endpoint&) -> Status {
     return tl::unexpected(why);
   };
   return {};
@@ -63,12 +61,12 @@ net::BoundListener NodeSecurity::protect(const config::Listener& listener, bool 
   net::BoundListener bound = listeners_.at(listener.name);
   bound.for_controllers = for_controllers;
   if (bound.protocol != config::SecurityProtocol::kPlaintext)
-    bound.workers = std::make_shared<net::WorkerPool>(for_controllers ? 1 : 1 + context_.shards.size() / 2);
+    bound.workers = std::make_shared<net::WorkerPool>(for_controllers ? 1 : 1 + node_.shards.size() / 2);
   return bound;
 }
 
 void NodeSecurity::reconfigure(const control::ImagePtr& image) {
-  context_.control.assert_owner();
+  node_.control.assert_owner();
   tls_.reconfigure(image);
   sasl_.reconfigure(image);
   if (!image_ || !control::have_same_quotas(*image_, *image)) share_quotas(*image);
@@ -78,12 +76,12 @@ void NodeSecurity::reconfigure(const control::ImagePtr& image) {
 void NodeSecurity::share_quotas(const control::Image& image) {
   auto quotas = std::make_shared<const security::QuotaTable>(control::read_quotas(image));
   if (quotas->empty()) quotas.reset();
-  for (auto& shard : context_.shards) shard->post([&shard = *shard, quotas] { shard.set_quotas(quotas); });
+  for (auto& shard : node_.shards) shard->post([&shard = *shard, quotas] { shard.set_quotas(quotas); });
 }
 
 void NodeSecurity::report(MetricSink& sink) const {
   uint64_t handshakes = 0, refusals = 0;
-  for (const auto& shard : context_.shards) {
+  for (const auto& shard : node_.shards) {
     handshakes += shard->net_probe().tls_handshakes.value();
     refusals += shard->net_probe().refused_logins.value();
   }
@@ -92,9 +90,9 @@ void NodeSecurity::report(MetricSink& sink) const {
   sink.counter("tributary_network_refused_logins_total",
                "Connections closed because of their TLS handshake or their login.", {},
                static_cast<double>(refusals));
-  context_.access_control->audit.report(sink);
-  context_.anonymous_clients->report(sink);
-  context_.quota_meters->report(sink);
+  node_.access_control->audit.report(sink);
+  node_.anonymous_clients->report(sink);
+  node_.quota_meters->report(sink);
   tls_.report(sink);
   sasl_.report(sink);
 }

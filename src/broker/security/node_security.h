@@ -10,7 +10,7 @@ namespace tributary::broker {
 
 class NodeSecurity {
  public:
-  explicit NodeSecurity(ShardContext& context);
+  explicit NodeSecurity(Node& node);
 
   // Reads the certificates and logins of all listeners, and sets how the node connects to others. To be
   // called first.
@@ -31,7 +31,7 @@ class NodeSecurity {
                                       bool of_controllers);
   void share_quotas(const control::Image& image);
 
-  ShardContext& context_;
+  Node& node_;
   NodeTls tls_;
   NodeSasl sasl_;
   std::map<std::string, net::BoundListener> listeners_;

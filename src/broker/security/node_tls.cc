@@ -126,7 +126,7 @@ struct NodeTls::Impl {
     std::shared_ptr<transport::ReloadableTls> tls;
   };
 
-  explicit Impl(ShardContext& shared) : context(shared), values(shared.values), watch(shared.problems) {}
+  explicit Impl(Node& shared) : node(shared), values(shared.values), watch(shared.problems, shared.jobs) {}
 
   Result<std::shared_ptr<transport::ReloadableTls>> open(transport::Side side, const std::string& listener,
                                                          bool has_login, NodeUse use,
@@ -141,7 +141,7 @@ struct NodeTls::Impl {
     return tls;
   }
 
-  ShardContext& context;
+  Node& node;
   const std::shared_ptr<const config::Values> values;  // ssl.* in the files only changes with a restart
   std::vector<OfListener> sides;                       // fixed after the start
   std::map<std::string, std::shared_ptr<transport::ReloadableTls>> clients;  // among them, by listener
@@ -149,7 +149,7 @@ struct NodeTls::Impl {
   CertificateWatch watch;
 };
 
-NodeTls::NodeTls(ShardContext& context) : impl_(std::make_unique<Impl>(context)) {}
+NodeTls::NodeTls(Node& node) : impl_(std::make_unique<Impl>(node)) {}
 NodeTls::~NodeTls() = default;
 
 Result<std::shared_ptr<const transport::TlsServer>> NodeTls::server(const config::Listener& listener) {
@@ -180,7 +180,7 @@ void NodeTls::reconfigure(const control::ImagePtr& image) {
   if (impl_->sides.empty()) return;
   const control::ConfigMap none;
   const control::ConfigMap* found =
-      image->find_config(control::ResourceType::kBroker, std::to_string(raw(impl_->context.node_id)));
+      image->find_config(control::ResourceType::kBroker, std::to_string(raw(impl_->node.node_id)));
   const control::ConfigMap& dynamic = found != nullptr ? *found : none;
   if (dynamic == impl_->dynamic) return;
   impl_->dynamic = dynamic;

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "shard/shard_context.h"
+#include "shard/node.h"
 #include "tributary/base/metrics.h"
 #include "tributary/config/load.h"
 #include "tributary/config/resolve.h"
@@ -17,7 +17,7 @@ namespace tributary::broker {
 
 class NodeTls {
  public:
-  explicit NodeTls(ShardContext& context);
+  explicit NodeTls(Node& node);
   ~NodeTls();
 
   // These are called at the start, before any thread runs and before the node has an id or metadata.

@@ -3,7 +3,7 @@
 #include <spdlog/sinks/sink.h>
 #include <spdlog/spdlog.h>
 
-#include <boost/asio/steady_timer.hpp>
+#include "tributary/net/executors.h"
 
 #include "tributary/security/rule_text.h"
 
@@ -106,8 +106,7 @@ std::vector<security::Rule> AuditLog::open_uses() const {
 void AuditLog::leave_out() {
   constexpr std::chrono::seconds kCountAfter{5};
   if (left_out_.fetch_add(1) > 0) return;
-  const auto timer = std::make_shared<boost::asio::steady_timer>(control_, kCountAfter);
-  timer->async_wait([this, timer](const boost::system::error_code&) {
+  net::post_after(control_, kCountAfter, [this] {
     write_audit_line(spdlog::level::warn,
                      fmt::format("{} more denials were left out, because they repeat or come too quickly",
                                  left_out_.exchange(0)));

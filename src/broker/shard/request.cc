@@ -101,8 +101,8 @@ void Request::finish(net::Outgoing out, size_t kept_alive) {
   if (size > INT32_MAX) return connection_->reject("the response would be larger than 2 GiB");
   out.writer.patch_int32(0, static_cast<int32_t>(size));
   const size_t own = out.writer.buffer().size() + kept_alive;
-  context().response_memory.take_anyway(own);
-  out.share = net::MemoryShare(context().response_memory, own);
+  node().network.response_memory.take_anyway(own);
+  out.share = net::MemoryShare(node().network.response_memory, own);
   probe().total_us.record_unshared(static_cast<uint64_t>(shard().now_ns() - received_ns_) / 1000);
   connection_->complete(sequence_, std::move(out));
 }

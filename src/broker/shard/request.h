@@ -49,7 +49,7 @@ class Request {
   // What the caller may do by the rules that a shard has now. For the brokers' listeners: on the others,
   // shards may have no image yet. Call access_on() on that shard.
   Access access_on(const Shard& here) const {
-    const ShardContext& shared = here.context();
+    const Node& shared = here.node();
     return shared.has_authorizer ? Access(*shared.access_control, here.image().get(), caller(), api_.key)
                                  : Access();
   }
@@ -59,10 +59,8 @@ class Request {
   }
   RequestQuota& quota() { return quota_; }
   Shard& shard() const { return static_cast<Shard&>(connection_->thread()); }
-  template <typename Context = ShardContext>
-  Context& context() const {
-    return shard().context<Context>();
-  }
+  Node& node() const { return shard().node(); }
+  Services& services() const { return shard().services(); }
   wire::Arena& arena() { return arena_; }
   int64_t received_ns() const { return received_ns_; }
 

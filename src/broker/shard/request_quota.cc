@@ -15,8 +15,8 @@ std::shared_ptr<const ClientQuotas> quotas_of(Shard& shard, net::Connection& con
       known->principal == principal)
     return known;
   const auto find = [&](QuotaKind kind) {
-    return shard.context().quota_meters->find(*shard.quotas(), kind, principal.name(), client_id,
-                                              shard.now_ns() / 1'000'000);
+    return shard.node().quota_meters->find(*shard.quotas(), kind, principal.name(), client_id,
+                                           shard.now_ns() / 1'000'000);
   };
   auto found = std::make_shared<ClientQuotas>();
   found->table = shard.quotas();
@@ -65,8 +65,7 @@ void RequestQuota::charge_scan(size_t bytes) {
 size_t RequestQuota::largest_fetch() const {
   if (!applies() || !quotas_->fetch.quota.meter) return SIZE_MAX;
   const ByteQuota& fetch = quotas_->fetch;
-  const int64_t sample_ms =
-      static_cast<Shard&>(connection_.thread()).context().quota_meters->window().sample_ms;
+  const int64_t sample_ms = static_cast<Shard&>(connection_.thread()).node().quota_meters->window().sample_ms;
   const double of_sample = fetch.quota.per_second * static_cast<double>(sample_ms) / 1000;
   return static_cast<size_t>(
       std::clamp(fetch.reserved() > 0 ? fetch.reserved() : of_sample, 1.0, double{INT32_MAX}));
@@ -82,8 +81,7 @@ void RequestQuota::charge_time(int64_t ns) {
 int32_t RequestQuota::settle(int32_t controllers_pause_ms) {
   pause(controllers_pause_ms);
   if (applies() && quotas_->time.meter) {
-    const int64_t longest =
-        static_cast<Shard&>(connection_.thread()).context().quota_meters->window().sample_ms;
+    const int64_t longest = static_cast<Shard&>(connection_.thread()).node().quota_meters->window().sample_ms;
     pause(quotas_->time.meter->use([&](auto& meters) {
       return std::min(meters.rate.pause_ms(quotas_->time.per_second, now_ms()), longest);
     }));
@@ -134,8 +132,8 @@ bool begins_with_throttle_time(wire::ApiKey key, int16_t version) {
 int64_t charge_connection(Shard& shard, std::string_view host) {
   if (!shard.quotas()) return 0;
   const int64_t now_ms = shard.now_ns() / 1'000'000;
-  const Quota quota = shard.context().quota_meters->find(*shard.quotas(), security::QuotaKind::kConnections,
-                                                         host, "", now_ms);
+  const Quota quota =
+      shard.node().quota_meters->find(*shard.quotas(), security::QuotaKind::kConnections, host, "", now_ms);
   if (!quota.meter) return 0;
   return quota.meter->use([&](auto& meters) { return meters.rate.try_add(1, quota.per_second, now_ms); });
 }

@@ -7,12 +7,12 @@
 
 namespace tributary::broker {
 
-Shard::Shard(ShardContext& context, size_t index)
-    : IoThread(context),
-      context_(context),
+Shard::Shard(Node& node, size_t index)
+    : IoThread(node.network),
+      node_(node),
       index_(index),
-      probe_(context.apis.rows().size(), context.controller_apis.rows().size()),
-      values_(context.values) {}
+      probe_(node.apis.rows().size(), node.controller_apis.rows().size()),
+      values_(node.values) {}
 
 Shard::~Shard() = default;
 
@@ -74,7 +74,7 @@ void Shard::reject_unserved(net::Connection& connection, ByteView frame) {
 int Shard::lane_of(ByteView frame) const {
   if (frame.size() < sizeof(int16_t)) return 0;
   const auto key = load_be<int16_t>(frame.data());
-  const Api* api = context_.apis.find(key);
+  const Api* api = node_.apis.find(key);
   return api != nullptr && api->pipelined ? key + 1 : 0;
 }
 
@@ -84,8 +84,8 @@ void Shard::dispatch(std::shared_ptr<net::Connection> connection, uint64_t seque
   const auto key = load_be<int16_t>(frame.data());
   const auto version = load_be<int16_t>(frame.data() + 2);
   const bool for_controllers = connection->listener().for_controllers;
-  const Api* api = (for_controllers ? context_.controller_apis : context_.apis).find(key);
-  const bool known = api != nullptr && !(api->in_clusters && context_.is_single_node);
+  const Api* api = (for_controllers ? node_.controller_apis : node_.apis).find(key);
+  const bool known = api != nullptr && !(api->in_clusters && node_.is_single_node);
   const bool served = known && version >= api->min_version && version <= api->max_version;
   if (!served && (!known || api->key != wire::ApiKey::kApiVersions))
     return reject_unserved(*connection, frame);
@@ -108,7 +108,7 @@ void Shard::dispatch(std::shared_ptr<net::Connection> connection, uint64_t seque
   probe_.of(*api, for_controllers).requests.add_unshared();
   if (!connection->counted_as_anonymous && api->key != wire::ApiKey::kApiVersions &&
       connection->caller().principal.is_anonymous())
-    connection->counted_as_anonymous = context_.anonymous_clients->add(
+    connection->counted_as_anonymous = node_.anonymous_clients->add(
         connection->listener().name, connection->caller().host, header.client_id.value_or(""));
   auto request = std::make_shared<Request>(std::move(connection), sequence, *api, std::move(header), body,
                                            owner, std::move(memory));
@@ -125,7 +125,7 @@ void Shard::serve(std::shared_ptr<Request> request, ByteView frame) {
       return request->refuse(*refusal);
   }
   const auto handle = request->api().handle;
-  handle != nullptr ? handle(std::move(request)) : context_.forward_to_controller(std::move(request), frame);
+  handle != nullptr ? handle(std::move(request)) : node_.forward_to_controller(std::move(request), frame);
 }
 
 // Its sender has not logged in, and the response to a large request may be much larger.
@@ -134,8 +134,7 @@ void Shard::refuse(std::shared_ptr<net::Connection> connection, uint64_t sequenc
   constexpr size_t kLargestAnswered = 16 * 1024;
   wire::Reader reader(frame);
   const int16_t key = reader.read_int16(), version = reader.read_int16();
-  const Api* api =
-      (connection->listener().for_controllers ? context_.controller_apis : context_.apis).find(key);
+  const Api* api = (connection->listener().for_controllers ? node_.controller_apis : node_.apis).find(key);
   wire::RequestHeader header;
   reader = wire::Reader(frame);
   if (frame.size() > kLargestAnswered || api == nullptr || version < api->min_version ||
@@ -252,7 +251,7 @@ PartitionLocation Shard::locate_from_image(const control::TopicPtr& topic, int32
   if (!topic || index < 0 || static_cast<size_t>(index) >= topic->partitions.size()) {
     return {nullptr, index_, wire::ErrorCode::kUnknownTopicOrPartition, {}};
   }
-  const size_t owner = context_.shard_of(topic->id, index);
+  const size_t owner = node_.shard_of(topic->id, index);
   if (owner == index_) return {nullptr, index_, why_absent(topic->id, index), topic->id};
   return {nullptr, owner, wire::ErrorCode::kNone, topic->id};
 }
@@ -299,7 +298,7 @@ void Shard::write_partitions() {
   to_write_.take([this](replica::Partition* partition) {
     partition->write_scheduled = false;
     if (Status written = partition->flush(); !written) {
-      if (context_.storage_log.allow(now_ns())) {
+      if (node_.storage_log.allow(now_ns())) {
         spdlog::error("cannot append to {}-{}: {}", partition->name().topic, partition->name().partition,
                       written.error().message);
       }

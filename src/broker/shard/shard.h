@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "shard/metadata_cache.h"
-#include "shard/shard_context.h"
+#include "shard/node.h"
 #include "shard/shard_part.h"
 #include "tributary/base/metrics.h"
 #include "tributary/net/io_thread.h"
@@ -27,13 +27,16 @@ class QuotaTable;
 
 namespace tributary::broker {
 
-// Defined in the folders that build on this one.
+// Defined in the folders that build on this one, so only those can use them.
+class ControllerService;
 class ShardArchive;
 class ShardCoordinators;
 class ShardGroups;
 class ShardLinks;
 class ShardReplicas;
 class ShardTransactions;
+struct Services;
+struct ShardTraffic;
 
 struct ShardParts {
   std::vector<std::unique_ptr<ShardPart>> all;
@@ -44,6 +47,10 @@ struct ShardParts {
   ShardReplicas* replicas = nullptr;
   ShardLinks* links = nullptr;
   ReplicaRoles* roles = nullptr;  // the same object as `replicas`, as this folder knows it
+  ShardTraffic* traffic = nullptr;
+  // For the handlers of the two API tables.
+  Services* services = nullptr;
+  ControllerService* controller = nullptr;
 };
 
 struct ApiProbe {
@@ -77,7 +84,7 @@ struct PartitionLocation {
 
 class Shard final : public net::IoThread {
  public:
-  Shard(ShardContext& context, size_t index);
+  Shard(Node& node, size_t index);
   ~Shard() override;
   // The parts start when a thread runs the loop. Nothing may have been posted yet.
   void set_parts(ShardParts parts);
@@ -89,11 +96,7 @@ class Shard final : public net::IoThread {
   // of all shards have ended.
   void release();
 
-  // Returns the shared context as the caller's folder knows it: context<ClusterContext>().member.
-  template <typename Context = ShardContext>
-  Context& context() const {
-    return static_cast<Context&>(context_);
-  }
+  Node& node() const { return node_; }
   size_t index() const { return index_; }
   ShardProbe& probe() { return probe_; }
   MetadataCache& metadata_cache() { return metadata_cache_; }
@@ -116,7 +119,7 @@ class Shard final : public net::IoThread {
   // two calls runs in their order.
   template <typename Work>
   void submit(size_t shard, Work&& work) {
-    Shard& other = *context_.shards[shard];
+    Shard& other = *node_.shards[shard];
     if (shard == index_ || other.loop().can_enter()) {
       work(other);
       return;
@@ -162,6 +165,9 @@ class Shard final : public net::IoThread {
   ShardReplicas& replicas() { return *parts_.replicas; }
   ShardLinks& links() { return *parts_.links; }
   ReplicaRoles& roles() { return *parts_.roles; }
+  ShardTraffic& traffic() { return *parts_.traffic; }
+  Services& services() { return *parts_.services; }
+  ControllerService& controller() { return *parts_.controller; }
   template <typename Visit>
   void for_each_part(Visit visit) {
     for (auto& part : parts_.all) visit(*part);
@@ -206,7 +212,7 @@ class Shard final : public net::IoThread {
   void check_syncs_soon();
   void check_syncs();
 
-  ShardContext& context_;
+  Node& node_;
   const size_t index_;
   ShardProbe probe_;
   control::ImagePtr image_;

@@ -14,10 +14,10 @@ constexpr size_t kSettledAtOnce = 64;
 }  // namespace
 
 void Shard::sync_if_due(replica::Partition& partition, bool force) {
-  auto ticket = partition.begin_sync(context_.clock.wall_ms(), force);
+  auto ticket = partition.begin_sync(node_.clock.wall_ms(), force);
   if (!ticket) return;
-  net::post(context_.disk_pool, [this, id = partition.topic_id(), index = partition.name().partition,
-                                 pending = std::move(*ticket)]() mutable {
+  net::post(node_.disk_pool, [this, id = partition.topic_id(), index = partition.name().partition,
+                              pending = std::move(*ticket)]() mutable {
     Status status = pending.run();
     post([this, id, index, pending = std::move(pending), status = std::move(status)] {
       auto* target = find_partition(id, index);
@@ -33,7 +33,7 @@ void Shard::sync_if_due(replica::Partition& partition, bool force) {
 
 void Shard::write_back_if_due(replica::Partition& partition) {
   if (auto due = partition.log().begin_writeback())
-    net::post(context_.disk_pool, [due = std::move(*due)] { due.run(); });
+    net::post(node_.disk_pool, [due = std::move(*due)] { due.run(); });
 }
 
 void Shard::appended(replica::Partition& partition) {

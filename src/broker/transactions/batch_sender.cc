@@ -9,7 +9,7 @@ constexpr std::string_view kSenderClientId = "broker-transactions";
 
 void BatchSender::pump(NodeId broker) {
   Peer& peer = peers_.at(broker);
-  if (broker == shard_.context().node_id) {
+  if (broker == shard_.node().node_id) {
     for (const auto& batch : std::exchange(peer.queue, {})) batch->run_here(shard_);
     return;
   }
@@ -24,13 +24,13 @@ void BatchSender::pump(NodeId broker) {
 void BatchSender::send(NodeId broker, Lane& lane) {
   const auto known = shard_.image()->find_broker(broker);
   const auto* at =
-      known && !known->fenced ? endpoint_on(*known, shard_.context().inter_broker_listener) : nullptr;
+      known && !known->fenced ? endpoint_on(*known, shard_.node().inter_broker_listener) : nullptr;
   if (at == nullptr) return finish(broker, lane, fail(Errc::kNotFound, "it is not running"));
   const Endpoint address{at->listener, at->host, at->port};
   if (!lane.socket) {
     lane.socket = std::make_shared<net::PeerSocket>(
         shard_, client::ChannelOptions{.client_id = std::string(kSenderClientId),
-                                       .security = shard_.context().to_brokers,
+                                       .security = shard_.node().to_brokers,
                                        .asks_versions = true});
   }
   if (lane.version < 0) {

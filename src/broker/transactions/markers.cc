@@ -36,7 +36,7 @@ class MarkerAppend final : public replica::AppendObserver, public std::enable_sh
   }
 
   void append(Shard& here, replica::Partition& partition, const wire::EndTxnMarker& marker) {
-    const TimestampMs now = here.context().clock.wall_ms();
+    const TimestampMs now = here.node().clock.wall_ms();
     batch_ = wire::end_txn_batch(marker, now);
     const auto staged = partition.append(batch_, replica::Acks::kAll, now, shared_from_this(), 0,
                                          storage::AppendOrigin::kCoordinator);

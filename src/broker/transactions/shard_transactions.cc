@@ -13,10 +13,11 @@ const control::PartitionImage* find_in(const control::Image& image, const txn::T
   return topic && index < topic->partitions.size() ? &topic->partitions[index] : nullptr;
 }
 
-ShardTransactions::ShardTransactions(Shard& shard)
-    : ShardHosts(shard, shard.context<TransactionsContext>().transactions.view),
-      config_{.max_timeout_ms = shard.context().values->get_int("transaction.max.timeout.ms"),
-              .id_expiration_ms = shard.context().values->get_int("transactional.id.expiration.ms")},
+ShardTransactions::ShardTransactions(Shard& shard, TransactionService& service)
+    : ShardHosts(shard, service.view),
+      service_(service),
+      config_{.max_timeout_ms = shard.node().values->get_int("transaction.max.timeout.ms"),
+              .id_expiration_ms = shard.node().values->get_int("transactional.id.expiration.ms")},
       to_coordinators_(shard, AddPartitionsBatch::kProtocol),
       to_leaders_(shard, MarkerBatch::kProtocol) {}
 
@@ -67,7 +68,7 @@ void ShardTransactions::expire_later() {
 }
 
 void ShardTransactions::on_image(const control::ImagePtr&, const control::ImagePtr& now) {
-  const std::string enabled = control::broker_text(*now, shard_.values(), shard_.context().node_id,
+  const std::string enabled = control::broker_text(*now, shard_.values(), shard_.node().node_id,
                                                    "transaction.partition.verification.enable");
   verifies_ = ::strcasecmp(enabled.c_str(), "false") != 0;
   to_coordinators_.abandon_fenced(*now);
@@ -88,11 +89,11 @@ void ShardTransactions::release() {
   verifier_.drop_all();
 }
 
-void show_transactions(MetricSink& sink, const TransactionsContext& context) {
+void show_transactions(MetricSink& sink, const TransactionService& service) {
   using Probe = txn::CoordinatorProbe;
   const auto sum = [&](auto member) {
     double total = 0;
-    for (const auto& shard : context.shards)
+    for (const auto& shard : service.node.shards)
       total += static_cast<double>((shard->transactions().probe().*member).value());
     return total;
   };
@@ -111,7 +112,7 @@ void show_transactions(MetricSink& sink, const TransactionsContext& context) {
   sink.gauge("tributary_transaction_cached_ids", "Transactional ids in memory.", {}, sum(&Probe::cached_ids));
   sink.gauge("tributary_transactions_unfinished", "Transactions that are open or wait for their markers.", {},
              sum(&Probe::unfinished));
-  show_runtime(sink, context, context.transactions.view);
+  show_runtime(sink, service.node, service.view);
 }
 
 }  // namespace tributary::broker

@@ -4,7 +4,7 @@
 #include "coordinators/shard_coordinators.h"
 #include "transactions/batch_sender.h"
 #include "transactions/transaction_host.h"
-#include "transactions/transactions_context.h"
+#include "transactions/transaction_service.h"
 #include "tributary/txn/verifier.h"
 
 namespace tributary::broker {
@@ -14,7 +14,8 @@ const control::PartitionImage* find_in(const control::Image& image, const txn::T
 
 class ShardTransactions final : public ShardHosts<TransactionHost>, private txn::Verifier::Environment {
  public:
-  explicit ShardTransactions(Shard& shard);
+  ShardTransactions(Shard& shard, TransactionService& service);
+  TransactionService& service() const { return service_; }
 
   // See txn::Verifier. The partition must be one of this shard.
   void admit(txn::Append append, txn::Done proceed);
@@ -33,6 +34,7 @@ class ShardTransactions final : public ShardHosts<TransactionHost>, private txn:
   txn::CoordinatorProbe& probe() { return probe_; }
 
  private:
+  TransactionService& service_;
   std::shared_ptr<CoordinatorHost> make_host(replica::Partition& partition) override;
   txn::ProducerInLog look_up(const txn::TopicPartition& partition, ProducerId producer) override;
   void ask_coordinator(const txn::Append& append, txn::Done done) override;
@@ -49,6 +51,6 @@ class ShardTransactions final : public ShardHosts<TransactionHost>, private txn:
 };
 
 // Any thread.
-void show_transactions(MetricSink& sink, const TransactionsContext& context);
+void show_transactions(MetricSink& sink, const TransactionService& service);
 
 }  // namespace tributary::broker

@@ -13,8 +13,8 @@ void TransactionEnvironment::load(const std::string& id, std::function<void(Resu
 }
 
 void TransactionEnvironment::new_producer_id(std::function<void(Result<ProducerId>)> done) {
-  net::post(shard_.context().control, [&shard = shard_, done = std::move(done)] {
-    shard.context<TransactionsContext>().producer_ids->next([&shard, done](const Result<int64_t>& id) {
+  net::post(shard_.node().control, [&shard = shard_, done = std::move(done)] {
+    shard.transactions().service().producer_ids->next([&shard, done](const Result<int64_t>& id) {
       shard.post([done, id] { done(id.map([](int64_t number) { return ProducerId{number}; })); });
     });
   });

@@ -105,7 +105,7 @@ class RemoteControllerTest : public testing::Test {
 
   void on_control(const std::function<void()>& act) {
     std::promise<void> done;
-    net::post(context_.control, [&] {
+    net::post(node_.control, [&] {
       act();
       done.set_value();
     });
@@ -149,15 +149,16 @@ class RemoteControllerTest : public testing::Test {
   const SystemClock clock_;
   const config::Values values_;
   const ApiTable no_apis_{{}};
-  ClusterContext context_{{values_, no_apis_, no_apis_, clock_, {}, 1 << 20, 1}};
+  Node node_{{values_, no_apis_, no_apis_, clock_, {}, 1 << 20, 1}};
+  ClusterService cluster_{node_, {}};
   FakeController before_, after_;
   FakeMetadata metadata_;
-  ClusterMember member_{context_.controllers(), member_options(), metadata_, {}};
-  RemoteController remote_{context_, member_};
+  ClusterMember member_{node_.controllers(), member_options(), metadata_, {}};
+  RemoteController remote_{cluster_, member_};
   std::promise<ErrorCode> created_;
   std::optional<boost::asio::executor_work_guard<net::EventLoop::executor_type>> guard_{
-      boost::asio::make_work_guard(context_.control)};
-  std::thread control_{[this] { context_.control.run(); }};
+      boost::asio::make_work_guard(node_.control)};
+  std::thread control_{[this] { node_.control.run(); }};
 };
 
 TEST_F(RemoteControllerTest, ResponseOfTheOldController_ArrivesAfterTheNewOneIsKnown_Counts) {

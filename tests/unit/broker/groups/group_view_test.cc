@@ -2,7 +2,7 @@
 #include "broker/coordinators/shared_view.h"
 
 #include "broker/api/api_table.h"
-#include "broker/api/broker_context.h"
+#include "broker/api/services.h"
 #include "broker/controller/controller_apis.h"
 #include "broker/shard/shard.h"
 #include "running_broker.h"
@@ -12,13 +12,10 @@ namespace {
 
 class GroupViewTest : public ::testing::Test {
  protected:
-  GroupViewTest()
-      : context_({values_, api_table(), controller_api_table(), clock_, net::Limits{}, 1 << 20, 1}) {}
-
   const config::Values values_;
   SystemClock clock_;
-  BrokerContext context_;
-  SharedView& view_ = context_.groups.view;
+  Services services_{{.values = &values_, .clock = &clock_, .machine = {}}};
+  SharedView& view_ = services_.groups.view;
   const SharedView::Claimant old_ = view_.next_claimant();
   const SharedView::Claimant fresh_ = view_.next_claimant();
 };

@@ -2,7 +2,7 @@
 // and logs of __consumer_offsets that others wrote.
 #include <filesystem>
 
-#include "broker/groups/groups_context.h"
+#include "broker/groups/group_service.h"
 #include "group_client.h"
 #include "tributary/group/record.h"
 #include "tributary/storage/log.h"

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "broker/groups/groups_context.h"
+#include "broker/groups/group_service.h"
 #include "failing_file_system.h"
 #include "group_client.h"
 

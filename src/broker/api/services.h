@@ -1,0 +1,37 @@
+// The service of each folder, lowest first. Each gets those that it uses; only the handlers of the APIs and
+// Broker see them all.
+#pragma once
+#include "activity/traffic_sampler.h"
+#include "api/api_service.h"
+#include "archive/archive_service.h"
+#include "controller/controller_service.h"
+#include "declarations/declaration_keeper.h"
+#include "security/node_security.h"
+#include "transactions/transaction_service.h"
+#include "tributary/broker/broker.h"
+
+namespace tributary::broker {
+
+struct Services {
+  explicit Services(const BrokerOptions& options);
+  ~Services();
+
+  const size_t shard_count;
+  Disks disks;
+  Node node;
+  NodeSecurity security{node};
+  ClusterService cluster;
+  NodeChecks health{cluster};
+  ControllerService controller;
+  PartitionService partitions{cluster, disks};
+  Coordinators coordinators{partitions};
+  GroupService groups{partitions, coordinators};
+  TransactionService transactions{cluster, coordinators};
+  TrafficSampler activity{node, shard_count};
+  LinkService links{groups};
+  ArchiveService archive{links};
+  DeclarationKeeper declarations{cluster};
+  ApiService apis;
+};
+
+}  // namespace tributary::broker

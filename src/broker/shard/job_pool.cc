@@ -1,0 +1,84 @@
+#include "shard/job_pool.h"
+
+#include <algorithm>
+
+#include "tributary/base/thread_priority.h"
+
+namespace tributary::broker {
+
+JobPool::Job::Job(JobPool& pool, std::function<void()> work, size_t most_threads)
+    : pool_(pool), work_(std::move(work)), most_threads_(most_threads) {
+  const std::lock_guard lock(pool_.mutex_);
+  pool_.jobs_.push_back(this);
+}
+
+void JobPool::Job::run_after(std::chrono::milliseconds delay) {
+  constexpr std::chrono::milliseconds kLongest = std::chrono::years(100);  // more would overflow the clock
+  const Clock::time_point due = Clock::now() + std::clamp(delay, {}, kLongest);
+  const std::lock_guard lock(pool_.mutex_);
+  if (due >= due_) return;
+  due_ = due;
+  pool_.changed_.notify_one();
+}
+
+void JobPool::Job::stop() {
+  std::unique_lock lock(pool_.mutex_);
+  std::erase(pool_.jobs_, this);
+  pool_.call_ended_.wait(lock, [this] { return threads_ == 0; });
+}
+
+void JobPool::start() {
+  const std::lock_guard lock(mutex_);
+  add_thread();
+}
+
+void JobPool::stop() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopped_ = true;
+  }
+  changed_.notify_all();
+  for (std::thread& thread : std::exchange(threads_, {})) thread.join();
+}
+
+void JobPool::add_thread() {
+  threads_.emplace_back([this] { run(); });
+}
+
+// Returns the job that is due first, of those that may take another thread.
+JobPool::Job* JobPool::next_job() const {
+  Job* next = nullptr;
+  for (Job* job : jobs_) {
+    if (job->threads_ < job->most_threads_ &&
+        job->due_ < (next != nullptr ? next->due_ : Clock::time_point::max()))
+      next = job;
+  }
+  return next;
+}
+
+void JobPool::run() {
+  constexpr int kNiceness = 5;  // clients come first
+  lower_thread_priority(kNiceness);
+  std::unique_lock lock(mutex_);
+  while (!is_stopped_) {
+    Job* job = next_job();
+    if (job == nullptr) {
+      changed_.wait(lock);
+    } else if (const Clock::time_point due = job->due_; due > Clock::now()) {
+      changed_.wait_until(lock, due);
+    } else {
+      job->due_ = Clock::time_point::max();
+      ++job->threads_;
+      // Another thread must watch the other jobs meanwhile.
+      ++busy_threads_ == threads_.size() ? add_thread() : changed_.notify_one();
+      lock.unlock();
+      job->work_();
+      lock.lock();
+      --job->threads_;
+      call_ended_.notify_all();
+      --busy_threads_;
+    }
+  }
+}
+
+}  // namespace tributary::broker

@@ -1,0 +1,76 @@
+#include "shard/job_pool.h"
+
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <latch>
+
+namespace tributary::broker {
+namespace {
+
+TEST(JobPool, JobThatWaits_DelaysNoOtherOne) {
+  JobPool pool;
+  std::latch other_has_run(1), done(1);
+  JobPool::Job waiting(pool, [&] {
+    other_has_run.wait();
+    done.count_down();
+  });
+  JobPool::Job other(pool, [&] { other_has_run.count_down(); });
+  waiting.run_now();
+  other.run_after(std::chrono::milliseconds::max());
+  other.run_after(std::chrono::milliseconds(5));
+  pool.start();
+  done.wait();
+  pool.stop();
+  EXPECT_TRUE(other_has_run.try_wait());
+}
+
+TEST(JobPool, Stop_WaitsForTheCallAndAllowsNoOther) {
+  JobPool pool;
+  std::latch has_begun(1), may_end(1), other_has_run(1);
+  std::atomic<int> calls{0};
+  JobPool::Job job(pool, [&] {
+    has_begun.count_down();
+    may_end.wait();
+    ++calls;
+  });
+  JobPool::Job other(pool, [&] { other_has_run.count_down(); });
+  pool.start();
+  job.run_now();
+  has_begun.wait();
+  may_end.count_down();
+  job.stop();
+  EXPECT_EQ(calls, 1);
+  job.run_now();
+  other.run_after(std::chrono::milliseconds(5));
+  other_has_run.wait();
+  pool.stop();
+  EXPECT_EQ(calls, 1);
+}
+
+TEST(JobPool, Job_TakesAsManyThreadsAsItMayAndNoMore) {
+  constexpr int kThreads = 3, kCalls = 300;
+  JobPool pool;
+  std::latch together(kThreads), done(kCalls);
+  std::atomic<int> calls{0}, running{0};
+  std::atomic<bool> has_exceeded{false};
+  JobPool::Job job(
+      pool,
+      [&] {
+        const int call = ++calls;
+        if (++running > kThreads) has_exceeded = true;
+        if (call < kCalls) job.run_now();
+        if (call <= kThreads) together.arrive_and_wait();
+        --running;
+        done.count_down();
+      },
+      kThreads);
+  pool.start();
+  job.run_now();
+  done.wait();
+  pool.stop();
+  EXPECT_FALSE(has_exceeded);
+}
+
+}  // namespace
+}  // namespace tributary::broker
