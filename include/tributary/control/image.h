@@ -163,6 +163,7 @@ class Image {
                                      const std::function<void(const ConfigResource&)>& visit);
   // Compares everything except the offset and the epoch.
   bool same_state(const Image& other) const;
+  void check_invariants() const;  // visits every partition
 
  private:
   friend class ImageBuilder;

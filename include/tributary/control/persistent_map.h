@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "tributary/base/assert.h"
+
 namespace tributary::control {
 
 // Compare must be transparent if keys are looked up by other types than Key.
@@ -139,7 +141,7 @@ class PersistentMap {
     }
   }
 
-  // For tests. Checks that heights are correct, that the heights of siblings differ by at most one, and that
+  // Checks that heights are correct, that the heights of siblings differ by at most one, and that
   // keys ascend.
   bool well_formed() const {
     if (measured_height(root_) < 0) return false;
@@ -202,6 +204,7 @@ class PersistentMap {
   static int height(const Link& node) { return node ? node->height : 0; }
 
   static Link make(const Entry& entry, Link left, Link right) {
+    TRIBUTARY_ASSERT(std::abs(height(left) - height(right)) <= 1);
     const int tallest = std::max(height(left), height(right));
     return std::make_shared<const Node>(Node{entry, std::move(left), std::move(right), tallest + 1});
   }
@@ -209,6 +212,7 @@ class PersistentMap {
   // Returns a balanced node of the three parts. The heights of `left` and `right` may differ by up to two.
   static Link balanced(const Entry& entry, Link left, Link right) {
     const int tilt = height(left) - height(right);
+    TRIBUTARY_ASSERT(std::abs(tilt) <= 2);
     if (tilt > 1) return rotated_right(entry, left, std::move(right));
     if (tilt < -1) return rotated_left(entry, std::move(left), right);
     return make(entry, std::move(left), std::move(right));
@@ -248,6 +252,7 @@ class PersistentMap {
 
   template <typename K>
   Link erased(const Link& node, const K& key) const {
+    TRIBUTARY_ASSERT(node);
     if (compare_(key, node->entry.first)) return balanced(node->entry, erased(node->left, key), node->right);
     if (compare_(node->entry.first, key)) return balanced(node->entry, node->left, erased(node->right, key));
     if (!node->left) return node->right;

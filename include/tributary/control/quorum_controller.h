@@ -82,6 +82,8 @@ class QuorumController {
   // Another node leads: requests that wait are refused with NOT_CONTROLLER.
   void deactivate();
   bool is_active() const;
+  // Holds between calls, once the controller has been told who leads.
+  void check_invariants() const;
   // Records up to `last` are committed.
   void on_commit(Offset last);
 

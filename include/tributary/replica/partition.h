@@ -230,6 +230,7 @@ class Partition {
   using Hooks = boost::intrusive::list<ProgressHook, boost::intrusive::constant_time_size<false>>;
 
   void check_invariants() const;
+  void check_role() const;
   bool synced_acks() const { return log_->config().flush_messages == 1; }
   bool is_newer(const PartitionRegistration& state) const;
   void leave_role();

@@ -421,6 +421,9 @@ class Log {
   // the high watermark, so it holds back the last stable offset until it is replicated.
   Offset first_unstable_offset(Offset high_watermark) const;
 
+  // For simulators. Also checks the order of offsets, which a disk that changes synced bytes can break.
+  void check_invariants() const;
+
   // Closes the log cleanly: writes the indexes and a producer snapshot, and syncs everything. The log cannot
   // be used afterwards. With kLater nothing is synced: LogDirectory::sync does that for all logs at once.
   Status close(CloseSync sync = CloseSync::kNow);

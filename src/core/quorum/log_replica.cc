@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "tributary/base/assert.h"
 #include "tributary/quorum/rebuild.h"
 #include "tributary/wire/own_tags.h"
 
@@ -117,6 +118,7 @@ Result<LogReplica::RetriableError> LogReplica::truncate(const wire::FetchRespons
 }
 
 LogReplica::RetriableError LogReplica::append(ByteView records, LeaderEpoch epoch) {
+  TRIBUTARY_ASSERT(!store_.log().has_staged());
   if (Status fits = check_records(records, epoch); !fits) return fits.error();
   if (Status staged = store_.log().append_as_follower(records); !staged) return staged.error();
   return retriable(store_.log().write_staged());
@@ -156,6 +158,7 @@ LogReplica::RetriableError LogReplica::begin_download(const OffsetAndEpoch& id) 
 
 Result<LogReplica::RetriableError> LogReplica::take(
     const wire::FetchSnapshotResponse::PartitionSnapshot& answer) {
+  TRIBUTARY_ASSERT(download_);
   const auto whole =
       download_->take(static_cast<uint64_t>(answer.position), static_cast<uint64_t>(answer.size),
                       answer.unaligned_records.value_or(ByteView{}));

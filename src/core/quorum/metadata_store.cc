@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
 
 namespace tributary::quorum {
@@ -230,6 +231,7 @@ Status MetadataStore::clean(TimestampMs now) {
     TRIBUTARY_ASSIGN([[maybe_unused]] const bool moved, log_->advance_start_offset(covered, delivered_));
   }
   TRIBUTARY_ASSIGN(auto removal, log_->apply_retention(now, delivered_));
+  TRIBUTARY_ASSERT(log_->start_offset() <= delivered_, "records were removed before they were delivered");
   removal.run();
   return {};
 }

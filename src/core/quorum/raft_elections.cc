@@ -72,6 +72,12 @@ void RaftNodeImpl::wait_for_leader(Moment now) {
 
 Status RaftNodeImpl::persist(const QuorumState& next) {
   if (next == state_) return {};
+  TRIBUTARY_ASSERT(next.epoch >= state_.epoch, "from epoch {} to {}", raw(state_.epoch), raw(next.epoch));
+  if (next.epoch == state_.epoch) {
+    TRIBUTARY_ASSERT(state_.leader == kNoNode || next.leader == state_.leader, "two leaders in one epoch");
+    TRIBUTARY_ASSERT(state_.voted == kNoNode || next.voted == state_.voted || next.leader != kNoNode,
+                     "two votes");
+  }
   TRIBUTARY_TRY(
       pace_.measure(2, [&] { return write_quorum_state(*options_.store.fs, store_.directory(), next); }));
   state_ = next;
@@ -186,11 +192,13 @@ Status RaftNodeImpl::begin_candidacy(Moment now) {
 }
 
 Status RaftNodeImpl::count_votes(Moment now) {
+  TRIBUTARY_ASSERT(role_ == Role::kProspective || role_ == Role::kCandidate, "{}", name_of(role_));
   const size_t all = voters().size(), needed = all / 2 + 1;
   const bool votes = is_voter() && !proof_.is_copy(), only_consents = is_voter() && proof_.is_copy();
   const size_t granted = (votes ? 1 : 0) + pending_.count(PendingRequests::Answer::kYes);
   const size_t consents = (only_consents ? 1 : 0) + pending_.count(PendingRequests::Answer::kConsent);
   const size_t refused = pending_.count(PendingRequests::Answer::kNo);
+  TRIBUTARY_ASSERT(granted + consents + refused <= all, "a voter was counted twice");
   if (proof_.has_loss()) {
     lose_election(now);  // another voter has shown this since the election began
   } else if (granted >= needed || granted + consents == all) {
@@ -227,6 +235,7 @@ void RaftNodeImpl::lose_election(Moment now) {
 
 // From now on the epoch has no leader. This node tells the other voters, so that they need not wait.
 void RaftNodeImpl::step_down(Moment now) {
+  TRIBUTARY_ASSERT(leading_, "{}", name_of(role_));
   const std::vector<VoterKey> successors = leading_->progress.successors(voters());
   enter(Role::kResigned, now.monotonic_ms + random_election_timeout());
   for (const VoterKey& voter : successors) pending_.add(voter, now.monotonic_ms);
@@ -362,6 +371,7 @@ RaftNode::Request RaftNodeImpl::request_to(const VoterKey& to) {
 }
 
 wire::VoteRequest RaftNodeImpl::vote_request(const VoterKey& to) {
+  TRIBUTARY_ASSERT(role_ == Role::kProspective || role_ == Role::kCandidate, "{}", name_of(role_));
   wire::VoteRequest request;
   auto& ask = begin_request(request, options_.cluster_id);
   const OffsetAndEpoch end = store_.end();

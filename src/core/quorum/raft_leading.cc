@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "raft_node_impl.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::quorum {
 namespace {
@@ -18,6 +19,7 @@ size_t chunk_limit(int32_t asked) { return std::clamp<size_t>(asked > 0 ? asked 
 // ---- the beginning and the end
 
 Status RaftNodeImpl::lead(Moment now) {
+  TRIBUTARY_ASSERT(state_.voted == self_.id && state_.leader == kNoNode);
   std::vector<NodeId> granting{self_.id};
   for (const PendingRequests::Entry& pending : pending_.all()) {
     if (pending.answer == PendingRequests::Answer::kYes) granting.push_back(pending.to.id);
@@ -126,9 +128,11 @@ Result<Offset> RaftNodeImpl::append(std::span<const ByteView> values, TimestampM
 // Followers get the batch before this node has synced it, so that all of them sync it at the same time. This
 // node counts for the high watermark only after its own sync.
 Status RaftNodeImpl::write(MutableBytes batch, TimestampMs now) {
+  TRIBUTARY_ASSERT(leading_ && state_.leader == self_.id, "{}", name_of(role_));
   const auto appended = store_.log().append(batch, state_.epoch, storage::AppendOrigin::kCoordinator, now);
   if (!appended) return fail(Errc::kIo, "cannot append to the metadata log: " + appended.error().message);
   TRIBUTARY_TRY(store_.log().write_staged());
+  TRIBUTARY_ASSERT(store_.log().latest_epoch() == state_.epoch);
   // If a waiting fetch cannot be answered, the follower asks again. The record is already in the log, so this
   // node must sync it in any case.
   if (const Status answered = answer_parked(0); !answered) fault_ = answered.error().message;
@@ -141,6 +145,7 @@ Status RaftNodeImpl::write(MutableBytes batch, TimestampMs now) {
 Status RaftNodeImpl::advance_high_watermark() {
   const Offset reached = leading_->progress.majority_end(voters(), store_.log().recovery_point());
   if (reached <= leading_->epoch_start || reached <= high_watermark()) return {};
+  TRIBUTARY_ASSERT(reached <= end_offset(), "a majority would have records that their leader lacks");
   replica_.note_leading();
   TRIBUTARY_TRY(replica_.commit_up_to(reached));
   if (leading_->change && leading_->change->end <= reached) finish_change(ErrorCode::kNone, {});
@@ -276,6 +281,7 @@ RaftNodeImpl::FetchPosition RaftNodeImpl::fetch_position(const ParkedFetch& fetc
 }
 
 Result<bool> RaftNodeImpl::answer_fetch(const ParkedFetch& fetch, bool at_once) {
+  TRIBUTARY_ASSERT(leading_, "{}", name_of(role_));
   const FetchPosition position = fetch_position(fetch);
   const bool has_records = position == FetchPosition::kValid && fetch.end.offset < end_offset();
   const bool news = position != FetchPosition::kValid || has_records || high_watermark() > fetch.told;

@@ -83,6 +83,11 @@ void RaftNodeImpl::check_invariants() const {
                    "follower of node {}", raw(state_.leader));
   TRIBUTARY_ASSERT(role_ != Role::kCandidate || state_.voted == self_.id, "a candidate has voted for node {}",
                    raw(state_.voted));
+  TRIBUTARY_ASSERT(fetch_id_ == 0 || role_ == Role::kFollower || role_ == Role::kUnattached);
+  TRIBUTARY_ASSERT(fetch_id_ == 0 || sent_.contains(fetch_id_), "nothing would end the wait for the fetch");
+  TRIBUTARY_ASSERT(told_.epoch <= state_.epoch);
+  TRIBUTARY_ASSERT(!leading_ || leading_->epoch_start <= end_offset(), "a leader has truncated its log");
+  TRIBUTARY_ASSERT(leading_ || !disk_full_);
 }
 
 // Announces a new leader only when it has all records of earlier epochs. That is the case once its own first

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "raft_node_impl.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::quorum {
 namespace {
@@ -52,6 +53,9 @@ bool RaftNodeImpl::can_commit(const std::vector<Voter>& next, Moment now) const 
 
 // `change.reply` is called once the change is committed.
 Status RaftNodeImpl::change_voters(const std::vector<Voter>& next, VoterChange change, Moment now) {
+  TRIBUTARY_ASSERT(high_watermark() > leading_->epoch_start, "an earlier leader may have begun a change");
+  TRIBUTARY_ASSERT(high_watermark() >= history_.changed_at(), "the last change is not committed");
+  TRIBUTARY_ASSERT(!next.empty() && next.size() <= voters().size() + 1);
   std::vector<uint8_t> batch = voters_batch(batch_options(), now.wall_ms, next);
   change.end = end_offset() + 1;
   leading_->change = std::move(change);
@@ -64,6 +68,7 @@ Status RaftNodeImpl::change_voters(const std::vector<Voter>& next, VoterChange c
 }
 
 void RaftNodeImpl::finish_change(ErrorCode error, std::string_view message) {
+  TRIBUTARY_ASSERT(leading_ && leading_->change);
   const VoterChange change = std::move(*leading_->change);
   leading_->change.reset();
   pending_.retarget(other_voters(), now_ms_);  // a newcomer that was refused gets no more requests

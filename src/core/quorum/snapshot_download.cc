@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "snapshot_writer.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::quorum {
 
@@ -33,6 +34,7 @@ Result<bool> SnapshotDownload::take(uint64_t position, uint64_t size, ByteView c
 }
 
 Status SnapshotDownload::finish() {
+  TRIBUTARY_ASSERT(position_ == size_);
   TRIBUTARY_TRY(file_->sync());
   TRIBUTARY_TRY(fs_->rename(path() + std::string(kPartSuffix), path()));
   return fs_->sync_directory(directory_);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tributary/base/assert.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::replica {
@@ -39,6 +40,7 @@ void Fetcher::remove(const Key& key) {
 
 // Removes the partition from the fetch session, so that the leader sends nothing for it while it rests.
 void Fetcher::rest(const Key& key, Place& place) {
+  TRIBUTARY_ASSERT(!place.ready || ready_ > 0);
   if (place.ready) --ready_;
   place.ready = false;
   end_task(place);
@@ -62,6 +64,7 @@ void Fetcher::begin_task(const Key& key, Place& place, Kind task) {
 }
 
 void Fetcher::end_task(Place& place) {
+  TRIBUTARY_ASSERT(!place.at_task || (at_tasks_ > 0 && !place.ready));
   at_tasks_ -= place.at_task ? 1 : 0;
   place.at_task = false;
 }
@@ -129,6 +132,7 @@ void Fetcher::begin_session() {
     place.asked.reset();
     if (place.ready) moved_.insert(key);
   }
+  TRIBUTARY_ASSERT(moved_.size() == ready_, "a new session names exactly the partitions that are ready");
 }
 
 // True if a partition was removed, a response for it was ignored, and it was added again before this fetch.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tributary/base/assert.h"
+
 namespace tributary::replica {
 
 using wire::ErrorCode;
@@ -150,6 +152,7 @@ std::optional<IsrProposal> InSyncReplicas::propose_new_epoch() {
 }
 
 IsrProposal InSyncReplicas::propose(const std::vector<NodeId>& isr) const {
+  TRIBUTARY_ASSERT(!pending_, "the replicas of the earlier proposal would no longer count");
   IsrProposal made{state_.leader_epoch, state_.partition_epoch, {}};
   for (const NodeId id : isr) {
     const RemoteReplica* follower = find(id);
@@ -162,6 +165,8 @@ IsrProposal InSyncReplicas::propose(const std::vector<NodeId>& isr) const {
 bool InSyncReplicas::on_answer(const IsrProposal& asked, ErrorCode error,
                                const PartitionRegistration& now_valid, int64_t now_ms) {
   if (pending_ != asked) return false;
+  TRIBUTARY_ASSERT(asked.leader_epoch == state_.leader_epoch &&
+                   asked.partition_epoch == state_.partition_epoch);
   switch (error) {
     case ErrorCode::kNone:
       break;

@@ -25,6 +25,15 @@ void Partition::check_invariants() const {
                    name().topic, name().partition);
 }
 
+void Partition::check_role() const {
+  check_invariants();
+  TRIBUTARY_ASSERT(!isr_ || leader_ == environment_.self(), "{}", describe());
+  TRIBUTARY_ASSERT(!isr_ || isr_->state().leader_epoch == leader_epoch_, "{}", describe());
+  TRIBUTARY_ASSERT(!follower_ || (leader_ != kNoNode && follower_->leader_epoch() == leader_epoch_), "{}",
+                   describe());
+  TRIBUTARY_ASSERT(synced_bytes_ <= bytes_in_sync_ && bytes_in_sync_ <= appended_bytes_);
+}
+
 std::string Partition::describe() const {
   const auto role = [this] {
     if (isr_) return fmt::format("leader, epoch {}", raw(leader_epoch_));

@@ -1,6 +1,7 @@
 // How a partition changes its role, handles fetches of its followers, and follows its leader.
 #include <fmt/format.h>
 
+#include "tributary/base/assert.h"
 #include "tributary/replica/partition.h"
 
 namespace tributary::replica {
@@ -35,7 +36,7 @@ Status Partition::lead(const PartitionRegistration& state) {
   }
   advance_high_watermark();
   notify_progress();  // the leader epoch or the ISR has changed
-  check_invariants();
+  check_role();
   return {};
 }
 
@@ -52,7 +53,7 @@ Status Partition::follow(NodeId leader, const PartitionRegistration& state) {
   const bool is_in_sync = follower_ && std::ranges::find(state.isr, environment_.self()) != state.isr.end();
   if (is_in_sync && log_->loss() && !log_->loss()->is_gap()) log_->set_loss(std::nullopt);
   if (same_leader) notify_progress();  // the ISR has changed
-  check_invariants();
+  check_role();
   return {};
 }
 
@@ -166,6 +167,7 @@ void Partition::on_followed(size_t bytes) {
 
 // Even a failed truncation may have shortened the log, so always lower the high watermark to the log end.
 Status Partition::truncate(const FetchAction& action) {
+  TRIBUTARY_ASSERT(follower_, "only a follower truncates its log: {}", describe());
   Status done = action.kind == FetchAction::Kind::kStartAt ? log_->truncate_fully_and_start_at(action.offset)
                                                            : log_->truncate_to(action.offset);
   follower_->truncated();

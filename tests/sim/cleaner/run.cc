@@ -50,6 +50,7 @@ bool CleanerRun::run(int steps) {
   open_log(false);
   for (int i = 0; i < steps && !failed_; ++i) {
     step();
+    if (log_ && !failed_) log_->check_invariants();
     if (!trace_ || failed_) continue;
     // Checks after each step find the culprit; they must not change what comes next.
     const Random before = random_;

@@ -26,6 +26,7 @@ void ControllerProcess::open(quorum::RaftNode& raft) {
 void ControllerProcess::run(quorum::Moment now) {
   follow_leadership(now);
   controller_->tick(now);
+  controller_->check_invariants();
   for (const auto& broker : controller_->take_suspects(now)) run_.call_at(node_, *broker);
 }
 

@@ -63,6 +63,7 @@ bool StorageRun::run(int steps) {
   open_log(false);
   for (int i = 0; i < steps && !failed_ && !ended_; ++i) {
     step();
+    if (log_ && !failed_) log_->check_invariants();
     if (!trace_ || failed_) continue;
     // Checks after each step find the culprit; they must not change what comes next.
     const Random before = random_;

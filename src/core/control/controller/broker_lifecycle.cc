@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tributary/base/assert.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/wire/error_code.h"
 #include "tributary/wire/own_tags.h"
@@ -29,6 +30,7 @@ BrokerLifecycle::BrokerLifecycle(BrokerLifecycleOptions options) : options_(std:
 
 std::optional<BrokerLifecycle::OutgoingRequest> BrokerLifecycle::next(int64_t now_ms) {
   const bool shuts_down = state_ == BrokerLife::kShuttingDown;
+  TRIBUTARY_ASSERT(!shuts_down || shutting_down_since_);
   if (shuts_down && now_ms - *shutting_down_since_ >= options_.shutdown_timeout_ms) {
     fault_ = fmt::format("no controller confirmed the shutdown within {} ms; stopping anyway",
                          options_.shutdown_timeout_ms);
@@ -63,6 +65,7 @@ wire::BrokerRegistrationRequest BrokerLifecycle::registration() const {
 }
 
 wire::BrokerHeartbeatRequest BrokerLifecycle::heartbeat() {
+  TRIBUTARY_ASSERT(was_registered_);
   wire::BrokerHeartbeatRequest request;
   request.broker_id = raw(options_.node);
   request.broker_epoch = epoch_;

@@ -62,6 +62,7 @@ bool MetadataFollower::snapshot_due(const config::Values& values, TimestampMs no
 
 Status MetadataFollower::take_snapshot(quorum::Quorum& quorum, TimestampMs now) {
   const Image& image = *image_;
+  image.check_invariants();
   TRIBUTARY_TRY(quorum.write_snapshot({last_offset_ + 1, last_epoch_}, last_timestamp_, now,
                                       [&](const auto& take) { return write_image(image, take); }));
   bytes_since_snapshot_ = 0;

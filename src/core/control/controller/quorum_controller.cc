@@ -28,6 +28,7 @@
 #include "plans/registration.h"
 #include "plans/unregister_broker.h"
 #include "plans/update_features.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/control/describe_quorum.h"
@@ -279,6 +280,7 @@ QuorumController::~QuorumController() = default;
 bool QuorumController::is_active() const { return impl_->head != nullptr; }
 
 void QuorumController::activate(const ImagePtr& image, bool in_transaction, quorum::Moment now) {
+  TRIBUTARY_ASSERT(!is_active(), "requests of the last epoch may still wait");
   Impl& impl = *impl_;
   impl.builder = ImageBuilder(impl.options.replay, *image);
   impl.head = image;
@@ -304,6 +306,20 @@ void QuorumController::activate(const ImagePtr& image, bool in_transaction, quor
     if (const auto appended = impl.log.append({&only, 1}, now.wall_ms)) impl.written = *appended;
   }
   if (image->features().empty()) impl.bootstrap(now);
+  check_invariants();
+}
+
+void QuorumController::check_invariants() const {
+  const Impl& impl = *impl_;
+  TRIBUTARY_ASSERT(is_active() || (impl.pending.empty() && impl.registrations.empty()), "none would answer");
+  if (!is_active()) return;
+  TRIBUTARY_ASSERT(impl.head->offset() <= impl.written, "the image has records that were not written");
+  TRIBUTARY_ASSERT(impl.written < impl.log.end_offset());
+  TRIBUTARY_ASSERT(impl.committed < impl.log.high_watermark());
+  TRIBUTARY_ASSERT(std::ranges::is_sorted(impl.pending, {}, &Impl::Pending::last));
+  for (const Impl::Pending& waiting : impl.pending)
+    TRIBUTARY_ASSERT(impl.committed < waiting.last && waiting.last <= impl.written);
+  impl.head->check_invariants();
 }
 
 void QuorumController::deactivate() {
@@ -350,6 +366,7 @@ Status QuorumController::Impl::write(RecordList records, quorum::Moment now) {
 
 // Replays the records here first, because a record that a node cannot replay must never be committed.
 Status QuorumController::Impl::write_batch(const RecordList& records, quorum::Moment now) {
+  TRIBUTARY_ASSERT(head, "a standby writes nothing");
   const std::vector<ByteView> values = records.views();
   const Offset last = log.end_offset() + static_cast<Offset>(values.size()) - 1;
   const ImagePtr before = head;
@@ -357,6 +374,7 @@ Status QuorumController::Impl::write_batch(const RecordList& records, quorum::Mo
     for (const ByteView value : values) TRIBUTARY_TRY(builder.apply(value));
     TRIBUTARY_ASSIGN(head, builder.publish(last, log.leader().epoch));
     TRIBUTARY_ASSIGN(written, log.append(values, now.wall_ms));
+    TRIBUTARY_ASSERT(written == last, "the image is of offset {}, the records end at {}", last, written);
     return {};
   };
   Status done = attempt();

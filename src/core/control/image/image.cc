@@ -1,6 +1,7 @@
 #include "tributary/control/image.h"
 
 #include "image/topic_name.h"
+#include "tributary/base/assert.h"
 #include "tributary/security/rules.h"
 
 namespace tributary::control {
@@ -114,6 +115,28 @@ std::optional<std::string> Image::find_collision(std::string_view name) const {
     if (other != name) return std::string(other);
   }
   return std::nullopt;
+}
+
+void Image::check_invariants() const {
+  TRIBUTARY_ASSERT(topics_by_name_.well_formed() && topics_by_id_.well_formed());
+  TRIBUTARY_ASSERT(configs_.well_formed() && kept_.well_formed());
+  TRIBUTARY_ASSERT(topics_by_name_.size() == topics_by_id_.size());
+  std::map<NodeId, BrokerLoad> loads;
+  size_t partitions = 0;
+  for (const auto& [name, topic] : topics_by_name_) {
+    TRIBUTARY_ASSERT(topic->name == name && find_topic(topic->id) == topic, "{}", name);
+    TRIBUTARY_ASSERT(!has_collision_characters(name) || collision_keys_.find(collision_prefix(name) + name));
+    partitions += topic->partitions.size();
+    for (const PartitionImage& partition : topic->partitions) {
+      TRIBUTARY_ASSERT(!partition.replicas.empty(), "{}", name);
+      TRIBUTARY_ASSERT(partition.directories.size() == partition.replicas.size(), "{}", name);
+      for (const NodeId id : partition.replicas) ++loads[id].replicas;
+      if (partition.leader != kNoNode) ++loads[partition.leader].leaders;
+    }
+  }
+  TRIBUTARY_ASSERT(partitions == partition_count_);
+  TRIBUTARY_ASSERT(loads == loads_);
+  for (const auto& [id, broker] : *brokers_) TRIBUTARY_ASSERT(broker && broker->id == id);
 }
 
 bool Image::same_state(const Image& other) const {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "image/replay_handlers.h"
+#include "tributary/base/assert.h"
 #include "tributary/security/rules.h"
 
 namespace tributary::control {
@@ -89,6 +90,8 @@ Result<ImagePtr> ImageBuilder::publish(Offset offset, LeaderEpoch epoch) {
         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer and super.users, "
         "or set allow_unenforced_acls=true to start nevertheless");
   }
+  for (const auto& [id, topic] : open_topics_)
+    TRIBUTARY_ASSERT(state_.find_topic(id) == topic, "changes of {} would be lost", topic->name);
   open_topics_.clear();
   has_news_ = false;
   auto image = std::make_shared<Image>(in_transaction() ? *before_transaction_ : state_);

@@ -2,6 +2,7 @@
 
 #include "image/replay_handlers.h"
 #include "image/topic_name.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/wire/own_tags.h"
 
@@ -113,6 +114,7 @@ TopicImage* ImageBuilder::edit_topic(const Uuid& id) {
 void ImageBuilder::put_topic(std::shared_ptr<TopicImage> topic) {
   state_.topics_by_name_.set(topic->name, topic);
   state_.topics_by_id_.set(topic->id, topic);
+  TRIBUTARY_ASSERT(state_.topics_by_name_.size() == state_.topics_by_id_.size(), "{}", topic->name);
   open_topics_[topic->id] = std::move(topic);
 }
 
@@ -121,6 +123,7 @@ void ImageBuilder::count(const PartitionImage& partition, int64_t sign) {
     BrokerLoad& load = state_.loads_[id];
     load.leaders += leaders;
     load.replicas += replicas;
+    TRIBUTARY_ASSERT(load.leaders >= 0 && load.replicas >= 0, "broker {}", raw(id));
     if (load == BrokerLoad{}) state_.loads_.erase(id);
   };
   for (const NodeId id : partition.replicas) add(id, 0, sign);
@@ -198,6 +201,7 @@ Status ImageBuilder::Handlers::on(ImageBuilder& builder, const wire::metadata::R
   state.collision_keys_.erase(collision_prefix(topic->name) + topic->name);
   state.configs_.erase(ConfigResource{ResourceType::kTopic, topic->name});
   for (const PartitionImage& partition : topic->partitions) builder.count(partition, -1);
+  TRIBUTARY_ASSERT(state.partition_count_ >= topic->partitions.size());
   state.partition_count_ -= topic->partitions.size();
   builder.open_topics_.erase(topic->id);
   std::erase_if(builder.waiting_, [&](const auto& entry) { return entry.first.first == topic->id; });

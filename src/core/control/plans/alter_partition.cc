@@ -3,6 +3,7 @@
 #include "image/replica_logs.h"
 #include "plans/broker_changes.h"
 #include "plans/partition_changes.h"
+#include "tributary/base/assert.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -169,11 +170,13 @@ class DirectoryAssigner {
 ErrorCode DirectoryAssigner::assign(const TopicPtr& topic, int32_t index, const Uuid& directory) {
   const PartitionImage* partition = find_partition(topic, index);
   if (partition == nullptr) return topic ? ErrorCode::kUnknownTopicOrPartition : ErrorCode::kUnknownTopicId;
+  TRIBUTARY_ASSERT(broker_);
   const NodeId broker = broker_->id;
   const auto place = std::ranges::find(partition->replicas, broker) - partition->replicas.begin();
   const auto replica = static_cast<size_t>(place);
   if (replica == partition->replicas.size()) return ErrorCode::kNotLeaderOrFollower;
   PartitionImage wanted = *partition;
+  TRIBUTARY_ASSERT(replica < wanted.directories.size());
   const bool is_empty = !one_node_ && !is_online(wanted.directories[replica], broker_->log_directories);
   wanted.directories[replica] = directory;
   if (is_empty) std::erase(wanted.isr, broker);

@@ -2,6 +2,7 @@
 
 #include "plans/node_ids.h"
 #include "plans/partition_changes.h"
+#include "tributary/base/assert.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 
@@ -78,6 +79,7 @@ RecordList fence_brokers(const OperationContext& context, const std::vector<Node
 }
 
 RecordList unfence_broker(const OperationContext& context, const BrokerImage& broker) {
+  TRIBUTARY_ASSERT(broker.fenced && !broker.in_controlled_shutdown);
   RecordList records = set_fenced(broker, false);
   PartitionChanges changes(context, {.returning = broker.id});
   for_each_partition(context.image, [&](const TopicImage& topic, size_t i, const PartitionImage& partition) {
@@ -88,6 +90,7 @@ RecordList unfence_broker(const OperationContext& context, const BrokerImage& br
 }
 
 RecordList begin_controlled_shutdown(const OperationContext& context, const BrokerImage& broker) {
+  TRIBUTARY_ASSERT(broker.active());
   RecordList records;
   Change change = change_of(broker);
   change.in_controlled_shutdown = kEnterShutdown;
@@ -131,6 +134,7 @@ RecordList cordon_directories(const OperationContext& context, const BrokerImage
 }
 
 RecordList mark_replaced(const BrokerImage& broker) {
+  TRIBUTARY_ASSERT(broker.fenced, "broker {} would be replaced while it serves", raw(broker.id));
   Change change = change_of(broker);
   change.unknown_tags.add(wire::kOwnTag, {});
   RecordList records;

@@ -9,6 +9,7 @@
 #include "plans/partition_changes.h"
 #include "plans/registration.h"
 #include "plans/update_features.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/wire/own_tags.h"
@@ -343,6 +344,9 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
   if (planned.records.empty() && request.cordoned_log_dirs)
     planned.records = cordon_directories(context, *broker, *request.cordoned_log_dirs);
   if (planned.records.empty()) planned.records = leave_full_disks(context, broker->id);
+  TRIBUTARY_ASSERT(planned.response.is_fenced || !planned.response.should_shut_down,
+                   "it would stop while it leads");
+  TRIBUTARY_ASSERT(planned.response.is_fenced || !request.want_fence, "it would lead before it is ready");
   // The session ends as soon as the broker may stop, so that its next process can register at once.
   if (planned.response.should_shut_down) {
     sessions_.erase(broker->id);
@@ -401,6 +405,7 @@ bool BrokerSessions::all_know(const Image& image, NodeId leaving, Offset offset)
 // Brokers stop one after another. If partitions would have fewer than min.insync.replicas without this one,
 // it waits for a while for replicas that can still catch up.
 bool BrokerSessions::must_wait(const OperationContext& context, const BrokerImage& broker, int64_t now_ms) {
+  TRIBUTARY_ASSERT(sessions_.at(broker.id).stopping_since);
   const bool is_late = now_ms - *sessions_[broker.id].stopping_since > kShutdownPatienceMs;
   const auto stays = [&](NodeId id) {
     const auto other = context.image.find_broker(id);

@@ -8,6 +8,7 @@
 #include "plans/new_partitions.h"
 #include "plans/partition_records.h"
 #include "plans/placement.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::control {
 namespace {
@@ -72,6 +73,7 @@ class PartitionCreator {
       const auto record = partition_record(existing->id, partition++, made, versions_);
       records_.add(record, versions_.partition);
     }
+    TRIBUTARY_ASSERT(partition == topic.count, "{} would have {} partitions", topic.name, partition);
     return {};
   }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "tributary/base/assert.h"
+
 namespace tributary::control {
 namespace {
 
@@ -54,6 +56,7 @@ class LogElection {
   Verdict last_leader() const;
   Verdict without_proof(bool has_loss) const;
   static Verdict elect(const ReplicaEvidence& winner, Basis basis) {
+    TRIBUTARY_ASSERT(basis != Basis::kProven || (winner.is_candidate && has_log(winner)));
     return winner.may_lead ? Verdict{winner.id, basis, {}} : Verdict{.waits_for = {winner.id}};
   }
 
@@ -84,6 +87,7 @@ const ReplicaEvidence* LogElection::most_complete(Condition takes_part) const {
 template <typename Condition>
 const ReplicaEvidence* LogElection::longest_of_its_epoch(const ReplicaEvidence* best,
                                                          Condition takes_part) const {
+  TRIBUTARY_ASSERT(best != nullptr && has_log(*best));
   for (const ReplicaEvidence& other : replicas_) {
     if (!has_log(other) || !takes_part(other) || has_lost(other, LossKind::kGap)) continue;
     const bool continues = other.log->last_epoch == best->log->last_epoch || best->log->end_offset == 0;
@@ -186,6 +190,7 @@ Verdict LogElection::unclean(Unclean kind) const {
 Verdict elect_by_logs(const std::vector<ReplicaEvidence>& replicas, size_t min_insync, Unclean unclean) {
   const LogElection election(replicas, min_insync);
   Verdict clean = election.clean();
+  TRIBUTARY_ASSERT(clean.winner == kNoNode || clean.waits_for.empty());
   if (clean.winner != kNoNode || unclean == Unclean::kForbidden) return clean;
   Verdict forced = election.unclean(unclean);
   return forced.winner == kNoNode && forced.waits_for.empty() ? clean : forced;

@@ -10,6 +10,7 @@
 #include "plans/broker_sessions.h"
 #include "plans/placement.h"
 #include "plans/reassign_partitions.h"
+#include "tributary/base/assert.h"
 #include "tributary/control/successors.h"
 #include "tributary/wire/records/metadata.h"
 
@@ -77,6 +78,7 @@ LostBrokers::Step take_over(const OperationContext& context, const BrokerImage& 
 }
 
 LostBrokers::Step replace(const OperationContext& context, const BrokerImage& lost) {
+  TRIBUTARY_ASSERT(lost.fenced, "broker {} is not lost", raw(lost.id));
   if (context.image.load(lost.id).replicas > 0) return take_over(context, lost);
   return {fmt::format("broker {}, which is lost, leaves the cluster: others have its replicas", raw(lost.id)),
           unregister_broker(context, lost)};

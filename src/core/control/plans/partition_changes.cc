@@ -100,6 +100,7 @@ PartitionChanges::PartitionChanges(const OperationContext& context, BrokersInCha
 
 std::optional<PartitionImage> PartitionChanges::apply(const TopicImage& topic, size_t index,
                                                       PartitionImage wanted, Election election) {
+  TRIBUTARY_ASSERT(index < topic.partitions.size());
   const PartitionImage& before = topic.partitions[index];
   PartitionImage next = std::move(wanted);
   complete_reassignment(before, next, rules_.min_insync(topic, next));
@@ -114,6 +115,8 @@ void PartitionChanges::appoint(const TopicImage& topic, size_t index, NodeId lea
   PartitionImage next = topic.partitions[index];
   TRIBUTARY_ASSERT(next.leader == kNoNode && may_lead(next, leader), "broker {} cannot lead {}-{}",
                    raw(leader), topic.name, index);
+  TRIBUTARY_ASSERT(contains(next.replicas, leader), "broker {} has no replica of {}-{}", raw(leader),
+                   topic.name, index);
   next.leader = leader;
   next.isr = {leader};
   std::erase(next.eligible_leader_replicas, leader);
@@ -130,6 +133,9 @@ void PartitionChanges::appoint(const TopicImage& topic, size_t index, NodeId lea
 std::optional<PartitionImage> PartitionChanges::finish(const TopicImage& topic, size_t index,
                                                        PartitionImage next) {
   const PartitionImage& before = topic.partitions[index];
+  TRIBUTARY_ASSERT(next.leader_epoch == before.leader_epoch &&
+                   next.partition_epoch == before.partition_epoch);
+  TRIBUTARY_ASSERT(next.directories.size() == next.replicas.size(), "{}-{}", topic.name, index);
   // If min.insync.replicas was lowered meanwhile, the new leader commits without the other eligible replicas.
   // Without ELR, an old list of eligible replicas is used only until there is a leader.
   if (next.leader != kNoNode && (!elr_enabled_ || next.isr.size() >= rules_.min_insync(topic, next))) {
@@ -212,6 +218,7 @@ void PartitionChanges::elect(const PartitionImage& before, PartitionImage& next,
     winner = sole;
     next.recovering = true;
   }
+  TRIBUTARY_ASSERT(winner == kNoNode || may_lead(next, winner), "broker {}", raw(winner));
   next.leader = winner;
   if (winner == kNoNode || (before.leader != kNoNode && contains(next.isr, winner))) return;
   next.isr = {winner};
@@ -247,6 +254,8 @@ void PartitionChanges::remember_last_leader(const PartitionImage& before, Partit
 void PartitionChanges::add_record(const TopicImage& topic, size_t index, const PartitionImage& next,
                                   bool new_epoch) {
   const PartitionImage& before = topic.partitions[index];
+  TRIBUTARY_ASSERT(new_epoch || next.leader == before.leader, "{}-{}: two leaders in one epoch", topic.name,
+                   index);
   wire::metadata::PartitionChangeRecord change;
   change.topic_id = topic.id;
   change.partition_id = static_cast<int32_t>(index);

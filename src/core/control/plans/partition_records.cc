@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "plans/placement.h"
+#include "tributary/base/assert.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -66,6 +67,7 @@ wire::metadata::PartitionRecord partition_record(const Uuid& topic, int32_t part
 PartitionImage new_partition(const OperationContext& context, std::vector<NodeId> replicas) {
   PartitionImage partition;
   partition.isr = active_of(context.image, replicas);
+  TRIBUTARY_ASSERT(!partition.isr.empty(), "a new partition has no active broker");
   partition.leader = partition.isr.front();
   for (const NodeId replica : replicas) partition.directories.push_back(directory_on(context, replica));
   partition.replicas = std::move(replicas);

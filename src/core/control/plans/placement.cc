@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "image/config_view.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::control {
 namespace {
@@ -64,10 +65,13 @@ class Placer {
       const Cost candidate = cost(broker, leader);
       if (!best || candidate < best->first) best.emplace(candidate, broker);
     }
+    TRIBUTARY_ASSERT(best, "there are fewer brokers than replicas");
     return best->second;
   }
 
   void take(size_t broker, bool leader) {
+    TRIBUTARY_ASSERT(!used_[broker], "one broker would get two replicas");
+    TRIBUTARY_ASSERT(!leader || !brokers_[broker].fenced);
     used_[broker] = true;
     ++replicas_in_rack_[rack_of_[broker]];
     ++brokers_[broker].load.replicas;
@@ -166,6 +170,7 @@ std::optional<Replicas> spread_over_racks(std::span<PlacementBroker> brokers, Re
     if (is_elsewhere && (target == nullptr || cost(broker) < cost(*target))) target = &broker;
   }
   if (moved == nullptr || target == nullptr) return std::nullopt;
+  TRIBUTARY_ASSERT(std::ranges::count(replicas, target->id) == 0);
   *moved = target->id;
   ++target->load.replicas;
   return replicas;

@@ -7,6 +7,7 @@
 #include "plans/partition_changes.h"
 #include "plans/partition_records.h"
 #include "plans/placement.h"
+#include "tributary/base/assert.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -154,6 +155,8 @@ class Reassigner {
 
   // A replica that stays keeps its directory.
   void place(const PartitionImage& before, std::vector<NodeId> replicas, PartitionImage& wanted) const {
+    TRIBUTARY_ASSERT(!replicas.empty());
+    TRIBUTARY_ASSERT(before.directories.size() == before.replicas.size());
     wanted.directories.clear();
     for (const NodeId replica : replicas) {
       const auto at = std::ranges::find(before.replicas, replica);

@@ -1,6 +1,7 @@
 #include "cleaner/cleaner_output.h"
 
 #include "fs/segment_name.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::storage {
 
@@ -62,6 +63,7 @@ Status CleanedOutput::note_aborted(const AbortedEntry& entry) {
 Status CleanedOutput::flush() {
   if (buffer_.empty()) return {};
   ActiveSegment& last = *segments_.back();
+  TRIBUTARY_ASSERT(written_ + buffer_.size() == last.size, "the indexes would not fit the cleaned segment");
   const ByteView piece = buffer_;
   TRIBUTARY_TRY(last.log->write_at(written_, {&piece, 1}));
   written_ += buffer_.size();
@@ -108,6 +110,8 @@ Result<CompactedSegments> CleanedOutput::describe(Offset next) const {
 }
 
 std::vector<std::shared_ptr<const Segment>> CleanedOutput::seal() const {
+  TRIBUTARY_ASSERT(buffer_.empty() && written_ == segments_.back()->size);
+  TRIBUTARY_ASSERT(segments_.back()->indexes_written);
   std::vector<std::shared_ptr<const Segment>> sealed;
   sealed.reserve(segments_.size());
   for (const auto& segment : segments_) sealed.push_back(segment->seal(place_.fs, place_.directory));

@@ -5,6 +5,7 @@
 #include "fs/segment_name.h"
 #include "segment/index_table.h"
 #include "segment/producer_snapshot.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::storage {
 
@@ -117,6 +118,7 @@ Status Cleaning::State::plan_groups() {
 }
 
 Result<Cleaning::Next> Cleaning::State::next_group() {
+  TRIBUTARY_ASSERT(group <= groups.size() && !copier);
   if (group == groups.size()) {
     phase = Phase::kSync;
     map.reset();
@@ -145,6 +147,7 @@ Result<Cleaning::Next> Cleaning::State::copy() {
 }
 
 void Cleaning::State::group_swapped() {
+  TRIBUTARY_ASSERT(!rewritten.empty() && rewritten.back().next == groups[group].back().end);
   copier.reset();
   std::erase_if(compacted, [&](const CompactedSegment& one) {
     return one.base >= rewritten.front().base && one.base < rewritten.back().next;

@@ -66,6 +66,7 @@ Log::~Log() = default;
 
 Result<std::unique_ptr<Log>> Log::open(LogOptions options) {
   TRIBUTARY_ASSIGN(auto impl, LogLoader(std::move(options)).load());
+  impl->check_invariants();
   return std::unique_ptr<Log>(new Log(std::move(impl)));
 }
 

@@ -7,6 +7,7 @@
 #include "fs/rename_journal.h"
 #include "fs/segment_name.h"
 #include "log/log_impl.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::storage {
 
@@ -140,6 +141,9 @@ Result<std::unique_ptr<Cleaning>> Log::Impl::begin_cleaning(const CleaningOption
   if (cleaning) return fail(Errc::kBusy, fmt::format("{} is being cleaned", *directory));
   const CleanableLog found = cleanable(options.now, high_watermark);
   if (found.cleanable_bytes == 0) return fail(Errc::kNotFound, fmt::format("{} is clean", *directory));
+  TRIBUTARY_ASSERT(found.first_dirty < found.first_uncleanable);
+  TRIBUTARY_ASSERT(found.first_uncleanable <= active->base, "the active segment of {} would be cleaned",
+                   *directory);
   LastBatches last_batches;
   producers.for_each([&](int64_t id, const ProducerEntry& entry) { last_batches.add(id, entry); });
   cleaning = std::make_shared<CleaningBond>();
@@ -152,6 +156,7 @@ Result<std::unique_ptr<Cleaning>> Log::Impl::begin_cleaning(const CleaningOption
 
 Result<SegmentRemoval> Log::Impl::swap_cleaned(Cleaning& pass) {
   TRIBUTARY_TRY(check_open());
+  TRIBUTARY_ASSERT(pass.state().phase == Cleaning::State::Phase::kSwap);
   const GroupCopier& copier = *pass.state().copier;
   const SegmentGroup& sources = copier.group();
   const auto at = find_sources(*sealed, sources);
@@ -162,6 +167,7 @@ Result<SegmentRemoval> Log::Impl::swap_cleaned(Cleaning& pass) {
   for (const GroupedSegment& source : sources) source.segment->retire();
   Swap swap(fs, *directory);
   const std::vector<Offset> made = copier.output().bases();
+  TRIBUTARY_ASSERT(!made.empty() && made.front() == sources.front().segment->base);
   if (Status swapped = swap.run(sources, made); !swapped) {
     cancel_cleaning();
     if (!swap.undo()) return give_up("a swap", swapped.error());

@@ -139,6 +139,7 @@ struct Log::Impl {
   uint64_t size_from(Offset offset) const;
   Offset begin_of_newest(uint64_t bytes) const;
   Status check_open() const;
+  void check_invariants() const;  // those that hold whatever the files contain
   // Call this if `what` has failed halfway, so that files and memory no longer match. The log then refuses
   // further reads and writes.
   tl::unexpected<Error> give_up(std::string_view what, const Error& why);

@@ -11,6 +11,7 @@
 #include "segment/batch_scanner.h"
 #include "segment/damage.h"
 #include "segment/transaction_index.h"
+#include "tributary/base/assert.h"
 #include "tributary/storage/partition_metadata.h"
 
 namespace tributary::storage {
@@ -50,6 +51,9 @@ Status LogLoader::load_segments() {
     const auto above = std::ranges::upper_bound(bases_, from);
     TRIBUTARY_TRY(recover(above == bases_.begin() ? 0 : static_cast<size_t>(above - bases_.begin()) - 1));
   }
+  TRIBUTARY_ASSERT(log_->active && log_->active->base == bases_.back());
+  TRIBUTARY_ASSERT(log_->sealed->size() + 1 == bases_.size(), "{} has files of other segments",
+                   *log_->directory);
   TRIBUTARY_TRY(bound_by_start());
   return finish();
 }
@@ -177,6 +181,7 @@ Status LogLoader::load_clean() {
 }
 
 Status LogLoader::recover(size_t first) {
+  TRIBUTARY_ASSERT(first < bases_.size());
   TRIBUTARY_TRY(load_sealed_below(first));
   log_->end_offset = bases_[first];
   log_->touched = true;
@@ -213,6 +218,7 @@ bool LogLoader::is_loss(Offset from, Offset upto) const {
 }
 
 Result<bool> LogLoader::recover_one(size_t i) {
+  TRIBUTARY_ASSERT(log_->sealed->size() == i && !log_->active);
   if (i > 0) TRIBUTARY_TRY(log_->write_snapshot(bases_[i]));
   const Offset synced_end = i + 1 == bases_.size() ? options_.recovery_point : -1;
   TRIBUTARY_ASSIGN(auto loaded, scan_segment(place(), bases_[i], options_.now,
@@ -334,6 +340,7 @@ Status LogLoader::bound_by_start() {
 }
 
 Status LogLoader::finish() {
+  TRIBUTARY_ASSERT(log_->start_offset <= log_->end_offset, "{}", *log_->directory);
   // Make the removal of later snapshots durable: one that came back would describe batches that are gone.
   cut_ = cut_ || (!log_->snapshots.empty() && log_->snapshots.back() > log_->end_offset);
   TRIBUTARY_TRY(log_->forget_snapshots_above(log_->end_offset));

@@ -5,6 +5,7 @@
 
 #include "fs/segment_name.h"
 #include "log/log_impl.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::storage {
 
@@ -80,6 +81,7 @@ Result<SegmentRemoval> Log::Impl::apply_retention(TimestampMs now, Offset high_w
   TRIBUTARY_TRY(check_open());
   last_now = std::max(last_now, now);
   producers.forget_replicated(std::min(high_watermark, checkpointed_recovery));
+  check_invariants();
   for (const auto& segment : in_use) segment->release_files();
   in_use.clear();
   const size_t count = count_expired(now, std::min(high_watermark, deletable_end));
@@ -98,6 +100,7 @@ Result<SegmentRemoval> Log::Impl::apply_retention(TimestampMs now, Offset high_w
 }
 
 Result<SegmentRemoval> Log::Impl::drop_oldest(size_t count) {
+  TRIBUTARY_ASSERT(count <= sealed->size(), "{} would lose its active segment", *directory);
   std::vector<std::string> paths;
   size_t gone = 0;
   Status status;

@@ -6,6 +6,7 @@
 #include "fs/whole_file.h"
 #include "log/log_impl.h"
 #include "segment/producer_snapshot.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::storage {
 
@@ -51,6 +52,7 @@ void Log::Impl::set_jitter() {
 
 Status Log::Impl::write_snapshot(Offset at, std::span<const ProducerState::Undo> pending) {
   if (!snapshots.empty() && snapshots.back() >= at) return {};
+  producers.check_invariants();
   TRIBUTARY_ASSIGN(auto file, write_whole(fs, segment_path(*directory, at, kSnapshotSuffix),
                                           encode_snapshot(producers, pending)));
   snapshots.push_back(at);
@@ -61,6 +63,8 @@ Status Log::Impl::write_snapshot(Offset at, std::span<const ProducerState::Undo>
 
 // Begins a segment at `base`, the offset of the first staged batch that is not written yet.
 Status Log::Impl::roll(Offset base, size_t first_unwritten) {
+  TRIBUTARY_ASSERT(!torn_tail, "{} would seal a segment with a torn tail", *directory);
+  check_invariants();
   TRIBUTARY_ASSIGN(const auto index_files, active->write_indexes(fs, *directory));
   unsynced.insert(unsynced.end(), index_files.begin(), index_files.end());
   const auto pending = std::count_if(staged.begin() + static_cast<ptrdiff_t>(first_unwritten), staged.end(),

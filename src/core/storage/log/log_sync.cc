@@ -81,6 +81,7 @@ std::optional<SyncTicket> Log::Impl::begin_sync() {
 
 Status Log::Impl::sync_done(const SyncTicket& ticket) {
   if (!ticket.is_of(directory, generation)) return {};
+  TRIBUTARY_ASSERT(ticket.up_to() <= end_offset);
   recovery_point = std::max(recovery_point, ticket.up_to());
   tail_settled = true;
   // Keep files that were written to and closed during the sync: their last batches are not on the disk yet.

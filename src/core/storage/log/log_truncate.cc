@@ -172,6 +172,7 @@ Status Log::Impl::cut_files(const std::vector<Offset>& later, const BatchBoundar
 }
 
 Result<LoadedSegment> Log::Impl::load_to_append(ptrdiff_t index) const {
+  TRIBUTARY_ASSERT(index >= 0 && index < std::ssize(*sealed));
   const Offset base = (*sealed)[static_cast<size_t>(index)]->base;
   const SegmentPlaceInfo place{fs, directory, config.index_interval_bytes};
   auto loaded = load_segment(place, base, last_now);
@@ -223,6 +224,8 @@ Status Log::Impl::cut_ended(const Status& outcome) {
   start_offset = std::min(start_offset, end_offset);
   if (!outcome) return give_up("a cut", outcome.error());
   forget_gap_from(start_offset == end_offset ? 0 : end_offset);
+  check_invariants();
+  producers.check_invariants();
   return {};
 }
 

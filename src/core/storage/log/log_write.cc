@@ -5,6 +5,7 @@
 #include "fs/whole_file.h"
 #include "log/log_impl.h"
 #include "segment/transaction_index.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::storage {
 
@@ -96,6 +97,7 @@ bool Log::Impl::must_roll_before(const StagedBatch& next) const {
 }
 
 Status Log::Impl::write_group(size_t first, size_t count) {
+  TRIBUTARY_ASSERT(staged[first].header.base_offset >= end_offset && !torn_tail);
   auto epochs_before = assign_epochs(first, count);
   Status status = save_epochs();
   if (status) status = write_records(first, count);
@@ -155,6 +157,7 @@ const std::optional<CompletedTxn>& Log::Impl::completed_by(size_t staged_index) 
   const auto before =
       static_cast<size_t>(std::count_if(staged.begin(), staged.begin() + static_cast<ptrdiff_t>(staged_index),
                                         [](const StagedBatch& batch) { return batch.has_undo; }));
+  TRIBUTARY_ASSERT(before < undo.size());
   return undo[before].completed;
 }
 
@@ -209,6 +212,7 @@ void Log::Impl::commit_group(size_t first, size_t count) {
 void Log::Impl::take_back(size_t first) {
   for (size_t i = staged.size(); i > first; --i) {
     if (!staged[i - 1].has_undo) continue;
+    TRIBUTARY_ASSERT(!undo.empty() && undo.back().producer_id == staged[i - 1].header.producer_id);
     producers.restore(undo.back());
     undo.pop_back();
   }

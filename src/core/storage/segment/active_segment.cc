@@ -4,6 +4,7 @@
 
 #include "fs/segment_name.h"
 #include "fs/whole_file.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::storage {
 
@@ -43,6 +44,7 @@ std::optional<BatchPlace> ActiveSegment::recent(Offset offset) const {
 }
 
 void ActiveSegment::forget_from(Offset offset, uint64_t position) {
+  TRIBUTARY_ASSERT(position <= size);
   indexes_written = false;
   offsets.truncate_to(offset);
   times.truncate_to(offset);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tributary/base/assert.h"
+
 namespace tributary::storage {
 
 BatchScanner::BatchScanner(const File& file, uint64_t position, uint64_t end, Depth depth, ReadMode mode,
@@ -10,6 +12,7 @@ BatchScanner::BatchScanner(const File& file, uint64_t position, uint64_t end, De
 
 Status BatchScanner::ensure(size_t size) {
   if (position_ >= buffer_position_ && position_ + size <= buffer_position_ + buffered_) return {};
+  TRIBUTARY_ASSERT(size <= end_ - position_);
   size_t kept = 0;
   if (position_ >= buffer_position_ && position_ < buffer_position_ + buffered_) {
     const size_t from = static_cast<size_t>(position_ - buffer_position_);
@@ -22,6 +25,7 @@ Status BatchScanner::ensure(size_t size) {
   buffered_ = kept;
   const MutableBytes rest{buffer_.data() + kept, wanted - kept};
   TRIBUTARY_ASSIGN(const size_t got, file_.read_at(position_ + kept, rest, mode_));
+  TRIBUTARY_ASSERT(got <= rest.size());
   buffered_ += got;
   if (buffered_ >= size) return {};
   if (mode_ == ReadMode::kCached) return fail(Errc::kWouldBlock, "not in the page cache");

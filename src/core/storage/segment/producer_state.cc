@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tributary/base/assert.h"
+
 namespace tributary::storage {
 
 int32_t ProducerBatch::first_sequence() const {
@@ -64,6 +66,7 @@ ProducerEntry& ProducerState::touch(int64_t producer_id) {
 
 void ProducerState::erase(int64_t producer_id) {
   const auto found = producers_.find(producer_id);
+  TRIBUTARY_ASSERT(found != producers_.end());
   by_use_.erase(found->second.use);
   producers_.erase(found);
 }
@@ -176,6 +179,16 @@ std::optional<ActiveProducer> ProducerState::describe(int64_t producer_id) const
                         entry->coordinator_epoch, entry->txn_first_offset};
 }
 
+void ProducerState::check_invariants() const {
+  TRIBUTARY_ASSERT(by_use_.size() == producers_.size());
+  for (const auto& [id, node] : producers_) {
+    TRIBUTARY_ASSERT(*node.use == id);
+    TRIBUTARY_ASSERT(node.entry.batch_count <= ProducerEntry::kRemembered);
+  }
+  for (const auto& [first, id] : open_)
+    TRIBUTARY_ASSERT(find(id) != nullptr && find(id)->txn_first_offset == first, "producer {}", id);
+}
+
 void ProducerState::clear() {
   producers_.clear();
   by_use_.clear();
@@ -184,7 +197,7 @@ void ProducerState::clear() {
 }
 
 void ProducerState::load(int64_t producer_id, const ProducerEntry& entry) {
-  touch(producer_id) = entry;
+  open_.erase(std::exchange(touch(producer_id), entry).txn_first_offset);
   if (entry.txn_first_offset >= 0) open_.emplace(entry.txn_first_offset, producer_id);
 }
 

@@ -96,6 +96,7 @@ class ProducerState {
     return open_.empty() ? std::nullopt : describe(open_.begin()->second);
   }
   void clear();
+  void check_invariants() const;
 
   // Adds an entry of a snapshot. Call it in the order of last use, oldest first.
   void load(int64_t producer_id, const ProducerEntry& entry);
