@@ -157,7 +157,7 @@ Result<std::shared_ptr<const AdminPort::Logins>> AdminPort::read_logins(const co
 }
 
 std::shared_ptr<const AdminPort::Logins> AdminPort::logins() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return logins_;
 }
 
@@ -165,8 +165,12 @@ Status AdminPort::start(const config::Values& values) {
   const std::string address = values.get_string("admin.listen");
   if (address.empty()) return {};
   own_names_ = names_of_this_node(values);
-  TRIBUTARY_ASSIGN(logins_, read_logins(values));
-  if (logins_->access.logins().empty() && logins_->access.anonymous_role() == admin::Role::kNone)
+  TRIBUTARY_ASSIGN(const auto first, read_logins(values));
+  {
+    const Lock lock(mutex_);
+    logins_ = first;
+  }
+  if (first->access.logins().empty() && first->access.anonymous_role() == admin::Role::kNone)
     spdlog::info(
         "admin port: only the probes answer, because admin.users.view and admin.users.operate name no user");
   TRIBUTARY_ASSIGN(const auto tls, tls_of_admin_port(values));
@@ -192,7 +196,7 @@ void AdminPort::stop() {
 void AdminPort::reload(const config::Values& values) {
   auto next = read_logins(values);
   if (!next) return spdlog::error("admin port: the users stay as they were: {}", next.error().message);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (logins_ && logins_->access.anonymous_role() < (*next)->access.anonymous_role())
     spdlog::warn("admin port: from now on it allows more without a login; see admin.anonymous.role");
   logins_ = std::move(*next);

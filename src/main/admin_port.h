@@ -4,12 +4,12 @@
 #include <array>
 #include <atomic>
 #include <memory>
-#include <mutex>
 
 #include "own_node.h"
 #include "tributary/admin/access.h"
 #include "tributary/admin/http_server.h"
 #include "tributary/base/clock.h"
+#include "tributary/base/mutex.h"
 #include "tributary/broker/broker.h"
 #include "tributary/config/load.h"
 #include "tributary/web/single_sign_on.h"
@@ -49,8 +49,8 @@ class AdminPort {
   const OwnNode node_;
   const web::HttpApi api_{node_};
   std::vector<std::string> own_names_;
-  mutable std::mutex mutex_;  // for logins_
-  std::shared_ptr<const Logins> logins_;
+  mutable Mutex mutex_;
+  std::shared_ptr<const Logins> logins_ GUARDED_BY(mutex_);
   std::array<uint64_t, 6> refused_{};  // by Refusal::Kind
   uint64_t failed_handshakes_ = 0;
   std::atomic<uint64_t> failed_sign_ons_ = 0;

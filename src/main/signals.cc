@@ -37,7 +37,7 @@ void Signals::take(const std::function<void()>& on_stop) {
     if (sigwait(&set, &signal) != 0) continue;
     const bool stop = signal != SIGHUP;
     {
-      const std::lock_guard lock(mutex_);
+      const Lock lock(mutex_);
       (stop ? stop_ : reload_) = true;
     }
     came_.notify_one();
@@ -46,9 +46,9 @@ void Signals::take(const std::function<void()>& on_stop) {
 }
 
 void Signals::wait_for_stop(const std::function<void()>& reload) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   for (;;) {
-    came_.wait(lock, [this] { return stop_ || reload_; });
+    came_.wait(lock, [this]() REQUIRES(mutex_) { return stop_ || reload_; });
     if (stop_) return;
     reload_ = false;
     lock.unlock();

@@ -1,10 +1,10 @@
 // Handles signals in a thread of its own, so that a long start can be interrupted. Main calls block_signals
 // before it creates threads, so no other thread receives a signal.
 #pragma once
-#include <condition_variable>
 #include <functional>
-#include <mutex>
 #include <thread>
+
+#include "tributary/base/mutex.h"
 
 namespace tributary {
 
@@ -22,10 +22,10 @@ class Signals {
  private:
   void take(const std::function<void()>& on_stop);
 
-  std::mutex mutex_;
-  std::condition_variable came_;
-  bool stop_ = false;    // mutex_
-  bool reload_ = false;  // mutex_
+  Mutex mutex_;
+  ConditionVariable came_;
+  bool stop_ GUARDED_BY(mutex_) = false;
+  bool reload_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

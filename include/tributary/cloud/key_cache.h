@@ -1,9 +1,9 @@
 // The keys or the token that a client uses, kept until shortly before they expire. Any thread.
 #pragma once
 #include <functional>
-#include <mutex>
 #include <optional>
 
+#include "tributary/base/mutex.h"
 #include "tributary/cloud/api.h"
 
 namespace tributary::cloud {
@@ -18,7 +18,7 @@ class KeyCache {
     // Roles get their next keys five minutes before the old ones expire.
     constexpr std::chrono::minutes kRenewal{2};
     constexpr std::chrono::seconds kPause{5};
-    const std::scoped_lock lock(mutex_);
+    const Lock lock(mutex_);
     if (keys_ && (!keys_->expires_at || now + kRenewal < *keys_->expires_at)) return *keys_;
     if (now >= retry_at_) {
       auto renewed = source_();
@@ -32,17 +32,17 @@ class KeyCache {
 
   // The store has refused the keys: the next get() asks the source.
   void forget() {
-    const std::scoped_lock lock(mutex_);
+    const Lock lock(mutex_);
     keys_.reset();
     retry_at_ = {};
   }
 
  private:
   const std::function<Result<Keys>()> source_;
-  std::mutex mutex_;  // guards what follows
-  std::optional<Keys> keys_;
-  Error fault_;  // why there are no new keys; the source is not asked again before retry_at_
-  Time retry_at_;
+  Mutex mutex_;
+  std::optional<Keys> keys_ GUARDED_BY(mutex_);
+  Error fault_ GUARDED_BY(mutex_);    // why there are no new keys
+  Time retry_at_ GUARDED_BY(mutex_);  // the source is not asked again before
 };
 
 }  // namespace tributary::cloud

@@ -5,10 +5,10 @@
 // it was typed, have put them. So the prefix stays as it is if the store keeps it, and is cleaned otherwise.
 // That depends only on the store, so all brokers come to the same result.
 #pragma once
-#include <mutex>
 #include <optional>
 #include <string>
 
+#include "tributary/base/mutex.h"
 #include "tributary/cloud/client.h"
 
 namespace tributary::cloud {
@@ -45,8 +45,8 @@ class Prefix {
 
   Client& client_;
   const std::string typed_;
-  mutable std::mutex mutex_;
-  std::optional<Place> place_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::optional<Place> place_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::cloud

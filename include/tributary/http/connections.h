@@ -1,9 +1,9 @@
 // The connections of a client, kept open between requests. Any thread.
 #pragma once
 #include <memory>
-#include <mutex>
 #include <vector>
 
+#include "tributary/base/mutex.h"
 #include "tributary/http/connection.h"
 
 namespace tributary::http {
@@ -18,8 +18,8 @@ class Connections {
 
  private:
   const ConnectionOptions options_;
-  std::mutex mutex_;
-  std::vector<std::unique_ptr<Connection>> idle_;  // guarded by mutex_
+  Mutex mutex_;
+  std::vector<std::unique_ptr<Connection>> idle_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::http

@@ -1,9 +1,10 @@
 // Knows which calls of a client are repeating their requests, and why. Any thread.
 #pragma once
 #include <list>
-#include <mutex>
 #include <optional>
 #include <string>
+
+#include "tributary/base/mutex.h"
 
 namespace tributary::http {
 
@@ -28,8 +29,8 @@ class Delays {
   std::string oldest() const;
 
  private:
-  mutable std::mutex mutex_;
-  std::list<std::string> causes_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::list<std::string> causes_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::http

@@ -6,10 +6,10 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <vector>
 
 #include "tributary/base/bytes.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::net {
 
@@ -40,8 +40,8 @@ class ChunkPool {
 
  private:
   struct State {
-    std::mutex mutex;
-    std::vector<std::unique_ptr<Buffer>> free;
+    Mutex mutex;
+    std::vector<std::unique_ptr<Buffer>> free GUARDED_BY(mutex);
   };
   std::shared_ptr<State> state_;
 };

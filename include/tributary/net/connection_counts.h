@@ -3,9 +3,10 @@
 #pragma once
 #include <boost/asio/ip/address.hpp>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <utility>
+
+#include "tributary/base/mutex.h"
 
 namespace tributary::net {
 
@@ -31,7 +32,7 @@ class ConnectionCounts {
 
   // Returns null if a limit is reached.
   std::optional<Place> take(const Address& address, size_t most, size_t most_of_address) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     const auto found = by_address_.find(address);
     if (total_ >= most || (found == by_address_.end() ? 0 : found->second) >= most_of_address)
       return std::nullopt;
@@ -42,15 +43,15 @@ class ConnectionCounts {
 
  private:
   void give_back(const Address& address) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     --total_;
     const auto found = by_address_.find(address);
     if (--found->second == 0) by_address_.erase(found);
   }
 
-  std::mutex mutex_;
-  size_t total_ = 0;
-  std::map<Address, size_t> by_address_;
+  Mutex mutex_;
+  size_t total_ GUARDED_BY(mutex_) = 0;
+  std::map<Address, size_t> by_address_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::net

@@ -7,10 +7,10 @@
 
 #include <atomic>
 #include <boost/intrusive/list.hpp>
-#include <mutex>
 #include <vector>
 
 #include "tributary/base/assert.h"
+#include "tributary/base/mutex.h"
 #include "tributary/base/result.h"
 #include "tributary/net/timer_queue.h"
 #include "tributary/net/work.h"
@@ -110,8 +110,8 @@ class ShardLoop {
   TimerQueue timers_;
   TimerQueue::Handle watch_again_;
   std::vector<Work> running_;
-  std::mutex mutex_;
-  std::vector<Work> posted_;  // under mutex_
+  Mutex mutex_;
+  std::vector<Work> posted_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::net

@@ -3,13 +3,13 @@
 // time to time. Any thread; the functions that read files say so.
 #pragma once
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "tributary/base/ids.h"
+#include "tributary/base/mutex.h"
 #include "tributary/config/security_settings.h"
 #include "tributary/transport/tls.h"
 
@@ -76,11 +76,11 @@ class ReloadableTls final : public TlsServer, public TlsClient {
   const NodeUse use_;
   const std::string advertised_host_;
   std::set<std::string> kept_names_;
-  mutable std::mutex mutex_;  // for the next four
-  std::shared_ptr<const Context> context_;
-  config::SecuritySettings wanted_;
-  bool settings_changed_ = false;
-  std::optional<std::string> failure_;
+  mutable Mutex mutex_;
+  std::shared_ptr<const Context> context_ GUARDED_BY(mutex_);
+  config::SecuritySettings wanted_ GUARDED_BY(mutex_);
+  bool settings_changed_ GUARDED_BY(mutex_) = false;
+  std::optional<std::string> failure_ GUARDED_BY(mutex_);
   // Of refresh():
   std::string seen_stamp_;
   std::string tried_stamp_;

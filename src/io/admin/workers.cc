@@ -14,7 +14,7 @@ constexpr std::chrono::seconds kLongestIdle{10};
 }  // namespace
 
 void Workers::post(std::function<void()> job) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   jobs_.push_back(std::move(job));
   if (jobs_.size() <= idle_ || threads_ == most_threads_) return has_work_.notify_one();
   std::thread([this] { work(); }).detach();  // stop() waits for it
@@ -22,19 +22,19 @@ void Workers::post(std::function<void()> job) {
 }
 
 void Workers::stop() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   is_stopped_ = true;
   has_work_.notify_all();
-  has_ended_.wait(lock, [&] { return threads_ == 0; });
+  has_ended_.wait(lock, [&]() REQUIRES(mutex_) { return threads_ == 0; });
   jobs_.clear();
 }
 
 void Workers::work() {
   if (niceness_ != 0) lower_thread_priority(niceness_);
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   for (;;) {
     ++idle_;
-    has_work_.wait_for(lock, kLongestIdle, [&] { return is_stopped_ || !jobs_.empty(); });
+    has_work_.wait_for(lock, kLongestIdle, [&]() REQUIRES(mutex_) { return is_stopped_ || !jobs_.empty(); });
     --idle_;
     if (is_stopped_ || jobs_.empty()) break;
     std::function<void()> job = std::move(jobs_.front());

@@ -1,10 +1,10 @@
 // Threads for handlers that may take long. They start when there is work and end when there has been none for
 // a while, so a port that nobody uses has none. Any thread.
 #pragma once
-#include <condition_variable>
 #include <deque>
 #include <functional>
-#include <mutex>
+
+#include "tributary/base/mutex.h"
 
 namespace tributary::admin {
 
@@ -22,11 +22,11 @@ class Workers {
 
   const size_t most_threads_;
   const int niceness_;
-  std::mutex mutex_;
-  std::condition_variable has_work_, has_ended_;
-  std::deque<std::function<void()>> jobs_;
-  size_t threads_ = 0, idle_ = 0;
-  bool is_stopped_ = false;
+  Mutex mutex_;
+  ConditionVariable has_work_, has_ended_;
+  std::deque<std::function<void()>> jobs_ GUARDED_BY(mutex_);
+  size_t threads_ GUARDED_BY(mutex_) = 0, idle_ GUARDED_BY(mutex_) = 0;
+  bool is_stopped_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace tributary::admin

@@ -3,7 +3,7 @@
 namespace tributary::http {
 
 std::unique_ptr<Connection> Connections::take() {
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   if (idle_.empty()) return std::make_unique<Connection>(options_);
   auto connection = std::move(idle_.back());
   idle_.pop_back();
@@ -11,7 +11,7 @@ std::unique_ptr<Connection> Connections::take() {
 }
 
 void Connections::give_back(std::unique_ptr<Connection> connection) {
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   idle_.push_back(std::move(connection));
 }
 

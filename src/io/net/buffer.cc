@@ -5,7 +5,7 @@ namespace tributary::net {
 BufferPtr ChunkPool::take() {
   std::unique_ptr<Buffer> chunk;
   {
-    const std::lock_guard lock(state_->mutex);
+    const Lock lock(state_->mutex);
     if (!state_->free.empty()) {
       chunk = std::move(state_->free.back());
       state_->free.pop_back();
@@ -14,7 +14,7 @@ BufferPtr ChunkPool::take() {
   if (!chunk) chunk = std::make_unique<Buffer>(kChunkSize);
   return {chunk.release(), [state = state_](Buffer* returned) {
             std::unique_ptr<Buffer> owned(returned);
-            const std::lock_guard lock(state->mutex);
+            const Lock lock(state->mutex);
             if (state->free.size() < kKept) state->free.push_back(std::move(owned));
           }};
 }

@@ -133,7 +133,7 @@ void LoopThread::drop_stopped() {
 
 void LoopThread::order(Work work) {
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     orders_.push_back(std::move(work));
   }
   any_orders_.store(true);
@@ -144,7 +144,7 @@ void LoopThread::carry_out_orders() {
   if (!any_orders_.load(std::memory_order_relaxed) || !any_orders_.exchange(false)) return;
   std::vector<Work> orders;
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     orders.swap(orders_);
   }
   for (Work& work : orders) work();

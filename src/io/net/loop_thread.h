@@ -10,6 +10,7 @@
 
 #include "tributary/base/descriptor.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 #include "tributary/net/shard_loop.h"
 
 namespace tributary::net {
@@ -71,8 +72,8 @@ class LoopThread {
   std::atomic<size_t> loop_count_{0};
   std::atomic<bool> asleep_{false};  // or about to fall asleep
   std::atomic<bool> any_orders_{false};
-  std::mutex mutex_;
-  std::vector<Work> orders_;  // under mutex_
+  Mutex mutex_;
+  std::vector<Work> orders_ GUARDED_BY(mutex_);
   std::thread thread_;
 };
 

@@ -14,7 +14,7 @@ constinit thread_local LoopThread* ShardLoop::current_ = nullptr;
 // work, or it is woken here.
 void ShardLoop::post(Work work) {
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     posted_.push_back(std::move(work));
   }
   if (any_posted_.exchange(true)) return;
@@ -25,7 +25,7 @@ void ShardLoop::post(Work work) {
 void ShardLoop::do_posted() {
   if (!any_posted_.load(std::memory_order_relaxed) || !any_posted_.exchange(false)) return;
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     running_.swap(posted_);
   }
   for (Work& work : running_) {
@@ -39,7 +39,12 @@ void ShardLoop::drop_handlers() {
   timers_.stop();
   running_.clear();
   // Destroying work may post more work.
-  for (std::vector<Work> left; left.swap(posted_), !left.empty();) left.clear();
+  for (;;) {
+    std::vector<Work> left;
+    const Lock lock(mutex_);  // ends before `left`
+    left.swap(posted_);
+    if (left.empty()) return;
+  }
 }
 
 ShardLoop::Owner& ShardLoop::first_of_thread() const {

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "loop_thread.h"
+#include "tributary/base/mutex.h"
 #include "tributary/net/thread_balance.h"
 
 namespace tributary::net {
@@ -51,8 +52,9 @@ class ShardThreads::Impl final : public LoopThread::Host {
   void on_moved() override { --moving_; }
   void on_stopped(size_t loops) override;
   void review(TimePoint now);
-  std::vector<ThreadLoad> measure(std::chrono::nanoseconds period);
-  std::optional<double> idle_cpus(std::span<const ThreadLoad> loads, std::chrono::nanoseconds period);
+  std::vector<ThreadLoad> measure(std::chrono::nanoseconds period) REQUIRES(reviewing_);
+  std::optional<double> idle_cpus(std::span<const ThreadLoad> loads, std::chrono::nanoseconds period)
+      REQUIRES(reviewing_);
   void carry_out(const ShardMove& move, std::span<const ThreadLoad> loads);
 
   const std::vector<ShardLoop*> loops_;
@@ -62,16 +64,16 @@ class ShardThreads::Impl final : public LoopThread::Host {
   std::atomic<bool> is_spread_{false};
   std::atomic<TimePoint> next_review_{TimePoint::max()};
 
-  std::mutex reviewing_;  // for the rest
-  TimePoint reviewed_;
-  std::vector<Seen> seen_;
-  std::optional<double> idle_seconds_;
-  ThreadBalance balance_;
-  Random random_ = Random::from_system();
+  Mutex reviewing_;
+  TimePoint reviewed_ GUARDED_BY(reviewing_);
+  std::vector<Seen> seen_ GUARDED_BY(reviewing_);
+  std::optional<double> idle_seconds_ GUARDED_BY(reviewing_);
+  ThreadBalance balance_ GUARDED_BY(reviewing_);
+  Random random_ GUARDED_BY(reviewing_) = Random::from_system();
 };
 
 void ShardThreads::Impl::start() {
-  const std::lock_guard lock(reviewing_);
+  const Lock lock(reviewing_);
   for (size_t i = 0; i < threads.size(); ++i) {
     LoopThread::Loops own{loops_[i]};
     if (sharing_ == Sharing::kAdaptive) own = i == 0 ? loops_ : LoopThread::Loops{};
@@ -93,8 +95,9 @@ void ShardThreads::Impl::on_stopped(size_t loops) {
 }
 
 void ShardThreads::Impl::review(TimePoint now) {
-  const std::unique_lock lock(reviewing_, std::try_to_lock);
-  if (!lock || now < next_review_.load() || moving_ > 0 || running_ < loops_.size()) return;
+  if (!reviewing_.try_lock()) return;
+  const Lock lock(reviewing_, std::adopt_lock);
+  if (now < next_review_.load() || moving_ > 0 || running_ < loops_.size()) return;
   const std::chrono::nanoseconds period = now - std::exchange(reviewed_, now);
   next_review_ = now + ThreadBalance::kPeriod;
   const std::vector<ThreadLoad> loads = measure(period);

@@ -3,6 +3,7 @@
 #include "clients.h"
 #include "gss.h"
 #include "renewed.h"
+#include "tributary/base/mutex.h"
 #include "tributary/http/text.h"
 
 namespace tributary::sasl {
@@ -184,7 +185,7 @@ class KerberosClient final : public Client {
  private:
   std::shared_ptr<ServiceTickets> tickets_for(const std::string& host) const {
     constexpr size_t kMostHosts = 1000;
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (const auto found = tickets_.find(host); found != tickets_.end()) return found->second;
     if (tickets_.size() == kMostHosts) tickets_.erase(tickets_.begin());
     const auto fetch = [login = login_, host,
@@ -199,8 +200,8 @@ class KerberosClient final : public Client {
 
   const KerberosLogin login_;
   const Clock& clock_;
-  mutable std::mutex mutex_;
-  mutable std::map<std::string, std::shared_ptr<ServiceTickets>> tickets_;  // by host
+  mutable Mutex mutex_;
+  mutable std::map<std::string, std::shared_ptr<ServiceTickets>> tickets_ GUARDED_BY(mutex_);  // by host
 };
 
 }  // namespace

@@ -1,9 +1,8 @@
 #include "key_source.h"
 
-#include <condition_variable>
-
 #include "saved_keys.h"
 #include "settings.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::sasl {
 namespace {
@@ -68,23 +67,26 @@ class FileKeys final : public KeySource {
   FileKeys(ProviderAddress address, const ServerOptions& options)
       : address_(std::move(address)), last_(*this, address_.name(), options) {}
 
-  Status open() { return last_.parse(address_.read_file()); }
+  Status open() {
+    const Lock lock(mutex_);
+    return last_.parse(address_.read_file());
+  }
   Keys keys(Time) override {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     const bool is_fresh = last_.update(address_.read_file());
     return {last_.keys, is_fresh};
   }
   void note_miss(Time) override {}
   std::optional<Trouble> trouble() override {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (last_.update(address_.read_file()) || last_.keys->empty()) return last_.emptiness();
     return Trouble{Trouble::Kind::kNoRestart, "its keys are only in memory; repair the file: " + last_.fault};
   }
 
  private:
   const ProviderAddress address_;
-  std::mutex mutex_;
-  LastKeys last_;
+  Mutex mutex_;
+  LastKeys last_ GUARDED_BY(mutex_);
 };
 
 // A thread fetches the keys at intervals, and when a token has an unknown one. Saved keys count only after a
@@ -103,7 +105,7 @@ class FetchedKeys final : public KeySource {
   }
   ~FetchedKeys() override {
     {
-      const std::lock_guard lock(mutex_);
+      const Lock lock(mutex_);
       stops_ = true;
     }
     changed_.notify_all();
@@ -111,13 +113,13 @@ class FetchedKeys final : public KeySource {
   }
 
   Keys keys(Time since) override {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     return {last_.keys, fresh_at_ >= since};
   }
 
   // Strangers can make up key ids. So they cause one fetch in kMissPause.
   void note_miss(Time since) override {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     const bool is_first_fetch = last_.text.empty() && last_.fault.empty();
     if (is_first_fetch || (is_fetching_ && begun_at_ >= since) || fresh_at_ >= since) return;
     has_miss_ = true;
@@ -125,7 +127,7 @@ class FetchedKeys final : public KeySource {
   }
 
   std::optional<Trouble> trouble() override {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     if (last_.keys->empty()) return last_.emptiness();
     const std::string fault = last_.fault, text = last_.text;
     lock.unlock();
@@ -151,7 +153,7 @@ class FetchedKeys final : public KeySource {
   void run() {
     Pause backoff = first_backoff_;
     Time due, next_miss;
-    for (std::unique_lock lock(mutex_); !stops_;) {
+    for (Lock lock(mutex_); !stops_;) {
       if (const Time next = has_miss_ ? std::min(due, next_miss) : due; Steady::now() < next) {
         changed_.wait_until(lock, next);
         continue;
@@ -170,7 +172,7 @@ class FetchedKeys final : public KeySource {
   // Returns for how long the keys are good enough, or null if it fails.
   std::optional<Pause> fetch() {
     const auto text = address_.get(stops_), before = saved_.load();
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     if (stops_) return std::nullopt;
     const bool is_good = last_.update(text, before), has_keys = !last_.keys->empty();
     if (is_good) fresh_at_ = begun_at_;
@@ -187,11 +189,12 @@ class FetchedKeys final : public KeySource {
   const std::function<void()> on_change_;
   SavedKeys saved_;
   std::atomic<bool> stops_ = false;
-  std::mutex mutex_;  // guards what follows
-  std::condition_variable changed_;
-  LastKeys last_;
-  Time begun_at_, fresh_at_ = Time::min();  // when the last fetch began, and the last good one
-  bool is_fetching_ = false, has_miss_ = false;
+  Mutex mutex_;
+  ConditionVariable changed_;
+  LastKeys last_ GUARDED_BY(mutex_);
+  Time begun_at_ GUARDED_BY(mutex_);                // the last fetch
+  Time fresh_at_ GUARDED_BY(mutex_) = Time::min();  // when the last good one began
+  bool is_fetching_ GUARDED_BY(mutex_) = false, has_miss_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

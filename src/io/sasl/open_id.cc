@@ -1,12 +1,11 @@
 #include "tributary/sasl/open_id.h"
 
-#include <mutex>
-
 #include "crypto.h"
 #include "jwt.h"
 #include "provider.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/json.h"
+#include "tributary/base/mutex.h"
 #include "tributary/cloud/digest.h"
 #include "tributary/http/uri.h"
 
@@ -86,7 +85,7 @@ class DiscoveredProvider final : public OpenIdProvider {
  private:
   Result<Discovery> discovery(const std::atomic<bool>& cancelled) {
     const auto now_ms = [&] { return clock_.monotonic_ns() / 1'000'000; };
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (now_ms() < discovery_end_ms_) return discovery_;
     discovery_ = discover(cancelled);
     discovery_end_ms_ = now_ms() + (discovery_ ? kDiscoveryLifeMs : kFailedDiscoveryLifeMs);
@@ -183,9 +182,9 @@ class DiscoveredProvider final : public OpenIdProvider {
   const OpenIdOptions options_;
   const ProviderAddress document_;
   const Clock& clock_;
-  std::mutex mutex_;  // guards what follows
-  Result<Discovery> discovery_;
-  int64_t discovery_end_ms_ = INT64_MIN;
+  Mutex mutex_;
+  Result<Discovery> discovery_ GUARDED_BY(mutex_);
+  int64_t discovery_end_ms_ GUARDED_BY(mutex_) = INT64_MIN;
 };
 
 }  // namespace

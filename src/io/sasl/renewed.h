@@ -1,13 +1,12 @@
 // A token or ticket from a third party, which is fetched again before it expires. Any thread.
 #pragma once
 #include <atomic>
-#include <condition_variable>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <thread>
 
 #include "tributary/base/clock.h"
+#include "tributary/base/mutex.h"
 #include "tributary/base/result.h"
 
 namespace tributary::sasl {
@@ -32,9 +31,9 @@ class Renewed {
   // If there is no valid value, this waits for one, or fails with kWouldBlock unless `may_block` is set.
   // While the third party fails, it returns that error.
   Result<std::shared_ptr<const T>> get(bool may_block) {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     if (!is_fetching_ && now_ms() >= next_fetch_ms_) start();
-    if (may_block && !is_valid()) finished_.wait(lock, [this] { return !is_fetching_; });
+    if (may_block && !is_valid()) finished_.wait(lock, [this]() REQUIRES(mutex_) { return !is_fetching_; });
     if (is_valid()) return value_;
     if (fault_) return tl::unexpected(*fault_);
     return fail(Errc::kWouldBlock, "waiting for a token or a ticket");
@@ -42,7 +41,7 @@ class Renewed {
 
   // A server has refused the value. The next get() fetches another one, unless this one is brand new.
   void distrust() {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     next_fetch_ms_ = std::min(next_fetch_ms_, fetched_ms_ + kPauseMs);
   }
 
@@ -50,16 +49,16 @@ class Renewed {
   static constexpr int64_t kPauseMs = 1000;
 
   int64_t now_ms() const { return clock_.monotonic_ns() / 1'000'000; }
-  bool is_valid() const { return value_ && now_ms() < expiry_ms_; }
+  bool is_valid() const REQUIRES(mutex_) { return value_ && now_ms() < expiry_ms_; }
 
-  void start() {
+  void start() REQUIRES(mutex_) {
     if (thread_.joinable()) thread_.join();  // it has finished
     is_fetching_ = true;
     thread_ = std::thread([this] { finish(fetch_(cancelled_)); });
   }
 
   void finish(Result<Fetched> fetched) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     fetched_ms_ = now_ms();
     next_fetch_ms_ = fetched_ms_ + kPauseMs;
     fault_.reset();
@@ -79,13 +78,14 @@ class Renewed {
   const Clock& clock_;
   const Fetch fetch_;
   std::atomic<bool> cancelled_ = false;
-  std::mutex mutex_;  // guards what follows
-  std::condition_variable finished_;
-  std::shared_ptr<const T> value_;
-  std::optional<Error> fault_;  // of the last fetch
-  int64_t fetched_ms_ = 0, expiry_ms_ = 0, next_fetch_ms_ = INT64_MIN;
-  bool is_fetching_ = false;
-  std::thread thread_;
+  Mutex mutex_;
+  ConditionVariable finished_;
+  std::shared_ptr<const T> value_ GUARDED_BY(mutex_);
+  std::optional<Error> fault_ GUARDED_BY(mutex_);  // of the last fetch
+  int64_t fetched_ms_ GUARDED_BY(mutex_) = 0, expiry_ms_ GUARDED_BY(mutex_) = 0;
+  int64_t next_fetch_ms_ GUARDED_BY(mutex_) = INT64_MIN;
+  bool is_fetching_ GUARDED_BY(mutex_) = false;
+  std::thread thread_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::sasl

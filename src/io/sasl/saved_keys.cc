@@ -22,7 +22,7 @@ Result<std::string> SavedKeys::load() const {
 
 Status SavedKeys::save(const std::string& text) {
   if (path_.empty()) return fail(Errc::kUnsupported, "it needs the provider to start");
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (load() == text) return {};
   std::error_code ignored;  // open() tells
   std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);

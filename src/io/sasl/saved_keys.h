@@ -1,10 +1,10 @@
 // A copy of an identity provider's public keys on the disk, so that a node can start while the provider is
 // down. Any thread.
 #pragma once
-#include <mutex>
 #include <string>
 
 #include "provider.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::sasl {
 
@@ -19,7 +19,7 @@ class SavedKeys {
 
  private:
   const std::string path_;
-  std::mutex mutex_;  // for writing
+  Mutex mutex_;  // for writing
 };
 
 }  // namespace tributary::sasl

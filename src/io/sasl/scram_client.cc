@@ -1,6 +1,7 @@
 #include "clients.h"
 #include "crypto.h"
 #include "scram_messages.h"
+#include "tributary/base/mutex.h"
 #include "tributary/cloud/digest.h"
 
 namespace tributary::sasl {
@@ -66,11 +67,11 @@ class ScramClient final : public Client, public std::enable_shared_from_this<Scr
     constexpr size_t kMostSalts = 16;
     const std::pair key(server.iterations, digest(hash_, server.salt));
     {
-      const std::lock_guard lock(mutex_);
+      const Lock lock(mutex_);
       if (const auto found = salted_.find(key); found != salted_.end()) return found->second;
     }
     std::string salted = salted_password(hash_, login_.password, server.salt, server.iterations);
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (salted_.size() == kMostSalts) salted_.clear();
     salted_.emplace(key, salted);
     return salted;
@@ -79,8 +80,8 @@ class ScramClient final : public Client, public std::enable_shared_from_this<Scr
   const ScramHash hash_;
   const PasswordLogin login_;
   const std::function<std::string()> make_nonce_;
-  mutable std::mutex mutex_;
-  mutable std::map<std::pair<int32_t, std::string>, std::string> salted_;
+  mutable Mutex mutex_;
+  mutable std::map<std::pair<int32_t, std::string>, std::string> salted_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

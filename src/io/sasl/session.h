@@ -1,9 +1,9 @@
 // The state of one connection to a listener with SASL, as in Kafka's SaslServerAuthenticator.
 #pragma once
 #include <deque>
-#include <mutex>
 
 #include "mechanism.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::sasl {
 
@@ -14,11 +14,11 @@ class Offer {
       : name(std::move(mechanism_name)), session_ms(longest_session_ms) {}
 
   MechanismPtr mechanism() const {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     return mechanism_;
   }
   void set_mechanism(MechanismPtr mechanism) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     mechanism_.swap(mechanism);
   }
 
@@ -27,8 +27,8 @@ class Offer {
   Counter logins, failed_logins, renewals, failed_renewals, expired_sessions;
 
  private:
-  mutable std::mutex mutex_;
-  MechanismPtr mechanism_;
+  mutable Mutex mutex_;
+  MechanismPtr mechanism_ GUARDED_BY(mutex_);
 };
 
 // What the sessions of a listener share.

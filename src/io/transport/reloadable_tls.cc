@@ -33,7 +33,7 @@ Result<std::shared_ptr<ReloadableTls>> ReloadableTls::open(Side side,
 }
 
 std::shared_ptr<const Context> ReloadableTls::current() const {
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   return context_;
 }
 
@@ -55,7 +55,7 @@ bool ReloadableTls::change_settings(const config::SecuritySettings& settings) {
     std::erase_if(entries, [](const auto& entry) { return !entry.first.starts_with("ssl."); });
     return entries;
   };
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   if (of_tls(settings) == of_tls(wanted_)) return false;
   wanted_ = settings;
   return settings_changed_ = true;
@@ -74,7 +74,7 @@ Result<std::shared_ptr<const Context>> ReloadableTls::load_next(const config::Se
 }
 
 Result<bool> ReloadableTls::refresh(TimestampMs now) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const config::SecuritySettings settings = wanted_;
   const bool settings_changed = std::exchange(settings_changed_, false);
   const bool retry = failure_ && std::abs(now - tried_at_) >= kRetryMs;
@@ -122,7 +122,7 @@ std::string ReloadableTls::why_closed(TimestampMs now) const {
 }
 
 std::optional<std::string> ReloadableTls::failure() const {
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   return failure_;
 }
 

@@ -10,7 +10,7 @@ constexpr size_t kBytesOfEntry = 4 << 10;  // more than it needs, so that there 
 admin::HttpResponse SharedAnswers::get(const std::string& question, std::chrono::milliseconds lifetime,
                                        const std::function<admin::HttpResponse()>& make) {
   std::promise<admin::HttpResponse> promise;
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   std::shared_ptr<Entry>& slot = entries_[question];
   const bool is_mine = !slot || slot->expires <= now_();
   if (is_mine) slot = std::make_shared<Entry>(Entry{promise.get_future().share()});
@@ -25,7 +25,7 @@ admin::HttpResponse SharedAnswers::get(const std::string& question, std::chrono:
 
 void SharedAnswers::keep(const std::string& question, const std::shared_ptr<Entry>& entry,
                          std::chrono::milliseconds lifetime) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const Time now = now_();
   entry->bytes = kBytesOfEntry + question.size() + entry->answer.get().body.size();
   size_t bytes = 0;
@@ -35,7 +35,7 @@ void SharedAnswers::keep(const std::string& question, const std::shared_ptr<Entr
 }
 
 void SharedAnswers::forget() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   entries_.clear();
 }
 

@@ -3,9 +3,9 @@
 #pragma once
 #include <chrono>
 #include <future>
-#include <mutex>
 
 #include "tributary/admin/http_server.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::web {
 
@@ -34,8 +34,8 @@ class SharedAnswers {
             std::chrono::milliseconds lifetime);
 
   const std::function<Time()> now_;
-  std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<Entry>> entries_;
+  Mutex mutex_;
+  std::map<std::string, std::shared_ptr<Entry>> entries_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::web

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <mutex>
 #include <set>
 
 #include "tributary/admin/seal.h"
 #include "tributary/admin/url.h"
+#include "tributary/base/mutex.h"
 #include "tributary/base/text.h"
 #include "tributary/sasl/open_id.h"
 #include "tributary/sasl/scram.h"
@@ -26,18 +26,18 @@ class EndedSessions {
   using Key = std::pair<TimestampMs, std::string>;  // the expiry, and the cookie's code
 
   void add(Key key) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     keys_.insert(std::move(key));
     if (keys_.size() > kMostEndedSessions) keys_.erase(keys_.begin());
   }
   bool contains(const Key& key) const {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     return keys_.contains(key);
   }
 
  private:
-  mutable std::mutex mutex_;
-  std::set<Key> keys_;
+  mutable Mutex mutex_;
+  std::set<Key> keys_ GUARDED_BY(mutex_);
 };
 
 struct SignOnSettings {

@@ -4,6 +4,7 @@
 
 #include "account.h"
 #include "answers.h"
+#include "tributary/base/mutex.h"
 #include "tributary/cloud/digest.h"
 #include "tributary/cloud/key_cache.h"
 
@@ -36,12 +37,12 @@ class BlobApi final : public cloud::Api {
   const ClientOptions options_;
   cloud::KeyCache<Credentials> keys_;
   std::atomic<bool> is_old_ = false;  // The store has refused kVersion.
-  mutable std::mutex mutex_;
-  std::optional<Account> account_;  // of the first request; guarded by mutex_
+  mutable Mutex mutex_;
+  std::optional<Account> account_ GUARDED_BY(mutex_);  // of the first request
 };
 
 std::string BlobApi::endpoint() const {
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   const Account account = account_ ? *account_ : find_account(options_, {}).value_or(Account{});
   return account.origin + account.path;
 }
@@ -49,7 +50,7 @@ std::string BlobApi::endpoint() const {
 // A new connection string may bring a new key, but it must not move the archive.
 Result<Account> BlobApi::account_for(const Credentials& credentials) {
   TRIBUTARY_ASSIGN(Account account, find_account(options_, credentials));
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   if (!account_) account_ = account;
   if (account == *account_) return account;
   return fail(

@@ -28,13 +28,13 @@ const std::string* outside_of(const std::string& prefix, const Page& page) {
 }  // namespace
 
 void Bookmarks::add(const ListRequest& request, const std::string& first_key, const std::string& token) {
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   if (tokens_.size() >= kMostBookmarks) tokens_.clear();
   tokens_[{request.prefix, request.delimiter, first_key}] = token;
 }
 
 std::string Bookmarks::find(const ListRequest& request) const {
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   const auto behind = tokens_.upper_bound({request.prefix, request.delimiter, request.after});
   if (behind == tokens_.begin()) return "";
   const auto& [place, token] = *std::prev(behind);
@@ -42,7 +42,7 @@ std::string Bookmarks::find(const ListRequest& request) const {
 }
 
 void Bookmarks::clear() {
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   tokens_.clear();
 }
 

@@ -2,11 +2,11 @@
 // where a listing is to begin.
 #pragma once
 #include <map>
-#include <mutex>
 #include <set>
 #include <tuple>
 
 #include "sender.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::cloud {
 
@@ -25,8 +25,8 @@ class Bookmarks {
  private:
   using Place = std::tuple<std::string, std::string, std::string>;  // prefix, delimiter, first key
 
-  mutable std::mutex mutex_;
-  std::map<Place, std::string> tokens_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::map<Place, std::string> tokens_ GUARDED_BY(mutex_);
 };
 
 class Pager {

@@ -28,18 +28,18 @@ Prefix::Prefix(Client& client, std::string typed) : client_(client), typed_(std:
 }
 
 std::string Prefix::known() const {
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   return place_ ? place_->prefix : typed_;
 }
 
 // Several threads may ask the store at the same time. None of them waits for another's timeout.
 Result<std::string> Prefix::resolve(bool writes) {
   {
-    const std::scoped_lock lock(mutex_);
+    const Lock lock(mutex_);
     if (place_ && (place_->is_proved || !writes)) return place_->prefix;
   }
   TRIBUTARY_ASSIGN(Place found, ask_store());
-  const std::scoped_lock lock(mutex_);
+  const Lock lock(mutex_);
   if (!place_ || !place_->is_proved) place_ = std::move(found);
   if (place_->is_proved || !writes) return place_->prefix;
   return typed_;  // The store refuses all writes, and tells the caller why.

@@ -6,6 +6,7 @@
 #include "listing.h"
 #include "signer.h"
 #include "store_error.h"
+#include "tributary/base/mutex.h"
 #include "tributary/cloud/digest.h"
 #include "tributary/cloud/key_cache.h"
 
@@ -33,7 +34,7 @@ class S3Api final : public cloud::Api {
 
  private:
   std::string region() const {
-    const std::scoped_lock lock(mutex_);
+    const Lock lock(mutex_);
     return region_;
   }
   void add_amazon_headers(const cloud::Call& call, http::Headers& headers) const;
@@ -42,8 +43,8 @@ class S3Api final : public cloud::Api {
   const ClientOptions options_;
   const bool is_google_;
   cloud::KeyCache<Credentials> keys_;
-  mutable std::mutex mutex_;
-  std::string region_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::string region_ GUARDED_BY(mutex_);
   std::atomic<Checksum> checksum_;
 };
 
@@ -101,7 +102,7 @@ cloud::Failure S3Api::explain(const cloud::Call& call, const http::Request& requ
     failure.error.message += fmt::format("; also check that account {} owns the bucket", options_.owner);
   if (const std::string right = error.right_region();
       options_.region_is_guess && !right.empty() && right != asked_region) {
-    const std::scoped_lock lock(mutex_);
+    const Lock lock(mutex_);
     region_ = right;
     failure.remedy = cloud::Remedy::kOtherForm;
   } else if (request.headers.contains(kCrcHeader) && error.may_refuse_checksum()) {
