@@ -54,6 +54,7 @@ simulated_world(replication 300 tributary_replica)
 target_sources(replication_world PRIVATE ${CMAKE_SOURCE_DIR}/src/broker/api/fetch_session.cc)
 simulated_world(quorum 300 tributary_quorum)
 simulated_world(controller 50 quorum_world tributary_control)
+target_include_directories(controller_world PRIVATE ${CMAKE_SOURCE_DIR}/src/core/control)
 
 file(GLOB txn_sources CONFIGURE_DEPENDS txn/*.cc)
 add_library(txn_main OBJECT)
