@@ -25,7 +25,7 @@ include(TributaryRooms)
 tributary_room(base LINKS tl_expected isal fmt::fmt re2)
 tributary_room(wire LINKS tributary_base lz4 zstd snappy z)
 tributary_room(security LINKS tributary_wire)
-tributary_room(config COLD ALONE marathon settings_.* units LINKS tributary_security yaml-cpp nlohmann_json::nlohmann_json)
+tributary_room(config COLD ALONE daemon_arguments marathon settings_.* units LINKS tributary_security yaml-cpp nlohmann_json::nlohmann_json)
 
 tributary_room(core/reports COLD LINKS tributary_security nlohmann_json::nlohmann_json)
 tributary_room(core/storage FOLDERS fs segment cleaner log ALONE posix_file_system LINKS tributary_wire)
@@ -47,7 +47,7 @@ tributary_room(io/http COLD LINKS tributary_base curl)
 tributary_room(stores/cloud COLD LINKS tributary_http crypto nlohmann_json::nlohmann_json)
 tributary_room(io/sasl COLD LINKS tributary_config tributary_security tributary_cloud gssapi_krb5 krb5)
 tributary_room(core/declared COLD LINKS tributary_link tributary_sasl)
-tributary_room(io/client LINKS tributary_transport tributary_sasl rdkafka)
+tributary_room(io/client LINKS tributary_transport tributary_sasl)
 tributary_room(io/net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 
 tributary_room(stores/s3 COLD LINKS tributary_cloud pugixml)
@@ -68,10 +68,10 @@ tributary_room(operator/ops COLD FOLDERS common cluster moves access transaction
 tributary_room(operator/audit COLD LINKS tributary_ops)
 tributary_room(operator/web COLD LINKS tributary_ops tributary_admin)
 tributary_room(operator/cli COLD FOLDERS common cluster topics access links archive groups platform records
-               TOGETHER .*_commands completion daemon_arguments man_page program run
+               TOGETHER .*_commands completion man_page program run
                LINKS tributary_ops tributary_audit tributary_platform rdkafka)
 
-tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_web tributary_cli tributary_config nlohmann_json::nlohmann_json)
+tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_web tributary_config nlohmann_json::nlohmann_json)
 target_compile_definitions(tributaryd PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")
 tributary_program(tributary operator/cli/main LINKS tributary_cli)
 

@@ -34,6 +34,13 @@ int followers(uint8_t first) {
   return first >= 0xf0 && first < 0xf5 ? 3 : -1;
 }
 
+std::string with_letters_moved(std::string_view text, char from, char to) {
+  std::string moved(text);
+  for (char& c : moved)
+    if (c >= from && c <= from + ('z' - 'a')) c = static_cast<char>(c - from + to);
+  return moved;
+}
+
 }  // namespace
 
 std::vector<std::string> split(std::string_view text, char separator) {
@@ -67,10 +74,8 @@ std::string printable(std::string text) {
   return text;
 }
 
-std::string to_upper(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<uint8_t>(c)));
-  return text;
-}
+std::string to_upper(std::string_view text) { return with_letters_moved(text, 'a', 'A'); }
+std::string to_lower(std::string_view text) { return with_letters_moved(text, 'A', 'a'); }
 
 bool is_utf8(std::string_view text) {
   for (size_t i = 0; i < text.size();) {

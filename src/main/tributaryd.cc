@@ -15,15 +15,15 @@
 #include "ready.h"
 #include "safe_stop.h"
 #include "signals.h"
+#include "tributary/base/streams.h"
 #include "tributary/broker/adopt_check.h"
 #include "tributary/broker/broker.h"
 #include "tributary/broker/check_links.h"
 #include "tributary/broker/check_security.h"
 #include "tributary/broker/protocol_docs.h"
 #include "tributary/broker/rebuild_quorum.h"
-#include "tributary/cli/daemon_arguments.h"
-#include "tributary/cli/streams.h"
 #include "tributary/config/archive_store.h"
+#include "tributary/config/daemon_arguments.h"
 #include "tributary/config/document.h"
 #include "tributary/config/load.h"
 #include "tributary/config/machine.h"
@@ -36,7 +36,7 @@
 namespace tributary {
 namespace {
 
-using cli::DaemonArguments;
+using config::DaemonArguments;
 
 constexpr std::string_view kVersion = TRIBUTARY_VERSION;
 
@@ -185,7 +185,7 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
 }
 
 // Returns the exit code.
-int print_result(std::string_view text) { return cli::print_whole(text) ? 0 : 1; }
+int print_result(std::string_view text) { return print_whole(text) ? 0 : 1; }
 
 // Checks the directory of --adopt-check. If log.dirs does not contain it, the directory replaces log.dirs.
 int check_adoption(const DaemonArguments& arguments) {
@@ -212,28 +212,32 @@ int rebuild_quorum(const config::Values& values, bool dry_run) {
   const auto report = broker::rebuild_quorum(values, SystemClock(), dry_run);
   const int printed = print_result(report.text);
   if (report.outcome) return printed;
-  cli::print_error(
-      fmt::format("tributaryd: cannot rebuild the quorum: {}\n", report.outcome.error().message));
+  print_error(fmt::format("tributaryd: cannot rebuild the quorum: {}\n", report.outcome.error().message));
   return exit_code_of(report.outcome.error());
 }
 
 int configure_and_run(const DaemonArguments& arguments) {
+  if (arguments.version || arguments.help) {
+    const bool is_printed =
+        print_whole(arguments.version ? fmt::format("{}\n", kVersion) : config::daemon_help());
+    return is_printed ? 0 : config::kExitConfigError;
+  }
   if (arguments.print_defaults) return print_result(config::print_defaults());
   if (arguments.print_docs) return print_result(config::config_docs_markdown());
   if (arguments.print_protocol) return print_result(broker::protocol_docs_markdown());
   if (!arguments.adopt_check.empty()) return check_adoption(arguments);
   auto loaded = load(sources_of(arguments));
   if (!loaded.errors.empty()) {
-    cli::print_error(fmt::format("tributaryd: configuration error\n{}", config::describe(loaded.errors)));
+    print_error(fmt::format("tributaryd: configuration error\n{}", config::describe(loaded.errors)));
     return config::kExitConfigError;
   }
   if (arguments.check_config) {
-    for (const auto& warning : loaded.warnings) cli::print_error(fmt::format("warning: {}\n", warning));
+    for (const auto& warning : loaded.warnings) print_error(fmt::format("warning: {}\n", warning));
     return print_result("configuration is valid\n");
   }
   if (arguments.rebuild_quorum) return rebuild_quorum(loaded.values, arguments.dry_run);
   if (const Status located = config::locate(loaded.values, real_neighbours()); !located) {
-    cli::print_error(fmt::format("tributaryd: {}\n", located.error().message));
+    print_error(fmt::format("tributaryd: {}\n", located.error().message));
     return exit_code_of(located.error());
   }
   set_up_logging(loaded.values);
@@ -246,9 +250,10 @@ int configure_and_run(const DaemonArguments& arguments) {
 }  // namespace tributary
 
 int main(int argc, char** argv) {
-  tributary::cli::reserve_standard_streams();
+  tributary::reserve_standard_streams();
   tributary::block_signals();
-  const auto arguments = tributary::cli::parse_daemon_arguments(argc, argv);
+  const auto arguments = tributary::config::parse_daemon_arguments({argv + 1, argv + argc});
   if (arguments) return tributary::configure_and_run(*arguments);
-  return arguments.error().code == tributary::Errc::kCancelled ? 0 : tributary::config::kExitConfigError;
+  tributary::print_error(arguments.error().message + "\nRun with --help for more information.\n");
+  return tributary::config::kExitConfigError;
 }

@@ -19,7 +19,9 @@ std::optional<std::string> nearest(std::string_view name, const std::vector<std:
 // Replaces control characters by '?', so that a name cannot control the terminal.
 std::string printable(std::string text);
 
-std::string to_upper(std::string text);  // only ASCII letters
+// These change only ASCII letters.
+std::string to_upper(std::string_view text);
+std::string to_lower(std::string_view text);
 
 bool is_utf8(std::string_view text);
 std::string to_base64(std::string_view bytes);

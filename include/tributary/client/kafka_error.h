@@ -1,6 +1,5 @@
 // Describes Kafka's error codes.
 #pragma once
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -8,7 +7,7 @@
 
 namespace tributary::client {
 
-// Returns "NAME: message". If the broker sent no message, librdkafka's text for the code is used.
+// Returns "NAME: message". If the broker sent no message, the code is put in words.
 std::string describe(wire::ErrorCode code, std::string_view message);
 
 }  // namespace tributary::client

@@ -8,8 +8,8 @@
 #include "completion.h"
 #include "program.h"
 #include "repeats.h"
+#include "tributary/base/streams.h"
 #include "tributary/base/text.h"
-#include "tributary/cli/streams.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/groups.h"
 

@@ -4,7 +4,6 @@
 #include "operator/cli/common/commands.h"
 #include "operator/cli/program.h"
 #include "tributary/base/text.h"
-#include "tributary/cli/daemon_arguments.h"
 
 namespace tributary::cli {
 namespace {
@@ -77,23 +76,6 @@ TEST(Repeats, EveryOptionOfEveryCommand_AddsUpOrIsRefused) {
   size_t walked = 0;
   walk_commands(*make_program(session), {}, walked);
   EXPECT_GT(walked, 250);
-}
-
-Result<DaemonArguments> daemon_arguments(Words words) {
-  std::vector<char*> arguments;
-  for (std::string& word : words) arguments.push_back(word.data());
-  return parse_daemon_arguments(static_cast<int>(arguments.size()), arguments.data());
-}
-
-TEST(Repeats, OptionsOfTheDaemon_AddUpOrAreRefused) {
-  const auto lists = daemon_arguments(
-      {"tributaryd", "--config=a", "--properties=a", "--set=a", "--config=b", "--properties=b", "--set=b"});
-  ASSERT_TRUE(lists);
-  for (const Words& list : {lists->yaml_files, lists->properties_files, lists->overrides})
-    EXPECT_EQ(list, (Words{"a", "b"}));
-  for (const std::string name : {"--adopt-check", "--ready-fd", "--check-config"})
-    EXPECT_EQ(daemon_arguments({"tributaryd", name + "=1", name + "=0"}).error().message,
-              name + " is given more than once; give it once");
 }
 
 }  // namespace

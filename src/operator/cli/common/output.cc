@@ -8,8 +8,8 @@
 #include <cstring>
 #include <utility>
 
+#include "tributary/base/streams.h"
 #include "tributary/base/text.h"
-#include "tributary/cli/streams.h"
 #include "tributary/client/kafka_error.h"
 
 namespace tributary::cli {

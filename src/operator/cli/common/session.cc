@@ -1,7 +1,7 @@
 #include "common/session.h"
 
+#include "tributary/base/streams.h"
 #include "tributary/base/time_text.h"
-#include "tributary/cli/streams.h"
 
 namespace tributary::cli {
 

@@ -1,10 +1,10 @@
 #include <csignal>
 
+#include "tributary/base/streams.h"
 #include "tributary/cli/run.h"
-#include "tributary/cli/streams.h"
 
 int main(int argc, char** argv) {
-  tributary::cli::reserve_standard_streams();
+  tributary::reserve_standard_streams();
   std::signal(SIGPIPE, SIG_IGN);  // a write fails if the reader has left
   std::signal(SIGXFSZ, SIG_IGN);  // or if the file has reached its limit
   return tributary::cli::run(argc, argv);

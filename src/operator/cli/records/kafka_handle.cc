@@ -7,7 +7,7 @@
 #include <future>
 #include <thread>
 
-#include "tributary/cli/streams.h"
+#include "tributary/base/streams.h"
 #include "tributary/client/kafka_error.h"
 
 namespace tributary::cli {

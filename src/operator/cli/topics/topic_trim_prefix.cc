@@ -7,7 +7,7 @@
 
 #include "common/commands.h"
 #include "topics/topic_tables.h"
-#include "tributary/cli/streams.h"
+#include "tributary/base/streams.h"
 #include "tributary/client/interrupt.h"
 
 namespace tributary::cli {

@@ -1,4 +1,4 @@
-#include "tributary/cli/streams.h"
+#include "tributary/base/streams.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -8,7 +8,7 @@
 #include <cstdio>
 #include <cstring>
 
-namespace tributary::cli {
+namespace tributary {
 
 // open() returns the lowest free number.
 void reserve_standard_streams() {
@@ -26,4 +26,4 @@ bool print_whole(std::string_view text) {
   return false;
 }
 
-}  // namespace tributary::cli
+}  // namespace tributary

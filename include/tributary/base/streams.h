@@ -2,7 +2,7 @@
 #pragma once
 #include <string_view>
 
-namespace tributary::cli {
+namespace tributary {
 
 // To be called first. A closed stream would give its number to the next socket or file, which then got what
 // is printed. Afterwards its number is taken, and using it fails.
@@ -13,4 +13,4 @@ void print_error(std::string_view text);
 // Returns false, and says why, if standard output has not taken all of it.
 bool print_whole(std::string_view text);
 
-}  // namespace tributary::cli
+}  // namespace tributary
