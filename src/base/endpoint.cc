@@ -44,6 +44,11 @@ std::string with_brackets(std::string_view host) {
   return is_bare ? fmt::format("[{}]", host) : std::string(host);
 }
 
+bool is_address(const std::string& host) {
+  in6_addr address{};
+  return inet_pton(AF_INET, host.c_str(), &address) == 1 || inet_pton(AF_INET6, host.c_str(), &address) == 1;
+}
+
 bool is_loopback(std::string_view host) {
   return host == "localhost" || host.starts_with("localhost.") || host.starts_with("127.") || host == "::1";
 }

@@ -38,6 +38,17 @@ template Result<nlohmann::ordered_json> parse_json(std::string_view);
 template nlohmann::json read_json(std::string_view);
 template nlohmann::ordered_json read_json(std::string_view);
 
+std::string text_member(const nlohmann::json& object, const std::string& name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
+std::string text_or_number(const nlohmann::json& object, const std::string& name) {
+  const auto found = object.find(name);
+  const bool is_number = found != object.end() && found->is_number_unsigned();
+  return is_number ? std::to_string(found->get<uint64_t>()) : text_member(object, name);
+}
+
 std::string json_text(const nlohmann::json& json, int indent) { return print(json, indent); }
 std::string json_text(const nlohmann::ordered_json& json, int indent) { return print(json, indent); }
 

@@ -4,35 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <boost/nowide/utf/utf.hpp>
 #include <numeric>
 
 namespace tributary {
 namespace {
 
 constexpr std::string_view kBase64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-// Computes Levenshtein's distance.
-size_t distance(std::string_view a, std::string_view b) {
-  std::vector<size_t> row(b.size() + 1);
-  std::iota(row.begin(), row.end(), size_t{0});
-  for (size_t i = 0; i < a.size(); ++i) {
-    size_t diagonal = std::exchange(row[0], i + 1);
-    for (size_t j = 0; j < b.size(); ++j) {
-      const size_t change = diagonal + (a[i] == b[j] ? 0 : 1);
-      diagonal = row[j + 1];
-      row[j + 1] = std::min({change, row[j] + 1, row[j + 1] + 1});
-    }
-  }
-  return row.back();
-}
-
-// Returns how many bytes follow a first byte of UTF-8, or -1 if no character begins with it.
-int followers(uint8_t first) {
-  if (first < 0x80) return 0;
-  if (first >= 0xc2 && first < 0xe0) return 1;
-  if (first >= 0xe0 && first < 0xf0) return 2;
-  return first >= 0xf0 && first < 0xf5 ? 3 : -1;
-}
 
 std::string with_letters_moved(std::string_view text, char from, char to) {
   std::string moved(text);
@@ -42,6 +20,11 @@ std::string with_letters_moved(std::string_view text, char from, char to) {
 }
 
 }  // namespace
+
+std::string_view trim(std::string_view text, std::string_view blanks) {
+  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
+  return text.substr(0, text.find_last_not_of(blanks) + 1);
+}
 
 std::vector<std::string> split(std::string_view text, char separator) {
   std::vector<std::string> pieces;
@@ -57,12 +40,26 @@ std::string join(const std::vector<int32_t>& numbers, std::string_view separator
   return fmt::format("{}", fmt::join(numbers, separator));
 }
 
+size_t edit_distance(std::string_view a, std::string_view b) {
+  std::vector<size_t> row(b.size() + 1);
+  std::iota(row.begin(), row.end(), size_t{0});
+  for (size_t i = 0; i < a.size(); ++i) {
+    size_t diagonal = std::exchange(row[0], i + 1);
+    for (size_t j = 0; j < b.size(); ++j) {
+      const size_t change = diagonal + (a[i] == b[j] ? 0 : 1);
+      diagonal = row[j + 1];
+      row[j + 1] = std::min({change, row[j] + 1, row[j + 1] + 1});
+    }
+  }
+  return row.back();
+}
+
 std::optional<std::string> nearest(std::string_view name, const std::vector<std::string>& names) {
   const std::string* best = nullptr;
   size_t best_distance =
       name.size() < 4 ? 2 : std::max<size_t>(2, name.size() / 3) + 1;  // two letters swapped are 2
   for (const std::string& other : names) {
-    if (const size_t d = distance(name, other); d < best_distance) best = &other, best_distance = d;
+    if (const size_t d = edit_distance(name, other); d < best_distance) best = &other, best_distance = d;
   }
   return best == nullptr ? std::nullopt : std::optional(*best);
 }
@@ -78,20 +75,9 @@ std::string to_upper(std::string_view text) { return with_letters_moved(text, 'a
 std::string to_lower(std::string_view text) { return with_letters_moved(text, 'A', 'a'); }
 
 bool is_utf8(std::string_view text) {
-  for (size_t i = 0; i < text.size();) {
-    const auto byte = [&](size_t at) { return static_cast<uint8_t>(text[at]); };
-    const int more = followers(byte(i));
-    if (more < 0 || i + static_cast<size_t>(more) >= text.size()) return false;
-    for (int k = 1; k <= more; ++k) {
-      if ((byte(i + static_cast<size_t>(k)) & 0xc0) != 0x80) return false;
-    }
-    if (more > 0) {  // refuses overlong forms, surrogates and what is beyond U+10FFFF
-      const uint8_t second = byte(i + 1);
-      if ((byte(i) == 0xe0 && second < 0xa0) || (byte(i) == 0xed && second >= 0xa0)) return false;
-      if ((byte(i) == 0xf0 && second < 0x90) || (byte(i) == 0xf4 && second >= 0x90)) return false;
-    }
-    i += static_cast<size_t>(more) + 1;
-  }
+  namespace utf = boost::nowide::utf;
+  for (const char* at = text.data(); at != text.data() + text.size();)
+    if (utf::utf_traits<char>::decode(at, text.data() + text.size()) >= utf::incomplete) return false;
   return true;
 }
 

@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <fstream>
 
 namespace tributary {
 namespace {
@@ -18,6 +19,17 @@ tl::unexpected<Error> cannot(std::string_view verb, const fs::path& path) {
 }
 
 }  // namespace
+
+Result<std::string> read_whole(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  std::string text;
+  // Unlike an iterator, read() does not throw if the path names a directory.
+  for (std::array<char, 4096> piece; file.read(piece.data(), piece.size()).gcount() > 0;)
+    text.append(piece.data(), static_cast<size_t>(file.gcount()));
+  if (!file.is_open() || file.bad())
+    return fail(Errc::kIo, fmt::format("cannot read {}: {}", path, std::strerror(errno)));
+  return text;
+}
 
 Result<Descriptor> lock_directory(const fs::path& directory) {
   std::error_code error;

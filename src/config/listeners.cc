@@ -27,12 +27,12 @@ Result<ProtocolMap> protocol_map(const Values& values) {
     const std::string_view text = pair;
     if (colon == std::string::npos || colon == 0)
       return wrong(fmt::format("expected NAME:PROTOCOL in listener.security.protocol.map, got \"{}\"", pair));
-    const auto protocol = parse_protocol(upper(trim(text.substr(colon + 1))));
+    const auto protocol = parse_protocol(to_upper(trim(text.substr(colon + 1))));
     if (!protocol)
       return wrong(
           fmt::format("unknown security protocol \"{}\"; use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL",
                       trim(text.substr(colon + 1))));
-    if (!map.emplace(upper(trim(text.substr(0, colon))), *protocol).second)
+    if (!map.emplace(to_upper(trim(text.substr(0, colon))), *protocol).second)
       return wrong(
           fmt::format("listener.security.protocol.map contains {} twice", trim(text.substr(0, colon))));
   }
@@ -53,7 +53,7 @@ class Resolver {
   Result<Listeners> resolve() {
     TRIBUTARY_ASSIGN(map_, protocol_map(values_));
     for (const std::string& name : values_.get_list("controller.listener.names"))
-      result_.controller.push_back(upper(name));
+      result_.controller.push_back(to_upper(name));
     add_controller_protocols();
     TRIBUTARY_ASSIGN(result_.bind, parse_all("listeners"));
     TRIBUTARY_TRY(check_ports());
@@ -167,7 +167,7 @@ class Resolver {
     if (named && values_.is_set("security.inter.broker.protocol"))
       return wrong("set either inter.broker.listener.name or security.inter.broker.protocol, not both");
     result_.inter_broker =
-        upper(values_.get_string(named ? "inter.broker.listener.name" : "security.inter.broker.protocol"));
+        to_upper(values_.get_string(named ? "inter.broker.listener.name" : "security.inter.broker.protocol"));
     if (!has_role("broker") || find(result_.advertised, result_.inter_broker)) return {};
     if (named)
       return wrong(fmt::format("inter.broker.listener.name is {}, which is not an advertised listener",
@@ -213,7 +213,7 @@ class Resolver {
 
 std::optional<SecurityProtocol> parse_protocol(std::string_view name) {
   for (const auto& [known, protocol] : kProtocols)
-    if (known == upper(name)) return protocol;
+    if (known == to_upper(name)) return protocol;
   return std::nullopt;
 }
 
@@ -232,7 +232,7 @@ Result<Listener> parse_listener(std::string_view setting, std::string_view text)
   const auto port = parse_integer(*address.port);
   if (!port || *port < 0 || *port > 65535) return complain("the port must be a number from 0 to 65535");
   if (!good_host(address.host)) return complain("the host contains invalid characters");
-  return Listener{upper(trim(text.substr(0, scheme))), std::string(address.host),
+  return Listener{to_upper(trim(text.substr(0, scheme))), std::string(address.host),
                   static_cast<uint16_t>(*port), SecurityProtocol::kPlaintext};
 }
 

@@ -62,12 +62,6 @@ std::string from_latin1(std::string_view text) {
   return utf8;
 }
 
-bool is_utf8(std::string_view text) {
-  for (const char* at = text.data(); at != text.data() + text.size();)
-    if (utf::utf_traits<char>::decode(at, text.data() + text.size()) >= utf::incomplete) return false;
-  return true;
-}
-
 // Reads each file, and calls load_text(path, text) with its text in UTF-8.
 template <typename Load>
 void each_file(const std::vector<std::string>& paths, Utf16 utf16, const Surroundings& surroundings,

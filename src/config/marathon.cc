@@ -67,7 +67,7 @@ class Ports {
 
 // Returns the listeners that others connect to. Nobody connects to the listener of a single controller.
 std::vector<Listener> listeners_in(const Values& values, std::string_view setting) {
-  const auto controllers = split_list(upper(values.get_string("controller.listener.names")));
+  const auto controllers = split_list(to_upper(values.get_string("controller.listener.names")));
   std::vector<Listener> listeners;
   for (const std::string& text : values.get_list(setting)) {
     const auto listener = parse_listener(setting, text);

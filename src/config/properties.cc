@@ -1,5 +1,8 @@
 #include "tributary/config/properties.h"
 
+#include <boost/nowide/utf/utf.hpp>
+#include <charconv>
+
 namespace tributary::config {
 namespace {
 
@@ -37,36 +40,10 @@ class Lines {
   int number_ = 0;
 };
 
-void append_utf8(std::string& out, uint32_t code) {
-  if (code < 0x80) {
-    out.push_back(static_cast<char>(code));
-  } else if (code < 0x800) {
-    out.push_back(static_cast<char>(0xC0 | code >> 6));
-    out.push_back(static_cast<char>(0x80 | (code & 0x3F)));
-  } else {
-    out.push_back(static_cast<char>(0xE0 | code >> 12));
-    out.push_back(static_cast<char>(0x80 | (code >> 6 & 0x3F)));
-    out.push_back(static_cast<char>(0x80 | (code & 0x3F)));
-  }
-}
-
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
 // Reads the four hex digits after \u, which begin at `at`. Returns false if they are not there.
 bool unicode_escape(std::string_view text, size_t at, uint32_t& code) {
-  if (text.size() - at < 4) return false;
-  code = 0;
-  for (size_t i = at; i < at + 4; ++i) {
-    const int digit = hex_digit(text[i]);
-    if (digit < 0) return false;
-    code = code << 4 | static_cast<uint32_t>(digit);
-  }
-  return true;
+  const char* digits = text.data() + at;
+  return text.size() - at >= 4 && std::from_chars(digits, digits + 4, code, 16).ptr == digits + 4;
 }
 
 std::string unescape(std::string_view text) {
@@ -82,7 +59,7 @@ std::string unescape(std::string_view text) {
     if (const size_t which = kFrom.find(escaped); which != std::string_view::npos) {
       out.push_back(kTo[which]);
     } else if (escaped == 'u' && unicode_escape(text, i + 1, code)) {
-      append_utf8(out, code);
+      boost::nowide::utf::utf_traits<char>::encode(code, std::back_inserter(out));
       i += 4;
     } else {
       out.push_back(escaped);

@@ -18,7 +18,7 @@ struct Server {
     const size_t at = text.find('@');
     if (at != std::string_view::npos) id = parse_number<int32_t>(text.substr(0, at));
     const AddressParts address = split_address(text.substr(at + 1));
-    host = lower(address.host);
+    host = to_lower(address.host);
     port = parse_number<uint16_t>(address.port.value_or(""));
   }
 
@@ -31,11 +31,11 @@ class ThisNode {
  public:
   ThisNode(const Values& values, const Listeners& listeners, const Surroundings& surroundings)
       : id_(node_id(values)),
-        hostname_(lower(trim(surroundings.read_file("/proc/sys/kernel/hostname").value_or("")))),
+        hostname_(to_lower(trim(surroundings.read_file("/proc/sys/kernel/hostname").value_or("")))),
         surroundings_(surroundings) {
     for (const auto* list : {&listeners.bind, &listeners.advertised, &listeners.controller_advertised}) {
       for (const Listener& listener : *list) {
-        if (!listener.host.empty()) hosts_.push_back(lower(listener.host));
+        if (!listener.host.empty()) hosts_.push_back(to_lower(listener.host));
         if (std::ranges::find(listeners.controller, listener.name) != listeners.controller.end())
           ports_.push_back(listener.port);
       }

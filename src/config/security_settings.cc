@@ -22,9 +22,9 @@ SecuritySettings::SecuritySettings(const Values& values, std::vector<std::string
 
 SecuritySettings SecuritySettings::of_listener(const Values& values, std::string_view listener,
                                                std::string_view mechanism) {
-  const std::string prefix = fmt::format("listener.name.{}.", lower(listener));
+  const std::string prefix = fmt::format("listener.name.{}.", to_lower(listener));
   if (mechanism.empty()) return {values, {prefix, ""}};
-  return {values, {fmt::format("{}{}.", prefix, lower(mechanism)), prefix, ""}};
+  return {values, {fmt::format("{}{}.", prefix, to_lower(mechanism)), prefix, ""}};
 }
 
 std::optional<std::string> SecuritySettings::find(std::string_view key) const {

@@ -5,19 +5,15 @@
 #include <string_view>
 #include <vector>
 
+#include "tributary/base/text.h"
 #include "tributary/config/nearest.h"
 
 namespace tributary::config {
-
-std::string_view trim(std::string_view text);
 
 // Returns the trimmed elements between commas, and none for an empty text.
 std::vector<std::string> split_list(std::string_view text);
 
 std::string join_list(const std::vector<std::string>& elements);
-
-std::string upper(std::string_view text);
-std::string lower(std::string_view text);
 
 // Parses decimal notation with an optional exponent. The whole text must match; hex and infinities do not.
 std::optional<double> parse_double(std::string_view text);

@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-
 #include "text.h"
+#include "tributary/base/parse_number.h"
 
 namespace tributary::config {
 namespace {
@@ -81,10 +80,7 @@ std::string duration_with_unit(int64_t ms) {
 
 std::optional<int64_t> parse_integer(std::string_view text) {
   if (text.size() > 1 && text[0] == '+' && text[1] != '-') text.remove_prefix(1);
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
+  return parse_number<int64_t>(text);
 }
 
 std::optional<int64_t> parse_with_unit(std::string_view text, Unit unit) {

@@ -61,7 +61,7 @@ Status check_choice(const Rule& rule, std::string_view value) {
   if (choices.empty()) return {};
   const bool any_case = rule.allowed.starts_with('~');
   const auto matches = [&](std::string_view choice) {
-    return any_case ? lower(choice) == lower(value) : choice == value;
+    return any_case ? to_lower(choice) == to_lower(value) : choice == value;
   };
   if (std::ranges::any_of(choices, matches)) return {};
   return invalid(rule, value,
@@ -89,7 +89,7 @@ int64_t largest(ValueType type) {
 std::string number_complaint(const Rule& rule, Syntax syntax) {
   const std::string_view example = unit_example(rule.unit);
   if (syntax == Syntax::kUnits && !example.empty()) return fmt::format("expected {}", example);
-  return fmt::format("Not a number of type {}", upper(type_name(rule.type)));
+  return fmt::format("Not a number of type {}", to_upper(type_name(rule.type)));
 }
 
 Normal normal_integer(const Rule& rule, std::string_view value, Syntax syntax) {
@@ -112,7 +112,7 @@ Normal normal_double(const Rule& rule, std::string_view value, Syntax syntax) {
 }
 
 Normal normal_boolean(const Rule& rule, std::string_view value) {
-  std::string text = lower(value);
+  std::string text = to_lower(value);
   if (text == "true" || text == "false") return text;
   return invalid(rule, value, "Expected value to be either true or false");
 }

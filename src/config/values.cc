@@ -1,20 +1,19 @@
 #include "tributary/config/values.h"
 
-#include <charconv>
 #include <limits>
 
 #include "text.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/config/setting.h"
 
 namespace tributary::config {
 namespace {
 
 int64_t to_integer(std::string_view name, const std::string& text) {
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  TRIBUTARY_ASSERT(error == std::errc{} && end == text.data() + text.size(), "{} is {}", name, text);
-  return number;
+  const auto number = parse_number<int64_t>(text);
+  TRIBUTARY_ASSERT(number.has_value(), "{} is {}", name, text);
+  return *number;
 }
 
 std::string existing(const Values& values, std::string_view name) {

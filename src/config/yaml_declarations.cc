@@ -111,7 +111,7 @@ class DeclarationReader {
 
   // Returns whether the field has the second word. The first is its default.
   bool chooses(const YamlNode* node, std::string_view usual, std::string_view other) {
-    const std::string word = lower((node ? text(*node) : std::nullopt).value_or(std::string(usual)));
+    const std::string word = to_lower((node ? text(*node) : std::nullopt).value_or(std::string(usual)));
     if (word != usual && word != other) error(node->position, fmt::format("expected {} or {}", usual, other));
     return word == other;
   }
@@ -190,7 +190,7 @@ class DeclarationReader {
     const std::set<std::string> both{"SCRAM-SHA-256", "SCRAM-SHA-512"};
     std::set<std::string> chosen;
     if (const YamlNode* list = fields["mechanisms"]) {
-      for (const std::string& mechanism : texts(*list)) chosen.insert(upper(mechanism));
+      for (const std::string& mechanism : texts(*list)) chosen.insert(to_upper(mechanism));
       if (!std::ranges::includes(both, chosen))
         error(list->position, fmt::format("the mechanisms are {}", fmt::join(both, " and ")));
     }
@@ -201,13 +201,13 @@ class DeclarationReader {
 
   std::set<security::AclOperation> operations(const YamlNode& node, AclResourceType type) {
     std::vector<std::string> known{"all"};
-    for (const auto operation : operations_of(type)) known.push_back(lower(name_of(operation)));
+    for (const auto operation : operations_of(type)) known.push_back(to_lower(name_of(operation)));
     std::set<security::AclOperation> found;
     for (const std::string& word : texts(node)) {
       const auto operation = security::operation_named(word);
       found.insert(operation);
-      if (std::ranges::count(known, lower(name_of(operation))) == 0)
-        error(node.position, fmt::format("a {} has no operation {:?}; use {}", lower(name_of(type)), word,
+      if (std::ranges::count(known, to_lower(name_of(operation))) == 0)
+        error(node.position, fmt::format("a {} has no operation {:?}; use {}", to_lower(name_of(type)), word,
                                          fmt::join(known, ", ")));
     }
     return found;

@@ -39,7 +39,7 @@ class Converter {
       return nullptr;
     }
     if (!node.plain) return *text;
-    if (lower(*text) == "true" || lower(*text) == "false") return lower(*text) == "true";
+    if (to_lower(*text) == "true" || to_lower(*text) == "false") return to_lower(*text) == "true";
     if (const auto number = parse_integer(*text)) return *number;
     return *text;
   }

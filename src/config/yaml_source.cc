@@ -189,13 +189,13 @@ class YamlLoader {
   // A listener whose name is not a protocol is plaintext unless it sets a protocol.
   void remember_protocol(std::map<std::string_view, std::string>& fields, Position position) {
     const bool given = fields.contains("protocol");
-    if (!given && parse_protocol(upper(fields["name"]))) return;
+    if (!given && parse_protocol(to_upper(fields["name"]))) return;
     protocols_.push_back({fields["name"], given ? fields["protocol"] : "PLAINTEXT", position, given});
   }
 
   bool is_given_elsewhere(std::string_view name) const {
-    return std::ranges::any_of(protocols_,
-                               [&](const Protocol& p) { return p.given && upper(p.name) == upper(name); });
+    return std::ranges::any_of(
+        protocols_, [&](const Protocol& p) { return p.given && to_upper(p.name) == to_upper(name); });
   }
 
   // The file's map may name listeners that this node does not have, such as that of the controllers.
@@ -205,12 +205,12 @@ class YamlLoader {
     for (const Protocol& p : protocols_) {
       if (!p.given) continue;
       const auto is_its = [&](const std::string& pair) {
-        return upper(trim(pair.substr(0, pair.find(':')))) == upper(p.name);
+        return to_upper(trim(pair.substr(0, pair.find(':')))) == to_upper(p.name);
       };
       if (std::any_of(pairs.begin(), pairs.begin() + in_file, is_its))
         return error(p.position,
                      fmt::format("set protocols either here or in {}, not in both", kProtocolMap));
-      std::string pair = fmt::format("{}:{}", upper(p.name), upper(p.protocol));
+      std::string pair = fmt::format("{}:{}", to_upper(p.name), to_upper(p.protocol));
       if (std::ranges::count(pairs, pair) == 0) pairs.push_back(std::move(pair));
     }
     if (std::ssize(pairs) > in_file)
@@ -226,7 +226,7 @@ class YamlLoader {
     std::vector<std::string> pairs;
     for (const Protocol& p : protocols_) {
       if (!p.given && is_given_elsewhere(p.name)) continue;
-      std::string pair = fmt::format("{}:{}", upper(p.name), upper(p.protocol));
+      std::string pair = fmt::format("{}:{}", to_upper(p.name), to_upper(p.protocol));
       if (std::ranges::find(pairs, pair) == pairs.end()) pairs.push_back(std::move(pair));
     }
     for (const std::string& pair : split_list(*map.default_value)) {

@@ -28,6 +28,7 @@ std::optional<Endpoint> parse_endpoint(std::string_view text, uint16_t default_p
 std::string join_address(std::string_view host, uint16_t port);
 std::string with_brackets(std::string_view host);  // adds them to an IPv6 address that has none
 
+bool is_address(const std::string& host);  // IPv4 or IPv6, not a name
 bool is_loopback(std::string_view host);
 bool is_every_interface(std::string_view host);  // as the host of a listener
 // The address of a listener for the log: *:9092 is every interface.

@@ -18,6 +18,11 @@ Result<Json> parse_json(std::string_view bytes);
 template <typename Json = nlohmann::json>
 Json read_json(std::string_view text);
 
+// Returns a member that is a string, or "".
+std::string text_member(const nlohmann::json& object, const std::string& name);
+// The same, but a whole number counts too.
+std::string text_or_number(const nlohmann::json& object, const std::string& name);
+
 // Prints on one line, or indented by `indent` spaces. Bytes that are not UTF-8 become U+FFFD.
 std::string json_text(const nlohmann::json& json, int indent = -1);
 std::string json_text(const nlohmann::ordered_json& json, int indent = -1);

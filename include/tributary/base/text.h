@@ -1,4 +1,4 @@
-// These functions help several verbs with text. They are pure.
+// Small pure functions for text.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -8,11 +8,15 @@
 
 namespace tributary {
 
+// Returns a view of `text` without the blanks at both ends.
+std::string_view trim(std::string_view text, std::string_view blanks = " \t\r\n\f\v");
+
 // Returns the pieces between separators, without empty ones.
 std::vector<std::string> split(std::string_view text, char separator);
 
 std::string join(const std::vector<int32_t>& numbers, std::string_view separator);
 
+size_t edit_distance(std::string_view a, std::string_view b);  // Levenshtein's
 // Returns the most similar name, if it is similar enough to be what was meant.
 std::optional<std::string> nearest(std::string_view name, const std::vector<std::string>& names);
 

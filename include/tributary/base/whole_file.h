@@ -1,4 +1,4 @@
-// Writes the small files of the operator's commands. Each appears whole or not at all.
+// Reads and writes small files. One that is written appears whole or not at all.
 #pragma once
 #include <sys/types.h>
 
@@ -11,6 +11,8 @@
 namespace tributary {
 
 inline constexpr mode_t kPrivateMode = 0600, kPublicMode = 0644;
+
+Result<std::string> read_whole(const std::string& path);
 
 // Creates the directory if it is missing, and waits until no other process has its lock.
 Result<Descriptor> lock_directory(const std::filesystem::path& directory);

@@ -43,7 +43,4 @@ bool is_passing_oauth_fault(const http::Answer& answer);
 // Returns the first line of an OAuth error's description, fit for the log.
 std::string error_description(const nlohmann::json& error);
 
-// Returns a member of a JSON object that is a string or a whole number, as text. Returns "" for all else.
-std::string json_field(const nlohmann::json& object, const char* name);
-
 }  // namespace tributary::cloud

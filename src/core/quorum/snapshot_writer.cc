@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
+#include "tributary/base/parse_number.h"
 
 namespace tributary::quorum {
 namespace {
@@ -13,8 +13,8 @@ constexpr size_t kBatchTarget = 512 << 10;
 
 template <typename Number>
 bool parse_digits(std::string_view text, Number& out) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
-  return error == std::errc() && end == text.data() + text.size() && out >= 0;
+  out = parse_number<Number>(text).value_or(-1);
+  return out >= 0;
 }
 
 // Collects record values in batches and writes these to a file.

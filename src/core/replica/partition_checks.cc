@@ -3,19 +3,10 @@
 #include <fmt/ranges.h>
 
 #include "tributary/base/assert.h"
+#include "tributary/base/node_ids.h"
 #include "tributary/replica/partition.h"
 
 namespace tributary::replica {
-namespace {
-
-std::string ids_text(const std::vector<NodeId>& ids) {
-  std::vector<int32_t> numbers;
-  numbers.reserve(ids.size());
-  for (const NodeId id : ids) numbers.push_back(raw(id));
-  return fmt::format("{}", fmt::join(numbers, ","));
-}
-
-}  // namespace
 
 void Partition::check_invariants() const {
   TRIBUTARY_ASSERT(log_->start_offset() <= high_watermark_ && high_watermark_ <= log_->end_offset(), "{}",
@@ -49,8 +40,8 @@ std::string Partition::describe() const {
       "waiting           {} appends for the high watermark, {} for a sync, {} deletions\n",
       name().topic, name().partition, topic_id_.to_string(), role(), log_->start_offset(), log_->end_offset(),
       log_->recovery_point(), log_->size_bytes(), log_->directory(), high_watermark_, last_stable_offset(),
-      ids_text(state().replicas), ids_text(state().isr), state().partition_epoch, uncommitted_.size(),
-      awaiting_sync_.size(), awaiting_deletion_.size());
+      fmt::join(raw_ids(state().replicas), ","), fmt::join(raw_ids(state().isr), ","),
+      state().partition_epoch, uncommitted_.size(), awaiting_sync_.size(), awaiting_deletion_.size());
   if (isr_) text += isr_->describe(environment_.now_ms());
   return text;
 }

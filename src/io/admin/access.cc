@@ -1,6 +1,5 @@
 #include "tributary/admin/access.h"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
@@ -64,12 +63,6 @@ constexpr std::pair<std::string_view, std::string_view> kOlderRoutes[] = {
     {"POST", "/v1/links/*/rewind"}};
 constexpr std::string_view kProxyHeaders[] = {"forwarded", "x-forwarded-for", "x-real-ip"};
 
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<uint8_t>(c)));
-  return lower;
-}
-
 bool consists_of_letters_and(std::string_view text, std::string_view others) {
   return std::ranges::all_of(text, [&](char c) {
     return std::isalnum(static_cast<uint8_t>(c)) != 0 || others.find(c) != std::string_view::npos;
@@ -80,11 +73,6 @@ std::array<uint8_t, 32> digest_of(std::string_view text) {
   std::array<uint8_t, 32> digest{};
   SHA256(as_bytes(text).data(), text.size(), digest.data());
   return digest;
-}
-
-bool is_address(const std::string& host) {
-  in6_addr address{};
-  return inet_pton(AF_INET, host.c_str(), &address) == 1 || inet_pton(AF_INET6, host.c_str(), &address) == 1;
 }
 
 Role role_needed_by(const HttpRequest& request) {
@@ -124,7 +112,7 @@ bool predates_console(const HttpRequest& request) {
 
 std::optional<std::string> basic_credentials(std::string_view header) {
   constexpr std::string_view kScheme = "basic ";
-  if (in_lower_case(header.substr(0, kScheme.size())) != kScheme) return std::nullopt;
+  if (to_lower(header.substr(0, kScheme.size())) != kScheme) return std::nullopt;
   const std::string_view text =
       header.substr(std::min(header.find_first_not_of(' ', kScheme.size()), header.size()));
   const std::string_view digits = text.substr(0, text.find_last_not_of('=') + 1);
@@ -156,7 +144,7 @@ std::optional<std::string> host_of(std::string_view header) {
   if (host.ends_with('.')) host.remove_suffix(1);
   if (host.empty() || host.size() > kLongestHost || !consists_of_letters_and(host, ".-_:"))
     return std::nullopt;
-  return in_lower_case(host);
+  return to_lower(host);
 }
 
 HttpResponse Refusal::to_response() const {
@@ -238,8 +226,8 @@ bool Access::is_from_another_page(const HttpRequest& request) const {
   const auto origin = request.header("origin"), site = request.header("sec-fetch-site");
   if (!origin && !site) return false;
   if (!request.header(kBrowserHeader)) return true;
-  const std::string page = in_lower_case(origin.value_or("")),
-                    host = in_lower_case(request.header("host").value_or(""));
+  const std::string page = to_lower(origin.value_or("")),
+                    host = to_lower(request.header("host").value_or(""));
   if (page == "https://" + host || (!request.by_tls && page == "http://" + host)) return false;
   const size_t scheme = page.find("://");
   return site != "same-origin" || scheme == std::string::npos || !is_own_host(page.substr(scheme + 3));

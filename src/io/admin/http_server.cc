@@ -17,6 +17,7 @@
 #include "tributary/base/assert.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/json.h"
+#include "tributary/base/text.h"
 #include "workers.h"
 
 namespace tributary::admin {
@@ -73,9 +74,7 @@ HttpRequest to_request(const http::request<http::string_body>& request) {
                     std::string(request.method_string())};
   if (asked.method == "HEAD") asked.method = "GET";
   for (const auto& field : request) {
-    std::string name(field.name_string());
-    for (char& c : name) c = static_cast<char>(std::tolower(static_cast<uint8_t>(c)));
-    const auto [entry, is_first] = asked.headers.try_emplace(std::move(name));
+    const auto [entry, is_first] = asked.headers.try_emplace(to_lower(std::string_view(field.name_string())));
     entry->second.append(is_first ? "" : ",").append(std::string_view(field.value()));
   }
   return asked;

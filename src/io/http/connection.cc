@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/base/assert.h"
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
 
 namespace tributary::http {
 namespace {
@@ -71,7 +71,7 @@ struct Receiver {
   void take_headers() {
     curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &answer.status);
     for (curl_header* at = nullptr; (at = curl_easy_nextheader(easy, CURLH_HEADER, -1, at)) != nullptr;)
-      answer.headers[lower_case(at->name)] = at->value;
+      answer.headers[to_lower(at->name)] = at->value;
   }
 };
 

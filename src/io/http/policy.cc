@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/base/parse_number.h"
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
 
 namespace tributary::http {
 namespace {
@@ -25,7 +25,7 @@ class Url {
   }
   // Without the port if that is the scheme's usual one.
   std::string authority() const {
-    const std::string port = part(CURLUPART_PORT), host = lower_case(part(CURLUPART_HOST));
+    const std::string port = part(CURLUPART_PORT), host = to_lower(part(CURLUPART_HOST));
     const bool is_usual = port.empty() || port == (part(CURLUPART_SCHEME) == "https" ? "443" : "80");
     return is_usual ? host : host + ":" + port;
   }
@@ -57,7 +57,7 @@ bool is_passing_status(long status) {
 }
 
 std::chrono::seconds wanted_pause(const Answer& answer) {
-  return std::chrono::seconds(parse_number<uint16_t>(trimmed(answer.header("retry-after"))).value_or(0));
+  return std::chrono::seconds(parse_number<uint16_t>(trim(answer.header("retry-after"))).value_or(0));
 }
 
 Result<std::string> redirect_target(const std::string& url, const std::string& location) {

@@ -1,6 +1,6 @@
 #include "tributary/sasl/jaas.h"
 
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
 
 namespace tributary::sasl {
 namespace {
@@ -50,7 +50,7 @@ class JaasParser {
     TRIBUTARY_ASSIGN(module.name, word("the class of a login module"));
     constexpr std::string_view kFlags = "required, requisite, sufficient or optional";
     TRIBUTARY_ASSIGN(std::string flag, word(kFlags));
-    flag = http::lower_case(std::move(flag));
+    flag = to_lower(flag);
     if (flag != "required" && flag != "requisite" && flag != "sufficient" && flag != "optional")
       return expected(kFlags);
     while (!take(';')) TRIBUTARY_TRY(next_option(module.options, "an option, or ';' behind the last one"));
@@ -167,7 +167,7 @@ std::string JaasModule::option(std::string_view key) const {
   return found == options.end() ? "" : found->second;
 }
 
-bool JaasModule::is_true(std::string_view key) const { return http::lower_case(option(key)) == "true"; }
+bool JaasModule::is_true(std::string_view key) const { return to_lower(option(key)) == "true"; }
 
 Result<JaasModule> parse_jaas_module(std::string_view text) { return JaasParser(text).only_module(); }
 

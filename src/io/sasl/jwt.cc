@@ -1,8 +1,8 @@
 #include "jwt.h"
 
 #include "tributary/base/json.h"
+#include "tributary/base/text.h"
 #include "tributary/cloud/digest.h"
-#include "tributary/http/text.h"
 
 namespace tributary::sasl {
 namespace {
@@ -58,11 +58,6 @@ std::optional<std::string> from_base64url(std::string_view text) {
   return cloud::from_base64(usual);
 }
 
-std::string text_member(const nlohmann::json& object, const std::string& name) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
-}
-
 Result<Jwt> parse_jwt(std::string_view token) {
   if (std::ranges::count(token, '.') != 2)
     return bad_token("the token is not a JWT: it does not have three parts");
@@ -100,7 +95,7 @@ std::vector<std::string> list_claim(const nlohmann::json& claims, const std::str
 Result<Login> check_claims(const nlohmann::json& claims, const ClaimRules& rules, TimestampMs now) {
   if (rules.is_signed) TRIBUTARY_TRY(check_parties(claims, rules));
   TRIBUTARY_TRY(check_times(claims, rules, now));
-  std::string subject = http::trimmed(text_member(claims, rules.subject_claim));
+  std::string subject(trim(text_member(claims, rules.subject_claim), " \t\r\n"));
   if (subject.empty())
     return bad_token(fmt::format("the token has no text in the claim {}", rules.subject_claim));
   return Login{std::move(subject), false, time_claim(claims, "exp")};

@@ -4,18 +4,16 @@
 #include <openssl/types.h>
 
 #include <memory>
-#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
 #include "mechanism.h"
+#include "tributary/base/json.h"
 
 namespace tributary::sasl {
 
 std::string to_base64url(std::string_view bytes);
 std::optional<std::string> from_base64url(std::string_view text);
-// Returns the member if it is a text, else an empty one.
-std::string text_member(const nlohmann::json& object, const std::string& name);
 
 // A token whose signature has not been checked. The views point into its text.
 struct Jwt {

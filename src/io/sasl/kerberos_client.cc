@@ -4,7 +4,7 @@
 #include "gss.h"
 #include "renewed.h"
 #include "tributary/base/mutex.h"
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
 
 namespace tributary::sasl {
 namespace {
@@ -18,14 +18,14 @@ struct KerberosLogin {
 
 // Returns the host, and for an address also its name, which Kafka's clients use.
 std::vector<std::string> service_hosts(const std::string& host) {
-  std::vector<std::string> hosts{http::lower_case(host)};
+  std::vector<std::string> hosts{to_lower(host)};
   addrinfo hints{}, *address = nullptr;
   hints.ai_flags = AI_NUMERICHOST;
   if (getaddrinfo(host.c_str(), nullptr, &hints, &address) != 0) return hosts;
   std::array<char, NI_MAXHOST> name{};
   if (getnameinfo(address->ai_addr, address->ai_addrlen, name.data(), name.size(), nullptr, 0, NI_NAMEREQD) ==
       0)
-    hosts.push_back(http::lower_case(name.data()));
+    hosts.push_back(to_lower(name.data()));
   freeaddrinfo(address);
   return hosts;
 }

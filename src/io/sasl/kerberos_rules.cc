@@ -4,7 +4,7 @@
 
 #include "mechanism.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
 
 namespace tributary::sasl {
 namespace {
@@ -84,7 +84,7 @@ std::optional<std::string> KerberosRules::apply(const Rule& rule,
   if (rule.match && !RE2::FullMatch(name, *rule.match)) return std::nullopt;
   if (rule.pattern && rule.repeats) RE2::GlobalReplace(&name, *rule.pattern, rule.replacement);
   if (rule.pattern && !rule.repeats) RE2::Replace(&name, *rule.pattern, rule.replacement);
-  if (rule.letter_case == "L") return http::lower_case(std::move(name));
+  if (rule.letter_case == "L") return to_lower(name);
   for (char& c : name)
     if (rule.letter_case == "U" && c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
   return name;

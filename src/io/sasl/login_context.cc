@@ -3,8 +3,9 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "tributary/base/text.h"
 #include "tributary/base/text_input.h"
-#include "tributary/http/text.h"
+#include "tributary/base/whole_file.h"
 
 namespace tributary::sasl {
 namespace {
@@ -39,7 +40,7 @@ Result<LoginContext> context_of_file(const config::SecuritySettings& settings,
   if (path.starts_with('=')) path.erase(0, 1);  // tells Java to read no other file
   if (path.starts_with("file:")) path.erase(0, path.starts_with("file://") ? 7 : 5);
   if (path.empty()) return LoginContext{otherwise, {}};
-  auto sections = http::read_text(path)
+  auto sections = read_whole(path)
                       .and_then([](const std::string& bytes) { return decode_text(as_bytes(bytes)); })
                       .and_then(parse_jaas_file);
   if (!sections)
@@ -66,13 +67,12 @@ Result<LoginContext> client_context(const config::SecuritySettings& settings) {
 
 Result<LoginContext> server_context(const config::Values& values, std::string_view listener,
                                     std::string_view mechanism) {
-  const std::string name =
-      http::lower_case(fmt::format("listener.name.{}.{}.{}", listener, mechanism, kJaasKey));
+  const std::string name = to_lower(fmt::format("listener.name.{}.{}.{}", listener, mechanism, kJaasKey));
   const auto found = values.explicit_values().find(name);
   if (found != values.explicit_values().end() && !found->second.value.empty())
     return context_of_setting(name, found->second.value);
   return context_of_file(config::SecuritySettings(values, {""}),
-                         {http::lower_case(std::string(listener)) + ".KafkaServer", "KafkaServer"}, name);
+                         {to_lower(listener) + ".KafkaServer", "KafkaServer"}, name);
 }
 
 std::string java_option(std::string_view name) {

@@ -4,8 +4,8 @@
 #include "renewed.h"
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 #include "tributary/cloud/digest.h"
-#include "tributary/http/text.h"
 #include "tributary/http/uri.h"
 
 namespace tributary::sasl {
@@ -36,7 +36,7 @@ Result<BearerTokens::Fetched> with_lifetime(std::string token, int64_t lifetime_
 BearerTokens::Fetch tokens_of_file(ProviderAddress file, const Clock& clock) {
   return [file = std::move(file), &clock](const std::atomic<bool>&) -> Result<BearerTokens::Fetched> {
     TRIBUTARY_ASSIGN(const std::string text, file.read_file());
-    return with_lifetime(http::trimmed(text), 5000, clock);  // somebody else renews the file
+    return with_lifetime(std::string(trim(text)), 5000, clock);  // somebody else renews the file
   };
 }
 

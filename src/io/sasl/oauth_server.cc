@@ -3,7 +3,7 @@
 #include "key_source.h"
 #include "scram_messages.h"
 #include "settings.h"
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
 
 namespace tributary::sasl {
 namespace {
@@ -34,8 +34,7 @@ std::optional<BearerMessage> parse_bearer_message(std::string_view text) {
     if (equals == 0 || equals == std::string_view::npos || equals + 1 == pair.size()) return std::nullopt;
     if (!pair.starts_with("auth=")) continue;
     constexpr std::string_view kScheme = "auth=bearer ";
-    if (!message.token.empty() || http::lower_case(std::string(pair.substr(0, kScheme.size()))) != kScheme)
-      return std::nullopt;
+    if (!message.token.empty() || to_lower(pair.substr(0, kScheme.size())) != kScheme) return std::nullopt;
     message.token = pair.substr(std::min(pair.find_first_not_of(' ', kScheme.size()), pair.size()));
   }
   return message.token.empty() ? std::nullopt : std::optional(std::move(message));
@@ -163,7 +162,7 @@ bool asks_for_unsigned_tokens(const JaasModule* module, const config::SecuritySe
 
 MechanismPtr make_unsecured_server(const JaasModule& module) {
   const auto option = [&](const std::string& name, std::string otherwise) {
-    std::string value = http::trimmed(module.option("unsecuredValidator" + name));
+    std::string value(trim(module.option("unsecuredValidator" + name)));
     return value.empty() ? std::move(otherwise) : std::move(value);
   };
   ClaimRules rules{option("PrincipalClaimName", "sub"),

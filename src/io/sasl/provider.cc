@@ -4,11 +4,11 @@
 #include "settings.h"
 #include "tributary/base/json.h"
 #include "tributary/base/text_input.h"
+#include "tributary/base/whole_file.h"
 #include "tributary/cloud/digest.h"
 #include "tributary/cloud/identity.h"
 #include "tributary/http/pauses.h"
 #include "tributary/http/policy.h"
-#include "tributary/http/text.h"
 #include "tributary/http/uri.h"
 
 namespace tributary::sasl {
@@ -50,7 +50,7 @@ Result<ProviderAddress> ProviderAddress::of_url(const std::string& url, const st
   TRIBUTARY_TRY(http::parse_origin(address.origin_));
   if (ca_file.empty()) return address;
   address.options_.ca_file = ca_file;
-  TRIBUTARY_ASSIGN(address.authorities_, http::read_text(ca_file));
+  TRIBUTARY_ASSIGN(address.authorities_, read_whole(ca_file));
   if (address.authorities_.find("CERTIFICATE-----") != std::string::npos) return address;
   return fail(Errc::kInvalidArgument,
               fmt::format("the trust store {} for the identity provider must be a PEM file", ca_file));
@@ -61,7 +61,7 @@ std::string ProviderAddress::fingerprint() const {
 }
 
 Result<std::string> ProviderAddress::read_file() const {
-  TRIBUTARY_ASSIGN(const std::string bytes, http::read_text(path_));
+  TRIBUTARY_ASSIGN(const std::string bytes, read_whole(path_));
   return decode_text(as_bytes(bytes));
 }
 

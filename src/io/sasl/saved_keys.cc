@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "tributary/base/descriptor.h"
-#include "tributary/http/text.h"
+#include "tributary/base/whole_file.h"
 
 namespace tributary::sasl {
 
@@ -17,7 +17,7 @@ SavedKeys::SavedKeys(const std::string& folder, const ProviderAddress& provider)
 
 Result<std::string> SavedKeys::load() const {
   if (path_.empty()) return fail(Errc::kNotFound, "no keys are saved");
-  return http::read_text(path_);
+  return read_whole(path_);
 }
 
 Status SavedKeys::save(const std::string& text) {

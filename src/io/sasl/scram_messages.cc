@@ -1,8 +1,8 @@
 #include "scram_messages.h"
 
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 #include "tributary/cloud/digest.h"
-#include "tributary/http/text.h"
 
 namespace tributary::sasl {
 namespace {
@@ -39,7 +39,7 @@ class Attributes {
       const auto is_letter = [](char c) { return (c | 0x20) >= 'a' && (c | 0x20) <= 'z'; };
       const auto value = !key.empty() && std::ranges::all_of(key, is_letter) ? take(key) : std::nullopt;
       if (!value || value->empty()) return std::nullopt;
-      if (key == "tokenauth") by_token = http::lower_case(std::string(*value)) == "true";
+      if (key == "tokenauth") by_token = to_lower(*value) == "true";
     }
     return by_token;
   }

@@ -6,6 +6,7 @@
 #include "certificate.h"
 #include "issuing.h"
 #include "stores.h"
+#include "tributary/base/endpoint.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/whole_file.h"
 

@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 
+#include "tributary/base/endpoint.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/time_text.h"
 
@@ -128,11 +129,6 @@ std::string shown_hosts(const X509* certificate) {
   if (names.empty()) return "only its subject " + shown(subject_of(certificate));
   const std::string quoted = shown(fmt::format("{}", fmt::join(names, ", ")));
   return quoted.substr(1, quoted.size() - 2);
-}
-
-bool is_address(const std::string& host) {
-  in6_addr address{};
-  return inet_pton(AF_INET, host.c_str(), &address) == 1 || inet_pton(AF_INET6, host.c_str(), &address) == 1;
 }
 
 bool demand_host(X509_VERIFY_PARAM* parameters, std::string_view host) {

@@ -21,7 +21,6 @@ std::string shown_hosts(const X509* certificate);
 // Makes `parameters` demand a certificate for this DNS name or IP address.
 bool demand_host(X509_VERIFY_PARAM* parameters, std::string_view host);
 bool names_host(X509* certificate, const std::string& host);
-bool is_address(const std::string& host);
 
 TimestampMs valid_from(const X509* certificate);
 TimestampMs valid_until(const X509* certificate);

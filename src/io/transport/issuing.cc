@@ -1,6 +1,7 @@
 #include "issuing.h"
 
 #include "certificate.h"
+#include "tributary/base/endpoint.h"
 
 namespace tributary::transport {
 namespace {

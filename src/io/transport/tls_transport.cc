@@ -3,6 +3,7 @@
 #include "context.h"
 #include "record_pipe.h"
 #include "tls_errors.h"
+#include "tributary/base/endpoint.h"
 #include "tributary/security/principal.h"
 
 namespace tributary::transport {

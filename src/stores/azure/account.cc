@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "tributary/base/text.h"
 #include "tributary/cloud/digest.h"
-#include "tributary/http/text.h"
 
 namespace tributary::azure {
 
@@ -42,7 +42,7 @@ std::string shared_key_authorization(const http::Request& request, const http::P
     if (name.starts_with("x-ms-")) text += fmt::format("{}:{}\n", name, value);
   text += fmt::format("/{}{}", account, request.path);
   std::map<std::string, std::string> sorted;
-  for (const auto& [name, value] : query) sorted[http::lower_case(name)] = value;
+  for (const auto& [name, value] : query) sorted[to_lower(name)] = value;
   for (const auto& [name, value] : sorted) text += fmt::format("\n{}:{}", name, value);
   return fmt::format("SharedKey {}:{}", account, cloud::to_base64(cloud::hmac_sha256(key, text)));
 }

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
 #include "tributary/azure/credentials.h"
+#include "tributary/base/text.h"
 #include "tributary/cloud/digest.h"
-#include "tributary/http/text.h"
 
 namespace tributary::azure {
 namespace {
@@ -35,14 +35,13 @@ std::map<std::string, std::string> settings_in(std::string_view text) {
     const std::string_view part = text.substr(0, text.find_first_of(";\n"));
     text.remove_prefix(std::min(part.size() + 1, text.size()));
     if (const size_t equals = part.find('='); equals != std::string_view::npos)
-      settings[http::lower_case(http::trimmed(part.substr(0, equals)))] =
-          http::trimmed(part.substr(equals + 1));
+      settings[to_lower(trim(part.substr(0, equals)))] = std::string(trim(part.substr(equals + 1)));
   }
   return settings;
 }
 
 Result<Credentials> parse_connection_string(std::map<std::string, std::string> settings) {
-  if (http::lower_case(settings["usedevelopmentstorage"]) == "true") settings = settings_in(kEmulator);
+  if (to_lower(settings["usedevelopmentstorage"]) == "true") settings = settings_in(kEmulator);
   const std::string &key = settings["accountkey"], &signature = settings["sharedaccesssignature"];
   if (key.empty() && signature.empty())
     return fail(Errc::kInvalidArgument,
@@ -52,7 +51,7 @@ Result<Credentials> parse_connection_string(std::map<std::string, std::string> s
   found.endpoint = settings["blobendpoint"];
   if (found.endpoint.empty() && !found.account.empty()) {
     settings.merge(settings_in("DefaultEndpointsProtocol=https;EndpointSuffix=core.windows.net"));
-    found.endpoint = fmt::format("{}://{}.blob.{}", http::lower_case(settings["defaultendpointsprotocol"]),
+    found.endpoint = fmt::format("{}://{}.blob.{}", to_lower(settings["defaultendpointsprotocol"]),
                                  found.account, settings["endpointsuffix"]);
   }
   return found;

@@ -12,9 +12,9 @@ namespace {
 
 // Azure's services write the numbers as strings, and some give only the point in time.
 std::optional<Time> expiry_of(const nlohmann::json& answer, Time now) {
-  if (const auto lifetime = parse_number<uint32_t>(json_field(answer, "expires_in")))
+  if (const auto lifetime = parse_number<uint32_t>(text_or_number(answer, "expires_in")))
     return now + std::chrono::seconds(*lifetime);
-  if (const auto end = parse_number<uint32_t>(json_field(answer, "expires_on")))
+  if (const auto end = parse_number<uint32_t>(text_or_number(answer, "expires_on")))
     return Time(std::chrono::seconds(*end));
   return std::nullopt;
 }
@@ -41,25 +41,18 @@ http::Request form_request(const std::string& url, const std::string& form) {
           .content = as_bytes(form)};
 }
 
-std::string json_field(const nlohmann::json& object, const char* name) {
-  const auto found = object.find(name);
-  if (found == object.end()) return "";
-  if (found->is_number_unsigned()) return std::to_string(found->get<uint64_t>());
-  return found->is_string() ? found->get<std::string>() : "";
-}
-
 bool is_passing_oauth_fault(const http::Answer& answer) {
   // RFC 6749 has the first two. Google adds the third, and may put any of them into the description.
   constexpr std::string_view kPassing[] = {"server_error", "temporarily_unavailable", "internal_failure"};
   const nlohmann::json document = read_json(as_text(answer.body));
   return http::is_passing_status(answer.status) ||
-         std::ranges::count(kPassing, json_field(document, "error")) > 0 ||
-         std::ranges::count(kPassing, json_field(document, "error_description")) > 0;
+         std::ranges::count(kPassing, text_or_number(document, "error")) > 0 ||
+         std::ranges::count(kPassing, text_or_number(document, "error_description")) > 0;
 }
 
 std::string error_description(const nlohmann::json& error) {
   constexpr size_t kLongestDescription = 600;
-  const std::string text = json_field(error, "error_description");
+  const std::string text = text_or_number(error, "error_description");
   return printable(text.substr(0, std::min(text.find_first_of("\r\n"), kLongestDescription)));
 }
 
@@ -68,12 +61,12 @@ Result<Token> parse_token(const http::Answer& answer, Time now, std::string_view
   if (!answer.is_success()) {
     const Errc code = is_passing_oauth_fault(answer) ? Errc::kIo : Errc::kInvalidArgument;
     std::string message = fmt::format("it answered {}", answer.status);
-    if (const std::string error = json_field(document, "error"); !error.empty()) message += " " + error;
+    if (const std::string error = text_or_number(document, "error"); !error.empty()) message += " " + error;
     if (const std::string details = error_description(document); !details.empty())
       message += fmt::format(" ({})", details);
     return fail(code, code == Errc::kIo ? message : fmt::format("{}: {}", message, advice));
   }
-  Token token{json_field(document, "access_token"), expiry_of(document, now)};
+  Token token{text_or_number(document, "access_token"), expiry_of(document, now)};
   const bool fits_header = std::ranges::all_of(token.text, [](char c) { return c > ' ' && c <= '~'; });
   if (token.text.empty() || !fits_header) return fail(Errc::kIo, "it answered without a token");
   return token;

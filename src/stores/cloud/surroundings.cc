@@ -1,7 +1,8 @@
 #include "tributary/cloud/surroundings.h"
 
+#include "tributary/base/text.h"
 #include "tributary/base/text_input.h"
-#include "tributary/http/text.h"
+#include "tributary/base/whole_file.h"
 
 namespace tributary::cloud {
 namespace {
@@ -14,7 +15,7 @@ std::optional<std::string> real_variable(const std::string& name) {
 }  // namespace
 
 std::string Surroundings::variable(const std::string& name) const {
-  return http::trimmed(environment(name).value_or(""));
+  return std::string(trim(environment(name).value_or("")));
 }
 
 Result<std::string> Surroundings::text_of(const std::string& path) const {
@@ -22,9 +23,9 @@ Result<std::string> Surroundings::text_of(const std::string& path) const {
   if (!bytes) return fail(Errc::kInvalidArgument, bytes.error().message);
   const auto text = decode_text(as_bytes(*bytes));
   if (!text) return fail(Errc::kInvalidArgument, path + ": " + text.error().message);
-  return http::trimmed(*text);
+  return std::string(trim(*text));
 }
 
-Surroundings real_surroundings() { return {real_variable, http::read_text}; }
+Surroundings real_surroundings() { return {real_variable, read_whole}; }
 
 }  // namespace tributary::cloud

@@ -10,7 +10,6 @@
 namespace tributary::gcs {
 namespace {
 
-using cloud::json_field;
 using cloud::Verb;
 
 tl::unexpected<Error> no_objects(const std::string& why) {
@@ -29,7 +28,7 @@ bool has_passing_reason(const nlohmann::json& document) {
   constexpr std::string_view kReasons[] = {"rateLimitExceeded", "userRateLimitExceeded", "backendError",
                                            "internalError"};
   return std::ranges::any_of(member(member(document, "error"), "errors"), [&](const nlohmann::json& error) {
-    return std::ranges::count(kReasons, json_field(error, "reason")) > 0;
+    return std::ranges::count(kReasons, text_or_number(error, "reason")) > 0;
   });
 }
 
@@ -50,11 +49,12 @@ std::string_view advice_on(Verb verb, long status) {
 
 Result<cloud::Page> parse_objects(ByteView json) {
   const nlohmann::json document = read_json(as_text(json));
-  if (json_field(document, "kind") != "storage#objects") return no_objects("its kind is not storage#objects");
+  if (text_or_number(document, "kind") != "storage#objects")
+    return no_objects("its kind is not storage#objects");
   cloud::Page page;
   for (const nlohmann::json& item : member(document, "items")) {
-    std::string name = json_field(item, "name");
-    const auto size = parse_number<uint64_t>(json_field(item, "size"));
+    std::string name = text_or_number(item, "name");
+    const auto size = parse_number<uint64_t>(text_or_number(item, "size"));
     if (name.empty() || !size) return no_objects(fmt::format("'{}' lacks a name or a size", name));
     page.objects.push_back({std::move(name), *size});
   }
@@ -62,13 +62,13 @@ Result<cloud::Page> parse_objects(ByteView json) {
     if (!prefix.is_string()) return no_objects("a prefix is not a string");
     page.prefixes.push_back(prefix.get<std::string>());
   }
-  page.token = json_field(document, "nextPageToken");
+  page.token = text_or_number(document, "nextPageToken");
   page.is_complete = page.token.empty();
   return page;
 }
 
 Status check_upload(ByteView json, ByteView content) {
-  const std::string stored = json_field(read_json(as_text(json)), "crc32c");
+  const std::string stored = text_or_number(read_json(as_text(json)), "crc32c");
   if (stored == cloud::crc32c_base64(content)) return {};
   return fail(Errc::kIo, stored.empty()
                              ? "the answer has no checksum, so it does not come from Google Cloud Storage"
@@ -79,7 +79,7 @@ cloud::Failure explain_error(Verb verb, const http::Answer& answer) {
   const std::string_view body = as_text(answer.body);
   const nlohmann::json document = read_json(body);
   // The errors of downloads are plain text.
-  const std::string details = document.is_object()    ? json_field(member(document, "error"), "message")
+  const std::string details = document.is_object()    ? text_or_number(member(document, "error"), "message")
                               : body.starts_with('<') ? ""
                                                       : std::string(body);
   const bool is_about_object = (verb == Verb::kGet || verb == Verb::kRemove) && !details.empty() &&

@@ -34,8 +34,8 @@ Result<s3::Credentials> find_hmac_key(const std::string& file, const cloud::Surr
     TRIBUTARY_ASSIGN(const std::string text, surroundings.text_of(file));
     const nlohmann::json document = read_json(text);
     const auto metadata = document.find("metadata");
-    keys.access_key_id = cloud::json_field(metadata == document.end() ? document : *metadata, "accessId");
-    keys.secret_access_key = cloud::json_field(document, "secret");
+    keys.access_key_id = text_or_number(metadata == document.end() ? document : *metadata, "accessId");
+    keys.secret_access_key = text_or_number(document, "secret");
   }
   if (!keys.access_key_id.empty() && !keys.secret_access_key.empty()) return keys;
   return fail(Errc::kInvalidArgument,

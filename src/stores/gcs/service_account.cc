@@ -46,14 +46,13 @@ Result<ServiceAccount> parse_service_account(std::string_view text) {
   const nlohmann::json document = read_json(text);
   if (!document.is_object())
     return fail(Errc::kInvalidArgument, "this is not the JSON key file of a service account");
-  if (cloud::json_field(document, "type") != "service_account")
+  if (text_or_number(document, "type") != "service_account")
     return fail(
         Errc::kInvalidArgument,
         "its \"type\" is not \"service_account\", and other types are not supported; for an HMAC key, set "
         "tributary.archive.gcs.credentials to hmac");
-  ServiceAccount account{
-      cloud::json_field(document, "client_email"), cloud::json_field(document, "private_key"),
-      cloud::json_field(document, "private_key_id"), cloud::json_field(document, "token_uri")};
+  ServiceAccount account{text_or_number(document, "client_email"), text_or_number(document, "private_key"),
+                         text_or_number(document, "private_key_id"), text_or_number(document, "token_uri")};
   if (account.email.empty() || account.private_key.empty())
     return fail(Errc::kInvalidArgument, "it needs both client_email and private_key");
   if (account.token_url.empty()) account.token_url = "https://oauth2.googleapis.com/token";

@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include "node_error.h"
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
+#include "tributary/base/whole_file.h"
 
 namespace tributary::hdfs {
 namespace {
@@ -11,9 +12,9 @@ namespace {
 constexpr std::string_view kTokenParameter = "delegation=";
 
 Result<std::string> read_token(const std::string& path) {
-  const auto text = http::read_text(path);
+  const auto text = read_whole(path);
   if (!text) return fail(Errc::kInvalidArgument, text.error().message);
-  std::string token = http::trimmed(*text);
+  std::string token(trim(*text));
   const bool is_token = !token.empty() && http::encode_path(token) == token;
   if (!is_token)
     return fail(

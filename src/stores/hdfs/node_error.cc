@@ -47,11 +47,6 @@ KnownError known_error(const std::string& exception, long status) {
   return {"", Errc::kInvalidArgument, "is this the web address of a name node?"};
 }
 
-std::string text_of(const nlohmann::json& object, const char* name) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
-}
-
 }  // namespace
 
 std::optional<Error> find_error(const http::Answer& answer) {
@@ -59,10 +54,11 @@ std::optional<Error> find_error(const http::Answer& answer) {
   const nlohmann::json document = read_json(as_text(answer.body));
   const auto found = document.find("RemoteException");
   const nlohmann::json exception = found == document.end() ? nlohmann::json() : *found;
-  std::string message = text_of(exception, "message");
+  std::string message = text_member(exception, "message");
   message.resize(std::min(message.find('\n'), message.size()));  // a stack trace follows
-  const std::string name = text_of(exception, "exception");
-  const KnownError known = known_error(text_of(exception, "javaClassName") + name + message, answer.status);
+  const std::string name = text_member(exception, "exception");
+  const KnownError known =
+      known_error(text_member(exception, "javaClassName") + name + message, answer.status);
   std::string text = fmt::format("it answered {}", answer.status);
   if (!name.empty()) text += fmt::format(" {}", name);
   if (!message.empty()) text += fmt::format(" ({})", message);

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
 #include "tributary/http/uri.h"
 
 namespace tributary::s3 {
@@ -28,8 +28,7 @@ std::string endpoint_of(const ClientOptions& options, const std::string& region)
 
 bool is_googles(const std::string& endpoint) {
   const auto origin = http::parse_origin(endpoint);
-  return origin &&
-         http::lower_case(origin->host.substr(0, origin->host.find(':'))).ends_with(".googleapis.com");
+  return origin && to_lower(origin->host.substr(0, origin->host.find(':'))).ends_with(".googleapis.com");
 }
 
 bool is_region_name(std::string_view text) {

@@ -3,9 +3,9 @@
 #include "profile.h"
 #include "token_service.h"
 #include "tributary/base/json.h"
+#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 #include "tributary/cloud/identity.h"
-#include "tributary/http/text.h"
 #include "tributary/s3/credentials.h"
 
 namespace tributary::s3 {
@@ -49,7 +49,7 @@ Result<std::string> ask_machine(const std::string& service, bool needs_token) {
                             "that the token reaches containers",
                             role.error().message));
   if (!role) return role;
-  return ask_service({.origin = service, .path = roles + http::trimmed(*role), .headers = headers});
+  return ask_service({.origin = service, .path = roles + std::string(trim(*role)), .headers = headers});
 }
 
 Result<std::string> ask_container(const std::string& url, const cloud::Surroundings& surroundings) {
@@ -69,7 +69,7 @@ std::string machine_service(const RoleServices& services, const cloud::Surroundi
   if (!own.empty()) return own;
   const std::string mode = aws_setting(surroundings, "AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE",
                                        "ec2_metadata_service_endpoint_mode");
-  return http::lower_case(mode) == "ipv6" ? "http://[fd00:ec2::254]" : services.machine;
+  return to_lower(mode) == "ipv6" ? "http://[fd00:ec2::254]" : services.machine;
 }
 
 Result<std::string> ask_for_keys(const RoleServices& services, const cloud::Surroundings& surroundings) {
@@ -77,7 +77,7 @@ Result<std::string> ask_for_keys(const RoleServices& services, const cloud::Surr
   const std::string path = surroundings.variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
   if (!path.empty()) return ask_container(services.container + path, surroundings);
   if (!url.empty()) return ask_container(url, surroundings);
-  if (http::lower_case(surroundings.variable("AWS_EC2_METADATA_DISABLED")) == "true")
+  if (to_lower(surroundings.variable("AWS_EC2_METADATA_DISABLED")) == "true")
     return fail(
         Errc::kInvalidArgument,
         "found no role: AWS_EC2_METADATA_DISABLED forbids asking the machine, and the environment names "
@@ -85,12 +85,12 @@ Result<std::string> ask_for_keys(const RoleServices& services, const cloud::Surr
   TRIBUTARY_ASSIGN(const http::Origin machine, http::parse_origin(machine_service(services, surroundings)));
   const std::string needs_token =
       aws_setting(surroundings, "AWS_EC2_METADATA_V1_DISABLED", "ec2_metadata_v1_disabled");
-  return ask_machine(machine.scheme + "://" + machine.host, http::lower_case(needs_token) == "true");
+  return ask_machine(machine.scheme + "://" + machine.host, to_lower(needs_token) == "true");
 }
 
 Result<Credentials> parse_role_keys(const std::string& text) {
   const nlohmann::json document = read_json(text);
-  const auto field = [&](const char* name) { return cloud::json_field(document, name); };
+  const auto field = [&](const char* name) { return text_or_number(document, name); };
   Credentials keys{field("AccessKeyId"), field("SecretAccessKey"), field("Token"), std::nullopt};
   if (keys.access_key_id.empty() || keys.secret_access_key.empty())
     return fail(Errc::kIo, "the service for roles answered without keys");

@@ -5,7 +5,7 @@
 #include <pugixml.hpp>
 
 #include "bucket_address.h"
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
 
 namespace tributary::s3 {
 namespace {
@@ -121,7 +121,7 @@ std::string StoreError::right_region() const {
 bool StoreError::may_refuse_checksum() const {
   if ((status_ != 400 && status_ != 501) || known_error(code_, status_).remedy == Remedy::kWait) return false;
   return code_ == "NotImplemented" || code_ == "InvalidArgument" || code_ == "InvalidRequest" ||
-         http::lower_case(code_ + message_).find("checksum") != std::string::npos;
+         to_lower(code_ + message_).find("checksum") != std::string::npos;
 }
 
 }  // namespace tributary::s3

@@ -51,9 +51,7 @@ bool drops_replica_early(const PartitionImage& before, const PartitionImage& aft
 }  // namespace
 
 std::string to_text(const PartitionImage& partition) {
-  const auto ids = [](const Nodes& nodes) {
-    return fmt::format("{}", fmt::join(control::raw_ids(nodes), ","));
-  };
+  const auto ids = [](const Nodes& nodes) { return fmt::format("{}", fmt::join(raw_ids(nodes), ",")); };
   return fmt::format(
       "leader {} epoch {}.{} replicas [{}] ISR [{}] eligible [{}] last [{}] adding [{}] removing [{}]{}",
       raw(partition.leader), raw(partition.leader_epoch), partition.partition_epoch, ids(partition.replicas),

@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
+#include "tributary/base/whole_file.h"
 #include "tributary/hdfs/client.h"
-#include "tributary/http/text.h"
 
 namespace tributary::hdfs {
 namespace {
@@ -27,7 +27,7 @@ TEST(RealHdfs, Folder_IsCopied) {
   Client client(options);
   for (const auto& entry : std::filesystem::recursive_directory_iterator(folder)) {
     if (!entry.is_regular_file()) continue;
-    const auto content = http::read_text(entry.path());
+    const auto content = read_whole(entry.path());
     ASSERT_TRUE(content) << content.error().message;
     const Status done = client.put(entry.path().string().substr(folder.size()), as_bytes(*content));
     ASSERT_TRUE(done) << done.error().message;

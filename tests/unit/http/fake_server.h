@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "tributary/base/descriptor.h"
-#include "tributary/http/text.h"
+#include "tributary/base/text.h"
 
 namespace tributary::http {
 
@@ -23,7 +23,7 @@ struct Recorded {
 
   std::string line() const { return head.substr(0, head.find('\r')); }
   std::string header(const std::string& name) const {  // in lower case
-    const size_t at = lower_case(head).find("\r\n" + name + ": ");
+    const size_t at = to_lower(head).find("\r\n" + name + ": ");
     if (at == std::string::npos) return "";
     const size_t begin = at + name.size() + 4;
     return head.substr(begin, head.find('\r', begin) - begin);

@@ -1,7 +1,6 @@
 #include "image/config_view.h"
 
-#include <charconv>
-
+#include "tributary/base/parse_number.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/validate.h"
 
@@ -11,9 +10,8 @@ namespace {
 // Negative numbers mean "no limit" in every unit.
 std::string scaled(const std::string& value, int64_t factor) {
   if (factor == 1) return value;
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-  if (error != std::errc() || end != value.data() + value.size() || number < 0) return value;
+  const int64_t number = parse_number<int64_t>(value).value_or(-1);
+  if (number < 0) return value;
   int64_t product = 0;
   return std::to_string(__builtin_mul_overflow(number, factor, &product) ? INT64_MAX : product);
 }

@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
-#include <charconv>
 #include <set>
 
 #include "image/config_view.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/control/config_requests.h"
 #include "tributary/control/group_settings.h"
 #include "tributary/control/topic_names.h"
@@ -110,12 +110,9 @@ class Describer {
 
   Rows broker_rows(std::string_view name) {
     if (name.empty()) return cluster_rows();
-    int32_t id = 0;
-    const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), id);
-    if (error != std::errc() || end != name.data() + name.size()) {
-      return invalid(fmt::format("Broker id must be an integer, but it is: {}", name));
-    }
-    if (id != raw(node_)) {
+    const auto id = parse_number<int32_t>(name);
+    if (!id) return invalid(fmt::format("Broker id must be an integer, but it is: {}", name));
+    if (*id != raw(node_)) {
       return invalid(fmt::format("Unexpected broker id, expected {} or empty string, but received {}",
                                  raw(node_), name));
     }

@@ -1,24 +1,17 @@
 #include <charconv>
 
 #include "image/config_view.h"
+#include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 #include "tributary/control/current_settings.h"
 
 namespace tributary::control {
 namespace {
 
-std::string_view trimmed(std::string_view text) {
-  const size_t first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
 // Leaves `to` unchanged if the text is not a number: another controller may have written an unchecked value.
 template <typename Number>
 void read_number(std::string_view text, Number& to) {
-  const std::string_view digits = trimmed(text);
-  Number parsed{};
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), parsed);
-  if (error == std::errc() && end == digits.data() + digits.size()) to = parsed;
+  to = parse_number<Number>(trim(text)).value_or(to);
 }
 
 // Reads the settings of one topic.
@@ -27,7 +20,7 @@ class TopicReader {
   TopicReader(const ConfigView& view, const ConfigMap* topic) : view_(view), topic_(topic) {}
 
   std::string text(std::string_view name) const { return view_.topic_value(name, topic_).value_or(""); }
-  bool flag(std::string_view name) const { return trimmed(text(name)) == "true"; }
+  bool flag(std::string_view name) const { return trim(text(name)) == "true"; }
 
   template <typename Number>
   void number(std::string_view name, Number& to) const {
@@ -38,7 +31,7 @@ class TopicReader {
     const std::string value = text(name);
     for (std::string_view rest = value; !rest.empty();) {
       const size_t comma = std::min(rest.find(','), rest.size());
-      if (trimmed(rest.substr(0, comma)) == element) return true;
+      if (trim(rest.substr(0, comma)) == element) return true;
       rest.remove_prefix(std::min(comma + 1, rest.size()));
     }
     return false;

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <set>
 
 #include "image/config_view.h"
@@ -250,13 +249,12 @@ class ConfigAlterer {
   }
 
   Checked<void> check_node(std::string_view name) const {
-    int32_t id = 0;
-    const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), id);
-    if (error != std::errc() || end != name.data() + name.size()) {
+    const auto id = parse_number<int32_t>(name);
+    if (!id) {
       return refuse(ErrorCode::kInvalidRequest,
                     fmt::format("Node id must be an integer, but it is: {}", name));
     }
-    if (brokers_ == Brokers::kAll || NodeId{id} == node_) return {};
+    if (brokers_ == Brokers::kAll || NodeId{*id} == node_) return {};
     return refuse(ErrorCode::kInvalidRequest,
                   fmt::format("Unexpected broker id, expected {}, but received {}", raw(node_), name));
   }

@@ -50,13 +50,6 @@ void complete_reassignment(const PartitionImage& before, PartitionImage& next, s
 
 }  // namespace
 
-std::vector<int32_t> raw_ids(const Nodes& nodes) {
-  std::vector<int32_t> ids;
-  ids.reserve(nodes.size());
-  for (const NodeId node : nodes) ids.push_back(raw(node));
-  return ids;
-}
-
 bool contains(const Nodes& nodes, NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); }
 
 bool can_do_without(const Nodes& leaving, const PartitionImage& before, const PartitionImage& next,

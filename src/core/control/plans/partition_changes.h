@@ -11,6 +11,7 @@
 #include "image/config_view.h"
 #include "image/record_versions.h"
 #include "plans/operation.h"
+#include "tributary/base/node_ids.h"
 
 namespace tributary::control {
 
@@ -93,7 +94,6 @@ class PartitionChanges {
 };
 
 bool contains(const std::vector<NodeId>& nodes, NodeId node);
-std::vector<int32_t> raw_ids(const std::vector<NodeId>& nodes);
 // A replica that leaves a partition deletes its log. Returns false if fewer than `min_insync` copies of the
 // committed records would remain because of that.
 bool can_do_without(const std::vector<NodeId>& leaving, const PartitionImage& before,

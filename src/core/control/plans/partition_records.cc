@@ -4,6 +4,7 @@
 
 #include "plans/placement.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/node_ids.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -11,13 +12,6 @@ namespace {
 
 // Kafka writes this id while a broker with several directories has not yet reported which has the replica.
 constexpr Uuid kUnassignedDirectory{{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}};
-
-std::vector<int32_t> raw_ids(std::span<const NodeId> nodes) {
-  std::vector<int32_t> ids;
-  ids.reserve(nodes.size());
-  for (const NodeId node : nodes) ids.push_back(raw(node));
-  return ids;
-}
 
 std::optional<std::vector<int32_t>> raw_ids_or_null(std::span<const NodeId> nodes) {
   return nodes.empty() ? std::nullopt : std::optional(raw_ids(nodes));

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "fs/number_text.h"
+#include "tributary/base/parse_number.h"
 
 namespace tributary::storage {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
+#include "tributary/base/parse_number.h"
 
 namespace tributary::storage {
 
@@ -26,9 +26,8 @@ std::string segment_path(std::string_view directory, Offset base, std::string_vi
 
 std::optional<SegmentName> parse_segment_name(std::string_view name) {
   if (name.size() <= kOffsetDigits || name[kOffsetDigits] != '.') return std::nullopt;
-  Offset base = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + kOffsetDigits, base);
-  if (error != std::errc{} || end != name.data() + kOffsetDigits || base < 0) return std::nullopt;
+  const Offset base = parse_number<Offset>(name.substr(0, kOffsetDigits)).value_or(-1);
+  if (base < 0) return std::nullopt;
   return SegmentName{base, name.substr(kOffsetDigits)};
 }
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "fs/checkpoint_text.h"
-#include "fs/number_text.h"
+#include "tributary/base/parse_number.h"
 
 namespace tributary::storage {
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "fs/checkpoint_text.h"
-#include "fs/number_text.h"
 #include "fs/properties.h"
 #include "fs/segment_name.h"
 #include "tributary/base/crc32c.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/storage/partition_metadata.h"
 
 namespace tributary::storage {

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "fs/checkpoint_text.h"
-#include "fs/number_text.h"
 #include "fs/segment_name.h"
 #include "log/log_impl.h"
+#include "tributary/base/parse_number.h"
 
 namespace tributary::storage {
 

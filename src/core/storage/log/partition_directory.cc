@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
-#include "fs/number_text.h"
 #include "fs/segment_name.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/storage/log_directory.h"
 #include "tributary/storage/truncated_records.h"
 

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "fs/number_text.h"
 #include "fs/segment_name.h"
 #include "fs/whole_file.h"
+#include "tributary/base/parse_number.h"
 
 namespace tributary::storage {
 

@@ -6,6 +6,7 @@
 #include <cctype>
 
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/typed_span.h"
 
@@ -83,11 +84,9 @@ class TimeScanner {
 
 std::optional<TimestampMs> read_typed_time(std::string_view text, TimestampMs now) {
   constexpr std::string_view kAgo = " ago";
-  text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
-  text = text.substr(0, text.find_last_not_of(' ') + 1);
+  text = trim(text, " ");
   if (const auto time = parse_timestamp(text, now)) return *time;
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string lower = to_lower(text);
   if (!lower.ends_with(kAgo)) return TimeScanner(lower).scan(now);
   const auto duration = parse_duration(text.substr(0, text.size() - kAgo.size()));
   return duration ? std::optional(now - duration->count()) : std::nullopt;

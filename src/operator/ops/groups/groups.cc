@@ -7,6 +7,7 @@
 #include <cctype>
 
 #include "tributary/base/name_patterns.h"
+#include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/wire/messages/consumer_group_describe.h"
 #include "tributary/wire/messages/describe_groups.h"
@@ -152,12 +153,7 @@ void take_offsets(const Topics& topics, CommittedOffsets& offsets) {
 
 bool passes(const ListedGroup& group, const GroupFilter& filter) {
   const auto allows = [](const std::vector<std::string>& list, const std::string& value) {
-    return list.empty() || std::ranges::any_of(list, [&](const std::string& wanted) {
-             return std::ranges::equal(wanted, value, [](char a, char b) {
-               return std::tolower(static_cast<unsigned char>(a)) ==
-                      std::tolower(static_cast<unsigned char>(b));
-             });
-           });
+    return list.empty() || std::ranges::count(list, to_lower(value), to_lower) > 0;
   };
   return allows(filter.states, group.state) && allows(filter.types, group.type);
 }
