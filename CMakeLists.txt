@@ -23,6 +23,7 @@ include(TributaryRooms)
 # The rooms, lowest first: each may link only what stands above it in this list. So it is with the FOLDERS of a room; the files of
 # the room itself may include them all.
 tributary_room(base LINKS tl_expected isal fmt::fmt re2)
+tributary_room(crypto COLD LINKS tributary_base crypto)
 tributary_room(wire LINKS tributary_base lz4 zstd snappy z)
 tributary_room(security LINKS tributary_wire)
 tributary_room(config COLD ALONE daemon_arguments marathon settings_.* units LINKS tributary_security yaml-cpp nlohmann_json::nlohmann_json)
@@ -32,24 +33,24 @@ tributary_room(core/storage FOLDERS fs segment cleaner log ALONE posix_file_syst
 tributary_room(core/quorum COLD LINKS tributary_storage)
 tributary_room(core/replica LINKS tributary_storage)
 tributary_room(core/control COLD FOLDERS image plans controller
-               LINKS tributary_quorum tributary_config tributary_security crypto nlohmann_json::nlohmann_json)
+               LINKS tributary_quorum tributary_config tributary_security tributary_crypto nlohmann_json::nlohmann_json)
 tributary_room(core/coordinator COLD LINKS tributary_wire rocksdb)
 tributary_room(core/group FOLDERS modern consumer streams LINKS tributary_coordinator)
 tributary_room(core/txn LINKS tributary_coordinator)
 tributary_room(core/link LINKS tributary_replica tributary_control simdjson nlohmann_json::nlohmann_json)
+tributary_room(core/declared COLD LINKS tributary_link tributary_crypto)
 tributary_room(core/formats COLD TOGETHER json_encoder parquet_schema row_format row_writer value_schema
                LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
 tributary_room(core/archive COLD TOGETHER hourly_files LINKS tributary_storage tributary_formats cctz nlohmann_json::nlohmann_json)
 
-tributary_room(io/transport LINKS tributary_config tributary_security ssl crypto)
+tributary_room(io/transport LINKS tributary_config tributary_security tributary_crypto ssl)
 tributary_room(io/admin COLD LINKS tributary_transport tributary_asio prometheus-cpp-core)
-tributary_room(io/http COLD LINKS tributary_base curl)
-tributary_room(stores/cloud COLD LINKS tributary_http crypto nlohmann_json::nlohmann_json)
-tributary_room(io/sasl COLD LINKS tributary_config tributary_security tributary_cloud gssapi_krb5 krb5)
-tributary_room(core/declared COLD LINKS tributary_link tributary_sasl)
+tributary_room(io/http COLD LINKS tributary_base curl nlohmann_json::nlohmann_json)
+tributary_room(io/sasl COLD LINKS tributary_config tributary_security tributary_crypto tributary_http gssapi_krb5 krb5)
 tributary_room(io/client LINKS tributary_transport tributary_sasl)
 tributary_room(io/net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 
+tributary_room(stores/cloud COLD LINKS tributary_http tributary_crypto nlohmann_json::nlohmann_json)
 tributary_room(stores/s3 COLD LINKS tributary_cloud pugixml)
 tributary_room(stores/azure COLD LINKS tributary_cloud pugixml)
 tributary_room(stores/gcs COLD LINKS tributary_s3)
@@ -62,7 +63,7 @@ tributary_room(broker FOLDERS shard security cluster health controller partition
                      tributary_net tributary_declared
                COLD_FOLDERS archive cluster controller declarations health partitions links security)
 
-tributary_room(operator/platform COLD LINKS tributary_link tributary_transport tributary_cloud nlohmann_json::nlohmann_json)
+tributary_room(operator/platform COLD LINKS tributary_link tributary_transport nlohmann_json::nlohmann_json)
 tributary_room(operator/ops COLD FOLDERS common cluster moves access transactions topics groups records links platform archive activity
                LINKS tributary_archive tributary_client tributary_declared tributary_platform tributary_reports nlohmann_json::nlohmann_json)
 tributary_room(operator/audit COLD LINKS tributary_ops)

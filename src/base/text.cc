@@ -83,6 +83,7 @@ bool is_utf8(std::string_view text) {
 
 std::string to_base64(std::string_view bytes) {
   std::string text;
+  text.reserve((bytes.size() + 2) / 3 * 4);
   uint32_t bits = 0;
   int held = 0;
   for (const char c : bytes) {
@@ -108,6 +109,27 @@ std::optional<std::string> from_base64(std::string_view text) {
     if (held >= 8) bytes += static_cast<char>(bits >> (held -= 8));
   }
   return bytes;
+}
+
+std::optional<std::string> from_exact_base64(std::string_view text) {
+  auto bytes = from_base64(text);
+  return bytes && to_base64(*bytes) == text ? bytes : std::nullopt;
+}
+
+std::string to_base64url(std::string_view bytes) {
+  std::string text = to_base64(bytes);
+  std::erase(text, '=');
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  return text;
+}
+
+std::optional<std::string> from_base64url(std::string_view text) {
+  std::string usual(text);
+  std::ranges::replace(usual, '-', '+');
+  std::ranges::replace(usual, '_', '/');
+  usual.append((4 - usual.size() % 4) % 4, '=');
+  return from_exact_base64(usual);
 }
 
 }  // namespace tributary

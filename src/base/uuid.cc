@@ -1,11 +1,11 @@
 #include "tributary/base/uuid.h"
 
 #include "tributary/base/bytes.h"
+#include "tributary/base/text.h"
 
 namespace tributary {
 namespace {
 
-constexpr std::string_view kAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 constexpr size_t kTextLength = 22;
 
 bool is_reserved(const Uuid& id) {
@@ -25,38 +25,17 @@ Uuid Uuid::generate(Random& random) {
   }
 }
 
+// Kafka accepts any spare bits in the last digit, and well-known ids have some.
 std::optional<Uuid> Uuid::parse(std::string_view text) {
-  if (text.size() != kTextLength) return std::nullopt;
+  if (text.size() != kTextLength || text.find_first_of("+/=") != std::string_view::npos) return std::nullopt;
+  const auto bytes = from_base64url(std::string(text) + "AA");
+  if (!bytes) return std::nullopt;
   Uuid id;
-  uint32_t bits = 0;
-  int held = 0;
-  size_t at = 0;
-  for (char c : text) {
-    const size_t value = kAlphabet.find(c);
-    if (value == std::string_view::npos) return std::nullopt;
-    bits = (bits << 6) | static_cast<uint32_t>(value);
-    held += 6;
-    if (held >= 8 && at < id.bytes.size()) {
-      held -= 8;
-      id.bytes[at++] = static_cast<uint8_t>(bits >> held);
-    }
-  }
+  std::memcpy(id.bytes.data(), bytes->data(), id.bytes.size());
   return id;
 }
 
-std::string Uuid::to_string() const {
-  std::string text;
-  text.reserve(kTextLength);
-  uint32_t bits = 0;
-  int held = 0;
-  for (uint8_t byte : bytes) {
-    bits = (bits << 8) | byte;
-    held += 8;
-    for (; held >= 6; held -= 6) text.push_back(kAlphabet[(bits >> (held - 6)) & 63]);
-  }
-  text.push_back(kAlphabet[(bits << (6 - held)) & 63]);
-  return text;
-}
+std::string Uuid::to_string() const { return to_base64url(as_text(bytes)); }
 
 size_t UuidHash::operator()(const Uuid& id) const noexcept {
   // Ids are random already; the reserved ones differ in the low half.

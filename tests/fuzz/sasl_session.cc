@@ -11,15 +11,17 @@ namespace {
 constexpr std::string_view kMechanisms[] = {"PLAIN", "SCRAM-SHA-256", "OAUTHBEARER"};
 
 struct OneUser final : ScramUsers {
-  std::vector<ScramCredential> find(ScramHash, std::string_view user) const override {
+  std::vector<crypto::ScramCredential> find(crypto::Hash, std::string_view user) const override {
     return std::vector(user == "a" ? 1 : 0, credential);
   }
-  std::optional<ScramCredential> find_near(ScramHash, std::string_view) const override { return credential; }
+  std::optional<crypto::ScramCredential> find_near(crypto::Hash, std::string_view) const override {
+    return credential;
+  }
   std::optional<Token> find_token(std::string_view) const override { return std::nullopt; }
   std::string decoy_key() const override { return "key"; }
 
-  const ScramCredential credential =
-      scram_credential(ScramHash::kSha256, random_text(), "salt", kFewestIterations);
+  const crypto::ScramCredential credential =
+      scram_credential(crypto::Hash::kSha256, crypto::random_text(), "salt", crypto::kFewestIterations);
 };
 
 std::shared_ptr<ListenerServer> open_listener() {
@@ -27,9 +29,10 @@ std::shared_ptr<ListenerServer> open_listener() {
   config::Values values;
   values.set("sasl.enabled.mechanisms", fmt::format("{}", fmt::join(kMechanisms, ",")), {});
   values.set("listener.name.l.plain.sasl.jaas.config",
-             to_text({std::string(kPlainModule), {{"user_a", random_text()}}}), {});
-  values.set("listener.name.l.oauthbearer.sasl.jaas.config",
-             to_text({std::string(kOAuthModule), {{"unsecuredValidatorRequiredScope", random_text()}}}), {});
+             to_text({std::string(kPlainModule), {{"user_a", crypto::random_text()}}}), {});
+  values.set(
+      "listener.name.l.oauthbearer.sasl.jaas.config",
+      to_text({std::string(kOAuthModule), {{"unsecuredValidatorRequiredScope", crypto::random_text()}}}), {});
   return make_server(values, "L", {clock, std::make_shared<OneUser>(), [](const std::string&) {}}).value();
 }
 

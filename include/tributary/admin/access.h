@@ -1,7 +1,6 @@
 // Decides who may do what on the admin port: logins and roles, and the guards against web pages. It does no
 // IO. Any thread.
 #pragma once
-#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -50,7 +49,7 @@ class Access {
  private:
   struct User {
     std::string name;
-    std::array<uint8_t, 32> digest;  // of name:password
+    std::string digest;  // of name:password
     Role role;
   };
 

@@ -28,7 +28,14 @@ std::string to_upper(std::string_view text);
 std::string to_lower(std::string_view text);
 
 bool is_utf8(std::string_view text);
+
 std::string to_base64(std::string_view bytes);
+// Ignores the spare bits of the last digit.
 std::optional<std::string> from_base64(std::string_view text);
+// Returns null unless `text` is exactly what to_base64() makes of some bytes.
+std::optional<std::string> from_exact_base64(std::string_view text);
+// With - and _ in place of + and /, and without padding.
+std::string to_base64url(std::string_view bytes);
+std::optional<std::string> from_base64url(std::string_view text);
 
 }  // namespace tributary

@@ -1,22 +1,17 @@
-// Checksums and encodings that requests to object stores need.
+// The checksums of a content, as object stores expect them in headers.
 #pragma once
-#include <optional>
-#include <string>
-#include <string_view>
-
-#include "tributary/base/bytes.h"
+#include "tributary/base/crc32c.h"
+#include "tributary/base/text.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::cloud {
 
-std::string sha256_hex(ByteView content);
-std::string md5_base64(ByteView content);
-// As object stores expect it: the number in network byte order, in base64.
-std::string crc32c_base64(ByteView content);
-// The 32 bytes of the code.
-std::string hmac_sha256(std::string_view key, std::string_view text);
+inline std::string md5_base64(ByteView content) { return to_base64(crypto::md5(as_text(content))); }
 
-std::string to_base64(std::string_view bytes);
-// Returns nothing unless `text` is exactly what to_base64() makes of some bytes.
-std::optional<std::string> from_base64(std::string_view text);
+inline std::string crc32c_base64(ByteView content) {
+  uint8_t code[4];
+  store_be(code, crc32c(content));
+  return to_base64(as_text(code));
+}
 
 }  // namespace tributary::cloud

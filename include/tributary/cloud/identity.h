@@ -38,9 +38,5 @@ using TokenSource = std::function<Result<Token>()>;
 // `advice` ends the error message if the service refuses.
 Result<Token> ask_for_token(const Service& service, const http::Request& request, std::string_view advice);
 Result<Token> parse_token(const http::Answer& answer, Time now, std::string_view advice);
-// Returns whether a token endpoint may give a better answer later. Some say so only in the body.
-bool is_passing_oauth_fault(const http::Answer& answer);
-// Returns the first line of an OAuth error's description, fit for the log.
-std::string error_description(const nlohmann::json& error);
 
 }  // namespace tributary::cloud

@@ -9,7 +9,7 @@
 #include "tributary/base/metrics.h"
 #include "tributary/base/result.h"
 #include "tributary/config/values.h"
-#include "tributary/sasl/scram.h"
+#include "tributary/crypto/scram.h"
 #include "tributary/sasl/server.h"
 
 namespace tributary::sasl {
@@ -25,9 +25,10 @@ class ScramUsers {
 
   virtual ~ScramUsers() = default;
   // Each of the credentials admits the user. All have the same salt and iterations.
-  virtual std::vector<ScramCredential> find(ScramHash hash, std::string_view user) const = 0;
+  virtual std::vector<crypto::ScramCredential> find(crypto::Hash hash, std::string_view user) const = 0;
   // Returns the credential of the first user whose name is not less than `name`, or else of the very first.
-  virtual std::optional<ScramCredential> find_near(ScramHash hash, std::string_view name) const = 0;
+  virtual std::optional<crypto::ScramCredential> find_near(crypto::Hash hash,
+                                                           std::string_view name) const = 0;
   virtual std::optional<Token> find_token(std::string_view id) const = 0;
   // The salts of users that do not exist derive from it. It is the same on all brokers.
   virtual std::string decoy_key() const = 0;

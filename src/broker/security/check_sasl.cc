@@ -75,7 +75,7 @@ class SaslCheck {
     }
     const bool is_plain = own->mechanism == "PLAIN";
     const auto login = sasl::password_login(own->mechanism, own->context);
-    if (!login || login->by_token || (!is_plain && !sasl::scram_hash_of(own->mechanism))) return;
+    if (!login || login->by_token || (!is_plain && !crypto::scram_hash_of(own->mechanism))) return;
     const std::string who = fmt::format("nodes log in at listener {} as User:{}", listener, login->user);
     const sasl::JaasOptions initial = *initial_users(values_);
     const sasl::JaasModule* plain = own->context.find(sasl::kPlainModule);

@@ -110,13 +110,13 @@ struct NodeSasl::Impl {
   enum class Match { kNoUser, kOtherPassword, kSame };
 
   // Hashing a password takes milliseconds, so it is repeated only if the user has changed.
-  Match compare(sasl::ScramHash hash, const std::string& user, const std::string& password) {
+  Match compare(crypto::Hash hash, const std::string& user, const std::string& password) {
     const auto stored = stored_credential(newest, hash, user);
     if (!stored) return Match::kNoUser;
-    sasl::ScramCredential& hashed = hashed_passwords[{hash, user, password}];
+    crypto::ScramCredential& hashed = hashed_passwords[{hash, user, password}];
     if (hashed.salt != stored->salt || hashed.iterations != stored->iterations) {
-      const std::string salted = sasl::salted_password(hash, password, stored->salt, stored->iterations);
-      hashed = sasl::scram_credential(hash, salted, stored->salt, stored->iterations);
+      const std::string salted = crypto::salted_password(hash, password, stored->salt, stored->iterations);
+      hashed = crypto::scram_credential(hash, salted, stored->salt, stored->iterations);
     }
     return hashed == *stored ? Match::kSame : Match::kOtherPassword;
   }
@@ -124,8 +124,8 @@ struct NodeSasl::Impl {
   void check_initial_users() {
     std::vector<std::string> outdated;
     for (const auto& [name, password] : initial_users(*node.values).value_or(sasl::JaasOptions{})) {
-      if (compare(sasl::ScramHash::kSha256, name, password) != Match::kSame &&
-          compare(sasl::ScramHash::kSha512, name, password) != Match::kSame)
+      if (compare(crypto::Hash::kSha256, name, password) != Match::kSame &&
+          compare(crypto::Hash::kSha512, name, password) != Match::kSame)
         outdated.push_back(name);
     }
     if (outdated.empty()) return node.problems.clear(kOutdatedUsers);
@@ -145,7 +145,7 @@ struct NodeSasl::Impl {
     if (own.contradicts_plain_users())
       return fmt::format("its option user_{} is missing or has another password; correct this node's file",
                          login->user);
-    const auto hash = sasl::scram_hash_of(own.mechanism());
+    const auto hash = crypto::scram_hash_of(own.mechanism());
     const Match match = hash ? compare(*hash, login->user, login->password) : Match::kSame;
     if (match == Match::kOtherPassword)
       return "that user has another password; correct this node's file, or if all nodes report this, run: "
@@ -210,8 +210,7 @@ struct NodeSasl::Impl {
   std::vector<Served> served = {};
   std::vector<std::shared_ptr<ReloadedClient>> clients = {};
   control::ImagePtr newest = {};
-  std::map<std::tuple<sasl::ScramHash, std::string, std::string>, sasl::ScramCredential> hashed_passwords =
-      {};
+  std::map<std::tuple<crypto::Hash, std::string, std::string>, crypto::ScramCredential> hashed_passwords = {};
   std::vector<std::string> dynamic_names = {};
   std::unique_ptr<LoginWatch> watch = std::make_unique<LoginWatch>(node.problems, node.jobs);
   bool is_reload_held = false;  // until the metadata has the login of the files

@@ -6,25 +6,25 @@
 namespace tributary::broker {
 namespace {
 
-using sasl::ScramCredential;
-using sasl::ScramHash;
+using crypto::Hash;
+using crypto::ScramCredential;
 
-ScramCredential credential_for(ScramHash hash, std::string_view password,
-                               const std::string& salt = sasl::random_text(),
-                               int32_t iterations = sasl::kFewestIterations) {
-  return sasl::scram_credential(hash, sasl::salted_password(hash, password, salt, iterations), salt,
-                                iterations);
+ScramCredential credential_for(Hash hash, std::string_view password,
+                               const std::string& salt = crypto::random_text(),
+                               int32_t iterations = crypto::kFewestIterations) {
+  return crypto::scram_credential(hash, crypto::salted_password(hash, password, salt, iterations), salt,
+                                  iterations);
 }
 
 std::optional<ScramCredential> credential_in(const std::optional<control::ScramRecord>& record) {
-  if (!record || record->iterations < sasl::kFewestIterations) return std::nullopt;
+  if (!record || record->iterations < crypto::kFewestIterations) return std::nullopt;
   return ScramCredential{std::string(as_text(record->salt)), std::string(as_text(record->stored_key)),
                          std::string(as_text(record->server_key)), record->iterations};
 }
 
 }  // namespace
 
-std::optional<ScramCredential> stored_credential(const control::ImagePtr& image, ScramHash hash,
+std::optional<ScramCredential> stored_credential(const control::ImagePtr& image, Hash hash,
                                                  std::string_view user) {
   return image ? credential_in(control::find_scram_user(*image, static_cast<int8_t>(hash), user))
                : std::nullopt;
@@ -49,7 +49,7 @@ Result<std::vector<std::string>> with_initial_users(std::vector<std::string> rec
                                                     const config::Values& values) {
   TRIBUTARY_ASSIGN(const sasl::JaasOptions users, initial_users(values));
   for (const auto& [name, password] : users) {
-    for (const ScramHash hash : {ScramHash::kSha256, ScramHash::kSha512}) {
+    for (const Hash hash : {Hash::kSha256, Hash::kSha512}) {
       const ScramCredential credential = credential_for(hash, password);
       control::ScramRecord record;
       record.name = name;
@@ -66,14 +66,14 @@ Result<std::vector<std::string>> with_initial_users(std::vector<std::string> rec
 
 NodeUsers::NodeUsers(const config::Values& values)
     : token_key_(control::token_key(values)),
-      state_(std::make_shared<State>(State{nullptr, sasl::random_text(), {}})) {}
+      state_(std::make_shared<State>(State{nullptr, crypto::random_text(), {}})) {}
 
 Status NodeUsers::read_logins(const config::Values& values, const std::string& listener) {
   TRIBUTARY_ASSIGN(const sasl::JaasOptions users, initial_users(values));
   std::map<Name, std::string> own, initial;
   for (const std::string& mechanism :
        config::SecuritySettings::of_listener(values, listener).get_list("sasl.enabled.mechanisms")) {
-    const auto hash = sasl::scram_hash_of(mechanism);
+    const auto hash = crypto::scram_hash_of(mechanism);
     if (!hash) continue;
     for (const auto& [name, password] : users) initial[{*hash, name}] = password;
     TRIBUTARY_ASSIGN(const sasl::LoginContext context, sasl::server_context(values, listener, mechanism));
@@ -115,7 +115,7 @@ std::shared_ptr<const NodeUsers::State> NodeUsers::state() const {
   return state_;
 }
 
-std::vector<ScramCredential> NodeUsers::find(ScramHash hash, std::string_view user) const {
+std::vector<ScramCredential> NodeUsers::find(Hash hash, std::string_view user) const {
   const auto now = state();
   std::vector<ScramCredential> credentials;
   if (auto stored = stored_credential(now->image, hash, user)) credentials.push_back(std::move(*stored));
@@ -125,7 +125,7 @@ std::vector<ScramCredential> NodeUsers::find(ScramHash hash, std::string_view us
   return credentials;
 }
 
-std::optional<ScramCredential> NodeUsers::find_near(ScramHash hash, std::string_view name) const {
+std::optional<ScramCredential> NodeUsers::find_near(Hash hash, std::string_view name) const {
   const control::ImagePtr image = state()->image;
   return image ? credential_in(control::scram_user_near(*image, static_cast<int8_t>(hash), name))
                : std::nullopt;

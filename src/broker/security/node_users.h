@@ -14,8 +14,8 @@ namespace tributary::broker {
 
 inline constexpr std::string_view kInitialUsers = "sasl.scram.initial.users";
 
-std::optional<sasl::ScramCredential> stored_credential(const control::ImagePtr& image, sasl::ScramHash hash,
-                                                       std::string_view user);
+std::optional<crypto::ScramCredential> stored_credential(const control::ImagePtr& image, crypto::Hash hash,
+                                                         std::string_view user);
 
 // Returns the passwords by user.
 Result<sasl::JaasOptions> initial_users(const config::Values& values);
@@ -31,17 +31,17 @@ class NodeUsers final : public sasl::ScramUsers {
   Status read_logins(const config::Values& values, const std::string& listener);
   void set_image(const control::ImagePtr& image, const std::string& cluster_id);
 
-  std::vector<sasl::ScramCredential> find(sasl::ScramHash hash, std::string_view user) const override;
-  std::optional<sasl::ScramCredential> find_near(sasl::ScramHash hash, std::string_view name) const override;
+  std::vector<crypto::ScramCredential> find(crypto::Hash hash, std::string_view user) const override;
+  std::optional<crypto::ScramCredential> find_near(crypto::Hash hash, std::string_view name) const override;
   std::optional<Token> find_token(std::string_view id) const override;
   std::string decoy_key() const override { return state()->decoy_key; }
 
  private:
-  using Name = std::pair<sasl::ScramHash, std::string>;
+  using Name = std::pair<crypto::Hash, std::string>;
   struct State {
     control::ImagePtr image;  // null until the cluster has metadata
     std::string decoy_key;
-    std::map<Name, sasl::ScramCredential> of_file;
+    std::map<Name, crypto::ScramCredential> of_file;
   };
 
   std::shared_ptr<const State> state() const;

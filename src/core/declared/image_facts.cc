@@ -3,7 +3,7 @@
 #include "tributary/control/config_requests.h"
 #include "tributary/control/kept_settings.h"
 #include "tributary/control/scram_users.h"
-#include "tributary/sasl/scram.h"
+#include "tributary/crypto/scram.h"
 #include "tributary/security/rules.h"
 
 namespace tributary::declared {
@@ -35,9 +35,9 @@ void add_topics(Facts& facts, const config::Declarations& declarations, const co
 }
 
 bool is_password_of(const control::ScramRecord& user, const std::string& password) {
-  const sasl::ScramHash hash{user.mechanism};
-  const std::string salted = sasl::salted_password(hash, password, as_text(user.salt), user.iterations);
-  return sasl::scram_credential(hash, salted, "", user.iterations).stored_key == as_text(user.stored_key);
+  const crypto::Hash hash{user.mechanism};
+  const std::string salted = crypto::salted_password(hash, password, as_text(user.salt), user.iterations);
+  return crypto::scram_credential(hash, salted, "", user.iterations).stored_key == as_text(user.stored_key);
 }
 
 }  // namespace
@@ -53,9 +53,9 @@ Facts facts_of(const config::Declarations& declarations, const control::Image& i
   Facts facts;
   add_topics(facts, declarations, image, values, self);
   for (const auto& [name, user] : declarations.users) {
-    for (const auto hash : {sasl::ScramHash::kSha256, sasl::ScramHash::kSha512})
+    for (const auto hash : {crypto::Hash::kSha256, crypto::Hash::kSha512})
       if (control::find_scram_user(image, static_cast<int8_t>(hash), name))
-        facts.users[name].emplace(sasl::mechanism_name(hash), Facts::Password::kUnknown);
+        facts.users[name].emplace(crypto::mechanism_name(hash), Facts::Password::kUnknown);
   }
   if (!declarations.rules.empty()) {
     image.rules().for_each([&](const security::Rules::Entry& entry) {
@@ -79,7 +79,7 @@ void PasswordChecks::fill(Facts& facts, const config::Declarations& declarations
     const std::string& password = *declarations.users.at(name).password;
     for (auto& [mechanism, state] : mechanisms) {
       const auto user =
-          control::find_scram_user(image, static_cast<int8_t>(*sasl::scram_hash_of(mechanism)), name);
+          control::find_scram_user(image, static_cast<int8_t>(*crypto::scram_hash_of(mechanism)), name);
       const std::pair key{password, std::string(as_text(user->stored_key))};
       const bool is_same = known.contains(key) ? known.at(key) : is_password_of(*user, password);
       matches_[key] = is_same;

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/base/parse_number.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::declared {
 namespace {
@@ -20,9 +20,7 @@ void for_each_part(const control::ConfigMap& defaults, const auto& visit) {
 
 }  // namespace
 
-std::string mark_of(std::string_view identity) {
-  return cloud::sha256_hex(as_bytes(identity)).substr(0, kMarkLength);
-}
+std::string mark_of(std::string_view identity) { return crypto::sha256_hex(identity).substr(0, kMarkLength); }
 
 std::string mark_of_topic(std::string_view name) { return mark_of(fmt::format("topic\n{}", name)); }
 

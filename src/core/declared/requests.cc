@@ -3,7 +3,7 @@
 #include <deque>
 
 #include "tributary/control/access_rules.h"
-#include "tributary/sasl/scram.h"
+#include "tributary/crypto/scram.h"
 
 namespace tributary::declared {
 namespace {
@@ -72,13 +72,13 @@ QuotasCall quotas_call(Batch batch) {
 UsersCall users_call(Batch batch, std::deque<std::string>& kept) {
   UsersCall call;
   for (const Difference* one : batch) {
-    const sasl::ScramHash hash = *sasl::scram_hash_of(one->field);
-    const std::string& salt = kept.emplace_back(sasl::random_text());
-    const std::string& salted =
-        kept.emplace_back(sasl::salted_password(hash, *one->user->password, salt, sasl::kFewestIterations));
+    const crypto::Hash hash = *crypto::scram_hash_of(one->field);
+    const std::string& salt = kept.emplace_back(crypto::random_text());
+    const std::string& salted = kept.emplace_back(
+        crypto::salted_password(hash, *one->user->password, salt, crypto::kFewestIterations));
     call.request.upsertions.push_back({one->name,
                                        static_cast<int8_t>(hash),
-                                       sasl::kFewestIterations,
+                                       crypto::kFewestIterations,
                                        as_bytes(salt),
                                        as_bytes(salted),
                                        {}});

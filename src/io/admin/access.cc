@@ -1,9 +1,6 @@
 #include "tributary/admin/access.h"
 
 #include <fmt/format.h>
-#include <openssl/crypto.h>
-#include <openssl/evp.h>
-#include <openssl/sha.h>
 
 #include <algorithm>
 #include <sstream>
@@ -13,6 +10,7 @@
 #include "tributary/base/endpoint.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::admin {
 namespace {
@@ -69,12 +67,6 @@ bool consists_of_letters_and(std::string_view text, std::string_view others) {
   });
 }
 
-std::array<uint8_t, 32> digest_of(std::string_view text) {
-  std::array<uint8_t, 32> digest{};
-  SHA256(as_bytes(text).data(), text.size(), digest.data());
-  return digest;
-}
-
 Role role_needed_by(const HttpRequest& request) {
   if (is_change(request)) return Role::kOperate;
   return std::ranges::count(kProbes, request.path) > 0 ? Role::kNone : Role::kView;
@@ -115,17 +107,8 @@ std::optional<std::string> basic_credentials(std::string_view header) {
   if (to_lower(header.substr(0, kScheme.size())) != kScheme) return std::nullopt;
   const std::string_view text =
       header.substr(std::min(header.find_first_not_of(' ', kScheme.size()), header.size()));
-  const std::string_view digits = text.substr(0, text.find_last_not_of('=') + 1);
-  const size_t padding = text.size() - digits.size();
-  if (digits.empty() || text.size() % 4 != 0 || padding > 2 || !consists_of_letters_and(digits, "+/"))
-    return std::nullopt;
-  std::string pair(text.size() / 4 * 3, '\0');
-  if (EVP_DecodeBlock(reinterpret_cast<uint8_t*>(pair.data()), as_bytes(text).data(),
-                      static_cast<int>(text.size())) < 0)
-    return std::nullopt;
-  pair.resize(pair.size() - padding);
-  if (pair.find(':') == std::string::npos) return std::nullopt;
-  return pair;
+  const auto pair = text.ends_with("===") ? std::nullopt : from_base64(text);
+  return pair && pair->find(':') != std::string::npos ? pair : std::nullopt;
 }
 
 std::string_view cookie_of(const HttpRequest& request, std::string_view name) {
@@ -199,17 +182,17 @@ Status Access::add_users(const config::Values& values, std::string_view setting,
       return refuse("has a name with other characters than letters, digits and . - _ @");
     if (std::ranges::any_of(users_, [&](const User& user) { return user.name == name && user.role != role; }))
       return refuse("names a user that has the other role, too");
-    users_.push_back({std::move(name), digest_of(entry), role});
+    users_.push_back({std::move(name), crypto::sha256_hex(entry), role});
   }
   return {};
 }
 
 // Takes the same time whatever part of a name or a password is right.
 const Access::User* Access::find_user(std::string_view authorization) const {
-  const auto digest = digest_of(basic_credentials(authorization).value_or(""));
+  const auto digest = crypto::sha256_hex(basic_credentials(authorization).value_or(""));
   const User* found = nullptr;
   for (const User& user : users_) {
-    if (CRYPTO_memcmp(digest.data(), user.digest.data(), digest.size()) == 0) found = &user;
+    if (crypto::same_secret(digest, user.digest)) found = &user;
   }
   return found;
 }

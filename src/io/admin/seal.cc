@@ -1,23 +1,16 @@
 #include "tributary/admin/seal.h"
 
 #include <fmt/format.h>
-#include <openssl/crypto.h>
-#include <openssl/hmac.h>
 
-#include "tributary/base/assert.h"
-#include "tributary/base/bytes.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::admin {
 
 std::string Seal::code_of(std::string_view purpose, std::string_view text) const {
-  const std::string message = fmt::format("{}:{}{}", purpose.size(), purpose, text);
-  std::array<uint8_t, 32> code{};
-  const uint8_t* made = HMAC(EVP_sha256(), key_.data(), static_cast<int>(key_.size()),
-                             as_bytes(message).data(), message.size(), code.data(), nullptr);
-  TRIBUTARY_ASSERT(made != nullptr, "OpenSSL has no HMAC");
-  return to_hex(as_text(code));
+  return to_hex(
+      crypto::hmac(crypto::Hash::kSha256, key_, fmt::format("{}:{}{}", purpose.size(), purpose, text)));
 }
 
 std::string Seal::close(std::string_view purpose, const Content& content) const {
@@ -29,9 +22,7 @@ std::optional<Seal::Content> Seal::open(std::string_view purpose, std::string_vi
                                         TimestampMs now) const {
   const size_t first = sealed.find('.'), last = sealed.rfind('.');
   if (first == last) return std::nullopt;
-  const std::string code = code_of(purpose, sealed.substr(0, last));
-  const std::string_view given = sealed.substr(last + 1);
-  if (given.size() != code.size() || CRYPTO_memcmp(given.data(), code.data(), code.size()) != 0)
+  if (!crypto::same_secret(sealed.substr(last + 1), code_of(purpose, sealed.substr(0, last))))
     return std::nullopt;
   auto text = from_hex(sealed.substr(0, first));
   const auto expiry = parse_number<TimestampMs>(sealed.substr(first + 1, last - first - 1));

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 
@@ -54,6 +55,21 @@ bool has_secrets(const Request& request) {
 
 bool is_passing_status(long status) {
   return status == 408 || status == 429 || (status >= 500 && status != 501);
+}
+
+bool is_passing_oauth_fault(const Answer& answer) {
+  // RFC 6749 has the first two. Google adds the third, and may put any of them into the description.
+  constexpr std::string_view kPassing[] = {"server_error", "temporarily_unavailable", "internal_failure"};
+  const nlohmann::json document = read_json(as_text(answer.body));
+  return is_passing_status(answer.status) ||
+         std::ranges::count(kPassing, text_or_number(document, "error")) > 0 ||
+         std::ranges::count(kPassing, text_or_number(document, "error_description")) > 0;
+}
+
+std::string error_description(const nlohmann::json& error) {
+  constexpr size_t kLongestDescription = 600;
+  const std::string text = text_or_number(error, "error_description");
+  return printable(text.substr(0, std::min(text.find_first_of("\r\n"), kLongestDescription)));
 }
 
 std::chrono::seconds wanted_pause(const Answer& answer) {

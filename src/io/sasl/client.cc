@@ -25,7 +25,7 @@ Result<ClientPtr> make_client(std::string_view mechanism, const LoginContext& co
   static const SystemClock clock;  // tokens and tickets expire by the time of those who issue them
   if (mechanism == "OAUTHBEARER") return make_oauth_client(context, settings, clock);
   if (mechanism == "GSSAPI") return make_kerberos_client(context, settings, clock);
-  const auto hash = scram_hash_of(mechanism);
+  const auto hash = crypto::scram_hash_of(mechanism);
   if (!hash && mechanism != "PLAIN")
     return fail(Errc::kInvalidArgument,
                 fmt::format("the SASL mechanism {:?} is not supported; use {}", mechanism, kMechanismNames));

@@ -3,8 +3,8 @@
 #include <functional>
 
 #include "tributary/base/clock.h"
+#include "tributary/crypto/scram.h"
 #include "tributary/sasl/client.h"
-#include "tributary/sasl/scram.h"
 
 namespace tributary::sasl {
 
@@ -16,8 +16,8 @@ inline ClientToken client_token(std::string_view text) {
 }
 
 ClientPtr make_plain_client(const PasswordLogin& login);
-ClientPtr make_scram_client(ScramHash hash, PasswordLogin login,
-                            std::function<std::string()> make_nonce = random_text);
+ClientPtr make_scram_client(crypto::Hash hash, PasswordLogin login,
+                            std::function<std::string()> make_nonce = crypto::random_text);
 // `clock` must outlive these.
 Result<ClientPtr> make_oauth_client(const LoginContext& context, const config::SecuritySettings& settings,
                                     const Clock& clock);

@@ -2,7 +2,6 @@
 
 #include "tributary/base/json.h"
 #include "tributary/base/text.h"
-#include "tributary/cloud/digest.h"
 
 namespace tributary::sasl {
 namespace {
@@ -41,22 +40,6 @@ Status check_parties(const nlohmann::json& claims, const ClaimRules& rules) {
 }
 
 }  // namespace
-
-std::string to_base64url(std::string_view bytes) {
-  std::string text = cloud::to_base64(bytes);
-  std::erase(text, '=');
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  return text;
-}
-
-std::optional<std::string> from_base64url(std::string_view text) {
-  std::string usual(text);
-  std::ranges::replace(usual, '-', '+');
-  std::ranges::replace(usual, '_', '/');
-  usual.append((4 - usual.size() % 4) % 4, '=');
-  return cloud::from_base64(usual);
-}
 
 Result<Jwt> parse_jwt(std::string_view token) {
   if (std::ranges::count(token, '.') != 2)

@@ -9,11 +9,9 @@
 
 #include "mechanism.h"
 #include "tributary/base/json.h"
+#include "tributary/base/text.h"
 
 namespace tributary::sasl {
-
-std::string to_base64url(std::string_view bytes);
-std::optional<std::string> from_base64url(std::string_view text);
 
 // A token whose signature has not been checked. The views point into its text.
 struct Jwt {

@@ -7,16 +7,12 @@
 
 #include "jwt.h"
 #include "tributary/base/json.h"
+#include "tributary/crypto/owned.h"
 
 namespace tributary::sasl {
 namespace {
 
-template <typename T, void (*release)(T*)>
-struct Release {
-  void operator()(T* object) const { release(object); }
-};
-template <typename T, void (*release)(T*)>
-using Owned = std::unique_ptr<T, Release<T, release>>;
+using crypto::Owned;
 using BigNumber = Owned<BIGNUM, BN_free>;
 using KeyParameters = Owned<OSSL_PARAM_BLD, OSSL_PARAM_BLD_free>;
 

@@ -64,7 +64,7 @@ class ConfiguredServer final : public ListenerServer {
  private:
   Result<MechanismPtr> make(const std::string& name, const LoginContext& context,
                             const config::SecuritySettings& settings) const {
-    if (const auto hash = scram_hash_of(name)) return make_scram_server(*hash, options_.users);
+    if (const auto hash = crypto::scram_hash_of(name)) return make_scram_server(*hash, options_.users);
     if (name == "PLAIN") return make_plain_server(context);
     if (name == "OAUTHBEARER") return make_oauth_server(context, settings, options_);
     if (name == "GSSAPI") return make_kerberos_server(context, settings);

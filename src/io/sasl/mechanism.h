@@ -61,8 +61,8 @@ class Mechanism {
 using MechanismPtr = std::shared_ptr<const Mechanism>;
 
 Result<MechanismPtr> make_plain_server(const LoginContext& context);
-MechanismPtr make_scram_server(ScramHash hash, std::shared_ptr<const ScramUsers> users,
-                               std::function<std::string()> make_nonce = random_text);
+MechanismPtr make_scram_server(crypto::Hash hash, std::shared_ptr<const ScramUsers> users,
+                               std::function<std::string()> make_nonce = crypto::random_text);
 Result<MechanismPtr> make_oauth_server(const LoginContext& context, const config::SecuritySettings& settings,
                                        const ServerOptions& options);
 Result<MechanismPtr> make_kerberos_server(const LoginContext& context,

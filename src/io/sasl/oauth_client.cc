@@ -5,7 +5,6 @@
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
-#include "tributary/cloud/digest.h"
 #include "tributary/http/uri.h"
 
 namespace tributary::sasl {
@@ -58,7 +57,7 @@ Result<BearerTokens::Fetch> tokens_of_endpoint(ProviderAddress endpoint, const J
     id = http::encode_component(id);
     secret = http::encode_component(secret);
   }
-  const http::Headers headers{{"authorization", "Basic " + cloud::to_base64(id + ':' + secret)},
+  const http::Headers headers{{"authorization", "Basic " + to_base64(id + ':' + secret)},
                               {"content-type", "application/x-www-form-urlencoded"}};
   const std::string scope = either("sasl.oauthbearer.scope", "scope");
   const std::string form =

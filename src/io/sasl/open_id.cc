@@ -1,12 +1,12 @@
 #include "tributary/sasl/open_id.h"
 
-#include "crypto.h"
 #include "jwt.h"
 #include "provider.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/json.h"
 #include "tributary/base/mutex.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/base/text.h"
+#include "tributary/crypto/scram.h"
 #include "tributary/http/uri.h"
 
 namespace tributary::sasl {
@@ -61,7 +61,7 @@ class DiscoveredProvider final : public OpenIdProvider {
                            {"scope", scope},
                            {"state", attempt.state},
                            {"nonce", attempt.nonce},
-                           {"code_challenge", to_base64url(digest(ScramHash::kSha256, attempt.verifier))},
+                           {"code_challenge", to_base64url(digest(crypto::Hash::kSha256, attempt.verifier))},
                            {"code_challenge_method", "S256"}};
     if (asks_again) query.emplace_back("prompt", "login");
     const bool has_query = found.authorization.find('?') != std::string::npos;
@@ -127,9 +127,8 @@ class DiscoveredProvider final : public OpenIdProvider {
       form.emplace_back("client_id", options_.client_id);
       if (!options_.client_secret.empty()) form.emplace_back("client_secret", options_.client_secret);
     } else {
-      headers["authorization"] =
-          "Basic " + cloud::to_base64(http::encode_component(options_.client_id) + ':' +
-                                      http::encode_component(options_.client_secret));
+      headers["authorization"] = "Basic " + to_base64(http::encode_component(options_.client_id) + ':' +
+                                                      http::encode_component(options_.client_secret));
     }
     TRIBUTARY_ASSIGN(const std::string text, found.token.post(headers, http::encode_query(form), cancelled));
     return read_json(text);

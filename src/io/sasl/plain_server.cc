@@ -1,5 +1,5 @@
-#include "crypto.h"
 #include "mechanism.h"
+#include "tributary/crypto/scram.h"
 
 namespace tributary::sasl {
 namespace {
@@ -26,7 +26,7 @@ class PlainServer final : public Mechanism {
   };
 
   // Only these are compared, so that the time tells nothing about the names and passwords or their lengths.
-  std::string fingerprint(std::string_view text) const { return hmac(ScramHash::kSha256, key_, text); }
+  std::string fingerprint(std::string_view text) const { return hmac(crypto::Hash::kSha256, key_, text); }
 
   Outcome check(std::string_view token) const {
     if (const auto parts = std::min<ptrdiff_t>(std::ranges::count(token, '\0') + 1, 4); parts != 3)
@@ -41,7 +41,7 @@ class PlainServer final : public Mechanism {
       return refuse("the password is empty", "Authentication failed: password not specified");
     const auto found = passwords_.find(fingerprint(user));
     const bool is_known = found != passwords_.end();
-    if (!same_secret(fingerprint(password), is_known ? found->second : nobody_) || !is_known)
+    if (!crypto::same_secret(fingerprint(password), is_known ? found->second : nobody_) || !is_known)
       return refuse(fmt::format("{} {}", is_known ? "wrong password for user" : "this listener has no user",
                                 shown(user)),
                     "Authentication failed: Invalid username or password");
@@ -49,8 +49,8 @@ class PlainServer final : public Mechanism {
     return Turn{"", Login{std::string(user)}};
   }
 
-  const std::string key_ = random_text();
-  const std::string nobody_ = fingerprint(random_text());
+  const std::string key_ = crypto::random_text();
+  const std::string nobody_ = fingerprint(crypto::random_text());
   std::map<std::string, std::string> passwords_;  // by user
 };
 

@@ -5,8 +5,7 @@
 #include "tributary/base/json.h"
 #include "tributary/base/text_input.h"
 #include "tributary/base/whole_file.h"
-#include "tributary/cloud/digest.h"
-#include "tributary/cloud/identity.h"
+#include "tributary/crypto/hash.h"
 #include "tributary/http/pauses.h"
 #include "tributary/http/policy.h"
 #include "tributary/http/uri.h"
@@ -57,7 +56,7 @@ Result<ProviderAddress> ProviderAddress::of_url(const std::string& url, const st
 }
 
 std::string ProviderAddress::fingerprint() const {
-  return cloud::sha256_hex(as_bytes(fmt::format("{}?{}\n{}", name(), query_, authorities_)));
+  return crypto::sha256_hex(fmt::format("{}?{}\n{}", name(), query_, authorities_));
 }
 
 Result<std::string> ProviderAddress::read_file() const {
@@ -76,7 +75,7 @@ Result<std::string> ProviderAddress::post(const http::Headers& headers, std::str
     const auto answer = ask({.method = "POST", .headers = headers, .content = as_bytes(content)}, cancelled);
     auto body = body_of(answer);
     if (body) return body;
-    const bool passes = answer ? cloud::is_passing_oauth_fault(*answer) : answer.error().code == Errc::kIo;
+    const bool passes = answer ? http::is_passing_oauth_fault(*answer) : answer.error().code == Errc::kIo;
     if (!passes) return body;
     if (!pauses.wait_after(body.error(), answer ? http::wanted_pause(*answer) : std::chrono::seconds(0)))
       return tl::unexpected(pauses.cause());
@@ -101,7 +100,7 @@ Result<std::string> ProviderAddress::body_of(const Result<http::Answer>& answer)
   if (!answer) return fail(answer.error().code, fmt::format("{}: {}", name(), answer.error().message));
   if (answer->is_success()) return std::string(as_text(answer->body));
   const nlohmann::json document = read_json(as_text(answer->body));
-  const std::string error = text_member(document, "error"), details = cloud::error_description(document);
+  const std::string error = text_member(document, "error"), details = http::error_description(document);
   return fail(Errc::kIo, fmt::format("{} answers with status {}{}{}", name(), answer->status,
                                      error.empty() ? "" : " and the error " + shown(error),
                                      details.empty() ? "" : fmt::format(" ({})", details)));

@@ -1,15 +1,15 @@
 #include "clients.h"
-#include "crypto.h"
 #include "scram_messages.h"
 #include "tributary/base/mutex.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/base/text.h"
+#include "tributary/crypto/scram.h"
 
 namespace tributary::sasl {
 namespace {
 
 class ScramClient final : public Client, public std::enable_shared_from_this<ScramClient> {
  public:
-  ScramClient(ScramHash hash, PasswordLogin login, std::function<std::string()> make_nonce)
+  ScramClient(crypto::Hash hash, PasswordLogin login, std::function<std::string()> make_nonce)
       : hash_(hash), login_(std::move(login)), make_nonce_(std::move(make_nonce)) {}
 
   std::string_view mechanism() const override { return mechanism_name(hash_); }
@@ -26,7 +26,7 @@ class ScramClient final : public Client, public std::enable_shared_from_this<Scr
       if (first_.empty()) return first_message();
       if (signature_.empty()) return final_message(as_text(challenge));
       const auto signature = parse_server_final(as_text(challenge));
-      if (signature && same_secret(*signature, signature_)) return std::nullopt;
+      if (signature && crypto::same_secret(*signature, signature_)) return std::nullopt;
       return fail(Errc::kDenied, "the server has not proved that it knows the SCRAM user's credential");
     }
 
@@ -42,18 +42,19 @@ class ScramClient final : public Client, public std::enable_shared_from_this<Scr
       const auto server = parse_server_first(challenge);
       if (!server || !server->nonce.starts_with(nonce_) || server->nonce.size() == nonce_.size())
         return fail(Errc::kDenied, "the server's first SCRAM message is malformed or has a wrong nonce");
-      if (server->iterations < kFewestIterations || server->iterations > kMostIterations)
+      if (server->iterations < crypto::kFewestIterations || server->iterations > crypto::kMostIterations)
         return fail(Errc::kDenied,
                     fmt::format("the server asks for {} SCRAM iterations; {} to {} are accepted",
-                                server->iterations, kFewestIterations, kMostIterations));
-      const ScramHash hash = client_->hash_;
+                                server->iterations, crypto::kFewestIterations, crypto::kMostIterations));
+      const crypto::Hash hash = client_->hash_;
       const std::string salted = client_->salted(*server);
       const std::string without_proof = "c=biws,r=" + server->nonce;
       const std::string exchanged = fmt::format("{},{},{}", first_, challenge, without_proof);
       const std::string client_key = hmac(hash, salted, "Client Key");
-      const std::string proof = exclusive_or(hmac(hash, digest(hash, client_key), exchanged), client_key);
+      const std::string proof =
+          crypto::exclusive_or(hmac(hash, digest(hash, client_key), exchanged), client_key);
       signature_ = hmac(hash, hmac(hash, salted, "Server Key"), exchanged);
-      return client_token(fmt::format("{},p={}", without_proof, cloud::to_base64(proof)));
+      return client_token(fmt::format("{},p={}", without_proof, to_base64(proof)));
     }
 
     const std::shared_ptr<const ScramClient> client_;
@@ -77,7 +78,7 @@ class ScramClient final : public Client, public std::enable_shared_from_this<Scr
     return salted;
   }
 
-  const ScramHash hash_;
+  const crypto::Hash hash_;
   const PasswordLogin login_;
   const std::function<std::string()> make_nonce_;
   mutable Mutex mutex_;
@@ -86,7 +87,7 @@ class ScramClient final : public Client, public std::enable_shared_from_this<Scr
 
 }  // namespace
 
-ClientPtr make_scram_client(ScramHash hash, PasswordLogin login, std::function<std::string()> make_nonce) {
+ClientPtr make_scram_client(crypto::Hash hash, PasswordLogin login, std::function<std::string()> make_nonce) {
   return std::make_shared<ScramClient>(hash, std::move(login), std::move(make_nonce));
 }
 

@@ -2,7 +2,6 @@
 
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
-#include "tributary/cloud/digest.h"
 
 namespace tributary::sasl {
 namespace {
@@ -23,7 +22,7 @@ class Attributes {
   }
   std::optional<std::string> take_base64(std::string_view key) {
     const auto text = take(key);
-    return text ? cloud::from_base64(*text) : std::nullopt;
+    return text ? from_exact_base64(*text) : std::nullopt;
   }
   std::optional<std::string> take_nonce() {
     const auto text = take("r");

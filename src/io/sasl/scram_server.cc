@@ -1,31 +1,31 @@
-#include "crypto.h"
 #include "mechanism.h"
 #include "scram_messages.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/base/text.h"
+#include "tributary/crypto/scram.h"
 
 namespace tributary::sasl {
 namespace {
 
 // Makes up the credential of a user who does not exist. Tools choose salts of different lengths and
 // alphabets, so it takes these and the iterations from a real user. No password fits it.
-ScramCredential decoy_for(ScramHash hash, const ScramUsers& users, std::string_view user) {
+crypto::ScramCredential decoy_for(crypto::Hash hash, const ScramUsers& users, std::string_view user) {
   const std::string seed = hmac(hash, users.decoy_key(), user);
-  const auto model = users.find_near(hash, salt_text(hmac(hash, seed, "model")));
-  const size_t size = model ? model->salt.size() : kRandomCharacters;
+  const auto model = users.find_near(hash, crypto::salt_text(hmac(hash, seed, "model")));
+  const size_t size = model ? model->salt.size() : crypto::kRandomCharacters;
   std::string salt;
   while (salt.size() < size) salt += hmac(hash, seed, std::to_string(salt.size()));
   salt.resize(size);
-  if (!model || is_salt_text(model->salt)) {
-    salt = salt_text(salt);
-    if (size == kRandomCharacters + 1) salt[0] = '1';  // Kafka's tools write a number of 130 bits
+  if (!model || crypto::is_salt_text(model->salt)) {
+    salt = crypto::salt_text(salt);
+    if (size == crypto::kRandomCharacters + 1) salt[0] = '1';  // Kafka's tools write a number of 130 bits
   }
   const std::string no_key(seed.size(), '\0');
-  return {std::move(salt), no_key, no_key, model ? model->iterations : kFewestIterations};
+  return {std::move(salt), no_key, no_key, model ? model->iterations : crypto::kFewestIterations};
 }
 
 class ScramServer final : public Mechanism {
  public:
-  ScramServer(ScramHash hash, std::shared_ptr<const ScramUsers> users,
+  ScramServer(crypto::Hash hash, std::shared_ptr<const ScramUsers> users,
               std::function<std::string()> make_nonce)
       : hash_(hash), users_(std::move(users)), make_nonce_(std::move(make_nonce)) {}
 
@@ -52,17 +52,17 @@ class ScramServer final : public Mechanism {
       first_ = std::move(*first);
       if (!first_.acting_as.empty() && first_.acting_as != first_.user)
         return refuse_acting_as(first_.user, first_.acting_as);
-      ScramCredential decoy = decoy_for(hash_, *server_.users_, first_.user);
+      crypto::ScramCredential decoy = decoy_for(hash_, *server_.users_, first_.user);
       if (first_.by_token) {
-        decoy.iterations = kFewestIterations;
+        decoy.iterations = crypto::kFewestIterations;
       } else {
         credentials_ = server_.users_->find(hash_, first_.user);
       }
       is_known_ = !credentials_.empty();
       if (!is_known_) credentials_.push_back(std::move(decoy));
       nonce_ = first_.nonce + server_.make_nonce_();
-      challenge_ = fmt::format("r={},s={},i={}", nonce_, cloud::to_base64(credentials_[0].salt),
-                               credentials_[0].iterations);
+      challenge_ =
+          fmt::format("r={},s={},i={}", nonce_, to_base64(credentials_[0].salt), credentials_[0].iterations);
       return Turn{challenge_};
     }
 
@@ -84,21 +84,21 @@ class ScramServer final : public Mechanism {
         return refuse(fmt::format("delegation token {} has expired", shown(first_.user)));
       const std::string salt = credentials_[0].salt;
       credentials_[0] = scram_credential(
-          hash_, salted_password(hash_, cloud::to_base64(found->hmac), salt, kFewestIterations), salt,
-          kFewestIterations);
+          hash_, salted_password(hash_, to_base64(found->hmac), salt, crypto::kFewestIterations), salt,
+          crypto::kFewestIterations);
       is_known_ = true;
       return verify(*last, Login{found->owner, true, found->expiry_ms});
     }
 
     Outcome verify(const ClientFinal& last, Login login) const {
       const std::string exchanged = fmt::format("{},{},{}", first_.bare, challenge_, last.without_proof);
-      for (const ScramCredential& credential : credentials_) {
+      for (const crypto::ScramCredential& credential : credentials_) {
         const std::string signature = hmac(hash_, credential.stored_key, exchanged);
         if (last.proof.size() == signature.size() &&
-            same_secret(digest(hash_, exclusive_or(last.proof, signature)), credential.stored_key) &&
+            crypto::same_secret(digest(hash_, crypto::exclusive_or(last.proof, signature)),
+                                credential.stored_key) &&
             is_known_)
-          return Turn{"v=" + cloud::to_base64(hmac(hash_, credential.server_key, exchanged)),
-                      std::move(login)};
+          return Turn{"v=" + to_base64(hmac(hash_, credential.server_key, exchanged)), std::move(login)};
       }
       return refuse(cause_of_refusal());
     }
@@ -106,7 +106,8 @@ class ScramServer final : public Mechanism {
     std::string cause_of_refusal() const {
       const std::string user = shown(first_.user);
       if (first_.by_token) return fmt::format("wrong HMAC for delegation token {}", user);
-      const ScramHash other = hash_ == ScramHash::kSha256 ? ScramHash::kSha512 : ScramHash::kSha256;
+      const crypto::Hash other =
+          hash_ == crypto::Hash::kSha256 ? crypto::Hash::kSha512 : crypto::Hash::kSha256;
       const bool has_other = !server_.users_->find(other, first_.user).empty();
       if (is_known_) return fmt::format("wrong password for user {}", user);
       if (has_other)
@@ -115,22 +116,22 @@ class ScramServer final : public Mechanism {
     }
 
     const ScramServer& server_;
-    const ScramHash hash_;
+    const crypto::Hash hash_;
     ClientFirst first_;
-    std::vector<ScramCredential> credentials_;
+    std::vector<crypto::ScramCredential> credentials_;
     bool is_known_ = false;  // else the only credential is a decoy
     std::string nonce_;
     std::string challenge_;
   };
 
-  const ScramHash hash_;
+  const crypto::Hash hash_;
   const std::shared_ptr<const ScramUsers> users_;
   const std::function<std::string()> make_nonce_;
 };
 
 }  // namespace
 
-MechanismPtr make_scram_server(ScramHash hash, std::shared_ptr<const ScramUsers> users,
+MechanismPtr make_scram_server(crypto::Hash hash, std::shared_ptr<const ScramUsers> users,
                                std::function<std::string()> make_nonce) {
   return std::make_shared<ScramServer>(hash, std::move(users), std::move(make_nonce));
 }

@@ -3,6 +3,7 @@
 
 #include "openssl.h"
 #include "store_formats.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::transport {
 namespace {
@@ -38,12 +39,6 @@ class JksReader {
   bool ok_ = true;
 };
 
-std::string sha1_of(std::string_view bytes) {
-  uint8_t digest[kJksDigestSize] = {};
-  EVP_Digest(bytes.data(), bytes.size(), digest, nullptr, EVP_sha1(), nullptr);
-  return std::string(as_text(digest));
-}
-
 // In UTF-16, big-endian.
 std::string java_password(const Password& password) {
   const std::string text = password.text.value_or("");
@@ -71,10 +66,10 @@ Result<std::string> recover_jks_key(std::string_view der, const Password& passwo
   std::string mask(data.substr(0, kJksDigestSize));
   std::string key(data.substr(kJksDigestSize, data.size() - 2 * kJksDigestSize));
   for (size_t i = 0; i < key.size(); ++i) {
-    if (i % kJksDigestSize == 0) mask = sha1_of(secret + mask);
+    if (i % kJksDigestSize == 0) mask = crypto::sha1(secret + mask);
     key[i] = static_cast<char>(key[i] ^ mask[i % kJksDigestSize]);
   }
-  if (!data.ends_with(sha1_of(secret + key))) return password.refused_by("its key");
+  if (!data.ends_with(crypto::sha1(secret + key))) return password.refused_by("its key");
   return key;
 }
 
@@ -107,7 +102,7 @@ Result<StoreEntries> decode_jks(std::string_view bytes, const StoreAccess& acces
   if (!in.ok() || !known) return fail(Errc::kCorruption, "is a JKS store that is cut short or damaged");
   // Like Java, this checks the store only if a password is set.
   if (access.store.text &&
-      digest != sha1_of(java_password(access.store) + "Mighty Aphrodite" + std::string(covered)))
+      digest != crypto::sha1(java_password(access.store) + "Mighty Aphrodite" + std::string(covered)))
     return access.store.refused_by("the store");
   entries.certificates.insert(entries.certificates.end(), trusted.begin(), trusted.end());
   if (!access.key) return entries;

@@ -5,21 +5,15 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
-#include <memory>
 #include <string>
 #include <string_view>
 
 #include "tributary/base/bytes.h"
+#include "tributary/crypto/owned.h"
 
 namespace tributary::transport {
 
-template <auto Free>
-struct Freeing {
-  void operator()(auto* object) const { Free(object); }
-};
-template <typename T, auto Free>
-using Owned = std::unique_ptr<T, Freeing<Free>>;
-
+using crypto::Owned;
 using Certificate = Owned<X509, X509_free>;
 using Key = Owned<EVP_PKEY, EVP_PKEY_free>;
 using Bio = Owned<BIO, BIO_free>;

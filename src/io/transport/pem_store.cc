@@ -3,6 +3,7 @@
 
 #include "openssl.h"
 #include "store_formats.h"
+#include "tributary/base/text.h"
 
 namespace tributary::transport {
 namespace {
@@ -20,16 +21,6 @@ std::string_view next_word(std::string_view& text) {
   const std::string_view word = text.substr(0, text.find_first_of(kPemBlanks));
   text.remove_prefix(word.size());
   return word;
-}
-
-std::optional<std::string> from_base64(std::string_view text) {
-  std::string bytes(text.size(), '\0');
-  const int size = EVP_DecodeBlock(mutable_bytes(as_bytes(bytes)).data(), as_bytes(text).data(),
-                                   static_cast<int>(text.size()));
-  const int padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
-  if (size <= padding) return std::nullopt;
-  bytes.resize(static_cast<size_t>(size - padding));
-  return bytes;
 }
 
 // `text` begins behind kPemBegin.
@@ -54,7 +45,8 @@ Result<PemBlock> take_block(std::string_view& text) {
     }
   }
   auto der = from_base64(base64);
-  if (!der) return fail(Errc::kCorruption, "is damaged: the text between BEGIN and END is not Base64");
+  if (!der || der->empty())
+    return fail(Errc::kCorruption, "is damaged: the text between BEGIN and END is not Base64");
   block.der = *std::move(der);
   return block;
 }

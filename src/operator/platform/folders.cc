@@ -8,7 +8,7 @@
 
 #include "folder_io.h"
 #include "tributary/base/text.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::platform {
 namespace {
@@ -19,7 +19,7 @@ using Action = FileChange::Action;
 constexpr std::string_view kChecksumsFile = "config/platform.sha256";
 constexpr std::string_view kAuthoritiesFile = "config/platform.authorities";
 
-std::string checksum_of(std::string_view text) { return cloud::sha256_hex(as_bytes(text)); }
+std::string checksum_of(std::string_view text) { return crypto::sha256_hex(text); }
 
 // The file has the format of sha256sum.
 Result<std::map<std::string, std::string>> read_checksums(const fs::path& folder) {

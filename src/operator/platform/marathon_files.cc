@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/base/json.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::platform {
 namespace {
@@ -61,7 +61,7 @@ void add_app_option(AppJson& app, std::string_view option, const std::string& va
 
 // Marathon restarts nothing for new content behind the same address.
 void add_app_file(AppJson& app, const std::string& artifacts, const File& file) {
-  const std::string name = file_name(file.path), hash = cloud::sha256_hex(as_bytes(file.text)).substr(0, 12);
+  const std::string name = file_name(file.path), hash = crypto::sha256_hex(file.text).substr(0, 12);
   app["fetch"].push_back({{"uri", fmt::format("{}/{}?v={}", artifacts, file.path, hash)},
                           {"destPath", name},
                           {"extract", false}});

@@ -4,9 +4,9 @@
 #include "tributary/base/endpoint.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/uuid.h"
-#include "tributary/cloud/digest.h"
 #include "tributary/config/setting.h"
 #include "tributary/config/units.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::platform {
 namespace {
@@ -69,7 +69,7 @@ void merge_into(Reader& reader, YamlNode& earlier, YamlNode later) {
 }
 
 std::string derived_id(std::string_view platform, std::string_view cluster) {
-  const std::string digest = *from_hex(cloud::sha256_hex(as_bytes(fmt::format("{}/{}", platform, cluster))));
+  const std::string digest = crypto::digest(crypto::Hash::kSha256, fmt::format("{}/{}", platform, cluster));
   Uuid id;
   std::copy_n(digest.begin(), id.bytes.size(), id.bytes.begin());
   id.bytes[0] &= 0x7f;  // so the text begins with a letter

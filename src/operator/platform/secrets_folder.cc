@@ -1,11 +1,11 @@
 #include <fmt/format.h>
-#include <openssl/rand.h>
 #include <re2/re2.h>
 
 #include "folder_io.h"
 #include "reader.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/hex.h"
+#include "tributary/crypto/hash.h"
 #include "tributary/platform/folders.h"
 #include "tributary/transport/authority.h"
 #include "tributary/transport/tls_checks.h"
@@ -31,13 +31,6 @@ bool trusts_own_authority(const fs::path& folder, const Cluster& cluster) {
   return !own.empty() && trusted.find(own) != std::string::npos;
 }
 
-Result<std::string> random_password() {
-  std::string bytes(16, '\0');
-  if (RAND_bytes(reinterpret_cast<unsigned char*>(bytes.data()), static_cast<int>(bytes.size())) != 1)
-    return fail(Errc::kIo, "the system has no random numbers");
-  return to_hex(bytes);
-}
-
 class SecretMaker {
  public:
   SecretMaker(fs::path folder, bool renew, int64_t now_ms)
@@ -50,7 +43,7 @@ class SecretMaker {
     TRIBUTARY_ASSIGN(const std::string other, content_of(folder_ / twin));
     std::string password = own.empty() ? other : own;
     if (password.empty()) {
-      TRIBUTARY_ASSIGN(password, random_password());
+      password = to_hex(crypto::random_bytes(16));
     }
     TRIBUTARY_TRY(put(secret.path, password));
     return other.empty() ? put(twin, password) : Status();

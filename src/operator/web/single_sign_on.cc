@@ -8,8 +8,8 @@
 #include "tributary/admin/url.h"
 #include "tributary/base/mutex.h"
 #include "tributary/base/text.h"
+#include "tributary/crypto/scram.h"
 #include "tributary/sasl/open_id.h"
-#include "tributary/sasl/scram.h"
 
 namespace tributary::web {
 namespace {
@@ -184,8 +184,8 @@ class CookieSignOn final : public SingleSignOn {
     if (request.query != "here") return Outcome{redirect_to(settings_.url + "auth/login?here")};
     const TimestampMs now = clock_.wall_ms(), end = now + kSignOnTimeMs;
     const auto known = seal_.open("browser", admin::cookie_of(request, browser_cookie_), now);
-    const std::string browser = known ? known->text : sasl::random_text();
-    const std::string state = seal_.close("state of " + browser, {sasl::random_text(), end});
+    const std::string browser = known ? known->text : crypto::random_text();
+    const std::string state = seal_.close("state of " + browser, {crypto::random_text(), end});
     const bool has_logged_out = admin::cookie_of(request, session_cookie_) == kLoggedOut;
     TRIBUTARY_ASSIGN(std::string url, provider_->login_url(attempt_of(state), has_logged_out, cancelled));
     Outcome outcome{redirect_to(std::move(url))};

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/base/text.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::azure {
 
@@ -44,7 +44,7 @@ std::string shared_key_authorization(const http::Request& request, const http::P
   std::map<std::string, std::string> sorted;
   for (const auto& [name, value] : query) sorted[to_lower(name)] = value;
   for (const auto& [name, value] : sorted) text += fmt::format("\n{}:{}", name, value);
-  return fmt::format("SharedKey {}:{}", account, cloud::to_base64(cloud::hmac_sha256(key, text)));
+  return fmt::format("SharedKey {}:{}", account, to_base64(crypto::hmac(crypto::Hash::kSha256, key, text)));
 }
 
 }  // namespace tributary::azure

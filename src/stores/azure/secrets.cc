@@ -2,7 +2,6 @@
 
 #include "tributary/azure/credentials.h"
 #include "tributary/base/text.h"
-#include "tributary/cloud/digest.h"
 
 namespace tributary::azure {
 namespace {
@@ -13,7 +12,7 @@ constexpr std::string_view kEmulator =
     "AccountKey=Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw==";
 
 Result<Credentials> parse_key(std::string_view text) {
-  auto key = cloud::from_base64(text);
+  auto key = from_exact_base64(text);
   if (!key || key->empty())
     return fail(Errc::kInvalidArgument, "the account key is not valid base64; copy all of it");
   return Credentials{.key = std::move(*key)};

@@ -41,28 +41,13 @@ http::Request form_request(const std::string& url, const std::string& form) {
           .content = as_bytes(form)};
 }
 
-bool is_passing_oauth_fault(const http::Answer& answer) {
-  // RFC 6749 has the first two. Google adds the third, and may put any of them into the description.
-  constexpr std::string_view kPassing[] = {"server_error", "temporarily_unavailable", "internal_failure"};
-  const nlohmann::json document = read_json(as_text(answer.body));
-  return http::is_passing_status(answer.status) ||
-         std::ranges::count(kPassing, text_or_number(document, "error")) > 0 ||
-         std::ranges::count(kPassing, text_or_number(document, "error_description")) > 0;
-}
-
-std::string error_description(const nlohmann::json& error) {
-  constexpr size_t kLongestDescription = 600;
-  const std::string text = text_or_number(error, "error_description");
-  return printable(text.substr(0, std::min(text.find_first_of("\r\n"), kLongestDescription)));
-}
-
 Result<Token> parse_token(const http::Answer& answer, Time now, std::string_view advice) {
   const nlohmann::json document = read_json(as_text(answer.body));
   if (!answer.is_success()) {
-    const Errc code = is_passing_oauth_fault(answer) ? Errc::kIo : Errc::kInvalidArgument;
+    const Errc code = http::is_passing_oauth_fault(answer) ? Errc::kIo : Errc::kInvalidArgument;
     std::string message = fmt::format("it answered {}", answer.status);
     if (const std::string error = text_or_number(document, "error"); !error.empty()) message += " " + error;
-    if (const std::string details = error_description(document); !details.empty())
+    if (const std::string details = http::error_description(document); !details.empty())
       message += fmt::format(" ({})", details);
     return fail(code, code == Errc::kIo ? message : fmt::format("{}: {}", message, advice));
   }

@@ -6,24 +6,16 @@
 #include <openssl/pem.h>
 
 #include "tributary/base/json.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/base/text.h"
 #include "tributary/cloud/identity.h"
+#include "tributary/crypto/owned.h"
 
 namespace tributary::gcs {
 namespace {
 
 constexpr int64_t kClaimSeconds = 3600;  // the longest time that Google accepts
 
-template <typename T, auto release>
-using Owned = std::unique_ptr<T, decltype([](T* object) { release(object); })>;
-
-std::string base64_url(std::string_view bytes) {
-  std::string text = cloud::to_base64(bytes);
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  std::erase(text, '=');
-  return text;
-}
+using crypto::Owned;
 
 std::optional<std::string> rsa_sha256(const std::string& pem, std::string_view text) {
   const Owned<BIO, BIO_free> input(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
@@ -68,11 +60,11 @@ Result<std::string> signed_claim(const ServiceAccount& account, cloud::Time now)
                              {"aud", account.token_url},
                              {"iat", seconds},
                              {"exp", seconds + kClaimSeconds}};
-  const std::string text = base64_url(json_text(header)) + "." + base64_url(json_text(claim));
+  const std::string text = to_base64url(json_text(header)) + "." + to_base64url(json_text(claim));
   const auto signature = rsa_sha256(account.private_key, text);
   ERR_clear_error();  // libcurl would take what is left for its own errors.
   if (!signature) return fail(Errc::kInvalidArgument, "its private_key is not an RSA key in PEM format");
-  return text + "." + base64_url(*signature);
+  return text + "." + to_base64url(*signature);
 }
 
 }  // namespace tributary::gcs

@@ -9,6 +9,7 @@
 #include "tributary/base/mutex.h"
 #include "tributary/cloud/digest.h"
 #include "tributary/cloud/key_cache.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::s3 {
 namespace {
@@ -66,7 +67,7 @@ Result<cloud::SignedRequest> S3Api::request_for(const cloud::Call& call, cloud::
     request.headers["content-md5"] = cloud::md5_base64(call.content);
   // TLS protects what is sent. Elsewhere the signature has to, which takes more CPU time than all else here.
   const bool signs = call.content.empty() || (address.scheme != "https" && options_.signs_payload);
-  sign(request, signs ? cloud::sha256_hex(call.content) : "UNSIGNED-PAYLOAD", keys, scope, now);
+  sign(request, signs ? crypto::sha256_hex(as_text(call.content)) : "UNSIGNED-PAYLOAD", keys, scope, now);
   return cloud::SignedRequest{
       std::move(request),
       std::hash<std::string>()(keys.access_key_id + keys.secret_access_key + keys.session_token)};

@@ -4,7 +4,7 @@
 
 #include "tributary/base/hex.h"
 #include "tributary/base/time_text.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::s3 {
 namespace {
@@ -40,10 +40,11 @@ std::string authorization(const http::Request& request, const std::string& conte
   std::string key = std::string(vendor.algorithm) + keys.secret_access_key;
   for (const std::string_view part : {std::string_view(day), std::string_view(scope.region),
                                       std::string_view(scope.service), vendor.terminator})
-    key = cloud::hmac_sha256(key, part);
+    key = crypto::hmac(crypto::Hash::kSha256, key, part);
   const std::string signature =
-      to_hex(cloud::hmac_sha256(key, fmt::format("{}-HMAC-SHA256\n{}\n{}\n{}", vendor.algorithm, time, range,
-                                                 cloud::sha256_hex(as_bytes(canonical)))));
+      to_hex(crypto::hmac(crypto::Hash::kSha256, key,
+                          fmt::format("{}-HMAC-SHA256\n{}\n{}\n{}", vendor.algorithm, time, range,
+                                      crypto::sha256_hex(canonical))));
   return fmt::format("{}-HMAC-SHA256 Credential={}/{}, SignedHeaders={}, Signature={}", vendor.algorithm,
                      keys.access_key_id, range, names, signature);
 }

@@ -7,8 +7,8 @@
 #include "signer.h"
 #include "store_error.h"
 #include "tributary/base/time_text.h"
-#include "tributary/cloud/digest.h"
 #include "tributary/cloud/identity.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::s3 {
 namespace {
@@ -58,8 +58,8 @@ Result<Credentials> assume(const cloud::Surroundings& surroundings, const std::s
   request.path = "/";
   if (keys != nullptr) {
     request.headers["host"] = service.host;
-    sign(request, cloud::sha256_hex(request.content), *keys, {region.empty() ? "us-east-1" : region, "sts"},
-         std::chrono::system_clock::now());
+    sign(request, crypto::sha256_hex(as_text(request.content)), *keys,
+         {region.empty() ? "us-east-1" : region, "sts"}, std::chrono::system_clock::now());
   }
   auto found = cloud::ask_service(cloud::kRemoteService, request).and_then([&](const http::Answer& answer) {
     return parse_keys(answer, action, role);

@@ -5,7 +5,7 @@
 #include "account.h"
 #include "answers.h"
 #include "tributary/base/random.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/base/text.h"
 #include "unit/cloud/fake_surroundings.h"
 #include "unit/http/fake_server.h"
 
@@ -50,14 +50,14 @@ TEST(Secret, AnyLayout_GivesTheKey_AndNoErrorShowsIt) {
   for (int round = 0; round < 1000; ++round) {
     std::string key(16 + random.below(50), '\0');
     for (char& c : key) c = static_cast<char>(random.below(256));
-    std::vector<std::string> parts{"accountname=a", "AccountKey = " + cloud::to_base64(key),
+    std::vector<std::string> parts{"accountname=a", "AccountKey = " + to_base64(key),
                                    "QueueEndpoint=https://q/"};
     std::swap(parts[0], parts[random.below(3)]);
     std::string text = fmt::format("{}", fmt::join(parts, random.one_in(2) ? ";" : ";\r\n "));
     ASSERT_EQ(parse_secret(text).value_or(Credentials()).key, key) << text;
     text.erase(random.below(text.size()), 1 + random.below(3));
     if (const auto damaged = parse_secret(text); !damaged) {
-      ASSERT_THAT(damaged.error().message, testing::Not(HasSubstr(cloud::to_base64(key).substr(4, 8))));
+      ASSERT_THAT(damaged.error().message, testing::Not(HasSubstr(to_base64(key).substr(4, 8))));
     }
   }
 }

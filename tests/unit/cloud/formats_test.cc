@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "tributary/base/random.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/base/text.h"
 #include "tributary/cloud/identity.h"
 #include "tributary/cloud/prefix.h"
 #include "tributary/cloud/surroundings.h"
@@ -31,11 +31,12 @@ TEST(Encodings, AnyBytes_ComeBack) {
   Random random(2);
   for (int i = 0; i < 2000; ++i) {
     const std::string bytes = text_from(random, "");
-    ASSERT_EQ(from_base64(to_base64(bytes)), bytes);
+    ASSERT_EQ(from_exact_base64(to_base64(bytes)), bytes);
     const http::Parameters query{{"name", bytes}};
     ASSERT_EQ(http::parse_query(http::encode_query(query)), query);
   }
-  for (const char* wrong : {"a", "ab=c", "====", "YQ= ", "YQ"}) EXPECT_FALSE(from_base64(wrong)) << wrong;
+  for (const char* wrong : {"a", "ab=c", "====", "YQ= ", "YQ"})
+    EXPECT_FALSE(from_exact_base64(wrong)) << wrong;
 }
 
 Result<Token> token_in(long status, std::string_view body) {

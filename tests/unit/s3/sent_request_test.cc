@@ -4,7 +4,7 @@
 #include "fake_store.h"
 #include "tributary/base/hex.h"
 #include "tributary/base/random.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::s3 {
 namespace {
@@ -52,11 +52,13 @@ std::string signature_for(const Recorded& request) {
     const std::string name = take_until(names, ";");
     canonical += name + ":" + request.header(name) + "\n";
   }
-  canonical += "\n" + all_names + "\n" + cloud::sha256_hex(as_bytes(request.body));
+  canonical += "\n" + all_names + "\n" + crypto::sha256_hex(request.body);
   std::string key = "AWS4SK";
-  for (std::string parts = scope; !parts.empty();) key = cloud::hmac_sha256(key, take_until(parts, "/"));
-  return to_hex(cloud::hmac_sha256(key, "AWS4-HMAC-SHA256\n" + request.header("x-amz-date") + "\n" + scope +
-                                            "\n" + cloud::sha256_hex(as_bytes(canonical))));
+  for (std::string parts = scope; !parts.empty();)
+    key = crypto::hmac(crypto::Hash::kSha256, key, take_until(parts, "/"));
+  return to_hex(crypto::hmac(crypto::Hash::kSha256, key,
+                             "AWS4-HMAC-SHA256\n" + request.header("x-amz-date") + "\n" + scope + "\n" +
+                                 crypto::sha256_hex(canonical)));
 }
 
 TEST(SentRequest, AnyKey_ArrivesAsItWasSigned) {

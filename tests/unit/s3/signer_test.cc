@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tributary/cloud/digest.h"
+#include "tributary/crypto/hash.h"
 #include "tributary/http/uri.h"
 
 namespace tributary::s3 {
@@ -10,7 +10,7 @@ namespace {
 
 std::string signature_of(const http::Request& request, std::string_view content, const Credentials& keys,
                          const SigningScope& scope) {
-  const std::string header = authorization(request, cloud::sha256_hex(as_bytes(content)), keys, scope);
+  const std::string header = authorization(request, crypto::sha256_hex(content), keys, scope);
   return header.substr(header.rfind('=') + 1);
 }
 
@@ -47,7 +47,7 @@ class SignerExample : public ::testing::Test {
   static std::string sign(http::Request request, std::string_view content = "") {
     request.headers["host"] = "examplebucket.s3.amazonaws.com";
     request.headers["x-amz-date"] = "20130524T000000Z";
-    request.headers["x-amz-content-sha256"] = cloud::sha256_hex(as_bytes(content));
+    request.headers["x-amz-content-sha256"] = crypto::sha256_hex(content);
     return signature_of(
         request, content,
         {"AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", "", std::nullopt},

@@ -20,16 +20,16 @@ inline config::Values values_of(const Settings& settings) {
 }
 
 struct FakeUsers final : ScramUsers {
-  void add(ScramHash hash, const std::string& name, std::string_view password,
-           const std::string& salt = "salt", int32_t iterations = kFewestIterations) {
+  void add(crypto::Hash hash, const std::string& name, std::string_view password,
+           const std::string& salt = "salt", int32_t iterations = crypto::kFewestIterations) {
     users[{hash, name}] =
         scram_credential(hash, salted_password(hash, password, salt, iterations), salt, iterations);
   }
-  std::vector<ScramCredential> find(ScramHash hash, std::string_view user) const override {
+  std::vector<crypto::ScramCredential> find(crypto::Hash hash, std::string_view user) const override {
     const auto found = users.find({hash, std::string(user)});
-    return found == users.end() ? std::vector<ScramCredential>() : std::vector{found->second};
+    return found == users.end() ? std::vector<crypto::ScramCredential>() : std::vector{found->second};
   }
-  std::optional<ScramCredential> find_near(ScramHash, std::string_view) const override {
+  std::optional<crypto::ScramCredential> find_near(crypto::Hash, std::string_view) const override {
     return users.empty() ? std::nullopt : std::optional(users.begin()->second);
   }
   std::optional<Token> find_token(std::string_view id) const override {
@@ -37,7 +37,7 @@ struct FakeUsers final : ScramUsers {
   }
   std::string decoy_key() const override { return key; }
 
-  std::map<std::pair<ScramHash, std::string>, ScramCredential> users;
+  std::map<std::pair<crypto::Hash, std::string>, crypto::ScramCredential> users;
   std::optional<Token> token;
   std::string key = "cluster";
 };
@@ -149,7 +149,7 @@ class TestFile {
   ~TestFile() { std::filesystem::remove(path); }
   void write(std::string_view text) const { std::ofstream(path) << text; }
 
-  const std::string path = testing::TempDir() + "sasl-" + random_text();
+  const std::string path = testing::TempDir() + "sasl-" + crypto::random_text();
 };
 
 }  // namespace tributary::sasl

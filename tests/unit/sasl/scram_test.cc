@@ -1,8 +1,8 @@
-#include "crypto.h"
+#include "tributary/crypto/scram.h"
 #include "fixtures.h"
 #include "scram_messages.h"
 #include "tributary/base/random.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/base/text.h"
 
 namespace tributary::sasl {
 namespace {
@@ -20,7 +20,7 @@ constexpr std::string_view kRfcSignature = "v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLT
 
 std::unique_ptr<ClientExchange> rfc_client() {
   auto exchange =
-      make_scram_client(ScramHash::kSha256, {"user", "pencil"}, [] { return "rOprNGfwEbeRWgbNEkqO"; })
+      make_scram_client(crypto::Hash::kSha256, {"user", "pencil"}, [] { return "rOprNGfwEbeRWgbNEkqO"; })
           ->begin("", false)
           .value();
   EXPECT_EQ(as_text(**exchange->step({})), kRfcFirst);
@@ -46,7 +46,7 @@ class ScramTest : public ListenerTest {
  protected:
   void SetUp() override { ASSERT_EQ(open({{"sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512"}}), ""); }
 
-  Verdict scram(ScramHash hash, const PasswordLogin& login) {
+  Verdict scram(crypto::Hash hash, const PasswordLogin& login) {
     connect();
     return log_in(make_scram_client(hash, login));
   }
@@ -58,20 +58,20 @@ class ScramTest : public ListenerTest {
   }
   // With the right proof for ann.
   Verdict finish(const std::string& without_proof) {
-    constexpr ScramHash kHash = ScramHash::kSha256;
+    constexpr crypto::Hash kHash = crypto::Hash::kSha256;
     const std::string key = hmac(kHash, salted_password(kHash, "secret", "salt", 4096), "Client Key");
     const std::string signature =
         hmac(kHash, digest(kHash, key), "n=ann,r=abc," + challenge_ + "," + without_proof);
-    return send(without_proof + ",p=" + cloud::to_base64(exclusive_or(key, signature)));
+    return send(without_proof + ",p=" + to_base64(crypto::exclusive_or(key, signature)));
   }
 
   std::string challenge_;
 };
 
 TEST_F(ScramTest, RfcExample) {
-  users_->add(ScramHash::kSha256, "user", "pencil", *cloud::from_base64("W22ZaJ0SNY7soEsUEjb6gQ=="));
+  users_->add(crypto::Hash::kSha256, "user", "pencil", *from_exact_base64("W22ZaJ0SNY7soEsUEjb6gQ=="));
   const auto server =
-      make_scram_server(ScramHash::kSha256, users_, [] { return "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0"; });
+      make_scram_server(crypto::Hash::kSha256, users_, [] { return "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0"; });
   const auto exchange = server->begin();
   EXPECT_EQ(exchange->step(kRfcFirst, 0).value().challenge, kRfcChallenge);
   const Turn last = exchange->step(kRfcFinal, 0).value();
@@ -80,35 +80,35 @@ TEST_F(ScramTest, RfcExample) {
 }
 
 TEST_F(ScramTest, Failures_DifferOnlyInTheLog) {
-  users_->add(ScramHash::kSha512, "a,b=c", "secret");
-  EXPECT_EQ(scram(ScramHash::kSha512, {"a,b=c", "secret"}).user(), "User:a,b=c");
-  const Verdict wrong = scram(ScramHash::kSha512, {"a,b=c", "no"}),
-                unknown = scram(ScramHash::kSha512, {"eve", "no"});
+  users_->add(crypto::Hash::kSha512, "a,b=c", "secret");
+  EXPECT_EQ(scram(crypto::Hash::kSha512, {"a,b=c", "secret"}).user(), "User:a,b=c");
+  const Verdict wrong = scram(crypto::Hash::kSha512, {"a,b=c", "no"}),
+                unknown = scram(crypto::Hash::kSha512, {"eve", "no"});
   EXPECT_EQ(wrong.message,
             "Authentication failed during authentication due to invalid credentials with SASL mechanism "
             "SCRAM-SHA-512");
   EXPECT_EQ(wrong.step.response, unknown.step.response);
   EXPECT_THAT(unknown.step.failure, HasSubstr("no SCRAM user \"eve\""));
-  EXPECT_THAT(scram(ScramHash::kSha256, {"a,b=c", "secret"}).step.failure,
+  EXPECT_THAT(scram(crypto::Hash::kSha256, {"a,b=c", "secret"}).step.failure,
               HasSubstr("has SCRAM-SHA-512, not SCRAM-SHA-256"));
 }
 
 TEST_F(ScramTest, UnknownUser_HasAStableSaltLikeTheRealOnes) {
-  users_->add(ScramHash::kSha256, "ann", "secret", std::string(70, '\xF0'), 8192);
+  users_->add(crypto::Hash::kSha256, "ann", "secret", std::string(70, '\xF0'), 8192);
   const ServerFirst eve = challenge_for("eve");
   EXPECT_EQ(eve.salt.size(), 70U);
   EXPECT_EQ(eve.iterations, 8192);
-  EXPECT_FALSE(is_salt_text(eve.salt));
+  EXPECT_FALSE(crypto::is_salt_text(eve.salt));
   EXPECT_EQ(challenge_for("eve").salt, eve.salt);
   EXPECT_NE(challenge_for("eva").salt, eve.salt);
   users_->key = "another cluster";
   EXPECT_NE(challenge_for("eve").salt, eve.salt);
-  users_->add(ScramHash::kSha256, "ann", "secret", random_text());
-  EXPECT_TRUE(is_salt_text(challenge_for("eve").salt));
+  users_->add(crypto::Hash::kSha256, "ann", "secret", crypto::random_text());
+  EXPECT_TRUE(crypto::is_salt_text(challenge_for("eve").salt));
 }
 
 TEST_F(ScramTest, FinalNonce_IsTheChallengesOrLibrdkafkasRepetition) {
-  users_->add(ScramHash::kSha256, "ann", "secret");
+  users_->add(crypto::Hash::kSha256, "ann", "secret");
   for (const std::string before : {"", "abc", "ab", "xyz", "abcabc"}) {
     const std::string nonce = challenge_for("ann").nonce;
     EXPECT_EQ(finish(fmt::format("c=biws,r={}{}", before, nonce)).step.principal.has_value(),
@@ -123,14 +123,14 @@ TEST_F(ScramTest, FinalNonce_IsTheChallengesOrLibrdkafkasRepetition) {
 
 TEST_F(ScramTest, DelegationToken_LogsInAsItsOwnerUntilItExpires) {
   users_->token = {"ann", "hmac", clock_.wall_ms() + 5000};
-  const PasswordLogin token{"token-1", cloud::to_base64("hmac"), true};
-  const Verdict good = scram(ScramHash::kSha512, token);
+  const PasswordLogin token{"token-1", to_base64("hmac"), true};
+  const Verdict good = scram(crypto::Hash::kSha512, token);
   EXPECT_EQ(good.step.principal, security::Principal::of_user("ann", true));
   EXPECT_EQ(good.lifetime_ms, 5000);
-  EXPECT_FALSE(scram(ScramHash::kSha512, {token.user, token.password, false}).step.principal);
-  EXPECT_FALSE(scram(ScramHash::kSha512, {token.user, "wrong", true}).step.principal);
+  EXPECT_FALSE(scram(crypto::Hash::kSha512, {token.user, token.password, false}).step.principal);
+  EXPECT_FALSE(scram(crypto::Hash::kSha512, {token.user, "wrong", true}).step.principal);
   clock_.advance_ms(5001);
-  EXPECT_THAT(scram(ScramHash::kSha512, token).user(), HasSubstr("has expired"));
+  EXPECT_THAT(scram(crypto::Hash::kSha512, token).user(), HasSubstr("has expired"));
 }
 
 TEST(ScramMessages, FirstMessage_AsKafkaAcceptsIt) {

@@ -1,6 +1,6 @@
 #include "fixtures.h"
 #include "tributary/base/random.h"
-#include "tributary/cloud/digest.h"
+#include "tributary/base/text.h"
 
 namespace tributary::sasl {
 namespace {
@@ -117,8 +117,8 @@ TEST_F(SessionTest, Renewal_KeepsPrincipalMechanismAndKindOfLogin) {
   plain("ann", "secret");
   EXPECT_EQ(plain("bob", "other").message,
             "Cannot change principals during re-authentication from User.ann: User.bob");
-  users_->add(ScramHash::kSha256, "ann", "secret");
-  const auto scram = make_scram_client(ScramHash::kSha256, {"ann", "secret"});
+  users_->add(crypto::Hash::kSha256, "ann", "secret");
+  const auto scram = make_scram_client(crypto::Hash::kSha256, {"ann", "secret"});
   connect();
   plain("ann", "secret");
   const Verdict other = log_in(scram);
@@ -127,14 +127,14 @@ TEST_F(SessionTest, Renewal_KeepsPrincipalMechanismAndKindOfLogin) {
   users_->token = {"ann", "hmac", clock_.wall_ms() + 1000};
   connect();
   EXPECT_EQ(log_in(scram).user(), "User:ann");
-  EXPECT_EQ(log_in(make_scram_client(ScramHash::kSha256, {"token-1", cloud::to_base64("hmac"), true})).error,
+  EXPECT_EQ(log_in(make_scram_client(crypto::Hash::kSha256, {"token-1", to_base64("hmac"), true})).error,
             ErrorCode::kSaslAuthenticationFailed);
 }
 
 TEST_F(SessionTest, TooLongName_IsRefused) {
   const std::string name(security::kLongestUserName + 1, 'a');
-  users_->add(ScramHash::kSha256, name, "secret");
-  EXPECT_THAT(log_in(make_scram_client(ScramHash::kSha256, {name, "secret"})).user(),
+  users_->add(crypto::Hash::kSha256, name, "secret");
+  EXPECT_THAT(log_in(make_scram_client(crypto::Hash::kSha256, {name, "secret"})).user(),
               HasSubstr("has 4097 bytes"));
 }
 

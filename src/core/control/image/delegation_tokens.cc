@@ -1,10 +1,7 @@
 #include "tributary/control/delegation_tokens.h"
 
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
-
 #include "image/kept_records.h"
-#include "tributary/base/assert.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::control {
 namespace {
@@ -26,11 +23,7 @@ std::string token_key(const config::Values& values) {
 }
 
 std::string token_hmac(std::string_view key, std::string_view id) {
-  std::array<uint8_t, 64> code;
-  const auto* done = HMAC(EVP_sha512(), key.data(), static_cast<int>(key.size()), as_bytes(id).data(),
-                          id.size(), code.data(), nullptr);
-  TRIBUTARY_ASSERT(done != nullptr, "OpenSSL has no HMAC with SHA-512");
-  return std::string(as_text(code));
+  return crypto::hmac(crypto::Hash::kSha512, key, id);
 }
 
 std::optional<TokenRecord> find_token(const Image& image, std::string_view id) {

@@ -1,15 +1,13 @@
 #include "plans/alter_scram_credentials.h"
 
 #include <fmt/format.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
 
 #include "image/kept_records.h"
 #include "image/record_strings.h"
 #include "plans/error_responses.h"
-#include "tributary/base/assert.h"
 #include "tributary/control/metadata_version.h"
 #include "tributary/control/scram_users.h"
+#include "tributary/crypto/scram.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -21,30 +19,10 @@ using wire::ErrorCode;
 using ScramDeletion = AlterUserScramCredentialsRequest::ScramCredentialDeletion;
 using ScramUpsertion = AlterUserScramCredentialsRequest::ScramCredentialUpsertion;
 
-constexpr int8_t kScramSha256 = 1, kScramSha512 = 2;
-constexpr int32_t kFewestIterations = 4096, kMostIterations = 16'384;
+using crypto::Hash, crypto::kFewestIterations, crypto::kMostIterations;
+
 // A salt has a few dozen bytes, and a salted password is as long as a hash.
 constexpr size_t kMostSecretBytes = 32'767;
-
-// ---- the keys of RFC 5802, section 3
-
-std::vector<uint8_t> scram_hmac(const EVP_MD* hash, ByteView key, std::string_view text) {
-  std::vector<uint8_t> code(static_cast<size_t>(EVP_MD_get_size(hash)));
-  const ByteView bytes = as_bytes(text);
-  const auto* done =
-      HMAC(hash, key.data(), static_cast<int>(key.size()), bytes.data(), bytes.size(), code.data(), nullptr);
-  TRIBUTARY_ASSERT(done != nullptr, "OpenSSL has no HMAC with {}", EVP_MD_get0_name(hash));
-  return code;
-}
-
-std::vector<uint8_t> scram_hash(const EVP_MD* hash, ByteView bytes) {
-  std::vector<uint8_t> code(static_cast<size_t>(EVP_MD_get_size(hash)));
-  const int done = EVP_Digest(bytes.data(), bytes.size(), code.data(), nullptr, hash, nullptr);
-  TRIBUTARY_ASSERT(done == 1, "OpenSSL has no {}", EVP_MD_get0_name(hash));
-  return code;
-}
-
-// ---- the changes of one user
 
 // What a request asks for one user. More than one change is an error.
 struct ScramChanges {
@@ -71,7 +49,7 @@ Checked<void> check_user(std::string_view name, int8_t mechanism) {
     return refuse(ErrorCode::kUnacceptableCredential,
                   fmt::format("A user's name must be 1 to {} bytes of UTF-8.", kMaxRecordString));
   }
-  if (mechanism == kScramSha256 || mechanism == kScramSha512) return {};
+  if (Hash{mechanism} == Hash::kSha256 || Hash{mechanism} == Hash::kSha512) return {};
   return refuse(ErrorCode::kUnsupportedSaslMechanism,
                 "The mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512.");
 }
@@ -104,16 +82,16 @@ Checked<void> delete_credential(const Image& image, const ScramDeletion& deletio
 
 // Returns the stored key, and behind it the server key. A user from the archive has them in place of a
 // password.
-Checked<std::vector<uint8_t>> keys_of(const ScramUpsertion& upsertion) {
-  const EVP_MD* hash = upsertion.mechanism == kScramSha256 ? EVP_sha256() : EVP_sha512();
+Checked<std::string> keys_of(const ScramUpsertion& upsertion) {
+  const Hash hash{upsertion.mechanism};
   if (const auto archived = wire::find_own_tag(upsertion.unknown_tags)) {
-    if (archived->size() != 2 * static_cast<size_t>(EVP_MD_get_size(hash)))
+    if (archived->size() != 2 * crypto::size_of(hash))
       return refuse(ErrorCode::kUnacceptableCredential, "The keys are not as long as the mechanism's hash.");
-    return std::vector<uint8_t>(archived->begin(), archived->end());
+    return std::string(as_text(*archived));
   }
-  auto keys = scram_hash(hash, scram_hmac(hash, upsertion.salted_password, "Client Key"));
-  std::ranges::copy(scram_hmac(hash, upsertion.salted_password, "Server Key"), std::back_inserter(keys));
-  return keys;
+  const auto keys =
+      crypto::scram_credential(hash, as_text(upsertion.salted_password), "", upsertion.iterations);
+  return keys.stored_key + keys.server_key;
 }
 
 // The salted password would let anybody log in, so the record has only the keys that derive from it.
@@ -126,8 +104,8 @@ Checked<void> set_credential(const ScramUpsertion& upsertion, RecordList& record
   record.name = upsertion.name;
   record.mechanism = upsertion.mechanism;
   record.salt = upsertion.salt;
-  record.stored_key = ByteView(*keys).first(keys->size() / 2);
-  record.server_key = ByteView(*keys).last(keys->size() / 2);
+  record.stored_key = as_bytes(*keys).first(keys->size() / 2);
+  record.server_key = as_bytes(*keys).last(keys->size() / 2);
   record.iterations = upsertion.iterations;
   records.add(record);
   return {};

@@ -1,11 +1,10 @@
 #include "plans/alter_tokens.h"
 
-#include <openssl/crypto.h>
-
 #include "image/kept_records.h"
 #include "image/record_strings.h"
 #include "tributary/control/delegation_tokens.h"
 #include "tributary/control/metadata_version.h"
+#include "tributary/crypto/hash.h"
 
 namespace tributary::control {
 namespace {
@@ -73,9 +72,7 @@ Checked<TokenRecord> token_with(const OperationContext& context, ByteView hmac) 
   const std::string key = token_key(context.values);
   Checked<TokenRecord> found = refuse(ErrorCode::kDelegationTokenNotFound);
   for_each_kept<TokenRecord>(context.image, [&](const TokenRecord& token) {
-    if (found) return;
-    const std::string own = token_hmac(key, token.token_id);
-    if (own.size() == hmac.size() && CRYPTO_memcmp(own.data(), hmac.data(), own.size()) == 0) found = token;
+    if (!found && crypto::same_secret(token_hmac(key, token.token_id), as_text(hmac))) found = token;
   });
   return found;
 }

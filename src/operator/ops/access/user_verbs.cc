@@ -1,7 +1,6 @@
 #include "tributary/ops/user_verbs.h"
 
 #include <fmt/format.h>
-#include <openssl/rand.h>
 
 #include <algorithm>
 #include <map>
@@ -9,7 +8,7 @@
 #include "access/own_user.h"
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
-#include "tributary/sasl/scram.h"
+#include "tributary/crypto/scram.h"
 #include "tributary/wire/messages/alter_user_scram_credentials.h"
 #include "tributary/wire/messages/describe_user_scram_credentials.h"
 
@@ -69,9 +68,9 @@ Status alter_user(Cluster& cluster, const AlterUsers& request) {
 // The password itself never leaves this program.
 Status set_credential(Cluster& cluster, const std::string& name, int8_t mechanism, int32_t iterations,
                       const std::string& password) {
-  const std::string salt = sasl::random_text();
+  const std::string salt = crypto::random_text();
   const std::string salted =
-      sasl::salted_password(static_cast<sasl::ScramHash>(mechanism), password, salt, iterations);
+      crypto::salted_password(static_cast<crypto::Hash>(mechanism), password, salt, iterations);
   AlterUsers request;
   request.upsertions.push_back({name, mechanism, iterations, as_bytes(salt), as_bytes(salted), {}});
   return alter_user(cluster, request);
@@ -103,11 +102,9 @@ Status check_new_name(const std::string& name) {
 }
 
 // 32 characters out of 32 are 160 bits. Those that look alike are left out.
-Result<std::string> generate_password() {
+std::string generate_password() {
   constexpr std::string_view kAlphabet = "abcdefghijkmnpqrstuvwxyz23456789";
-  std::string password(kAlphabet.size(), '\0');
-  if (RAND_bytes(reinterpret_cast<uint8_t*>(password.data()), static_cast<int>(password.size())) != 1)
-    return fail(Errc::kUnsupported, "the system gives no random numbers");
+  std::string password = crypto::random_bytes(kAlphabet.size());
   for (char& c : password) c = kAlphabet[static_cast<uint8_t>(c) % kAlphabet.size()];
   return password;
 }
@@ -141,7 +138,7 @@ Result<ChangedUser> set_password(Session& session, const UserPasswordOptions& op
     return user;
   }
   if (options.generate) {
-    TRIBUTARY_ASSIGN(user.generated_password, generate_password());
+    user.generated_password = generate_password();
   }
   const std::string password = user.generated_password.value_or(options.password);
   for (auto& [mechanism, iterations] : credentials) {

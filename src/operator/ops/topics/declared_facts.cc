@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "tributary/client/kafka_error.h"
+#include "tributary/crypto/scram.h"
 #include "tributary/ops/acls.h"
 #include "tributary/ops/configs.h"
-#include "tributary/sasl/scram.h"
 #include "tributary/wire/messages/describe_user_scram_credentials.h"
 #include "tributary/wire/messages/list_partition_reassignments.h"
 
@@ -66,7 +66,7 @@ Status add_declared_users(Cluster& cluster, const config::Declarations& declarat
     const std::string name(user.user);
     if (!declarations.users.contains(name)) continue;
     for (const auto& credential : user.credential_infos)
-      facts.users[name].emplace(sasl::mechanism_name(sasl::ScramHash{credential.mechanism}),
+      facts.users[name].emplace(crypto::mechanism_name(crypto::Hash{credential.mechanism}),
                                 declared::Facts::Password::kUnknown);
   }
   return check_listed("the users", answer->error_code);

@@ -5,15 +5,14 @@
 #include <string>
 #include <string_view>
 
-namespace tributary::sasl {
+#include "tributary/crypto/hash.h"
 
-// The values are those in Kafka's messages and records.
-enum class ScramHash : int8_t { kSha256 = 1, kSha512 = 2 };
+namespace tributary::crypto {
 
 inline constexpr int32_t kFewestIterations = 4096, kMostIterations = 16'384;
 
-std::string_view mechanism_name(ScramHash hash);
-std::optional<ScramHash> scram_hash_of(std::string_view mechanism);
+std::string_view mechanism_name(Hash hash);
+std::optional<Hash> scram_hash_of(std::string_view mechanism);
 
 // What a server keeps of a password. It does not suffice to log in.
 struct ScramCredential {
@@ -24,13 +23,17 @@ struct ScramCredential {
   bool operator==(const ScramCredential&) const = default;
 };
 
-// Takes milliseconds.
-std::string salted_password(ScramHash hash, std::string_view password, std::string_view salt,
-                            int32_t iterations);
-ScramCredential scram_credential(ScramHash hash, std::string_view salted_password, std::string salt,
+ScramCredential scram_credential(Hash hash, std::string_view salted_password, std::string salt,
                                  int32_t iterations);
+
+// Both must have the same size.
+std::string exclusive_or(std::string a, std::string_view b);
 
 // Returns 25 random digits and lower-case letters, the form of the salts and nonces of Kafka's tools.
 std::string random_text();
+inline constexpr size_t kRandomCharacters = 25;
+// Turns each byte into a digit or a lower-case letter.
+std::string salt_text(std::string_view bytes);
+bool is_salt_text(std::string_view bytes);
 
-}  // namespace tributary::sasl
+}  // namespace tributary::crypto
