@@ -2,11 +2,14 @@
 
 SCHEMA_FOLDER/messages/*.schema, one API each, become messages/NAME.h and .cc; SCHEMA_FOLDER/records/*.schema become
 records/NAME.h and .cc in a namespace NAME. messages/all.h, api_versions_table.cc and testing/visit_fields.h hold what
-spans all of them. Files that would not change are left alone.
+spans all of them. names.cc has Kafka's names of the keys and the error codes, from their headers. Files that would not
+change are left alone.
 """
 
 import pathlib
+import re
 import sys
+from collections.abc import Callable, Iterator
 
 from cpp_emitter import field_visitors, message_declaration, message_definitions
 from schema_model import INF, parse_file
@@ -103,7 +106,19 @@ def all_messages(apis):
     for index, kind in enumerate(("request", "response")):
         pairs = [(f"ApiKey::k{api_name(m[index])}", m[index].name) for m in apis.values()]
         yield from type_switch(f"visit_{kind}", "ApiKey key", "key", pairs)
+    yield "// The same with both."
+    yield from type_switch("visit_api", "ApiKey key", "key", [
+        (f"ApiKey::k{api_name(m[0])}", f"{m[0].name}>{{}}, std::type_identity<{m[1].name}") for m in apis.values()])
     yield "}  // namespace tributary::wire"
+
+
+def names_of(header: str, enum: str, function: str, spell: Callable[[str], str]) -> Iterator[str]:
+    path = pathlib.Path(__file__).resolve().parents[2] / "include/tributary/wire" / header
+    yield f'#include "tributary/wire/{header}"'
+    yield f"std::string_view tributary::wire::{function}({enum} value) {{ switch (value) {{"
+    for name in re.findall(r"^  k(\w+) = ", path.read_text(), re.M):
+        yield f'  case {enum}::k{name}: return "{spell(name)}";'
+    yield f'}} return "{spell("Unknown")}"; }}'
 
 
 def versions_table(apis):
@@ -162,6 +177,9 @@ def main(schema_folder, output_folder):
             apis[stem] = messages
     output.write("messages/all.h", all_messages(apis))
     output.write("api_versions_table.cc", versions_table(apis))
+    output.write("names.cc", [
+        *names_of("api_key.h", "ApiKey", "api_name", str),
+        *names_of("error_code.h", "ErrorCode", "error_name", lambda name: re.sub(r"\B(?=[A-Z])", "_", name).upper())])
     output.write("testing/visit_fields.h", visitors(groups))
 
 

@@ -5,8 +5,8 @@ file(GLOB wire_schemas RELATIVE ${wire_schema} CONFIGURE_DEPENDS ${wire_schema}/
 file(GLOB wire_generator ${CMAKE_SOURCE_DIR}/src/wire/*.py)
 
 set(wire_outputs ${wire_generated}/messages/all.h ${wire_generated}/testing/visit_fields.h
-                 ${wire_generated}/api_versions_table.cc)
-set(wire_inputs ${wire_generator})
+                 ${wire_generated}/api_versions_table.cc ${wire_generated}/names.cc)
+set(wire_inputs ${wire_generator} ${CMAKE_SOURCE_DIR}/include/tributary/wire/api_key.h ${CMAKE_SOURCE_DIR}/include/tributary/wire/error_code.h)
 foreach(schema ${wire_schemas})
   string(REPLACE ".schema" "" stem ${schema})
   list(APPEND wire_inputs ${wire_schema}/${schema})
@@ -25,4 +25,5 @@ add_custom_command(
 add_custom_target(tributary_messages DEPENDS ${wire_outputs})
 add_dependencies(tributary_wire tributary_messages)
 tributary_compile(tributary_wire 30 ${wire_messages} ${wire_generated}/api_versions_table.cc)
+tributary_compile(tributary_wire 1 ${wire_generated}/names.cc)
 target_include_directories(tributary_wire PUBLIC ${CMAKE_BINARY_DIR}/generated)
