@@ -5,12 +5,12 @@
 #include <string>
 
 #include "shard/api.h"
-#include "shard/error_response.h"
 #include "tributary/security/principal.h"
 #include "tributary/security/rule.h"
 #include "tributary/wire/api_key.h"
 #include "tributary/wire/arena.h"
 #include "tributary/wire/error_code.h"
+#include "tributary/wire/refusal.h"
 
 namespace tributary::control {
 class Image;
@@ -20,6 +20,8 @@ struct Decision;
 }
 
 namespace tributary::broker {
+
+using wire::WholeRefusal;
 
 using security::AclOperation;
 using security::AclResource;

@@ -4,7 +4,7 @@
 #include "broker/api/api_table.h"
 #include "broker/controller/controller_apis.h"
 #include "broker/shard/audit_log.h"
-#include "broker/shard/error_response.h"
+#include "tributary/wire/refusal.h"
 
 namespace tributary::broker {
 namespace {

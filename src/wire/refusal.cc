@@ -1,11 +1,11 @@
-#include "shard/error_response.h"
+#include "tributary/wire/refusal.h"
 
 #include <set>
 
 #include "tributary/wire/messages/all.h"
 #include "tributary/wire/own_tags.h"
 
-namespace tributary::broker {
+namespace tributary::wire {
 namespace refusing {
 namespace {
 
@@ -431,12 +431,12 @@ const Row* find_row(ApiKey key) {
 }  // namespace
 }  // namespace refusing
 
-std::optional<std::vector<uint8_t>> error_response(wire::ApiKey key, int16_t version, ByteView request,
+std::optional<std::vector<uint8_t>> error_response(ApiKey key, int16_t version, ByteView request,
                                                    const WholeRefusal& refusal) {
   const auto* row = refusing::find_row(key);
   return row != nullptr ? row->encode(version, request, refusal) : std::nullopt;
 }
 
-bool has_error_response(wire::ApiKey key) { return refusing::find_row(key) != nullptr; }
+bool has_error_response(ApiKey key) { return refusing::find_row(key) != nullptr; }
 
-}  // namespace tributary::broker
+}  // namespace tributary::wire

@@ -9,17 +9,17 @@
 #include "tributary/wire/api_key.h"
 #include "tributary/wire/error_code.h"
 
-namespace tributary::broker {
+namespace tributary::wire {
 
 struct WholeRefusal {
-  wire::ErrorCode code;
+  ErrorCode code;
   std::string_view message{};
-  bool is_for_node = false;  // the message also goes into wire::kRefusalTag
+  bool is_for_node = false;  // the message also goes into kRefusalTag
 };
 
 // Returns the encoded body. Returns null if the request is malformed, or gets no response.
-std::optional<std::vector<uint8_t>> error_response(wire::ApiKey key, int16_t version, ByteView request,
+std::optional<std::vector<uint8_t>> error_response(ApiKey key, int16_t version, ByteView request,
                                                    const WholeRefusal& refusal);
-bool has_error_response(wire::ApiKey key);
+bool has_error_response(ApiKey key);
 
-}  // namespace tributary::broker
+}  // namespace tributary::wire
