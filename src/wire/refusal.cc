@@ -6,10 +6,7 @@
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::wire {
-namespace refusing {
 namespace {
-
-using namespace wire;
 
 // Puts the error on the items of a response.
 class Marker {
@@ -20,9 +17,8 @@ class Marker {
   template <typename Item>
   Item& mark(Item& item) {
     item.error_code = refusal_.code;
-    // A long message on each of many items would make a huge response to a small request.
     if constexpr (requires { item.error_message; }) {
-      const bool is_told = !refusal_.message.empty() && ++told_ <= kMostMessages;
+      const bool is_told = !refusal_.message.empty() && ++told_ <= refusal_.most_messages;
       item.error_message = is_told ? std::optional(refusal_.message) : std::nullopt;
     }
     return item;
@@ -36,13 +32,13 @@ class Marker {
   const int16_t version;
 
  private:
-  static constexpr size_t kMostMessages = 100;
   const WholeRefusal& refusal_;
   size_t told_ = 0;
 };
 
 // For most APIs.
 template <typename Message, typename Response>
+  requires requires(Response response) { response.error_code; }
 void fill(const Message&, Response& response, Marker& marker) {
   marker.mark(response);
 }
@@ -312,7 +308,10 @@ void fill(const AlterPartitionReassignmentsRequest& request, AlterPartitionReass
   fill_partitions(request.topics, response.responses, marker);
 }
 
-// ---- the table
+// FindFounders has no field for an error.
+template <typename Message, typename Response>
+concept Refusable =
+    requires(Message request, Response response, Marker marker) { fill(request, response, marker); };
 
 using Encoded = std::optional<std::vector<uint8_t>>;
 
@@ -336,107 +335,46 @@ Encoded encode(int16_t version, ByteView body, const WholeRefusal& refusal) {
   return out.to_vector();
 }
 
-struct Row {
-  ApiKey key;
-  Encoded (*encode)(int16_t, ByteView, const WholeRefusal&);
-};
-
-#define TRIBUTARY_ROW(name) \
-  Row { name##Request::kKey, &encode<name##Request, name##Response> }
-// FindFounders has no field for an error.
-constexpr Row kRefusable[] = {
-    TRIBUTARY_ROW(AddOffsetsToTxn),
-    TRIBUTARY_ROW(AddPartitionsToTxn),
-    TRIBUTARY_ROW(AddRaftVoter),
-    TRIBUTARY_ROW(AllocateProducerIds),
-    TRIBUTARY_ROW(AlterClientQuotas),
-    TRIBUTARY_ROW(AlterConfigs),
-    TRIBUTARY_ROW(AlterPartition),
-    TRIBUTARY_ROW(AlterPartitionReassignments),
-    TRIBUTARY_ROW(AlterReplicaLogDirs),
-    TRIBUTARY_ROW(AlterUserScramCredentials),
-    TRIBUTARY_ROW(ApiVersions),
-    TRIBUTARY_ROW(AssignReplicasToDirs),
-    TRIBUTARY_ROW(BeginQuorumEpoch),
-    TRIBUTARY_ROW(BrokerHeartbeat),
-    TRIBUTARY_ROW(BrokerRegistration),
-    TRIBUTARY_ROW(ConsumerGroupDescribe),
-    TRIBUTARY_ROW(ConsumerGroupHeartbeat),
-    TRIBUTARY_ROW(ControllerRegistration),
-    TRIBUTARY_ROW(CreateAcls),
-    TRIBUTARY_ROW(CreateDelegationToken),
-    TRIBUTARY_ROW(CreatePartitions),
-    TRIBUTARY_ROW(CreateTopics),
-    TRIBUTARY_ROW(DeleteAcls),
-    TRIBUTARY_ROW(DeleteGroups),
-    TRIBUTARY_ROW(DeleteRecords),
-    TRIBUTARY_ROW(DeleteTopics),
-    TRIBUTARY_ROW(DescribeAcls),
-    TRIBUTARY_ROW(DescribeClientQuotas),
-    TRIBUTARY_ROW(DescribeCluster),
-    TRIBUTARY_ROW(DescribeConfigs),
-    TRIBUTARY_ROW(DescribeDelegationToken),
-    TRIBUTARY_ROW(DescribeGroups),
-    TRIBUTARY_ROW(DescribeLogDirs),
-    TRIBUTARY_ROW(DescribeProducers),
-    TRIBUTARY_ROW(DescribeQuorum),
-    TRIBUTARY_ROW(DescribeTopicPartitions),
-    TRIBUTARY_ROW(DescribeTransactions),
-    TRIBUTARY_ROW(DescribeUserScramCredentials),
-    TRIBUTARY_ROW(ElectLeaders),
-    TRIBUTARY_ROW(EndQuorumEpoch),
-    TRIBUTARY_ROW(EndTxn),
-    TRIBUTARY_ROW(Envelope),
-    TRIBUTARY_ROW(ExpireDelegationToken),
-    TRIBUTARY_ROW(Fetch),
-    TRIBUTARY_ROW(FetchSnapshot),
-    TRIBUTARY_ROW(FindCoordinator),
-    TRIBUTARY_ROW(Heartbeat),
-    TRIBUTARY_ROW(IncrementalAlterConfigs),
-    TRIBUTARY_ROW(InitProducerId),
-    TRIBUTARY_ROW(JoinGroup),
-    TRIBUTARY_ROW(LeaveGroup),
-    TRIBUTARY_ROW(ListConfigResources),
-    TRIBUTARY_ROW(ListGroups),
-    TRIBUTARY_ROW(ListOffsets),
-    TRIBUTARY_ROW(ListPartitionReassignments),
-    TRIBUTARY_ROW(ListTransactions),
-    TRIBUTARY_ROW(Metadata),
-    TRIBUTARY_ROW(OffsetCommit),
-    TRIBUTARY_ROW(OffsetDelete),
-    TRIBUTARY_ROW(OffsetFetch),
-    TRIBUTARY_ROW(OffsetForLeaderEpoch),
-    TRIBUTARY_ROW(Produce),
-    TRIBUTARY_ROW(RemoveRaftVoter),
-    TRIBUTARY_ROW(RenewDelegationToken),
-    TRIBUTARY_ROW(SaslAuthenticate),
-    TRIBUTARY_ROW(SaslHandshake),
-    TRIBUTARY_ROW(StreamsGroupDescribe),
-    TRIBUTARY_ROW(StreamsGroupHeartbeat),
-    TRIBUTARY_ROW(SyncGroup),
-    TRIBUTARY_ROW(TxnOffsetCommit),
-    TRIBUTARY_ROW(UnregisterBroker),
-    TRIBUTARY_ROW(UpdateFeatures),
-    TRIBUTARY_ROW(UpdateRaftVoter),
-    TRIBUTARY_ROW(Vote),
-    TRIBUTARY_ROW(WriteTxnMarkers),
-};
-#undef TRIBUTARY_ROW
-
-const Row* find_row(ApiKey key) {
-  const auto* found = std::ranges::find(kRefusable, key, &Row::key);
-  return found == std::end(kRefusable) ? nullptr : found;
-}
-
 }  // namespace
-}  // namespace refusing
 
-std::optional<std::vector<uint8_t>> error_response(ApiKey key, int16_t version, ByteView request,
-                                                   const WholeRefusal& refusal) {
-  const auto* row = refusing::find_row(key);
-  return row != nullptr ? row->encode(version, request, refusal) : std::nullopt;
+Encoded error_response(ApiKey key, int16_t version, ByteView request, const WholeRefusal& refusal) {
+  Encoded body;
+  visit_api(key, [&]<typename Message, typename Response>(std::type_identity<Message>,
+                                                          std::type_identity<Response>) {
+    if constexpr (Refusable<Message, Response>) body = encode<Message, Response>(version, request, refusal);
+  });
+  return body;
 }
 
-bool has_error_response(ApiKey key) { return refusing::find_row(key) != nullptr; }
+bool has_error_response(ApiKey key) {
+  bool has = false;
+  visit_api(key, [&]<typename Message, typename Response>(std::type_identity<Message>,
+                                                          std::type_identity<Response>) {
+    has = Refusable<Message, Response>;
+  });
+  return has;
+}
+
+template <typename Response, typename Message>
+Response response_with(const Message& request, const WholeRefusal& refusal) {
+  Response response;
+  Marker marker(refusal, Message::kMaxVersion);
+  fill(request, response, marker);
+  return response;
+}
+
+#define TRIBUTARY_FOR(name) template name##Response response_with(const name##Request&, const WholeRefusal&)
+TRIBUTARY_FOR(AlterClientQuotas);
+TRIBUTARY_FOR(AlterConfigs);
+TRIBUTARY_FOR(AlterUserScramCredentials);
+TRIBUTARY_FOR(CreateAcls);
+TRIBUTARY_FOR(CreatePartitions);
+TRIBUTARY_FOR(CreateTopics);
+TRIBUTARY_FOR(DeleteAcls);
+TRIBUTARY_FOR(DeleteTopics);
+TRIBUTARY_FOR(DescribeAcls);
+TRIBUTARY_FOR(IncrementalAlterConfigs);
+TRIBUTARY_FOR(OffsetCommit);
+#undef TRIBUTARY_FOR
 
 }  // namespace tributary::wire

@@ -306,8 +306,6 @@ void list(const RemoveRaftVoterRequest& request, const RemoveRaftVoterResponse& 
   changes.add(response.error_code, fmt::format("removed voter {}", request.voter_id));
 }
 
-// ---- the table
-
 template <typename Message, typename Response>
 std::vector<std::string> decode_and_list(int16_t version, ByteView asked, ByteView answered) {
   Message request;
@@ -322,47 +320,22 @@ std::vector<std::string> decode_and_list(int16_t version, ByteView asked, ByteVi
   return std::move(changes.texts);
 }
 
-struct Row {
-  ApiKey key;
-  std::vector<std::string> (*list)(int16_t, ByteView, ByteView);
-};
-
-#define TRIBUTARY_ROW(name) \
-  Row { name##Request::kKey, &decode_and_list<name##Request, name##Response> }
-constexpr Row kChanging[] = {
-    TRIBUTARY_ROW(AddRaftVoter),
-    TRIBUTARY_ROW(AlterClientQuotas),
-    TRIBUTARY_ROW(AlterConfigs),
-    TRIBUTARY_ROW(AlterPartitionReassignments),
-    TRIBUTARY_ROW(AlterReplicaLogDirs),
-    TRIBUTARY_ROW(AlterUserScramCredentials),
-    TRIBUTARY_ROW(CreateAcls),
-    TRIBUTARY_ROW(CreateDelegationToken),
-    TRIBUTARY_ROW(CreatePartitions),
-    TRIBUTARY_ROW(CreateTopics),
-    TRIBUTARY_ROW(DeleteAcls),
-    TRIBUTARY_ROW(DeleteGroups),
-    TRIBUTARY_ROW(DeleteRecords),
-    TRIBUTARY_ROW(DeleteTopics),
-    TRIBUTARY_ROW(ElectLeaders),
-    TRIBUTARY_ROW(ExpireDelegationToken),
-    TRIBUTARY_ROW(IncrementalAlterConfigs),
-    TRIBUTARY_ROW(OffsetDelete),
-    TRIBUTARY_ROW(RemoveRaftVoter),
-    TRIBUTARY_ROW(RenewDelegationToken),
-    TRIBUTARY_ROW(UnregisterBroker),
-    TRIBUTARY_ROW(UpdateFeatures),
-};
-#undef TRIBUTARY_ROW
+template <typename Message, typename Response>
+concept Changing =
+    requires(Message request, Response response, Changes changes) { list(request, response, changes); };
 
 }  // namespace
 }  // namespace auditing
 
 std::vector<std::string> changes_made(wire::ApiKey key, int16_t version, ByteView request,
                                       ByteView response) {
-  const auto* row = std::ranges::find(auditing::kChanging, key, &auditing::Row::key);
-  if (row == std::end(auditing::kChanging)) return {};
-  return row->list(version, request, response);
+  std::vector<std::string> texts;
+  wire::visit_api(key, [&]<typename Message, typename Response>(std::type_identity<Message>,
+                                                                std::type_identity<Response>) {
+    if constexpr (auditing::Changing<Message, Response>)
+      texts = auditing::decode_and_list<Message, Response>(version, request, response);
+  });
+  return texts;
 }
 
 }  // namespace tributary::broker

@@ -1,5 +1,7 @@
 #include "tributary/group/answers.h"
 
+#include "tributary/wire/refusal.h"
+
 namespace tributary::group {
 
 using wire::ErrorCode;
@@ -63,18 +65,7 @@ wire::LeaveGroupResponse refuse_leave(const RequestInfo&, const wire::LeaveGroup
 
 wire::OffsetCommitResponse refuse_commit(const RequestInfo&, const wire::OffsetCommitRequest& request,
                                          ErrorCode error) {
-  wire::OffsetCommitResponse response;
-  for (const auto& topic : request.topics) {
-    auto& out = response.topics.emplace_back();
-    out.name = topic.name;
-    out.topic_id = topic.topic_id;
-    for (const auto& partition : topic.partitions) {
-      auto& answer = out.partitions.emplace_back();
-      answer.partition_index = partition.partition_index;
-      answer.error_code = error;
-    }
-  }
-  return response;
+  return wire::response_with<wire::OffsetCommitResponse>(request, {error});
 }
 
 FetchedOffsets refuse_fetch(const RequestInfo& info, const FetchedGroup& request, ErrorCode error) {

@@ -48,79 +48,9 @@ constexpr size_t kMostSpreading = 10;  // partitions at a time, so that the othe
 constexpr int64_t kRetryMs = 100;
 constexpr int64_t kElectAgainMs = 1000;  // while partitions have no leader
 
-// For responses that have one error code and no items.
-template <typename Response>
-void refuse_all(Response& response, ErrorCode code, std::string_view) {
-  response = {};
-  response.error_code = code;
-}
-
 ErrorCode code_of(const Error& error) {
   if (error.code == Errc::kBusy) return ErrorCode::kNotController;
   return error.code == Errc::kTooLarge ? ErrorCode::kPolicyViolation : ErrorCode::kKafkaStorageError;
-}
-
-// ---- responses of a standby controller. Some responses have no error code of their own, only one per item.
-
-template <typename Response>
-Response not_controller(Response response) {
-  control::refuse_all(response, ErrorCode::kNotController, "This is not the active controller.");
-  return response;
-}
-
-template <typename Response, typename Items>
-Response refuse_items(const Items& items) {
-  Response response;
-  for (const auto& item : items) {
-    if constexpr (requires { response.topics; }) {
-      response.topics.emplace_back().name = item.name;
-    } else if constexpr (requires { response.results; }) {
-      response.results.emplace_back().name = item.name;
-    } else {
-      auto& result = response.responses.emplace_back();
-      if constexpr (requires { item.resource_name; }) {
-        result.resource_type = item.resource_type;
-        result.resource_name = item.resource_name;
-      }
-    }
-  }
-  return not_controller(std::move(response));
-}
-
-wire::CreateTopicsResponse standby_answer(const wire::CreateTopicsRequest& request) {
-  return refuse_items<wire::CreateTopicsResponse>(request.topics);
-}
-wire::CreatePartitionsResponse standby_answer(const wire::CreatePartitionsRequest& request) {
-  return refuse_items<wire::CreatePartitionsResponse>(request.topics);
-}
-wire::AlterConfigsResponse standby_answer(const wire::AlterConfigsRequest& request) {
-  return refuse_items<wire::AlterConfigsResponse>(request.resources);
-}
-wire::IncrementalAlterConfigsResponse standby_answer(const wire::IncrementalAlterConfigsRequest& request) {
-  return refuse_items<wire::IncrementalAlterConfigsResponse>(request.resources);
-}
-wire::AlterClientQuotasResponse standby_answer(const wire::AlterClientQuotasRequest& request) {
-  return not_controller(entities_of(request));
-}
-wire::AlterUserScramCredentialsResponse standby_answer(
-    const wire::AlterUserScramCredentialsRequest& request) {
-  return not_controller(users_of(request));
-}
-wire::CreateAclsResponse standby_answer(const wire::CreateAclsRequest& request) {
-  return not_controller(results_of(request));
-}
-wire::DeleteAclsResponse standby_answer(const wire::DeleteAclsRequest& request) {
-  return not_controller(results_of(request));
-}
-wire::DeleteTopicsResponse standby_answer(const wire::DeleteTopicsRequest& request) {
-  wire::DeleteTopicsResponse response;
-  for (const std::string_view name : request.topic_names) response.responses.emplace_back().name = name;
-  for (const auto& topic : request.topics) {
-    auto& result = response.responses.emplace_back();
-    result.name = topic.name;
-    result.topic_id = topic.topic_id;
-  }
-  return not_controller(std::move(response));
 }
 
 Planned<wire::AllocateProducerIdsResponse> plan_producer_ids(
@@ -166,9 +96,6 @@ Planned<wire::ControllerRegistrationResponse> plan_controller(
   planned.records.add(record);
   return planned;
 }
-
-wire::FindFoundersResponse standby_answer(const wire::FindFoundersRequest&) { return {}; }
-void refuse_all(wire::FindFoundersResponse& response, ErrorCode, std::string_view) { response = {}; }
 
 // Stores the last id in the metadata log, because removed nodes may have had higher ids than the others.
 Planned<wire::FindFoundersResponse> plan_node_id(const OperationContext& context,
@@ -421,13 +348,16 @@ void QuorumController::Impl::run(const Request& request, const Call& call, Reply
     const ImagePtr image = head;
     return submit<Response>(image, plan(context(call.arena)), call, std::move(reply));
   }
-  if constexpr (requires { standby_answer(request); }) {
-    reply(standby_answer(request));
-  } else {
-    Response response;
+  // Some responses have no error code of their own, only one per item.
+  Response response;
+  if constexpr (requires { response.error_code; }) {
     response.error_code = ErrorCode::kNotController;
-    reply(response);
+  } else if constexpr (Request::kKey != wire::ApiKey::kFindFounders) {
+    response = wire::response_with<Response>(request, {.code = ErrorCode::kNotController,
+                                                       .message = "This is not the active controller.",
+                                                       .most_messages = SIZE_MAX});
   }
+  reply(response);
 }
 
 void QuorumController::handle(const wire::BrokerRegistrationRequest& request, Call call,

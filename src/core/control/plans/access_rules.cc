@@ -115,24 +115,11 @@ std::string why_rules_must_wait(const Image& image, std::span<const NodeId> othe
       fmt::join(nodes, ", "));
 }
 
-wire::CreateAclsResponse results_of(const wire::CreateAclsRequest& request) {
-  wire::CreateAclsResponse response;
-  response.results.resize(request.creations.size());
-  for (auto& result : response.results) set_success(result);
-  return response;
-}
-
-wire::DeleteAclsResponse results_of(const wire::DeleteAclsRequest& request) {
-  wire::DeleteAclsResponse response;
-  response.filter_results.resize(request.filters.size());
-  for (auto& result : response.filter_results) set_success(result);
-  return response;
-}
-
 Planned<wire::CreateAclsResponse> plan_create_acls(const OperationContext& context,
                                                    const wire::CreateAclsRequest& request,
                                                    std::span<const quorum::Voter> voters) {
-  Planned<wire::CreateAclsResponse> planned{results_of(request), {}};
+  Planned<wire::CreateAclsResponse> planned{
+      wire::response_with<wire::CreateAclsResponse>(request, {ErrorCode::kNone}), {}};
   std::vector<NodeId> others;
   for (const quorum::Voter& voter : voters) {
     if (voter.id != context.node) others.push_back(voter.id);
@@ -161,7 +148,8 @@ Planned<wire::DeleteAclsResponse> plan_delete_acls(const OperationContext& conte
                                                    const wire::DeleteAclsRequest& request) {
   // Filters may overlap, and each lists all its rules.
   constexpr size_t kMostListed = 10 * kMaxRecordsPerOperation;
-  Planned<wire::DeleteAclsResponse> planned{results_of(request), {}};
+  Planned<wire::DeleteAclsResponse> planned{
+      wire::response_with<wire::DeleteAclsResponse>(request, {ErrorCode::kNone}), {}};
   std::set<Uuid> removed;
   size_t listed = 0;
   for (size_t i = 0; i < request.filters.size(); ++i) {

@@ -13,8 +13,4 @@ Planned<wire::CreateAclsResponse> plan_create_acls(const OperationContext& conte
 Planned<wire::DeleteAclsResponse> plan_delete_acls(const OperationContext& context,
                                                    const wire::DeleteAclsRequest& request);
 
-// Responses with a successful item for each of the request.
-wire::CreateAclsResponse results_of(const wire::CreateAclsRequest& request);
-wire::DeleteAclsResponse results_of(const wire::DeleteAclsRequest& request);
-
 }  // namespace tributary::control

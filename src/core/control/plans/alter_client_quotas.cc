@@ -123,19 +123,10 @@ Checked<RecordList> alter_quotas(const Image& image, const QuotaEntry& entry) {
 
 }  // namespace
 
-AlterClientQuotasResponse entities_of(const AlterClientQuotasRequest& request) {
-  AlterClientQuotasResponse response;
-  for (const QuotaEntry& entry : request.entries) {
-    auto& result = response.entries.emplace_back();
-    set_success(result);
-    for (const auto& part : entry.entity) result.entity.push_back({part.entity_type, part.entity_name, {}});
-  }
-  return response;
-}
-
 Planned<AlterClientQuotasResponse> plan_alter_client_quotas(const OperationContext& context,
                                                             const AlterClientQuotasRequest& request) {
-  Planned<AlterClientQuotasResponse> planned{entities_of(request), {}};
+  Planned<AlterClientQuotasResponse> planned{
+      wire::response_with<AlterClientQuotasResponse>(request, {ErrorCode::kNone}), {}};
   std::map<QuotaEntity, size_t> times_named;
   for (const QuotaEntry& entry : request.entries) ++times_named[entity_of(entry)];
   for (size_t i = 0; i < request.entries.size(); ++i) {

@@ -7,7 +7,5 @@ namespace tributary::control {
 
 Planned<wire::AlterClientQuotasResponse> plan_alter_client_quotas(
     const OperationContext& context, const wire::AlterClientQuotasRequest& request);
-// Returns a response with a successful entry for each entity of the request.
-wire::AlterClientQuotasResponse entities_of(const wire::AlterClientQuotasRequest& request);
 
 }  // namespace tributary::control

@@ -123,16 +123,10 @@ Checked<void> alter_user(const Image& image, const ScramChanges& changes, Record
 
 }  // namespace
 
-AlterUserScramCredentialsResponse users_of(const AlterUserScramCredentialsRequest& request) {
-  AlterUserScramCredentialsResponse response;
-  for (const auto& [user, changes] : changes_by_user(request))
-    response.results.push_back({user, ErrorCode::kNone, std::nullopt, {}});
-  return response;
-}
-
 Planned<AlterUserScramCredentialsResponse> plan_alter_scram_credentials(
     const OperationContext& context, const AlterUserScramCredentialsRequest& request) {
-  Planned<AlterUserScramCredentialsResponse> planned{users_of(request), {}};
+  Planned<AlterUserScramCredentialsResponse> planned{
+      wire::response_with<AlterUserScramCredentialsResponse>(request, {ErrorCode::kNone}), {}};
   const auto changes = changes_by_user(request);
   for (auto& result : planned.response.results) {
     if (auto done = alter_user(context.image, changes.at(result.user), planned.records); !done)

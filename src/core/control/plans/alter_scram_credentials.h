@@ -7,7 +7,5 @@ namespace tributary::control {
 
 Planned<wire::AlterUserScramCredentialsResponse> plan_alter_scram_credentials(
     const OperationContext& context, const wire::AlterUserScramCredentialsRequest& request);
-// Returns a response with one successful result for each user of the request.
-wire::AlterUserScramCredentialsResponse users_of(const wire::AlterUserScramCredentialsRequest& request);
 
 }  // namespace tributary::control

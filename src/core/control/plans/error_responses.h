@@ -1,40 +1,47 @@
 // The responses of operations whose records were not committed.
 #pragma once
 #include "plans/operation.h"
-#include "tributary/wire/messages/alter_client_quotas.h"
-#include "tributary/wire/messages/alter_configs.h"
-#include "tributary/wire/messages/alter_partition_reassignments.h"
-#include "tributary/wire/messages/alter_user_scram_credentials.h"
-#include "tributary/wire/messages/create_acls.h"
-#include "tributary/wire/messages/create_partitions.h"
-#include "tributary/wire/messages/create_topics.h"
-#include "tributary/wire/messages/delete_acls.h"
-#include "tributary/wire/messages/delete_topics.h"
-#include "tributary/wire/messages/elect_leaders.h"
-#include "tributary/wire/messages/incremental_alter_configs.h"
-#include "tributary/wire/messages/unregister_broker.h"
-#include "tributary/wire/messages/update_features.h"
+#include "tributary/wire/refusal.h"
 
 namespace tributary::control {
 
-// Set this error on every successful item of the response; failed items keep theirs. `message` must outlive
+// Sets this error on every successful item of the response; failed items keep theirs. `message` must outlive
 // the response.
-void refuse_all(wire::CreateTopicsResponse& response, wire::ErrorCode code, std::string_view message);
-void refuse_all(wire::DeleteTopicsResponse& response, wire::ErrorCode code, std::string_view message);
-void refuse_all(wire::CreatePartitionsResponse& response, wire::ErrorCode code, std::string_view message);
-void refuse_all(wire::AlterConfigsResponse& response, wire::ErrorCode code, std::string_view message);
-void refuse_all(wire::IncrementalAlterConfigsResponse& response, wire::ErrorCode code,
-                std::string_view message);
-void refuse_all(wire::ElectLeadersResponse& response, wire::ErrorCode code, std::string_view message);
-void refuse_all(wire::AlterPartitionReassignmentsResponse& response, wire::ErrorCode code,
-                std::string_view message);
-void refuse_all(wire::UpdateFeaturesResponse& response, wire::ErrorCode code, std::string_view message);
-void refuse_all(wire::UnregisterBrokerResponse& response, wire::ErrorCode code, std::string_view message);
-void refuse_all(wire::AlterClientQuotasResponse& response, wire::ErrorCode code, std::string_view message);
-void refuse_all(wire::AlterUserScramCredentialsResponse& response, wire::ErrorCode code,
-                std::string_view message);
-void refuse_all(wire::CreateAclsResponse& response, wire::ErrorCode code, std::string_view message);
-void refuse_all(wire::DeleteAclsResponse& response, wire::ErrorCode code, std::string_view message);
+template <typename Response>
+void refuse_all(Response& response, wire::ErrorCode code, std::string_view message) {
+  using enum wire::ApiKey;
+  constexpr wire::ApiKey kKey = Response::kKey;
+  const auto refuse_items = [&]<typename Item>(std::vector<Item>& items) {
+    for (Item& item : items) {
+      if (item.error_code != wire::ErrorCode::kNone) continue;
+      if constexpr (kKey == kCreateTopics) item = {.name = item.name};
+      if constexpr (kKey == kDeleteAcls) item.matching_acls.clear();
+      item.error_code = code;
+      item.error_message = message;
+    }
+  };
+  if constexpr (kKey == kCreateTopics) {
+    refuse_items(response.topics);
+  } else if constexpr (kKey == kDeleteTopics || kKey == kAlterConfigs || kKey == kIncrementalAlterConfigs) {
+    refuse_items(response.responses);
+  } else if constexpr (kKey == kCreatePartitions || kKey == kCreateAcls ||
+                       kKey == kAlterUserScramCredentials) {
+    refuse_items(response.results);
+  } else if constexpr (kKey == kDeleteAcls) {
+    refuse_items(response.filter_results);
+  } else if constexpr (kKey == kAlterClientQuotas) {
+    refuse_items(response.entries);
+  } else if constexpr (kKey == kElectLeaders) {
+    for (auto& topic : response.replica_election_results) refuse_items(topic.partition_result);
+  } else if constexpr (kKey == kAlterPartitionReassignments) {
+    for (auto& topic : response.responses) refuse_items(topic.partitions);
+  } else {
+    response = {};
+  }
+  if constexpr (requires { response.error_code; }) response.error_code = code;
+  if constexpr (kKey == kAlterPartitionReassignments || kKey == kUnregisterBroker || kKey == kUpdateFeatures)
+    response.error_message = message;
+}
 
 template <typename Response>
 void refuse_if_too_large(Planned<Response>& planned) {
