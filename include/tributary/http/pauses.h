@@ -25,7 +25,7 @@ class Pauses {
   const std::atomic<bool>* const cancelled_;
   Error cause_{Errc::kIo, ""};
   Random random_ = Random::from_system();
-  std::chrono::milliseconds longest_{50};
+  std::chrono::milliseconds longest_{0};
 };
 
 }  // namespace tributary::http

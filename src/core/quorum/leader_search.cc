@@ -1,5 +1,6 @@
 #include "leader_search.h"
 
+#include "tributary/base/backoff.h"
 #include "tributary/wire/own_tags.h"
 
 #include <fmt/format.h>
@@ -69,7 +70,7 @@ void LeaderSearch::succeeded() {
 }
 
 void LeaderSearch::failed(int64_t now_ms) {
-  const int64_t longest = std::min(kFirstBackoffMs << std::min(failures_, kDoublings), kLongestBackoffMs);
+  const int64_t longest = std::min(doubled(kFirstBackoffMs, failures_, kDoublings), kLongestBackoffMs);
   if (++failures_ >= kFailuresOfAnAddress) endpoint_.reset();
   // The random part keeps members that lost the same leader from asking all at once.
   not_before_ =

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "tributary/base/backoff.h"
 #include "voter_history.h"
 
 namespace tributary::quorum {
@@ -53,7 +54,7 @@ class PendingRequests {
   // The n-th failure in a row delays the request by `backoff_ms` times 2^n, up to a limit.
   static void failed(Entry& one, int64_t now_ms, int64_t backoff_ms) {
     one.awaiting = false;
-    one.due = now_ms + (backoff_ms << std::min(one.failures++, 5));
+    one.due = now_ms + doubled(backoff_ms, one.failures++, 5);
   }
 
  private:

@@ -5,6 +5,7 @@
 
 #include "raft_node_impl.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/backoff.h"
 #include "tributary/quorum/rebuild.h"
 
 namespace tributary::quorum {
@@ -55,7 +56,7 @@ int64_t RaftNodeImpl::jitter(int64_t up_to) const {
 }
 
 int64_t RaftNodeImpl::random_election_timeout() const {
-  return (times().election_timeout_ms << std::min(late_votes_, kMostDoublings)) +
+  return doubled(times().election_timeout_ms, late_votes_, kMostDoublings) +
          jitter(times().election_timeout_ms) + pace_.allowance(kSyncsOfElection);
 }
 
@@ -211,7 +212,7 @@ Status RaftNodeImpl::count_votes(Moment now) {
 
 // It grows, because usually a majority of voters is missing.
 int64_t RaftNodeImpl::election_pause() const {
-  return std::min(times().retry_backoff_ms << std::min(lost_elections_, 10), times().election_timeout_ms / 2);
+  return std::min(doubled(times().retry_backoff_ms, lost_elections_, 10), times().election_timeout_ms / 2);
 }
 
 // The vote that decides may be that of the old leader, which hangs. A new election is quicker than to wait

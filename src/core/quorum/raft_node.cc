@@ -4,6 +4,7 @@
 
 #include "raft_node_impl.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/backoff.h"
 
 namespace tributary::quorum {
 
@@ -165,8 +166,7 @@ bool RaftNodeImpl::fetches() const {
 }
 
 int64_t RaftNodeImpl::request_timeout() const {
-  return (times().request_timeout_ms << std::min(late_votes_, kMostDoublings)) +
-         pace_.allowance(kSyncsOfAnswer);
+  return doubled(times().request_timeout_ms, late_votes_, kMostDoublings) + pace_.allowance(kSyncsOfAnswer);
 }
 
 std::optional<RaftNode::OutgoingRequest> RaftNodeImpl::next(Moment now) {

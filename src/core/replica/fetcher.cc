@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tributary/base/assert.h"
+#include "tributary/base/backoff.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::replica {
@@ -77,7 +78,7 @@ void Fetcher::take_time_off(const Key& key, Place& place, int64_t now_ms) {
 }
 
 int64_t Fetcher::longer(int64_t backoff_ms) const {
-  return std::min(std::max(2 * backoff_ms, options_.first_backoff_ms), options_.backoff_ms);
+  return next_pause(backoff_ms, options_.first_backoff_ms, options_.backoff_ms);
 }
 
 void Fetcher::resume(const Key& key) {
@@ -149,7 +150,7 @@ int32_t Fetcher::longest_wait(int64_t now_ms) {
   if (!resting_.empty()) soon = std::max<int64_t>(resting_.begin()->first - now_ms, 1);
   if (at_tasks_ > 0) {
     soon = std::min(soon, task_wait_ms_);
-    task_wait_ms_ = std::min<int64_t>(2 * task_wait_ms_, kLongestTaskWaitMs);
+    task_wait_ms_ = next_pause(task_wait_ms_, 0, kLongestTaskWaitMs);
   }
   if (now_ms < hasty_until_) soon = std::min(soon, kHeldBackMs);
   return static_cast<int32_t>(std::min<int64_t>(soon, options_.max_wait_ms));

@@ -2,6 +2,7 @@
 
 #include "saved_keys.h"
 #include "settings.h"
+#include "tributary/base/backoff.h"
 #include "tributary/base/mutex.h"
 
 namespace tributary::sasl {
@@ -165,7 +166,7 @@ class FetchedKeys final : public KeySource {
       const std::optional<Pause> interval = fetch();
       lock.lock();
       due = Steady::now() + interval.value_or(backoff);
-      backoff = interval ? first_backoff_ : std::min(2 * backoff, last_backoff_);
+      backoff = interval ? first_backoff_ : next_pause(backoff, first_backoff_, last_backoff_);
     }
   }
 

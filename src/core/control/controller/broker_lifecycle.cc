@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tributary/base/assert.h"
+#include "tributary/base/backoff.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/wire/error_code.h"
 #include "tributary/wire/own_tags.h"
@@ -207,7 +208,7 @@ Status BrokerLifecycle::on_failure(int64_t now_ms) {
 
 void BrokerLifecycle::back_off(int64_t now_ms) {
   next_at_ =
-      now_ms + std::min(kFirstRetryMs << std::min(failures_++, kDoublings), options_.heartbeat_interval_ms);
+      now_ms + std::min(doubled(kFirstRetryMs, failures_++, kDoublings), options_.heartbeat_interval_ms);
 }
 
 std::string BrokerLifecycle::take_fault() { return std::exchange(fault_, {}); }
