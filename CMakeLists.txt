@@ -44,8 +44,8 @@ tributary_room(core/formats COLD TOGETHER json_encoder parquet_schema row_format
 tributary_room(core/archive COLD TOGETHER hourly_files LINKS tributary_storage tributary_formats cctz nlohmann_json::nlohmann_json)
 
 tributary_room(io/transport LINKS tributary_config tributary_security tributary_crypto ssl)
-tributary_room(io/admin COLD LINKS tributary_transport tributary_asio prometheus-cpp-core)
 tributary_room(io/http COLD LINKS tributary_base curl nlohmann_json::nlohmann_json)
+tributary_room(io/admin COLD LINKS tributary_transport tributary_http tributary_asio prometheus-cpp-core)
 tributary_room(io/sasl COLD LINKS tributary_config tributary_security tributary_crypto tributary_http gssapi_krb5 krb5)
 tributary_room(io/client LINKS tributary_transport tributary_sasl)
 tributary_room(io/net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)

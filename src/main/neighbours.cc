@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "tributary/admin/http_client.h"
 #include "tributary/config/load.h"
 #include "tributary/http/pauses.h"
 #include "tributary/http/policy.h"
@@ -19,8 +18,9 @@ Result<std::string> ask(const config::HttpQuestion& question) {
   const auto now = std::chrono::steady_clock::now();
   http::Pauses of_faults(now + kPatienceForFaults, nullptr), of_updates(now + kPatienceForUpdates, nullptr);
   for (bool has_told = false;;) {
-    TRIBUTARY_ASSIGN(auto answer, admin::ask_http(question.method, question.url, question.header, kPatience));
-    if (answer.status == 200) return std::move(answer.body);
+    TRIBUTARY_ASSIGN(const auto answer,
+                     http::ask_nearby(question.method, question.url, question.header, kPatience));
+    if (answer.status == 200) return std::string(as_text(answer.body));
     const Error refusal{Errc::kNotFound, fmt::format("{} answered {}", question.url, answer.status)};
     const bool is_updated = answer.status == 410;
     if (is_updated && !std::exchange(has_told, true))

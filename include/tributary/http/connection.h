@@ -75,4 +75,8 @@ class Connection {
   const std::unique_ptr<CURL, Closer<curl_easy_cleanup>> easy_;
 };
 
+// Makes one attempt at a server nearby, without a proxy or redirects. `header` is "Name: value" or empty.
+Result<Answer> ask_nearby(const std::string& method, const std::string& url, std::string_view header,
+                          std::chrono::milliseconds timeout);
+
 }  // namespace tributary::http

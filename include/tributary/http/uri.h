@@ -20,7 +20,7 @@ std::string encode_path(std::string_view path);
 std::string encode_query(const Parameters& parameters);
 // Decodes what a server has encoded; some write '+' for a space. Returns nothing if a '%' has no two digits
 // behind it.
-std::optional<std::string> decode_uri(std::string_view text);
+std::optional<std::string> decode_uri(std::string_view text, char for_plus = ' ');
 
 struct Origin {
   std::string scheme;  // http or https

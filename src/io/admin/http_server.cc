@@ -11,8 +11,10 @@
 #include <ranges>
 #include <thread>
 
+#include <boost/asio/buffer.hpp>
 #include <boost/asio/ip/v6_only.hpp>
-#include "http_parts.h"
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/string_body.hpp>
 
 #include "tributary/base/assert.h"
 #include "tributary/base/endpoint.h"
@@ -32,6 +34,14 @@ constexpr size_t kMaxSlowRequests = 64;  // of a lane
 constexpr size_t kMaxHead = 64 * 1024;
 constexpr int kScanNiceness = 15;
 constexpr std::chrono::seconds kPatience{30};
+
+// Gives `parser` the bytes in `received`, and removes those that it took. If it is not done after that, it
+// needs more bytes. Beast's own read and write operations take half a minute to compile.
+error_code parse(http::basic_parser<true>& parser, std::string& received) {
+  error_code error;
+  if (!received.empty()) received.erase(0, parser.put(boost::asio::buffer(received), error));
+  return error == http::error::need_more ? error_code() : error;
+}
 
 // With IPv6, if the machine has it.
 std::string_view every_interface(boost::asio::io_context& io) {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "tributary/base/hex.h"
 #include "tributary/base/text.h"
+#include "tributary/http/uri.h"
 
 namespace tributary::admin {
 
@@ -18,20 +18,8 @@ std::optional<std::string_view> match_path(std::string_view pattern, std::string
 }
 
 Result<std::string> percent_decoded(std::string_view text) {
-  std::string decoded;
-  for (size_t at = 0; at < text.size(); ++at) {
-    if (text[at] != '%') {
-      decoded += text[at];
-      continue;
-    }
-    const auto byte = from_hex(text.substr(at + 1, 2));
-    if (!byte || byte->size() != 1)
-      return fail(Errc::kInvalidArgument,
-                  "the URL has a % without two hex digits; write %25 for a percent sign");
-    decoded += *byte;
-    at += 2;
-  }
-  return decoded;
+  if (auto decoded = tributary::http::decode_uri(text, '+')) return *std::move(decoded);
+  return fail(Errc::kInvalidArgument, "the URL has a % without two hex digits; write %25 for a percent sign");
 }
 
 Result<Query> parse_query(std::string_view query) {

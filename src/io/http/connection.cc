@@ -200,4 +200,14 @@ curl_off_t Connection::number(CURLINFO what) const {
   return value;
 }
 
+Result<Answer> ask_nearby(const std::string& method, const std::string& url, std::string_view header,
+                          milliseconds timeout) {
+  // The state of a busy Mesos agent has megabytes.
+  Request request{.method = method, .origin = url, .largest_answer = 64 << 20};
+  if (const size_t colon = header.find(':'); colon != std::string_view::npos)
+    request.headers[std::string(header.substr(0, colon))] = trim(header.substr(colon + 1));
+  return Connection({.connect_timeout = timeout, .stall_timeout = timeout, .use_proxy = false})
+      .exchange(request, steady_clock::now() + timeout);
+}
+
 }  // namespace tributary::http

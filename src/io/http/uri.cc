@@ -41,12 +41,12 @@ std::string encode_query(const Parameters& parameters) {
   return fmt::format("{}", fmt::join(encoded, "&"));
 }
 
-std::optional<std::string> decode_uri(std::string_view text) {
+std::optional<std::string> decode_uri(std::string_view text, char for_plus) {
   std::string decoded;
   decoded.reserve(text.size());
   for (size_t at = 0; at < text.size(); ++at) {
     if (text[at] != '%') {
-      decoded += text[at] == '+' ? ' ' : text[at];
+      decoded += text[at] == '+' ? for_plus : text[at];
       continue;
     }
     uint8_t byte = 0;
@@ -70,15 +70,13 @@ Result<Origin> parse_origin(const std::string& address) {
 }
 
 std::optional<Parameters> parse_query(std::string_view query) {
-  std::string escaped;
-  for (const char c : query) escaped += c == '+' ? "%2B" : std::string(1, c);
   Parameters parameters;
-  for (const auto part : std::views::split(escaped, '&')) {
+  for (const auto part : std::views::split(query, '&')) {
     const std::string_view pair(part.begin(), part.end());
     if (pair.empty()) continue;
     const size_t equals = pair.find('=');
     if (equals == std::string_view::npos) return std::nullopt;
-    auto name = decode_uri(pair.substr(0, equals)), value = decode_uri(pair.substr(equals + 1));
+    auto name = decode_uri(pair.substr(0, equals), '+'), value = decode_uri(pair.substr(equals + 1), '+');
     if (!name || !value) return std::nullopt;
     parameters.emplace_back(std::move(*name), std::move(*value));
   }

@@ -1,4 +1,3 @@
-#include "tributary/admin/http_client.h"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
@@ -8,7 +7,9 @@
 #include <future>
 #include <thread>
 
+#include "tributary/admin/http_server.h"
 #include "tributary/base/descriptor.h"
+#include "tributary/http/connection.h"
 
 namespace tributary::admin {
 namespace {
@@ -22,26 +23,26 @@ TEST(HttpClient, Answer_IsGivenWhateverItsStatus) {
   });
   ASSERT_TRUE(server.start("127.0.0.1:0"));
   const std::string url = "http://127.0.0.1:" + std::to_string(server.port());
-  const auto token = ask_http("PUT", url + "/token?me", "X-Seconds: 60", kPatience);
+  const auto token = http::ask_nearby("PUT", url + "/token?me", "X-Seconds: 60", kPatience);
   ASSERT_TRUE(token) << token.error().message;
-  EXPECT_EQ(token->status, 200u);
-  EXPECT_EQ(token->body, "for me");
-  const auto none = ask_http("GET", url, "", kPatience);
+  EXPECT_EQ(token->status, 200);
+  EXPECT_EQ(as_text(token->body), "for me");
+  const auto none = http::ask_nearby("GET", url, "", kPatience);
   ASSERT_TRUE(none) << none.error().message;
-  EXPECT_EQ(none->status, 404u);
+  EXPECT_EQ(none->status, 404);
 }
 
 TEST(HttpClient, AddressInBrackets_IsReached) {
   HttpServer server;
   server.route("GET", "/", [](const HttpRequest&) { return HttpResponse{200, "text/plain", "here"}; });
   if (!server.start("[::1]:0")) GTEST_SKIP() << "this machine has no IPv6";
-  const auto answer = ask_http("GET", fmt::format("http://[::1]:{}", server.port()), "", kPatience);
+  const auto answer = http::ask_nearby("GET", fmt::format("http://[::1]:{}", server.port()), "", kPatience);
   ASSERT_TRUE(answer) << answer.error().message;
-  EXPECT_EQ(answer->body, "here");
+  EXPECT_EQ(as_text(answer->body), "here");
 }
 
 // Asks a server that sends these pieces, and closes the connection.
-Result<HttpResponse> ask_server_that_sends(const std::vector<std::string_view>& pieces) {
+Result<http::Answer> ask_server_that_sends(const std::vector<std::string_view>& pieces) {
   const Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -58,8 +59,8 @@ Result<HttpResponse> ask_server_that_sends(const std::vector<std::string_view>& 
     for (const std::string_view piece : pieces)
       EXPECT_GT(::send(peer.get(), piece.data(), piece.size(), MSG_NOSIGNAL), 0);
   });
-  auto answer =
-      ask_http("GET", "http://127.0.0.1:" + std::to_string(ntohs(address.sin_port)) + "/", "", kPatience);
+  auto answer = http::ask_nearby("GET", "http://127.0.0.1:" + std::to_string(ntohs(address.sin_port)) + "/",
+                                 "", kPatience);
   server.join();
   return answer;
 }
@@ -68,7 +69,7 @@ Result<HttpResponse> ask_server_that_sends(const std::vector<std::string_view>& 
 TEST(HttpClient, BodyWithoutALength_EndsWithTheConnection) {
   const auto answer = ask_server_that_sends({"HTTP/1.0 200 OK\r\nContent-", "Type: text/plain\r\n\r\nhello"});
   ASSERT_TRUE(answer) << answer.error().message;
-  EXPECT_EQ(answer->body, "hello");
+  EXPECT_EQ(as_text(answer->body), "hello");
 }
 
 TEST(HttpClient, ServerThatClosesWithoutAWord_IsAnError) { EXPECT_FALSE(ask_server_that_sends({})); }
@@ -80,9 +81,11 @@ TEST(HttpClient, NobodyThere_IsAnError) {
     ASSERT_TRUE(server.start("127.0.0.1:0"));
     port = server.port();
   }
-  const auto answer = ask_http("GET", "http://127.0.0.1:" + std::to_string(port) + "/", "", kPatience);
+  const auto answer =
+      http::ask_nearby("GET", "http://127.0.0.1:" + std::to_string(port) + "/", "", kPatience);
   ASSERT_FALSE(answer);
-  EXPECT_EQ(answer.error().message, "127.0.0.1: Connection refused");
+  EXPECT_EQ(answer.error().code, Errc::kIo);
+  EXPECT_TRUE(answer.error().message.starts_with("Failed to connect to 127.0.0.1")) << answer.error().message;
 }
 
 TEST(HttpClient, SilentServer_IsLeftWhenPatienceEnds) {
@@ -93,11 +96,11 @@ TEST(HttpClient, SilentServer_IsLeftWhenPatienceEnds) {
     return HttpResponse{};
   });
   ASSERT_TRUE(server.start("127.0.0.1:0"));
-  const auto answer = ask_http("GET", "http://127.0.0.1:" + std::to_string(server.port()) + "/", "",
-                               std::chrono::milliseconds(1));
+  const auto answer = http::ask_nearby("GET", "http://127.0.0.1:" + std::to_string(server.port()) + "/", "",
+                                       std::chrono::milliseconds(200));
   left.set_value();
   ASSERT_FALSE(answer);
-  EXPECT_EQ(answer.error().message, "127.0.0.1 did not answer");
+  EXPECT_EQ(answer.error().message, "no answer in time");
 }
 
 }  // namespace

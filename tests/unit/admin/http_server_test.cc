@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "tributary/admin/http_client.h"
+#include "tributary/http/connection.h"
 
 namespace tributary::admin {
 namespace {
@@ -70,7 +70,7 @@ TEST(HttpServerAddress, WithoutAHost_ServesBothFamilies) {
   ASSERT_TRUE(server.start(":0"));
   const auto peer_at = [&](const std::string& host) {
     const std::string url = "http://" + host + ":" + std::to_string(server.port()) + "/peer";
-    return ask_http("GET", url, "", std::chrono::seconds(20)).value().body;
+    return std::string(as_text(http::ask_nearby("GET", url, "", std::chrono::seconds(20)).value().body));
   };
   EXPECT_TRUE(peer_at("127.0.0.1").starts_with("127.0.0.1:"));
   if (!trial.start("[::1]:0")) GTEST_SKIP() << "this machine has no IPv6";

@@ -2,8 +2,8 @@
 
 #include <fstream>
 
-#include "tributary/admin/http_client.h"
 #include "tributary/cli/run.h"
+#include "tributary/http/connection.h"
 
 namespace tributary::sim::daemon {
 namespace {
@@ -137,10 +137,10 @@ Words Cluster::command(std::string_view line) const {
 
 Outcome Cluster::http(const Node& node, const std::string& path) const {
   constexpr const char* kLogin = "Authorization: Basic YWRtaW46YWRtaW4tc2VjcmV0";  // admin:admin-secret
-  const auto answer = admin::ask_http("GET", fmt::format("http://{}{}", node.address(kAdminPort), path),
-                                      kLogin, std::chrono::seconds(40));
+  const auto answer = tributary::http::ask_nearby(
+      "GET", fmt::format("http://{}{}", node.address(kAdminPort), path), kLogin, std::chrono::seconds(40));
   if (!answer) return {-1, "", fmt::format("{}: {}", node.name(), answer.error().message)};
-  return {answer->status == 200 ? 0 : static_cast<int>(answer->status), answer->body,
+  return {answer->status == 200 ? 0 : static_cast<int>(answer->status), std::string(as_text(answer->body)),
           fmt::format("{}{}: ", node.name(), path)};
 }
 

@@ -1,1 +1,0 @@
-target_compile_definitions(tributary_admin PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")
