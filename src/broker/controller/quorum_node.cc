@@ -8,7 +8,7 @@
 #include "shard/endpoint.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/adoption.h"
-#include "tributary/net/refusal.h"
+#include "tributary/net/reachability.h"
 #include "tributary/quorum/founding.h"
 #include "tributary/wire/messages/api_versions.h"
 

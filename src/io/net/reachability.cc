@@ -15,33 +15,60 @@ using boost::system::error_code;
 bool blames_the_network(const error_code& error) {
   namespace errors = boost::asio::error;
   return error == errors::host_unreachable || error == errors::network_unreachable ||
-         error == errors::connection_refused || error == errors::invalid_argument ||
-         error == errors::access_denied || error == errors::no_permission;
+         error == errors::invalid_argument || error == errors::access_denied ||
+         error == errors::no_permission;
 }
 
-class CutCheck : public std::enable_shared_from_this<CutCheck> {
+// Connects to an address. With `awaits_end`, it then waits for a reset, and connects again after one.
+class Probe : public std::enable_shared_from_this<Probe> {
  public:
-  CutCheck(boost::asio::io_context& context, std::function<void(Reach)> done)
-      : resolver_(context), socket_(context), timer_(context), done_(std::move(done)) {}
+  Probe(boost::asio::io_context& context, std::chrono::milliseconds timeout, bool awaits_end,
+        std::function<void(Reach)> done)
+      : resolver_(context),
+        socket_(context),
+        timer_(context),
+        timeout_(timeout),
+        awaits_end_(awaits_end),
+        done_(std::move(done)) {}
 
-  void begin(const Endpoint& to, std::chrono::milliseconds patience) {
-    resolver_.async_resolve(
-        to.host, std::to_string(to.port),
-        [self = shared_from_this(), patience](const error_code& error, const auto& addresses) {
-          error ? self->end(Reach::kOwnFault) : self->connect(addresses, patience);
-        });
+  void begin(const Endpoint& to) {
+    resolver_.async_resolve(to.host, std::to_string(to.port),
+                            [self = shared_from_this()](const error_code& error, const auto& addresses) {
+                              self->addresses_ = addresses;
+                              error ? self->end(Reach::kOwnFault) : self->connect();
+                            });
   }
 
  private:
-  void connect(const tcp::resolver::results_type& addresses, std::chrono::milliseconds patience) {
-    boost::asio::async_connect(socket_, addresses,
-                               [self = shared_from_this()](const error_code& error, const auto&) {
-                                 if (!error) return self->end(Reach::kConnected);
-                                 self->end(blames_the_network(error) ? Reach::kCut : Reach::kOwnFault);
-                               });
-    timer_.expires_after(patience);
-    // If this thread was held up, the connection may be there although its handler has not run yet.
-    timer_.async_wait([self = shared_from_this()](const error_code&) {
+  static constexpr int kMostCalls = 5;  // a process with too many connections closes them, too
+
+  void connect() {
+    if (calls_++ == kMostCalls) return end(Reach::kConnected);
+    socket_ = tcp::socket(socket_.get_executor());
+    boost::asio::async_connect(
+        socket_, addresses_,
+        [self = shared_from_this()](const error_code& error, const auto&) { self->connected(error); });
+    if (!awaits_end_) start_timer();
+  }
+
+  void connected(const error_code& error) {
+    if (awaits_end_ && error == boost::asio::error::connection_reset) return connect();
+    if (error == boost::asio::error::connection_refused) return end(Reach::kRefused);
+    if (error) return end(blames_the_network(error) ? Reach::kCut : Reach::kOwnFault);
+    if (!awaits_end_) return end(Reach::kConnected);
+    start_timer();
+    socket_.async_wait(tcp::socket::wait_read, [self = shared_from_this()](const error_code& aborted) {
+      self->timer_.cancel();
+      if (!aborted && self->done_) self->connect();
+    });
+  }
+
+  void start_timer() {
+    timer_.expires_after(timeout_);
+    timer_.async_wait([self = shared_from_this(), call = calls_](const error_code& cancelled) {
+      if (cancelled || call != self->calls_) return;
+      if (self->awaits_end_) return self->socket_.cancel();
+      // If this thread was held up, the connection may be there although its handler has not run yet.
       error_code unconnected;
       (void)self->socket_.remote_endpoint(unconnected);
       self->end(unconnected ? Reach::kCut : Reach::kConnected);
@@ -60,20 +87,32 @@ class CutCheck : public std::enable_shared_from_this<CutCheck> {
   tcp::resolver resolver_;
   tcp::socket socket_;
   boost::asio::steady_timer timer_;
+  const std::chrono::milliseconds timeout_;
+  const bool awaits_end_;
   std::function<void(Reach)> done_;
+  tcp::resolver::results_type addresses_;
+  int calls_ = 0;
 };
 
 }  // namespace
 
-void check_connection(boost::asio::io_context& context, const Endpoint& to,
-                      std::chrono::milliseconds patience, std::function<void(Reach)> done) {
-  std::make_shared<CutCheck>(context, std::move(done))->begin(to, patience);
+void check_connection(boost::asio::io_context& context, const Endpoint& to, std::chrono::milliseconds timeout,
+                      std::function<void(Reach)> done) {
+  std::make_shared<Probe>(context, timeout, false, std::move(done))->begin(to);
 }
 
-void check_for_cut(boost::asio::io_context& context, const Endpoint& to, std::chrono::milliseconds patience,
+void check_for_cut(boost::asio::io_context& context, const Endpoint& to, std::chrono::milliseconds timeout,
                    std::function<void(bool is_cut)> done) {
-  check_connection(context, to, patience,
-                   [done = std::move(done)](Reach reach) { done(reach == Reach::kCut); });
+  check_connection(context, to, timeout, [done = std::move(done)](Reach reach) {
+    done(reach == Reach::kCut || reach == Reach::kRefused);
+  });
+}
+
+void when_refused(boost::asio::io_context& context, const Endpoint& to, std::function<void()> done) {
+  constexpr auto kLongestEnd = std::chrono::seconds(1);
+  std::make_shared<Probe>(context, kLongestEnd, true, [done = std::move(done)](Reach reach) {
+    if (reach == Reach::kRefused) done();
+  })->begin(to);
 }
 
 }  // namespace tributary::net

@@ -1,10 +1,11 @@
 // A process has ended if its address refuses connections, also if it does so only a moment later.
-#include "tributary/net/refusal.h"
 
 #include <gtest/gtest.h>
 #include <poll.h>
 
 #include <boost/asio/ip/tcp.hpp>
+
+#include "tributary/net/reachability.h"
 
 namespace tributary::net {
 namespace {
