@@ -3,8 +3,8 @@
 #pragma once
 #include <vector>
 
+#include "tributary/base/properties.h"
 #include "tributary/config/load.h"
-#include "tributary/config/properties.h"
 
 namespace tributary::config {
 

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "tributary/config/properties.h"
+#include "tributary/base/properties.h"
 
 namespace tributary::bench {
 namespace {
@@ -39,7 +39,7 @@ client::Security security_in(const char* path) {
   std::ifstream file(path);
   if (!file) die(std::string("cannot read ") + path);
   config::SecuritySettings settings;
-  for (auto& property : config::parse_properties(std::string(std::istreambuf_iterator<char>(file), {})))
+  for (auto& property : parse_properties(std::string(std::istreambuf_iterator<char>(file), {})))
     settings.set(property.key, std::move(property.value));
   auto security = client::make_security(settings);
   if (!security) die(security.error().message);

@@ -162,9 +162,9 @@ Status add_sasl_settings(const ClientProperties& properties, const AskPassword& 
   return {};
 }
 
-ClientProperties to_client_properties(std::vector<config::Property> lines) {
+ClientProperties to_client_properties(std::vector<Property> lines) {
   ClientProperties properties;
-  for (config::Property& property : lines) {
+  for (Property& property : lines) {
     const auto* other = std::ranges::find(kOtherNames, property.key, &KeyPair::first);
     if (other != std::end(kOtherNames)) property.key = other->second;
     std::string& value = property.value;
@@ -181,12 +181,12 @@ ClientProperties to_client_properties(std::vector<config::Property> lines) {
 }  // namespace
 
 ClientProperties parse_client_properties(std::string_view text) {
-  return to_client_properties(config::parse_properties(text));
+  return to_client_properties(parse_properties(text));
 }
 
 Result<ClientProperties> read_client_properties(const std::string& path) {
   TRIBUTARY_ASSIGN(const std::string text, read_text_file(path));
-  std::vector<config::Property> lines = config::parse_properties(text);
+  std::vector<Property> lines = parse_properties(text);
   if (const Status resolved = config::resolve_providers(lines, config::real_surroundings()); !resolved)
     return fail(Errc::kInvalidArgument, fmt::format("{}: {}", path, resolved.error().message));
   return to_client_properties(std::move(lines));

@@ -1,9 +1,9 @@
-#include "tributary/config/properties.h"
+#include "tributary/base/properties.h"
 
 #include <boost/nowide/utf/utf.hpp>
 #include <charconv>
 
-namespace tributary::config {
+namespace tributary {
 namespace {
 
 constexpr std::string_view kBlanks = " \t\f";
@@ -68,7 +68,7 @@ std::string unescape(std::string_view text) {
   return out;
 }
 
-Property split(std::string_view line, int number) {
+Property property_of(std::string_view line, int number) {
   size_t end = 0;
   while (end < line.size() && kBlanks.find(line[end]) == std::string_view::npos && line[end] != '=' &&
          line[end] != ':')
@@ -98,9 +98,9 @@ std::vector<Property> parse_properties(std::string_view text) {
       line = skip_blanks(line);
     }
     logical.append(line);
-    properties.push_back(split(logical, number));
+    properties.push_back(property_of(logical, number));
   }
   return properties;
 }
 
-}  // namespace tributary::config
+}  // namespace tributary

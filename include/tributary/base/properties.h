@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace tributary::config {
+namespace tributary {
 
 struct Property {
   std::string key;
@@ -16,4 +16,4 @@ struct Property {
 
 std::vector<Property> parse_properties(std::string_view text);
 
-}  // namespace tributary::config
+}  // namespace tributary
