@@ -4,10 +4,6 @@
 namespace tributary::config {
 namespace {
 
-using enum ValueType;
-using enum Unit;
-using enum Scope;
-
 // clang-format off: one row of the table takes few lines
 constexpr Setting kRows[] = {
     {.name = "admin.anonymous.remote", .type = kBoolean, .default_value = "false", .reloadable = true, .own = true,

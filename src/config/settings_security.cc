@@ -4,11 +4,6 @@
 namespace tributary::config {
 namespace {
 
-using enum ValueType;
-using enum Unit;
-using enum Scope;
-using enum Standing;
-
 // clang-format off: one row of the table takes few lines
 constexpr Setting kRows[] = {
     {.name = "allow.everyone.if.no.acl.found", .type = kBoolean, .default_value = "false",

@@ -4,6 +4,11 @@
 
 namespace tributary::config {
 
+using enum ValueType;
+using enum Unit;
+using enum Scope;
+using enum Standing;
+
 std::span<const Setting> cluster_settings();
 std::span<const Setting> coordinator_settings();
 std::span<const Setting> log_settings();

@@ -3,28 +3,16 @@
 #include <algorithm>
 
 #include "record_writer.h"
-#include "tributary/base/crc32c.h"
+#include "tributary/wire/batch_layout.h"
 
 namespace tributary::wire {
 
 namespace {
 
-constexpr size_t kLengthAt = 8;
-constexpr size_t kMagicAt = 16;
-constexpr size_t kCrcAt = 17;
-constexpr size_t kAttributesAt = 21;
-constexpr size_t kLastOffsetDeltaAt = 23;
-constexpr size_t kBaseTimestampAt = 27;
-constexpr size_t kMaxTimestampAt = 35;
-constexpr size_t kCountAt = 57;
-constexpr int16_t kCodecMask = 0x07;
-constexpr int16_t kHorizonBit = 0x40;
-
 // The header is in `out` from `start` on, and the records follow it.
 void seal(std::vector<uint8_t>& out, size_t start) {
-  uint8_t* at = out.data() + start;
-  store_be(at + kLengthAt, static_cast<int32_t>(out.size() - start - kBatchPrefixSize));
-  store_be(at + kCrcAt, crc32c(ByteView(out).subspan(start + kAttributesAt)));
+  store_be(out.data() + start + kLengthAt, static_cast<int32_t>(out.size() - start - kBatchPrefixSize));
+  stamp_crc(MutableBytes(out).subspan(start));
 }
 
 void append_records(const BatchView& batch, std::span<const RecordView> kept,
@@ -75,7 +63,7 @@ void write_empty_batch(const BatchView& batch, std::vector<uint8_t>& out) {
   const ByteView header = batch.bytes().first(kBatchHeaderSize);
   out.insert(out.end(), header.begin(), header.end());
   uint8_t* at = out.data() + start;
-  store_be(at + kAttributesAt, static_cast<int16_t>(batch.attributes() & ~(kCodecMask | kHorizonBit)));
+  store_be(at + kAttributesAt, static_cast<int16_t>(batch.attributes() & ~(kCodecBits | kHorizonBit)));
   store_be(at + kBaseTimestampAt, batch.max_timestamp());
   store_be(at + kCountAt, int32_t{0});
   seal(out, start);

@@ -4,33 +4,14 @@
 
 #include "record_writer.h"
 #include "tributary/base/assert.h"
-#include "tributary/base/crc32c.h"
 #include "tributary/base/varint.h"
+#include "tributary/wire/batch_layout.h"
 
 namespace tributary::wire {
-namespace {
-
-constexpr size_t kMagicPosition = 16;
-constexpr size_t kCrcPosition = 17;
-constexpr size_t kAttributesPosition = 21;
-constexpr size_t kMaxTimestampPosition = 35;
-constexpr size_t kProducerPosition = 43;
-constexpr uint16_t kLogAppendTimeBit = 0x08;
-constexpr int16_t kCodecBits = 0x07;
-
-constexpr size_t kCountPosition = 57;
-
-static_assert(kBatchHeaderSize == kCountPosition + sizeof(int32_t));
-
-void stamp_crc(MutableBytes batch) {
-  store_be(batch.data() + kCrcPosition, crc32c(ByteView(batch).subspan(kAttributesPosition)));
-}
-
-}  // namespace
 
 Result<BatchView> BatchView::parse(ByteView bytes) {
-  if (bytes.size() <= kMagicPosition) return fail(Errc::kTooLarge, "the batch's header is not all there");
-  const auto magic = static_cast<int8_t>(bytes[kMagicPosition]);
+  if (bytes.size() <= kMagicAt) return fail(Errc::kTooLarge, "the batch's header is not all there");
+  const auto magic = static_cast<int8_t>(bytes[kMagicAt]);
   if (magic == 0 || magic == 1) return fail(Errc::kUnsupported, "message format v0 or v1");
   if (magic != kMagicV2) return fail(Errc::kCorruption, "a batch of unknown magic");
   const auto length = load_be<int32_t>(bytes.data() + sizeof(int64_t));
@@ -48,7 +29,7 @@ int32_t BatchView::last_sequence() const {
   return static_cast<int32_t>(sum & INT32_MAX);
 }
 
-bool BatchView::crc_matches() const { return crc32c(bytes_.subspan(kAttributesPosition)) == stored_crc(); }
+bool BatchView::crc_matches() const { return crc32c(bytes_.subspan(kAttributesAt)) == stored_crc(); }
 
 void stamp_base_offset(MutableBytes batch, Offset base_offset) { store_be(batch.data(), base_offset); }
 
@@ -57,17 +38,17 @@ void stamp_leader_epoch(MutableBytes batch, LeaderEpoch epoch) {
 }
 
 void stamp_log_append_time(MutableBytes batch, TimestampMs now) {
-  uint8_t* attributes = batch.data() + kAttributesPosition;
+  uint8_t* attributes = batch.data() + kAttributesAt;
   store_be(attributes, static_cast<uint16_t>(load_be<uint16_t>(attributes) | kLogAppendTimeBit));
-  store_be(batch.data() + kMaxTimestampPosition, now);
+  store_be(batch.data() + kMaxTimestampAt, now);
   stamp_crc(batch);
 }
 
 void stamp_no_producer(MutableBytes batch) {
-  uint8_t* attributes = batch.data() + kAttributesPosition;
+  uint8_t* attributes = batch.data() + kAttributesAt;
   store_be(attributes,
            static_cast<uint16_t>(load_be<uint16_t>(attributes) & (kCodecBits | kLogAppendTimeBit)));
-  std::fill_n(batch.data() + kProducerPosition, kCountPosition - kProducerPosition, uint8_t{0xff});
+  std::fill_n(batch.data() + kProducerAt, kCountAt - kProducerAt, uint8_t{0xff});
   stamp_crc(batch);
 }
 
@@ -147,15 +128,15 @@ std::vector<uint8_t> BatchBuilder::build() {
   store_be(header, options_.base_offset);
   store_be(header + 8, static_cast<int32_t>(batch.size() - kBatchPrefixSize));
   store_be(header + 12, raw(options_.leader_epoch));
-  header[kMagicPosition] = static_cast<uint8_t>(kMagicV2);
-  store_be(header + kAttributesPosition, static_cast<int16_t>(attributes));
+  header[kMagicAt] = static_cast<uint8_t>(kMagicV2);
+  store_be(header + kAttributesAt, static_cast<int16_t>(attributes));
   store_be(header + 23, last_offset_delta_);
   store_be(header + 27, base_timestamp_);
-  store_be(header + kMaxTimestampPosition, append_time ? options_.log_append_time : max_timestamp_);
-  store_be(header + kProducerPosition, raw(options_.producer_id));
+  store_be(header + kMaxTimestampAt, append_time ? options_.log_append_time : max_timestamp_);
+  store_be(header + kProducerAt, raw(options_.producer_id));
   store_be(header + 51, options_.producer_epoch);
   store_be(header + 53, options_.base_sequence);
-  store_be(header + kCountPosition, count_);
+  store_be(header + kCountAt, count_);
   stamp_crc(batch);
   return batch;
 }

@@ -4,6 +4,7 @@
 
 #include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/wire/batch_layout.h"
 
 namespace tributary::quorum {
 namespace {
@@ -153,9 +154,8 @@ std::optional<MetadataStore::BatchCrc> MetadataStore::crc_before(Offset end) con
   if (!bytes) return std::nullopt;
   const auto batch = wire::BatchView::parse(*bytes);
   if (!batch || !batch->crc_matches()) return std::nullopt;
-  constexpr size_t kCrcAt = 17;
   BatchCrc crc{};
-  std::copy_n(&(*bytes)[kCrcAt], crc.size(), crc.begin());
+  std::copy_n(&(*bytes)[wire::kCrcAt], crc.size(), crc.begin());
   return crc;
 }
 

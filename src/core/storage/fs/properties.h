@@ -1,5 +1,4 @@
-// Reads and writes Java properties files, as far as Kafka's meta.properties needs them: `key=value` lines,
-// '#' and '!' comments, and the escapes that Java writes. Unknown keys are kept.
+// Reads and writes Kafka's meta.properties. Unknown keys are kept.
 #pragma once
 #include <map>
 #include <string>

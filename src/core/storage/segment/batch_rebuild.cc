@@ -2,21 +2,11 @@
 
 #include <algorithm>
 
-#include "tributary/base/crc32c.h"
+#include "tributary/wire/batch_layout.h"
 
 namespace tributary::storage {
 
 namespace {
-
-constexpr size_t kLengthAt = 8;
-constexpr size_t kCrcAt = 17;
-constexpr size_t kAttributesAt = 21;
-constexpr size_t kMaxTimestampAt = 35;
-constexpr int16_t kLogAppendTimeBit = 0x08;
-
-void restore_crc(MutableBytes batch) {
-  store_be(batch.data() + kCrcAt, crc32c(ByteView(batch).subspan(kAttributesAt)));
-}
 
 // Returns the same records with the offset deltas 0, 1, 2, ... as an uncompressed batch.
 std::vector<uint8_t> renumber(const wire::BatchView& batch, ByteView plain) {
@@ -38,18 +28,18 @@ Status rebuild_batch(const wire::BatchView& batch, ByteView plain, const Rebuild
     renumbered = renumber(batch, plain);
     plain = ByteView(renumbered).subspan(wire::kBatchHeaderSize);
     // The builder's base timestamp is that of the first record, so take it over.
-    std::copy_n(renumbered.begin() + 27, 8, out.begin() + 27);
+    std::copy_n(renumbered.begin() + wire::kBaseTimestampAt, 8, out.begin() + wire::kBaseTimestampAt);
   }
   if (plan.codec == wire::Codec::kNone) {
     out.insert(out.end(), plain.begin(), plain.end());
   } else {
     TRIBUTARY_TRY(wire::compress(plan.codec, plain, out, plan.level));
   }
-  const auto attributes = static_cast<int16_t>((batch.attributes() & ~0x07) |
+  const auto attributes = static_cast<int16_t>((batch.attributes() & ~wire::kCodecBits) |
                                                static_cast<int16_t>(static_cast<int8_t>(plan.codec)));
-  store_be(out.data() + kLengthAt, static_cast<int32_t>(out.size() - wire::kBatchPrefixSize));
-  store_be(out.data() + kAttributesAt, attributes);
-  restore_crc(out);
+  store_be(out.data() + wire::kLengthAt, static_cast<int32_t>(out.size() - wire::kBatchPrefixSize));
+  store_be(out.data() + wire::kAttributesAt, attributes);
+  wire::stamp_crc(out);
   return {};
 }
 
@@ -59,12 +49,13 @@ void stamp_timestamps(MutableBytes batch, wire::TimestampType type, TimestampMs 
     wire::stamp_log_append_time(batch, now);
     return;
   }
-  const auto attributes = load_be<int16_t>(batch.data() + kAttributesAt);
-  const auto create_time = static_cast<int16_t>(attributes & ~kLogAppendTimeBit);
-  if (attributes == create_time && load_be<int64_t>(batch.data() + kMaxTimestampAt) == max_timestamp) return;
-  store_be(batch.data() + kAttributesAt, create_time);
-  store_be(batch.data() + kMaxTimestampAt, max_timestamp);
-  restore_crc(batch);
+  const auto attributes = load_be<int16_t>(batch.data() + wire::kAttributesAt);
+  const auto create_time = static_cast<int16_t>(attributes & ~wire::kLogAppendTimeBit);
+  if (attributes == create_time && load_be<int64_t>(batch.data() + wire::kMaxTimestampAt) == max_timestamp)
+    return;
+  store_be(batch.data() + wire::kAttributesAt, create_time);
+  store_be(batch.data() + wire::kMaxTimestampAt, max_timestamp);
+  wire::stamp_crc(batch);
 }
 
 }  // namespace tributary::storage

@@ -3,13 +3,13 @@
 #include <algorithm>
 
 #include "segment/batch_header.h"
+#include "tributary/wire/batch_layout.h"
 
 namespace tributary::storage {
 namespace {
 
 constexpr size_t kWindow = 16 << 20;  // enough for the largest batch of the metadata log and the next one
 constexpr uint64_t kSector = 512;
-constexpr size_t kMagicAt = 16;
 
 bool is_zero(ByteView bytes) {
   return std::ranges::all_of(bytes, [](uint8_t byte) { return byte == 0; });
@@ -18,7 +18,7 @@ bool is_zero(ByteView bytes) {
 // Returns the place of the first intact batch with a higher offset, or the end.
 size_t find_batch(ByteView bytes, Offset above) {
   for (size_t at = 1; at + wire::kBatchHeaderSize <= bytes.size(); ++at) {
-    if (static_cast<int8_t>(bytes[at + kMagicAt]) != wire::kMagicV2) continue;
+    if (static_cast<int8_t>(bytes[at + wire::kMagicAt]) != wire::kMagicV2) continue;
     const auto header = BatchHeader::decode(bytes.subspan(at));
     if (!header || header->base_offset <= above || header->size > bytes.size() - at) continue;
     const auto batch = wire::BatchView::parse(bytes.subspan(at, header->size));

@@ -12,10 +12,6 @@ namespace {
 
 constexpr int32_t kEpochOfStoppedStaticMember = -2;
 
-std::string offset_or_dash(const std::optional<Offset>& offset) {
-  return offset ? std::to_string(*offset) : "-";
-}
-
 std::string lag_cell(const std::optional<int64_t>& lag) { return lag ? std::to_string(*lag) : "unknown"; }
 
 void print_group_summary(Output& out, const DescribedGroup& d) {
@@ -56,8 +52,8 @@ void print_group_offsets(Output& out, const DescribedGroup& d) {
   const GroupMember nobody{};
   for (const GroupPartition& row : d.partitions) {
     const GroupMember& member = row.member ? d.group.members[*row.member] : nobody;
-    table.add({row.id.first, std::to_string(row.id.second), offset_or_dash(row.committed),
-               offset_or_dash(row.end), lag_cell(row.lag), member.id, member.client_id, member.host});
+    table.add({row.id.first, std::to_string(row.id.second), cell_of(row.committed), cell_of(row.end),
+               lag_cell(row.lag), member.id, member.client_id, member.host});
   }
   print_rows(out, table);
 }
@@ -65,13 +61,12 @@ void print_group_offsets(Output& out, const DescribedGroup& d) {
 }  // namespace
 
 void print_group_list(Output& out, const std::vector<ListedGroup>& groups, const GroupListOptions& options) {
-  const auto cell = [](const std::string& text) { return text.empty() ? "-" : text; };
   std::vector<std::string> columns{"COORDINATOR", "GROUP", "STATE", "TYPE", "PROTOCOL"};
   if (options.lag) columns.insert(columns.end(), {"LAG", "DELETED-UNREAD"});
   Table table(std::move(columns));
   for (const ListedGroup& group : groups) {
-    std::vector<std::string> row{std::to_string(group.broker), group.name, cell(group.state),
-                                 cell(group.type), cell(group.protocol_type)};
+    std::vector<std::string> row{std::to_string(group.broker), group.name, cell_of(group.state),
+                                 cell_of(group.type), cell_of(group.protocol_type)};
     if (group.total)
       row.insert(row.end(), {lag_cell(group.total->lag), lag_cell(group.total->deleted_unread)});
     table.add(std::move(row));
@@ -113,7 +108,7 @@ void print_moved_offsets(Output& out, const std::vector<MovedOffset>& moves, con
   Table table({"TOPIC", "PARTITION", "PRIOR-OFFSET", "NEW-OFFSET"});
   for (const auto& [id, prior, next, error] : moves) {
     if (error == wire::ErrorCode::kNone)
-      table.add({id.first, std::to_string(id.second), offset_or_dash(prior), std::to_string(next)});
+      table.add({id.first, std::to_string(id.second), cell_of(prior), std::to_string(next)});
   }
   print_rows(out, table);
 }
