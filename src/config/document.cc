@@ -9,26 +9,6 @@
 namespace tributary::config {
 namespace {
 
-constexpr std::string_view kHidden = "[hidden]";
-
-std::string_view source_name(Source source) {
-  switch (source) {
-    case Source::kDefault:
-      return "default";
-    case Source::kYaml:
-      return "YAML";
-    case Source::kProperties:
-      return "properties";
-    case Source::kCommandLine:
-      return "command line";
-    case Source::kMachine:
-      return "machine";
-    case Source::kDynamic:
-      return "cluster";
-  }
-  return "";
-}
-
 std::string_view scope_name(Scope scope) {
   switch (scope) {
     case Scope::kReadOnly:
@@ -194,18 +174,6 @@ std::string print_defaults() {
     }
   }
   return active + others;
-}
-
-std::string print_effective(const Values& values) {
-  std::string text;
-  for (const auto& [name, entry] : values.explicit_values()) {
-    const Setting* setting = setting_of(name);
-    const bool secret = !setting || setting->secret();
-    const auto& where = entry.origin.where;
-    text += fmt::format("{} = {}  # {}\n", name, secret ? kHidden : entry.value,
-                        where.empty() ? source_name(entry.origin.source) : where);
-  }
-  return text;
 }
 
 std::string config_docs_markdown() {

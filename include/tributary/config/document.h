@@ -9,9 +9,6 @@ namespace tributary::config {
 // Returns a YAML file with all settings and their defaults; settings without effect are comments.
 std::string print_defaults();
 
-// Returns a line "name = value  # origin" for each setting that is set. Secrets appear as [hidden].
-std::string print_effective(const Values& values);
-
 // Returns docs/reference/configuration.md.
 std::string config_docs_markdown();
 

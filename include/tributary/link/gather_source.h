@@ -103,7 +103,6 @@ class GatherSource final : public SourceTarget {
   uint64_t lost_offsets() const;
   // Says what a source that is done has not read. Empty: nothing.
   std::string unread() const;
-  Offset source_log_start() const { return source_start_; }
 
   replica::FetchAction begin() const override;
   replica::FetchPosition position() const override;

@@ -64,7 +64,6 @@ class MirrorPartition final : public SourceTarget {
   const OffsetShifts& shifts() const { return terms_.shifts; }
   Offset next() const override { return std::max(copied_end(), skipped_until_); }
   Offset source_end() const override { return source_end_; }
-  Offset source_log_start() const { return source_start_; }
   StartAt sought() const override { return start_; }
 
   replica::FetchAction begin() const override;
@@ -90,7 +89,7 @@ class MirrorPartition final : public SourceTarget {
   replica::FetchAction begin_at(Offset source_start, Offset source_end, Offset at_time);
   replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
   Result<bool> end_transactions_before(Offset end_of_hole);
-  void note_source(Offset start, Offset end);
+  void note_source_end(Offset end);
   replica::FetchAction check(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction begin_anew(const wire::FetchResponse::PartitionData& answer, std::string why);
   replica::FetchAction take(const wire::FetchResponse::PartitionData& answer);
@@ -111,7 +110,6 @@ class MirrorPartition final : public SourceTarget {
   TruncationDetector truncation_;
   Offset skipped_until_ = 0;  // the end of the last hole in the source's archive
   Offset source_end_ = -1;
-  Offset source_start_ = -1;
   Offset first_end_ = -1;  // of the source, when it was first reported
 };
 

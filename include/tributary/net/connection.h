@@ -76,11 +76,7 @@ class Connection final
   IoThread& thread() { return thread_; }
   const BoundListener& listener() const { return listener_; }
   const security::Caller& caller() const { return caller_; }
-  const std::string& peer() const { return peer_; }
   const std::string& host() const { return host_; }  // of the peer, as Kafka writes it: "/127.0.0.1"
-  // The client's software for log lines: `, software librdkafka 2.3.0`, or empty if it is unknown.
-  const std::string& software() const { return software_; }
-  void set_software(std::string_view name, std::string_view version);
   int64_t last_active_ns() const { return last_active_ns_; }
   bool closed() const { return closed_; }
   bool input_ended() const { return input_ended_; }  // the client will send no more
@@ -173,7 +169,6 @@ class Connection final
   const BoundListener& listener_;
   std::string peer_;
   std::string host_;
-  std::string software_;
   int64_t last_active_ns_;
 
   Stage stage_ = Stage::kOpen;

@@ -200,7 +200,6 @@ class Partition {
   // Returns a sync to be run elsewhere, if one is due and none is running; sync_finished() follows.
   std::optional<storage::SyncTicket> begin_sync(TimestampMs now, bool force = false);
   void sync_finished(const storage::SyncTicket& ticket, const Status& status);
-  bool sync_in_progress() const { return sync_in_progress_; }
   // `done` is called once, possibly before this returns: when a sync has reached `up_to`, when a sync failed,
   // or when the partition is given up. The caller makes sure that a sync begins.
   using SyncDone = std::function<void(const Status&)>;

@@ -42,7 +42,6 @@ struct CleaningOptions {
 
 struct CleaningStats {
   uint64_t map_bytes_read = 0;
-  uint64_t map_records_read = 0;
   uint64_t bytes_read = 0;
   uint64_t bytes_written = 0;
   uint64_t records_read = 0;
@@ -87,7 +86,6 @@ class Cleaning {
   void discard();
 
   const TopicPartition& name() const;
-  Offset first_dirty() const;
   Offset end_offset() const;  // where the pass ends; known once copying begins
   const CleaningStats& stats() const;
 

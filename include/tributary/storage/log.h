@@ -417,9 +417,6 @@ class Log {
   // For an empty log that starts above 0: takes the producers of a snapshot that wrote last before that.
   Status take_producers(ByteView snapshot);
   size_t expire_producers(TimestampMs now);
-  // Returns 2^63-1 if no transaction is open. A finished transaction still counts until its marker is below
-  // the high watermark, so it holds back the last stable offset until it is replicated.
-  Offset first_unstable_offset(Offset high_watermark) const;
 
   // For simulators. Also checks the order of offsets, which a disk that changes synced bytes can break.
   void check_invariants() const;

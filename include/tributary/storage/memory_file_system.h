@@ -59,7 +59,6 @@ class MemoryFileSystem final : public FileSystem {
   bool flip_bit(const std::string& path, uint64_t byte, int bit);
   // Removes the file from the page cache: kCached reads return kWouldBlock until the next blocking read.
   void evict(const std::string& path);
-  void set_modified_ms(const std::string& path, TimestampMs at);
   size_t open_files() const { return *open_files_; }
   // Makes open() fail with kNoSpace while this many files are open.
   void limit_open_files(size_t most) { most_open_files_ = most; }

@@ -17,7 +17,6 @@ class SegmentCheck {
   // Checks some more batches and returns their size, 0 at the end of the segment. An error may also mean that
   // the log has dropped or truncated the segment in the meantime.
   Result<uint64_t> step();
-  bool is_same(const SegmentCheck& other) const { return segment_ == other.segment_; }
   Offset base_offset() const;
 
  private:

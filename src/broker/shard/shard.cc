@@ -66,9 +66,9 @@ void Shard::reject_unserved(net::Connection& connection, ByteView frame) {
   probe_.unserved_requests.add_unshared();
   const auto key = load_be<int16_t>(frame.data());
   const std::string_view name = wire::api_name(static_cast<wire::ApiKey>(key));
-  connection.reject(fmt::format("this broker does not support version {2} of API {0} ({1}); client id {3}{4}",
+  connection.reject(fmt::format("this broker does not support version {2} of API {0} ({1}); client id {3}",
                                 key, name.empty() ? "unknown" : name, load_be<int16_t>(frame.data() + 2),
-                                client_id_of(frame), connection.software()));
+                                client_id_of(frame)));
 }
 
 int Shard::lane_of(ByteView frame) const {

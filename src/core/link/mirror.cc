@@ -124,12 +124,11 @@ FetchAction MirrorPartition::on_answer(const Answer& answer) {
     return diverge(
         fmt::format("the source's log was truncated: its epoch {} ends at offset {}, but was copied up to {}",
                     answer.diverging_epoch.epoch, answer.diverging_epoch.end_offset, copied_end()));
-  note_source(answer.log_start_offset, answer.high_watermark);
+  note_source_end(answer.high_watermark);
   return state_ == MirrorState::kChecking ? check(answer) : take(answer);
 }
 
-void MirrorPartition::note_source(Offset start, Offset end) {
-  source_start_ = start;
+void MirrorPartition::note_source_end(Offset end) {
   source_end_ = end;
   if (first_end_ < 0) first_end_ = end;
 }
@@ -179,7 +178,7 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
         here);
     return is_cut ? diverge(std::move(why)) : FetchAction{Kind::kBackOff, -1, std::move(why)};
   }
-  note_source(start, end);
+  note_source_end(end);
   if (state_ == MirrorState::kInit && partition_.log().end_offset() == 0)
     return begin_at(start, end, at_time);
   if (start <= here) {

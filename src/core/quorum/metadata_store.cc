@@ -141,7 +141,6 @@ Result<bool> MetadataStore::adopt_snapshot(const OffsetAndEpoch& end) {
 
 Status MetadataStore::deliver_snapshot(const OffsetAndEpoch& end, SnapshotFile& file) {
   voters = {file.kraft_version, std::move(file.voters)};
-  voters_in_log = end.offset > 0;
   delivered_epoch_ = end.epoch;
   delivered_ = end.offset;
   if (end.offset == 0) return {};
@@ -217,10 +216,7 @@ Status MetadataStore::take_control(const wire::BatchView& batch) {
   TRIBUTARY_ASSIGN(ControlBatch control, read_control_batch(batch));
   if (control.leader) electorate = std::move(control.leader_voters);
   if (control.kraft_version) voters.kraft_version = *control.kraft_version;
-  if (control.voters) {
-    voters.voters = std::move(control.voters);
-    voters_in_log = true;
-  }
+  if (control.voters) voters.voters = std::move(control.voters);
   return {};
 }
 

@@ -58,7 +58,6 @@ class MetadataStore {
   Status sync();
 
   VoterSet voters;
-  bool voters_in_log = false;      // or in any snapshot but the bootstrap one
   std::vector<NodeId> electorate;  // the voters in the last leader's epoch
 
  private:

@@ -17,7 +17,6 @@ namespace {
 // acks=all produce may hold that memory while it waits for a follower's small fetch.
 constexpr size_t kSmall = 16 * 1024;
 constexpr size_t kPartialGrowth = 16;
-constexpr size_t kShownLength = 64;  // of the client's software name and version
 constexpr size_t kMaxPieces = 64;
 // The most bytes of a file that are sent at once, after a check that they are in the page cache.
 constexpr size_t kFileWindow = 256 * 1024;
@@ -65,10 +64,6 @@ Connection::Connection(IoThread& thread, Descriptor socket, const boost::asio::i
 }
 
 Connection::~Connection() { thread_.net_probe().connections.add(-1); }
-
-void Connection::set_software(std::string_view name, std::string_view version) {
-  software_ = fmt::format(", software {} {}", name.substr(0, kShownLength), version.substr(0, kShownLength));
-}
 
 void Connection::start() {
   self_ = shared_from_this();

@@ -24,17 +24,6 @@ TEST(Document, PrintedDefaults_LoadAgainAsTheyWere) {
     EXPECT_EQ(entry.value, find_setting(name)->default_value) << name;
 }
 
-TEST(Document, Effective_ShowsOriginAndHidesSecrets) {
-  Values values;
-  values.set("num.partitions", "3", {Source::kYaml, "t.yaml:1:2"});
-  values.set("ssl.key.password", "s3cret", {Source::kCommandLine, "--set"});
-  values.set("listener.name.a.ssl.key.password", "s3cret", {Source::kDynamic, ""});
-  EXPECT_EQ(print_effective(values),
-            "listener.name.a.ssl.key.password = [hidden]  # cluster\n"
-            "num.partitions = 3  # t.yaml:1:2\n"
-            "ssl.key.password = [hidden]  # --set\n");
-}
-
 TEST(Document, ConfigurationPage_IsInStepWithTheTable) {
   const auto page = real_surroundings().read_file(kRoot + "/docs/reference/configuration.md");
   ASSERT_TRUE(page) << page.error().message;

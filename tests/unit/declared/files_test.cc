@@ -41,7 +41,8 @@ TEST(DeclaredFiles, LaterFilesAddAndOverride) {
   EXPECT_EQ(*all.users["anna"].password, "secret ");
   EXPECT_EQ(all.rules.begin()->first.host, "0:0:0:0:0:0:0:1");
   EXPECT_EQ(all.quotas.at({{"", "app"}, "producer_byte_rate"}).value, 1 << 20);
-  EXPECT_THAT(print_effective(loaded.values), Not(HasSubstr("hunter2")));
+  for (const auto& [name, entry] : loaded.values.explicit_values())
+    EXPECT_THAT(entry.value, Not(HasSubstr("hunter2"))) << name;
 }
 
 TEST(DeclaredFiles, ErrorsNameLineAndCauseAndNoPassword) {

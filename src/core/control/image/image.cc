@@ -8,10 +8,18 @@ namespace tributary::control {
 namespace {
 
 template <typename Map>
-bool same_pointees(const Map& a, const Map& b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& left, const auto& right) {
-    return left.first == right.first && *left.second == *right.second;
-  });
+bool same_entries(const Map& a, const Map& b) {
+  if (a.size() != b.size()) return false;
+  auto right = b.begin();
+  for (const auto& [key, value] : a) {
+    if constexpr (requires { value.get(); }) {
+      if (key != right->first || *value != *right->second) return false;
+    } else if (key != right->first || value != right->second) {
+      return false;
+    }
+    ++right;
+  }
+  return true;
 }
 
 }  // namespace
@@ -118,15 +126,13 @@ void Image::check_invariants() const {
 }
 
 bool Image::same_state(const Image& other) const {
-  return same_pointees(topics_by_name_, other.topics_by_name_) &&
-         same_pointees(topics_by_id_, other.topics_by_id_) && same_pointees(*brokers_, *other.brokers_) &&
-         same_pointees(configs_, other.configs_) && *features_ == *other.features_ &&
-         std::equal(kept_.begin(), kept_.end(), other.kept_.begin(), other.kept_.end()) &&
-         *rules_ == *other.rules_ &&
-         std::equal(collision_keys_.begin(), collision_keys_.end(), other.collision_keys_.begin(),
-                    other.collision_keys_.end()) &&
-         kraft_version_ == other.kraft_version_ && next_producer_id_ == other.next_producer_id_ &&
-         loads_ == other.loads_ && partition_count_ == other.partition_count_;
+  return same_entries(topics_by_name_, other.topics_by_name_) &&
+         same_entries(topics_by_id_, other.topics_by_id_) && same_entries(*brokers_, *other.brokers_) &&
+         same_entries(configs_, other.configs_) && *features_ == *other.features_ &&
+         same_entries(kept_, other.kept_) && *rules_ == *other.rules_ &&
+         same_entries(collision_keys_, other.collision_keys_) && kraft_version_ == other.kraft_version_ &&
+         next_producer_id_ == other.next_producer_id_ && loads_ == other.loads_ &&
+         partition_count_ == other.partition_count_;
 }
 
 }  // namespace tributary::control

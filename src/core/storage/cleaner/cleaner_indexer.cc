@@ -75,7 +75,6 @@ Result<bool> Indexer::note_batch(const BatchScanner::Item& item) {
     TRIBUTARY_ASSIGN(const bool full, put_records(batch));
     if (full) return true;
   }
-  stats_.map_records_read += static_cast<uint64_t>(item.header.record_count);
   map_.set_latest(std::max(map_.latest(), item.header.last_offset));
   return false;
 }

@@ -172,7 +172,6 @@ void Cleaning::discard() {
 }
 
 const TopicPartition& Cleaning::name() const { return state_->plan.name; }
-Offset Cleaning::first_dirty() const { return state_->plan.first_dirty; }
 Offset Cleaning::end_offset() const { return state_->end; }
 const CleaningStats& Cleaning::stats() const { return state_->stats; }
 

@@ -172,7 +172,7 @@ bool MemoryFileSystem::exists(const std::string& path) { return names_.contains(
 Result<TimestampMs> MemoryFileSystem::modified_ms(const std::string& path) {
   const auto found = names_.find(path);
   if (found == names_.end() || !found->second) return fail(Errc::kNotFound, path + " not found");
-  return found->second->modified;
+  return 0;
 }
 
 Result<uint64_t> MemoryFileSystem::file_id(const std::string& path) {
@@ -194,10 +194,6 @@ Status MemoryFileSystem::link(const std::string& from, const std::string& to) {
   TRIBUTARY_TRY(begin_operation());
   change({parent_path(to), "", to, names_.at(from)});
   return {};
-}
-
-void MemoryFileSystem::set_modified_ms(const std::string& path, TimestampMs at) {
-  names_.at(path)->modified = at;
 }
 
 Status MemoryFileSystem::create_directories(const std::string& path) {

@@ -16,7 +16,6 @@ struct MemoryFileSystem::Inode {
   std::vector<uint8_t> content;
   std::vector<uint8_t> durable;
   std::vector<Change> pending;
-  TimestampMs modified = 0;
   bool evicted = false;
 
   void write(uint64_t position, ByteView bytes);

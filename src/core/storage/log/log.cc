@@ -89,9 +89,6 @@ uint64_t Log::size_from(Offset offset) const { return impl_->size_from(offset); 
 Offset Log::begin_of_newest(uint64_t bytes) const { return impl_->begin_of_newest(bytes); }
 size_t Log::segment_count() const { return impl_->sealed->size() + 1; }
 
-Offset Log::first_unstable_offset(Offset high_watermark) const {
-  return impl_->first_unstable(high_watermark);
-}
 Offset Log::last_stable_offset(Offset high_watermark) const {
   return std::min(impl_->first_unstable(high_watermark), high_watermark);
 }

@@ -74,6 +74,8 @@ struct Log::Impl {
   // Returns where a part of the active segment ends that is sent from the file. That is at most `position`.
   BatchBoundary active_cut(uint64_t position, Offset committed) const;
   void note_sealed_use(const std::shared_ptr<const Segment>& segment);
+  // Returns 2^63-1 if no transaction is open. A finished transaction still counts until its marker is below
+  // the high watermark, so it holds back the last stable offset until it is replicated.
   Offset first_unstable(Offset high_watermark) const;
 
   // log_truncate.cc
