@@ -9,17 +9,17 @@
 namespace tributary {
 namespace {
 
-constexpr std::chrono::seconds kPatience{1};
+constexpr std::chrono::seconds kAnswerTimeout{1};
 
 // Azure's service answers 410 for up to 70 s while it is updated, and the last pause may take 20 s.
-constexpr std::chrono::seconds kPatienceForFaults{3}, kPatienceForUpdates{90};
+constexpr std::chrono::seconds kRetryFaultsFor{3}, kRetryUpdatesFor{90};
 
 Result<std::string> ask(const config::HttpQuestion& question) {
   const auto now = std::chrono::steady_clock::now();
-  http::Pauses of_faults(now + kPatienceForFaults, nullptr), of_updates(now + kPatienceForUpdates, nullptr);
+  http::Pauses of_faults(now + kRetryFaultsFor, nullptr), of_updates(now + kRetryUpdatesFor, nullptr);
   for (bool has_told = false;;) {
     TRIBUTARY_ASSIGN(const auto answer,
-                     http::ask_nearby(question.method, question.url, question.header, kPatience));
+                     http::ask_nearby(question.method, question.url, question.header, kAnswerTimeout));
     if (answer.status == 200) return std::string(as_text(answer.body));
     const Error refusal{Errc::kNotFound, fmt::format("{} answered {}", question.url, answer.status)};
     const bool is_updated = answer.status == 410;

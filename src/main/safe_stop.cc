@@ -29,13 +29,13 @@ void show_wait(broker::Broker& broker, const std::string& reason, std::chrono::s
 
 }  // namespace
 
-void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds patience,
+void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds timeout,
                         const std::future<void>& failure) {
   using Step = ops::StopTurn::Step;
   const auto cluster = own_cluster(broker);
-  if (patience.count() == 0 || !cluster) return;
+  if (timeout.count() == 0 || !cluster) return;
   auto reached = std::chrono::steady_clock::now();
-  const auto end = reached + patience;
+  const auto end = reached + timeout;
   show_claim(broker);
   for (std::chrono::milliseconds pause{0}; failure.wait_for(pause) == std::future_status::timeout;
        pause = kBetweenSurveys) {

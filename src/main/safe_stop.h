@@ -7,9 +7,9 @@
 
 namespace tributary {
 
-// Returns when the cluster can do without this broker, which serves meanwhile; or after `patience`; or when
+// Returns when the cluster can do without this broker, which serves meanwhile; or after `timeout`; or when
 // the broker has failed.
-void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds patience,
+void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds timeout,
                         const std::future<void>& failure);
 
 }  // namespace tributary

@@ -16,7 +16,7 @@ namespace {
 constexpr const char* kContainerService = "http://169.254.170.2";  // of ECS
 // An update of Azure's service for identities takes up to 70 s, and the last attempt must begin after that.
 // Pauses take up to 20 s, and a failure is remembered for 5 s.
-constexpr std::chrono::seconds kPatienceForAzureIdentity{100};
+constexpr std::chrono::seconds kAzureIdentityTimeout{100};
 
 // Makes the client for the settings tributary.archive.KIND.*.
 class Opener {
@@ -92,7 +92,7 @@ cloud::Client Opener::open_azure() const {
   const bool has_identity = setting("credentials") == "identity";
   options.credentials = has_identity ? azure::identity_credentials(metadata_service_, surroundings_)
                                      : azure::secret_credentials(setting("credentials.file"), surroundings_);
-  if (has_identity) options.patience = kPatienceForAzureIdentity;
+  if (has_identity) options.call_timeout = kAzureIdentityTimeout;
   return azure::Client(options);
 }
 

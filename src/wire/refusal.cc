@@ -71,8 +71,8 @@ void fill(const FetchRequest& request, FetchResponse& response, Marker& marker) 
 }
 
 // For the messages whose topics have a name and partitions with an index.
-template <typename Asked, typename Answered>
-void fill_partitions(const Asked& topics, Answered& answers, Marker& marker) {
+template <typename Requested, typename Answered>
+void fill_partitions(const Requested& topics, Answered& answers, Marker& marker) {
   for (const auto& topic : topics) {
     auto& answer = answers.emplace_back();
     answer.name = topic.name;
@@ -226,8 +226,8 @@ void fill(const DescribeTransactionsRequest& request, DescribeTransactionsRespon
 
 // ---- the cluster
 
-template <typename Asked, typename Answered>
-void fill_resources(const Asked& resources, Answered& answers, Marker& marker) {
+template <typename Requested, typename Answered>
+void fill_resources(const Requested& resources, Answered& answers, Marker& marker) {
   for (const auto& resource : resources) {
     auto& answer = marker.add(answers);
     answer.resource_type = resource.resource_type;

@@ -28,7 +28,7 @@ struct BrokerLifecycleOptions {
   int64_t heartbeat_interval_ms = 2000;  // broker.heartbeat.interval.ms
   int64_t registration_timeout_ms = 60'000;  // initial.broker.registration.timeout.ms
   int64_t shutdown_timeout_ms = 5 * 60'000;  // for a controlled shutdown; 0 skips it
-  int64_t shutdown_patience_ms = INT64_MAX;  // a shutdown ends if no controller answers for this long
+  int64_t shutdown_silence_ms = INT64_MAX;   // a shutdown ends if no controller answers for this long
   bool has_authorizer = false;
   Random* random = nullptr;  // outlives this object
 };
@@ -72,7 +72,7 @@ class BrokerLifecycle {
   void amend_registration(int64_t now_ms);
   // The controller ends a session sooner, or allows the usual time again.
   void set_heartbeat_interval(int64_t interval_ms) { options_.heartbeat_interval_ms = interval_ms; }
-  void set_shutdown_patience(int64_t patience_ms) { options_.shutdown_patience_ms = patience_ms; }
+  void set_shutdown_silence(int64_t ms) { options_.shutdown_silence_ms = ms; }
   // Another broker is shutting down. It may stop once all others have told the controller that they know, so
   // the next heartbeat is sent at once.
   void note_leaver(int64_t now_ms);

@@ -15,10 +15,10 @@ namespace tributary::declared {
 
 inline constexpr int32_t kRequestTimeoutMs = 30'000;
 
-template <typename Asked, typename Answered>
+template <typename Message, typename Answer>
 struct Call {
-  using Response = Answered;
-  Asked request;
+  using Response = Answer;
+  Message request;
 };
 using RulesCall = Call<wire::CreateAclsRequest, wire::CreateAclsResponse>;
 using QuotasCall = Call<wire::AlterClientQuotasRequest, wire::AlterClientQuotasResponse>;

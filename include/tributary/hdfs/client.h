@@ -30,8 +30,8 @@ struct ClientOptions {
   std::string token_file;  // has a delegation token, as GETDELEGATIONTOKEN gives it; read for each request
   // Logs in to the name nodes with the ticket or keytab that KRB5CCNAME or KRB5_CLIENT_KTNAME names.
   bool kerberos = false;
-  std::string ca_file;                          // PEM; empty: the system's
-  std::chrono::milliseconds patience{120'000};  // for one call with all its repetitions
+  std::string ca_file;                              // PEM; empty: the system's
+  std::chrono::milliseconds call_timeout{120'000};  // for one call with all its repetitions
   // For one request: the longest time to connect, and without progress (less than 1 KiB per second).
   std::chrono::milliseconds connect_timeout{5'000};
   std::chrono::milliseconds stall_timeout{30'000};

@@ -116,13 +116,13 @@ class GatherSource final : public SourceTarget {
 
   // Continues at the position in the partition's log, or begins again if there was a rewind since. -1:
   // nothing has been read yet.
-  void go_on_from(Offset next, LeaderEpoch epoch, int64_t rewind, TimestampMs done_until,
-                  const Omissions& omitted = {});
+  void resume_from(Offset next, LeaderEpoch epoch, int64_t rewind, TimestampMs done_until,
+                   const Omissions& omitted = {});
 
  private:
   void note_state();
   void check_invariants() const;
-  void go_on_from(Offset next, LeaderEpoch epoch);
+  void resume_from(Offset next, LeaderEpoch epoch);
   SourceKey key_of(const AncestorEnd& ancestor) const;
   void continue_ancestors();
   replica::FetchAction fail(std::string why);
@@ -133,7 +133,7 @@ class GatherSource final : public SourceTarget {
   replica::FetchAction skip_hole(const wire::ArchiveNotes& notes, const std::string& why);
   replica::FetchAction go_back(const wire::FetchResponse::EpochEndOffset& diverged);
   bool is_done() const { return flow_->end == done_until_ || (end_ >= 0 && next_ >= end_); }
-  replica::FetchAction go_on();
+  replica::FetchAction next_action();
   bool begins_within(ByteView batches) const;
   replica::FetchAction take(ByteView batches);
   replica::FetchAction take(const wire::BatchView& batch);

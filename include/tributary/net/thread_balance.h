@@ -35,11 +35,11 @@ class ThreadBalance {
                                 std::chrono::nanoseconds period);
 
  private:
-  static constexpr std::chrono::seconds kLeastPatience{1}, kMostPatience{64}, kSoon{5};
+  static constexpr std::chrono::seconds kShortestCalm{1}, kLongestCalm{64}, kSoon{5};
 
   std::vector<bool> needed_help_;  // in the last period; a single one may have had a pause of the machine
-  std::chrono::nanoseconds calm_for_{};                 // two threads have had little to do
-  std::chrono::nanoseconds patience_ = kLeastPatience;  // they are joined after this time
+  std::chrono::nanoseconds calm_for_{};                   // two threads have had little to do
+  std::chrono::nanoseconds needed_calm_ = kShortestCalm;  // they are joined after this time
   std::chrono::nanoseconds since_join_{};
   bool just_joined_ = false;  // the last move was a join
 };

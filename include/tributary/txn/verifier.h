@@ -58,7 +58,7 @@ class Verifier {
   };
   using Queues = std::map<Key, Queue>;
 
-  void go_on(Queues::iterator at);
+  void verify_next(Queues::iterator at);
   void answered(Queues::iterator at, wire::ErrorCode error);
 
   Environment& environment_;

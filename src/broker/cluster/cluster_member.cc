@@ -182,7 +182,7 @@ void ClusterMember::greet(const net::PeerChannel::Served& apis) {
   const bool is_ours = apis.contains(static_cast<int16_t>(wire::ApiKey::kFindFounders));
   life_.set_heartbeat_interval(is_ours && !options_.is_single_node ? std::min(usual, kFrequentBeatMs)
                                                                    : usual);
-  life_.set_shutdown_patience(is_ours ? kQuorumPatienceMs : INT64_MAX);
+  life_.set_shutdown_silence(is_ours ? kQuorumPatienceMs : INT64_MAX);
   grants_leases_ = is_ours;
   greeted_by_ = source_.controller();
   events_.on_controller(apis);

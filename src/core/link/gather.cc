@@ -57,9 +57,9 @@ void GatherPartition::end_recovery() {
 void GatherPartition::put_back(GatherSource& source) const {
   const auto* known = table_.find(source.key());
   if (known != nullptr) {
-    source.go_on_from(known->next, known->epoch, known->rewind, known->done_until, known->omitted);
+    source.resume_from(known->next, known->epoch, known->rewind, known->done_until, known->omitted);
   } else {
-    source.go_on_from(-1, kNoLeaderEpoch, 0, 0);
+    source.resume_from(-1, kNoLeaderEpoch, 0, 0);
   }
 }
 
@@ -72,7 +72,7 @@ Result<GatherSource*> GatherPartition::add(SourceKey key, std::shared_ptr<const 
   at->second = std::make_unique<GatherSource>(home_, std::move(key), std::move(flow), counters);
   GatherSource& source = *at->second;
   if (const SourcePosition* staged = home_.stage.last_of(source.key())) {
-    source.go_on_from(staged->next, staged->epoch, staged->rewind, staged->done_until, staged->omitted);
+    source.resume_from(staged->next, staged->epoch, staged->rewind, staged->done_until, staged->omitted);
   } else {
     put_back(source);
   }

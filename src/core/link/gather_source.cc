@@ -77,7 +77,7 @@ GatherSource::GatherSource(GatherHome& home, SourceKey key, std::shared_ptr<cons
 
 void GatherSource::know(Knowledge known) {
   known_ = std::move(known);
-  go_on_from(next_, epoch_, rewind_, done_until_, omitted_);
+  resume_from(next_, epoch_, rewind_, done_until_, omitted_);
 }
 
 GatherState GatherSource::state() const {
@@ -107,11 +107,11 @@ FetchAction GatherSource::fail(std::string why) {
 }
 
 // If the source began before a rewind, it begins again. If it begins now, it does not need the rewind.
-void GatherSource::go_on_from(Offset next, LeaderEpoch epoch, int64_t rewind, TimestampMs done_until,
-                              const Omissions& omitted) {
+void GatherSource::resume_from(Offset next, LeaderEpoch epoch, int64_t rewind, TimestampMs done_until,
+                               const Omissions& omitted) {
   rewinds_ = next >= 0 && rewind < known_.rewind.number;
   rewind_ = std::max(rewind, known_.rewind.number);
-  rewinds_ ? go_on_from(-1, kNoLeaderEpoch) : go_on_from(next, epoch);
+  rewinds_ ? resume_from(-1, kNoLeaderEpoch) : resume_from(next, epoch);
   omitted_ = omitted;
   if (rewinds_) {
     rewound_from_ = next;
@@ -138,7 +138,7 @@ void GatherSource::continue_ancestors() {
     if (next_ < 0 || next_ == omitted_.began) omitted_.began = read;
     omitted_.older_than = written->omitted.older_than;
     omitted_.older_until = std::min(written->omitted.older_until, ancestor.end);
-    go_on_from(read, kNoLeaderEpoch);
+    resume_from(read, kNoLeaderEpoch);
     home_.keeper.note_change();
   }
 }
@@ -151,7 +151,7 @@ SourceKey GatherSource::gathered_as(Offset offset) const {
   return key_;
 }
 
-void GatherSource::go_on_from(Offset next, LeaderEpoch epoch) {
+void GatherSource::resume_from(Offset next, LeaderEpoch epoch) {
   next_ = fetch_from_ = next;
   epoch_ = epoch;
   done_until_ = 0;
@@ -200,7 +200,7 @@ FetchAction GatherSource::begin() const {
 }
 
 // At the flow's end, the position is written at once, so that a new leader need not look for the end again.
-FetchAction GatherSource::go_on() {
+FetchAction GatherSource::next_action() {
   note_state();
   if (!is_done()) return {};
   home_.keeper.note_change();
@@ -223,7 +223,7 @@ FetchAction GatherSource::on_source_offsets(Offset start, Offset end, Offset at_
   source_end_ = end;
   if (end_ < 0) {
     end_ = first_offset(sought(), start, end, at_time);
-    return go_on();
+    return next_action();
   }
   if (next_ < 0) return start_reading(start, end, at_time);
   const bool is_cut = truncation_.is_cut(end < next_);
@@ -234,7 +234,7 @@ FetchAction GatherSource::on_source_offsets(Offset start, Offset end, Offset at_
     has_diverged = flow_->lost == Lost::kStop;
     if (has_diverged) return fail(why);
     counters_.orphans.add_unshared(static_cast<uint64_t>(next_ - end));
-    go_on_from(end, kNoLeaderEpoch);
+    resume_from(end, kNoLeaderEpoch);
     return {Kind::kBackOff, -1, why};
   }
   return next_ >= start ? FetchAction{} : skip_to(start);
@@ -254,10 +254,10 @@ FetchAction GatherSource::start_reading(Offset start, Offset end, Offset at_time
   if (rewinds_ && !flow_->replay)
     add_span(omitted_.repeated, {std::max(first, omitted_.began), rewound_from_});
   omitted_.began = rewinds_ ? std::min(first, omitted_.began) : first;
-  go_on_from(first, kNoLeaderEpoch);
+  resume_from(first, kNoLeaderEpoch);
   fetch_from_ = std::max(first - 1, start);
   home_.keeper.note_change();
-  return first < start && !is_done() ? skip_to(start) : go_on();
+  return first < start && !is_done() ? skip_to(start) : next_action();
 }
 
 void GatherSource::lose_until(Offset until) {
@@ -273,8 +273,8 @@ FetchAction GatherSource::skip_to(Offset start) {
       fmt::format("the source deleted offsets {} to {} before they were read", next_, until - 1);
   if (flow_->lost == Lost::kStop) return fail(why);
   lose_until(until);
-  go_on_from(until, kNoLeaderEpoch);
-  const FetchAction next = go_on();
+  resume_from(until, kNoLeaderEpoch);
+  const FetchAction next = next_action();
   return next.kind == Kind::kFetch ? FetchAction{Kind::kBackOff, -1, why} : next;
 }
 
@@ -286,8 +286,8 @@ FetchAction GatherSource::skip_hole(const wire::ArchiveNotes& notes, const std::
     lose_until(until);
     last_gap = why;
   }
-  go_on_from(until, kNoLeaderEpoch);
-  const FetchAction next = go_on();
+  resume_from(until, kNoLeaderEpoch);
+  const FetchAction next = next_action();
   return is_lost && next.kind == Kind::kFetch ? FetchAction{Kind::kBackOff, -1, why} : next;
 }
 
@@ -313,7 +313,7 @@ FetchAction GatherSource::go_back(const wire::FetchResponse::EpochEndOffset& div
       fmt::format("the source lost offsets {} to {} after they were read", end, next_ - 1);
   counters_.orphans.add_unshared(static_cast<uint64_t>(next_ - end));
   letters_end_ = -1;
-  go_on_from(end, LeaderEpoch{diverged.epoch});
+  resume_from(end, LeaderEpoch{diverged.epoch});
   continue_ancestors();
   return {Kind::kBackOff, -1, why};
 }
@@ -386,7 +386,7 @@ FetchAction GatherSource::take(const wire::BatchView& batch) {
   epoch_ = batch.leader_epoch();
   counters_.bytes.add_unshared(batch.size());
   home_.keeper.note_read(batch.size());
-  return go_on();
+  return next_action();
 }
 
 RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& batch) const {

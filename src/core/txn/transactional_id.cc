@@ -9,8 +9,8 @@ using std::chrono::milliseconds;
 using wire::ErrorCode;
 
 // Brokers send the commands of many ids in one request, so one partition without a leader would delay all.
-constexpr milliseconds kPatienceForMarkers{250};
-constexpr milliseconds kPatience{5'000};
+constexpr milliseconds kLongestWaitForMarkers{250};
+constexpr milliseconds kLongestWait{5'000};
 constexpr milliseconds kPauseAfterFailure{100};
 
 ErrorCode append_error_for_client(ErrorCode error) {
@@ -91,20 +91,20 @@ void TransactionalId::begin(Step step) {
   step_began_ms_ = environment_.monotonic_ms();
   const bool marks = step == Step::kMarkers;
   const ErrorCode error = marks ? ErrorCode::kConcurrentTransactions : ErrorCode::kCoordinatorNotAvailable;
-  patience_ =
-      environment_.after(marks ? kPatienceForMarkers : kPatience, [this, error] { refuse_all(error); });
+  wait_timer_ =
+      environment_.after(marks ? kLongestWaitForMarkers : kLongestWait, [this, error] { refuse_all(error); });
 }
 
 void TransactionalId::end_step() {
   step_ = Step::kNone;
   refusal_ = ErrorCode::kNone;
-  patience_.reset();
+  wait_timer_.reset();
 }
 
 void TransactionalId::fail_step(ErrorCode error) {
   refuse_all(error);
   step_ = Step::kPause;
-  patience_ = environment_.after(kPauseAfterFailure, event([this] { end_step(); }));
+  wait_timer_ = environment_.after(kPauseAfterFailure, event([this] { end_step(); }));
 }
 
 void TransactionalId::refuse_all(ErrorCode error) {

@@ -76,7 +76,7 @@ class TransactionalId : public std::enable_shared_from_this<TransactionalId> {
   Reply writer_;                                      // waits for the record that is being written
   std::list<Waiting> waiting_;
   std::vector<TopicPartition> refused_markers_;
-  std::unique_ptr<coordinator::Timer> patience_, retry_, timeout_;
+  std::unique_ptr<coordinator::Timer> wait_timer_, retry_, timeout_;
 };
 
 }  // namespace tributary::txn

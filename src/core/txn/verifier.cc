@@ -20,10 +20,10 @@ std::optional<ErrorCode> verdict_of_log(const Append& append, const ProducerInLo
 void Verifier::admit(Append append, Done proceed) {
   const auto [at, is_first] = queues_.try_emplace({append.producer.id, append.partition});
   at->second.waiting.push_back({std::move(append), std::move(proceed)});
-  if (is_first) go_on(at);
+  if (is_first) verify_next(at);
 }
 
-void Verifier::go_on(Queues::iterator at) {
+void Verifier::verify_next(Queues::iterator at) {
   Queue& queue = at->second;
   for (; !queue.waiting.empty(); queue.waiting.pop_front()) {
     const auto& [append, proceed] = queue.waiting.front();
@@ -44,14 +44,14 @@ void Verifier::answered(Queues::iterator at, ErrorCode error) {
   // The transaction may have ended since the coordinator has answered, also under another leader.
   const bool is_outdated =
       queue.has_seen_marker || environment_.look_up(key.second, key.first).leader_epoch != queue.asked_in;
-  if (error == ErrorCode::kNone && is_outdated) return go_on(at);
+  if (error == ErrorCode::kNone && is_outdated) return verify_next(at);
   const Producer asked = queue.waiting.front().append.producer;
   do {
     queue.waiting.front().proceed(error);
     queue.waiting.pop_front();
   } while (error != ErrorCode::kNone && !queue.waiting.empty() &&
            queue.waiting.front().append.producer == asked);
-  go_on(at);
+  verify_next(at);
 }
 
 ErrorCode Verifier::admit(const TopicPartition& partition, const Marker& marker) {

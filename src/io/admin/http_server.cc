@@ -33,7 +33,7 @@ constexpr size_t kMaxConnections = 256;  // that wait for their peers
 constexpr size_t kMaxSlowRequests = 64;  // of a lane
 constexpr size_t kMaxHead = 64 * 1024;
 constexpr int kScanNiceness = 15;
-constexpr std::chrono::seconds kPatience{30};
+constexpr std::chrono::seconds kPeerTimeout{30};
 
 // Gives `parser` the bytes in `received`, and removes those that it took. If it is not done after that, it
 // needs more bytes. Beast's own read and write operations take half a minute to compile.
@@ -158,7 +158,7 @@ class Session : public std::enable_shared_from_this<Session> {
   void start_deadline() {
     stop_deadline();
     place_ = waiting_.insert(waiting_.end(), this);
-    deadline_.expires_after(kPatience);
+    deadline_.expires_after(kPeerTimeout);
     deadline_.async_wait([session = weak_from_this()](error_code error) {
       if (const auto self = session.lock(); self && !error && self->place_) self->end();
     });

@@ -62,10 +62,10 @@ Result<BrokerConnection*> Cluster::connect_any() {
   const size_t servers = options_.bootstrap.size();
   const auto share = options_.timeout / std::max<int64_t>(1, static_cast<int64_t>(servers));
   for (; next_bootstrap_ < servers; ++next_bootstrap_) {
-    const auto patience = next_bootstrap_ + 1 < servers ? std::min(share, kLongestShare) : share;
+    const auto timeout = next_bootstrap_ + 1 < servers ? std::min(share, kLongestShare) : share;
     auto connection = BrokerConnection::open(
         options_.bootstrap[next_bootstrap_],
-        std::min(options_.end, std::chrono::steady_clock::now() + patience), options_.of_connections());
+        std::min(options_.end, std::chrono::steady_clock::now() + timeout), options_.of_connections());
     if (connection) return &connections_.emplace(kAnyBroker, std::move(*connection)).first->second;
     if (connection.error().code == Errc::kCancelled) return tl::unexpected(connection.error());
     was_refused = was_refused || connection.error().code == Errc::kDenied;

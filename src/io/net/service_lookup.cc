@@ -14,12 +14,12 @@ namespace tributary::net {
 namespace {
 
 constexpr size_t kLargestDnsAnswer = 64 << 10;
-constexpr int kPatienceSeconds = 1;  // for each server and attempt
+constexpr int kLookupSeconds = 1;  // for each server and attempt
 constexpr int kAttempts = 2;
 
 struct Resolver {
   Resolver() : usable(res_ninit(&state) == 0) {
-    state.retrans = kPatienceSeconds;
+    state.retrans = kLookupSeconds;
     state.retry = kAttempts;
   }
   Resolver(const Resolver&) = delete;

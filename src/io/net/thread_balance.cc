@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tributary/base/backoff.h"
+
 namespace tributary::net {
 
 namespace {
@@ -51,7 +53,8 @@ std::optional<ShardMove> possible_join(std::span<const ThreadLoad> threads) {
 
 }  // namespace
 
-// A split soon after a join doubles the patience, so that a load at the edge seldom moves shards.
+// A split soon after a join doubles the calm that a join needs, so that a load at the edge seldom moves
+// shards.
 std::vector<ShardMove> ThreadBalance::review(std::span<const ThreadLoad> threads,
                                              std::optional<double> idle_cpus,
                                              std::chrono::nanoseconds period) {
@@ -61,15 +64,15 @@ std::vector<ShardMove> ThreadBalance::review(std::span<const ThreadLoad> threads
   for (size_t i = 0; i < threads.size(); ++i) needed_help_[i] = needs_help(threads[i], idle_cpus.value_or(0));
   if (!moves.empty()) {
     if (just_joined_)
-      patience_ = since_join_ < kSoon ? std::min<std::chrono::nanoseconds>(2 * patience_, kMostPatience)
-                                      : kLeastPatience;
+      needed_calm_ =
+          since_join_ < kSoon ? next_pause(needed_calm_, kShortestCalm, kLongestCalm) : kShortestCalm;
     just_joined_ = false;
     calm_for_ = {};
     return moves;
   }
   const auto join = possible_join(threads);
   calm_for_ = join ? calm_for_ + period : std::chrono::nanoseconds{};
-  if (calm_for_ < patience_) return {};
+  if (calm_for_ < needed_calm_) return {};
   just_joined_ = true;
   since_join_ = {};
   return {*join};

@@ -35,7 +35,7 @@ Result<ProviderAddress> ProviderAddress::of(const config::SecuritySettings& sett
   };
   address.options_.connect_timeout = time_of("sasl.login.connect.timeout.ms");
   address.options_.stall_timeout = time_of("sasl.login.read.timeout.ms");
-  address.patience_ = time_of("sasl.login.retry.backoff.max.ms");
+  address.retry_for_ = time_of("sasl.login.retry.backoff.max.ms");
   return address;
 }
 
@@ -71,7 +71,7 @@ Result<std::string> ProviderAddress::get(const std::atomic<bool>& cancelled,
 
 Result<std::string> ProviderAddress::post(const http::Headers& headers, std::string_view content,
                                           const std::atomic<bool>& cancelled) const {
-  for (http::Pauses pauses(std::chrono::steady_clock::now() + patience_, &cancelled);;) {
+  for (http::Pauses pauses(std::chrono::steady_clock::now() + retry_for_, &cancelled);;) {
     const auto answer = ask({.method = "POST", .headers = headers, .content = as_bytes(content)}, cancelled);
     auto body = body_of(answer);
     if (body) return body;

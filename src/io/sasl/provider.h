@@ -39,7 +39,7 @@ class ProviderAddress {
   std::string query_;
   std::string authorities_;
   http::ConnectionOptions options_{kTimeout, kTimeout};
-  std::chrono::milliseconds patience_ = kTimeout;  // for repetitions
+  std::chrono::milliseconds retry_for_ = kTimeout;  // for repetitions
 };
 
 }  // namespace tributary::sasl

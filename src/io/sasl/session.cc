@@ -26,16 +26,16 @@ std::string api_of(ByteView frame) {
 }
 
 template <typename Request>
-struct Asked {
+struct DecodedRequest {
   wire::RequestHeader header;
   Request body;
 
   // Returns null if the frame is malformed or its version is not known.
-  static std::optional<Asked> decode(ByteView frame) {
+  static std::optional<DecodedRequest> decode(ByteView frame) {
     if (frame.size() < 4 || !has_key(frame, Request::kKey)) return std::nullopt;
     const auto version = load_be<int16_t>(frame.data() + 2);
     if (version < Request::kMinVersion || version > Request::kMaxVersion) return std::nullopt;
-    Asked asked;
+    DecodedRequest asked;
     wire::Reader in(frame);
     asked.header.decode(in, wire::request_header_version(static_cast<int16_t>(Request::kKey), version));
     if (!in.ok() || !asked.body.decode(in, version)) return std::nullopt;
@@ -93,7 +93,7 @@ class Session final : public ServerSession {
     if (state_ == State::kHasVersions)
       return end(Route::Kind::kClose, "a second ApiVersions before the login");
     // A request that is answered with an error does not count.
-    const auto asked = Asked<wire::ApiVersionsRequest>::decode(frame);
+    const auto asked = DecodedRequest<wire::ApiVersionsRequest>::decode(frame);
     if (asked && wire::names_its_software(asked->body, asked->header.api_version))
       state_ = State::kHasVersions;
     return {Route::Kind::kServe};
@@ -127,7 +127,7 @@ class Session final : public ServerSession {
   // ---- the login
 
   Step take_handshake(ByteView frame, int64_t now_ns) {
-    const auto asked = Asked<wire::SaslHandshakeRequest>::decode(frame);
+    const auto asked = DecodedRequest<wire::SaslHandshakeRequest>::decode(frame);
     if (!asked) return fail_with(std::nullopt, "a malformed SaslHandshake");
     wire::SaslHandshakeResponse response;
     response.mechanisms = names();
@@ -162,7 +162,7 @@ class Session final : public ServerSession {
   }
 
   Step take_authenticate(ByteView frame, int64_t now_ns) {
-    const auto asked = Asked<wire::SaslAuthenticateRequest>::decode(frame);
+    const auto asked = DecodedRequest<wire::SaslAuthenticateRequest>::decode(frame);
     if (!asked) return fail_with(std::nullopt, "a malformed SaslAuthenticate");
     wire::SaslAuthenticateResponse response;
     const Outcome outcome = exchange(asked->body.auth_bytes);

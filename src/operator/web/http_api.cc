@@ -106,15 +106,15 @@ Reply handle(const Route& route, Call& call) {
   }
 }
 
-struct Asked {
+struct ParsedRequest {
   std::string name;
   admin::Query query;
   Json body;
   bool wants_report = false;
 };
 
-Result<Asked> read_request(const Route& route, const HttpRequest& request) {
-  Asked asked;
+Result<ParsedRequest> read_request(const Route& route, const HttpRequest& request) {
+  ParsedRequest asked;
   TRIBUTARY_ASSIGN(asked.name, admin::percent_decoded(*admin::match_path(route.path, request.path)));
   TRIBUTARY_ASSIGN(asked.query, admin::parse_query(request.query));
   TRIBUTARY_ASSIGN(asked.body, ops::parse_typed_object(request.body.empty() ? "{}" : request.body));
@@ -128,7 +128,8 @@ Result<Asked> read_request(const Route& route, const HttpRequest& request) {
   return asked;
 }
 
-HttpResponse run_route(const Node& node, const Route& route, const HttpRequest& request, Asked asked) {
+HttpResponse run_route(const Node& node, const Route& route, const HttpRequest& request,
+                       ParsedRequest asked) {
   auto cluster = node.cluster();
   if (!cluster) return admin::error_response(503, cluster.error().message);
   const bool is_for_panel = asked.wants_report && !admin::is_change(request);

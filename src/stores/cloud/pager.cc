@@ -64,7 +64,7 @@ Result<Listing> Pager::run() {
     if (has_advanced)
       idle_tokens_.clear();
     else
-      TRIBUTARY_TRY(go_on_without_progress(page));
+      TRIBUTARY_TRY(check_idle_page(page));
     if (page.token.empty()) call_.listing.after = last_;
     call_.token = std::move(page.token);
   }
@@ -107,7 +107,7 @@ bool Pager::take(Page& page) {
   return last_ != before;
 }
 
-Status Pager::go_on_without_progress(const Page& page) {
+Status Pager::check_idle_page(const Page& page) {
   const auto error = [&](std::string text) { return sender_.named(call_, {Errc::kIo, std::move(text)}); };
   if (page.token.empty())
     return tl::unexpected(

@@ -38,7 +38,7 @@ class Pager {
  private:
   Result<Page> fetch();
   bool take(Page& page);
-  Status go_on_without_progress(const Page& page);
+  Status check_idle_page(const Page& page);
 
   Sender& sender_;
   Bookmarks& bookmarks_;

@@ -53,7 +53,7 @@ Result<http::Answer> Sender::repeat(const Call& call, bool& was_repeated) {
   // The same request without a key would mean the bucket.
   if (call.verb != Verb::kList && call.key.empty())
     return fail(Errc::kInvalidArgument, "an object needs a key");
-  const http::Deadline deadline = std::chrono::steady_clock::now() + options_.patience;
+  const http::Deadline deadline = std::chrono::steady_clock::now() + options_.call_timeout;
   http::Pauses pauses(deadline, options_.cancelled);
   http::Delays::Entry delay(delays_);
   std::optional<std::pair<size_t, Error>> refused;  // the hash of the keys, and what the store said to them

@@ -91,7 +91,7 @@ Status Client::put(const std::string& path, ByteView content) {
   if (!path.starts_with('/') || path.ends_with('/'))
     return fail(Errc::kInvalidArgument, fmt::format("'{}' is not the absolute path of a file", path));
   const ClientOptions& options = impl_->cluster.options();
-  const http::Deadline deadline = std::chrono::steady_clock::now() + options.patience;
+  const http::Deadline deadline = std::chrono::steady_clock::now() + options.call_timeout;
   http::Pauses pauses(deadline, options.cancelled);
   http::Delays::Entry delay(impl_->delays);
   const auto named = [&](const Error& cause) {

@@ -70,7 +70,7 @@ TEST(Retry, EndsWithPatience_AndNamesAllNameNodes) {
   FakeHdfs gone;
   ClientOptions options = gone.options();
   options.name_nodes = {other.url(), http::FakeServer({""}).url()};
-  options.patience = milliseconds(500);
+  options.call_timeout = milliseconds(500);
   const Status done = write(options);
   ASSERT_FALSE(done);
   EXPECT_EQ(done.error().code, Errc::kIo);
@@ -98,7 +98,7 @@ TEST(Retry, StrangeRedirects_AreRefused) {
   for (const char* address : {"", "Location: file:///tmp/x\r\n", "Location: x\r\n"}) {
     FakeHdfs hdfs({{"op=CREATE", answer_text("307 Temporary Redirect", "", address)}});
     ClientOptions options = hdfs.options();
-    options.patience = milliseconds(1);
+    options.call_timeout = milliseconds(1);
     EXPECT_FALSE(write(options)) << address;
   }
 }
@@ -108,7 +108,7 @@ TEST(Retry, OtherServers_AreNoticed) {
     http::FakeServer server({answer_text("200 OK", body)});
     ClientOptions options;
     options.name_nodes = {server.url()};
-    options.patience = milliseconds(500);
+    options.call_timeout = milliseconds(500);
     const Status done = write(options);
     ASSERT_FALSE(done);
     EXPECT_EQ(done.error().message, "cannot write /d/f to HDFS: the answer does not come from a name node");

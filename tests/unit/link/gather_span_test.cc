@@ -134,7 +134,7 @@ TEST_F(GatherSpanTest, EndWithinAGap_IsPassed) {
 TEST_F(GatherSpanTest, AnswerAboutTheEnd_IsNotTakenForTheStart) {
   GatherSource& target = add("t", span(minute(1), minute(4)));
   ASSERT_EQ(target.sought().time_ms, minute(4));
-  target.go_on_from(-1, kNoLeaderEpoch, 0, 0);
+  target.resume_from(-1, kNoLeaderEpoch, 0, 0);
   EXPECT_EQ(target.on_source_offsets(0, end(), 4).kind, Kind::kFetch);
   EXPECT_EQ(target.begin().kind, Kind::kAskOffsets);
   EXPECT_EQ(target.sought().time_ms, minute(1));

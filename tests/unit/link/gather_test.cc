@@ -382,7 +382,7 @@ TEST_F(GatherTest, SourceThatLostRecordsBeforeTheBatchWasReadToItsEnd_GoesOnWher
   elected.append(batch_of("new2 new3 new4"), LeaderEpoch{6});
   GatherSource& target = add();
   settle(source, target, target.begin());
-  target.go_on_from(3, LeaderEpoch{5}, 0, 0);
+  target.resume_from(3, LeaderEpoch{5}, 0, 0);
   EXPECT_EQ(fetch(source, target).kind, Kind::kFetch);
   ASSERT_EQ(target.position().offset, 0) << "it reads from before the batch";
   EXPECT_EQ(fetch(elected, target).kind, Kind::kBackOff);

@@ -37,7 +37,7 @@ std::optional<BrokerLifecycle::OutgoingRequest> BrokerLifecycle::next(int64_t no
                          options_.shutdown_timeout_ms);
     state_ = BrokerLife::kGone;
   }
-  if (shuts_down && now_ms - answered_ms_ >= options_.shutdown_patience_ms) {
+  if (shuts_down && now_ms - answered_ms_ >= options_.shutdown_silence_ms) {
     fault_ = "no controller answers, because most of them have stopped; stopping without a handover";
     state_ = BrokerLife::kGone;
   }

@@ -27,7 +27,7 @@ using wire::ErrorCode;
 constexpr size_t kMostExamples = 10;  // of partitions in a log line
 // How long a broker that wants to stop waits for another broker that is stopping, and for replicas that must
 // catch up so that its partitions keep min.insync.replicas.
-constexpr int64_t kShutdownPatienceMs = 3000;
+constexpr int64_t kHandOverTimeoutMs = 3000;
 constexpr int64_t kSuspectAfterMs = 500;
 // Heartbeats share a thread with the metadata log, so they wait when its disk is slow.
 constexpr int64_t kBusySessionMs = 2000;
@@ -386,7 +386,7 @@ void BrokerSessions::stop_broker(const OperationContext& context, const BrokerIm
     return;
   }
   if (session.handed_over < 0) session.handed_over = next - 1;  // another controller began this
-  const bool is_late = now_ms - *session.stopping_since > 2 * kShutdownPatienceMs;
+  const bool is_late = now_ms - *session.stopping_since > 2 * kHandOverTimeoutMs;
   if (!is_late && !all_know(context.image, broker.id, session.handed_over)) return;
   planned.records = fence_brokers(context, {broker.id});
   planned.response.is_fenced = true;
@@ -406,7 +406,7 @@ bool BrokerSessions::all_know(const Image& image, NodeId leaving, Offset offset)
 // it waits for a while for replicas that can still catch up.
 bool BrokerSessions::must_wait(const OperationContext& context, const BrokerImage& broker, int64_t now_ms) {
   TRIBUTARY_ASSERT(sessions_.at(broker.id).stopping_since);
-  const bool is_late = now_ms - *sessions_[broker.id].stopping_since > kShutdownPatienceMs;
+  const bool is_late = now_ms - *sessions_[broker.id].stopping_since > kHandOverTimeoutMs;
   const auto stays = [&](NodeId id) {
     const auto other = context.image.find_broker(id);
     const auto session = sessions_.find(id);

@@ -11,7 +11,7 @@
 namespace tributary::cli {
 namespace {
 
-constexpr std::chrono::seconds kPatience{3};  // other records wait meanwhile
+constexpr std::chrono::seconds kInquiryTimeout{3};  // other records wait meanwhile
 
 bool is_wait(rd_kafka_resp_err_t code) {
   return code == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT || code == RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS ||
@@ -20,7 +20,7 @@ bool is_wait(rd_kafka_resp_err_t code) {
 
 }  // namespace
 
-DeliveryFaults::DeliveryFaults(const Cluster& cluster) : cluster_(cluster.with_timeout(kPatience)) {}
+DeliveryFaults::DeliveryFaults(const Cluster& cluster) : cluster_(cluster.with_timeout(kInquiryTimeout)) {}
 
 std::string DeliveryFaults::explain(const RecordView& record, rd_kafka_resp_err_t code) {
   const auto [known, is_new] =

@@ -128,14 +128,14 @@ Result<KafkaConfig> make_config(Session& session,
 }
 
 void DestroyClient::operator()(rd_kafka_t* client) const {
-  constexpr std::chrono::seconds kDestroyPatience{5};
+  constexpr std::chrono::seconds kDestroyTimeout{5};
   std::promise<void> destroyed;
   const auto done = destroyed.get_future();
   std::thread([client, kept = context, destroyed = std::move(destroyed)]() mutable {
     rd_kafka_destroy(client);
     destroyed.set_value();
   }).detach();
-  done.wait_for(kDestroyPatience);
+  done.wait_for(kDestroyTimeout);
 }
 
 Result<KafkaHandle> make_handle(rd_kafka_type_t type, KafkaConfig config) {

@@ -20,7 +20,7 @@ using UserCredentials = std::map<int8_t, int32_t>;  // the iterations, by mechan
 using UserTable = std::map<std::string, UserCredentials>;
 
 constexpr int8_t kScramSha256 = 1, kScramSha512 = 2;
-constexpr std::chrono::seconds kUsersPatience{5};
+constexpr std::chrono::seconds kUsersTimeout{5};
 
 std::string_view scram_name(int8_t mechanism) {
   if (mechanism == kScramSha256) return "SCRAM-SHA-256";
@@ -81,7 +81,7 @@ Status set_credential(Cluster& cluster, const std::string& name, int8_t mechanis
 void await_credentials(Session& session, const std::string& name, const UserCredentials& expected) {
   const auto metadata = session.cluster().metadata(std::vector<std::string>{});
   if (!metadata) return;
-  Cluster cluster = session.cluster().until(std::chrono::steady_clock::now() + kUsersPatience);
+  Cluster cluster = session.cluster().until(std::chrono::steady_clock::now() + kUsersTimeout);
   for (const BrokerInfo& broker : metadata->brokers) {
     while (credentials_of(cluster, broker.id, name).value_or(expected) != expected) {
       if (!Cluster::pause(cluster.deadline()))

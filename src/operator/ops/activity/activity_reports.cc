@@ -12,7 +12,7 @@
 namespace tributary::ops {
 namespace {
 
-constexpr std::chrono::seconds kActivityPatience{3};
+constexpr std::chrono::seconds kActivityTimeout{3};
 constexpr size_t kBrokersAtOnce = 32;
 
 // Returns no part if the broker does not know the question.
@@ -60,7 +60,7 @@ Status ActivityInquiry::ask_each(
     for (; next != keys.end() && answers.size() < kBrokersAtOnce; ++next) {
       if (next->second.empty() || failed_.contains(next->first) || unknowing_.contains(next->first)) continue;
       answers[next->first] =
-          std::async(std::launch::async, ask_in_turn, session_.cluster().with_timeout(kActivityPatience),
+          std::async(std::launch::async, ask_in_turn, session_.cluster().with_timeout(kActivityTimeout),
                      next->first, std::cref(next->second));
     }
     for (auto& [broker, answer] : answers) {

@@ -112,7 +112,7 @@ using CopyEnded = std::function<Status(const WholeCopy&, const Status& outcome)>
 // The copies go on while brokers fail, and so does this. Brokers try a failed copy again, so a failure whose
 // cause was just removed does not last.
 Status make_copies(Session& session, std::vector<WholeCopy>& copies, const CopyEnded& ended) {
-  const Deadline patience = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  const Deadline deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
   std::set<std::string> done;
   for (WaitNotes notes(session.report); done.size() < copies.size(); Cluster::pause(Deadline::max())) {
     const auto links = read_links(session);
@@ -122,7 +122,7 @@ Status make_copies(Session& session, std::vector<WholeCopy>& copies, const CopyE
       const bool has_failed = !rest && rest.error().code == Errc::kUnsupported;
       if (!rest && !has_failed && rest.error().code != Errc::kIo && rest.error().code != Errc::kBusy)
         return tl::unexpected<Error>(rest.error());
-      if (rest ? rest->empty() : has_failed && std::chrono::steady_clock::now() > patience) {
+      if (rest ? rest->empty() : has_failed && std::chrono::steady_clock::now() > deadline) {
         done.insert(copy.link);
         TRIBUTARY_TRY(ended(copy, rest.map([](const std::string&) {})));
       } else if (!has_failed) {

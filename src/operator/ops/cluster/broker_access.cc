@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view kAuthorizerClass = "authorizer.class.name", kSuperUsers = "super.users",
                            kAllowEveryone = "allow.everyone.if.no.acl.found";
-constexpr std::chrono::seconds kAccessPatience{3};
+constexpr std::chrono::seconds kAccessTimeout{3};
 
 void take_access_entry(std::string_view name, std::string_view value, BrokerAccess& broker) {
   if (name == kAuthorizerClass) broker.has_authorizer = !value.empty();
@@ -59,7 +59,7 @@ Result<std::vector<BrokerAccess>> read_broker_access(Cluster& cluster, OpenUses 
   asked.reserve(registered.size());
   for (const RegisteredBroker& one : registered) {
     asked.push_back(std::async(std::launch::async, [&one, uses,
-                                                    own = cluster.with_timeout(kAccessPatience)]() mutable {
+                                                    own = cluster.with_timeout(kAccessTimeout)]() mutable {
       BrokerAccess broker{one.id, one.alive};
       const Status told = one.alive ? ask_for_access(own, uses, broker) : fail(Errc::kIo, "it does not run");
       if (!told) broker.fault = told.error();

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::string_view kProcessRoles = "process.roles";
 // A firewall may drop what is sent to a controller, and a broker that is fenced may be switched off.
-constexpr std::chrono::seconds kNodePatience{2};
+constexpr std::chrono::seconds kNodeTimeout{2};
 
 void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
   const auto entry = reports::understood<reports::HealthEntry>(text);
@@ -54,7 +54,7 @@ Result<NodeReport> ask_broker_report(Cluster& cluster, int32_t broker) {
 
 Result<NodeReport> ask_node_report(Cluster& cluster, int32_t node, const Address& address) {
   const std::string name = std::to_string(node);
-  const Cluster impatient = cluster.with_timeout(kNodePatience);
+  const Cluster impatient = cluster.with_timeout(kNodeTimeout);
   TRIBUTARY_ASSIGN(const auto answer,
                    impatient.ask_at<wire::DescribeConfigsResponse>(address, report_request(name)));
   TRIBUTARY_TRY(check_allowed(*answer));

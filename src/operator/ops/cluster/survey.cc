@@ -22,12 +22,12 @@ using QuorumReplica = wire::DescribeQuorumResponse::ReplicaState;
 
 constexpr std::string_view kMinIsr = "min.insync.replicas";
 // Without an active controller brokers answer late. An election takes less than this.
-constexpr std::chrono::seconds kControllerPatience{5};
+constexpr std::chrono::seconds kControllerTimeout{5};
 // A node that hangs must not take the whole timeout of the command.
-constexpr std::chrono::seconds kNodesPatience{5};
+constexpr std::chrono::seconds kNodesTimeout{5};
 constexpr std::chrono::milliseconds kShortestSurvey{3000};
 // Voters fetch twice a second, also if there is nothing new.
-constexpr std::chrono::milliseconds kVoterPatience{2000};
+constexpr std::chrono::milliseconds kVoterTimeout{2000};
 constexpr int64_t kFetchIsDueMs = 600;
 
 Result<MinInsyncReplicas> min_insync_replicas(Cluster& cluster, const Metadata& metadata) {
@@ -116,9 +116,9 @@ Status add_controller(const Cluster& brokers, int32_t node, const Address& addre
 }
 
 // Returns when a step must end, so that it leaves time for those after it.
-Deadline end_of_step(std::chrono::milliseconds patience, Deadline end) {
+Deadline end_of_step(std::chrono::milliseconds timeout, Deadline end) {
   const auto now = std::chrono::steady_clock::now();
-  return std::min<Deadline>(now + patience, now + (end - now) * 2 / 3);
+  return std::min<Deadline>(now + timeout, now + (end - now) * 2 / 3);
 }
 
 // Asks each node on a thread of its own.
@@ -174,7 +174,7 @@ class NodeQuestions {
 
  private:
   void begin(std::function<void(Cluster&, Survey&)> ask) {
-    auto run = [ask = std::move(ask), cluster = cluster_.until(end_of_step(kNodesPatience, end_))]() mutable {
+    auto run = [ask = std::move(ask), cluster = cluster_.until(end_of_step(kNodesTimeout, end_))]() mutable {
       Survey part;
       ask(cluster, part);
       return part;
@@ -244,12 +244,12 @@ Status watch_voters(Cluster& cluster, const Quorum& first, Deadline end, VoterPr
 
 Status add_controllers(Cluster& cluster, NodeQuestions& nodes, Deadline end, VoterProof proof,
                        Survey& survey) {
-  Cluster impatient = cluster.with_timeout(kControllerPatience);
+  Cluster impatient = cluster.with_timeout(kControllerTimeout);
   TRIBUTARY_ASSIGN(const Quorum first, ask_quorum(impatient));
-  const Deadline fetched = std::chrono::steady_clock::now() + kVoterPatience;
+  const Deadline fetched = std::chrono::steady_clock::now() + kVoterTimeout;
   nodes.ask_controllers(first, survey);
   nodes.collect(survey);
-  return watch_voters(impatient, first, std::min(fetched, end_of_step(kVoterPatience, end)), proof, survey);
+  return watch_voters(impatient, first, std::min(fetched, end_of_step(kVoterTimeout, end)), proof, survey);
 }
 
 // The broker that was asked first may have been cut off until a moment ago. So a replica counts as in sync

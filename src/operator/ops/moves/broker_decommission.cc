@@ -14,7 +14,7 @@
 namespace tributary::ops {
 namespace {
 
-constexpr std::chrono::seconds kDrainPatience{5};
+constexpr std::chrono::seconds kDrainTimeout{5};
 
 Status unregister(Session& session, int32_t broker) {
   wire::UnregisterBrokerRequest request;
@@ -104,7 +104,7 @@ MovePlan plan_leaving(Cluster& cluster, int32_t broker) {
 Status drain_running_broker(Cluster& cluster, const RegisteredBroker& broker) {
   TRIBUTARY_TRY(set_cordon(cluster, broker, ConfigOperation::kSet));
   const Deadline end =
-      std::min<Deadline>(cluster.deadline(), std::chrono::steady_clock::now() + kDrainPatience);
+      std::min<Deadline>(cluster.deadline(), std::chrono::steady_clock::now() + kDrainTimeout);
   while (!is_drained(cluster, broker.id) && Cluster::pause(end)) {
   }
   return {};

@@ -15,11 +15,11 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
-constexpr std::chrono::seconds kSizePatience{2};
+constexpr std::chrono::seconds kSizeTimeout{2};
 // A broker that restarts is back after this time, and one that is behind has read the end of a move.
-constexpr std::chrono::seconds kStuckPatience{10};
+constexpr std::chrono::seconds kStuckTimeout{10};
 // For a move that was cancelled. A broker that is behind by more than this still lists both sets of replicas.
-constexpr std::chrono::seconds kChangePatience{2};
+constexpr std::chrono::seconds kChangeTimeout{2};
 constexpr size_t kMostNamedMoves = 10;
 
 std::string name_of_partition(const PartitionId& id) { return fmt::format("{}-{}", id.first, id.second); }
@@ -33,7 +33,7 @@ void add_sizes(Cluster& cluster, std::vector<MoveProgress>& moves) {
     }
     asked[move.partition.leader].push_back(move.id);
   }
-  Cluster impatient = cluster.with_timeout(kSizePatience);
+  Cluster impatient = cluster.with_timeout(kSizeTimeout);
   std::map<std::pair<int32_t, PartitionId>, int64_t> sizes;
   for (const auto& [broker, partitions] : asked) {
     const auto logs = ask_replica_logs(impatient, broker, partitions);
@@ -90,7 +90,7 @@ class MoveWait {
       }
       // The metadata of a large cluster is costly, so the brokers get as long a rest as they have worked.
       const Deadline next =
-          SteadyClock::now() + std::min<SteadyClock::duration>(SteadyClock::now() - began, kSizePatience);
+          SteadyClock::now() + std::min<SteadyClock::duration>(SteadyClock::now() - began, kSizeTimeout);
       do {
         Cluster::pause(Deadline::max());
       } while (SteadyClock::now() < next);
@@ -128,8 +128,8 @@ class MoveWait {
       if (move.state.kind != MoveState::Kind::kStuck) hopeful_at_ = SteadyClock::now();
       failures.emplace_back(move.id, "the move " + move.state.reason);
     }
-    const bool is_settled = left.empty() && SteadyClock::now() >= unsettled_at_ + kChangePatience;
-    if (!is_settled && SteadyClock::now() < hopeful_at_ + kStuckPatience) return false;
+    const bool is_settled = left.empty() && SteadyClock::now() >= unsettled_at_ + kChangeTimeout;
+    if (!is_settled && SteadyClock::now() < hopeful_at_ + kStuckTimeout) return false;
     report(failures);
     return true;
   }

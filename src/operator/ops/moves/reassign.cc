@@ -23,7 +23,7 @@ using wire::ErrorCode;
 
 constexpr size_t kMostAtOnce = 5000;  // partitions in one request
 constexpr int kMostPlans = 20;
-constexpr std::chrono::milliseconds kPlanPatience{1500};
+constexpr std::chrono::milliseconds kPlanTimeout{1500};
 
 std::string list(const std::vector<int32_t>& ids) { return fmt::format("{}", fmt::join(ids, ",")); }
 
@@ -174,7 +174,7 @@ ReplicaPlanner make_planner(Cluster& cluster, const Metadata& metadata, int32_t 
 }
 
 Result<std::vector<ReplicaMove>> plan_moves(Cluster& cluster, const Metadata& targets, const MovePlan& plan) {
-  const Deadline end = std::chrono::steady_clock::now() + kPlanPatience;
+  const Deadline end = std::chrono::steady_clock::now() + kPlanTimeout;
   auto moves = plan(targets);
   while (!moves && Cluster::pause(end)) {
     TRIBUTARY_ASSIGN(const Metadata newer, read_targets(cluster));

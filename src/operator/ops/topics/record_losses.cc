@@ -14,12 +14,12 @@ namespace tributary::ops {
 namespace losses {
 namespace {
 
-constexpr std::chrono::seconds kPatience{10};
+constexpr std::chrono::seconds kLossesTimeout{10};
 
 // For questions whose failure is no failure of the command.
 Session side_session(Session& session) {
   Session side;
-  side.open(session.cluster().until(std::chrono::steady_clock::now() + kPatience).options());
+  side.open(session.cluster().until(std::chrono::steady_clock::now() + kLossesTimeout).options());
   return side;
 }
 
