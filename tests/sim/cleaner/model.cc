@@ -26,21 +26,13 @@ KeyedBatch KeyedBatch::of(ByteView stamped) {
     std::abort();
   }
   KeyedBatch batch;
-  batch.bytes.assign(view->bytes().begin(), view->bytes().end());
-  batch.base = view->base_offset();
-  batch.last = view->last_offset();
+  batch.take_header(*view);
   batch.codec = view->codec_id();
-  batch.producer_id = raw(view->producer_id());
-  batch.producer_epoch = view->producer_epoch();
-  batch.first_sequence = view->base_sequence();
-  batch.last_sequence = view->base_sequence() < 0 ? -1 : view->last_sequence();
-  batch.transactional = view->is_transactional();
-  batch.control = view->is_control();
   wire::RecordIterator records(*plain, view->record_count());
   while (const auto record = records.next()) {
     batch.records.push_back({batch.base + record->offset_delta, text_of(record->key), text_of(record->value),
                              view->base_timestamp() + record->timestamp_delta});
-    if (batch.control) batch.abort = load_be<int16_t>(record->key->data() + 2) == 0;
+    if (batch.is_marker) batch.is_abort = load_be<int16_t>(record->key->data() + 2) == 0;
   }
   if (!records.at_end()) {
     std::fprintf(stderr, "model: records that cannot be read\n");
@@ -52,7 +44,7 @@ KeyedBatch KeyedBatch::of(ByteView stamped) {
 std::string KeyedBatch::differs_from(const KeyedBatch& found) const {
   const auto header = [](const KeyedBatch& b) {
     return std::tuple(b.base, b.last, b.producer_id, b.producer_epoch, b.first_sequence, b.last_sequence,
-                      b.transactional, b.control);
+                      b.transactional, b.is_marker);
   };
   if (header(*this) != header(found)) return "its header has changed";
   if (!found.records.empty() && found.codec != codec) return "its codec has changed";
@@ -70,9 +62,9 @@ void KeyedView::put(const KeyedRecord& record) {
 }
 
 void KeyedView::apply(const KeyedBatch& batch) {
-  if (batch.control) {
+  if (batch.is_marker) {
     const auto decided = pending_.extract(batch.producer_id);
-    if (decided.empty() || batch.abort) return;
+    if (decided.empty() || batch.is_abort) return;
     for (const KeyedRecord& record : decided.mapped()) put(record);
     return;
   }
@@ -93,11 +85,6 @@ std::map<std::string, std::string> KeyedView::values() const {
   return all;
 }
 
-void KeyedModel::push(KeyedBatch batch) {
-  end = batch.last + 1;
-  batches.push_back(std::move(batch));
-}
-
 void KeyedModel::truncate(Offset offset) {
   while (!batches.empty() && batches.back().last >= offset) batches.pop_back();
   end = std::min(end, offset);
@@ -110,28 +97,6 @@ void KeyedModel::truncate(Offset offset) {
 const KeyedBatch* KeyedModel::find(Offset base) const {
   const auto at = std::ranges::lower_bound(batches, base, {}, &KeyedBatch::base);
   return at == batches.end() || at->base != base ? nullptr : &*at;
-}
-
-std::map<int64_t, KeyedProducer> KeyedModel::producers() const {
-  std::map<int64_t, KeyedProducer> all;
-  for (const KeyedBatch& batch : batches) {
-    if (batch.producer_id < 0) continue;
-    KeyedProducer& producer = all[batch.producer_id];
-    if (producer.epoch != batch.producer_epoch) {
-      producer.last_sequence = -1;
-      producer.last_data_base = batch.base;  // that there is none
-    }
-    producer.epoch = batch.producer_epoch;
-    producer.last_base = batch.base;
-    if (batch.control) {
-      producer.txn_first_offset = -1;
-      continue;
-    }
-    producer.last_sequence = batch.last_sequence;
-    producer.last_data_base = batch.base;
-    if (batch.transactional && producer.txn_first_offset < 0) producer.txn_first_offset = batch.base;
-  }
-  return all;
 }
 
 }  // namespace tributary::sim

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tributary/storage/log.h"
+#include "sim/crash_run.h"
 
 namespace tributary::sim {
 
@@ -18,18 +18,8 @@ struct KeyedRecord {
   bool operator==(const KeyedRecord&) const = default;
 };
 
-struct KeyedBatch {
-  std::vector<uint8_t> bytes;  // offset and epoch stamped
-  Offset base = 0;
-  Offset last = 0;
+struct KeyedBatch : WrittenBatch {
   int codec = 0;
-  int64_t producer_id = -1;
-  int16_t producer_epoch = -1;
-  int32_t first_sequence = -1;
-  int32_t last_sequence = -1;
-  bool transactional = false;
-  bool control = false;
-  bool abort = false;  // of a marker
   std::vector<KeyedRecord> records;
 
   static KeyedBatch of(ByteView stamped);
@@ -54,27 +44,12 @@ class KeyedView {
   std::map<int64_t, std::vector<KeyedRecord>> pending_;  // of transactions that are not decided
 };
 
-struct KeyedProducer {
-  int16_t epoch = -1;
-  int32_t last_sequence = -1;
-  Offset last_base = -1;  // of anything it wrote
-  Offset last_data_base = -1;
-  Offset txn_first_offset = -1;
-};
-
-class KeyedModel {
- public:
-  std::vector<KeyedBatch> batches;
-  Offset start = 0;
-  Offset end = 0;
-  Offset synced = 0;     // everything below must survive a power cut
+struct KeyedModel : WrittenLog<KeyedBatch> {
   Offset cleaned = 0;    // everything from here on is as it was written
   Offset committed = 0;  // the high watermark
 
-  void push(KeyedBatch batch);
   void truncate(Offset offset);
   const KeyedBatch* find(Offset base) const;
-  std::map<int64_t, KeyedProducer> producers() const;
 };
 
 }  // namespace tributary::sim

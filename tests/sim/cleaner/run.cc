@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 
 namespace tributary::sim {
 
@@ -12,33 +11,9 @@ using namespace storage;
 
 namespace {
 
-constexpr int64_t kProducers = 4;
 constexpr uint64_t kKeys = 9;
 
-std::vector<uint8_t> marker(int64_t producer_id, int16_t epoch, bool abort, TimestampMs now) {
-  wire::BatchOptions options;
-  options.producer_id = ProducerId{producer_id};
-  options.producer_epoch = epoch;
-  options.transactional = true;
-  options.control = true;
-  wire::BatchBuilder builder(options);
-  std::array<uint8_t, 4> key{};
-  store_be<int16_t>(key.data() + 2, abort ? 0 : 1);
-  const std::array<uint8_t, 6> value{};
-  builder.append(now, ByteView(key), ByteView(value));
-  return builder.build();
-}
-
 }  // namespace
-
-void CleanerRun::fail(const std::string& why) {
-  if (!failed_) std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(seed_), why.c_str());
-  failed_ = true;
-}
-
-void CleanerRun::trace(const std::string& what) const {
-  if (trace_) std::fprintf(stderr, "%s\n", what.c_str());
-}
 
 bool CleanerRun::run(int steps) {
   config_.compact_policy = true;
@@ -121,7 +96,7 @@ std::vector<uint8_t> CleanerRun::data(wire::BatchOptions options) {
 CleanerRun::Batch CleanerRun::producer_batch(int64_t producer_id) {
   const auto known = model_.producers();
   const auto found = known.find(producer_id);
-  const KeyedProducer producer = found == known.end() ? KeyedProducer{} : found->second;
+  const ModelProducer producer = found == known.end() ? ModelProducer{} : found->second;
   int16_t& epoch = epochs_of_[producer_id];
   epoch = std::max(epoch, producer.epoch);
   const bool in_txn = producer.txn_first_offset >= 0;
@@ -131,7 +106,7 @@ CleanerRun::Batch CleanerRun::producer_batch(int64_t producer_id) {
   }
   if (!in_txn && random_.one_in(12)) ++epoch;
   // What lies below the log's start may be forgotten with the snapshot that told of it.
-  if (producer.last_data_base < model_.start && producer.epoch >= 0) ++epoch;
+  if (producer.sequence_base < model_.start && producer.epoch >= 0) ++epoch;
   wire::BatchOptions options;
   options.producer_id = ProducerId{producer_id};
   options.producer_epoch = epoch;

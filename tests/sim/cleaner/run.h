@@ -6,25 +6,19 @@
 #include <string>
 #include <vector>
 
-#include "partitions/bounded_file_system.h"
 #include "sim/cleaner/model.h"
 #include "tributary/storage/cleaner.h"
-#include "tributary/storage/memory_file_system.h"
 
 namespace tributary::sim {
 
-class CleanerRun {
+class CleanerRun : public CrashRun {
  public:
-  CleanerRun(uint64_t seed, bool trace)
-      : random_(seed), seed_(seed), trace_(trace), files_(fs_, 1 + seed % 6) {}
+  using CrashRun::CrashRun;
   // False, with the reason on stderr, at the first difference from the model.
   bool run(int steps);
-  uint64_t crashes() const { return crashes_; }
   uint64_t swaps() const { return swaps_; }
 
  private:
-  using Batch = std::vector<uint8_t>;
-
   void step();
   void append_some();
   Batch random_batch();
@@ -57,17 +51,7 @@ class CleanerRun {
   void check_committed_read();
   void check_producers();
   void check_lookups(const std::vector<KeyedBatch>& found);
-  void fail(const std::string& why);
-  void trace(const std::string& what) const;
 
-  Random random_;
-  uint64_t seed_;
-  bool trace_;
-  storage::MemoryFileSystem fs_;
-  broker::BoundedFileSystem files_;  // as the log sees them
-  storage::LogProbe probe_;
-  storage::LogConfig config_;
-  std::unique_ptr<storage::Log> log_;
   std::unique_ptr<storage::Cleaning> pass_;
   std::vector<storage::SegmentRemoval> removals_;
   KeyedModel model_;
@@ -75,12 +59,8 @@ class CleanerRun {
   Offset recovery_checkpoint_ = 0;
   Offset start_checkpoint_ = 0;
   Offset dirty_checkpoint_ = 0;
-  TimestampMs now_ = 1'700'000'000'000;
   uint64_t values_ = 0;  // each value is unique, so that none can be taken for another
-  std::map<int64_t, int16_t> epochs_of_;
-  uint64_t crashes_ = 0;
   uint64_t swaps_ = 0;
-  bool failed_ = false;
 };
 
 }  // namespace tributary::sim

@@ -175,12 +175,12 @@ void CleanerRun::check_committed_read() {
   std::map<int64_t, std::vector<Offset>> open;
   for (const KeyedBatch& batch : model_.batches) {
     if (!batch.transactional) continue;
-    if (!batch.control) {
+    if (!batch.is_marker) {
       open[batch.producer_id].push_back(batch.base);
       continue;
     }
     const auto decided = open.extract(batch.producer_id);
-    if (batch.abort && !decided.empty())
+    if (batch.is_abort && !decided.empty())
       aborted_offsets.insert(decided.mapped().begin(), decided.mapped().end());
   }
   std::vector<uint8_t> buffer(plan->size(ReadMode::kBlocking).value_or(0));
@@ -194,8 +194,8 @@ void CleanerRun::check_committed_read() {
     for (; next != outcome->aborted.end() && next->first_offset <= batch.last; ++next) {
       skipped.insert(raw(next->producer_id));
     }
-    if (batch.control) {
-      if (batch.abort) skipped.erase(batch.producer_id);
+    if (batch.is_marker) {
+      if (batch.is_abort) skipped.erase(batch.producer_id);
       continue;
     }
     const bool shown =
@@ -212,12 +212,12 @@ void CleanerRun::check_producers() {
   for (const ActiveProducer& producer : log_->active_producers())
     found.emplace(raw(producer.producer_id), producer);
   for (const auto& [id, expected] : model_.producers()) {
-    if (expected.last_base < model_.start) continue;
+    if (expected.last_batch_base < model_.start) continue;
     const auto at = found.find(id);
     if (at == found.end()) return fail(fmt::format("producer {} was forgotten", id));
     // Data below the log's start is known only from a snapshot, if one is left.
     const bool sequence_known =
-        expected.last_data_base < model_.start || at->second.last_sequence == expected.last_sequence;
+        expected.sequence_base < model_.start || at->second.last_sequence == expected.last_sequence;
     if (at->second.producer_epoch != expected.epoch || !sequence_known) {
       return fail(fmt::format("producer {}: epoch {} sequence {}, not {} and {}", id,
                               at->second.producer_epoch, at->second.last_sequence, expected.epoch,

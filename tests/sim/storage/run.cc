@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 
 namespace tributary::sim {
 
@@ -12,26 +11,13 @@ using namespace storage;
 
 namespace {
 
-constexpr int64_t kProducers = 4;
-
-wire::BatchOptions options_of(int64_t producer_id, int16_t epoch, int32_t sequence, bool transactional,
-                              bool control) {
+wire::BatchOptions options_of(int64_t producer_id, int16_t epoch, int32_t sequence, bool transactional) {
   wire::BatchOptions options;
   options.producer_id = ProducerId{producer_id};
   options.producer_epoch = epoch;
   options.base_sequence = sequence;
   options.transactional = transactional;
-  options.control = control;
   return options;
-}
-
-std::vector<uint8_t> marker(int64_t producer_id, int16_t epoch, bool abort, TimestampMs now) {
-  wire::BatchBuilder builder(options_of(producer_id, epoch, wire::kNoSequence, true, true));
-  std::array<uint8_t, 4> key{};
-  store_be<int16_t>(key.data() + 2, abort ? 0 : 1);
-  const std::array<uint8_t, 6> value{};
-  builder.append(now, ByteView(key), ByteView(value));
-  return builder.build();
 }
 
 std::vector<uint8_t> data(wire::BatchOptions options, Random& random, TimestampMs now) {
@@ -45,15 +31,6 @@ std::vector<uint8_t> data(wire::BatchOptions options, Random& random, TimestampM
 }
 
 }  // namespace
-
-void StorageRun::fail(const std::string& why) {
-  if (!failed_) std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(seed_), why.c_str());
-  failed_ = true;
-}
-
-void StorageRun::trace(const std::string& what) const {
-  if (trace_) std::fprintf(stderr, "%s\n", what.c_str());
-}
 
 bool StorageRun::run(int steps) {
   config_.segment_bytes = 700 + static_cast<int64_t>(random_.below(2500));
@@ -132,8 +109,8 @@ StorageRun::Batch StorageRun::producer_batch(int64_t producer_id) {
   if (producer.last_data_base < model_.start && producer.epoch >= 0) ++epoch;
   const bool same_epoch = producer.epoch == epoch;
   const int32_t sequence = same_epoch ? producer.last_sequence + 1 : 0;
-  return data(options_of(producer_id, epoch, sequence, in_txn || producer_id >= kProducers / 2, false),
-              random_, now_);
+  return data(options_of(producer_id, epoch, sequence, in_txn || producer_id >= kProducers / 2), random_,
+              now_);
 }
 
 StorageRun::Batch StorageRun::random_batch() {
@@ -238,7 +215,7 @@ void StorageRun::refuse_gap() {
   const auto& [id, producer] = *producers.begin();
   if (producer.last_batch_base < model_.start || producer.last_sequence < 0) return;
   Batch batch =
-      data(options_of(id, producer.epoch, producer.last_sequence + 7, producer.txn_first_offset >= 0, false),
+      data(options_of(id, producer.epoch, producer.last_sequence + 7, producer.txn_first_offset >= 0),
            random_, now_);
   const auto info = log_->append(batch, LeaderEpoch{epoch_}, AppendOrigin::kClient, now_);
   if (info) return fail("a gap in the sequence numbers was let through");

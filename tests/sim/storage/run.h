@@ -5,23 +5,17 @@
 #include <string>
 #include <vector>
 
-#include "partitions/bounded_file_system.h"
 #include "sim/storage/model.h"
-#include "tributary/storage/memory_file_system.h"
 
 namespace tributary::sim {
 
-class StorageRun {
+class StorageRun : public CrashRun {
  public:
-  StorageRun(uint64_t seed, bool trace)
-      : random_(seed), seed_(seed), trace_(trace), files_(fs_, 1 + seed % 6) {}
+  using CrashRun::CrashRun;
   // False, with the reason on stderr, at the first difference from the model.
   bool run(int steps);
-  uint64_t crashes() const { return crashes_; }
 
  private:
-  using Batch = std::vector<uint8_t>;
-
   // Operations. Those that change the log return false when the file system went down or a fault struck.
   void step();
   void append_some();
@@ -56,29 +50,15 @@ class StorageRun {
   void check_timestamps();
   void check_committed_reads();
   std::vector<ModelBatch> read_all();
-  void fail(const std::string& why);
-  void trace(const std::string& what) const;
 
-  Random random_;
-  uint64_t seed_;
-  bool trace_;
-  storage::MemoryFileSystem fs_;
-  broker::BoundedFileSystem files_;  // as the log sees them
-  storage::LogProbe probe_;
-  storage::LogConfig config_;
-  std::unique_ptr<storage::Log> log_;
   LogModel model_;
   std::vector<Batch> ghosts_;  // writes that failed: bytes that may come back after a power cut
   Offset checkpointed_recovery_ = 0;
   Offset checkpointed_start_ = 0;
   int32_t epoch_ = 0;
-  Offset highest_start_ = 0;  // epochs below it may be forgotten even if the start itself was, in a crash
-  TimestampMs now_ = 1'700'000'000'000;
-  std::map<int64_t, int16_t> epochs_of_;  // producer -> its epoch
-  bool in_retention_ = false;             // when it crashed
-  uint64_t crashes_ = 0;
+  Offset highest_start_ = 0;   // epochs below it may be forgotten even if the start itself was, in a crash
+  bool in_retention_ = false;  // when it crashed
   bool ended_ = false;
-  bool failed_ = false;
 };
 
 }  // namespace tributary::sim
