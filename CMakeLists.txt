@@ -60,7 +60,7 @@ tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3
 tributary_room(broker FOLDERS shard security cluster health controller partitions coordinators groups transactions replication activity
                               links archive declarations api
                LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_archive tributary_admin
-                     tributary_net tributary_declared
+                     tributary_net tributary_declared tributary_reports
                COLD_FOLDERS archive cluster controller declarations health partitions links security)
 
 tributary_room(operator/platform COLD LINKS tributary_link tributary_transport nlohmann_json::nlohmann_json)

@@ -238,6 +238,7 @@ struct Question {
   std::string key(const Arguments& arguments = {}) const {
     return std::string(report) + to_text(Asking<Arguments>{std::string(ask), arguments});
   }
+  static Arguments read(std::string_view question) { return understood<Arguments>(question); }
 };
 
 }  // namespace tributary::reports

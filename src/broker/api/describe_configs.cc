@@ -1,19 +1,15 @@
 // DescribeConfigs and ListConfigResources. They return settings, and the resources that can have some.
-#include "api/access_report.h"
-#include "api/activity_report.h"
 #include "api/broker_logger.h"
 #include "api/handlers.h"
+#include "api/report_table.h"
 #include "api/services.h"
-#include "archive/archive_report.h"
-#include "cluster/name_check.h"
-#include "health/node_checks.h"
-#include "links/link_report.h"
 #include "security/denied_items.h"
 #include "shard/audit_log.h"
 #include "shard/health_report.h"
 #include "shard/shard.h"
 #include "tributary/control/config_requests.h"
 #include "tributary/link/hold.h"
+#include "tributary/reports/activity.h"
 #include "tributary/security/rule_text.h"
 
 namespace tributary::broker {
@@ -72,49 +68,43 @@ bool can_be_listed(int8_t type, int16_t version) {
   return std::ranges::find(kTypes, ResourceType{type}) != std::end(kTypes);
 }
 
-}  // namespace
-
-namespace {
-
 using Resource = wire::DescribeConfigsRequest::DescribeConfigsResource;
 
-// The reports of this broker have names like settings. The response has one only if the client names it.
-std::optional<std::string> report_asked_for(const Resource& resource, NodeId self) {
+struct AskedReport {
+  const ServedReport* report;
+  std::string_view key;
+
+  std::string_view argument() const { return key.substr(report->name.size()); }
+  bool is_allowed(Request& request) const {
+    const auto right = report->right(argument());
+    return !right || request.authorize(*right, AclResource::cluster());
+  }
+};
+
+// Returns the first of the named reports that take time.
+std::optional<AskedReport> report_asked_for(const Resource& resource, NodeId self) {
   if (ResourceType{resource.resource_type} != ResourceType::kBroker || !resource.configuration_keys ||
       resource.resource_name != std::to_string(raw(self)))
     return std::nullopt;
   for (const std::string_view key : *resource.configuration_keys) {
-    if (key == kLinksKey || key == kCutsKey || key.starts_with(kReachKey) || is_archive_key(key) ||
-        key.starts_with(kActivityKey))
-      return std::string(key);
+    for (const ServedReport& report : served_reports())
+      if (report.ask != nullptr && report.is_named_by(key)) return AskedReport{&report, key};
   }
   return std::nullopt;
 }
 
-// Returns false if the report needs more than DESCRIBE_CONFIGS, and the caller lacks that.
-bool may_have_report(Request& request, const std::string& key) {
-  if (is_change_of_archive(key)) return request.authorize(AclOperation::kAlter, AclResource::cluster());
-  return !shows_users_and_rules(key) || request.authorize(AclOperation::kDescribe, AclResource::cluster());
-}
-
-// Removes the resource that asks for such a report, and adds its result to `denied`.
+// Removes the resource that asks for a report without the right to it, and adds its result to `denied`.
 void take_denied_reports(Request& request, wire::DescribeConfigsRequest& message,
                          wire::DescribeConfigsResponse& denied) {
   std::erase_if(message.resources, [&](const Resource& resource) {
     const auto report = report_asked_for(resource, request.node().node_id);
-    if (!report || may_have_report(request, *report)) return false;
+    if (!report || report->is_allowed(request)) return false;
     denied.results.push_back({.error_code = wire::ErrorCode::kClusterAuthorizationFailed,
                               .error_message = "Cluster authorization failed.",
                               .resource_type = resource.resource_type,
                               .resource_name = resource.resource_name});
     return true;
   });
-}
-
-void audit_report(const Request& request, const std::string& key) {
-  if (!is_change_of_archive(key)) return;
-  const std::string question = security::shown(std::string_view(key).substr(kArchiveQuestionKey.size()));
-  AuditLog::note_changes(&request.caller(), request.client_id(), {"gave the archive the order " + question});
 }
 
 void describe_hold(const Hold& hold, const wire::DescribeConfigsRequest& message, wire::Arena& arena,
@@ -139,10 +129,12 @@ wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeCon
       control::describe_configs(*request.shard().image(), request.shard().values(), services.node.node_id,
                                 message, request.version(), request.arena());
   describe_hold(services.links.hold, message, request.arena(), response);
-  describe_access(request, message, response);
   describe_log_levels(message, services.node.node_id, request.arena(), response);
-  describe_health(services.node.problems, request.shard().values(), services.node.node_id,
-                  request.shard().image()->offset(), message, request.arena(), response);
+  for (const ServedReport& report : served_reports()) {
+    if (report.tell != nullptr && asks_for_report(message, report.name, services.node.node_id) &&
+        AskedReport{&report, report.name}.is_allowed(request))
+      add_report(report.name, report.tell(request.shard()), services.node.node_id, request.arena(), response);
+  }
   return response;
 }
 
@@ -151,32 +143,29 @@ wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeCon
 void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message) {
   auto denied = take_denied(request->access(), message, request->arena());
   take_denied_reports(*request, message, denied);
-  Services& services = request->services();
-  const NodeId self = services.node.node_id;
-  std::optional<std::string> report;
+  const NodeId self = request->node().node_id;
+  std::optional<AskedReport> asked;
   for (const Resource& resource : message.resources)
-    if (!report) report = report_asked_for(resource, self);
-  if (!report) return request->respond(joined(describe(*request, message), std::move(denied)));
-  audit_report(*request, *report);
+    if (!asked) asked = report_asked_for(resource, self);
+  if (!asked) return request->respond(joined(describe(*request, message), std::move(denied)));
+  const std::string argument(asked->argument());
+  if (asked->report->right(argument) == AclOperation::kAlter)
+    AuditLog::note_changes(&request->caller(), request->client_id(),
+                           {"gave the archive the order " + security::shown(argument)});
+  // A question about the activity is too long to repeat in each entry.
+  const std::string_view name = asked->report->name == reports::kActivity ? reports::kActivity : asked->key;
   Shard& here = request->shard();
-  const bool is_activity = report->starts_with(kActivityKey);  // its key is too long to repeat in each entry
   // The request must be released on its own shard, so the function passes it on without keeping it.
-  std::function<void(std::vector<std::string>)> answer =
-      [request = std::move(request), message, denied, self,
-       name = is_activity ? std::string(kActivityKey) : *report](std::vector<std::string> texts) mutable {
+  asked->report->ask(
+      here, argument,
+      [request = std::move(request), message, denied, self, name](reports::Parts parts) mutable {
         Shard& home = request->shard();
-        home.post([request = std::move(request), message, denied, self, name, texts = std::move(texts)] {
+        home.post([request = std::move(request), message, denied, self, name, parts = std::move(parts)] {
           auto response = describe(*request, message);
-          add_report(name, texts, self, response);
+          add_report(name, parts, self, request->arena(), response);
           request->respond(joined(std::move(response), denied));
         });
-      };
-  if (is_activity) return ask_activity(here, *report, std::move(answer));
-  if (*report == kCutsKey) return services.health.check_now(std::move(answer));
-  if (report->starts_with(kReachKey)) return try_to_reach(services.cluster, *report, std::move(answer));
-  if (*report != kLinksKey) return ask_archive(services.archive, *report, std::move(answer));
-  ask_links(services.links,
-            [answer = std::move(answer), self](const LinksReport& links) { answer(to_json(links, self)); });
+      });
 }
 
 wire::ListConfigResourcesResponse list_config_resources(Request& request,

@@ -11,14 +11,13 @@
 #include "tributary/archive/segment_object.h"
 #include "tributary/archive/span_reader.h"
 #include "tributary/archive/topic_manifest.h"
+#include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/control/describe_settings.h"
 
 namespace tributary::broker {
 
 namespace {
-
-using nlohmann::json;
 
 // Returns the time of the newest record in one of the partitions that have any, or 0. To ask for all of them
 // would take long.
@@ -36,18 +35,19 @@ Result<TimestampMs> stored_until(archive::ObjectStore& store, archive::Partition
   return 0;
 }
 
-json without_keys(const std::string& settings) {
-  json items = read_json(settings);
-  for (json& item : items) {
+reports::Parts without_keys(const std::string& settings) {
+  reports::List<> list;
+  for (nlohmann::json& item : read_json(settings)) {
     if (item.is_object()) item.erase(control::kUserKeys);
+    list.items.push_back({json_text(item)});
   }
-  return items;
+  return in_parts(std::move(list));
 }
 
 // Leaves out the folder of hourly files, and clusters whose brokers have only checked the store.
-Result<json> archiving_clusters(archive::ObjectStore& store) {
+Result<reports::Parts> archiving_clusters(archive::ObjectStore& store) {
   TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, ""));
-  json clusters = json::array();
+  reports::List<std::string> clusters;
   for (const std::string& name : names) {
     if (name == "hourly") continue;
     bool has_more = false;
@@ -56,28 +56,28 @@ Result<json> archiving_clusters(archive::ObjectStore& store) {
         return !object.key.starts_with(name + "/check-");
       });
     }));
-    if (has_more) clusters.push_back(name);
+    if (has_more) clusters.items.push_back(name);
   }
-  return clusters;
+  return in_parts(clusters);
 }
 
 Status add_span(archive::SpanReader& reader, const archive::RecordedEnds& recorded, int32_t partition,
-                json& items) {
+                std::vector<reports::SpanFinding>& items) {
   Status checked = reader.locate(recorded).and_then([&] { return reader.check_sizes(); });
   if (!checked && checked.error().code != Errc::kCorruption) return checked;
-  if (!checked) items.push_back({{"partition", partition}, {"damage", checked.error().message}});
+  if (!checked) items.push_back({.partition = partition, .damage = checked.error().message});
   for (const archive::OffsetRange& gap : reader.gaps())
-    items.push_back({{"partition", partition}, {"gap", {gap.from, gap.until}}});
-  if (reader.has_open_end()) items.push_back({{"partition", partition}, {"open_end", true}});
+    items.push_back({.partition = partition, .gap = reports::Range{gap.from, gap.until}});
+  if (reader.has_open_end()) items.push_back({.partition = partition, .open_end = true});
   const auto pieces = reader.timeline().pieces();
-  items.push_back({{"partition", partition},
-                   {"offsets", {reader.begin(), reader.end()}},
-                   {"latest_ms", pieces.empty() ? 0 : pieces.back().object.latest}});
+  items.push_back({.partition = partition,
+                   .offsets = reports::Range{reader.begin(), reader.end()},
+                   .latest = pieces.empty() ? 0 : pieces.back().object.latest});
   return {};
 }
 
 // The client asks again for the partitions that are left when the time is over.
-Result<json> spans_of(archive::ObjectStore& store, const std::vector<std::string>& parts) {
+Result<reports::Parts> spans_of(archive::ObjectStore& store, const std::vector<std::string>& parts) {
   constexpr std::chrono::seconds kTimeForSpans{2};
   const auto id = Uuid::parse(parts[2]);
   const auto first = parse_number<int32_t>(parts[3]), partitions = parse_number<int32_t>(parts[4]);
@@ -86,19 +86,19 @@ Result<json> spans_of(archive::ObjectStore& store, const std::vector<std::string
     return fail(Errc::kInvalidArgument, "expected CLUSTER/TOPIC/TOPIC-ID/FIRST/PARTITIONS/FROM/UNTIL");
   TRIBUTARY_ASSIGN(const auto recorded, archive::read_recorded_ends(store, parts[0]));
   const auto end = std::chrono::steady_clock::now() + kTimeForSpans;
-  json items = json::array();
+  reports::List<reports::SpanFinding> found;
   for (int32_t partition = *first; partition < *partitions; ++partition) {
     TRIBUTARY_ASSIGN(const auto address, archive::fullest_copy(store, {parts[0], parts[1], *id, partition}));
     archive::SpanReader reader(store, address, {*from, *until});
-    TRIBUTARY_TRY(add_span(reader, recorded, partition, items));
+    TRIBUTARY_TRY(add_span(reader, recorded, partition, found.items));
     if (std::chrono::steady_clock::now() >= end) break;
   }
-  return items;
+  return in_parts(found);
 }
 
 }  // namespace
 
-Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
+Result<reports::Parts> contents_of(archive::ObjectStore& store, const std::string& path) {
   constexpr size_t kPartsOfSpans = 7;
   if (path.empty()) return archiving_clusters(store);
   std::vector<std::string> parts;
@@ -106,27 +106,28 @@ Result<json> contents_of(archive::ObjectStore& store, const std::string& path) {
   if (parts.size() == kPartsOfSpans) return spans_of(store, parts);
   if (parts.size() == 1 || parts[1].empty()) {
     TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, path));
-    return json(names);
+    return in_parts(reports::List<std::string>{names});
   }
   const std::string &cluster = parts[0], name = path.substr(cluster.size() + 1);
-  if (name == "@settings") return archive::read_cluster(store, cluster).map(without_keys);
+  if (name == reports::kArchivedSettings) return archive::read_cluster(store, cluster).map(without_keys);
   TRIBUTARY_ASSIGN(const auto topics, archive::find_topic(store, cluster, name));
-  json found = json::array();
+  reports::List<reports::StoredTopic> found;
   for (const archive::ArchivedTopic& topic : topics) {
     TRIBUTARY_ASSIGN(const TimestampMs until, stored_until(store, {cluster, name, topic.id, 0}));
-    found.push_back({{"topic_id", topic.id.to_string()},
-                     {"written_ms", topic.written},
-                     {"deleted_ms", topic.deleted},
-                     {"stored_until_ms", until},
-                     {"has_manifest", topic.has_manifest},
-                     {"unfinished_copy_of", topic.manifest.is_restoring ? topic.manifest.restored_from : ""},
-                     {"damage", topic.damage},
-                     {"record", topic.manifest.record},
-                     {"layout", topic.manifest.layout},
-                     {"partitions", topic.manifest.partitions},
-                     {"configs", topic.manifest.configs}});
+    const archive::TopicManifest& manifest = topic.manifest;
+    found.items.push_back({.id = topic.id.to_string(),
+                           .partitions = manifest.partitions,
+                           .written = topic.written,
+                           .deleted = topic.deleted,
+                           .stored_until = until,
+                           .has_manifest = topic.has_manifest,
+                           .unfinished_copy_of = manifest.is_restoring ? manifest.restored_from : "",
+                           .damage = topic.damage,
+                           .record = manifest.record,
+                           .layout = manifest.layout,
+                           .configs = {manifest.configs.begin(), manifest.configs.end()}});
   }
-  return found;
+  return in_parts(found);
 }
 
 }  // namespace tributary::broker

@@ -13,57 +13,39 @@
 #include "tributary/archive/verification.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/formats/row_places.h"
+#include "tributary/reports/archive.h"
 
 namespace tributary::broker {
 
 namespace {
 
-using nlohmann::json;
+using reports::Parts;
+using reports::TakeParts;
 
 constexpr size_t kMostObjectsAsked = 16;
 constexpr std::chrono::milliseconds kRepairWait{5'000};  // the comparison goes on after the answer
 
-std::string text_field(const json& object, const char* name) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
-}
-
-int64_t number_field(const json& object, const char* name) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_number_integer() ? found->get<int64_t>() : -1;
-}
-
-json array_field(const json& object, const char* name) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_array() ? *found : json::array();
-}
-
-Result<archive::PartitionAddress> address_in(const json& object) {
-  const auto id = Uuid::parse(text_field(object, "topic_id"));
-  const int64_t partition = number_field(object, "partition");
-  const std::string topic = text_field(object, "topic");
-  if (!id || partition < 0 || partition > INT32_MAX || topic.empty() || topic.find('/') != std::string::npos)
+Result<archive::PartitionAddress> address_in(const reports::Address& named) {
+  if (named.topic_id.is_zero() || named.partition < 0 || named.topic.empty() ||
+      named.topic.find('/') != std::string::npos)
     return fail(Errc::kInvalidArgument, "the request names no partition");
-  return archive::PartitionAddress{text_field(object, "cluster"), topic, *id,
-                                   static_cast<int32_t>(partition)};
+  return archive::PartitionAddress{named.cluster, named.topic, named.topic_id, named.partition};
 }
-
-ReportParts as_rows(const json& rows) { return in_parts(json::object(), "items", rows); }
 
 // ---- what the broker knows
 
-void answer_check(Shard& shard, const json&, const TakeReport& done) {
+void answer_check(Shard& shard, const std::string&, const TakeParts& done) {
   const auto& service = shard.archive().service();
   service.store_watch->check([&service, done](const std::vector<archive::CheckedAbility>& checked) {
-    json rows = json::array();
-    for (const auto& one : checked) rows.push_back(json::array({name_of(one.ability), one.fault}));
-    done(in_parts({{"store", service.store->name()}}, "items", rows));
+    reports::StoreCheck check{{}, service.store->name()};
+    for (const auto& one : checked) check.items.push_back({std::string(name_of(one.ability)), one.fault});
+    done(in_parts(check));
   });
 }
 
-void answer_chosen(Shard& shard, const json&, const TakeReport& done) {
+void answer_chosen(Shard& shard, const std::string&, const TakeParts& done) {
   const control::Image& image = *shard.image();
-  json rows = json::array();
+  reports::List<reports::ChosenTopic> chosen;
   image.for_each_topic([&](const control::TopicPtr& topic) {
     // To resolve the settings of thousands of topics would hold up the shard.
     const control::ConfigMap* own = image.find_config(control::ResourceType::kTopic, topic->name);
@@ -72,73 +54,70 @@ void answer_chosen(Shard& shard, const json&, const TakeReport& done) {
             ? control::resolve_log_config(image, shard.values(), shard.node().node_id, topic->name)
             : storage::LogConfig{};
     if (shard.archive().is_uploaded(topic->name, config))
-      rows.push_back(json::array({topic->name, topic->id.to_string(), topic->partitions.size()}));
+      chosen.items.push_back({topic->name, topic->id, static_cast<int32_t>(topic->partitions.size())});
   });
-  done(as_rows(rows));
+  done(in_parts(std::move(chosen)));
 }
 
-void answer_partitions(Shard& shard, const json&, const TakeReport& done) {
+void answer_partitions(Shard& shard, const std::string&, const TakeParts& done) {
   auto& service = shard.archive().service();
   gather_archive_lags(service, [&service, done](const std::vector<ArchiveLag>& lags) {
-    json rows = json::array();
+    reports::List<reports::LeaderLog> logs;
     for (const ArchiveLag& lag : lags) {
       if (lag.archived < 0) continue;
-      rows.push_back(
-          json::array({lag.topic_id.to_string(), lag.partition, lag.expected.from, lag.expected.until,
-                       lag.log_end, lag.records(), is_late(service, lag), lag.log_start}));
+      logs.items.push_back({lag.topic_id,
+                            lag.partition,
+                            {lag.expected.from, lag.expected.until},
+                            lag.log_end,
+                            lag.records(),
+                            is_late(service, lag),
+                            lag.log_start});
     }
-    done(as_rows(rows));
+    done(in_parts(std::move(logs)));
   });
 }
 
-void answer_repair(Shard& shard, const json& question, const TakeReport& done) {
-  std::vector<Uuid> topics;
-  for (const json& text : array_field(question, "topic_ids")) {
-    const auto id = Uuid::parse(text.is_string() ? text.get<std::string>() : "");
-    if (id && shard.image()->find_topic(*id)) topics.push_back(*id);
-  }
+void answer_repair(Shard& shard, const std::string& question, const TakeParts& done) {
+  std::vector<Uuid> topics = reports::kRepair.read(question).ids;
+  std::erase_if(topics, [&](const Uuid& id) { return !shard.image()->find_topic(id); });
   shard.archive().service().damaged_objects->read_again();
-  const std::function<void()> answer = [done] { done(as_rows(json::array())); };
+  const std::function<void()> answer = [done] { done(in_parts(reports::List<>{})); };
   shard.archive().service().verifier->verify(
       topics, [&shard, once = within(shard, kRepairWait, answer)] { shard.post(once); });
 }
 
-void answer_hourly(Shard& shard, const json&, const TakeReport& done) {
-  json rows = json::array();
+void answer_hourly(Shard& shard, const std::string&, const TakeParts& done) {
+  std::vector<std::string> topics;
   shard.image()->for_each_topic([&](const control::TopicPtr& topic) {
-    if (shard.archive().is_hourly(topic->name)) rows.push_back(topic->name);
+    if (shard.archive().is_hourly(topic->name)) topics.push_back(topic->name);
   });
   const auto& writer = shard.archive().service().hourly_writer;
-  if (!writer) return done(as_rows(json::array()));
+  if (!writer) return done(in_parts(reports::HourlyTopics{}));
   const archive::HourlyTarget& target = writer->target();
-  done(in_parts({{"folder", target.folder},
-                 {"zone", target.options.zone.name()},
-                 {"is_in_bucket", target.is_in_bucket()}},
-                "items", rows));
+  done(in_parts(
+      reports::HourlyTopics{{topics}, target.folder, target.options.zone.name(), target.is_in_bucket()}));
 }
 
 // ---- what the store knows
 
-Result<ReportParts> tell_filed(ArchiveService& service, const json& question) {
-  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(question));
+Result<Parts> tell_filed(ArchiveService& service, const std::string& question) {
+  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(reports::kFiled.read(question)));
   TRIBUTARY_ASSIGN(const auto last, archive::last_decision(*service.store, address));
   const Offset until = !last ? 0 : last->is_done ? last->until : last->from;
-  return in_parts({{"until", until}, {"epoch", last ? raw(last->epoch) : 0}}, "items", json::array());
+  return in_parts(reports::Filed{{}, until, last ? raw(last->epoch) : 0});
 }
 
 // A file that cannot be decoded is no fault of the request.
-Result<ReportParts> tell_rows(ArchiveService& service, const json& question) {
+Result<Parts> tell_rows(ArchiveService& service, const std::string& question) {
   constexpr size_t kNumbersInItem = 600, kMostRows = 1 << 21, kMostMemory = 256 << 20;
-  const std::string key = text_field(question, "key");
-  const auto size = static_cast<uint64_t>(number_field(question, "size"));
-  if (!service.hourly_writer || !key.starts_with(service.hourly_writer->target().folder) ||
-      size > 4 * kMostMemory)
+  const reports::SomeRows asked = reports::kFileRows.read(question);
+  if (!service.hourly_writer || !asked.key.starts_with(service.hourly_writer->target().folder) ||
+      asked.size > 4 * kMostMemory)
     return fail(Errc::kInvalidArgument, "the request names no hourly file");
-  TRIBUTARY_ASSIGN(const auto file, archive::get_in_ranges(*service.store, key, size));
-  const int64_t partition = number_field(question, "partition");
-  const archive::OffsetRange wanted{number_field(question, "from"), number_field(question, "until")};
+  TRIBUTARY_ASSIGN(const auto file, archive::get_in_ranges(*service.store, asked.key, asked.size));
   std::map<int32_t, std::pair<Offset, Offset>> spans;
-  json items = json::array();
+  reports::FileRows rows;
+  auto& items = rows.items;
   size_t count = 0;
   std::array<uint64_t, 2> before{};
   const Status read = formats::read_row_places(file, kMostMemory, [&](const formats::RowPlace& row) {
@@ -146,69 +125,68 @@ Result<ReportParts> tell_rows(ArchiveService& service, const json& question) {
     auto& [first, last] = spans.try_emplace(row.partition, row.offset, row.offset).first->second;
     first = std::min(first, row.offset);
     last = std::max(last, row.offset);
-    if (row.partition != partition || row.offset < wanted.from || row.offset >= wanted.until) return;
+    if (row.partition != asked.partition || row.offset < asked.from || row.offset >= asked.until) return;
     if (++count > kMostRows) return;
-    if (items.empty() || items.back().size() == kNumbersInItem) items.push_back(json::array());
+    if (items.empty() || items.back().size() == kNumbersInItem) items.emplace_back();
     const std::array now{static_cast<uint64_t>(row.offset), static_cast<uint64_t>(row.timestamp)};
     for (size_t i = 0; i < now.size(); ++i) items.back().push_back(static_cast<int64_t>(now[i] - before[i]));
     before = now;
   });
   const bool is_too_much = spans.size() > kMostObjectsAsked || count > kMostRows;
   if (!read || is_too_much)
-    return in_parts({{"damage", read ? "it has too many partitions or rows" : read.error().message}}, "items",
-                    json::array());
-  return in_parts({{"spans", spans}}, "items", items);
+    return in_parts(
+        reports::FileRows{{}, read ? "it has too many partitions or rows" : read.error().message, {}});
+  for (const auto& [partition, span] : spans) rows.spans.push_back({partition, {span.first, span.second}});
+  return in_parts(std::move(rows));
 }
 
-Result<ReportParts> list_page(ArchiveService& service, const json& question) {
-  TRIBUTARY_ASSIGN(const archive::Listing page,
-                   service.store->list({text_field(question, "prefix"), text_field(question, "after"), ""}));
-  json rows = json::array();
-  for (const archive::Listing::Object& object : page.objects)
-    rows.push_back(json::array({object.key, object.size}));
-  return in_parts({{"next", page.next}}, "items", rows);
+Result<Parts> list_page(ArchiveService& service, const std::string& question) {
+  const reports::PageStart start = reports::kListObjects.read(question);
+  TRIBUTARY_ASSIGN(const archive::Listing listing, service.store->list({start.prefix, start.after, ""}));
+  reports::Page page{{}, listing.next};
+  for (const auto& [key, size] : listing.objects) page.items.push_back({key, size});
+  return in_parts(std::move(page));
 }
 
-Result<ReportParts> list_ends(ArchiveService& service, const json& question) {
-  TRIBUTARY_ASSIGN(const auto ends,
-                   archive::read_recorded_ends(*service.store, text_field(question, "cluster")));
-  json rows = json::array();
-  for (const auto& [key, recorded] : ends)
-    rows.push_back(json::array({key.first.to_string(), key.second, recorded.end.offset,
-                                raw(recorded.end.epoch), recorded.has_start_mark}));
-  return as_rows(rows);
+Result<Parts> list_ends(ArchiveService& service, const std::string& question) {
+  const std::string cluster = reports::kRecordedEnds.read(question).cluster;
+  TRIBUTARY_ASSIGN(const auto ends, archive::read_recorded_ends(*service.store, cluster));
+  reports::List<reports::RecordedEnd> list;
+  for (const auto& [key, one] : ends)
+    list.items.push_back({key.first, key.second, one.end.offset, raw(one.end.epoch), one.has_start_mark});
+  return in_parts(std::move(list));
 }
 
-Result<ReportParts> accept_gap(ArchiveService& service, const json& question) {
-  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(question));
-  const archive::OffsetRange gap{number_field(question, "from"), number_field(question, "until")};
+Result<Parts> accept_gap(ArchiveService& service, const std::string& question) {
+  const reports::Gap asked = reports::kAcceptGap.read(question);
+  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked.address));
+  const archive::OffsetRange gap{asked.from, asked.until};
   if (address.cluster_id != service.node.cluster_id || gap.from < 0 || gap.until <= gap.from)
     return fail(Errc::kInvalidArgument, "the request names no gap in the archive of this cluster");
   TRIBUTARY_TRY(archive::accept_gap(*service.store, address, gap));
   spdlog::warn("{}-{}: an operator has accepted that the archive lacks {}", address.topic, address.partition,
                archive::to_string(gap));
-  return as_rows(json::array());
+  return in_parts(reports::List<>{});
 }
 
-template <Result<ReportParts> (*ask)(ArchiveService&, const json&)>
-void answer_from_store(Shard& shard, const json& question, const TakeReport& done) {
+template <Result<Parts> (*ask)(ArchiveService&, const std::string&)>
+void answer_from_store(Shard& shard, const std::string& question, const TakeParts& done) {
   auto& service = shard.archive().service();
   service.cache->run([&service, question, done] {
     auto parts = ask(service, question);
-    done(parts ? std::move(*parts) : as_fault(parts.error().message));
+    done(parts ? std::move(*parts) : reports::as_fault(parts.error().message));
   });
 }
 
-Status check_object(ArchiveService& service, const json& asked) {
+Status check_object(ArchiveService& service, const reports::ObjectToRead& asked) {
   archive::ObjectStore& store = *service.store;
-  const std::string key = text_field(asked, "key");
-  if (!asked.contains("name"))
-    return archive::check_settings(store, key, !key.starts_with(service.node.cluster_id + "/"));
-  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked));
-  auto object = archive::SegmentObject::parse(text_field(asked, "name"));
+  if (!asked.name)
+    return archive::check_settings(store, asked.key, !asked.key.starts_with(service.node.cluster_id + "/"));
+  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked.address));
+  auto object = archive::SegmentObject::parse(*asked.name);
   if (!object) return fail(Errc::kInvalidArgument, "the request names no object");
-  object->size = static_cast<uint64_t>(std::max<int64_t>(number_field(asked, "size"), 0));
-  object->has_txn_index = number_field(asked, "txn_index") == 1;
+  object->size = asked.size;
+  object->has_txn_index = asked.has_txn_index == 1;
   Status checked = archive::check_records(store, address, *object);
   if (checked || checked.error().code != Errc::kCorruption) return checked;
   checked.error().message += "; put back a good copy, or else delete it";
@@ -218,20 +196,20 @@ Status check_object(ArchiveService& service, const json& asked) {
 }
 
 // The objects are read side by side. The shard collects the rows.
-void answer_read(Shard& shard, const json& question, const TakeReport& done) {
-  const json objects = array_field(question, "objects");
+void answer_read(Shard& shard, const std::string& question, const TakeParts& done) {
+  const auto objects = reports::kReadObjects.read(question).objects;
   if (objects.empty() || objects.size() > kMostObjectsAsked)
-    return done(as_fault(fmt::format("the request must name 1 to {} objects", kMostObjectsAsked)));
+    return done(reports::as_fault(fmt::format("the request must name 1 to {} objects", kMostObjectsAsked)));
   auto& service = shard.archive().service();
-  const auto rows = std::make_shared<json>(json::array());
-  for (const json& asked : objects) {
+  const auto rows = std::make_shared<reports::List<reports::ReadObject>>();
+  for (const reports::ObjectToRead& asked : objects) {
     service.cache->run([&shard, &service, asked, rows, count = objects.size(), done] {
       const Status checked = check_object(service, asked);
-      const json row = json::array({text_field(asked, "key"), checked ? "" : checked.error().message,
-                                    !checked && checked.error().code == Errc::kIo});
+      const reports::ReadObject row{asked.key, checked ? "" : checked.error().message,
+                                    !checked && checked.error().code == Errc::kIo};
       shard.post([rows, row, count, done] {
-        rows->push_back(row);
-        if (rows->size() == count) done(as_rows(*rows));
+        rows->items.push_back(row);
+        if (rows->items.size() == count) done(in_parts(*rows));
       });
     });
   }
@@ -239,32 +217,33 @@ void answer_read(Shard& shard, const json& question, const TakeReport& done) {
 
 struct Question {
   std::string_view name;
-  void (*answer)(Shard&, const json&, const TakeReport&);
+  void (*answer)(Shard&, const std::string&, const TakeParts&);
   bool writes = false;
 };
-constexpr Question kQuestions[] = {{"check", answer_check, true},
-                                   {"chosen", answer_chosen},
-                                   {"partitions", answer_partitions},
-                                   {"hourly", answer_hourly},
-                                   {"filed", answer_from_store<tell_filed>},
-                                   {"rows", answer_from_store<tell_rows>},
-                                   {"list", answer_from_store<list_page>},
-                                   {"read", answer_read},
-                                   {"ends", answer_from_store<list_ends>},
-                                   {"accept", answer_from_store<accept_gap>, true},
-                                   {"repair", answer_repair, true}};
+constexpr Question kQuestions[] = {{reports::kCheckStore.ask, answer_check, true},
+                                   {reports::kChosenTopics.ask, answer_chosen},
+                                   {reports::kLeaderLogs.ask, answer_partitions},
+                                   {reports::kHourlyTopics.ask, answer_hourly},
+                                   {reports::kFiled.ask, answer_from_store<tell_filed>},
+                                   {reports::kFileRows.ask, answer_from_store<tell_rows>},
+                                   {reports::kListObjects.ask, answer_from_store<list_page>},
+                                   {reports::kReadObjects.ask, answer_read},
+                                   {reports::kRecordedEnds.ask, answer_from_store<list_ends>},
+                                   {reports::kAcceptGap.ask, answer_from_store<accept_gap>, true},
+                                   {reports::kRepair.ask, answer_repair, true}};
 
 }  // namespace
 
-bool writes_to_store(const json& question) {
-  const auto* known = std::ranges::find(kQuestions, text_field(question, "ask"), &Question::name);
+bool writes_to_store(std::string_view question) {
+  const auto* known =
+      std::ranges::find(kQuestions, reports::understood<reports::Asking<>>(question).ask, &Question::name);
   return known != std::end(kQuestions) && known->writes;
 }
 
-void answer_question(Shard& shard, const json& question, const TakeReport& done) {
-  const auto* known = std::ranges::find(kQuestions, text_field(question, "ask"), &Question::name);
-  if (known == std::end(kQuestions))
-    return done(as_fault("this broker does not know the request; upgrade it"));
+void answer_question(Shard& shard, const std::string& question, const TakeParts& done) {
+  const auto* known =
+      std::ranges::find(kQuestions, reports::understood<reports::Asking<>>(question).ask, &Question::name);
+  if (known == std::end(kQuestions)) return done(reports::as_fault(reports::kUnknownQuestion));
   known->answer(shard, question, done);
 }
 

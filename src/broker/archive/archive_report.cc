@@ -19,14 +19,14 @@ constexpr std::chrono::milliseconds kStoreWait{8'000}, kStoreWaitStep{1'000};
 // broker. So this answers with the store's error if the report takes long while the store fails.
 class SlowReport : public std::enable_shared_from_this<SlowReport> {
  public:
-  SlowReport(Shard& shard, TakeReport done) : shard_(shard), done_(std::move(done)) {}
+  SlowReport(Shard& shard, reports::TakeParts done) : shard_(shard), done_(std::move(done)) {}
 
   void look_after(std::chrono::milliseconds delay) {
     timer_ = shard_.timers().after(delay, [self = shared_from_this()] { self->look(); });
   }
-  void answer(ReportParts parts) {
+  void answer(reports::Parts parts) {
     timer_.cancel();
-    if (const TakeReport done = std::exchange(done_, nullptr)) done(std::move(parts));
+    if (const reports::TakeParts done = std::exchange(done_, nullptr)) done(std::move(parts));
   }
 
  private:
@@ -34,21 +34,19 @@ class SlowReport : public std::enable_shared_from_this<SlowReport> {
     const archive::ObjectStore& store = *shard_.archive().service().store;
     const std::string delay = store.delay();
     if (delay.empty()) return look_after(kStoreWaitStep);
-    nlohmann::json fault =
-        read_json(as_fault(fmt::format("{} does not work: {}", store.name(), delay)).front());
-    fault["may_pass"] = true;  // so the client may ask again
-    answer({json_text(fault)});
+    answer(reports::as_fault(fmt::format("{} does not work: {}", store.name(), delay), true));
   }
 
   Shard& shard_;
-  TakeReport done_;
+  reports::TakeParts done_;
   net::TimerQueue::Handle timer_;
 };
 
 // Right after the start, the status waits a moment for the first check of the store.
-void report_status(Shard& shard, TakeReport done) {
+void report_status(Shard& shard, const std::string&, reports::TakeParts done) {
   auto& service = shard.archive().service();
-  const std::function<void()> report = [&service, done = std::make_shared<TakeReport>(std::move(done))] {
+  const std::function<void()> report = [&service,
+                                        done = std::make_shared<reports::TakeParts>(std::move(done))] {
     gather_archive_lags(service,
                         [&service, done](const auto& lags) { (*done)(archive_status(service, lags)); });
   };
@@ -57,46 +55,49 @@ void report_status(Shard& shard, TakeReport done) {
       [&shard, once = within(shard, kFirstCheckWait, report)](const auto&) { shard.post(once); });
 }
 
-void report_from_store(Shard& shard, const std::string& key, TakeReport done) {
-  auto& service = shard.archive().service();
+reports::TakeParts with_slow_report(Shard& shard, reports::TakeParts done) {
   const auto report = std::make_shared<SlowReport>(shard, std::move(done));
   report->look_after(kStoreWait);
-  TakeReport answer = [&shard, report](ReportParts parts) {
+  return [&shard, report](reports::Parts parts) {
     shard.post([report, parts = std::move(parts)]() mutable { report->answer(std::move(parts)); });
   };
-  if (key.starts_with(kArchiveQuestionKey))
-    return answer_question(shard, read_json(key.substr(kArchiveQuestionKey.size())), answer);
-  service.cache->run([&service, key, answer = std::move(answer)] {
-    const auto contents = contents_of(*service.store, key.substr(kArchiveContentsKey.size()));
-    answer(contents ? in_parts(nlohmann::json::object(), "items", *contents)
-                    : as_fault(contents.error().message));
+}
+
+void report_contents(Shard& shard, const std::string& path, reports::TakeParts done) {
+  auto& service = shard.archive().service();
+  service.cache->run([&service, path, answer = with_slow_report(shard, std::move(done))] {
+    const auto contents = contents_of(*service.store, path);
+    answer(contents ? *contents : reports::as_fault(contents.error().message));
+  });
+}
+
+void report_answer(Shard& shard, const std::string& question, reports::TakeParts done) {
+  answer_question(shard, question, with_slow_report(shard, std::move(done)));
+}
+
+void on_first_shard(Shard& here, decltype(report_status)* report, std::string_view argument,
+                    reports::TakeParts done) {
+  if (!here.archive().service().archiver)
+    return done(
+        reports::as_fault(fmt::format("there is no archive; set {}", config::kAnyArchiveStoreSetting)));
+  Shard& shard = *here.node().shards[0];
+  shard.post([&shard, report, argument = std::string(argument), done = std::move(done)]() mutable {
+    report(shard, argument, std::move(done));
   });
 }
 
 }  // namespace
 
-bool is_archive_key(std::string_view key) {
-  return key == kArchiveStatusKey || key.starts_with(kArchiveContentsKey) ||
-         key.starts_with(kArchiveQuestionKey);
+void ask_archive_status(Shard& shard, std::string_view, reports::TakeParts done) {
+  on_first_shard(shard, report_status, {}, std::move(done));
 }
 
-bool is_change_of_archive(std::string_view key) {
-  return key.starts_with(kArchiveQuestionKey) &&
-         writes_to_store(read_json(key.substr(kArchiveQuestionKey.size())));
+void ask_archive_contents(Shard& shard, std::string_view path, reports::TakeParts done) {
+  on_first_shard(shard, report_contents, path, std::move(done));
 }
 
-bool shows_users_and_rules(std::string_view key) {
-  return key.starts_with(kArchiveContentsKey) && key.find("@settings") != std::string_view::npos;
-}
-
-void ask_archive(ArchiveService& service, std::string key, TakeReport done) {
-  if (!service.archiver)
-    return done(as_fault(fmt::format("there is no archive; set {}", config::kAnyArchiveStoreSetting)));
-  Shard& shard = *service.node.shards[0];
-  shard.post([&shard, key = std::move(key), done = std::move(done)]() mutable {
-    key == kArchiveStatusKey ? report_status(shard, std::move(done))
-                             : report_from_store(shard, key, std::move(done));
-  });
+void ask_archive_question(Shard& shard, std::string_view question, reports::TakeParts done) {
+  on_first_shard(shard, report_answer, question, std::move(done));
 }
 
 }  // namespace tributary::broker

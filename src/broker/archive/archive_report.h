@@ -1,28 +1,12 @@
-// Answers what the operator's tool asks about the archive. It asks for a broker's configuration, with one of
-// these names.
+// Serves the reports of tributary/reports/archive.h. Each function calls `done` once, on any thread.
 #pragma once
-#include <string>
-#include <string_view>
-
-#include "archive/report_parts.h"
+#include "shard/shard.h"
+#include "tributary/reports/report.h"
 
 namespace tributary::broker {
 
-class ArchiveService;
-
-// The state of the archive on this broker.
-inline constexpr std::string_view kArchiveStatusKey = "tributary.archive.status";
-// What the store has. A path follows: "" for clusters, CLUSTER/ for its topics, CLUSTER/TOPIC for one of
-// them, CLUSTER/@settings for what archive/cluster_manifest.h describes.
-inline constexpr std::string_view kArchiveContentsKey = "tributary.archive.contents/";
-// A step of `tributary archive check` or `verify`. JSON follows (archive/archive_questions.h).
-inline constexpr std::string_view kArchiveQuestionKey = "tributary.archive.ask/";
-
-bool is_archive_key(std::string_view key);
-// Returns true for a question that writes to the store.
-bool is_change_of_archive(std::string_view key);
-bool shows_users_and_rules(std::string_view key);
-// Calls `done` once, on any thread.
-void ask_archive(ArchiveService& service, std::string key, TakeReport done);
+void ask_archive_status(Shard& shard, std::string_view, reports::TakeParts done);
+void ask_archive_contents(Shard& shard, std::string_view path, reports::TakeParts done);
+void ask_archive_question(Shard& shard, std::string_view question, reports::TakeParts done);
 
 }  // namespace tributary::broker

@@ -17,33 +17,22 @@ namespace tributary::broker {
 
 namespace {
 
-using nlohmann::json;
-
 constexpr int64_t kUploadAllowanceMs = 30'000;
 constexpr size_t kShownOfKind = 5;
 constexpr size_t kShownOfProblem = 1'500;
 constexpr std::string_view kLate = "late", kDelay = "delay";
 
-// What is known of a topic's partitions that are led here.
-struct TopicLag {
-  int64_t partitions = 0, index_sum = 0, unknown = 0, records = 0, bytes = 0, ms = 0;
-  std::optional<TimestampMs> hourly_complete;  // hourly files have all earlier records
-
-  void add(const ArchiveLag& lag) {
-    ++partitions;
-    index_sum += lag.partition;
-    unknown += lag.archived < 0;
-    records += lag.records();
-    bytes += static_cast<int64_t>(lag.bytes);
-    ms = std::max(ms, lag.ms);
-  }
-};
-
-std::map<std::string, TopicLag> by_topic(const ArchiveService& service, const std::vector<ArchiveLag>& lags) {
-  std::map<std::string, TopicLag> topics;
+TopicLags by_topic(const ArchiveService& service, const std::vector<ArchiveLag>& lags) {
+  TopicLags topics;
   for (const ArchiveLag& lag : lags) {
-    TopicLag& topic = topics[lag.topic];
-    topic.add(lag);
+    reports::ArchiveTopicLag& topic = topics[lag.topic];
+    topic.topic = lag.topic;
+    ++topic.partitions;
+    topic.index_sum += lag.partition;
+    topic.unknown += lag.archived < 0;
+    topic.lag += lag.records();
+    topic.lag_bytes += static_cast<int64_t>(lag.bytes);
+    topic.lag_seconds = std::max(topic.lag_seconds, static_cast<double>(lag.ms) / 1000);
     if (lag.is_hourly)
       topic.hourly_complete =
           std::min(topic.hourly_complete.value_or(INT64_MAX), service.hourly_writer->complete_until(lag));
@@ -87,15 +76,15 @@ std::map<std::string_view, std::vector<std::string>> problems_of(const ArchiveSe
 }
 
 // An outage can give every partition the same problem.
-json shown_problems(const ArchiveService& service, const std::vector<ArchiveLag>& lags) {
-  json shown = json::array();
+std::vector<reports::ArchiveProblem> shown_problems(const ArchiveService& service,
+                                                    const std::vector<ArchiveLag>& lags) {
+  std::vector<reports::ArchiveProblem> shown;
   for (const auto& [kind, texts] : problems_of(service, lags)) {
     for (size_t i = 0; i < std::min(texts.size(), kShownOfKind); ++i)
-      shown.push_back({{"kind", kind}, {"reason", texts[i].substr(0, kShownOfProblem)}});
+      shown.push_back({std::string(kind), texts[i].substr(0, kShownOfProblem)});
     if (texts.size() > kShownOfKind)
-      shown.push_back({{"kind", kind},
-                       {"reason", fmt::format("and {} more problems of the kind {}",
-                                              texts.size() - kShownOfKind, kind)}});
+      shown.push_back({std::string(kind), fmt::format("and {} more problems of the kind {}",
+                                                      texts.size() - kShownOfKind, kind)});
   }
   return shown;
 }
@@ -142,29 +131,24 @@ void gather_archive_lags(ArchiveService& service, TakeLags take) {
   gather_lags_from(0, service, {}, std::move(take));
 }
 
-ReportParts archive_status(ArchiveService& service, const std::vector<ArchiveLag>& lags) {
-  json topics = json::array();
-  for (const auto& [topic, lag] : by_topic(service, lags)) {
-    topics.push_back({{"topic", topic},
-                      {"partitions", lag.partitions},
-                      {"index_sum", lag.index_sum},
-                      {"unknown", lag.unknown},
-                      {"lag", lag.records},
-                      {"lag_bytes", lag.bytes},
-                      {"lag_seconds", static_cast<double>(lag.ms) / 1000}});
-  }
+reports::Parts archive_status(ArchiveService& service, const std::vector<ArchiveLag>& lags) {
+  TopicLags topics = by_topic(service, lags);
   add_hourly_progress(service, lags, topics);
-  const json problems = shown_problems(service, lags);
-  // Earlier versions of the tool know only "fault".
-  const json head{{"broker", raw(service.node.node_id)},
-                  {"cluster_id", service.node.cluster_id},
-                  {"store", service.store->name()},
-                  {"fault", problems.empty() ? json("") : problems.front()["reason"]},
-                  {"last_uploads", service.last_uploads->pending()},
-                  {"stored_bytes", service.archiver->stored_bytes()},
-                  {"stored_objects", service.archiver->stored_objects()}};
-  ReportParts parts = in_parts(head, "topics", topics);
-  if (!problems.empty()) std::ranges::move(in_parts(head, "problems", problems), std::back_inserter(parts));
+  auto problems = shown_problems(service, lags);
+  reports::ArchiveStatus status{raw(service.node.node_id),
+                                service.node.cluster_id,
+                                service.store->name(),
+                                problems.empty() ? "" : problems.front().reason,
+                                service.last_uploads->pending(),
+                                service.archiver->stored_bytes(),
+                                service.archiver->stored_objects(),
+                                {},
+                                {}};
+  for (auto& [name, topic] : topics) status.topics.push_back(std::move(topic));
+  reports::Parts parts = in_parts(status, status.topics);
+  status.problems = std::move(problems);
+  if (!status.problems.empty())
+    std::ranges::move(in_parts(status, status.problems), std::back_inserter(parts));
   return parts;
 }
 
@@ -214,9 +198,9 @@ void collect_archive(MetricSink& sink, const ArchiveService& service, const std:
   const TimestampMs begun = service.hourly_writer->begun(), now = service.node.clock.wall_ms();
   for (const auto& [topic, sums] : by_topic(service, lags)) {
     sink.gauge("kafka_server_brokertopicmetrics_remotecopylagbytes", "Bytes that are not in the archive yet.",
-               {{"topic", topic}}, static_cast<double>(sums.bytes));
+               {{"topic", topic}}, static_cast<double>(sums.lag_bytes));
     sink.gauge("tributary_archive_lag_seconds", "How long the oldest records have waited for the archive.",
-               {{"topic", topic}}, static_cast<double>(sums.ms) / 1000);
+               {{"topic", topic}}, sums.lag_seconds);
     if (sums.hourly_complete)
       sink.gauge("tributary_archive_hourly_lag_seconds",
                  "Age of the oldest records that are not in hourly files.", {{"topic", topic}},

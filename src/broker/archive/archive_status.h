@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "archive/archive_place.h"
-#include "archive/report_parts.h"
 #include "tributary/base/metrics.h"
+#include "tributary/reports/archive.h"
 
 namespace tributary::broker {
 
@@ -17,7 +17,7 @@ std::vector<ArchiveLag> archive_lags(ArchiveService& service);
 using TakeLags = std::function<void(const std::vector<ArchiveLag>&)>;
 void gather_archive_lags(ArchiveService& service, TakeLags take);
 
-ReportParts archive_status(ArchiveService& service, const std::vector<ArchiveLag>& lags);
+reports::Parts archive_status(ArchiveService& service, const std::vector<ArchiveLag>& lags);
 
 // Returns whether records have waited for longer than the manual promises.
 bool is_late(const ArchiveService& service, const ArchiveLag& lag);

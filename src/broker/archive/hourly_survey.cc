@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <future>
 
-#include "archive/archive_report.h"
 #include "archive/hourly_writer.h"
 #include "links/shard_links.h"
 #include "shard/endpoint.h"
@@ -16,8 +15,6 @@ namespace {
 using archive::HourlyProgress;
 
 constexpr int64_t kSurveyTimeoutMs = 10'000;
-constexpr const char *kCompleteField = "hourly_complete_ms", *kArchivedField = "archived_until_ms",
-                     *kWaitingField = "hourly_oldest_waiting_ms", *kNotesField = "hourly_notes_version";
 
 void merge_progress(HourlyProgress& all, const HourlyProgress& part) {
   all.complete = std::min(all.complete, part.complete);
@@ -27,18 +24,9 @@ void merge_progress(HourlyProgress& all, const HourlyProgress& part) {
   all.all_take_notes = all.all_take_notes && part.all_take_notes;
 }
 
-int64_t reported_number(const nlohmann::json& topic, const char* name, int64_t otherwise) {
-  const auto found = topic.find(name);
-  return found != topic.end() && found->is_number_integer() ? found->get<int64_t>() : otherwise;
-}
-
-void add_reported_topics(std::string_view part, std::map<std::string, nlohmann::json>& report) {
-  const nlohmann::json status = read_json(part);
-  if (!status.is_object() || !status.contains("topics")) return;
-  for (const auto& topic : status["topics"]) {
-    if (topic.is_object() && topic.contains("topic") && topic["topic"].is_string())
-      report[topic["topic"]] = topic;
-  }
+void add_reported_topics(std::string_view part, TopicLags& report) {
+  for (const auto& topic : reports::understood<reports::ArchiveStatus>(part).topics)
+    report[topic.topic] = topic;
 }
 
 // The partitions of a topic that one broker leads.
@@ -47,37 +35,32 @@ struct LedShare {
 };
 
 // A partition that is just between two leaders can be missing in both reports.
-Result<HourlyProgress> progress_in(const std::map<std::string, nlohmann::json>& report,
-                                   const std::string& name, const LedShare& share) {
+Result<HourlyProgress> progress_in(const TopicLags& report, const std::string& name, const LedShare& share) {
   const auto found = report.find(name);
-  if (found == report.end() || !found->second.contains(kCompleteField))
+  if (found == report.end() || !found->second.hourly_complete)
     return fail(Errc::kNotFound,
                 "it makes no hourly files of this topic; check its tributary.archive.hourly.topics");
-  const nlohmann::json& topic = found->second;
-  if (reported_number(topic, "partitions", 0) != share.partitions ||
-      reported_number(topic, "index_sum", 0) != share.index_sum)
+  const reports::ArchiveTopicLag& topic = found->second;
+  if (topic.partitions != share.partitions || topic.index_sum != share.index_sum)
     return fail(Errc::kNotFound, "it does not lead the partitions that the metadata gives it");
-  return HourlyProgress{
-      reported_number(topic, kCompleteField, 0), reported_number(topic, kArchivedField, INT64_MAX),
-      reported_number(topic, kWaitingField, INT64_MAX),
-      static_cast<uint64_t>(reported_number(topic, kNotesField, 0)), topic.contains(kNotesField)};
+  return HourlyProgress{*topic.hourly_complete, topic.archived_until, topic.oldest_waiting,
+                        static_cast<uint64_t>(topic.notes_version.value_or(0)),
+                        topic.notes_version.has_value()};
 }
 
 }  // namespace
 
 void add_hourly_progress(const ArchiveService& service, const std::vector<ArchiveLag>& lags,
-                         nlohmann::json& topics) {
+                         TopicLags& topics) {
   std::map<std::string, HourlyProgress> by_name;
   for (const ArchiveLag& lag : lags)
     if (lag.is_hourly) merge_progress(by_name[lag.topic], service.hourly_writer->progress_of(lag));
-  for (nlohmann::json& topic : topics) {
-    const auto found = by_name.find(topic["topic"]);
-    if (found == by_name.end()) continue;
-    const HourlyProgress& progress = found->second;
-    topic[kCompleteField] = progress.complete;
-    topic[kArchivedField] = progress.archived;
-    topic[kWaitingField] = progress.oldest_waiting;
-    topic[kNotesField] = static_cast<int64_t>(progress.notes_version);
+  for (const auto& [name, progress] : by_name) {
+    reports::ArchiveTopicLag& topic = topics[name];
+    topic.hourly_complete = progress.complete;
+    topic.archived_until = progress.archived;
+    topic.oldest_waiting = progress.oldest_waiting;
+    topic.notes_version = static_cast<int64_t>(progress.notes_version);
   }
 }
 
@@ -97,7 +80,7 @@ void HourlySurvey::stop() {
 
 std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& image,
                                                       const std::vector<control::TopicPtr>& topics) {
-  std::map<NodeId, Result<Report>> reports;
+  std::map<NodeId, Result<TopicLags>> reports;
   const auto progress_of = [&](const control::TopicImage& topic) -> Result<HourlyProgress> {
     std::map<NodeId, LedShare> shares;
     for (size_t index = 0; index < topic.partitions.size(); ++index) {
@@ -109,7 +92,7 @@ std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& imag
     HourlyProgress all;
     for (const auto& [leader, share] : shares) {
       if (!reports.contains(leader)) reports.emplace(leader, ask_broker(image, leader));
-      const Result<Report>& report = reports.at(leader);
+      const Result<TopicLags>& report = reports.at(leader);
       const auto part =
           report ? progress_in(*report, topic.name, share) : tl::unexpected<Error>(report.error());
       if (!part)
@@ -124,7 +107,7 @@ std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& imag
   return answers;
 }
 
-Result<HourlySurvey::Report> HourlySurvey::ask_broker(const control::Image& image, NodeId id) {
+Result<TopicLags> HourlySurvey::ask_broker(const control::Image& image, NodeId id) {
   const auto broker = image.find_broker(id);
   const control::EndpointImage* address =
       broker ? endpoint_on(*broker, node_.inter_broker_listener) : nullptr;
@@ -132,12 +115,12 @@ Result<HourlySurvey::Report> HourlySurvey::ask_broker(const control::Image& imag
   const std::string name = std::to_string(raw(id));
   wire::DescribeConfigsRequest request;
   request.resources.push_back(
-      {static_cast<int8_t>(control::ResourceType::kBroker), name, {{kArchiveStatusKey}}, {}});
-  std::promise<Result<Report>> answered;
+      {static_cast<int8_t>(control::ResourceType::kBroker), name, {{reports::kArchiveStatus}}, {}});
+  std::promise<Result<TopicLags>> answered;
   const auto take = [&](const wire::DescribeConfigsResponse* response) {
     if (response == nullptr)
       return answered.set_value(fail(Errc::kIo, "it does not answer: " + channel_->fault()));
-    Report report;
+    TopicLags report;
     for (const auto& result : response->results)
       for (const auto& entry : result.configs) add_reported_topics(entry.value.value_or(""), report);
     answered.set_value(std::move(report));

@@ -9,14 +9,16 @@
 #include "archive/archive_service.h"
 #include "archive/shard_archive.h"
 #include "tributary/archive/hour_marks.h"
-#include "tributary/base/json.h"
 #include "tributary/net/peer_channel.h"
+#include "tributary/reports/archive.h"
 
 namespace tributary::broker {
 
+using TopicLags = std::map<std::string, reports::ArchiveTopicLag>;
+
 // Adds what a survey needs to the topics of this broker's report.
 void add_hourly_progress(const ArchiveService& service, const std::vector<ArchiveLag>& lags,
-                         nlohmann::json& topics);
+                         TopicLags& topics);
 
 // Returns whether records of the topic are still coming from the archive.
 bool is_being_restored(Shard& shard, const control::TopicImage& topic);
@@ -32,8 +34,7 @@ class HourlySurvey {
                                                    const std::vector<control::TopicPtr>& topics);
 
  private:
-  using Report = std::map<std::string, nlohmann::json>;  // by topic
-  Result<Report> ask_broker(const control::Image& image, NodeId id);
+  Result<TopicLags> ask_broker(const control::Image& image, NodeId id);
 
   ArchiveService& service_;
   Node& node_ = service_.node;

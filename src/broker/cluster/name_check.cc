@@ -12,6 +12,7 @@
 #include "tributary/base/countdown.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/net/reachability.h"
+#include "tributary/reports/node.h"
 #include "tributary/wire/messages/describe_configs.h"
 
 namespace tributary::broker {
@@ -19,8 +20,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kReachPatience{1000};
 constexpr int64_t kReachAnswerMs = 2500;
-constexpr const char* kReached = "yes";
-constexpr const char* kNotReached = "no";
 
 const control::EndpointImage* own_peer_endpoint(const ClusterService& cluster) {
   const auto& endpoints = cluster.member->endpoints();
@@ -33,7 +32,7 @@ const control::EndpointImage* own_peer_endpoint(const ClusterService& cluster) {
 class ReachRound : public std::enable_shared_from_this<ReachRound> {
  public:
   explicit ReachRound(ClusterService& cluster)
-      : cluster_(cluster), key_(fmt::format("{}{}", kReachKey, raw(cluster.node.node_id))) {}
+      : cluster_(cluster), key_(fmt::format("{}{}", reports::kReach, raw(cluster.node.node_id))) {}
 
   std::future<std::set<int32_t>> objectors() { return result_.get_future(); }
 
@@ -68,7 +67,9 @@ class ReachRound : public std::enable_shared_from_this<ReachRound> {
   }
 
   bool objects(const wire::DescribeConfigsResponse& answer) const {
-    const auto is_no = [&](const auto& entry) { return entry.name == key_ && entry.value == kNotReached; };
+    const auto is_no = [&](const auto& entry) {
+      return entry.name == key_ && entry.value == reports::kNotReached;
+    };
     return !answer.results.empty() && std::ranges::any_of(answer.results.front().configs, is_no);
   }
 
@@ -110,17 +111,18 @@ std::string why_unreached(ClusterService& cluster) {
                      fmt::join(objectors, ", "));
 }
 
-void try_to_reach(ClusterService& cluster, std::string_view key,
+void try_to_reach(ClusterService& cluster, std::string_view broker_id,
                   std::function<void(std::vector<std::string>)> done) {
-  const NodeId id{parse_number<int32_t>(key.substr(kReachKey.size())).value_or(raw(kNoNode))};
+  const NodeId id{parse_number<int32_t>(broker_id).value_or(raw(kNoNode))};
   net::post(cluster.node.control, [&cluster, id, done = std::move(done)]() mutable {
     const auto broker = cluster.member->image()->find_broker(id);
     const auto* at = broker ? endpoint_on(*broker, cluster.node.inter_broker_listener) : nullptr;
-    if (at == nullptr) return done({kNotReached});
-    net::check_connection(cluster.node.control, {"", at->host, at->port}, kReachPatience,
-                          [done = std::move(done)](net::Reach reach) {
-                            done({reach == net::Reach::kConnected ? kReached : kNotReached});
-                          });
+    if (at == nullptr) return done({reports::kNotReached});
+    net::check_connection(
+        cluster.node.control, {"", at->host, at->port}, kReachPatience,
+        [done = std::move(done)](net::Reach reach) {
+          done({reach == net::Reach::kConnected ? reports::kReached : reports::kNotReached});
+        });
   });
 }
 

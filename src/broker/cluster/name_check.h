@@ -12,8 +12,6 @@ namespace tributary::broker {
 
 // The problem of a starting broker that others do not reach.
 inline constexpr std::string_view kUnreached = "unreached";
-// Followed by the id of a broker. Brokers ask each other for their configuration with this name.
-inline constexpr std::string_view kReachKey = "tributary.reach.";
 
 // True if other brokers depend on DNS to reach this one. Any thread.
 bool advertises_a_name(const ClusterService& cluster);
@@ -22,8 +20,8 @@ bool advertises_a_name(const ClusterService& cluster);
 // Brokers that are silent or do not know the question have no say. Not on the control thread.
 std::string why_unreached(ClusterService& cluster);
 
-// Connects to the broker that `key` names. `done` gets the answer on the control thread. Any thread.
-void try_to_reach(ClusterService& cluster, std::string_view key,
+// Connects to the broker with this id. `done` gets the answer on the control thread. Any thread.
+void try_to_reach(ClusterService& cluster, std::string_view broker_id,
                   std::function<void(std::vector<std::string>)> done);
 
 }  // namespace tributary::broker

@@ -222,12 +222,14 @@ void describe_configs(QuorumNode& node, const AskedPtr& asked) {
     const config::Values& values = node.active_controller().values();
     auto response = control::describe_configs(image ? *image : control::Image{}, values, self, request,
                                               asked->version, asked->arena);
-    describe_health(asked->service->node.problems, values, self, image ? image->offset() : -1, request,
-                    asked->arena, response);
-    add_report(kCutsKey, cuts, self, response);
+    if (asks_for_report(request, reports::kHealth, self))
+      add_report(reports::kHealth,
+                 health_report(asked->service->node.problems, values, image ? image->offset() : -1), self,
+                 asked->arena, response);
+    add_report(reports::kCuts, cuts, self, asked->arena, response);
     respond(*asked, joined(std::move(response), denied));
   };
-  if (!asks_for_report(*message, kCutsKey, self)) return answer({});
+  if (!asks_for_report(*message, reports::kCuts, self)) return answer({});
   asked->service->health.check_now(answer);
 }
 

@@ -7,7 +7,6 @@
 #include "security/node_security.h"
 #include "shard/access_control.h"
 #include "shard/health_report.h"
-#include "tributary/base/json.h"
 #include "tributary/net/reachability.h"
 #include "tributary/security/rule_text.h"
 
@@ -56,10 +55,8 @@ HealthProblem refusal_problem(NodeId self, PeerId id, const ProbedPeer& peer) {
 }
 
 std::string cut_json(PeerId id, const Endpoint& address, std::string_view cause) {
-  return json_text(nlohmann::json{{"node", raw(id.node)},
-                                  {"role", id.role()},
-                                  {"address", join_address(address.host, address.port)},
-                                  {"cause", cause}});
+  return to_text(reports::Cut{raw(id.node), std::string(id.role()), join_address(address.host, address.port),
+                              std::string(cause)});
 }
 
 }  // namespace

@@ -11,9 +11,6 @@
 
 namespace tributary::broker {
 
-// Clients begin a round by asking a broker or a controller for its configuration with this name.
-inline constexpr std::string_view kCutsKey = "tributary.cuts";
-
 class NodeChecks {
  public:
   using Done = std::function<void(std::vector<std::string>)>;
@@ -23,7 +20,7 @@ class NodeChecks {
   void start(const config::Listeners& listeners, NextStartReader::Files files);
   void release();  // destroys what may hold requests
 
-  // `done` gets a JSON object for each peer that cannot be reached, on the control thread. The node's
+  // `done` gets a reports::Cut for each peer that cannot be reached, on the control thread. The node's
   // problems are up to date then. Any thread.
   void check_now(Done done);
   // Answers the probe of another node. Empty if it is none. Control thread.

@@ -8,12 +8,9 @@
 #include "links/shard_links.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
-#include "tributary/base/json.h"
 #include "tributary/link/promotion.h"
 
 namespace tributary::broker {
-
-using nlohmann::json;
 
 void ask_links(LinkService& service, std::function<void(const LinksReport&)> done) {
   struct Asked {
@@ -117,107 +114,83 @@ void LinksReport::conclude() {
 
 namespace {
 
-json known(Offset offset) { return offset < 0 ? json(nullptr) : json(offset); }
+std::optional<int64_t> known(Offset offset) { return offset < 0 ? std::nullopt : std::optional(offset); }
 
-json to_json(const CopyReport& copy) {
-  return {{"flow", copy.flow},
-          {"mode", copy.gathers ? "gather" : "mirror"},
-          {"topic", copy.topic},
-          {"partition", copy.partition},
-          {"source_topic", copy.source_topic},
-          {"source_partition", copy.source_partition},
-          {"state", copy.state},
-          {"is_promoting", copy.is_promoting},
-          {"reason", copy.reason.empty() ? copy.last_gap : copy.reason},
-          {"position", known(copy.position)},
-          {"source_end", known(copy.source_end)},
-          {"lag", known(copy.lag())},
-          {"lag_seconds", copy.lag() < 0 && copy.lag_ms == 0 ? json(nullptr)
-                                                             : json(static_cast<double>(copy.lag_ms) / 1000)},
-          {"records", copy.scanned},
-          {"kept", copy.kept},
-          {"dropped", copy.scanned - copy.kept},
-          {"bytes", copy.bytes},
-          {"lost_offsets", copy.lost_offsets}};
+reports::LinkPartition to_told(const CopyReport& copy) {
+  const bool knows_time = copy.lag() >= 0 || copy.lag_ms != 0;
+  return {.flow = copy.flow,
+          .mode = copy.gathers ? "gather" : "mirror",
+          .topic = copy.topic,
+          .source_topic = copy.source_topic,
+          .partition = copy.partition,
+          .source_partition = copy.source_partition,
+          .state = copy.state,
+          .reason = copy.reason.empty() ? copy.last_gap : copy.reason,
+          .is_promoting = copy.is_promoting,
+          .position = known(copy.position),
+          .source_end = known(copy.source_end),
+          .lag = known(copy.lag()),
+          .lag_seconds = knows_time ? std::optional(static_cast<double>(copy.lag_ms) / 1000) : std::nullopt,
+          .records = copy.scanned,
+          .kept = copy.kept,
+          .dropped = copy.scanned - copy.kept,
+          .bytes = copy.bytes,
+          .lost = static_cast<int64_t>(copy.lost_offsets)};
 }
 
-json to_json(const LinkReport& link) {
-  return {{"name", link.name},
-          {"state", link.state},
-          {"reason", link.reason},
-          {"cluster_id", link.cluster_id},
-          {"definition", read_json(link.definition)},
-          {"coordinator", link.coordinator},
-          {"group_offsets", link.groups.committed},
-          {"group_errors", link.groups.errors},
-          {"flows", json::array()},
-          {"topics", json::array()},
-          {"returns", json::array()}};
+reports::LinkReturn to_told(const std::string& topic, Result<link::MirrorTopic> offered) {
+  if (!offered) return {topic, offered.error().message};
+  std::string reason = std::exchange(offered->reason, {});
+  return {topic, std::move(reason), {link::to_json(*offered)}};
 }
 
-// Says whether a topic here may become a mirror again, and with which record.
-json to_json(const std::string& topic, const Result<link::MirrorTopic>& offered) {
-  json offer{{"topic", topic}};
-  if (offered) {
-    offer["record"] = read_json(link::to_json(*offered));
-    offer["record"].erase("reason");
-    offer["reason"] = offered->reason;
-  } else {
-    offer["reason"] = offered.error().message;
-  }
-  return offer;
-}
-
-// The report of one link. A long report is split into several texts: those after the first one have the
-// link's name and the remaining items of its lists.
-class LinkTexts {
+// The parts of the report on one link.
+class LinkParts {
  public:
-  LinkTexts(NodeId broker, const LinkReport& link) : broker_(broker), link_(to_json(link)) {
-    if (json_text(link_).size() > kMostOfText) link_["definition"] = nullptr;
-    size_ = json_text(link_).size();
+  LinkParts(const LinkReport& link, NodeId broker, reports::Parts& parts)
+      : broker_(broker),
+        parts_(parts),
+        link_{link.name,         link.state,       link.reason,           link.cluster_id,
+              {link.definition}, link.coordinator, link.groups.committed, link.groups.errors} {
+    if (to_text(link_).size() > kMostOfText) link_.definition = {};
+    size_ = to_text(link_).size();
   }
 
-  void add(const char* list, const json& item) {
-    const size_t size = json_text(item).size() + 1;
-    if (size_ + size > kMostOfText) {
-      close();
-      link_ = {{"name", link_["name"]}};
-      size_ = json_text(link_).size();
-    }
-    link_[list].push_back(item);
+  template <typename Item>
+  void add(std::vector<Item> reports::Link::* list, Item item) {
+    const size_t size = to_text(item).size() + 1;
+    if (size_ + size > kMostOfText) close();
+    (link_.*list).push_back(std::move(item));
     size_ += size;
   }
 
-  std::vector<std::string> take() {
-    close();
-    return std::move(texts_);
+  void close() {
+    parts_.push_back(to_text(reports::Links{raw(broker_), {std::exchange(link_, {link_.name})}}));
+    size_ = to_text(link_).size();
   }
 
  private:
   static constexpr size_t kMostOfText = 30'000;  // close() adds some text, and INT16_MAX is the limit
 
-  void close() {
-    texts_.push_back(json_text(json{{"broker", raw(broker_)}, {"links", json::array({link_})}}));
-  }
-
   const NodeId broker_;
-  json link_;
+  reports::Parts& parts_;
+  reports::Link link_;
   size_t size_ = 0;
-  std::vector<std::string> texts_;
 };
 
 }  // namespace
 
 std::vector<std::string> to_json(const LinksReport& report, NodeId broker) {
-  std::vector<std::string> all;
+  reports::Parts all;
   for (const LinkReport& link : report.links) {
-    LinkTexts texts(broker, link);
-    for (const auto& [topic, why] : link.refused) texts.add("topics", {{"topic", topic}, {"reason", why}});
-    for (const auto& [topic, offered] : link.returns) texts.add("returns", to_json(topic, offered));
+    LinkParts parts(link, broker, all);
+    for (const auto& [topic, why] : link.refused) parts.add(&reports::Link::topics, {topic, why});
+    for (const auto& [topic, offered] : link.returns)
+      parts.add(&reports::Link::returns, to_told(topic, offered));
     for (const CopyReport& copy : report.copies) {
-      if (copy.link == link.name) texts.add("flows", to_json(copy));
+      if (copy.link == link.name) parts.add(&reports::Link::flows, to_told(copy));
     }
-    std::ranges::move(texts.take(), std::back_inserter(all));
+    parts.close();
   }
   return all;
 }

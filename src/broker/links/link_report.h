@@ -11,11 +11,9 @@
 #include "links/link_service.h"
 #include "tributary/base/metrics.h"
 #include "tributary/link/mirror_topic.h"
+#include "tributary/reports/links.h"
 
 namespace tributary::broker {
-
-// Clients get it by asking a broker for its configuration with this name.
-inline constexpr std::string_view kLinksKey = "tributary.links";
 
 // More states of a partition, besides those of link/mirror.h, link/gather_source.h and link/promotion.h.
 inline constexpr std::string_view kDone = "done";        // has come to the end of its flow

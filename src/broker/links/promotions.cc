@@ -4,7 +4,6 @@
 
 #include "links/link_report.h"
 #include "shard/endpoint.h"
-#include "tributary/base/json.h"
 
 namespace tributary::broker {
 namespace {
@@ -13,16 +12,11 @@ constexpr auto kAskEvery = std::chrono::milliseconds(200);
 constexpr int64_t kPromotionTimeoutMs = 5'000;
 
 void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& ends) {
-  const auto report = read_json(text);
-  if (!report.is_object()) return;
-  for (const auto& link : report.value("links", nlohmann::json::array())) {
-    for (const auto& flow : link.value("flows", nlohmann::json::array())) {
-      const std::string topic = flow.value("topic", ""), state = flow.value("state", "");
-      const int32_t partition = flow.value("partition", -1);
-      said.emplace(topic, partition, state);
-      const auto position = flow.value("position", nlohmann::json());
-      if ((state == link::kDetaching || state == link::kRejoining) && position.is_number())
-        ends[{topic, partition}] = position;
+  for (const reports::Link& link : reports::understood<reports::Links>(text).links) {
+    for (const reports::LinkPartition& flow : link.flows) {
+      said.emplace(flow.topic, flow.partition, flow.state);
+      if ((flow.state == link::kDetaching || flow.state == link::kRejoining) && flow.position)
+        ends[{flow.topic, flow.partition}] = *flow.position;
     }
   }
 }
@@ -74,7 +68,7 @@ void Promotions::ask_next() {
   auto& resource = request_.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(control::ResourceType::kBroker);
   resource.resource_name = resource_;
-  resource.configuration_keys.emplace({kLinksKey});
+  resource.configuration_keys.emplace({reports::kLinks});
   channel_->call<wire::DescribeConfigsResponse>(
       {address->listener, address->host, address->port}, request_, kPromotionTimeoutMs,
       while_alive_([this](const wire::DescribeConfigsResponse* answer) { take(answer); }));

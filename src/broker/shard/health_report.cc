@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "tributary/base/json.h"
 #include "tributary/config/resolve.h"
 
 namespace tributary::broker {
@@ -29,43 +28,16 @@ ProblemGroups by_kind_and_severity(const HealthProblems& problems) {
 }
 
 std::string problem_json(const HealthProblem& problem) {
-  return json_text(nlohmann::json{{"kind", problem.kind},
-                                  {"severity", severity_name(problem.severity)},
-                                  {"subject", problem.subject.substr(0, kLongestProblemText)},
-                                  {"text", problem.text.substr(0, kLongestProblemText)}});
-}
-
-std::vector<std::string> health_entries(const HealthProblems& problems, const config::Values& values,
-                                        Offset metadata_offset) {
-  std::vector entries = {
-      json_text(nlohmann::json{{"version", TRIBUTARY_VERSION}, {"metadata_offset", metadata_offset}})};
-  if (config::is_cluster_controller(values))
-    entries.push_back(json_text(nlohmann::json{{"quorum_size", config::quorum_size(values)}}));
-  for (const auto& [key, group] : by_kind_and_severity(problems)) {
-    const size_t listed = std::min(group.size(), kMostListedOfKind);
-    for (size_t i = 0; i < listed; ++i) entries.push_back(problem_json(group[i]));
-    if (listed == group.size()) continue;
-    const std::string more =
-        fmt::format("{} more of this kind; the node's log names them", group.size() - listed);
-    entries.push_back(problem_json({key.first, "", more, key.second}));
-  }
-  return entries;
+  return to_text(reports::HealthEntry{.kind = problem.kind,
+                                      .severity = std::string(severity_name(problem.severity)),
+                                      .subject = problem.subject.substr(0, kLongestProblemText),
+                                      .text = problem.text.substr(0, kLongestProblemText)});
 }
 
 auto find_own_resource(auto& resources, NodeId self) {
   return std::ranges::find_if(resources, [name = std::to_string(raw(self))](const auto& resource) {
     return resource.resource_type == kBrokerResource && resource.resource_name == name;
   });
-}
-
-void add_report_entry(std::string_view key, std::string_view text, NodeId self,
-                      wire::DescribeConfigsResponse& response) {
-  const auto own = find_own_resource(response.results, self);
-  if (own == response.results.end()) return;
-  auto& entry = own->configs.emplace_back();
-  entry.name = key;
-  entry.value = text;
-  entry.read_only = true;
 }
 
 }  // namespace
@@ -76,17 +48,28 @@ bool asks_for_report(const wire::DescribeConfigsRequest& request, std::string_vi
          std::ranges::count(*asked->configuration_keys, key) > 0;
 }
 
-void add_report(std::string_view key, const std::vector<std::string>& texts, NodeId self,
+void add_report(std::string_view key, const reports::Parts& parts, NodeId self, wire::Arena& arena,
                 wire::DescribeConfigsResponse& response) {
-  for (const std::string& text : texts) add_report_entry(key, text, self, response);
+  const auto own = find_own_resource(response.results, self);
+  if (own == response.results.end()) return;
+  for (const std::string& part : parts)
+    own->configs.push_back({.name = key, .value = arena.keep(part), .read_only = true});
 }
 
-void describe_health(const HealthProblems& problems, const config::Values& values, NodeId self,
-                     Offset metadata_offset, const wire::DescribeConfigsRequest& request, wire::Arena& arena,
-                     wire::DescribeConfigsResponse& response) {
-  if (!asks_for_report(request, kHealthKey, self)) return;
-  for (std::string& text : health_entries(problems, values, metadata_offset))
-    add_report_entry(kHealthKey, arena.keep(std::move(text)), self, response);
+reports::Parts health_report(const HealthProblems& problems, const config::Values& values,
+                             Offset metadata_offset) {
+  std::vector entries = {to_text(reports::HealthEntry{TRIBUTARY_VERSION, metadata_offset})};
+  if (config::is_cluster_controller(values))
+    entries.push_back(to_text(reports::HealthEntry{.quorum_size = config::quorum_size(values)}));
+  for (const auto& [key, group] : by_kind_and_severity(problems)) {
+    const size_t listed = std::min(group.size(), kMostListedOfKind);
+    for (size_t i = 0; i < listed; ++i) entries.push_back(problem_json(group[i]));
+    if (listed == group.size()) continue;
+    const std::string more =
+        fmt::format("{} more of this kind; the node's log names them", group.size() - listed);
+    entries.push_back(problem_json({key.first, "", more, key.second}));
+  }
+  return entries;
 }
 
 void collect_health(MetricSink& sink, const HealthProblems& problems) {

@@ -7,13 +7,11 @@
 #include "tributary/base/ids.h"
 #include "tributary/base/metrics.h"
 #include "tributary/config/values.h"
+#include "tributary/reports/node.h"
 #include "tributary/wire/arena.h"
 #include "tributary/wire/messages/describe_configs.h"
 
 namespace tributary::broker {
-
-// Clients get the report by asking a broker or a controller for its configuration with this name.
-inline constexpr std::string_view kHealthKey = "tributary.health";
 
 // The problem of a listener that refuses all clients, or all of one mechanism. The node is not ready then.
 inline constexpr std::string_view kAdmitsNobody = "listener_admits_nobody";
@@ -23,16 +21,13 @@ inline constexpr std::string_view kStartCheck = "start_check";
 
 // Returns whether the request names this key among the settings of this node.
 bool asks_for_report(const wire::DescribeConfigsRequest& request, std::string_view key, NodeId self);
-// Adds an entry for each text to the settings of this node. The response gets views of `key` and `texts`.
-void add_report(std::string_view key, const std::vector<std::string>& texts, NodeId self,
+// Adds an entry for each part to the settings of this node. The response gets views of `key`.
+void add_report(std::string_view key, const reports::Parts& parts, NodeId self, wire::Arena& arena,
                 wire::DescribeConfigsResponse& response);
 
-// Adds the report to the response if the request names it. Each entry is a JSON object: a problem, the last
-// record of the metadata that the node has applied, or on a controller the number of voters that the cluster
-// should have. Of each kind, the first problems are listed and the others counted.
-void describe_health(const HealthProblems& problems, const config::Values& values, NodeId self,
-                     Offset metadata_offset, const wire::DescribeConfigsRequest& request, wire::Arena& arena,
-                     wire::DescribeConfigsResponse& response);
+// Of each kind, the first problems are listed and the others counted.
+reports::Parts health_report(const HealthProblems& problems, const config::Values& values,
+                             Offset metadata_offset);
 
 void collect_health(MetricSink& sink, const HealthProblems& problems);
 

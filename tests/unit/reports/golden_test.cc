@@ -22,7 +22,7 @@ void expect_text(const Report& report, const std::string& text) {
 template <typename Question>
 void expect_key(Question question, const typename Question::Arguments& arguments, const std::string& key) {
   EXPECT_EQ(question.key(arguments), key);
-  EXPECT_EQ(question.key(understood<typename Question::Arguments>(key.substr(question.report.size()))), key);
+  EXPECT_EQ(question.key(question.read(key.substr(question.report.size()))), key);
 }
 
 TEST(Golden, Names) {

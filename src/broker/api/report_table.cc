@@ -1,0 +1,84 @@
+#include "api/report_table.h"
+
+#include "api/activity_report.h"
+#include "api/services.h"
+#include "archive/archive_questions.h"
+#include "archive/archive_report.h"
+#include "cluster/name_check.h"
+#include "links/link_report.h"
+#include "shard/access_control.h"
+#include "shard/health_report.h"
+#include "tributary/reports/activity.h"
+#include "tributary/reports/archive.h"
+
+namespace tributary::broker {
+namespace {
+
+using Right = ServedReport::Right;
+
+reports::Parts tell_own_logins(Shard& shard) {
+  const Node& node = shard.node();
+  reports::Parts entries;
+  const auto add = [&](const reports::OwnLogin& login) { entries.push_back(to_text(login)); };
+  for (const NodeSasl::Login& login : node.security->sasl().own_logins())
+    add({login.user.empty() ? "" : security::Principal::of_user(login.user).text,
+         login.of_controllers ? "controllers" : "brokers", login.mechanism,
+         login.is_refused ? "refused" : "valid"});
+  for (const auto& [mechanism, user] : shard.services().health.controller_logins())
+    add({security::Principal::of_user(user).text, "controllers", mechanism, "valid"});
+  if (!node.to_brokers.sasl) add({std::string(node.to_brokers.tls ? "" : security::kAnonymous), "brokers"});
+  return entries;
+}
+
+reports::Parts tell_open_uses(Shard& shard) {
+  reports::Parts entries;
+  for (const security::Rule& use : shard.node().access_control->audit.open_uses())
+    entries.push_back(to_text(reports::AccessRule{use}));
+  return entries;
+}
+
+reports::Parts tell_health(Shard& shard) {
+  return health_report(shard.node().problems, shard.values(), shard.image()->offset());
+}
+
+void tell_cuts(Shard& shard, std::string_view, reports::TakeParts done) {
+  shard.services().health.check_now(std::move(done));
+}
+
+void tell_reach(Shard& shard, std::string_view broker, reports::TakeParts done) {
+  try_to_reach(shard.services().cluster, broker, std::move(done));
+}
+
+void tell_links(Shard& shard, std::string_view, reports::TakeParts done) {
+  ask_links(shard.services().links, [done = std::move(done), self = shard.node().node_id](
+                                        const LinksReport& links) { done(to_json(links, self)); });
+}
+
+// To see the names of users and their rights takes the same right as to list the access rules.
+Right right_to_see_users(std::string_view) { return security::AclOperation::kDescribe; }
+
+Right right_for_contents(std::string_view path) {
+  return path.find(reports::kArchivedSettings) == std::string_view::npos ? Right() : right_to_see_users(path);
+}
+
+Right right_for_question(std::string_view question) {
+  return writes_to_store(question) ? Right(security::AclOperation::kAlter) : Right();
+}
+
+const ServedReport kServedReports[] = {
+    {.name = reports::kOwnLogins, .tell = tell_own_logins},
+    {.name = reports::kOpenUses, .right = right_to_see_users, .tell = tell_open_uses},
+    {.name = reports::kHealth, .tell = tell_health},
+    {.name = reports::kCuts, .ask = tell_cuts},
+    {.name = reports::kReach, .ask = tell_reach},
+    {.name = reports::kLinks, .ask = tell_links},
+    {.name = reports::kActivity, .ask = ask_activity},
+    {.name = reports::kArchiveStatus, .ask = ask_archive_status},
+    {.name = reports::kArchiveContents, .right = right_for_contents, .ask = ask_archive_contents},
+    {.name = reports::kArchiveQuestion, .right = right_for_question, .ask = ask_archive_question}};
+
+}  // namespace
+
+std::span<const ServedReport> served_reports() { return kServedReports; }
+
+}  // namespace tributary::broker
