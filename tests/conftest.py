@@ -11,4 +11,4 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     for marker in sorted({marker for suite in SUITES for marker in suite.markers}):
-        config.addinivalue_line("markers", f"{marker}: a suite needs this, or its program is in this folder")
+        config.addinivalue_line("markers", f"{marker}: a suite needs this, or its program is below this folder")
