@@ -6,10 +6,10 @@
 namespace tributary {
 namespace {
 
-constexpr std::string_view kBlanks = " \t\f";
+constexpr std::string_view kSpacing = " \t\f";
 
 std::string_view skip_blanks(std::string_view text) {
-  const size_t first = text.find_first_not_of(kBlanks);
+  const size_t first = text.find_first_not_of(kSpacing);
   return first == std::string_view::npos ? std::string_view{} : text.substr(first);
 }
 
@@ -70,7 +70,7 @@ std::string unescape(std::string_view text) {
 
 Property property_of(std::string_view line, int number) {
   size_t end = 0;
-  while (end < line.size() && kBlanks.find(line[end]) == std::string_view::npos && line[end] != '=' &&
+  while (end < line.size() && kSpacing.find(line[end]) == std::string_view::npos && line[end] != '=' &&
          line[end] != ':')
     end += line[end] == '\\' ? 2 : 1;
   end = std::min(end, line.size());

@@ -11,7 +11,7 @@
 namespace tributary::config {
 namespace {
 
-constexpr size_t kLargestFile = 4 << 20;
+constexpr size_t kLargestYaml = 4 << 20;
 
 Position position_of(const YAML::Mark& mark) { return {mark.line + 1, mark.column + 1}; }
 
@@ -185,7 +185,7 @@ class Builder : public YAML::EventHandler {
 }  // namespace
 
 YamlNode parse_yaml(std::string_view text, std::vector<YamlError>& errors) {
-  if (text.size() > kLargestFile) {
+  if (text.size() > kLargestYaml) {
     errors.push_back({{}, "the file is larger than 4 MiB"});
     return {};
   }

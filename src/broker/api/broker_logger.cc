@@ -53,7 +53,7 @@ std::string_view current_level() {
   return found == std::end(kLevels) ? "OFF" : found->name;
 }
 
-std::optional<int32_t> number(std::string_view text) {
+std::optional<int32_t> node_number(std::string_view text) {
   int32_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
@@ -63,14 +63,14 @@ std::optional<int32_t> number(std::string_view text) {
 Outcome check_target(const wire::DescribeConfigsRequest::DescribeConfigsResource& resource, NodeId node) {
   const std::string_view name = resource.resource_name;
   if (name.empty()) return invalid_request("Broker id must not be empty");
-  const auto id = number(name);
+  const auto id = node_number(name);
   if (!id) return invalid_request(fmt::format("Broker id must be an integer, but it is: {}", name));
   if (NodeId{*id} == node) return {};
   return invalid_request(fmt::format("Unexpected broker id, expected {} but received {}", raw(node), name));
 }
 
 Outcome check_node(std::string_view name, NodeId node) {
-  const auto id = number(name);
+  const auto id = node_number(name);
   if (!id) return invalid_request(fmt::format("Node id must be an integer, but it is: {}", name));
   if (NodeId{*id} == node) return {};
   return invalid_request(fmt::format("Unexpected node id. Expected {}, but received {}", raw(node), *id));

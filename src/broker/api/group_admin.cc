@@ -10,7 +10,7 @@ namespace {
 
 using wire::ErrorCode;
 using Described = wire::DescribeGroupsResponse::DescribedGroup;
-using Deleted = wire::DeleteGroupsResponse::DeletableGroupResult;
+using DeletedGroup = wire::DeleteGroupsResponse::DeletableGroupResult;
 
 constexpr int16_t kFirstWithOperations = 3;
 
@@ -59,8 +59,8 @@ void delete_groups(RequestPtr request, const wire::DeleteGroupsRequest& message)
     if (seen.insert(id).second) ids.push_back(id);
   }
   Shard& home = request->shard();
-  const auto gather = std::make_shared<GroupResponseCollector<Deleted>>(
-      std::move(request), ids.size(), [](Request& asked, std::vector<Deleted> results) {
+  const auto gather = std::make_shared<GroupResponseCollector<DeletedGroup>>(
+      std::move(request), ids.size(), [](Request& asked, std::vector<DeletedGroup> results) {
         wire::DeleteGroupsResponse response;
         response.results = std::move(results);
         asked.respond(response);
@@ -73,13 +73,14 @@ void delete_groups(RequestPtr request, const wire::DeleteGroupsRequest& message)
     at_coordinator(home, ids[i],
                    [gather, i, id = ids[i]](Shard& there, group::Coordinator* coordinator, ErrorCode error) {
                      if (coordinator == nullptr) {
-                       Deleted refused;
+                       DeletedGroup refused;
                        refused.group_id = id;
                        refused.error_code = error;
                        return gather->put(there, i, refused);
                      }
-                     coordinator->delete_group(
-                         id, [gather, i, &there](const Deleted& result) { gather->put(there, i, result); });
+                     coordinator->delete_group(id, [gather, i, &there](const DeletedGroup& result) {
+                       gather->put(there, i, result);
+                     });
                    });
   }
   gather->all_asked();

@@ -20,7 +20,7 @@ namespace tributary::broker {
 namespace {
 
 using wire::ErrorCode;
-using Answer = wire::ProduceResponse::PartitionProduceResponse;
+using Produced = wire::ProduceResponse::PartitionProduceResponse;
 
 constexpr int16_t kProduceTopicIdsSince = 13;
 constexpr int16_t kFirstVersionWithZstd = 7;
@@ -196,7 +196,7 @@ class ProduceOperation final : public replica::AppendObserver,
   const std::optional<std::string_view> transactional_id_;  // valid during start()
   const bool is_notice_;                                    // of a silent leader: all batches are refused
   wire::ProduceResponse response_;
-  std::vector<Answer*> answers_;  // by slot, into response_; null when it is final
+  std::vector<Produced*> answers_;  // by slot, into response_; null when it is final
   Countdown pending_;
   bool failed_ = false;
   bool misdirected_ = false;  // this broker does not lead one of the partitions
@@ -375,7 +375,7 @@ void ProduceOperation::append_later(const PartitionLocation& place, int32_t inde
 
 void ProduceOperation::on_append_done(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) {
   if (error != ErrorCode::kNone) return refuse(slot, {error, {}, {}});
-  Answer* const answer = std::exchange(answers_[slot], nullptr);
+  Produced* const answer = std::exchange(answers_[slot], nullptr);
   if (answer == nullptr) return;  // timed out before
   answer->base_offset = info.first_offset;
   answer->log_append_time_ms = info.log_append_time;
@@ -384,7 +384,7 @@ void ProduceOperation::on_append_done(uint32_t slot, ErrorCode error, const stor
 }
 
 void ProduceOperation::refuse(uint32_t slot, const storage::AppendError& error) {
-  Answer* const answer = std::exchange(answers_[slot], nullptr);
+  Produced* const answer = std::exchange(answers_[slot], nullptr);
   if (answer == nullptr) return;
   answer->error_code = error.code;
   answer->base_offset = -1;
@@ -426,7 +426,7 @@ void ProduceOperation::finish() {
 void ProduceOperation::add_leader_hints(const control::Image& image) {
   const bool by_id = request_->version() >= kProduceTopicIdsSince;
   for (auto& topic : response_.responses) {
-    for (Answer& answer : topic.partition_responses) {
+    for (Produced& answer : topic.partition_responses) {
       if (!wants_hint(answer.error_code)) continue;
       add_leader_hint(response_, answer, image,
                       by_id ? image.find_topic(topic.topic_id) : image.find_topic(topic.name), answer.index,

@@ -14,7 +14,7 @@ namespace {
 
 using archive::HourlyProgress;
 
-constexpr int64_t kSurveyTimeoutMs = 10'000;
+constexpr int64_t kHourlyTimeoutMs = 10'000;
 
 void merge_progress(HourlyProgress& all, const HourlyProgress& part) {
   all.complete = std::min(all.complete, part.complete);
@@ -127,7 +127,7 @@ Result<TopicLags> HourlySurvey::ask_broker(const control::Image& image, NodeId i
   };
   net::post(node_.control, [&] {
     channel_->call<wire::DescribeConfigsResponse>({"", address->host, address->port}, request,
-                                                  kSurveyTimeoutMs, take);
+                                                  kHourlyTimeoutMs, take);
   });
   return answered.get_future().get();
 }

@@ -23,7 +23,7 @@ constexpr std::string_view kTopics = "tributary.archive.topics";
 constexpr std::string_view kHourlyTopics = "tributary.archive.hourly.topics";
 constexpr uint64_t kMostAhead = uint64_t{2} << 30;  // bytes that a restore has written and the archive lacks
 constexpr std::chrono::milliseconds kUsualListing{10'000};  // the store answers new leaders within this time
-constexpr std::string_view kRate = "remote.log.manager.copy.max.bytes.per.second";
+constexpr std::string_view kUploadRate = "remote.log.manager.copy.max.bytes.per.second";
 
 }  // namespace
 
@@ -66,7 +66,7 @@ void ShardArchive::reconfigure(const control::Image& image) {
   const std::chrono::milliseconds interval{shard_.values().get_long("tributary.archive.interval.ms")};
   service.interval = interval;
   if (!intervals_.empty()) end_intervals();  // the interval may be shorter now
-  service.archiver->set_rate(control::broker_number(image, shard_.values(), service.node.node_id, kRate));
+  service.archiver->set_rate(control::broker_number(image, shard_.values(), service.node.node_id, kUploadRate));
   const auto text = [&](std::string_view name) {
     return control::broker_text(image, shard_.values(), service.node.node_id, name);
   };

@@ -9,7 +9,7 @@ namespace {
 
 // Longer than the half second for which a controller may hold back a fetch.
 constexpr int64_t kFetchTimeoutMs = 2000;  // controller.quorum.fetch.timeout.ms
-constexpr int16_t kFirstFetchWithDirectories = 17;
+constexpr int16_t kOldestFetch = 17;
 
 }  // namespace
 
@@ -53,7 +53,7 @@ void ObserverSource::follow() {
   if (const auto* fetch = std::get_if<wire::FetchRequest>(&sent_->request)) {
     channel_->call<wire::FetchResponse>(
         sent_->to, *fetch, kFetchTimeoutMs, [this](const wire::FetchResponse* response) { take(response); },
-        kFirstFetchWithDirectories);
+        kOldestFetch);
   } else {
     channel_->call<wire::FetchSnapshotResponse>(
         sent_->to, std::get<wire::FetchSnapshotRequest>(sent_->request), kFetchTimeoutMs,

@@ -4,7 +4,7 @@ namespace tributary::broker {
 namespace {
 
 // Shorter than Kafka's, so that a controller that hangs is replaced within three seconds, like a broker.
-constexpr int64_t kFetchTimeoutMs = 1500;
+constexpr int64_t kUsualFetchTimeoutMs = 1500;
 
 }  // namespace
 
@@ -17,7 +17,7 @@ quorum::RaftOptions raft_options(const config::Values& values) {
   options.times.election_timeout_ms = values.get_long("controller.quorum.election.timeout.ms");
   options.times.fetch_timeout_ms = values.is_set("controller.quorum.fetch.timeout.ms")
                                        ? values.get_long("controller.quorum.fetch.timeout.ms")
-                                       : kFetchTimeoutMs;
+                                       : kUsualFetchTimeoutMs;
   options.times.request_timeout_ms = values.get_long("controller.quorum.request.timeout.ms");
   options.times.retry_backoff_ms = values.get_long("controller.quorum.retry.backoff.ms");
   options.max_fetch_bytes = values.get_int("controller.quorum.fetch.max.bytes");

@@ -8,7 +8,7 @@
 namespace tributary::broker {
 namespace {
 
-constexpr int64_t kSurveyTimeoutMs = 1000;
+constexpr int64_t kSeedTimeoutMs = 1000;
 
 }  // namespace
 
@@ -26,7 +26,7 @@ void SeedSurvey::ask(const std::vector<Endpoint>& addresses, Done done) {
   for (const Endpoint& address : addresses) {
     channels_.push_back(controllers_.channel("survey"));
     channels_.back()->call<wire::FindFoundersResponse>(
-        address, request_, kSurveyTimeoutMs,
+        address, request_, kSeedTimeoutMs,
         [this, address](const wire::FindFoundersResponse* response) { take(address, response); });
   }
 }

@@ -8,7 +8,7 @@ namespace tributary::broker {
 
 namespace {
 
-constexpr std::chrono::seconds kRest{1};
+constexpr std::chrono::seconds kCutRest{1};
 
 Status cut_back(storage::Log& log, Offset end) {
   const Offset before = log.end_offset();
@@ -105,7 +105,7 @@ void LogCuts::finish(const Cut& cut, const Status& done) {
   }
   spdlog::error("cannot truncate partition {} of topic id {} to {}, will retry: {}", cut.partition,
                 cut.topic.to_string(), cut.end, done.error().message);
-  under_way_[cut] = shard_.timers().after(kRest, [this, cut] { expect(cut); });
+  under_way_[cut] = shard_.timers().after(kCutRest, [this, cut] { expect(cut); });
 }
 
 bool LogCuts::is_done(const replica::Partition& partition, Offset end) {

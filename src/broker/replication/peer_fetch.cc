@@ -22,7 +22,7 @@ namespace {
 
 constexpr int64_t kFaultEveryMs = 10'000;
 constexpr size_t kMostAnswerBytes = 512 << 20;
-constexpr int64_t kEarliest = -2, kLatest = -1;
+constexpr int64_t kLogStart = -2, kLogEnd = -1;
 constexpr int16_t kLastFetchByName = 12;
 
 replica::FetcherOptions with_clock(replica::FetcherOptions options, const Clock& clock) {
@@ -258,7 +258,7 @@ void PeerFetch::finish(const Key& key, const Status& done) {
 // ---- where logs begin and end
 
 void PeerFetch::ask_offsets(const Key& key, std::optional<TimestampMs> time) {
-  OffsetLookup question{members_.at(key).number, {kLatest, kEarliest}, {}};
+  OffsetLookup question{members_.at(key).number, {kLogEnd, kLogStart}, {}};
   if (time) question.timestamps.insert(question.timestamps.begin(), *time);
   lookups_.insert_or_assign(key, std::move(question));
   pump_later();

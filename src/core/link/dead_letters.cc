@@ -3,7 +3,7 @@
 namespace tributary::link {
 namespace {
 
-constexpr size_t kMostBytes = 512 << 10;
+constexpr size_t kLargestBatch = 512 << 10;
 constexpr std::string_view kHeaderPrefix = "__connect.errors.";
 
 }  // namespace
@@ -19,7 +19,7 @@ std::vector<std::vector<uint8_t>> write_dead_letters(const SourceKey& source, co
     builder = wire::BatchBuilder(options);
   };
   for (const auto& [record, why] : letters) {
-    if (builder.size_so_far() + static_cast<size_t>(record.size) > kMostBytes) seal();
+    if (builder.size_so_far() + static_cast<size_t>(record.size) > kLargestBatch) seal();
     const std::string offset = std::to_string(batch.base_offset() + record.offset_delta);
     auto headers = wire::decode_headers(record).value_or(std::vector<wire::Header>{});
     // If a dead letter was sent again and fails again, only the last failure is reported.

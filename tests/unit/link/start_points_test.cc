@@ -9,7 +9,7 @@ namespace tributary::link {
 namespace {
 
 using control::test_id;
-using Kind = StartAt::Kind;
+using StartKind = StartAt::Kind;
 
 // A flow that leaves out what is there already, and what the cluster's configuration has come to say of it.
 class StartPointsTest : public testing::Test {
@@ -45,8 +45,8 @@ TEST_F(StartPointsTest, WhatWasThereFirst_BeginsAtItsEndOfThen) {
   EXPECT_TRUE(configs_.empty()) << "nothing is noted before the ends are known";
   ASSERT_TRUE(find("t", topic(1, {{7, -1}})));
   const auto start = find("t", topic(1, {{9, 9}}));
-  EXPECT_EQ(start->of(0), (StartAt{.kind = Kind::kOffset, .offset = 7}));
-  EXPECT_EQ(start->of(1).kind, Kind::kLatest) << "its leader did not answer";
+  EXPECT_EQ(start->of(0), (StartAt{.kind = StartKind::kOffset, .offset = 7}));
+  EXPECT_EQ(start->of(1).kind, StartKind::kLatest) << "its leader did not answer";
   EXPECT_EQ(start->of(2), StartAt{}) << "a partition that came later";
 }
 
@@ -69,23 +69,23 @@ TEST_F(StartPointsTest, EndsOfVeryManyPartitions_AreNotWrittenDown) {
   const auto start = find("t", topic(1, ends));
   ASSERT_TRUE(start);
   EXPECT_LT(configs_["tributary.start.eu.f.t"].size(), 32'767u);
-  EXPECT_EQ(start->of(8999).kind, Kind::kLatest);
-  EXPECT_EQ(start->of(9000).kind, Kind::kEarliest);
+  EXPECT_EQ(start->of(8999).kind, StartKind::kLatest);
+  EXPECT_EQ(start->of(9000).kind, StartKind::kEarliest);
 }
 
 TEST_F(StartPointsTest, OtherFlows_NeedNothingWrittenDown) {
   definition_ = R"({"bootstrap": "a:1", "flows": [{"topics": "t", "start": "2023-11-14T22:13:21Z"}]})";
-  EXPECT_EQ(find("t", topic(1))->of(0).kind, Kind::kTime);
+  EXPECT_EQ(find("t", topic(1))->of(0).kind, StartKind::kTime);
   EXPECT_TRUE(configs_.empty());
 }
 
 TEST(StartPoints, FirstOffset_LiesWithinTheSource) {
   EXPECT_EQ(first_offset({}, 3, 9, -1), 3);
-  EXPECT_EQ(first_offset({.kind = Kind::kLatest}, 3, 9, -1), 9);
-  EXPECT_EQ(first_offset({.kind = Kind::kTime}, 3, 9, 5), 5);
-  EXPECT_EQ(first_offset({.kind = Kind::kTime}, 3, 9, -1), 9);
-  EXPECT_EQ(first_offset({.kind = Kind::kOffset, .offset = 1}, 3, 9, -1), 3);
-  EXPECT_EQ(first_offset({.kind = Kind::kOffset, .offset = 20}, 3, 9, -1), 9);
+  EXPECT_EQ(first_offset({.kind = StartKind::kLatest}, 3, 9, -1), 9);
+  EXPECT_EQ(first_offset({.kind = StartKind::kTime}, 3, 9, 5), 5);
+  EXPECT_EQ(first_offset({.kind = StartKind::kTime}, 3, 9, -1), 9);
+  EXPECT_EQ(first_offset({.kind = StartKind::kOffset, .offset = 1}, 3, 9, -1), 3);
+  EXPECT_EQ(first_offset({.kind = StartKind::kOffset, .offset = 20}, 3, 9, -1), 9);
 }
 
 }  // namespace

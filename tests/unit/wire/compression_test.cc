@@ -5,7 +5,7 @@
 namespace tributary::wire {
 namespace {
 
-constexpr size_t kMiB = size_t{1} << 20;
+constexpr size_t kMebibyte = size_t{1} << 20;
 
 std::vector<uint8_t> text_like(size_t size, uint64_t seed) {
   Random random(seed);
@@ -19,7 +19,7 @@ class EveryCodec : public testing::TestWithParam<Codec> {};
 TEST_P(EveryCodec, AnySize_RoundTrips) {
   std::vector<uint8_t> plain;
   for (const size_t size :
-       {size_t{0}, size_t{1}, size_t{100}, size_t{32768}, size_t{32769}, size_t{200'000}, 3 * kMiB}) {
+       {size_t{0}, size_t{1}, size_t{100}, size_t{32768}, size_t{32769}, size_t{200'000}, 3 * kMebibyte}) {
     const auto data = text_like(size, size);
     std::vector<uint8_t> packed;
     ASSERT_TRUE(compress(GetParam(), data, packed));
@@ -35,7 +35,7 @@ TEST_P(EveryCodec, Output_IsAppended) {
   ASSERT_TRUE(compress(GetParam(), data, packed));
   EXPECT_EQ(packed[2], 3);
   std::vector<uint8_t> plain(5'000'000, 7);  // what a scratch buffer held before does not show
-  ASSERT_TRUE(decompress(GetParam(), ByteView(packed).subspan(3), plain, kMiB));
+  ASSERT_TRUE(decompress(GetParam(), ByteView(packed).subspan(3), plain, kMebibyte));
   EXPECT_EQ(plain, data);
 }
 
@@ -49,13 +49,13 @@ TEST_P(EveryCodec, PastTheLimit_IsRefused) {
 }
 
 TEST_P(EveryCodec, Bomb_StopsAtTheLimit) {
-  const std::vector<uint8_t> zeroes(64 * kMiB);
+  const std::vector<uint8_t> zeroes(64 * kMebibyte);
   std::vector<uint8_t> packed, plain;
   ASSERT_TRUE(compress(GetParam(), zeroes, packed));
-  const Status status = decompress(GetParam(), packed, plain, kMiB);
+  const Status status = decompress(GetParam(), packed, plain, kMebibyte);
   ASSERT_FALSE(status);
   EXPECT_EQ(status.error().code, Errc::kTooLarge);
-  EXPECT_LE(plain.capacity(), 4 * kMiB);
+  EXPECT_LE(plain.capacity(), 4 * kMebibyte);
 }
 
 TEST_P(EveryCodec, CutAnywhere_IsRefused) {
@@ -65,7 +65,7 @@ TEST_P(EveryCodec, CutAnywhere_IsRefused) {
   ASSERT_TRUE(compress(GetParam(), data, packed));
   for (size_t size = 0; size < packed.size(); ++size) {
     const std::vector<uint8_t> cut(packed.begin(), packed.begin() + static_cast<std::ptrdiff_t>(size));
-    const Status status = decompress(GetParam(), cut, plain, kMiB);
+    const Status status = decompress(GetParam(), cut, plain, kMebibyte);
     const bool whole_blocks =
         GetParam() == Codec::kSnappy && size == 16;  // a header and no block: an empty stream
     ASSERT_EQ(status.has_value(), whole_blocks) << size;
@@ -80,7 +80,7 @@ TEST_P(EveryCodec, OneBitChanged_NeverCrashes) {
   for (int i = 0; i < 2000; ++i) {
     auto changed = packed;
     changed[random.below(changed.size())] ^= static_cast<uint8_t>(1u << random.below(8));
-    if (decompress(GetParam(), changed, plain, kMiB)) EXPECT_LE(plain.size(), kMiB);
+    if (decompress(GetParam(), changed, plain, kMebibyte)) EXPECT_LE(plain.size(), kMebibyte);
   }
 }
 
@@ -126,7 +126,7 @@ TEST(Compression, GzipMembersAndZstdFramesInARow_AreReadAsOne) {
     std::vector<uint8_t> packed, plain;
     ASSERT_TRUE(compress(codec, data, packed));
     ASSERT_TRUE(compress(codec, data, packed));
-    ASSERT_TRUE(decompress(codec, packed, plain, kMiB));
+    ASSERT_TRUE(decompress(codec, packed, plain, kMebibyte));
     EXPECT_EQ(plain.size(), 2 * data.size());
   }
 }
@@ -134,7 +134,7 @@ TEST(Compression, GzipMembersAndZstdFramesInARow_AreReadAsOne) {
 TEST(Compression, BareSnappyBlock_IsRead) {
   const std::vector<uint8_t> block = {5, 4 << 2, 'h', 'e', 'l', 'l', 'o'};  // length, literal of five
   std::vector<uint8_t> plain;
-  ASSERT_TRUE(decompress(Codec::kSnappy, block, plain, kMiB));
+  ASSERT_TRUE(decompress(Codec::kSnappy, block, plain, kMebibyte));
   EXPECT_EQ(as_text(plain), "hello");
 }
 
@@ -149,7 +149,7 @@ TEST(Compression, Lz4LinkedBlocks_AreRefused) {
   std::vector<uint8_t> packed, plain;
   ASSERT_TRUE(compress(Codec::kLz4, text_like(100, 8), packed));
   packed[4] &= static_cast<uint8_t>(~0x20);
-  EXPECT_EQ(decompress(Codec::kLz4, packed, plain, kMiB).error().code, Errc::kCorruption);
+  EXPECT_EQ(decompress(Codec::kLz4, packed, plain, kMebibyte).error().code, Errc::kCorruption);
 }
 
 }  // namespace

@@ -10,7 +10,7 @@ namespace {
 
 using wire::ElectLeadersRequest;
 using wire::ElectLeadersResponse;
-using Change = wire::metadata::PartitionChangeRecord;
+using LeaderChange = wire::metadata::PartitionChangeRecord;
 using wire::ErrorCode;
 
 constexpr auto kPreferred = static_cast<int8_t>(Election::kPreferred);
@@ -127,8 +127,8 @@ ElectLeadersResponse refuse_type(const OperationContext& context, const ElectLea
 }
 
 // Makes `leader` the leader, with a new leader epoch. If it was not in the ISR, it becomes the only member.
-Change leader_change(const Uuid& topic, size_t index, const PartitionImage& partition, NodeId leader) {
-  Change change;
+LeaderChange leader_change(const Uuid& topic, size_t index, const PartitionImage& partition, NodeId leader) {
+  LeaderChange change;
   change.topic_id = topic;
   change.partition_id = static_cast<int32_t>(index);
   change.leader = raw(leader);

@@ -8,17 +8,17 @@ namespace tributary::group {
 
 namespace {
 
-using EpochValue = wire::streams_group::StreamsGroupMetadataValue;
-using ProfileValue = wire::streams_group::StreamsGroupMemberMetadataValue;
-using TargetValue = wire::streams_group::StreamsGroupTargetAssignmentMemberValue;
-using ProgressValue = wire::streams_group::StreamsGroupCurrentMemberAssignmentValue;
-constexpr RecordTypes kStreamsTypes{EpochValue::kType, ProfileValue::kType,
+using StreamsEpoch = wire::streams_group::StreamsGroupMetadataValue;
+using StreamsProfile = wire::streams_group::StreamsGroupMemberMetadataValue;
+using StreamsTarget = wire::streams_group::StreamsGroupTargetAssignmentMemberValue;
+using StreamsProgress = wire::streams_group::StreamsGroupCurrentMemberAssignmentValue;
+constexpr RecordTypes kStreamsTypes{StreamsEpoch::kType, StreamsProfile::kType,
                                     wire::streams_group::StreamsGroupTargetAssignmentMetadataValue::kType,
-                                    TargetValue::kType, ProgressValue::kType};
+                                    StreamsTarget::kType, StreamsProgress::kType};
 constexpr std::string_view kStandbysKey = "num.standby.replicas";
 constexpr int kFirstState = 1;  // these records count the states of members from here
 
-Profile profile_in(const ProfileValue& value) {
+Profile profile_in(const StreamsProfile& value) {
   auto profile = with_client<Profile>(value);
   profile.topology_epoch = value.topology_epoch;
   profile.process_id = value.process_id;
@@ -58,13 +58,13 @@ void StreamsGroup::set_topology(std::unique_ptr<const Topology> topology) {
 
 ModernGroup::Value StreamsGroup::epoch_value() const {
   const std::string standbys = std::to_string(standbys_);
-  EpochValue value{epoch_, metadata_hash_, validated_epoch_};
+  StreamsEpoch value{epoch_, metadata_hash_, validated_epoch_};
   if (standbys_ >= 0) value.last_assignment_configs->push_back({kStandbysKey, standbys});
   return value_of(value);
 }
 
 ModernGroup::Value StreamsGroup::profile_value(const Profile& profile) const {
-  auto value = with_client<ProfileValue>(profile);
+  auto value = with_client<StreamsProfile>(profile);
   value.topology_epoch = profile.topology_epoch;
   value.process_id = profile.process_id;
   if (profile.endpoint) value.user_endpoint = {profile.endpoint->first, profile.endpoint->second};
@@ -73,14 +73,14 @@ ModernGroup::Value StreamsGroup::profile_value(const Profile& profile) const {
 }
 
 ModernGroup::Value StreamsGroup::target_value(const Slots& target) const {
-  TargetValue value;
+  StreamsTarget value;
   list_tasks(target, value.active_tasks, value.standby_tasks, value.warmup_tasks);
   return value_of(value);
 }
 
 ModernGroup::Value StreamsGroup::progress_value(const Progress& progress) const {
-  ProgressValue value{progress.epoch, progress.previous_epoch,
-                      static_cast<int8_t>(static_cast<int>(progress.state) + kFirstState)};
+  StreamsProgress value{progress.epoch, progress.previous_epoch,
+                        static_cast<int8_t>(static_cast<int>(progress.state) + kFirstState)};
   list_tasks(progress.assigned, value.active_tasks, value.standby_tasks, value.warmup_tasks);
   list_tasks(progress.revoking, value.active_tasks_pending_revocation, value.standby_tasks_pending_revocation,
              value.warmup_tasks_pending_revocation);
@@ -90,7 +90,7 @@ ModernGroup::Value StreamsGroup::progress_value(const Progress& progress) const 
 void StreamsGroup::write_own_tombstones() { write(Topology::Value::kType, {}, {}); }
 
 void StreamsGroup::restore_epoch(wire::Reader& value) {
-  const auto stored = read_value<EpochValue>(value);
+  const auto stored = read_value<StreamsEpoch>(value);
   epoch_ = stored.epoch;
   metadata_hash_ = stored.metadata_hash;
   validated_epoch_ = stored.validated_topology_epoch;
@@ -106,20 +106,20 @@ void StreamsGroup::restore_epoch(wire::Reader& value) {
 bool StreamsGroup::restore_record(int16_t type, std::string_view name, wire::Reader& value) {
   const auto source = [this](const auto& list) { return add_source(list.subtopology_id); };
   switch (type) {
-    case EpochValue::kType:
+    case StreamsEpoch::kType:
       restore_epoch(value);
       return true;
-    case ProfileValue::kType:
-      set_profile(member_named(name), profile_in(read_value<ProfileValue>(value)));
+    case StreamsProfile::kType:
+      set_profile(member_named(name), profile_in(read_value<StreamsProfile>(value)));
       return true;
-    case TargetValue::kType: {
-      const auto stored = read_value<TargetValue>(value);
+    case StreamsTarget::kType: {
+      const auto stored = read_value<StreamsTarget>(value);
       set_target(member_named(name),
                  tasks_in(stored.active_tasks, stored.standby_tasks, stored.warmup_tasks, 0, source));
       return true;
     }
-    case ProgressValue::kType: {
-      const auto stored = read_value<ProgressValue>(value);
+    case StreamsProgress::kType: {
+      const auto stored = read_value<StreamsProgress>(value);
       const int32_t epoch = stored.member_epoch;
       set_progress(member_named(name),
                    {epoch, stored.previous_member_epoch, static_cast<MemberState>(stored.state - kFirstState),

@@ -9,7 +9,7 @@ namespace {
 
 // The cleaner writes to the disk in small steps. This keeps the final sync short, and also the syncs of
 // appends that run in the meantime.
-constexpr uint64_t kWritebackStep = 4 << 20;
+constexpr uint64_t kOutputWritebackStep = 4 << 20;
 constexpr uint64_t kSyncStep = 32 << 20;
 
 Result<std::shared_ptr<File>> create(const CleanedPlace& place, Offset base, std::string_view suffix) {
@@ -68,7 +68,7 @@ Status CleanedOutput::flush() {
   TRIBUTARY_TRY(last.log->write_at(written_, {&piece, 1}));
   written_ += buffer_.size();
   buffer_.clear();
-  if (written_ - last.written_back >= kWritebackStep) {
+  if (written_ - last.written_back >= kOutputWritebackStep) {
     last.log->start_writeback(last.written_back, written_ - last.written_back);
     last.written_back = written_;
   }

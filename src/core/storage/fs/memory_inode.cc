@@ -12,7 +12,7 @@ void write_into(std::vector<uint8_t>& content, uint64_t position, ByteView bytes
 }
 
 // A sector reaches the disk whole or not at all. Real ones are larger, but small files should be torn, too.
-constexpr uint64_t kSector = 64;
+constexpr uint64_t kTornSector = 64;
 
 // Simulates a power cut during a write. The data is lost, complete, or there in part, or the file has the new
 // size but zeros in place of the first sectors.
@@ -28,7 +28,7 @@ void tear(std::vector<uint8_t>& content, uint64_t position, ByteView bytes, Rand
       return;
     default: {
       std::vector<uint8_t> part(bytes.size(), 0);
-      const uint64_t cut = (position + random.below(bytes.size() + kSector)) / kSector * kSector;
+      const uint64_t cut = (position + random.below(bytes.size() + kTornSector)) / kTornSector * kTornSector;
       const auto from = static_cast<ptrdiff_t>(std::clamp(cut, position, position + bytes.size()) - position);
       std::copy(bytes.begin() + from, bytes.end(), part.begin() + from);
       write_into(content, position, part);

@@ -7,7 +7,7 @@
 namespace tributary::storage {
 
 namespace {
-constexpr size_t kPiece = 1 << 20;
+constexpr size_t kComparedPiece = 1 << 20;
 }
 
 std::string future_directory_name(const TopicPartition& name, const Uuid& unique) {
@@ -88,7 +88,7 @@ Status FutureLog::sync() {
 
 Status FutureLog::copy_rest(const Log& live) {
   for (;;) {
-    TRIBUTARY_ASSIGN(Step step, next_difference(live, kPiece));
+    TRIBUTARY_ASSIGN(Step step, next_difference(live, kComparedPiece));
     if (!step.begin_at && !step.cut_to && !step.copy) break;
     TRIBUTARY_TRY(run(step));
   }

@@ -10,7 +10,7 @@ namespace tributary::storage {
 
 namespace {
 
-constexpr size_t kPiece = 128 * 1024;
+constexpr size_t kReadPiece = 128 * 1024;
 // Below this size, copying costs less than another call to send it.
 constexpr size_t kLeastInFile = 32 * 1024;
 
@@ -97,7 +97,7 @@ Result<ReadPlan::State::Checked> ReadPlan::State::read_checked(const File& file,
   size_t got = 0;
   bool more = true;
   while (more && !checked.ended) {
-    const MutableBytes piece = buffer.subspan(got, std::min(kPiece, buffer.size() - got));
+    const MutableBytes piece = buffer.subspan(got, std::min(kReadPiece, buffer.size() - got));
     const auto read = file.read_at(place->position + got, piece, mode);
     if (!read && checked.size > 0) return checked;  // the next read returns the error
     if (!read) return tl::unexpected<Error>(read.error());
@@ -136,7 +136,7 @@ Result<BatchBoundary> ReadPlan::State::cut(ReadMode mode) const {
 
 Result<BatchBoundary> ReadPlan::State::check_in_file(const File& file, const BatchBoundary& end) const {
   BatchScanner scanner(file, place->position, end.position, BatchScanner::Depth::kWhole, ReadMode::kBlocking,
-                       kPiece);
+                       kReadPiece);
   BatchBoundary valid{place->position, request.offset};
   while (valid.position < end.position) {
     const auto item = scanner.next();

@@ -8,15 +8,16 @@
 namespace tributary::ops {
 namespace {
 
-using archive::OffsetRange;
 using SpanKind = TimelineSpan::Kind;
 
 // Producers may give a record any timestamp. This is the end of the year 9999.
 TimestampMs drawable(TimestampMs time) { return std::clamp<TimestampMs>(time, 0, 253'402'300'799'999); }
 
-double count_of(const OffsetRange& offsets) { return static_cast<double>(offsets.until - offsets.from); }
+double count_of(const archive::OffsetRange& offsets) {
+  return static_cast<double>(offsets.until - offsets.from);
+}
 
-bool overlap(const OffsetRange& one, const OffsetRange& other) {
+bool overlap(const archive::OffsetRange& one, const archive::OffsetRange& other) {
   return one.from < other.until && other.from < one.until;
 }
 
@@ -26,7 +27,7 @@ TimestampMs time_in(const Stretch& stretch, Offset offset) {
   return stretch.from_time + std::llround(share * static_cast<double>(stretch.to_time - stretch.from_time));
 }
 
-Stretch part_of(const Stretch& stretch, const OffsetRange& offsets) {
+Stretch part_of(const Stretch& stretch, const archive::OffsetRange& offsets) {
   return {offsets, time_in(stretch, offsets.from), time_in(stretch, offsets.until),
           stretch.bytes * count_of(offsets) / count_of(stretch.offsets)};
 }
@@ -38,7 +39,8 @@ auto stretch_from(const std::vector<Stretch>& stretches, Offset offset) {
 }
 
 // Where the archive has no neighbour, the log may have one.
-Stretch between_neighbours(const OffsetRange& hole, const PartitionRecords& records, TimestampMs otherwise) {
+Stretch between_neighbours(const archive::OffsetRange& hole, const PartitionRecords& records,
+                           TimestampMs otherwise) {
   std::optional<TimestampMs> from, to;
   const auto after = stretch_from(records.archived, hole.from);
   if (after != records.archived.begin()) from = std::prev(after)->to_time;
@@ -187,8 +189,8 @@ std::vector<Stretch> stretches_of_log(const LeaderFacts& facts, const std::vecto
   return stretches;
 }
 
-PartitionRecords records_in_archive(const archive::SegmentListing& stored, OffsetRange expected,
-                                    const std::vector<OffsetRange>& skipped) {
+PartitionRecords records_in_archive(const archive::SegmentListing& stored, archive::OffsetRange expected,
+                                    const std::vector<archive::OffsetRange>& skipped) {
   const archive::PartitionFindings found = archive::examine(stored, expected);
   archive::Timeline counting = archive::Timeline::of(stored);
   counting.drop_before(counting.deleted_until());
@@ -205,10 +207,10 @@ PartitionRecords records_in_archive(const archive::SegmentListing& stored, Offse
     listed_offsets += count_of({from, until});
     listed_bytes += bytes;
   }
-  std::vector<OffsetRange> holes;
+  std::vector<archive::OffsetRange> holes;
   std::ranges::merge(found.gaps, found.accepted_gaps, std::back_inserter(holes));
-  for (const OffsetRange& hole : holes) {
-    if (std::ranges::none_of(skipped, [&](const OffsetRange& one) { return overlap(one, hole); })) {
+  for (const archive::OffsetRange& hole : holes) {
+    if (std::ranges::none_of(skipped, [&](const archive::OffsetRange& one) { return overlap(one, hole); })) {
       records.gaps.push_back(hole);
     } else if (!records.archived.empty()) {
       Stretch guess = between_neighbours(hole, records, 0);
@@ -246,7 +248,7 @@ bool lay_out_timeline(const TopicRecords& records, TopicTimeline& timeline) {
         capped_sum(timeline.archived_bytes, static_cast<int64_t>(partition.archived_bytes));
     std::vector<Stretch> gaps;
     gaps.reserve(partition.gaps.size());
-    for (const OffsetRange& gap : partition.gaps)
+    for (const archive::OffsetRange& gap : partition.gaps)
       gaps.push_back(between_neighbours(gap, partition, timeline.from_time.value_or(timeline.now)));
     auto& spans = timeline.partitions.emplace_back(PartitionTimeline{index, {}}).spans;
     is_exact &= add_spans(SpanKind::kArchived, partition.archived, spans);

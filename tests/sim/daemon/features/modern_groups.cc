@@ -11,7 +11,7 @@ namespace {
 
 using wire::ErrorCode;
 
-constexpr int16_t kLastVersionWithNames = 9;
+constexpr int16_t kLastCommitWithNames = 9;
 constexpr int32_t kRebalanceMs = 30'000;
 
 class ModernMember {
@@ -108,7 +108,7 @@ class ModernMember {
       wanted.topics->back().partition_indexes.push_back(partition.second);
     }
     const auto check = group_.expect_offsets();
-    const auto answer = ask<wire::OffsetFetchResponse>(request, kLastVersionWithNames);
+    const auto answer = ask<wire::OffsetFetchResponse>(request, kLastCommitWithNames);
     if (!answer || (*answer)->groups.at(0).error_code != ErrorCode::kNone) return;
     for (const auto& topic : (*answer)->groups[0].topics) {
       for (const auto& one : topic.partitions) {
@@ -134,7 +134,7 @@ class ModernMember {
     }
     group_.commit(offsets, [&] {
       std::set<Partition> done;
-      const auto answer = ask<wire::OffsetCommitResponse>(request, kLastVersionWithNames);
+      const auto answer = ask<wire::OffsetCommitResponse>(request, kLastCommitWithNames);
       for (const auto& topic : answer ? (*answer)->topics : decltype((*answer)->topics)()) {
         for (const auto& one : topic.partitions) {
           if (one.error_code == ErrorCode::kNone) done.emplace(topic.name, one.partition_index);

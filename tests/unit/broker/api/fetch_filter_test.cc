@@ -9,7 +9,7 @@ namespace {
 
 using testing::ElementsAre;
 
-constexpr int32_t kLongWaitMs = 120'000;         // longer than a test's patience: only a wake-up ends it
+constexpr int32_t kEndlessWaitMs = 120'000;      // longer than a test's patience: only a wake-up ends it
 constexpr TimestampMs kNew = 1'700'000'001'000;  // what is written by default is older
 constexpr std::string_view kOnlyNew = "timestamp >= 1700000001000";
 
@@ -61,7 +61,7 @@ TEST_P(FetchFilterTest, Answer_IsAsIfTheLogHadBeenCompacted) {
 }
 
 TEST_P(FetchFilterTest, LongPoll_WhatIsDroppedDoesNotEndIt_AndIsLookedAtOnce) {
-  const auto fetch = consumer_.send(filtered({.max_wait_ms = kLongWaitMs}), 17);
+  const auto fetch = consumer_.send(filtered({.max_wait_ms = kEndlessWaitMs}), 17);
   size_t bytes = 0;
   for (int i = 0; i < 20; ++i) {
     bytes += write({.records = 10, .value_size = 1000});
@@ -85,8 +85,8 @@ TEST_P(FetchFilterTest, LongPoll_NothingIsKept_TellsHowFarItLooked) {
 
 TEST_P(FetchFilterTest, MinBytes_CountsWhatIsKept) {
   const size_t size = make_batch({.timestamp = kNew}).size();
-  const auto fetch =
-      consumer_.send(filtered({.max_wait_ms = kLongWaitMs, .min_bytes = static_cast<int32_t>(2 * size)}), 17);
+  const auto fetch = consumer_.send(
+      filtered({.max_wait_ms = kEndlessWaitMs, .min_bytes = static_cast<int32_t>(2 * size)}), 17);
   for (const TimestampMs time : {kNew, kNew - 1, kNew - 1, kNew}) write({.timestamp = time});
   EXPECT_THAT(shown(consumer_.receive<wire::FetchResponse>(17, fetch)),
               ElementsAre("0-0:1", "1-2:0", "3-3:1"));
