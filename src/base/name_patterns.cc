@@ -41,7 +41,8 @@ Result<NamePatterns> NamePatterns::compile(const std::vector<std::string>& inclu
 }
 
 bool NamePatterns::match(std::string_view name) const {
-  return impl_->include->Match(name, nullptr) && !impl_->exclude->Match(name, nullptr);
+  const re2::StringPiece text(name.data(), name.size());
+  return impl_->include->Match(text, nullptr) && !impl_->exclude->Match(text, nullptr);
 }
 
 }  // namespace tributary

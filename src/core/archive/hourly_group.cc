@@ -31,8 +31,8 @@ Result<HourlyDecision> read_decision(ObjectStore& store, const std::string& key)
   static const re2::RE2 kNumbers(R"((\d+) (\d+) (\d+)(?: (\d+))?( inherited)?)");
   HourlyDecision decision;
   std::string epoch, inherited;
-  if (!re2::RE2::FullMatch(as_text(content), kNumbers, &decision.from, &decision.until, &decision.list_from,
-                           &epoch, &inherited) ||
+  if (!re2::RE2::FullMatch(std::string(as_text(content)), kNumbers, &decision.from, &decision.until,
+                           &decision.list_from, &epoch, &inherited) ||
       decision.until <= decision.from || decision.list_from > decision.from)
     return fail(Errc::kCorruption, fmt::format("{} does not have the offsets of a group", key));
   if (const auto number = parse_number<int32_t>(epoch)) decision.epoch = LeaderEpoch{*number};

@@ -112,8 +112,9 @@ class Evaluation {
         return std::ranges::any_of(condition.others,
                                    [&](const Operand& other) { return equal(left, field(other)); });
       case Test::kMatches:
-        return on_text(left,
-                       [&](std::string_view text) { return re2::RE2::PartialMatch(text, *condition.regex); });
+        return on_text(left, [&](std::string_view text) {
+          return re2::RE2::PartialMatch({text.data(), text.size()}, *condition.regex);
+        });
       case Test::kStartsWith:
         return on_text(left, [&](std::string_view text) { return text.starts_with(condition.right.name); });
       default:

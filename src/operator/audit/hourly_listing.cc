@@ -15,8 +15,9 @@ std::optional<HourlyFile> parse_hourly_file(std::string_view path, std::string_v
   HourlyFile file;
   int year = 0, month = 0, day = 0, hour = 0;
   std::string name, named_topic;
-  if (!re2::RE2::FullMatch(path, kFolder, &year, &month, &day, &hour, &name) ||
-      re2::RE2::PartialMatch(path, kHidden))
+  const re2::StringPiece whole(path.data(), path.size());
+  if (!re2::RE2::FullMatch(whole, kFolder, &year, &month, &day, &hour, &name) ||
+      re2::RE2::PartialMatch(whole, kHidden))
     return std::nullopt;
   file.hour = archive::Hour(year, month, day, hour);
   Offset last = 0;

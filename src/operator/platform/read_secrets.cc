@@ -158,7 +158,7 @@ void check_open(Reader& reader, const Cluster& cluster) {
 
 bool is_plain_name(std::string_view expression) {
   static const RE2 form(R"([\w.-]+)");
-  return RE2::FullMatch(expression, form);
+  return RE2::FullMatch(std::string(expression), form);
 }
 
 void read_secrets(Reader& reader, const YamlNode& root, Description& description) {

@@ -123,7 +123,7 @@ const YamlNode* Reader::required(const YamlNode& map, std::string_view key) {
 }
 
 bool Reader::check(std::string_view text, const Form& form, Position position) {
-  if (RE2::FullMatch(text, RE2(form.pattern))) return true;
+  if (RE2::FullMatch(std::string(text), RE2(std::string(form.pattern)))) return true;
   error(position, fmt::format("{:?} is not allowed here; {}", text, form.advice));
   return false;
 }

@@ -14,7 +14,7 @@ constexpr size_t kWidestLine = 140;
 
 bool is_simple(std::string_view text) {
   static const RE2 form(R"(\w([\w./*:-]*[\w./*-])?)");
-  return RE2::FullMatch(text, form);
+  return RE2::FullMatch(std::string(text), form);
 }
 
 // A number or a truth value stays one.
@@ -42,7 +42,7 @@ std::string double_quoted(std::string_view text) {
 
 std::string yaml_string(std::string_view text) {
   static const RE2 other_type(R"(\d.*|(?i:y|n|yes|no|on|off|true|false|null))");
-  if (is_simple(text) && !RE2::FullMatch(text, other_type)) return std::string(text);
+  if (is_simple(text) && !RE2::FullMatch(std::string(text), other_type)) return std::string(text);
   if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~' && c != '\''; }))
     return fmt::format("'{}'", text);
   return double_quoted(text);
