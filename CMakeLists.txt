@@ -1,4 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
+if(NOT CMAKE_CXX_COMPILER)
+  find_program(CMAKE_CXX_COMPILER NAMES clang++-19 clang++-18 clang++ REQUIRED)
+endif()
 project(tributary VERSION 0.2.1 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
@@ -13,7 +16,7 @@ endif()
 set(TRIBUTARY_SANITIZE "" CACHE STRING "address,undefined | thread | empty")
 option(TRIBUTARY_COVERAGE "count the lines of broker and ops that daemon_sim reaches" OFF)
 # Another compiler or library may warn about more, and that must not stop a user's build.
-option(TRIBUTARY_WERROR "treat warnings as errors" $ENV{CI})
+option(TRIBUTARY_WERROR "treat warnings as errors, and check format strings while compiling" $ENV{CI})
 option(TRIBUTARY_FUZZ "build the libFuzzer targets" OFF)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
@@ -39,9 +42,8 @@ tributary_room(core/group FOLDERS modern consumer streams LINKS tributary_coordi
 tributary_room(core/txn LINKS tributary_coordinator)
 tributary_room(core/link LINKS tributary_replica tributary_control simdjson nlohmann_json::nlohmann_json)
 tributary_room(core/declared COLD LINKS tributary_link tributary_crypto)
-tributary_room(core/formats COLD TOGETHER json_encoder parquet_schema row_format row_writer value_schema
-               LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
-tributary_room(core/archive COLD TOGETHER hourly_files LINKS tributary_storage tributary_formats cctz nlohmann_json::nlohmann_json)
+tributary_room(core/formats COLD LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
+tributary_room(core/archive COLD LINKS tributary_storage tributary_formats cctz nlohmann_json::nlohmann_json)
 
 tributary_room(io/transport LINKS tributary_config tributary_security tributary_crypto ssl)
 tributary_room(io/http COLD LINKS tributary_base curl nlohmann_json::nlohmann_json)

@@ -1,6 +1,8 @@
 # The commands of this tree. `make` alone lists them.
-JOBS ?= $(shell nproc)
-CONFIGURE = cmake -S . -G Ninja -DCMAKE_CXX_COMPILER=clang++-19 --log-level=WARNING
+# One job for each core, as far as each has 1.5 GB of memory.
+JOBS ?= $(shell awk -v cores=$$(nproc) '/^MemTotal/ { fit = int($$2 / 1500000); print (fit < 1 ? 1 : fit < cores ? fit : cores) }' /proc/meminfo)
+CONFIGURE = cmake -S . -G Ninja --log-level=WARNING
+BUILD = cmake/build --jobs $(JOBS)
 ASAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=address,undefined
 TSAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=thread
 NAME =
@@ -17,9 +19,10 @@ help:
 
 ## Try it
 
-run: programs    ## build, start one broker with config/laptop.yaml and data in ./data; installs missing Debian packages first
-	@echo "The command-line tool is build/release/bin/tributary. The log line 'console:' has the address of the console. Ctrl-C stops the broker."
-	@exec build/release/bin/tributaryd --config $(CONFIG)
+run: broker    ## build, start one broker with config/laptop.yaml and data in ./data; installs missing packages first
+	@echo "The log line 'console:' has the address of the console. Ctrl-C stops the broker."
+	@echo "The command-line tool is built while the broker runs. A line will say when build/release/bin/tributary is ready."
+	@setpriv --pdeathsig TERM nice $(BUILD) --quiet tributary & exec build/release/bin/tributaryd --config $(CONFIG)
 
 cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
 	@examples/three-brokers
@@ -41,7 +44,7 @@ archive-demo: programs
 
 platform-demo: programs
 	@.ci/install platform
-	@cmake --build build/release --target platform_bids
+	@$(BUILD) platform_bids
 	@build/python/bin/python tests/system/platform/run $(OPTIONS)
 
 %-demo:
@@ -49,13 +52,14 @@ platform-demo: programs
 
 ## Build and install
 
-programs: tools    ## build the broker and the command-line tool, in build/release/bin
-	@$(CONFIGURE) -B build/release >/dev/null
-	@cmake --build build/release -j $(JOBS) --target tributaryd tributary
+programs: program-tools    ## build the broker and the command-line tool, in build/release/bin
+	@$(BUILD) tributaryd tributary
+
+broker: program-tools
+	@$(BUILD) tributaryd
 
 build: tools    ## release build of everything, in build/release
-	@$(CONFIGURE) -B build/release >/dev/null
-	@cmake --build build/release -j $(JOBS)
+	@$(BUILD) all
 
 install: programs    ## copy the programs, manual pages, completions and the unit file to PREFIX (/usr/local), below DESTDIR
 	@.ci/install package
@@ -79,13 +83,15 @@ clean:    ## remove the builds; data stays
 check: build    ## ten minutes after the build: unit tests, new seeds of the simulator, and the suites that the change touches
 	@.ci/run --check
 
-test: build    ## unit tests, and the simulators with fixed seeds
+test: tools    ## unit tests, and the simulators with fixed seeds
+	@$(BUILD) tested
 	@JOBS=$(JOBS) .ci/unit build/release
 
 lint: tools    ## structure, format, the console, new scripts and, for files that differ from main, clang-tidy
 	@.ci/lint
 
-format: tools    ## lay out all sources
+format:    ## lay out all sources
+	@.ci/install format
 	@git ls-files '*.cc' '*.h' | xargs -r clang-format-19 -i
 
 suite: $(if $(NAME),build,tools)    ## the suite NAME, with OPTIONS for its program; without NAME, the list of suites
@@ -99,6 +105,9 @@ bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS,
 
 tools:
 	@.ci/install
+
+program-tools:
+	@.ci/install --programs
 
 bench-tools:
 	@.ci/install bench
@@ -152,6 +161,6 @@ wan: build
 	@tests/system/brokers/links-wan --long
 	@tests/interop/kafka/links --seconds 300
 
-.PHONY: help run cluster demo programs build install package image clean check test lint format suite bench tools bench-tools java
+.PHONY: help run cluster demo programs broker build install package image clean check test lint format suite bench tools program-tools bench-tools java
 .PHONY: regions-demo secure-demo streams-demo archive-demo platform-demo
 .PHONY: $(AFTER_BUILD) $(AFTER_PROGRAMS) asan tsan platform sim fuzz bad-days fault mixed wan

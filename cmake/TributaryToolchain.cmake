@@ -23,13 +23,14 @@ endif()
 
 # Paths relative to the tree: results in the compiler cache fit every clone.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
-# -march: x86-64-v2 has SSE4.2, which every machine of the last 15 years does.
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wold-style-cast -Wextra-semi -fno-omit-frame-pointer)
 if(TRIBUTARY_WERROR)
   add_compile_options(-Werror)
+else() # to check format strings takes a fifteenth of the time to compile
+  add_compile_definitions(FMT_CONSTEVAL=)
 endif()
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  add_compile_options(-march=x86-64-v2)
+  add_compile_options(-march=x86-64-v2) # cpu_check.cc asks for the same
 endif()
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1")
@@ -53,3 +54,6 @@ add_library(tributary_asio STATIC ${CMAKE_SOURCE_DIR}/cmake/asio.cc)
 target_compile_definitions(tributary_asio PUBLIC BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_REGEX
                                                  BOOST_ASIO_SEPARATE_COMPILATION)
 target_link_libraries(tributary_asio PUBLIC Boost::headers Threads::Threads)
+
+add_library(tributary_cpu_check OBJECT ${CMAKE_SOURCE_DIR}/cmake/cpu_check.cc)
+target_compile_options(tributary_cpu_check PRIVATE -fno-sanitize=all $<$<STREQUAL:${CMAKE_SYSTEM_PROCESSOR},x86_64>:-march=x86-64>)

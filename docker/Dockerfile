@@ -10,7 +10,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends binutils
 ARG PROGRAMS=""
 WORKDIR /source
 COPY .ci/install .ci/
-RUN [ -n "$PROGRAMS" ] || .ci/install
+RUN [ -n "$PROGRAMS" ] || .ci/install --programs
 COPY . .
 RUN if [ -z "$PROGRAMS" ]; then rm -rf build && make programs; fi \
  && cd "${PROGRAMS:-build/release/bin}" && install -D --strip -t /programs tributaryd tributary

@@ -1,5 +1,15 @@
 # The sources in tests/unit/ROOM and its folders make the GoogleTest program ROOM_tests, run by ctest one program a test.
-find_package(GTest REQUIRED)
+find_package(GTest)
+if(NOT GTest_FOUND) # `make run` does without it
+  return()
+endif()
+
+# What `make test` builds. The benchmarks, the fuzz targets and the helpers of the suites are not in it.
+add_custom_target(tested DEPENDS tributaryd tributary)
+function(tributary_test name program)
+  add_test(NAME ${name} COMMAND ${program} ${ARGN})
+  add_dependencies(tested ${program})
+endfunction()
 
 file(GLOB rooms RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/unit CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/*)
 foreach(room ${rooms})
@@ -8,7 +18,7 @@ foreach(room ${rooms})
     continue()
   endif()
   add_executable(${room}_tests)
-  tributary_compile(${room}_tests 8 ${sources})
+  tributary_compile(${room}_tests ${sources})
   # Tests spend their time in the rooms' code, and their own takes three times as long to compile with optimization.
   target_compile_options(${room}_tests PRIVATE -O0)
   get_target_property(home tributary_${room} TRIBUTARY_HOME)
@@ -21,7 +31,13 @@ foreach(room ${rooms})
     target_precompile_headers(${room}_tests PRIVATE <tests/unit/pch.h>)
     set(precompiled ${room}_tests)
   endif()
-  add_test(NAME ${room} COMMAND ${room}_tests)
+  tributary_optimized_first(${room}_tests)
+  add_dependencies(tested ${room}_tests)
+  if(room STREQUAL "broker" AND NOT TRIBUTARY_SANITIZE) # these mostly wait
+    add_test(NAME ${room} COMMAND ${CMAKE_SOURCE_DIR}/.ci/shards 10 $<TARGET_FILE:${room}_tests>)
+  else()
+    add_test(NAME ${room} COMMAND ${room}_tests)
+  endif()
 endforeach()
 
 # Debian's own Python: jsonschema comes as a package.

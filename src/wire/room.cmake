@@ -24,6 +24,6 @@ add_custom_command(
 
 add_custom_target(tributary_messages DEPENDS ${wire_outputs})
 add_dependencies(tributary_wire tributary_messages)
-tributary_compile(tributary_wire 30 ${wire_messages} ${wire_generated}/api_versions_table.cc)
-tributary_compile(tributary_wire 1 ${wire_generated}/names.cc)
+tributary_compile(tributary_wire ${wire_messages} ${wire_generated}/api_versions_table.cc)
+tributary_compile(tributary_wire ${wire_generated}/names.cc)
 target_include_directories(tributary_wire PUBLIC ${CMAKE_BINARY_DIR}/generated)

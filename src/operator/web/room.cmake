@@ -1,6 +1,6 @@
 # The console: esbuild bundles src/operator/console with Debian's React and Chart.js, and embed.py turns the result into a source file.
 find_program(ESBUILD_PROGRAM esbuild REQUIRED)
-set(TRIBUTARY_NODE_MODULES /usr/share/nodejs CACHE PATH "the folder that has react, react-dom and chart.js")
+find_path(TRIBUTARY_NODE_MODULES react/package.json PATHS /usr/share/nodejs ENV NODE_PATH NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH REQUIRED)
 set(console_from ${CMAKE_SOURCE_DIR}/src/operator/console)
 set(console_made ${CMAKE_BINARY_DIR}/generated/console)
 file(GLOB_RECURSE console_sources CONFIGURE_DEPENDS ${console_from}/*)

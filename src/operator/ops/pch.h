@@ -1,5 +1,0 @@
-// These headers are precompiled, because nearly all files of this room include them.
-#pragma once
-#include <fmt/format.h>
-
-#include "tributary/ops/session.h"

@@ -1,1 +1,0 @@
-target_precompile_headers(tributary_ops PRIVATE <src/operator/ops/pch.h>)
