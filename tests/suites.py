@@ -267,6 +267,10 @@ SUITES = [
           "platform", "src/operator/ops/archive/recover src/operator/ops/archive/set_aside"),
     Suite(2, "console", 600, "tests/system/console/run", "console", rooms("operator/web", "io/admin") + " src/operator/console/"),
 
+    # Other systems
+    Suite(3, "debian-13", 1800, ".ci/debian-13", "chroot namespaces", "cmake/ CMakeLists.txt .ci/install .ci/debian-13 Makefile"),
+    Suite(7, "old-cpu", 200, ".ci/old-cpu", "qemu", "cmake/ .ci/old-cpu"),
+
     # Deployments
     Suite(0, "package", 300, ".ci/package", paths="packaging/ docker/tributaryd.service .ci/package"),
     Suite(1, "charts", 300, "tests/deploy/kubernetes/charts", paths=KUBERNETES + " docker/compose.yaml"),
