@@ -26,13 +26,13 @@ bool has_own_rule(const security::Rules& rules, const security::Caller& caller, 
 }  // namespace
 
 void AdminAccess::follow(control::ImagePtr image) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   image_.swap(image);
 }
 
 bool AdminAccess::allows(const security::Principal& principal, std::string_view host, AclOperation operation,
                          std::string_view topic, bool only_by_name) const {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const control::ImagePtr image = image_;
   lock.unlock();
   // Rules have addresses as Java writes them, and without the scope of an IPv6 address.

@@ -1,8 +1,7 @@
 // Applies the access rules to the users of the admin port, who have no Kafka connection. Any thread.
 #pragma once
-#include <mutex>
-
 #include "shard/access.h"
+#include "tributary/base/mutex.h"
 #include "tributary/control/image.h"
 
 namespace tributary::broker {
@@ -17,8 +16,8 @@ class AdminAccess {
 
  private:
   AccessControl& control_;
-  mutable std::mutex mutex_;
-  control::ImagePtr image_;
+  mutable Mutex mutex_;
+  control::ImagePtr image_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

@@ -45,14 +45,14 @@ void TrafficSampler::finish(Reading& reading) {
   const int64_t now_ns = node_.clock.monotonic_ns();
   const int64_t elapsed_ms = (now_ns - std::exchange(sampled_ns_, now_ns) + 500'000) / 1'000'000;
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     ring_.add(counts, node_.clock.wall_ms(), elapsed_ms);
   }
   wait();
 }
 
 std::vector<TrafficSample> TrafficSampler::samples_after(TimestampMs time) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return ring_.after(time);
 }
 
@@ -64,7 +64,7 @@ int64_t TrafficSampler::connections() const {
 
 void TrafficSampler::ask_size(const control::Image& image, std::function<void(uint64_t)> done) {
   constexpr int64_t kFreshNs = 5'000'000'000;
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const std::optional<Size> known = size_;
   lock.unlock();
   if (known && node_.clock.monotonic_ns() - known->measured_ns < kFreshNs) return done(known->bytes);
@@ -77,7 +77,7 @@ void TrafficSampler::ask_size(const control::Image& image, std::function<void(ui
       [bytes](Shard&, size_t, replica::Partition& partition) { *bytes += partition.log().size_bytes(); },
       [this, bytes, done = std::move(done)] {
         {
-          const std::lock_guard guard(mutex_);
+          const Lock guard(mutex_);
           size_ = Size{*bytes, node_.clock.monotonic_ns()};
         }
         done(*bytes);

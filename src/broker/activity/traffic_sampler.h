@@ -1,13 +1,13 @@
 // Collects the traffic of all shards into a SampleRing. A timer of the control thread begins each sample,
 // which then goes from shard to shard.
 #pragma once
-#include <mutex>
 #include <optional>
 #include "tributary/net/timer.h"
 
 #include "activity/sample_ring.h"
 #include "activity/traffic.h"
 #include "shard/shard.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -43,9 +43,9 @@ class TrafficSampler {
   uint64_t requests_ = 0;  // at the last sample
   int64_t sampled_ns_ = 0;
 
-  mutable std::mutex mutex_;
-  SampleRing ring_;
-  std::optional<Size> size_;
+  mutable Mutex mutex_;
+  SampleRing ring_ GUARDED_BY(mutex_);
+  std::optional<Size> size_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

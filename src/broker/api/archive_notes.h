@@ -4,10 +4,10 @@
 #include <chrono>
 #include <deque>
 #include <functional>
-#include <mutex>
 
 #include "archive/shard_archive.h"
 #include "shard/within.h"
+#include "tributary/base/mutex.h"
 #include "tributary/wire/archive_notes.h"
 #include "tributary/wire/own_tags.h"
 
@@ -23,7 +23,7 @@ class ArchiveNoteWriter {
 
   void add(wire::UnknownTags& answer_tags, const wire::ArchiveNotes& notes) {
     if (!is_wanted_) return;
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     answer_tags.add(wire::kArchiveNotesTag, encoded_.emplace_back(wire::encode_archive_notes(notes)));
   }
   void add(wire::UnknownTags& answer_tags, const Error& error) {
@@ -48,8 +48,8 @@ class ArchiveNoteWriter {
  private:
   const bool is_wanted_;
   const std::chrono::milliseconds store_timeout_;
-  std::mutex mutex_;  // guards encoded_
-  std::deque<std::vector<uint8_t>> encoded_;
+  Mutex mutex_;
+  std::deque<std::vector<uint8_t>> encoded_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

@@ -10,7 +10,10 @@ FetchSessionCache::FetchSessionCache(size_t slots, size_t max_partitions, int64_
     : slots_per_stripe_((slots + kStripes - 1) / kStripes),
       max_partitions_(max_partitions),
       eviction_ms_(eviction_ms) {
-  for (size_t i = 0; i < kStripes; ++i) stripes_[i].random = Random(seed + i);
+  for (Stripe& stripe : stripes_) {
+    const Lock lock(stripe.mutex);
+    stripe.random = Random(seed++);
+  }
 }
 
 bool FetchSessionCache::evict_one(Stripe& stripe, SessionOwner wanted_by, int64_t unused_since_ms) {
@@ -30,7 +33,7 @@ bool FetchSessionCache::evict_one(Stripe& stripe, SessionOwner wanted_by, int64_
 std::shared_ptr<FetchSession> FetchSessionCache::create(SessionOwner owner, bool by_id, int64_t now_ms) {
   const size_t which = next_stripe_.fetch_add(1, std::memory_order_relaxed) % kStripes;
   Stripe& stripe = stripes_[which];
-  const std::lock_guard lock(stripe.mutex);
+  const Lock lock(stripe.mutex);
   if (slots_per_stripe_ == 0) return nullptr;
   if (stripe.sessions.size() >= slots_per_stripe_) {
     if (!evict_one(stripe, owner, now_ms - eviction_ms_)) return nullptr;
@@ -51,7 +54,7 @@ std::shared_ptr<FetchSession> FetchSessionCache::create(SessionOwner owner, bool
 FetchSessionCache::Found FetchSessionCache::take(int32_t id, int32_t epoch, bool by_id, int64_t now_ms) {
   if (id <= 0) return {nullptr, ErrorCode::kFetchSessionIdNotFound};
   Stripe& stripe = stripe_of(id);
-  const std::lock_guard lock(stripe.mutex);
+  const Lock lock(stripe.mutex);
   const auto found = stripe.sessions.find(id);
   if (found == stripe.sessions.end()) return {nullptr, ErrorCode::kFetchSessionIdNotFound};
   FetchSession& session = *found->second;
@@ -65,7 +68,7 @@ FetchSessionCache::Found FetchSessionCache::take(int32_t id, int32_t epoch, bool
 }
 
 void FetchSessionCache::give_back(FetchSession& session) {
-  const std::lock_guard lock(stripe_of(session.id()).mutex);
+  const Lock lock(stripe_of(session.id()).mutex);
   session.in_use_ = false;
 }
 
@@ -78,14 +81,14 @@ bool FetchSessionCache::has_room(FetchSession& session, size_t partitions) const
 void FetchSessionCache::close(int32_t id) {
   if (id <= 0) return;
   Stripe& stripe = stripe_of(id);
-  const std::lock_guard lock(stripe.mutex);
+  const Lock lock(stripe.mutex);
   stripe.sessions.erase(id);
 }
 
 size_t FetchSessionCache::size() const {
   size_t total = 0;
   for (const Stripe& stripe : stripes_) {
-    const std::lock_guard lock(stripe.mutex);
+    const Lock lock(stripe.mutex);
     total += stripe.sessions.size();
   }
   return total;

@@ -6,10 +6,10 @@
 #include <atomic>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <unordered_map>
 
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 #include "tributary/base/random.h"
 #include "tributary/replica/fetch_watch.h"
 #include "tributary/wire/error_code.h"
@@ -88,12 +88,13 @@ class FetchSessionCache {
   // Sessions are only looked up by id. The stripes prevent shards from waiting for each other.
   static constexpr size_t kStripes = 16;
   struct Stripe {
-    mutable std::mutex mutex;
-    std::unordered_map<int32_t, std::shared_ptr<FetchSession>> sessions;
-    Random random{0};
+    mutable Mutex mutex;
+    std::unordered_map<int32_t, std::shared_ptr<FetchSession>> sessions GUARDED_BY(mutex);
+    Random random GUARDED_BY(mutex){0};
   };
   Stripe& stripe_of(int32_t id) { return stripes_[static_cast<size_t>(id) % kStripes]; }
-  static bool evict_one(Stripe& stripe, SessionOwner wanted_by, int64_t unused_since_ms);
+  static bool evict_one(Stripe& stripe, SessionOwner wanted_by, int64_t unused_since_ms)
+      REQUIRES(stripe.mutex);
 
   const size_t slots_per_stripe_;
   const size_t max_partitions_;

@@ -58,11 +58,11 @@ Status ArchiveCache::open() {
 }
 
 uint64_t ArchiveCache::size_bytes() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return bytes_;
 }
 
-// Returns the piece if it is loaded, and makes it the most recently used one. The caller holds mutex_.
+// Returns the piece if it is loaded, and makes it the most recently used one.
 ArchiveCache::SegmentPtr ArchiveCache::touch(const std::string& key) {
   const auto at = entries_.find(key);
   if (at == entries_.end() || !at->second.segment) return nullptr;
@@ -74,7 +74,7 @@ ArchiveCache::SegmentPtr ArchiveCache::find(const archive::PartitionAddress& add
                                             const archive::Piece& piece, Loaded loaded) {
   std::string key = key_of(address, history, piece);
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (auto segment = touch(key)) return segment;
     const auto [at, is_new] = entries_.try_emplace(key);
     at->second.waiting.push_back(std::move(loaded));
@@ -93,7 +93,7 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::load(const archive::PartitionAddr
                                                     const History& history, const archive::Piece& piece) {
   const std::string key = key_of(address, history, piece);
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (auto segment = touch(key)) return segment;
   }
   uint64_t bytes = 0;
@@ -106,12 +106,12 @@ Result<std::shared_ptr<const archive::RecordedEnds>> ArchiveCache::recorded_ends
     const std::string& cluster_id) {
   constexpr std::chrono::seconds kSharedFor{2};
   {
-    const std::lock_guard lock(recorded_mutex_);
+    const Lock lock(recorded_mutex_);
     if (recorded_.cluster_id == cluster_id && std::chrono::steady_clock::now() < recorded_.valid_until)
       return recorded_.ends;
   }
   TRIBUTARY_ASSIGN(archive::RecordedEnds ends, archive::read_recorded_ends(store_, cluster_id));
-  const std::lock_guard lock(recorded_mutex_);
+  const Lock lock(recorded_mutex_);
   recorded_ = {cluster_id, std::chrono::steady_clock::now() + kSharedFor,
                std::make_shared<const archive::RecordedEnds>(std::move(ends))};
   return recorded_.ends;
@@ -144,7 +144,7 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAdd
                    archive::find_aborted(store_, address, timeline, piece, batches, indexed, &history.log));
   std::string directory;
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     directory = fmt::format("{}/{}", options_.directory, ++directories_);
   }
   auto files = std::make_shared<const CachedFiles>(fs_, directory);
@@ -160,7 +160,7 @@ void ArchiveCache::keep(const std::string& key, const Result<SegmentPtr>& outcom
   std::vector<Loaded> waiting;
   std::vector<SegmentPtr> removed;  // their files go when the lock is free again
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     const auto at = entries_.find(key);
     waiting = std::move(at->second.waiting);
     if (outcome) {

@@ -7,7 +7,6 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
@@ -15,6 +14,7 @@
 #include "tributary/archive/old_log.h"
 #include "tributary/archive/progress.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 #include "tributary/net/executors.h"
 #include "tributary/storage/stored_segment.h"
 
@@ -79,23 +79,23 @@ class ArchiveCache {
 
   Result<SegmentPtr> fetch(const archive::PartitionAddress& address, const History& history,
                            const archive::Piece& piece, uint64_t& bytes);
-  SegmentPtr touch(const std::string& key);
+  SegmentPtr touch(const std::string& key) REQUIRES(mutex_);
   void keep(const std::string& key, const Result<SegmentPtr>& outcome, uint64_t bytes);
 
   const ArchiveCacheOptions options_;
   archive::ObjectStore& store_;
   const std::shared_ptr<storage::FileSystem> fs_;
-  mutable std::mutex mutex_;  // guards the next four
-  std::map<std::string, Entry> entries_;
-  std::list<std::string> uses_;  // keys, the least recently used first
-  uint64_t bytes_ = 0;
-  uint64_t directories_ = 0;
-  std::mutex recorded_mutex_;  // guards recorded_
+  mutable Mutex mutex_;
+  std::map<std::string, Entry> entries_ GUARDED_BY(mutex_);
+  std::list<std::string> uses_ GUARDED_BY(mutex_);  // keys, the least recently used first
+  uint64_t bytes_ GUARDED_BY(mutex_) = 0;
+  uint64_t directories_ GUARDED_BY(mutex_) = 0;
+  Mutex recorded_mutex_;
   struct {
     std::string cluster_id;
     std::chrono::steady_clock::time_point valid_until;
     std::shared_ptr<const archive::RecordedEnds> ends;
-  } recorded_;
+  } recorded_ GUARDED_BY(recorded_mutex_);
   ArchiveReadProbe probe_;
   net::WorkerPool pool_;
 };

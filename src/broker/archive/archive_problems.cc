@@ -27,7 +27,7 @@ std::string_view name_of(ArchiveTrouble kind) {
 }
 
 std::vector<ArchiveProblems::Problem> ArchiveProblems::list() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::vector<Problem> all;
   all.reserve(problems_.size());
   for (const auto& [key, text] : problems_) all.push_back({key.first, text});
@@ -35,7 +35,7 @@ std::vector<ArchiveProblems::Problem> ArchiveProblems::list() const {
 }
 
 bool ArchiveProblems::has(ArchiveTrouble kind) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return has_locked(kind);
 }
 
@@ -45,7 +45,7 @@ bool ArchiveProblems::has_locked(ArchiveTrouble kind) const {
 }
 
 void ArchiveProblems::stop() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   is_stopped_ = true;
 }
 
@@ -53,14 +53,14 @@ void ArchiveProblems::note_gap(const archive::PartitionAddress& address, const a
                                std::string_view consequence) {
   gap_offsets_.add(static_cast<uint64_t>(gap.until - gap.from));
   suspect_gap(address);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (allow_line(clock_.monotonic_ns(), minute_, lines_))
     spdlog::error("{}-{}: the archive does not have {}, {}", address.topic, address.partition,
                   archive::to_string(gap), consequence);
 }
 
 ArchiveProblems::Key ArchiveProblems::raise(Key key, const std::string& text) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (is_stopped_) return key;
   const bool is_first = !has_locked(key.first);
   if (key.second == 0) key.second = ++last_number_;
@@ -76,7 +76,7 @@ ArchiveProblems::Key ArchiveProblems::raise(Key key, const std::string& text) {
 }
 
 void ArchiveProblems::clear(const Key& key) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   problems_.erase(key);
   if (!is_stopped_ && !has_locked(key.first)) health_.clear(health_kind(key.first));
 }

@@ -2,7 +2,6 @@
 // The log, `tributary cluster health` and an alert show them too. Any thread.
 #pragma once
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +9,7 @@
 #include "shard/node.h"
 #include "tributary/archive/segment_object.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -60,18 +60,18 @@ class ArchiveProblems {
 
   Key raise(Key key, const std::string& text);
   void clear(const Key& key);
-  bool has_locked(ArchiveTrouble kind) const;
+  bool has_locked(ArchiveTrouble kind) const REQUIRES(mutex_);
 
   HealthProblems& health_;
   const Clock& clock_;
   std::function<void(const archive::PartitionAddress&)> on_gap_;
   Counter gap_offsets_;
-  mutable std::mutex mutex_;  // guards the members below
-  std::map<Key, std::string> problems_;
-  uint64_t last_number_ = 0;
-  bool is_stopped_ = false;
-  int64_t minute_ = 0;  // the log gets a limited number of lines in each
-  int lines_ = 0;
+  mutable Mutex mutex_;
+  std::map<Key, std::string> problems_ GUARDED_BY(mutex_);
+  uint64_t last_number_ GUARDED_BY(mutex_) = 0;
+  bool is_stopped_ GUARDED_BY(mutex_) = false;
+  int64_t minute_ GUARDED_BY(mutex_) = 0;  // the log gets a limited number of lines in each
+  int lines_ GUARDED_BY(mutex_) = 0;
 };
 
 // The problem of one task, such as the restore of a partition. It ends with this object at the latest. One

@@ -25,13 +25,13 @@ ArchiveState::ArchiveState(ArchiveService& service)
 
 void ArchiveState::note_manifest(const Uuid& topic, const archive::TopicManifest& manifest) {
   const uint32_t checksum = checksum_of(manifest);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto known = manifests_.find(topic);
   if (known != manifests_.end() && known->second != checksum) known->second.reset();
 }
 
 void ArchiveState::store_again(const Uuid& topic) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   manifests_[topic].reset();
   doubts_cluster_ = true;
   keeping_.run_now();
@@ -71,7 +71,7 @@ Status ArchiveState::keep_all() {
   if (progress != written_)
     TRIBUTARY_TRY(archive::write_progress(store_, node_.cluster_id, node_.node_id, progress));
   written_ = std::move(progress);
-  const std::scoped_lock lock(progress_mutex_, mutex_);
+  const Lock reading(progress_mutex_), lock(mutex_);
   read_.clear();
   std::erase_if(manifests_, [&](const auto& known) { return !image->find_topic(known.first); });
   return {};
@@ -79,7 +79,6 @@ Status ArchiveState::keep_all() {
 
 // ---- the progress of earlier leaders
 
-// With progress_mutex_ held.
 Result<ArchiveState::Progresses> ArchiveState::progress_of(const std::vector<NodeId>& brokers) {
   Progresses all;
   for (const NodeId broker : brokers) {
@@ -95,20 +94,20 @@ Result<ArchiveState::Progresses> ArchiveState::progress_of(const std::vector<Nod
 Result<std::optional<archive::Progress::Partition>> ArchiveState::find_archived(
     const ArchivePlace& place, const std::vector<NodeId>& replicas,
     const archive::Progress::Partition& needed) {
-  const std::lock_guard lock(progress_mutex_);
+  const Lock lock(progress_mutex_);
   TRIBUTARY_ASSIGN(const Progresses all, progress_of(replicas));
   return archive::find_archived(all, {place.topic_id, place.partition}, needed);
 }
 
 Status ArchiveState::learn_manifest(const LedTopic& topic) {
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (manifests_.contains(topic.id)) return {};
   }
   const uint32_t checksum = checksum_of(topic.manifest);
-  const std::lock_guard reading(progress_mutex_);
+  const Lock reading(progress_mutex_);
   TRIBUTARY_ASSIGN(const Progresses all, progress_of(topic.replicas));
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (archive::has_manifest(all, topic.id, checksum)) manifests_.try_emplace(topic.id, checksum);
   return {};
 }
@@ -126,7 +125,7 @@ Status ArchiveState::keep_topic(const std::string& topic, const Uuid& id,
                                 const archive::TopicManifest& manifest) {
   const uint32_t checksum = checksum_of(manifest);
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (const auto known = manifests_.find(id); known != manifests_.end() && known->second == checksum)
       return {};
     manifests_[id] = checksum;
@@ -135,17 +134,17 @@ Status ArchiveState::keep_topic(const std::string& topic, const Uuid& id,
       archive::manifest_key(node_.cluster_id, topic, id, node_.clock.wall_ms(), Random::from_system().next());
   Status stored = store_.put(key, as_bytes(archive::to_json(manifest)));
   if (stored) return stored;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   manifests_[id].reset();
   return stored;
 }
 
 Status ArchiveState::keep_cluster(const control::ImagePtr& image) {
-  const std::unique_lock lock(cluster_mutex_, std::try_to_lock);
-  if (!lock) {  // another thread is storing them, maybe of an older image
+  if (!cluster_mutex_.try_lock()) {  // another thread is storing them, maybe of an older image
     note_change();
     return {};
   }
+  const Lock lock(cluster_mutex_, std::adopt_lock);
   if (described_.lock() != image) description_ = control::describe_settings(*image);
   described_ = image;
   if (doubts_cluster_.exchange(false)) cluster_.forget();

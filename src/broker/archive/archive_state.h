@@ -4,12 +4,12 @@
 #pragma once
 #include <atomic>
 #include <map>
-#include <mutex>
 
 #include "archive/archive_place.h"
 #include "archive/archive_service.h"
 #include "tributary/archive/cluster_manifest.h"
 #include "tributary/archive/progress.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -46,24 +46,24 @@ class ArchiveState {
   Status keep_cluster(const control::ImagePtr& image);
   Status keep_topic(const std::string& topic, const Uuid& id, const archive::TopicManifest& manifest);
   Status learn_manifest(const LedTopic& topic);
-  Result<Progresses> progress_of(const std::vector<NodeId>& brokers);
+  Result<Progresses> progress_of(const std::vector<NodeId>& brokers) REQUIRES(progress_mutex_);
 
   ArchiveService& service_;
   Node& node_ = service_.node;
   archive::ObjectStore& store_;
 
-  std::mutex mutex_;
-  // Guarded by mutex_: the checksum of each topic's newest manifest. Null: it must be stored.
-  std::map<Uuid, std::optional<uint32_t>> manifests_;
+  Mutex mutex_;
+  // The checksum of each topic's newest manifest. Null: it must be stored.
+  std::map<Uuid, std::optional<uint32_t>> manifests_ GUARDED_BY(mutex_);
 
-  std::mutex cluster_mutex_;  // guards the next three, and is held while the store is asked
-  archive::ClusterManifest cluster_;
-  std::weak_ptr<const control::Image> described_;
-  std::string description_;
+  Mutex cluster_mutex_;  // held while the store is asked
+  archive::ClusterManifest cluster_ GUARDED_BY(cluster_mutex_);
+  std::weak_ptr<const control::Image> described_ GUARDED_BY(cluster_mutex_);
+  std::string description_ GUARDED_BY(cluster_mutex_);
   std::atomic<bool> doubts_cluster_{false};
 
-  std::mutex progress_mutex_;                 // guards the next one, and is held while the store is asked
-  std::map<NodeId, archive::Progress> read_;  // kept for one interval
+  Mutex progress_mutex_;                                                  // held while the store is asked
+  std::map<NodeId, archive::Progress> read_ GUARDED_BY(progress_mutex_);  // kept for one interval
 
   archive::Progress written_;  // only the job uses these two
   ArchiveProblem problem_;

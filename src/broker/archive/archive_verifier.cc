@@ -73,13 +73,13 @@ void ArchiveVerifier::verify(const std::vector<Uuid>& topics, Done done) {
 }
 
 void ArchiveVerifier::add_order(Order order, std::chrono::milliseconds delay) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   order_.add(std::move(order));
   verifying_.run_after(delay);
 }
 
 void ArchiveVerifier::run() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   Order order = std::exchange(order_, {});
   lock.unlock();
   order.partitions.merge(std::exchange(with_gaps_, {}));

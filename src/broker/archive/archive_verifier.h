@@ -4,12 +4,12 @@
 #pragma once
 #include <functional>
 #include <map>
-#include <mutex>
 #include <set>
 #include <vector>
 
 #include "archive/archive_place.h"
 #include "archive/archive_service.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -44,8 +44,8 @@ class ArchiveVerifier {
 
   ArchiveService& service_;
   Node& node_ = service_.node;
-  std::mutex mutex_;
-  Order order_;              // guarded by the mutex
+  Mutex mutex_;
+  Order order_ GUARDED_BY(mutex_);
   std::set<Key> with_gaps_;  // only the job uses these two
   ArchiveProblem problem_;
   JobPool::Job verifying_, ordering_;

@@ -56,14 +56,14 @@ Archiver::Archiver(ArchiveService& service, const config::Values& values)
       retrying_(service.pool, [this] { retry(threads_); }) {}
 
 void Archiver::submit(const ArchivePlace& place) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   ready_.push_back({place});
   serving_.run_now();
 }
 
 void Archiver::serve_next() {
   if (is_throttled()) return serving_.run_after(kThrottled);
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (ready_.empty()) return;
   const Submitted next = ready_.front();
   ready_.pop_front();
@@ -180,7 +180,7 @@ void Archiver::note_failure(const ArchivePlace& place, const Error& error) {
     });
     failures_.add();
   }
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   failed_.push_back(place);
   retrying_.run_after(std::min(kFirstUploadPause * (1 << std::min(failed_rounds_, 10)), kLongestUploadPause));
 }
@@ -190,13 +190,13 @@ void Archiver::note_recovery() {
   retry(SIZE_MAX);
   service_.store_watch->check_if_failed();
   service_.state->retry_if_failed();
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   failed_rounds_ = 0;
 }
 
 // While the store fails, only a few partitions try after each pause.
 void Archiver::retry(size_t most) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (failed_.empty()) return;
   failed_rounds_ = std::min(failed_rounds_ + 1, 100);
   for (; most > 0 && !failed_.empty(); --most) {

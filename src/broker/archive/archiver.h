@@ -3,12 +3,12 @@
 // up.
 #pragma once
 #include <deque>
-#include <mutex>
 
 #include "archive/archive_place.h"
 #include "archive/archive_service.h"
 #include "tributary/archive/upload.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 #include "tributary/net/io_throttle.h"
 
 namespace tributary::broker {
@@ -50,10 +50,10 @@ class Archiver {
   const size_t threads_;
   net::IoThrottle throttle_;
   Counter stored_bytes_, stored_objects_, failures_;
-  std::mutex mutex_;  // guards the next three
-  std::deque<Submitted> ready_;
-  std::deque<ArchivePlace> failed_;
-  int failed_rounds_ = 0;
+  Mutex mutex_;
+  std::deque<Submitted> ready_ GUARDED_BY(mutex_);
+  std::deque<ArchivePlace> failed_ GUARDED_BY(mutex_);
+  int failed_rounds_ GUARDED_BY(mutex_) = 0;
   JobPool::Job serving_, retrying_;
 };
 

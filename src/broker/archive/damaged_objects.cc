@@ -11,7 +11,7 @@ void DamagedObjects::add(const archive::PartitionAddress& address, const archive
                          const std::string& fault) {
   constexpr size_t kMostKept = 10;
   const std::string key = address.prefix() + object.name();
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (damaged_.size() == kMostKept || damaged_.contains(key)) return;
   auto problem = std::make_shared<ArchiveProblem>(service_.problems, ArchiveTrouble::kDamage);
   problem->raise(fmt::format("in {}, {}", service_.store->name(), fault));
@@ -20,7 +20,7 @@ void DamagedObjects::add(const archive::PartitionAddress& address, const archive
 }
 
 void DamagedObjects::run() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   for (auto unread = damaged_; !unread.empty();) {
     auto next = unread.extract(unread.begin());
     Damaged& one = next.mapped();

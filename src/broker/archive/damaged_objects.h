@@ -2,10 +2,10 @@
 // them again in each interval, until they are put back or deleted. Any thread.
 #pragma once
 #include <map>
-#include <mutex>
 #include <string>
 
 #include "archive/archive_service.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -28,8 +28,8 @@ class DamagedObjects {
   void run();
 
   ArchiveService& service_;
-  std::mutex mutex_;
-  std::map<std::string, Damaged> damaged_;  // by key; guarded by the mutex
+  Mutex mutex_;
+  std::map<std::string, Damaged> damaged_ GUARDED_BY(mutex_);  // by key
   JobPool::Job job_;
 };
 

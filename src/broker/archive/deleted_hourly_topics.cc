@@ -28,13 +28,13 @@ void DeletedHourlyTopics::run_later() {
 void DeletedHourlyTopics::stop() { survey_.stop(); }
 
 void DeletedHourlyTopics::add(const archive::HourlyTopic& topic) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   added_.push_back(topic);
   job_.run_now();
 }
 
 void DeletedHourlyTopics::run() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   for (const archive::HourlyTopic& topic : std::exchange(added_, {}))
     topics_.try_emplace(topic.id, service_, topic);
   lock.unlock();

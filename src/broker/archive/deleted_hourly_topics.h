@@ -3,10 +3,10 @@
 // topics when it starts.
 #pragma once
 #include <map>
-#include <mutex>
 #include <vector>
 
 #include "archive/hourly_survey.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -37,8 +37,8 @@ class DeletedHourlyTopics {
   Node& node_ = service_.node;
   HourlySurvey survey_;
   JobPool::Job job_;
-  std::mutex mutex_;
-  std::vector<archive::HourlyTopic> added_;  // guarded by the mutex
+  Mutex mutex_;
+  std::vector<archive::HourlyTopic> added_ GUARDED_BY(mutex_);
 
   // Only the job uses these.
   std::map<Uuid, Topic> topics_;

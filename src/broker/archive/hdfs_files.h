@@ -1,12 +1,11 @@
 // Passes hourly files on to HDFS. Two threads never write the same file at a time, because they would share
 // its temporary name. Any thread.
 #pragma once
-#include <condition_variable>
-#include <mutex>
 #include <set>
 #include <string>
 
 #include "tributary/archive/object_store.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -15,8 +14,8 @@ class HdfsFiles final : public archive::FileStore {
   explicit HdfsFiles(archive::FileStore& hdfs) : hdfs_(hdfs) {}
 
   Status put(const std::string& key, ByteView content) override {
-    std::unique_lock lock(mutex_);
-    written_.wait(lock, [&] { return keys_.insert(key).second; });
+    Lock lock(mutex_);
+    written_.wait(lock, [&]() REQUIRES(mutex_) { return keys_.insert(key).second; });
     lock.unlock();
     Status stored = hdfs_.put(key, content);
     lock.lock();
@@ -27,9 +26,9 @@ class HdfsFiles final : public archive::FileStore {
 
  private:
   archive::FileStore& hdfs_;
-  std::mutex mutex_;
-  std::condition_variable written_;
-  std::set<std::string> keys_;  // of the files that are being written; guarded by the mutex
+  Mutex mutex_;
+  ConditionVariable written_;
+  std::set<std::string> keys_ GUARDED_BY(mutex_);  // of the files that are being written
 };
 
 }  // namespace tributary::broker

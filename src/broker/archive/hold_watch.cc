@@ -45,7 +45,7 @@ Status HoldWatch::allow_writes() {
 // A hold that this broker has found ends only by the note in the metadata, which any other broker writes that
 // knows better. So it does no harm if this broker's image is old.
 Status HoldWatch::ask_store() {
-  const std::lock_guard lock(asking_);
+  const Lock lock(asking_);
   if (has_ended_ || !lost_topic_.empty()) return {};
   const auto has_topic = [this](const Uuid& id) {
     return ask_shard(*node_.shards[0],
@@ -68,7 +68,7 @@ Status HoldWatch::ask_store() {
 }
 
 void HoldWatch::announce(const std::string& reason) {
-  const std::lock_guard lock(announcing_);
+  const Lock lock(announcing_);
   if (has_ended_ || !service_.links.hold.set(reason)) return;
   has_ended_ = reason.empty();
   net::post(node_.control, [&service = service_] { service.links.agents->plan_again(); });

@@ -2,9 +2,9 @@
 // metadata if there is no hold, so that later starts do not depend on the store.
 #pragma once
 #include <atomic>
-#include <mutex>
 
 #include "archive/archive_service.h"
+#include "tributary/base/mutex.h"
 #include "tributary/control/image.h"
 
 namespace tributary::broker {
@@ -29,9 +29,9 @@ class HoldWatch {
   ArchiveService& service_;
   Node& node_ = service_.node;
   std::atomic<bool> has_ended_{false}, is_noted_{false};
-  std::mutex announcing_;  // orders the changes of ArchiveService::hold
-  std::mutex asking_;      // guards the next one, and is held while the store is asked
-  std::string lost_topic_;
+  Mutex announcing_;  // orders the changes of ArchiveService::hold
+  Mutex asking_;      // held while the store is asked
+  std::string lost_topic_ GUARDED_BY(asking_);
   ArchiveProblem problem_;  // only the job uses it
   JobPool::Job job_;
 };

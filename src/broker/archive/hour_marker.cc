@@ -61,7 +61,7 @@ void HourMarker::survey() {
   const std::vector<control::TopicPtr> led = follow_topics(image);
   const TimestampMs now = node_.clock.wall_ms();
   auto answers = survey_.ask(*image, led);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (size_t i = 0; i < led.size(); ++i) {
     tasks_.push_back({topics_.at(led[i]->id), std::move(answers[i]), now});
     tasks_.back().topic->has_task = true;
@@ -70,7 +70,7 @@ void HourMarker::survey() {
 }
 
 void HourMarker::run_task() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (tasks_.empty()) return;
   Task task = std::move(tasks_.front());
   tasks_.pop_front();

@@ -6,6 +6,7 @@
 
 #include "archive/deleted_hourly_topics.h"
 #include "archive/hourly_survey.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -50,8 +51,8 @@ class HourMarker {
   JobPool::Job survey_job_;
   JobPool::Job task_job_;  // has several threads, so a topic that waits for the store delays no other
   std::map<Uuid, std::shared_ptr<Topic>> topics_;  // only the survey uses the map
-  std::mutex mutex_;
-  std::deque<Task> tasks_;  // guarded by the mutex
+  Mutex mutex_;
+  std::deque<Task> tasks_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

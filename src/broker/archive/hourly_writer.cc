@@ -81,7 +81,7 @@ void HourlyWriter::start() {
 
 void HourlyWriter::begin(const ArchivePlace& place, const archive::PartitionAddress& address,
                          Offset log_start, const archive::LogEnd& stored_end) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   Term& term = term_of(place, address);
   term.backlog.begin(log_start, node_.clock.wall_ms(), stored_end);
   enqueue(term);
@@ -89,7 +89,7 @@ void HourlyWriter::begin(const ArchivePlace& place, const archive::PartitionAddr
 
 void HourlyWriter::note(const ArchivePlace& place, const archive::PartitionAddress& address,
                         const archive::SegmentObject& object, const archive::UploadProgress& progress) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   Term& term = term_of(place, address);
   // An upload of an earlier term can end late, and may be of another log.
   if (term.place.term == place.term) {
@@ -101,7 +101,7 @@ void HourlyWriter::note(const ArchivePlace& place, const archive::PartitionAddre
 }
 
 archive::HourlyProgress HourlyWriter::progress_of(const ArchiveLag& lag) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto known = terms_.find({lag.topic_id, lag.partition});
   if (known == terms_.end()) return {lag.complete, lag.complete, INT64_MAX, static_cast<uint64_t>(begun())};
   const Term& term = *known->second;
@@ -110,12 +110,10 @@ archive::HourlyProgress HourlyWriter::progress_of(const ArchiveLag& lag) const {
 }
 
 bool HourlyWriter::is_done(const Uuid& topic_id, int32_t partition) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto known = terms_.find({topic_id, partition});
   return known == terms_.end() || known->second->backlog.is_done();
 }
-
-// ---- The functions from here to take_turn() need the mutex.
 
 // Returns the newest term. Another leader may have gone on between two terms, so a new one starts afresh.
 HourlyWriter::Term& HourlyWriter::term_of(const ArchivePlace& place,
@@ -166,7 +164,7 @@ void HourlyWriter::schedule() {
 }
 
 void HourlyWriter::take_turn() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const Queue* queue = first_queue();
   if (queue == nullptr || queue->begin()->first > node_.clock.wall_ms()) return schedule();
   const TermPtr term = terms_.at(queue->begin()->second);
@@ -211,7 +209,7 @@ void HourlyWriter::review_later() {
 void HourlyWriter::review() {
   review_later();
   std::map<size_t, std::vector<TermPtr>> by_shard;
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   for (const auto& [key, term] : terms_) by_shard[term->place.shard].push_back(term);
   lock.unlock();
   for (const auto& on_shard : by_shard) {
@@ -225,7 +223,7 @@ void HourlyWriter::review() {
     for (size_t i = 0; i < terms.size(); ++i) {
       Term& term = *terms[i];
       if (standings[i].is_deleted) service_.hour_marker->note_deleted(archive::HourlyTopic::of(term.address));
-      const std::lock_guard guard(mutex_);
+      const Lock guard(mutex_);
       const bool is_given_up =
           !standings[i].is_hourly && (term.backlog.is_done() || term.backlog.has_failed());
       if (standings[i].is_deleted || standings[i].has_other_leader || is_given_up) forget(term);

@@ -5,7 +5,6 @@
 #include <array>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 
@@ -15,6 +14,7 @@
 #include "tributary/archive/hour_marks.h"
 #include "tributary/archive/hourly_backlog.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -68,13 +68,13 @@ class HourlyWriter {
   using TermPtr = std::shared_ptr<Term>;
   using Queue = std::set<std::pair<TimestampMs, Key>>;
 
-  Term& term_of(const ArchivePlace& place, const archive::PartitionAddress& address);
-  bool is_current(const Term& term) const;
-  void enqueue(Term& term);
-  void dequeue(Term& term);
-  void forget(Term& term);
-  Queue* first_queue();
-  void schedule();
+  Term& term_of(const ArchivePlace& place, const archive::PartitionAddress& address) REQUIRES(mutex_);
+  bool is_current(const Term& term) const REQUIRES(mutex_);
+  void enqueue(Term& term) REQUIRES(mutex_);
+  void dequeue(Term& term) REQUIRES(mutex_);
+  void forget(Term& term) REQUIRES(mutex_);
+  Queue* first_queue() REQUIRES(mutex_);
+  void schedule() REQUIRES(mutex_);
   void take_turn();
   void review_later();
   void review();
@@ -88,10 +88,10 @@ class HourlyWriter {
   std::atomic<TimestampMs> begun_{0};
   Counter files_, unparsed_, failures_;
 
-  mutable std::mutex mutex_;  // guards the members below
-  std::map<Key, TermPtr> terms_;
-  Queue turns_, retries_;
-  int running_retries_ = 0;
+  mutable Mutex mutex_;
+  std::map<Key, TermPtr> terms_ GUARDED_BY(mutex_);
+  Queue turns_ GUARDED_BY(mutex_), retries_ GUARDED_BY(mutex_);
+  int running_retries_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace tributary::broker

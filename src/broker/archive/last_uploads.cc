@@ -13,7 +13,7 @@ LastUploads::LastUploads(ArchiveService& service)
       job_(service.pool, [this] { run(); }) {}
 
 void LastUploads::add(LastUpload upload) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   ++pending_;
   added_.push_back(std::move(upload));
   job_.run_now();
@@ -21,7 +21,7 @@ void LastUploads::add(LastUpload upload) {
 
 void LastUploads::run() {
   constexpr std::chrono::milliseconds kLongestPause{10'000};
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   std::ranges::move(std::exchange(added_, {}), std::back_inserter(waiting_));
   lock.unlock();
   for (has_manifest_.reset(); !waiting_.empty(); waiting_.pop_front(), --pending_) {

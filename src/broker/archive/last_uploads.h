@@ -3,11 +3,11 @@
 #pragma once
 #include <atomic>
 #include <deque>
-#include <mutex>
 
 #include "archive/archive_place.h"
 #include "archive/archive_service.h"
 #include "tributary/archive/last_upload.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -31,8 +31,8 @@ class LastUploads {
   ArchiveService& service_;
   Node& node_ = service_.node;
   std::atomic<size_t> pending_{0};
-  std::mutex mutex_;
-  std::deque<LastUpload> added_;                       // guarded by the mutex
+  Mutex mutex_;
+  std::deque<LastUpload> added_ GUARDED_BY(mutex_);
   std::deque<LastUpload> waiting_;                     // only the job uses the rest
   std::optional<std::pair<Uuid, bool>> has_manifest_;  // of the topic that was looked up last
   ArchiveProblem problem_;

@@ -29,13 +29,13 @@ void StoreWatch::check_if_failed() {
 }
 
 void StoreWatch::check(Done done) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   waiting_.push_back(std::move(done));
   checking_.run_now();
 }
 
 void StoreWatch::run() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const std::vector<Done> waiting = std::exchange(waiting_, {});
   lock.unlock();
   const std::string key = fmt::format("{}/check-{}", node_.cluster_id, raw(node_.node_id));
@@ -60,12 +60,12 @@ void StoreWatch::run() {
 // A store that has failed may have lost what it accepted meanwhile. So it is trusted again only when all logs
 // have been compared with it, and know what they must upload again.
 void StoreWatch::update_trust(bool keeps_records) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (!keeps_records) ++failed_checks_;
   if (!keeps_records || failed_checks_ == 0) return set_trusted(keeps_records);
   if (is_trusted_) return;
   service_.verifier->verify_all([this, failed = failed_checks_] {
-    const std::lock_guard again(mutex_);
+    const Lock again(mutex_);
     if (failed == failed_checks_) set_trusted(true);
   });
 }

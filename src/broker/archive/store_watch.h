@@ -3,11 +3,11 @@
 #pragma once
 #include <atomic>
 #include <functional>
-#include <mutex>
 #include <vector>
 
 #include "archive/archive_service.h"
 #include "tributary/archive/store_check.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -35,9 +35,9 @@ class StoreWatch {
   Node& node_ = service_.node;
   const bool deletes_;
   std::atomic<bool> is_hourly_{false}, is_trusted_{false}, has_checked_{false};
-  std::mutex mutex_;  // guards the next two
-  std::vector<Done> waiting_;
-  uint64_t failed_checks_ = 0;
+  Mutex mutex_;
+  std::vector<Done> waiting_ GUARDED_BY(mutex_);
+  uint64_t failed_checks_ GUARDED_BY(mutex_) = 0;
   ArchiveProblem problem_;  // only the job uses it
   JobPool::Job checking_;
 };

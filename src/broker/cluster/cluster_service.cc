@@ -110,8 +110,8 @@ Status ClusterService::open(const NodeStart& start, std::unique_ptr<MetadataSour
 }
 
 Status ClusterService::wait_for(const std::function<bool()>& reached) {
-  std::unique_lock lock(mutex_);
-  changed_.wait(lock, [&] { return cancelled_ || ended_ || reached(); });
+  Lock lock(mutex_);
+  changed_.wait(lock, [&]() REQUIRES(mutex_) { return cancelled_ || ended_ || reached(); });
   if (cancelled_) return fail(Errc::kCancelled, "startup was cancelled");
   if (ended_ && !*ended_) return *ended_;
   if (ended_) return fail(Errc::kCancelled, "this broker has left the cluster");
@@ -158,8 +158,9 @@ void ClusterService::wait_until_reached() {
                            why + "; it leads nothing until they can. DNS may still have its old address; "
                                  "if not, check advertised.listeners and the network"});
     }
-    std::unique_lock lock(mutex_);
-    if (changed_.wait_for(lock, kReachPause, [this] { return cancelled_ || ended_; })) return;
+    Lock lock(mutex_);
+    if (changed_.wait_for(lock, kReachPause, [this]() REQUIRES(mutex_) { return cancelled_ || ended_; }))
+      return;
   }
   node.problems.clear(kUnreached);
   net::post(node.control, [this] { member->set_ready(); });
@@ -170,14 +171,14 @@ Status ClusterService::wait_until_running() {
 }
 
 void ClusterService::cancel() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   cancelled_ = true;
   changed_.notify_all();
 }
 
 void ClusterService::leave() {
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (ended_) return;
     leaving_ = true;
   }
@@ -186,8 +187,8 @@ void ClusterService::leave() {
     if (node.is_single_node) act_ = [](const control::ImagePtr&) {};
     member->begin_shutdown();
   });
-  std::unique_lock lock(mutex_);
-  changed_.wait(lock, [this] { return ended_.has_value(); });
+  Lock lock(mutex_);
+  changed_.wait(lock, [this]() REQUIRES(mutex_) { return ended_.has_value(); });
 }
 
 Status ClusterService::close() {
@@ -213,7 +214,7 @@ void ClusterService::on_image(control::ImagePtr image) {
   node.control.assert_owner();
   node.security->reconfigure(image);
   if (act_) return act_(image);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   newest_ = image;
   if (!first_) first_ = std::move(image);
   changed_.notify_all();
@@ -221,7 +222,7 @@ void ClusterService::on_image(control::ImagePtr image) {
 
 void ClusterService::on_life(BrokerLife life) {
   node.control.assert_owner();
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   life_ = life;
   changed_.notify_all();
 }
@@ -239,7 +240,7 @@ void ClusterService::on_controller(const net::PeerChannel::Served& apis) {
 }
 
 void ClusterService::on_end(Status why) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const bool fault = !why && !leaving_ && act_;
   ended_ = std::move(why);
   changed_.notify_all();

@@ -1,13 +1,12 @@
 // This node as a member of a cluster: who controls the metadata, and how this node talks to them. Main
 // thread, unless stated otherwise.
 #pragma once
-#include <condition_variable>
 #include <functional>
-#include <mutex>
 #include "cluster/cluster_member.h"
 #include "cluster/node_directories.h"
 #include "cluster/seeds.h"
 #include "shard/node.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -88,14 +87,14 @@ class ClusterService {
   std::optional<SeedSearch> seed_search_;
   const std::function<void(const Error&)> on_fault_;
   std::function<void(const control::ImagePtr&)> act_;  // control thread
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  control::ImagePtr first_;
-  control::ImagePtr newest_;  // of those before follow()
-  control::BrokerLife life_ = control::BrokerLife::kStarting;
-  std::optional<Status> ended_;
-  bool cancelled_ = false;
-  bool leaving_ = false;
+  Mutex mutex_;
+  ConditionVariable changed_;
+  control::ImagePtr first_ GUARDED_BY(mutex_);
+  control::ImagePtr newest_ GUARDED_BY(mutex_);  // of those before follow()
+  control::BrokerLife life_ GUARDED_BY(mutex_) = control::BrokerLife::kStarting;
+  std::optional<Status> ended_ GUARDED_BY(mutex_);
+  bool cancelled_ GUARDED_BY(mutex_) = false;
+  bool leaving_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace tributary::broker

@@ -17,7 +17,7 @@ constexpr std::array<std::string_view, 6> kQuorumProblems{"lost_majority", "shor
 void QuorumHealth::set(Kind kind, std::string text) {
   const auto index = static_cast<size_t>(kind);
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (texts_[index] == text) return;
     texts_[index] = text;
   }
@@ -29,7 +29,7 @@ void QuorumHealth::set(Kind kind, std::string text) {
 }
 
 std::string QuorumHealth::text(Kind kind) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return texts_[static_cast<size_t>(kind)];
 }
 

@@ -2,8 +2,9 @@
 // read it.
 #pragma once
 #include <array>
-#include <mutex>
 #include <string>
+
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -33,8 +34,8 @@ class QuorumHealth {
 
  private:
   HealthProblems* problems_ = nullptr;
-  mutable std::mutex mutex_;
-  std::array<std::string, 7> texts_;
+  mutable Mutex mutex_;
+  std::array<std::string, 7> texts_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

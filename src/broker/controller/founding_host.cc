@@ -55,18 +55,18 @@ Result<quorum::Founding::Outcome> FoundingHost::run(Node& node, const config::Li
 void FoundingHost::cancel() { context_.stop(); }
 
 void FoundingHost::set_waiting(bool waiting) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   waiting_ = waiting;
   if (!waiting) denial_.clear();
 }
 
 bool FoundingHost::waiting() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return waiting_ && joining_.empty() && denial_.empty();
 }
 
 std::optional<std::string> FoundingHost::describe() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (!denial_.empty()) return denial_;
   if (!waiting_) return std::nullopt;
   return joining_.empty() ? "waiting for other nodes to form a cluster; the log names them" : joining_;
@@ -191,7 +191,7 @@ void FoundingHost::note_denial(Seed& seed, std::string denial) {
   seed.denial = std::move(denial);
   if (!seed.denial.empty()) spdlog::warn("cannot connect to the controller {}", seed.denial);
   const auto denied = std::ranges::find_if(seeds_, [](const SeedPtr& one) { return !one->denial.empty(); });
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   denial_ = denied == seeds_.end() ? "" : "cannot connect to the controller " + (*denied)->denial;
 }
 
@@ -212,7 +212,7 @@ void FoundingHost::log_progress() {
   std::string now = lost_majority_.empty() ? founding_->describe() : lost_majority_;
   if (now == logged_) return;
   if (founding_->knows_cluster()) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     joining_ = now;
   }
   spdlog::info("{}", now);

@@ -3,13 +3,13 @@
 #pragma once
 #include <boost/asio/io_context.hpp>
 #include <memory>
-#include <mutex>
 #include <vector>
 #include "tributary/net/timer.h"
 
 #include "cluster/seeds.h"
 #include "controller/founding_listener.h"
 #include "shard/node.h"
+#include "tributary/base/mutex.h"
 #include "tributary/config/resolve.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/quorum/founding.h"
@@ -65,11 +65,11 @@ class FoundingHost {
   void set_waiting(bool waiting);
 
   const std::function<void()> on_waiting_;
-  mutable std::mutex mutex_;  // guards the next three
-  bool waiting_ = false;
-  std::string denial_;         // by a controller that refuses this node's certificate or login
-  std::string joining_;        // why the node cannot join the cluster that it has found
-  std::string lost_majority_;  // as a member of that cluster has explained it
+  mutable Mutex mutex_;
+  bool waiting_ GUARDED_BY(mutex_) = false;
+  std::string denial_ GUARDED_BY(mutex_);   // by a controller that refuses this node's certificate or login
+  std::string joining_ GUARDED_BY(mutex_);  // why the node cannot join the cluster that it has found
+  std::string lost_majority_;               // as a member of that cluster has explained it
   bool is_controller_ = false;
   std::string listener_name_;
   client::Security security_;

@@ -14,6 +14,8 @@ constexpr std::chrono::milliseconds kFirstRetry{100};
 constexpr std::chrono::milliseconds kLongestRetry{10'000};
 constexpr std::string_view kCleanerCheckpoint = "cleaner-offset-checkpoint";
 
+Status taken_over() { return fail(Errc::kNotFound, "another coordinator has taken over the partition"); }
+
 // Runs on the pool. If the checkpoint cannot be read, the whole log may have been cleaned.
 Offset cleaned_to(const PartitionService& partitions, const storage::TopicPartition& name,
                   const std::string& log_directory) {
@@ -84,15 +86,14 @@ void CoordinatorHost::look_once_visible() {
 
 // On the pool.
 CoordinatorHost::Found CoordinatorHost::look(const LogName& log) const {
-  const auto lock = view_.claim(index_, feed_->claimant());
-  if (!lock)
-    return {.view = tributary::fail(Errc::kNotFound, "another coordinator has taken over the partition"),
-            .position = {}};
-  const auto view = view_.open();
-  if (!view) return {.view = tl::unexpected(view.error()), .position = {}};
-  return {.view = {},
-          .position = (*view)->position(index_),
-          .cleaned_to = cleaned_to(view_.partitions(), log.name, log.directory)};
+  Found found{.view = taken_over(), .position = {}};
+  view_.claim(index_, feed_->claimant(), [&] {
+    const auto view = view_.open();
+    found.view = view.map([](const ViewPtr&) {});
+    if (view)
+      found = {{}, (*view)->position(index_), cleaned_to(view_.partitions(), log.name, log.directory)};
+  });
+  return found;
 }
 
 void CoordinatorHost::check(const Found& found) {
@@ -125,10 +126,11 @@ void CoordinatorHost::make_anew(Offset before_all) {
 
 // On the pool.
 Status CoordinatorHost::drop_view() const {
-  const auto lock = view_.enter(index_, feed_->claimant());
-  if (!lock) return tributary::fail(Errc::kNotFound, "another coordinator has taken over the partition");
-  TRIBUTARY_ASSIGN(const auto view, view_.open());
-  return view->drop(index_);
+  Status dropped = taken_over();
+  view_.enter(index_, feed_->claimant(), [&] {
+    dropped = view_.open().and_then([&](const ViewPtr& view) { return view->drop(index_); });
+  });
+  return dropped;
 }
 
 void CoordinatorHost::bring_up(Offset applied) {

@@ -8,15 +8,16 @@
 #include "coordinators/shard_coordinators.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
 // Collects the results of the shards in one round.
 struct SharedView::Round {
   explicit Round(size_t shards) : left(shards) {}
-  std::mutex mutex;
-  Countdown left;
-  Status outcome;
+  Mutex mutex;
+  Countdown left GUARDED_BY(mutex);
+  Status outcome GUARDED_BY(mutex);
 };
 
 namespace {
@@ -59,19 +60,19 @@ Status SharedView::give_up() const {
 }
 
 std::string SharedView::fault() const {
-  const std::lock_guard lock(fault_mutex_);
+  const Lock lock(fault_mutex_);
   return fault_;
 }
 
 void SharedView::note_outcome(const Status& outcome) {
-  const std::lock_guard lock(fault_mutex_);
+  const Lock lock(fault_mutex_);
   fault_ = outcome ? "" : outcome.error().message;
 }
 
 std::string SharedView::directory_of(int number) const { return fmt::format("{}/{}", directory_, number); }
 
 Result<ViewPtr> SharedView::open() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (view_) return view_;
   number_ = keep_last(directory_);
   auto opened = kind_.open_view(directory_of(number_), options_);
@@ -84,27 +85,26 @@ Result<ViewPtr> SharedView::open() {
 }
 
 ViewPtr SharedView::opened() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return view_;
 }
 
 SharedView::Claim& SharedView::claim_of(int32_t partition) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return claims_[partition];
 }
 
-SharedView::Lock SharedView::claim(int32_t partition, Claimant by) {
+void SharedView::claim(int32_t partition, Claimant by, const std::function<void()>& work) {
   Claim& claimed = claim_of(partition);
-  Lock lock(claimed.mutex);
-  if (claimed.by > by) return {};
-  claimed.by = by;
-  return lock;
+  const Lock lock(claimed.mutex);
+  claimed.by = std::max(claimed.by, by);
+  if (claimed.by == by) work();
 }
 
-SharedView::Lock SharedView::enter(int32_t partition, Claimant by) {
+void SharedView::enter(int32_t partition, Claimant by, const std::function<void()>& work) {
   Claim& claimed = claim_of(partition);
-  Lock lock(claimed.mutex);
-  return claimed.by == by ? std::move(lock) : Lock();
+  const Lock lock(claimed.mutex);
+  if (claimed.by == by) work();
 }
 
 bool SharedView::note_applied(const coordinator::View& view) {
@@ -138,16 +138,16 @@ void SharedView::hold_all() {
   for (auto& shard : node_.shards) {
     shard->post([this, round, &shard = *shard] {
       coordinators_of(shard, kind_.topic)->hold([this, round](const Status& synced) {
-        const std::lock_guard lock(round->mutex);
+        const Lock lock(round->mutex);
         if (!synced && round->outcome) round->outcome = synced;
-        if (round->left.finish_one()) all_held(*round);
+        if (round->left.finish_one()) all_held(round->outcome);
       });
     });
   }
 }
 
-void SharedView::all_held(const Round& round) {
-  net::post(node_.disk_pool, [this, synced = round.outcome] {
+void SharedView::all_held(const Status& synced) {
+  net::post(node_.disk_pool, [this, synced] {
     if (damaged_.load()) return end_round(replace(), RoundEnd::kReplaced);
     if (!synced) return end_round(synced, RoundEnd::kFlushed);
     changed_.store(false);
@@ -157,7 +157,7 @@ void SharedView::all_held(const Round& round) {
 
 // The old view is destroyed when its last user releases it. The next start deletes its files.
 Status SharedView::replace() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   TRIBUTARY_ASSIGN(view_, kind_.open_view(directory_of(number_ + 1), options_));
   ++number_;
   damaged_.store(false);

@@ -11,11 +11,11 @@
 #include <atomic>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "coordinators/coordinator_kind.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -39,14 +39,12 @@ class SharedView {
   // Returns null if the view has not been opened.
   ViewPtr opened() const;
 
-  // Work on a partition's view needs its lock, which only the newest claimant gets. Older work, from before a
-  // reload or for a deleted topic of the same name, gets a lock that it does not own, and must do nothing,
-  // however late it runs.
-  using Lock = std::unique_lock<std::mutex>;
+  // These run `work` under the lock of a partition, but only for its newest claimant. Older work, from before
+  // a reload or for a deleted topic of the same name, does not run, however late it comes.
   using Claimant = uint64_t;  // higher for later ones
   Claimant next_claimant() { return next_claimant_.fetch_add(1); }
-  Lock claim(int32_t partition, Claimant by);
-  Lock enter(int32_t partition, Claimant by);
+  void claim(int32_t partition, Claimant by, const std::function<void()>& work);
+  void enter(int32_t partition, Claimant by, const std::function<void()>& work);
 
   // To be called on the pool after each change. If it returns true, call flush_soon().
   bool note_applied(const coordinator::View& view);
@@ -67,14 +65,14 @@ class SharedView {
   struct Round;
   enum class RoundEnd { kFlushed, kReplaced };
   struct Claim {
-    std::mutex mutex;
-    Claimant by = 0;
+    Mutex mutex;
+    Claimant by GUARDED_BY(mutex) = 0;
   };
 
   void begin_wanted_round();
   void end_round(const Status& outcome, RoundEnd end);
   void hold_all();
-  void all_held(const Round& round);
+  void all_held(const Status& synced);
   Status replace();
   Claim& claim_of(int32_t partition);
   void note_outcome(const Status& outcome);
@@ -85,12 +83,12 @@ class SharedView {
   const CoordinatorKind& kind_;
   const std::string directory_;  // has a numbered directory for each view; the last one is used
   const coordinator::View::Options options_;
-  mutable std::mutex mutex_;
-  ViewPtr view_;
-  int number_ = 0;
-  std::map<int32_t, Claim> claims_;
-  mutable std::mutex fault_mutex_;
-  std::string fault_;
+  mutable Mutex mutex_;
+  ViewPtr view_ GUARDED_BY(mutex_);
+  int number_ GUARDED_BY(mutex_) = 0;
+  std::map<int32_t, Claim> claims_ GUARDED_BY(mutex_);
+  mutable Mutex fault_mutex_;
+  std::string fault_ GUARDED_BY(fault_mutex_);
   std::atomic<Claimant> next_claimant_{1};
   std::atomic<bool> changed_{false};
   std::atomic<bool> damaged_{false};

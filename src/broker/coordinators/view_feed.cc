@@ -85,7 +85,7 @@ void ViewFeed::pump() {
 void ViewFeed::begin(std::shared_ptr<ViewPiece> piece) {
   working_ = std::move(piece);
   net::post(shard_.node().disk_pool, [self = shared_from_this(), work = working_] {
-    work->run(self->view_, self->place_);
+    self->view_.enter(self->place_.partition, self->place_.by, [&] { work->run(self->view_, self->place_); });
     self->shard_.post([self, work] { self->finished(*work); });
   });
 }

@@ -24,8 +24,6 @@ Status FreshRecords::apply_to(coordinator::View& view, int32_t partition,
 }
 
 void ViewPiece::run(SharedView& keeper, const Place& place) {
-  const auto lock = keeper.enter(place.partition, place.by);
-  if (!lock) return;  // nobody needs the result any more
   const auto view = keeper.open();
   status = view ? apply(keeper, **view, place) : tl::unexpected(view.error());
   ran = true;

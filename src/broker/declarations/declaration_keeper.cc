@@ -45,7 +45,7 @@ void DeclarationKeeper::start(DeclarationsPtr declarations, control::ImagePtr im
 }
 
 void DeclarationKeeper::reload(DeclarationsPtr declarations) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (!inputs_.declarations) return;
   // The same reload may bring a link that would create these topics at once.
   std::set<std::string, std::less<>> names;
@@ -57,7 +57,7 @@ void DeclarationKeeper::reload(DeclarationsPtr declarations) {
 }
 
 void DeclarationKeeper::follow(control::ImagePtr image) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   inputs_.image = std::move(image);
   inputs_.values = node_.values;
   if (rests_until_ms_ != INT64_MAX)
@@ -66,7 +66,7 @@ void DeclarationKeeper::follow(control::ImagePtr image) {
 
 void DeclarationKeeper::stop() {
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     stopping_ = true;
   }
   changed_.notify_all();
@@ -75,7 +75,7 @@ void DeclarationKeeper::stop() {
 }
 
 void DeclarationKeeper::run() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (seen_.declarations != inputs_.declarations) retry_at_ms_ = retry_after_ms_ = 0;
   seen_ = inputs_;
   rests_until_ms_ = INT64_MAX;
@@ -127,7 +127,7 @@ void DeclarationKeeper::publish(const Inputs& inputs, const declared::Plan& plan
         (one.step == declared::Step::kCreate || one.step == declared::Step::kWait))
       coming.insert(one.name);
   }
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (inputs.declarations == inputs_.declarations) reserve(std::move(coming));
 }
 
@@ -223,14 +223,14 @@ void DeclarationKeeper::ask_controller(Call& call) {
 Result<declared::Outcomes> DeclarationKeeper::send(declared::AnyCall& call) {
   net::post(node_.control,
             [this, &call] { std::visit([this](auto& one) { this->ask_controller(one); }, call); });
-  std::unique_lock lock(mutex_);
-  changed_.wait(lock, [this] { return stopping_ || answer_.has_value(); });
+  Lock lock(mutex_);
+  changed_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || answer_.has_value(); });
   if (stopping_) return fail(Errc::kCancelled, "the broker stops");
   return *std::exchange(answer_, std::nullopt);
 }
 
 void DeclarationKeeper::answer(Result<declared::Outcomes> outcomes) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   answer_.emplace(std::move(outcomes));
   changed_.notify_all();
 }

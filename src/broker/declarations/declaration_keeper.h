@@ -2,11 +2,9 @@
 // It changes nothing that exists, so brokers with different files cannot undo each other's work. Passwords
 // are slow to compute, so it is a job, which runs only if there is something to do.
 #pragma once
-#include <condition_variable>
-#include <mutex>
-
 #include "cluster/cluster_service.h"
 #include "declarations/declaration_report.h"
+#include "tributary/base/mutex.h"
 #include "tributary/declared/image_facts.h"
 #include "tributary/declared/requests.h"
 
@@ -57,12 +55,13 @@ class DeclarationKeeper {
   DeclarationReport report_;
   std::shared_ptr<net::PeerChannel> channel_;  // control thread
 
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  Inputs inputs_;
-  std::optional<Result<declared::Outcomes>> answer_;
-  bool is_active_ = false;              // there have been declarations
-  int64_t rests_until_ms_ = INT64_MAX;  // also while the job runs, because it then plans its next run
+  Mutex mutex_;
+  ConditionVariable changed_;
+  Inputs inputs_ GUARDED_BY(mutex_);
+  std::optional<Result<declared::Outcomes>> answer_ GUARDED_BY(mutex_);
+  bool is_active_ GUARDED_BY(mutex_) = false;  // there have been declarations
+  int64_t rests_until_ms_ GUARDED_BY(mutex_) =
+      INT64_MAX;  // also while the job runs, because it then plans its next run
   std::atomic<bool> stopping_{false};
 
   // Of the job.

@@ -96,7 +96,7 @@ void GroupLag::publish() {
     report.rows.push_back(std::move(row));
   }
   const auto lags = by_group(report.rows);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   history_.add(lags, now_, report.incomplete == 0);
   report_ = std::make_shared<const Report>(std::move(report));
 }
@@ -114,18 +114,18 @@ std::vector<LagHistory::Lag> GroupLag::by_group(const std::vector<Row>& rows) {
 }
 
 int64_t GroupLag::deleted_of(std::string_view group) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return history_.deleted_of(group);
 }
 
 std::vector<LagHistory::Point> GroupLag::history_of(std::string_view group, size_t most_points) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return history_.of(group, most_points);
 }
 
 void GroupLag::show(MetricSink& sink) const {
   constexpr int64_t kLongestRoundMs = 60'000;
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const auto report = report_;
   lock.unlock();
   if (!report || (node_.clock.monotonic_ns() - report->made_ns) / 1'000'000 > interval_ms_ + kLongestRoundMs)

@@ -2,11 +2,10 @@
 // leaders at the same time, and publishes the result for /metrics and the console. Control thread, except
 // interval_ms(), show(), history_of() and deleted_of().
 #pragma once
-#include <mutex>
-
 #include "groups/lag_history.h"
 #include "groups/lag_offsets.h"
 #include "groups/lag_probe.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -55,9 +54,9 @@ class GroupLag {
   TimestampMs now_ = 0;
   int64_t began_ns_ = 0;
 
-  mutable std::mutex mutex_;
-  std::shared_ptr<const Report> report_;
-  LagHistory history_;
+  mutable Mutex mutex_;
+  std::shared_ptr<const Report> report_ GUARDED_BY(mutex_);
+  LagHistory history_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

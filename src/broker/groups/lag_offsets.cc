@@ -6,6 +6,7 @@
 #include "groups/shard_groups.h"
 #include "partitions/partition_manager.h"
 #include "tributary/base/json.h"
+#include "tributary/base/mutex.h"
 #include "tributary/link/partition_lag.h"
 
 namespace tributary::broker {
@@ -66,7 +67,7 @@ class LagOffsetsCollector {
   }
 
   void add(LagOffsets part) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     all_.by_group_and_topic.merge(part.by_group_and_topic);
     all_.incomplete += part.incomplete;
   }
@@ -77,8 +78,8 @@ class LagOffsetsCollector {
   GroupService& service_;
   Node& node_ = service_.node;
   std::function<void(LagOffsets)> done_;
-  std::mutex mutex_;
-  LagOffsets all_;
+  Mutex mutex_;
+  LagOffsets all_ GUARDED_BY(mutex_);
 };
 
 void ask_for_offsets(GroupHost& host, size_t limit, const std::shared_ptr<LagOffsetsCollector>& collector) {

@@ -188,7 +188,7 @@ void NodeChecks::publish_peers() {
 }
 
 void NodeChecks::note_controller_logins() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::erase_if(controller_logins_,
                 [&](const auto& one) { return !probes_->peers().contains({false, one.first}); });
   for (const auto& [id, peer] : probes_->peers()) {
@@ -198,7 +198,7 @@ void NodeChecks::note_controller_logins() {
 }
 
 std::set<UserLogin> NodeChecks::controller_logins() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::set<UserLogin> all;
   for (const auto& [node, logins] : controller_logins_) all.insert(logins.begin(), logins.end());
   return all;

@@ -3,9 +3,9 @@
 // credentials change, and then they try it. A question of `tributary cluster health` begins a round at once.
 #pragma once
 #include <list>
-#include <mutex>
 
 #include "health/start_check.h"
+#include "tributary/base/mutex.h"
 #include "tributary/config/resolve.h"
 #include "tributary/net/timer.h"
 
@@ -57,8 +57,9 @@ class NodeChecks {
   std::optional<StartCheck> start_check_;
   uint64_t ticks_ = 0;
   std::list<std::shared_ptr<Round>> rounds_;
-  mutable std::mutex mutex_;
-  std::map<NodeId, std::vector<UserLogin>> controller_logins_;  // also of those that are down
+  mutable Mutex mutex_;
+  std::map<NodeId, std::vector<UserLogin>> controller_logins_
+      GUARDED_BY(mutex_);  // also of those that are down
   // When they were last looked at:
   uint64_t tls_changes_ = 0, rules_ = 0;
   std::shared_ptr<const config::Values> values_;

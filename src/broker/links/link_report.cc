@@ -1,11 +1,11 @@
 #include "links/link_report.h"
 
 #include <algorithm>
-#include <mutex>
 #include <set>
 
 #include "links/links.h"
 #include "links/shard_links.h"
+#include "shard/ask_shard.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
 #include "tributary/link/promotion.h"
@@ -13,36 +13,22 @@
 namespace tributary::broker {
 
 void ask_links(LinkService& service, std::function<void(const LinksReport&)> done) {
-  struct Asked {
-    std::mutex mutex;
+  const auto report_of = [](Shard& shard) {
+    LinksReport own;
+    shard.links().report(own.copies);
+    own.counts = shard.links().counts();
+    return own;
+  };
+  ask_shards(service.node, report_of, [&service, done = std::move(done)](std::vector<LinksReport>& by_shard) {
     LinksReport report;
-    Countdown left;
-    std::function<void(const LinksReport&)> done;
-  };
-  auto asked = std::make_shared<Asked>();
-  asked->left.add(service.node.shards.size() + 1);
-  asked->done = std::move(done);
-  const auto take = [asked](auto add) {
-    const std::lock_guard lock(asked->mutex);
-    add(asked->report);
-    if (!asked->left.finish_one()) return;
-    asked->report.conclude();
-    asked->done(asked->report);
-  };
-  net::post(service.node.control, [&service, take] {
-    take([&](LinksReport& report) { report.links = service.agents->report(); });
+    report.links = service.agents->report();
+    for (LinksReport& own : by_shard) {
+      std::ranges::move(own.copies, std::back_inserter(report.copies));
+      for (const auto& [flow, some] : own.counts) report.counts[flow].add(some);
+    }
+    report.conclude();
+    done(report);
   });
-  for (auto& shard : service.node.shards) {
-    shard->post([&shard = *shard, take] {
-      std::vector<CopyReport> mine;
-      shard.links().report(mine);
-      const CountsByFlow counts = shard.links().counts();
-      take([&](LinksReport& report) {
-        std::ranges::move(mine, std::back_inserter(report.copies));
-        for (const auto& [flow, some] : counts) report.counts[flow].add(some);
-      });
-    });
-  }
 }
 
 namespace {

@@ -27,7 +27,7 @@ std::optional<Offset> CleanerCheckpoints::find(size_t directory, const TopicPart
 
 void CleanerCheckpoints::opened(size_t directory, const TopicPartition& name, Offset first_dirty) {
   if (!find(directory, name)) return;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   kept_[directory][name] = first_dirty;
 }
 
@@ -39,7 +39,7 @@ Status CleanerCheckpoints::settle() {
 }
 
 Status CleanerCheckpoints::set(const std::string& directory, const TopicPartition& name, Offset first_dirty) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (size_t i = 0; i < directories_.size(); ++i) {
     if (directories_[i]->partition_path(name) != directory) continue;
     auto next = kept_[i];
@@ -51,7 +51,7 @@ Status CleanerCheckpoints::set(const std::string& directory, const TopicPartitio
 }
 
 void CleanerCheckpoints::lower(const TopicPartition& name, Offset first_dirty) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (size_t i = 0; i < directories_.size(); ++i) {
     const auto kept = kept_[i].find(name);
     if (kept == kept_[i].end() || kept->second <= first_dirty) continue;
@@ -61,14 +61,14 @@ void CleanerCheckpoints::lower(const TopicPartition& name, Offset first_dirty) {
 }
 
 void CleanerCheckpoints::forget(const TopicPartition& name) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (size_t i = 0; i < directories_.size(); ++i) {
     if (kept_[i].erase(name) > 0) forgotten_[i] = true;
   }
 }
 
 Status CleanerCheckpoints::write_forgotten(size_t directory) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (!forgotten_[directory]) return {};
   TRIBUTARY_TRY(directories_[directory]->write_checkpoint(kCleanerCheckpoint, kept_[directory]));
   forgotten_[directory] = false;

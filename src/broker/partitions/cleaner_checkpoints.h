@@ -3,10 +3,10 @@
 // be called from any thread.
 #pragma once
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <vector>
 
+#include "tributary/base/mutex.h"
 #include "tributary/storage/log_directory.h"
 
 namespace tributary::broker {
@@ -41,9 +41,10 @@ class CleanerCheckpoints {
 
   const Directories& directories_;
   std::vector<Read> read_;
-  std::mutex mutex_;
-  std::vector<storage::LogDirectory::OffsetCheckpoint> kept_;
-  std::vector<bool> forgotten_;  // some entries were lowered or removed, but that is not written yet
+  Mutex mutex_;
+  std::vector<storage::LogDirectory::OffsetCheckpoint> kept_ GUARDED_BY(mutex_);
+  std::vector<bool> forgotten_
+      GUARDED_BY(mutex_);  // some entries were lowered or removed, but that is not written yet
 };
 
 }  // namespace tributary::broker

@@ -96,7 +96,7 @@ uint64_t DiskReserve::kept_from(SpaceUse use, const Space& space) const {
 bool DiskReserve::admit(SpaceUse use, uint64_t bytes) {
   if (use == SpaceUse::kRecords) return admit_records(bytes);
   if (!full_ || use == SpaceUse::kControl || bytes == 0) return true;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto space = measure();
   return !space || space->usable + space->held >= kept_from(use, *space) + bytes;
 }
@@ -105,20 +105,20 @@ bool DiskReserve::admit_records(uint64_t bytes) {
   const auto wanted = static_cast<int64_t>(bytes);
   if (full_) return false;
   if (budget_.fetch_sub(wanted, std::memory_order_relaxed) >= wanted) return true;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   measure();
   if (budget_.fetch_sub(wanted) < wanted) full_ = true;
   return !full_;
 }
 
 bool DiskReserve::release(SpaceUse use, uint64_t bytes) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto space = measure();
   return space && shrink(*space, use, bytes + kReleaseStep);
 }
 
 void DiskReserve::release_slack() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto space = measure();
   if (space && space->usable < space->target / kPartsOfSlack)
     shrink(*space, SpaceUse::kGroups, space->target / kPartsOfSlack - space->usable);
@@ -132,7 +132,7 @@ bool DiskReserve::shrink(const Space& space, SpaceUse use, uint64_t bytes) {
 }
 
 void DiskReserve::refill() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto space = measure();
   if (!space || space->for_records() >= static_cast<int64_t>(std::max(space->target / 2, kLeastNewRoom)))
     full_ = false;

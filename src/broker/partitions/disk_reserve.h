@@ -3,9 +3,9 @@
 // more: it shrinks when a write needs the space, and grows again later. Any thread.
 #pragma once
 #include <atomic>
-#include <mutex>
 #include <string>
 
+#include "tributary/base/mutex.h"
 #include "tributary/storage/file_system.h"
 
 namespace tributary::broker {
@@ -56,11 +56,11 @@ class DiskReserve {
     int64_t for_records() const;
   };
 
-  std::optional<Space> measure();
+  std::optional<Space> measure() REQUIRES(mutex_);
   bool admit_records(uint64_t bytes);
   uint64_t kept_from(SpaceUse use, const Space& space) const;
-  bool shrink(const Space& space, SpaceUse use, uint64_t bytes);
-  Status resize(uint64_t size);
+  bool shrink(const Space& space, SpaceUse use, uint64_t bytes) REQUIRES(mutex_);
+  Status resize(uint64_t size) REQUIRES(mutex_);
 
   storage::FileSystem& fs_;
   const std::string directory_;
@@ -69,8 +69,8 @@ class DiskReserve {
   std::atomic<bool> full_{false};
   std::atomic<bool> stopping_{false};
   std::atomic<int64_t> budget_{0};  // of records, until the disk has to be measured again
-  std::mutex mutex_;
-  bool was_allocated_ = false;  // by this process: a copy of the file may have holes
+  Mutex mutex_;
+  bool was_allocated_ GUARDED_BY(mutex_) = false;  // by this process: a copy of the file may have holes
 };
 
 }  // namespace tributary::broker

@@ -25,10 +25,8 @@ class LeaderlessLogs {
   void note_change(const Key& key);
 
  private:
-  struct Round;
   void report_soon();
   void collect();
-  void finish(Round& round);
 
   PartitionService& service_;
   Node& node_ = service_.node;

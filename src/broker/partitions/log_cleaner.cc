@@ -1,11 +1,11 @@
 #include "partitions/log_cleaner.h"
 
 #include <algorithm>
-#include <mutex>
 
 #include "partitions/log_scrubber.h"
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
+#include "shard/ask_shard.h"
 #include "shard/shard.h"
 #include "tributary/base/countdown.h"
 #include "tributary/base/thread_priority.h"
@@ -24,19 +24,16 @@ constexpr double kMebibyte = 1 << 20;
 
 double mebibytes(uint64_t bytes) { return static_cast<double>(bytes) / kMebibyte; }
 
-void collect_candidates(Shard& shard, TimestampMs now, std::vector<CleanerCandidate>& into) {
+std::vector<CleanerCandidate> collect_candidates(Shard& shard) {
+  const TimestampMs now = shard.node().clock.wall_ms();
+  std::vector<CleanerCandidate> found;
   shard.for_each_partition([&](replica::Partition& partition) {
     const storage::Log& log = partition.log();
     if (!log.config().compact_policy || log.is_being_cleaned()) return;
-    CleanerCandidate candidate{partition.topic_id(),
-                               shard.index(),
-                               log.name(),
-                               log.directory(),
-                               log.cleanable(now, partition.high_watermark()),
-                               0,
-                               log.checkpoint_lags()};
-    into.push_back(std::move(candidate));
+    found.push_back({partition.topic_id(), shard.index(), log.name(), log.directory(),
+                     log.cleanable(now, partition.high_watermark()), 0, log.checkpoint_lags()});
   });
+  return found;
 }
 
 }  // namespace
@@ -100,23 +97,11 @@ void LogCleaner::look_later() {
 }
 
 void LogCleaner::gather(Checkpoint checkpoint) {
-  struct Gathered {
-    std::mutex mutex;
-    std::shared_ptr<Candidates> all = std::make_shared<Candidates>();
-    Countdown left;
-  };
-  auto gathered_here = std::make_shared<Gathered>();
-  gathered_here->left.add(node_.shards.size());
-  for (auto& shard : node_.shards) {
-    shard->post([this, gathered_here, checkpoint, &shard = *shard] {
-      Candidates mine;
-      collect_candidates(shard, node_.clock.wall_ms(), mine);
-      const std::lock_guard lock(gathered_here->mutex);
-      std::move(mine.begin(), mine.end(), std::back_inserter(*gathered_here->all));
-      if (!gathered_here->left.finish_one()) return;
-      net::post(node_.control, [this, all = gathered_here->all, checkpoint] { gathered(all, checkpoint); });
-    });
-  }
+  ask_shards(node_, collect_candidates, [this, checkpoint](std::vector<Candidates>& by_shard) {
+    const auto all = std::make_shared<Candidates>();
+    for (Candidates& some : by_shard) std::ranges::move(some, std::back_inserter(*all));
+    gathered(all, checkpoint);
+  });
 }
 
 void LogCleaner::gathered(const std::shared_ptr<Candidates>& all, Checkpoint checkpoint) {

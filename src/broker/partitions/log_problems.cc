@@ -2,12 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <mutex>
-
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
+#include "shard/ask_shard.h"
 #include "shard/health_report.h"
-#include "shard/shard.h"
 #include "tributary/base/time_text.h"
 #include "tributary/storage/truncated_records.h"
 
@@ -36,14 +34,21 @@ std::optional<HealthProblem> future_timestamp_in(const storage::Log& log, Timest
       HealthProblem::Severity::kWarning};
 }
 
-struct FutureTimestamps {
-  std::mutex mutex;
-  size_t shards_left = 0;
+std::vector<HealthProblem> future_timestamps_on(Shard& shard) {
+  const TimestampMs now = shard.node().clock.wall_ms();
   std::vector<HealthProblem> found;
-};
+  shard.for_each_partition([&](replica::Partition& partition) {
+    if (auto problem = future_timestamp_in(partition.log(), now)) found.push_back(std::move(*problem));
+  });
+  return found;
+}
 
-std::vector<storage::DirectoryEntry> entries_of(storage::FileSystem& fs, const std::string& folder) {
-  return fs.list(folder).value_or(std::vector<storage::DirectoryEntry>());
+void find_future_timestamps(PartitionService& service) {
+  ask_shards(service.node, future_timestamps_on, [&service](auto& by_shard) {
+    std::vector<HealthProblem> all;
+    for (auto& some : by_shard) std::ranges::move(some, std::back_inserter(all));
+    replace_problems(service.node.problems, kFutureTimestamp, std::move(all));
+  });
 }
 
 // Returns 0 if it has no records.
@@ -70,7 +75,7 @@ void find_future_timestamps(PartitionService& service) {
       shard.for_each_partition([&](replica::Partition& partition) {
         if (auto problem = future_timestamp_in(partition.log(), now)) found.push_back(std::move(*problem));
       });
-      const std::lock_guard lock(all->mutex);
+      const Lock lock(all->mutex);
       std::ranges::move(found, std::back_inserter(all->found));
       if (--all->shards_left == 0)
         replace_problems(service.node.problems, kFutureTimestamp, std::move(all->found));

@@ -26,7 +26,7 @@ void LogScrubber::set_rate(int64_t bytes_per_second) {
 }
 
 void LogScrubber::check_soon(const Place& place) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   urgent_.push_back(place);
   job_.run_now();
 }
@@ -58,7 +58,7 @@ std::optional<LogScrubber::Place> LogScrubber::next_place() {
     next_pass_.reset();
   }
   if (pass_.empty() && !next_pass_) next_pass_ = now + kBetweenPasses;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::vector<Place>& places = urgent_.empty() ? pass_ : urgent_;
   if (places.empty()) return std::nullopt;
   const Place place = places.back();

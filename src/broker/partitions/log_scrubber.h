@@ -3,12 +3,12 @@
 // ended.
 #pragma once
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <vector>
 
 #include "partitions/partition_service.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 #include "tributary/replica/partition.h"
 #include "tributary/storage/segment_check.h"
 
@@ -57,8 +57,8 @@ class LogScrubber {
   Node& node_ = service_.node;
   const OnDamage on_damage_;
   std::atomic<int64_t> rate_{0};
-  std::mutex mutex_;
-  std::vector<Place> urgent_;  // guarded by the mutex
+  Mutex mutex_;
+  std::vector<Place> urgent_ GUARDED_BY(mutex_);
   Counter checked_bytes_;
   // Of the job.
   std::vector<Place> pass_;  // what is left of it

@@ -128,7 +128,7 @@ OffsetCheckpoints::ShardOffsets OffsetCheckpoints::collect(Shard& shard) const {
 }
 
 void OffsetCheckpoints::write_round(const std::shared_ptr<Round>& round) {
-  const std::lock_guard lock(writing_);
+  const Lock lock(writing_);
   if (finished_) return;
   write_forgotten();
   round->inodes = inodes_for(round->all);
@@ -218,7 +218,7 @@ void OffsetCheckpoints::end_round(const std::shared_ptr<Round>& round, const Sta
 }
 
 Status OffsetCheckpoints::finish(bool whole) {
-  const std::lock_guard lock(writing_);
+  const Lock lock(writing_);
   finished_ = true;
   AllOffsets all;
   for (auto& shard : node_.shards) all.push_back(collect(*shard));

@@ -4,11 +4,11 @@
 #pragma once
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <vector>
 
 #include "partitions/partition_service.h"
+#include "tributary/base/mutex.h"
 #include "tributary/replica/partition.h"
 #include "tributary/storage/log_directory.h"
 
@@ -68,10 +68,10 @@ class OffsetCheckpoints {
   bool under_way_ = false;
   AllOffsets known_;  // as of the last round; during one, each shard uses its own
   // Used on the pool and by the thread that stops the broker. A late round must not overwrite the last write.
-  std::mutex writing_;
-  AllOffsets written_;  // empty after a failure
-  int64_t written_ns_ = 0;
-  bool finished_ = false;
+  Mutex writing_;
+  AllOffsets written_ GUARDED_BY(writing_);  // empty after a failure
+  int64_t written_ns_ GUARDED_BY(writing_) = 0;
+  bool finished_ GUARDED_BY(writing_) = false;
 };
 
 }  // namespace tributary::broker

@@ -20,7 +20,7 @@ constexpr size_t kMostPassedOver = 1024;  // after that, recently used files are
 OpenFiles::OpenFiles(FileSystem& below, size_t limit) : below_(below), limit_(std::max<size_t>(limit, 1)) {}
 
 size_t OpenFiles::count() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return open_.size();
 }
 
@@ -54,7 +54,7 @@ bool OpenFiles::close_some(size_t limit) {
 
 std::vector<std::shared_ptr<TrackedFile>> OpenFiles::pin_idle(size_t limit) {
   std::vector<std::shared_ptr<TrackedFile>> idle;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (open_.size() < limit) return idle;
   const size_t wanted = std::min(std::max(limit / 8, open_.size() - limit + 1), kMostClosedAtOnce);
   for (size_t looked = 0; looked < 2 * open_.size() && idle.size() < wanted; ++looked) {
@@ -72,7 +72,7 @@ std::vector<std::shared_ptr<TrackedFile>> OpenFiles::pin_idle(size_t limit) {
 void OpenFiles::close(TrackedFile& pinned) {
   if (!pinned.write_back()) return pinned.unpin();
   std::unique_ptr<File> closed;  // destroyed after the lock is released
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   uint32_t by_us_alone = 1;
   if (!pinned.state_.compare_exchange_strong(by_us_alone, TrackedFile::kClosed, std::memory_order_acq_rel))
     return pinned.unpin();
@@ -99,7 +99,7 @@ void OpenFiles::drop_open(TrackedFile& file) {
 Status OpenFiles::keep_open(const std::string& path) {
   std::vector<std::shared_ptr<TrackedFile>> held;
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     const auto add = [&](Names::iterator from, Names::iterator to) {
       for (; from != to; ++from)
         if (auto file = from->second->weak_from_this().lock()) held.push_back(std::move(file));
@@ -125,14 +125,14 @@ TrackedFile::TrackedFile(std::shared_ptr<OpenFiles> files, std::string path, Ope
 std::shared_ptr<TrackedFile> TrackedFile::make(std::shared_ptr<OpenFiles> files, std::string path,
                                                OpenMode mode, std::unique_ptr<File> opened) {
   auto made = std::make_shared<TrackedFile>(std::move(files), std::move(path), mode, std::move(opened));
-  const std::lock_guard lock(made->files_->mutex_);
+  const Lock lock(made->files_->mutex_);
   made->name_ = made->files_->files_.emplace(made->path_, made.get());
   made->files_->add_open(*made);
   return made;
 }
 
 TrackedFile::~TrackedFile() {
-  const std::lock_guard lock(files_->mutex_);
+  const Lock lock(files_->mutex_);
   files_->files_.erase(name_);
   if (file_) files_->drop_open(*this);
 }
@@ -155,7 +155,7 @@ Status TrackedFile::pin() {
 
 Status TrackedFile::open_again() {
   TRIBUTARY_ASSIGN(auto opened, files_->open(path_, mode_));
-  const std::lock_guard lock(files_->mutex_);
+  const Lock lock(files_->mutex_);
   if (is_open()) return {};  // another call opened it; `opened` may be a newer file of this name
   file_ = std::move(opened);
   files_->add_open(*this);

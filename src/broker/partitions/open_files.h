@@ -4,11 +4,11 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "tributary/base/mutex.h"
 #include "tributary/storage/file_system.h"
 
 namespace tributary::broker {
@@ -43,8 +43,8 @@ class OpenFiles {
   bool close_some(size_t limit);
   std::vector<std::shared_ptr<TrackedFile>> pin_idle(size_t limit);
   void close(TrackedFile& pinned);
-  void add_open(TrackedFile& file);
-  void drop_open(TrackedFile& file);
+  void add_open(TrackedFile& file) REQUIRES(mutex_);
+  void drop_open(TrackedFile& file) REQUIRES(mutex_);
 
   storage::FileSystem& below_;
   const size_t limit_;
@@ -52,10 +52,10 @@ class OpenFiles {
   std::atomic<bool> closing_ = false;  // in the background
   std::atomic<uint64_t> evictions_ = 0;
 
-  mutable std::mutex mutex_;  // guards the members below and which files are open; never held during file IO
-  Names files_;               // all files in use, open or not
-  std::vector<TrackedFile*> open_;
-  size_t hand_ = 0;  // a clock hand over `open_`; skips files used since its last visit
+  mutable Mutex mutex_;             // also guards which files are open; never held during file IO
+  Names files_ GUARDED_BY(mutex_);  // all files in use, open or not
+  std::vector<TrackedFile*> open_ GUARDED_BY(mutex_);
+  size_t hand_ GUARDED_BY(mutex_) = 0;  // a clock hand over `open_`; skips files used since its last visit
 };
 
 // A file in use, which may be closed at the moment.

@@ -22,7 +22,7 @@ void StableOffsets::check(Shard& shard) {
                     Stall{partition.name(), open->producer_id, open->current_transaction_start,
                           partition.is_leader(), partition.is_mirror, now_ms});
   });
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   Stalls& known = by_shard_[shard.index()];
   if (known.empty() && found.empty()) return;
   for (auto& [name, stall] : found) {
@@ -67,7 +67,7 @@ std::vector<StableOffsets::Stall> StableOffsets::longest() const {
 }
 
 void StableOffsets::show(MetricSink& sink) const {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const std::vector<Stall> stalls = longest();
   lock.unlock();
   for (const Stall& stall : stalls) {

@@ -1,9 +1,9 @@
 // Finds partitions whose last stable offset stands still because a transaction stays open.
 #pragma once
 #include <map>
-#include <mutex>
 
 #include "shard/node.h"
+#include "tributary/base/mutex.h"
 #include "tributary/storage/log.h"
 
 namespace tributary::broker {
@@ -29,13 +29,13 @@ class StableOffsets {
   using Stalls = std::map<storage::TopicPartition, Stall>;
 
   void check(Shard& shard);
-  std::vector<Stall> longest() const;  // of those led here; needs the lock
+  std::vector<Stall> longest() const REQUIRES(mutex_);  // of those led here
   static std::string describe(const Stall& stall);
 
   Node& node_;
   const int64_t late_ms_;
-  mutable std::mutex mutex_;
-  std::map<size_t, Stalls> by_shard_;
+  mutable Mutex mutex_;
+  std::map<size_t, Stalls> by_shard_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

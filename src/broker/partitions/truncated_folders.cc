@@ -39,7 +39,7 @@ void TruncatedFolders::check() {
 }
 
 void TruncatedFolders::check_now(const std::vector<std::string>& directories, int64_t retention_ms) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   storage::FileSystem& fs = service_.manager->file_system();
   std::vector<HealthProblem> found;
   for (const std::string& directory : directories) {

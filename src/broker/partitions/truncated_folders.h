@@ -1,11 +1,11 @@
 // Watches the folders in which replicas keep committed records that they had to truncate. Each is a problem
 // for the health check until an operator deletes it, or until log.truncated.retention.ms has passed.
 #pragma once
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "partitions/partition_service.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -21,7 +21,7 @@ class TruncatedFolders {
 
   PartitionService& service_;
   Node& node_ = service_.node;
-  std::mutex mutex_;  // one check runs at a time
+  Mutex mutex_;  // one check runs at a time
 };
 
 }  // namespace tributary::broker

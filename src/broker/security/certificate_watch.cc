@@ -28,14 +28,14 @@ CertificateWatch::CertificateWatch(HealthProblems& problems, JobPool& pool)
     : problems_(problems), job_(pool, [this] { run(); }) {}
 
 void CertificateWatch::hurry() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const uint64_t own = ++asked_;
   job_.run_now();
-  changed_.wait_for(lock, kLongestHurry, [&] { return answered_ >= own; });
+  changed_.wait_for(lock, kLongestHurry, [&]() REQUIRES(mutex_) { return answered_ >= own; });
 }
 
 void CertificateWatch::add(const std::shared_ptr<ReloadableTls>& tls, const std::string& listener) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::erase_if(watched_, [](const auto& one) { return one.first.expired(); });
   watched_.emplace_back(tls, listener);
   job_.run_after(kStoreInterval);
@@ -43,7 +43,7 @@ void CertificateWatch::add(const std::shared_ptr<ReloadableTls>& tls, const std:
 
 std::vector<std::pair<std::shared_ptr<ReloadableTls>, std::string>> CertificateWatch::in_use() const {
   std::vector<std::pair<std::shared_ptr<ReloadableTls>, std::string>> all;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (const auto& [one, listener] : watched_) {
     if (auto tls = one.lock()) all.emplace_back(std::move(tls), listener);
   }
@@ -51,7 +51,7 @@ std::vector<std::pair<std::shared_ptr<ReloadableTls>, std::string>> CertificateW
 }
 
 void CertificateWatch::run() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const uint64_t asked = asked_;
   lock.unlock();
   look();

@@ -2,14 +2,13 @@
 // expire. It is a job, because files may be slow, and because it also works while the node waits for its
 // cluster.
 #pragma once
-#include <condition_variable>
 #include <map>
-#include <mutex>
 
 #include "shard/health_problems.h"
 #include "shard/job_pool.h"
 #include "tributary/base/clock.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 #include "tributary/transport/reloadable_tls.h"
 
 namespace tributary::broker {
@@ -39,11 +38,12 @@ class CertificateWatch {
   Counter reloads_;
   Counter failed_reloads_;
   Counter changed_problems_;
-  mutable std::mutex mutex_;  // for the next three
-  std::vector<std::pair<std::weak_ptr<transport::ReloadableTls>, std::string>> watched_;  // with the listener
-  uint64_t asked_ = 0;
-  uint64_t answered_ = 0;
-  std::condition_variable changed_;
+  mutable Mutex mutex_;
+  std::vector<std::pair<std::weak_ptr<transport::ReloadableTls>, std::string>> watched_
+      GUARDED_BY(mutex_);  // with the listener
+  uint64_t asked_ GUARDED_BY(mutex_) = 0;
+  uint64_t answered_ GUARDED_BY(mutex_) = 0;
+  ConditionVariable changed_;
   JobPool::Job job_;
 };
 

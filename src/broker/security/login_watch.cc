@@ -27,7 +27,7 @@ HealthProblem problem_of_listener(const std::string& listener, const sasl::Troub
 
 void LoginWatch::add(const std::string& listener, std::shared_ptr<const sasl::ListenerServer> server) {
   if (!server->can_have_troubles()) return;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   watched_.push_back({listener, std::move(server)});
   look_at(watched_.back());
   job_->run_after(kLoginWatchInterval);
@@ -40,7 +40,7 @@ std::function<void()> LoginWatch::waker() const {
 }
 
 void LoginWatch::run() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (Watched& watched : watched_) look_at(watched);
   job_->run_after(kLoginWatchInterval);
 }

@@ -2,10 +2,10 @@
 // keytab. It is a job, because files may be slow.
 #pragma once
 #include <map>
-#include <mutex>
 
 #include "shard/health_problems.h"
 #include "shard/job_pool.h"
+#include "tributary/base/mutex.h"
 #include "tributary/sasl/listener_server.h"
 
 namespace tributary::broker {
@@ -32,8 +32,8 @@ class LoginWatch {
   void look_at(Watched& watched);
 
   HealthProblems& problems_;
-  std::mutex mutex_;  // for watched_
-  std::vector<Watched> watched_;
+  Mutex mutex_;
+  std::vector<Watched> watched_ GUARDED_BY(mutex_);
   const std::shared_ptr<JobPool::Job> job_;
 };
 

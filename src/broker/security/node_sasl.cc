@@ -7,6 +7,7 @@
 #include "security/node_users.h"
 #include "shard/access_control.h"
 #include "shard/state_directory.h"
+#include "tributary/base/mutex.h"
 #include "tributary/sasl/java_classes.h"
 
 namespace tributary::broker {
@@ -25,7 +26,7 @@ class ReloadedClient final : public sasl::Client {
   std::string_view mechanism() const override { return mechanism_; }
   Result<std::unique_ptr<sasl::ClientExchange>> begin(const std::string& host,
                                                       bool may_block) const override {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     const auto client = login_.client;
     lock.unlock();
     return client->begin(host, may_block);
@@ -34,7 +35,7 @@ class ReloadedClient final : public sasl::Client {
   Status reload(const config::Values& values) {
     TRIBUTARY_ASSIGN(OwnLogin next, own_login(values, listener_, of_controllers_));
     TRIBUTARY_TRY(check_stays_super_user(values, sasl::password_login(mechanism_, next.context)));
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (next.context != login_.context) std::swap(login_, next);
     return {};
   }
@@ -48,17 +49,17 @@ class ReloadedClient final : public sasl::Client {
 
   const std::string& listener() const { return listener_; }
   std::optional<sasl::PasswordLogin> password_login() const {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     return sasl::password_login(mechanism_, login_.context);
   }
   bool is_of_controllers() const { return of_controllers_; }
   bool has_changed() const {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     return login_.context != first_;
   }
   bool contradicts_plain_users() const {
     const auto login = password_login();
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     const sasl::JaasModule* plain = login_.context.find(sasl::kPlainModule);
     if (!login || mechanism_ != "PLAIN" || plain == nullptr) return false;
     const auto admitted = plain->options.find("user_" + login->user);
@@ -88,8 +89,8 @@ class ReloadedClient final : public sasl::Client {
   const bool of_controllers_;
   const std::string mechanism_;
   const sasl::LoginContext first_;
-  mutable std::mutex mutex_;
-  OwnLogin login_;
+  mutable Mutex mutex_;
+  OwnLogin login_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

@@ -106,12 +106,12 @@ void NodeUsers::publish(control::ImagePtr image, std::string decoy_key, bool has
   }
   for (const auto& [name, password] : initial_)
     if (!next->image) next->of_file.emplace(name, credential_for(name.first, password));
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   state_ = std::move(next);
 }
 
 std::shared_ptr<const NodeUsers::State> NodeUsers::state() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return state_;
 }
 

@@ -3,8 +3,8 @@
 // until there is an image.
 #pragma once
 #include <map>
-#include <mutex>
 
+#include "tributary/base/mutex.h"
 #include "tributary/config/values.h"
 #include "tributary/control/image.h"
 #include "tributary/sasl/client.h"
@@ -49,8 +49,8 @@ class NodeUsers final : public sasl::ScramUsers {
 
   const std::string token_key_;
   std::map<Name, std::string> own_, initial_;  // passwords
-  mutable std::mutex mutex_;
-  std::shared_ptr<const State> state_;
+  mutable Mutex mutex_;
+  std::shared_ptr<const State> state_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

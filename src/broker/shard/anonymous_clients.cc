@@ -22,7 +22,7 @@ std::string stem_of(std::string_view client_id) {
 std::shared_ptr<const void> AnonymousClients::add(std::string_view listener, std::string_view host,
                                                   std::string_view client_id) {
   Key key{std::string(listener), std::string(host), stem_of(client_id)};
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (clients_.size() >= kMostAnonymousClients && !clients_.contains(key)) key[1] = key[2] = "(others)";
   Client& client = clients_[key];
   ++client.connections;
@@ -30,7 +30,7 @@ std::shared_ptr<const void> AnonymousClients::add(std::string_view listener, std
 }
 
 void AnonymousClients::report(MetricSink& sink) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (const auto& [key, client] : clients_) {
     const Labels labels = {{"listener", key[0]}, {"host", key[1]}, {"client_id", key[2]}};
     sink.gauge("tributary_anonymous_connections", "Open connections that have sent requests without a login.",

@@ -4,10 +4,10 @@
 #include <array>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -25,8 +25,8 @@ class AnonymousClients {
     uint64_t connections = 0;
   };
 
-  mutable std::mutex mutex_;
-  std::map<Key, Client> clients_;
+  mutable Mutex mutex_;
+  std::map<Key, Client> clients_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

@@ -58,7 +58,7 @@ bool LineLimit::admits(uint64_t caller, uint64_t event, int64_t now_ms) {
   std::atomic<uint64_t>& slot = events_[event % kEvents];
   const uint64_t known = slot.load(std::memory_order_relaxed), mark = event >> 32;
   if (known >> 32 == mark && now_ms / 1000 < static_cast<uint32_t>(known)) return false;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   int64_t& spent_by_caller_ms = spent_by_caller_ms_[caller % kCallers];
   if (std::max(spent_by_caller_ms, spent_ms_) >= now_ms + kCreditMs) return false;
   spent_by_caller_ms = std::max(spent_by_caller_ms, now_ms) + kCostForCallerMs;
@@ -90,7 +90,7 @@ void AuditLog::note_decision(const Attempt& attempt, const security::Decision& d
 void AuditLog::keep_open_use(const Attempt& attempt) {
   constexpr size_t kLongestNames = 1000;
   const std::string& principal = attempt.caller.principal.text;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (open_uses_.size() >= kMostOpenUses || principal.size() + attempt.resource.name.size() > kLongestNames)
     return;
   open_uses_.insert({attempt.resource.type, std::string(attempt.resource.name),
@@ -99,7 +99,7 @@ void AuditLog::keep_open_use(const Attempt& attempt) {
 }
 
 std::vector<security::Rule> AuditLog::open_uses() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return {open_uses_.begin(), open_uses_.end()};
 }
 

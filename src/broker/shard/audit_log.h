@@ -3,13 +3,13 @@
 #pragma once
 #include <atomic>
 #include <boost/asio/io_context.hpp>
-#include <mutex>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "tributary/base/clock.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 #include "tributary/security/authorizer.h"
 #include "tributary/wire/api_key.h"
 
@@ -28,10 +28,10 @@ class LineLimit {
 
   const int64_t repeat_after_s_;
   std::array<std::atomic<uint64_t>, kEvents> events_{};  // half of the hash, and the second of its next line
-  std::mutex mutex_;
+  Mutex mutex_;
   // Each line costs time. These say until when that has been spent.
-  std::array<int64_t, kCallers> spent_by_caller_ms_{};
-  int64_t spent_ms_ = 0;
+  std::array<int64_t, kCallers> spent_by_caller_ms_ GUARDED_BY(mutex_){};
+  int64_t spent_ms_ GUARDED_BY(mutex_) = 0;
 };
 
 class AuditLog {
@@ -65,8 +65,8 @@ class AuditLog {
   LineLimit denial_lines_{10}, default_lines_{600};
   Counter denials_, allowed_by_default_;
   std::atomic<uint64_t> left_out_{0};  // denials since the last line that has counted them
-  mutable std::mutex mutex_;
-  std::set<security::Rule> open_uses_;
+  mutable Mutex mutex_;
+  std::set<security::Rule> open_uses_ GUARDED_BY(mutex_);
 };
 
 uint64_t hash_of(const security::Caller& caller);

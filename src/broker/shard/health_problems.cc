@@ -5,14 +5,14 @@
 namespace tributary::broker {
 
 void HealthProblems::raise(HealthProblem problem) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto [place, is_new] = problems_.try_emplace({problem.kind, problem.subject});
   if (is_new) spdlog::warn("{}", problem.text);
   place->second = std::move(problem);
 }
 
 void HealthProblems::clear(std::string_view kind, std::string_view subject) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto found = problems_.find({std::string(kind), std::string(subject)});
   if (found == problems_.end()) return;
   spdlog::info("this problem has ended: {}", found->second.text);
@@ -20,7 +20,7 @@ void HealthProblems::clear(std::string_view kind, std::string_view subject) {
 }
 
 std::vector<HealthProblem> HealthProblems::list() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::vector<HealthProblem> all;
   all.reserve(problems_.size());
   for (const auto& [key, problem] : problems_) all.push_back(problem);

@@ -2,10 +2,11 @@
 // Each problem then appears in the log, in a metric, and in `tributary cluster health`. Any thread.
 #pragma once
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -31,8 +32,8 @@ class HealthProblems {
   std::vector<HealthProblem> list() const;
 
  private:
-  mutable std::mutex mutex_;
-  std::map<std::pair<std::string, std::string>, HealthProblem> problems_;
+  mutable Mutex mutex_;
+  std::map<std::pair<std::string, std::string>, HealthProblem> problems_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

@@ -8,37 +8,37 @@ namespace tributary::broker {
 
 JobPool::Job::Job(JobPool& pool, std::function<void()> work, size_t most_threads)
     : pool_(pool), work_(std::move(work)), most_threads_(most_threads) {
-  const std::lock_guard lock(pool_.mutex_);
+  const Lock lock(pool_.mutex_);
   pool_.jobs_.push_back(this);
 }
 
 void JobPool::Job::run_after(std::chrono::milliseconds delay) {
   constexpr std::chrono::milliseconds kLongest = std::chrono::years(100);  // more would overflow the clock
   const Clock::time_point due = Clock::now() + std::clamp(delay, {}, kLongest);
-  const std::lock_guard lock(pool_.mutex_);
+  const Lock lock(pool_.mutex_);
   if (due >= due_) return;
   due_ = due;
   pool_.changed_.notify_one();
 }
 
 void JobPool::Job::stop() {
-  std::unique_lock lock(pool_.mutex_);
+  Lock lock(pool_.mutex_);
   std::erase(pool_.jobs_, this);
   pool_.call_ended_.wait(lock, [this] { return threads_ == 0; });
 }
 
 void JobPool::start() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   add_thread();
 }
 
 void JobPool::stop() {
-  {
-    const std::lock_guard lock(mutex_);
-    is_stopped_ = true;
-  }
+  Lock lock(mutex_);
+  is_stopped_ = true;
+  std::vector<std::thread> threads = std::exchange(threads_, {});
+  lock.unlock();
   changed_.notify_all();
-  for (std::thread& thread : std::exchange(threads_, {})) thread.join();
+  for (std::thread& thread : threads) thread.join();
 }
 
 void JobPool::add_thread() {
@@ -59,7 +59,7 @@ JobPool::Job* JobPool::next_job() const {
 void JobPool::run() {
   constexpr int kNiceness = 5;  // clients come first
   lower_thread_priority(kNiceness);
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   while (!is_stopped_) {
     Job* job = next_job();
     if (job == nullptr) {

@@ -2,11 +2,11 @@
 // priority.
 #pragma once
 #include <chrono>
-#include <condition_variable>
 #include <functional>
-#include <mutex>
 #include <thread>
 #include <vector>
+
+#include "tributary/base/mutex.h"
 
 namespace tributary::broker {
 
@@ -26,16 +26,17 @@ class JobPool {
  private:
   using Clock = std::chrono::steady_clock;
 
-  void add_thread();
+  void add_thread() REQUIRES(mutex_);
   void run();
-  Job* next_job() const;
+  Job* next_job() const REQUIRES(mutex_);
 
-  std::mutex mutex_;  // guards the members below, and those of the jobs
-  std::condition_variable changed_, call_ended_;
-  std::vector<Job*> jobs_;
-  std::vector<std::thread> threads_;  // started on demand, so a slow job never delays another one
-  size_t busy_threads_ = 0;
-  bool is_stopped_ = false;
+  Mutex mutex_;  // also guards the members of the jobs
+  ConditionVariable changed_, call_ended_;
+  std::vector<Job*> jobs_ GUARDED_BY(mutex_);
+  std::vector<std::thread> threads_
+      GUARDED_BY(mutex_);  // started on demand, so a slow job never delays another one
+  size_t busy_threads_ GUARDED_BY(mutex_) = 0;
+  bool is_stopped_ GUARDED_BY(mutex_) = false;
 };
 
 // A function that the pool calls whenever somebody has asked for it.

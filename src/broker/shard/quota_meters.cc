@@ -100,7 +100,7 @@ Quota QuotaMeters::find(const security::QuotaTable& table, QuotaKind kind, std::
   security::QuotaGroup& group = match->group;
   shorten(group.user);
   shorten(group.client_id);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (meters_.size() >= kMetersBeforeSweep && now_ms - swept_ms_ >= kSweepPauseMs) forget_idle(now_ms);
   if (meters_.size() >= kMostMeters && !meters_.contains(group))
     (group.client_id ? group.client_id : group.user).reset();
@@ -124,7 +124,7 @@ void QuotaMeters::forget_idle(int64_t now_ms) {
 void QuotaMeters::report(MetricSink& sink) const {
   std::vector<std::pair<security::QuotaGroup, std::shared_ptr<const SharedMeter>>> paused;
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     for (auto at = meters_.begin(); at != meters_.end() && paused.size() < kMostReportedMeters; ++at) {
       if (at->second->pauses.value() > 0) paused.emplace_back(*at);
     }

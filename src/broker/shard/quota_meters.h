@@ -3,10 +3,10 @@
 #pragma once
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 
 #include "tributary/base/metrics.h"
+#include "tributary/base/mutex.h"
 #include "tributary/net/connection.h"
 #include "tributary/security/quota_meter.h"
 #include "tributary/security/quota_table.h"
@@ -27,7 +27,7 @@ class SharedMeter {
   // Calls act(Meters&), which returns a pause.
   template <typename Act>
   int64_t use(Act act) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     const int64_t pause_ms = act(meters_);
     if (pause_ms > 0) pauses.add(), paused_ms.add(static_cast<uint64_t>(pause_ms));
     return pause_ms;
@@ -36,8 +36,8 @@ class SharedMeter {
   Counter pauses, paused_ms;
 
  private:
-  std::mutex mutex_;
-  Meters meters_;
+  Mutex mutex_;
+  Meters meters_ GUARDED_BY(mutex_);
 };
 
 // A quota that counts for a client.
@@ -98,13 +98,13 @@ class QuotaMeters {
   void report(MetricSink& sink) const;
 
  private:
-  void forget_idle(int64_t now_ms);
+  void forget_idle(int64_t now_ms) REQUIRES(mutex_);
 
   const security::QuotaWindow window_;
   const OwnUsers own_users_;
-  mutable std::mutex mutex_;
-  std::map<security::QuotaGroup, std::shared_ptr<SharedMeter>> meters_;
-  int64_t swept_ms_ = 0;
+  mutable Mutex mutex_;
+  std::map<security::QuotaGroup, std::shared_ptr<SharedMeter>> meters_ GUARDED_BY(mutex_);
+  int64_t swept_ms_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace tributary::broker

@@ -12,6 +12,12 @@ namespace {
 
 class GroupViewTest : public ::testing::Test {
  protected:
+  bool runs(decltype(&SharedView::claim) way, int32_t partition, SharedView::Claimant by) {
+    bool has_run = false;
+    (view_.*way)(partition, by, [&] { has_run = true; });
+    return has_run;
+  }
+
   const config::Values values_;
   SystemClock clock_;
   Services services_{{.values = &values_, .clock = &clock_, .machine = {}}};
@@ -21,19 +27,19 @@ class GroupViewTest : public ::testing::Test {
 };
 
 TEST_F(GroupViewTest, Enter_AfterALaterOneClaimed_IsRefused) {
-  EXPECT_TRUE(view_.claim(0, old_).owns_lock());
-  EXPECT_TRUE(view_.enter(0, old_).owns_lock());
-  EXPECT_TRUE(view_.claim(0, fresh_).owns_lock());
-  EXPECT_FALSE(view_.enter(0, old_).owns_lock());
-  EXPECT_TRUE(view_.enter(0, fresh_).owns_lock());
-  EXPECT_FALSE(view_.enter(1, fresh_).owns_lock()) << "of another partition nothing was claimed";
+  EXPECT_TRUE(runs(&SharedView::claim, 0, old_));
+  EXPECT_TRUE(runs(&SharedView::enter, 0, old_));
+  EXPECT_TRUE(runs(&SharedView::claim, 0, fresh_));
+  EXPECT_FALSE(runs(&SharedView::enter, 0, old_));
+  EXPECT_TRUE(runs(&SharedView::enter, 0, fresh_));
+  EXPECT_FALSE(runs(&SharedView::enter, 1, fresh_)) << "of another partition nothing was claimed";
 }
 
 // A load that the pool comes to only when its topic is deleted and made anew must not put the new one out.
 TEST_F(GroupViewTest, Claim_LaterThanByASuccessor_ChangesNothing) {
-  EXPECT_TRUE(view_.claim(0, fresh_).owns_lock());
-  EXPECT_FALSE(view_.claim(0, old_).owns_lock());
-  EXPECT_TRUE(view_.enter(0, fresh_).owns_lock());
+  EXPECT_TRUE(runs(&SharedView::claim, 0, fresh_));
+  EXPECT_FALSE(runs(&SharedView::claim, 0, old_));
+  EXPECT_TRUE(runs(&SharedView::enter, 0, fresh_));
 }
 
 }  // namespace
