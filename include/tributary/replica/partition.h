@@ -56,6 +56,7 @@ class Partition {
   LeaderEpoch leader_epoch() const { return leader_epoch_; }
   storage::Log& log() { return *log_; }
   const storage::Log& log() const { return *log_; }
+  const ReplicaEnvironment& environment() const { return environment_; }
   PartitionCounters& counters() { return counters_; }
   // Several lines of text for an operator who looks for what holds this partition up.
   std::string describe() const;

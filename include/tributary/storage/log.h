@@ -300,6 +300,7 @@ class Log {
 
   // Returns the records that the log has lost, if any. The finding lasts across restarts until it is reset.
   const std::optional<LogLoss>& loss() const;
+  bool has_gap() const { return loss() && loss()->is_gap(); }
   void set_loss(const std::optional<LogLoss>& loss);
 
   // A new leader calls this before its first append. It records (epoch, end_offset) in the epoch cache.

@@ -120,7 +120,8 @@ Status ClusterService::wait_for(const std::function<bool()>& reached) {
 
 Result<control::ImagePtr> ClusterService::join() {
   net::post(node.control, [this] { member->start(); });
-  TRIBUTARY_TRY(wait_for([this] { return first_ != nullptr; }));
+  TRIBUTARY_TRY(wait_for([this]() REQUIRES(mutex_) { return first_ != nullptr; }));
+  const Lock lock(mutex_);
   return first_;
 }
 
@@ -134,7 +135,7 @@ void ClusterService::follow(std::function<void(const control::ImagePtr&)> act) {
 }
 
 Status ClusterService::wait_until_registered() {
-  return wait_for([this] { return life_ != BrokerLife::kStarting; });
+  return wait_for([this]() REQUIRES(mutex_) { return life_ != BrokerLife::kStarting; });
 }
 
 bool ClusterService::checks_its_name() const {
@@ -167,7 +168,7 @@ void ClusterService::wait_until_reached() {
 }
 
 Status ClusterService::wait_until_running() {
-  return wait_for([this] { return life_ == BrokerLife::kRunning; });
+  return wait_for([this]() REQUIRES(mutex_) { return life_ == BrokerLife::kRunning; });
 }
 
 void ClusterService::cancel() {

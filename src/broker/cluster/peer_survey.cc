@@ -14,7 +14,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kSurveyEvery{500};
 constexpr int64_t kSurveyTimeoutMs = 700;
-constexpr int64_t kSilentAfterMs = 2000;
 // Apache Kafka's controllers grant no lease. They fence a broker after 9 s.
 constexpr int64_t kLongestBeatPauseMs = 5000;
 
@@ -45,6 +44,7 @@ void PeerSurvey::look() {
 
 void PeerSurvey::forget_peers() {
   for (auto& [id, peer] : std::exchange(peers_, {})) {
+    survey_.forget(id);
     peer.survey->close();
     peer.relay->close();
   }
@@ -60,7 +60,11 @@ void PeerSurvey::when_renewed(std::function<void()> then) {
 void PeerSurvey::begin_round() {
   in_round_ = std::exchange(for_next_round_, {});
   const control::Image& image = *member_.image();
-  std::erase_if(peers_, [&](const auto& peer) { return !image.find_broker(peer.first); });
+  std::erase_if(peers_, [&](const auto& peer) {
+    if (image.find_broker(peer.first)) return false;
+    survey_.forget(peer.first);
+    return true;
+  });
   questions_.add();
   for (const auto& [id, broker] : image.brokers()) {
     const auto* at = endpoint_on(*broker, node_.inter_broker_listener);
@@ -86,7 +90,7 @@ void PeerSurvey::ask_offset(NodeId id) {
         const bool is_ahead =
             answer != nullptr && answer->finalized_features_epoch > member_.image()->offset();
         if (is_ahead) return ask_brokers(id, answer->finalized_features_epoch);
-        if (informed_ == id) informed_ = kNoNode;
+        survey_.note_no_news(id);
         end_question(id, answer != nullptr || peers_.at(id).survey->was_refused());
       });
 }
@@ -104,22 +108,14 @@ void PeerSurvey::ask_brokers(NodeId id, Offset offset) {
         if (closed_) return;
         const bool answered = answer != nullptr && answer->cluster_id == node_.cluster_id;
         const auto is_self = [this](const auto& broker) { return broker.node_id == raw(node_.node_id); };
-        if (answered && offset >= fenced_at_ && std::ranges::none_of(answer->brokers, is_self)) {
-          informed_ = id;
-          if (std::exchange(fenced_at_, offset) != offset)
-            publish();  // at once: silent brokers delay the round
-        }
+        if (answered && std::ranges::none_of(answer->brokers, is_self) && survey_.note_fenced(id, offset))
+          publish();  // at once: silent brokers delay the round
         end_question(id, answered);
       });
 }
 
 void PeerSurvey::end_question(NodeId id, bool answered) {
-  auto& since_ms = peers_.at(id).unheard_since_ms;
-  if (answered) {
-    since_ms.reset();
-  } else if (!since_ms) {
-    since_ms = member_.now_ms();
-  }
+  survey_.note_answer(id, answered, member_.now_ms());
   if (questions_.finish_one()) end_round();
 }
 
@@ -130,12 +126,7 @@ void PeerSurvey::end_round() {
 }
 
 void PeerSurvey::publish() {
-  replica::Standing standing{fenced_at_, {}, {}};
-  for (const auto& [id, peer] : peers_) {
-    if (!peer.unheard_since_ms) continue;
-    standing.unheard.push_back(id);
-    if (member_.now_ms() - *peer.unheard_since_ms >= kSilentAfterMs) standing.silent.push_back(id);
-  }
+  const replica::Standing standing = survey_.standing(member_.now_ms());
   for (auto& shard : node_.shards)
     shard->post([&shard = *shard, standing] { shard.roles().set_standing(standing); });
   report(standing);

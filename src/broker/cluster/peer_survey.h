@@ -3,11 +3,11 @@
 // The shards get the result as a replica::Standing. Control thread.
 #pragma once
 #include <map>
-#include "tributary/net/timer.h"
 
 #include "cluster/cluster_member.h"
 #include "cluster/cluster_service.h"
 #include "tributary/base/countdown.h"
+#include "tributary/net/timer.h"
 #include "tributary/replica/standing.h"
 
 namespace tributary::broker {
@@ -28,7 +28,7 @@ class PeerSurvey {
   // if it does not answer.
   template <typename Response, typename Request>
   void relay(const Request& request, int16_t version, std::function<void(const Response*)> done) {
-    const auto informed = peers_.find(informed_);
+    const auto informed = peers_.find(survey_.informed());
     if (informed == peers_.end()) return done(nullptr);
     informed->second.relay->call(informed->second.address, request, kRelayTimeoutMs, std::move(done), version,
                                  version);
@@ -39,7 +39,6 @@ class PeerSurvey {
   struct Peer {
     Endpoint address;
     std::shared_ptr<net::PeerChannel> survey, relay;
-    std::optional<int64_t> unheard_since_ms = {};
   };
 
   void look();
@@ -60,8 +59,7 @@ class PeerSurvey {
   std::map<NodeId, Peer> peers_;
   Countdown questions_;  // of this round
   std::vector<std::function<void()>> in_round_, for_next_round_;
-  Offset fenced_at_ = -1;
-  NodeId informed_ = kNoNode;  // its metadata has fenced this broker
+  replica::Survey survey_;
   bool closed_ = false;
 };
 

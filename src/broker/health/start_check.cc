@@ -2,12 +2,12 @@
 
 #include <ranges>
 
-#include "cluster/catch_up.h"
 #include "cluster/metadata_source.h"
 #include "security/node_security.h"
 #include "shard/health_report.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/access_rules.h"
+#include "tributary/control/readiness.h"
 #include "tributary/security/rule_text.h"
 
 namespace tributary::broker {
@@ -90,7 +90,7 @@ std::string StartCheck::role_fault(const config::Values& next) const {
                          node_.node_id, &quorum::Voter::id) > 0)
     return "it is a voter, but process.roles lacks controller; see: tributary quorum remove";
   const control::ImagePtr image = cluster_.metadata_source->follower().image();
-  if (drops("broker") && image && has_own_replica(*image, node_.node_id))
+  if (drops("broker") && image && control::has_own_replica(*image, node_.node_id))
     return "it has replicas, but process.roles lacks broker; see: tributary broker decommission";
   return "";
 }

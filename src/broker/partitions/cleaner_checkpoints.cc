@@ -32,6 +32,7 @@ void CleanerCheckpoints::opened(size_t directory, const TopicPartition& name, Of
 }
 
 Status CleanerCheckpoints::settle() {
+  const Lock lock(mutex_);
   for (size_t i = 0; i < directories_.size(); ++i) {
     if (kept_[i] != read_[i]) TRIBUTARY_TRY(directories_[i]->write_checkpoint(kCleanerCheckpoint, kept_[i]));
   }

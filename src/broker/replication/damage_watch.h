@@ -9,17 +9,13 @@
 
 #include "tributary/net/timer_queue.h"
 #include "tributary/net/while_alive.h"
-#include "tributary/replica/partition.h"
+#include "tributary/replica/log_repair.h"
 
 namespace tributary::broker {
 
 class Shard;
 
-struct LogDamage {
-  Offset from = 0;  // where the first damaged segment begins
-  Offset to = 0;    // where the last one ends
-  std::string cause;
-};
+using replica::LogDamage;
 
 class DamageWatch {
  public:

@@ -8,9 +8,7 @@ namespace tributary::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kFollowerLookEvery{1000};
-constexpr int64_t kCheckAfterMs = 2000;                      // an idle follower fetches twice a second
 constexpr std::chrono::milliseconds kConnectPatience{3500};  // TCP sends three SYNs in this time
-constexpr int64_t kShortestCutMs = 5000;
 constexpr std::string_view kUnreachableFollower = "unreachable_follower";
 
 std::string subject_of(NodeId follower) { return fmt::format("broker {}", raw(follower)); }
@@ -21,32 +19,25 @@ int64_t FollowerWatch::now_ms() const { return shard_.now_ns() / 1'000'000; }
 
 void FollowerWatch::stop() {
   next_look_.cancel();
-  followers_.clear();
+  followers_ = {};
 }
 
-void FollowerWatch::expect(NodeId follower) { followers_.try_emplace(follower, Follower{now_ms()}); }
+void FollowerWatch::expect(NodeId follower) { followers_.expect(follower, now_ms()); }
 
 void FollowerWatch::note_fetch(NodeId follower) {
-  const auto known = followers_.find(follower);
-  if (known != followers_.end()) return note_reached(follower, known->second);
-  if (shard_.image()->find_broker(follower)) expect(follower);
+  if (followers_.knows(follower) || shard_.image()->find_broker(follower)) note_reached(follower);
 }
 
-void FollowerWatch::note_reached(NodeId id, Follower& follower) {
-  follower.heard_ms = now_ms();
-  if (std::exchange(follower.is_cut, false))
+void FollowerWatch::note_reached(NodeId id) {
+  if (followers_.note_reached(id, now_ms()))
     shard_.node().problems.clear(kUnreachableFollower, subject_of(id));
 }
 
 void FollowerWatch::look() {
-  for (auto next = followers_.begin(); next != followers_.end();) {
-    const auto at = next++;
-    auto& [id, follower] = *at;
-    if (follower.is_checked || now_ms() - follower.heard_ms < kCheckAfterMs) continue;
-    follower.is_checked = begin_check(id);
-    if (follower.is_checked) continue;
-    note_reached(id, follower);
-    followers_.erase(at);
+  for (const NodeId id : followers_.begin_checks(now_ms())) {
+    if (begin_check(id)) continue;
+    note_reached(id);
+    followers_.forget(id);
   }
   next_look_ = shard_.timers().after(kFollowerLookEvery, [this] { look(); });
 }
@@ -69,16 +60,10 @@ bool FollowerWatch::begin_check(NodeId id) {
   return true;
 }
 
-// All followers that are cut off leave together, so that a leader that reaches none of them can hand over.
 void FollowerWatch::end_check(NodeId id, bool is_cut) {
-  const auto known = followers_.find(id);
-  if (known == followers_.end()) return;
-  Follower& follower = known->second;
-  follower.is_checked = false;
-  if (!is_cut) {
-    note_reached(id, follower);
-  } else if (now_ms() - follower.heard_ms >= kShortestCutMs) {
-    follower.is_cut = true;
+  if (!followers_.knows(id)) return;
+  if (!is_cut) note_reached(id);
+  if (followers_.end_check(id, is_cut, now_ms())) {
     shard_.node().problems.raise(
         {std::string(kUnreachableFollower), subject_of(id),
          fmt::format("broker {0} sends no fetches to broker {1} and accepts no connection from it, so it "
@@ -86,14 +71,7 @@ void FollowerWatch::end_check(NodeId id, bool is_cut) {
                      "{1} and {0} in both directions",
                      raw(id), raw(shard_.node().node_id))});
   }
-  std::vector<NodeId> cut;
-  for (const auto& [other, state] : followers_) {
-    if (state.is_cut) {
-      cut.push_back(other);
-    } else if (now_ms() - state.heard_ms >= kCheckAfterMs) {
-      return;  // its check ends soon
-    }
-  }
+  const std::vector<NodeId> cut = followers_.cut_off(now_ms());
   if (!cut.empty()) shard_.for_each_partition([&](replica::Partition& one) { one.drop_unreachable(cut); });
 }
 

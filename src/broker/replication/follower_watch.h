@@ -1,11 +1,8 @@
-// Removes followers from the ISRs of one shard when the network to them is cut, long before their lag would.
-// A follower that only sends no fetches may be busy or have a slow disk. So it is removed only if its machine
-// accepts no connection either. Runs on the shard's thread.
+// Removes the followers that are cut off (replica/follower_reach.h) from the ISRs of one shard. Runs on its
+// shard.
 #pragma once
-#include <map>
-
-#include "tributary/base/ids.h"
 #include "tributary/net/timer_queue.h"
+#include "tributary/replica/follower_reach.h"
 
 namespace tributary::broker {
 
@@ -22,20 +19,14 @@ class FollowerWatch {
   void note_fetch(NodeId follower);
 
  private:
-  struct Follower {
-    int64_t heard_ms = 0;  // of its last fetch, or of the last connection that it accepted
-    bool is_checked = false;
-    bool is_cut = false;
-  };
-
   int64_t now_ms() const;
   void look();
   bool begin_check(NodeId id);  // false if this shard has nothing for the broker to fetch
   void end_check(NodeId id, bool is_cut);
-  void note_reached(NodeId id, Follower& follower);
+  void note_reached(NodeId id);
 
   Shard& shard_;
-  std::map<NodeId, Follower> followers_;
+  replica::FollowerReach followers_;
   net::TimerQueue::Handle next_look_;
 };
 

@@ -1,12 +1,5 @@
-// Has the damaged replicas of one shard copy their records again, and names them as problems until then. The
-// copy begins with a truncation, so two steps come first:
-//
-// 1. The replica reads all that it would truncate from another in-sync replica, the witness. As long as none
-//    can supply that, it keeps its records and its role.
-// 2. It asks the controller to count on it no longer. That begins a new leader epoch, in which it follows.
-//    Its log gets a gap (storage/log_loss.h), so it sends no fetch that could bring it back into the ISR.
-//
-// A log that was opened with a gap needs only the first step. Runs on its shard.
+// Has the damaged replicas of one shard copy their records again (replica/log_repair.h), and names them as
+// problems until then. Runs on its shard.
 #pragma once
 #include <map>
 #include <memory>
@@ -18,13 +11,13 @@
 
 namespace tributary::broker {
 
-class LogRepairs {
+class LogRepairs final : replica::LogRepair::Host {
  public:
   explicit LogRepairs(Shard& shard) : shard_(shard) {}
 
   void stop();
   void note_damage(replica::Partition& partition, const LogDamage& damage);
-  void on_added(const replica::Partition& partition);
+  void on_added(replica::Partition& partition);
   void on_role(replica::Partition& partition);  // before the first fetch in the new leader epoch
   void on_removing(const replica::Partition& partition) { end(partition); }
   // Takes the truncation that would close a follower's gap, and the offsets that the leader has. Returns what
@@ -34,34 +27,18 @@ class LogRepairs {
 
  private:
   using Key = PeerFetch::Key;
-  struct Repair {
-    LogDamage damage;
-    replica::CopyCheck::Range absent = {};  // known to have no records here
-    bool has_gap = false;                   // the damage is the log's loss
-    std::optional<replica::CopyCheck::Range> at_leader = {};
-    std::map<NodeId, Offset> checked = {};  // how far each replica was read
-    NodeId asked = kNoNode;                 // the replica of the last check
-    bool is_checking = false;
-    bool has_witness = false;  // that check has passed
-    bool differs = false;      // see CopyCheck
-    std::string fault = {};    // of the last check
-    int64_t next_try_ms = 0;
-  };
 
+  void begin_check(replica::Partition& partition, NodeId peer, const replica::CopyCheck& check) override;
+  void cancel_check(const replica::Partition& partition, NodeId peer) override;
+  void ask_controller(const replica::Partition& partition, const replica::IsrProposal& proposal) override;
+  bool may_be_eligible(const replica::Partition& partition) const override;
+  void report(const replica::Partition& partition, std::string problem) override;
   void look();
   void look_soon();
-  void advance(replica::Partition& partition, Repair& repair);
-  void begin_check(replica::Partition& partition, Repair& repair);
-  void end_check(replica::Partition& partition, const PeerCheck::Outcome& outcome);
-  void forget_check(const replica::Partition& partition, Repair& repair);
-  void ask_to_leave(const replica::Partition& partition, Repair& repair);
-  bool is_counted_on(const replica::Partition& partition) const;
-  bool is_needed_for_writes(const replica::Partition& partition) const;
-  std::string next_step(const replica::Partition& partition, const Repair& repair) const;
   void end(const replica::Partition& partition);
 
   Shard& shard_;
-  std::map<Key, Repair> repairs_;
+  std::map<Key, replica::LogRepair> repairs_;
   std::map<NodeId, std::unique_ptr<PeerCheck>> checks_;
   net::TimerQueue::Handle next_look_;
 };
