@@ -3,10 +3,9 @@
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
-#include <filesystem>
-
 #include "tributary/config/resolve.h"
 #include "tributary/quorum/quorum.h"
+#include "tributary/storage/directory_rights.h"
 
 namespace tributary::broker {
 namespace {
@@ -210,22 +209,12 @@ Result<NodeDirectories> NodeDirectories::open(storage::FileSystem& fs, const con
 }
 
 void close_metadata_to_others(const std::string& directory) {
-  namespace files = std::filesystem;
-  const auto close = [](const files::directory_entry& entry) {
-    constexpr files::perms kOthers = files::perms::group_all | files::perms::others_all;
-    std::error_code error;
-    if ((entry.status(error).permissions() & kOthers) == files::perms::none) return;
-    files::permissions(entry, kOthers, files::perm_options::remove, error);
-    if (error)
-      spdlog::warn("other users may read passwords in {}: {}; give it to this user (chown)",
-                   entry.path().string(), error.message());
-  };
-  std::error_code unlisted;  // opening the log reports that
-  for (const auto& entry : files::directory_iterator(directory, unlisted)) {
-    const std::string name = entry.path().filename();
-    if (!name.starts_with(quorum::kMetadataDirectory) && name != "bootstrap.checkpoint") continue;
-    close(entry);
-    for (const auto& file : files::directory_iterator(entry, unlisted)) close(file);
+  const auto entries = storage::make_posix_file_system()->list(directory);
+  if (!entries) return;  // opening the log reports that
+  for (const storage::DirectoryEntry& entry : *entries) {
+    if (!entry.name.starts_with(quorum::kMetadataDirectory) && entry.name != "bootstrap.checkpoint") continue;
+    for (const std::string& fault : storage::close_to_others(directory + "/" + entry.name))
+      spdlog::warn("other users may read passwords in {}; give it to this user (chown)", fault);
   }
 }
 

@@ -1,13 +1,10 @@
 #include "health/start_place.h"
 
-#include <unistd.h>
-
-#include <filesystem>
-
 #include "shard/state_directory.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/config/reload.h"
 #include "tributary/config/resolve.h"
+#include "tributary/storage/directory_rights.h"
 
 namespace tributary::broker {
 namespace {
@@ -15,20 +12,6 @@ namespace {
 std::string metadata_directory_of(const config::Values& values) {
   const std::string own = values.get_string("metadata.log.dir");
   return own.empty() ? config::log_dirs(values).front() : own;
-}
-
-bool is_same_directory(const std::string& one, const std::string& other) {
-  std::error_code unknown;
-  return std::filesystem::weakly_canonical(one + "/.", unknown) ==
-         std::filesystem::weakly_canonical(other + "/.", unknown);
-}
-
-// A start creates what is missing.
-bool may_write_to(const std::string& directory) {
-  std::error_code unknown;
-  std::filesystem::path path = std::filesystem::absolute(directory, unknown);
-  while (path.has_relative_path() && !std::filesystem::exists(path, unknown)) path = path.parent_path();
-  return std::filesystem::is_directory(path, unknown) && ::access(path.c_str(), W_OK | X_OK) == 0;
 }
 
 bool is_here(const std::string& host) {
@@ -72,13 +55,13 @@ std::string StartPlace::identity_fault(const std::string& directory) {
 
 std::string StartPlace::directory_fault(const config::Values& next) const {
   const std::string before = metadata_directory_of(*started_), after = metadata_directory_of(next);
-  if (!is_same_directory(before, after))
+  if (!storage::is_same_directory(before, after))
     return fmt::format("it would look for its data in {}, but that is in {}", after, before);
   std::vector<std::string> known = config::log_dirs(*started_), wanted = config::log_dirs(next);
   known.push_back(state_directory(*started_));
   wanted.push_back(state_directory(next));
   for (const std::string& directory : wanted) {
-    if (std::ranges::count(known, directory) == 0 && !may_write_to(directory))
+    if (std::ranges::count(known, directory) == 0 && !storage::may_write_to(directory))
       return fmt::format("this user may not write to {}", directory);
   }
   return "";
