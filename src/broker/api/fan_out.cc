@@ -1,5 +1,7 @@
 #include "api/fan_out.h"
 
+#include "tributary/base/assert.h"
+
 namespace tributary::broker {
 
 using wire::ErrorCode;
@@ -9,6 +11,7 @@ void FanOut::add(std::string_view topic, int32_t partition, Work work) {
 }
 
 void FanOut::run() {
+  TRIBUTARY_ASSERT(pending_.is_done(), "it runs already");
   pending_.add(pieces_.size() + 1);
   Shard& home = request_->shard();
   const auto self = shared_from_this();

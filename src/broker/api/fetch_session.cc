@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tributary/base/assert.h"
+
 namespace tributary::broker {
 
 using wire::ErrorCode;
@@ -46,6 +48,7 @@ std::shared_ptr<FetchSession> FetchSessionCache::create(SessionOwner owner, bool
     auto session = std::make_shared<FetchSession>(id, owner, by_id, partitions_);
     session->last_used_ms_ = now_ms;
     session->in_use_ = true;
+    TRIBUTARY_ASSERT(&stripe_of(id) == &stripe, "the next request would not find its session");
     stripe.sessions.emplace(id, session);
     return session;
   }
@@ -69,6 +72,7 @@ FetchSessionCache::Found FetchSessionCache::take(int32_t id, int32_t epoch, bool
 
 void FetchSessionCache::give_back(FetchSession& session) {
   const Lock lock(stripe_of(session.id()).mutex);
+  TRIBUTARY_ASSERT(session.in_use_);
   session.in_use_ = false;
 }
 

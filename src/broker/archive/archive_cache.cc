@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tributary/archive/object_checks.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::broker {
 
@@ -162,6 +163,7 @@ void ArchiveCache::keep(const std::string& key, const Result<SegmentPtr>& outcom
   {
     const Lock lock(mutex_);
     const auto at = entries_.find(key);
+    TRIBUTARY_ASSERT(at != entries_.end() && !at->second.segment, "{} was loaded twice", key);
     waiting = std::move(at->second.waiting);
     if (outcome) {
       at->second = {*outcome, bytes, {}, uses_.insert(uses_.end(), key)};
@@ -172,6 +174,7 @@ void ArchiveCache::keep(const std::string& key, const Result<SegmentPtr>& outcom
     while (bytes_ > options_.max_bytes && uses_.size() > 1) {
       const auto oldest = entries_.extract(uses_.front());
       uses_.pop_front();
+      TRIBUTARY_ASSERT(oldest && oldest.mapped().bytes <= bytes_);
       bytes_ -= oldest.mapped().bytes;
       removed.push_back(std::move(oldest.mapped().segment));
     }

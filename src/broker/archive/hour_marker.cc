@@ -5,6 +5,7 @@
 #include "archive/hold_watch.h"
 #include "archive/hourly_writer.h"
 #include "shard/ask_shard.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::broker {
 
@@ -76,6 +77,7 @@ void HourMarker::run_task() {
   tasks_.pop_front();
   if (!tasks_.empty()) task_job_.run_now();
   lock.unlock();
+  TRIBUTARY_ASSERT(task.topic->has_task, "the survey may use the topic at the same time");
   if (mark(*task.topic, task.progress, task.now)) {
     task.topic->has_task = false;
     return;

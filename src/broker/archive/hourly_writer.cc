@@ -7,6 +7,7 @@
 #include "archive/hourly_settings.h"
 #include "links/shard_links.h"
 #include "shard/ask_shard.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::broker {
 
@@ -189,6 +190,7 @@ void HourlyWriter::take_turn() {
   }
 
   lock.lock();
+  TRIBUTARY_ASSERT(running_retries_ >= retries);
   running_retries_ -= retries;
   if (standing.has_other_leader) forget(*term);
   if (!is_current(*term)) return schedule();

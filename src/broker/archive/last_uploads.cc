@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "archive/hourly_writer.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/random.h"
 
 namespace tributary::broker {
@@ -24,6 +25,7 @@ void LastUploads::run() {
   Lock lock(mutex_);
   std::ranges::move(std::exchange(added_, {}), std::back_inserter(waiting_));
   lock.unlock();
+  TRIBUTARY_ASSERT(pending_ >= waiting_.size(), "a stop would not wait for all uploads");
   for (has_manifest_.reset(); !waiting_.empty(); waiting_.pop_front(), --pending_) {
     const Status finished = finish(waiting_.front());
     if (finished) continue;

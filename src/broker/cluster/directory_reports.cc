@@ -1,5 +1,7 @@
 #include "cluster/directory_reports.h"
 
+#include "tributary/base/assert.h"
+
 namespace tributary::broker {
 
 using wire::ErrorCode;
@@ -19,6 +21,7 @@ void DirectoryReports::report(const Uuid& topic, int32_t partition, const Uuid& 
 }
 
 void DirectoryReports::send(net::PeerChannel& channel, const Endpoint& controller) {
+  TRIBUTARY_ASSERT(sent_.empty());
   request_ = take_request();
   channel.call<wire::AssignReplicasToDirsResponse>(
       controller, request_, kAssignmentTimeoutMs,

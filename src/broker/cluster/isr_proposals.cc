@@ -1,6 +1,7 @@
 #include "cluster/isr_proposals.h"
 
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
@@ -25,6 +26,7 @@ void IsrProposals::propose(size_t shard, const Uuid& topic, int32_t partition,
 }
 
 void IsrProposals::send(net::PeerChannel& channel, const Endpoint& controller) {
+  TRIBUTARY_ASSERT(sent_.empty(), "a leader would get no answer");
   sent_ = std::exchange(waiting_, {});
   request_ = request_of_sent();
   channel.call<wire::AlterPartitionResponse>(

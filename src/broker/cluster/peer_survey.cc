@@ -6,6 +6,7 @@
 #include "cluster/standing.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/wire/messages/api_versions.h"
 #include "tributary/wire/messages/metadata.h"
 
@@ -58,6 +59,7 @@ void PeerSurvey::when_renewed(std::function<void()> then) {
 
 // Fenced brokers are asked too: they may have come back.
 void PeerSurvey::begin_round() {
+  TRIBUTARY_ASSERT(questions_.is_done(), "two rounds would run at a time");
   in_round_ = std::exchange(for_next_round_, {});
   const control::Image& image = *member_.image();
   std::erase_if(peers_, [&](const auto& peer) {

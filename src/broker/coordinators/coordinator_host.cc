@@ -2,6 +2,7 @@
 
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::broker {
 
@@ -51,6 +52,7 @@ CoordinatorHost::CoordinatorHost(Shard& shard, replica::Partition& partition, Sh
 // ---- loading
 
 void CoordinatorHost::load() {
+  TRIBUTARY_ASSERT(state_ != State::kActive && partition_ != nullptr);
   state_ = State::kLoading;
   began_ns_ = shard_.now_ns();
   timer_ = shard_.timers().after(kLongestWait, [this] {
@@ -97,6 +99,8 @@ CoordinatorHost::Found CoordinatorHost::look(const LogName& log) const {
 }
 
 void CoordinatorHost::check(const Found& found) {
+  TRIBUTARY_ASSERT(partition_->high_watermark() >= tail_end_,
+                   "records of the previous leader may still be committed");
   if (!found.view) return fail(found.view.error());
   const storage::Log& log = partition_->log();
   const auto end_of_epoch = [&](LeaderEpoch asked) { return log.end_offset_for_epoch(asked).end_offset; };
@@ -150,6 +154,7 @@ void CoordinatorHost::came_up(const Status& status) {
 }
 
 void CoordinatorHost::start(const Result<std::vector<std::string>>& active_ids) {
+  TRIBUTARY_ASSERT(state_ != State::kActive, "two coordinators would run");
   if (!active_ids) return fail(active_ids.error());
   timer_.cancel();
   retry_after_ = {};
@@ -197,6 +202,13 @@ void CoordinatorHost::when_loaded(Loaded loaded) {
 
 void CoordinatorHost::answer_waiting() {
   for (Loaded& loaded : std::exchange(waiting_, {})) when_loaded(std::move(loaded));
+  check_invariants();
+}
+
+void CoordinatorHost::check_invariants() const {
+  TRIBUTARY_ASSERT(waiting_.empty() || (state_ == State::kLoading && !waited_long_),
+                   "a request would wait for ever");
+  TRIBUTARY_ASSERT(partition_ != nullptr || state_ == State::kEnded);
 }
 
 // ---- its end

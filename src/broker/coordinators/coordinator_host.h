@@ -70,6 +70,7 @@ class CoordinatorHost : public replica::ProgressObserver,
   void say_loaded() const;
   void fail(const Error& error);
   void answer_waiting();
+  void check_invariants() const;
 
   Shard& shard_;
   LoadProbe& probe_;

@@ -1,5 +1,7 @@
 #include "coordinators/coordinator_log.h"
 
+#include "tributary/base/assert.h"
+
 namespace tributary::broker {
 
 using wire::ErrorCode;
@@ -19,6 +21,7 @@ void CoordinatorLog::append_marker(const wire::EndTxnMarker& marker, AppendDone 
 }
 
 void CoordinatorLog::stage(Append append, TimestampMs now) {
+  TRIBUTARY_ASSERT(partition_ != nullptr, "a coordinator writes after its end");
   const auto slot = first_slot_ + static_cast<uint32_t>(appends_.size());
   Append& entry = appends_.emplace_back(std::move(append));
   const auto staged = partition_->append(entry.batch, replica::Acks::kAll, now, shared_from_this(), slot,
@@ -36,7 +39,9 @@ void CoordinatorLog::on_append_done(uint32_t slot, ErrorCode error, const storag
 
 // Written appends wait for the high watermark, and refused ones do not. All are reported in their order.
 void CoordinatorLog::end(uint32_t slot, ErrorCode error, const storage::AppendInfo& info) {
+  TRIBUTARY_ASSERT(slot - first_slot_ < appends_.size());
   Append& entry = appends_[slot - first_slot_];
+  TRIBUTARY_ASSERT(!entry.outcome, "an append has ended twice");
   entry.outcome = error;
   entry.info = info;
   tell_in_order();

@@ -2,6 +2,7 @@
 
 #include "coordinators/coordinator_topic.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/countdown.h"
 
 namespace tributary::broker {
@@ -31,6 +32,7 @@ void ShardCoordinators::release() {
 void ShardCoordinators::add(replica::Partition& partition) {
   const auto at = static_cast<size_t>(partition.name().partition);
   if (hosts_.size() <= at) hosts_.resize(at + 1);
+  TRIBUTARY_ASSERT(!hosts_[at] && partition.is_leader(), "only one leader may coordinate");
   hosts_[at] = make_host(partition);
   if (held_) hosts_[at]->hold([](const Status&) {});
   hosts_[at]->load();

@@ -7,6 +7,7 @@
 
 #include "coordinators/shard_coordinators.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/countdown.h"
 #include "tributary/base/mutex.h"
 
@@ -166,6 +167,7 @@ Status SharedView::replace() {
 }
 
 void SharedView::end_round(const Status& outcome, RoundEnd end) {
+  TRIBUTARY_ASSERT(in_round_.load());
   const bool replaced = end == RoundEnd::kReplaced && outcome;
   note_outcome(outcome);
   if (!replaced) flushes.add();

@@ -1,6 +1,7 @@
 #include "coordinators/view_feed.h"
 
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::broker {
 namespace {
@@ -21,6 +22,7 @@ ViewFeed::ViewFeed(Shard& shard, replica::Partition& partition, SharedView& view
 void ViewFeed::start(Offset applied, std::function<void(const Status&)> done) {
   applied_ = applied;
   is_continued_ = applied >= partition_->log().start_offset();
+  TRIBUTARY_ASSERT(!on_started_);
   on_started_ = std::move(done);
   begun_ = true;
   waiting_ = false;
@@ -32,6 +34,7 @@ void ViewFeed::add(std::vector<coordinator::Record> records, Offset first, Offse
   if (partition_ == nullptr || (!behind_ && last < next_)) return;
   if (behind_ || first != next_) return add_unread();  // there are other records in between
   for (coordinator::Record& record : records) fresh_.add(std::move(record), first++);
+  TRIBUTARY_ASSERT(first == last + 1, "the batch has other records than the log");
   next_ = last + 1;
   if (fresh_.bytes() > kTooMuchFresh) fall_behind();
   if (behind_ || fresh_.bytes() > kMuchFresh) {
@@ -83,6 +86,7 @@ void ViewFeed::pump() {
 }
 
 void ViewFeed::begin(std::shared_ptr<ViewPiece> piece) {
+  TRIBUTARY_ASSERT(!working_ && !held_, "the view would change during a flush, or out of order");
   working_ = std::move(piece);
   net::post(shard_.node().disk_pool, [self = shared_from_this(), work = working_] {
     self->view_.enter(self->place_.partition, self->place_.by, [&] { work->run(self->view_, self->place_); });
@@ -108,6 +112,7 @@ coordinator::ViewPosition ViewFeed::fresh_position() const {
 }
 
 void ViewFeed::finished(ViewPiece& piece) {
+  TRIBUTARY_ASSERT(working_.get() == &piece);
   working_ = nullptr;
   if (piece.reached) applied_ = *piece.reached;
   replayed_.add(piece.count);
@@ -148,6 +153,7 @@ void ViewFeed::failed(ViewPiece& piece) {
 bool ViewFeed::caught_up() const { return applied_ + 1 >= partition_->high_watermark(); }
 
 void ViewFeed::come_up() {
+  TRIBUTARY_ASSERT(fresh_.empty(), "records would be applied twice");
   behind_ = false;
   next_ = applied_ + 1;
   tell_started({});
@@ -167,6 +173,7 @@ void ViewFeed::tell_started(const Status& status) {
 void ViewFeed::hold(std::function<void()> held) {
   held_ = true;
   if (!working_) return held();
+  TRIBUTARY_ASSERT(!on_idle_, "an earlier flush would wait for ever");
   on_idle_ = std::move(held);
 }
 

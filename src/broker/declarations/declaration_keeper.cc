@@ -4,6 +4,7 @@
 
 #include "cluster/cluster_member.h"
 #include "cluster/remote_controller.h"
+#include "tributary/base/assert.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/tiered_requests.h"
 
@@ -231,6 +232,7 @@ Result<declared::Outcomes> DeclarationKeeper::send(declared::AnyCall& call) {
 
 void DeclarationKeeper::answer(Result<declared::Outcomes> outcomes) {
   const Lock lock(mutex_);
+  TRIBUTARY_ASSERT(!answer_, "the job would get the answer to another call");
   answer_.emplace(std::move(outcomes));
   changed_.notify_all();
 }

@@ -2,6 +2,7 @@
 
 #include "partitions/partition_manager.h"
 #include "shard/endpoint.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::broker {
 namespace {
@@ -32,6 +33,7 @@ void GroupLag::refresh() {
 }
 
 void GroupLag::take(LagOffsets offsets) {
+  TRIBUTARY_ASSERT(awaited_ == 1, "two rounds run at a time");
   offsets_ = std::move(offsets);
   image_ = service_.partitions.manager->image();
   now_ = node_.clock.wall_ms();
@@ -78,6 +80,7 @@ Endpoint GroupLag::address_of(NodeId broker, const control::EndpointImage& adver
 
 void GroupLag::one_answered() {
   constexpr int64_t kFreshNs = 5'000'000'000, kPausePerRound = 20;
+  TRIBUTARY_ASSERT(awaited_ > 0);
   if (--awaited_ > 0) return;
   publish();
   const int64_t now_ns = node_.clock.monotonic_ns();

@@ -2,6 +2,7 @@
 
 #include "links/links.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/link/aside_topic.h"
 #include "tributary/link/promotion.h"
 
@@ -97,6 +98,16 @@ void ShardLink::update(LinkWorkPtr work) {
     replica::Partition* partition = shard_.find_partition(copy->feed.into, copy->feed.into_partition);
     if (partition != nullptr && partition->is_leader()) begin(*copy, *partition);
   }
+  check_invariants();
+}
+
+void ShardLink::check_invariants() const {
+  TRIBUTARY_ASSERT(work_->gathers.size() == work_->link->flows.size());
+  for (const auto& [key, copy] : copies_) {
+    TRIBUTARY_ASSERT(key == key_of(copy->feed) && copy->feed.flow < work_->gathers.size());
+    TRIBUTARY_ASSERT(copy->partition == nullptr || copy->partition->topic_id() == copy->feed.into);
+    TRIBUTARY_ASSERT((copy->lane != nullptr) == (copy->target() != nullptr), "nobody fetches for the copy");
+  }
 }
 
 template <typename Visit>
@@ -118,6 +129,7 @@ void ShardLink::end(const replica::Partition& partition) {
 
 // The plan may be outdated: this shard may already know that the topic is no longer copied.
 void ShardLink::begin(Copy& copy, replica::Partition& partition) {
+  TRIBUTARY_ASSERT(partition.is_leader(), "a link would write to a follower");
   const link::MirrorTopic* known = shard_.links().mirror_of(partition.name().topic);
   const auto is_open = [&] {
     return copy.feed.gathers ? known->state == link::MirrorTopicState::kPromoted : is_copied(known->state);
@@ -524,6 +536,7 @@ void ShardLinks::take_step(replica::Partition& partition) {
 }
 
 void ShardLinks::end_open_transactions(replica::Partition& partition) {
+  TRIBUTARY_ASSERT(partition.is_leader());
   const Status ended = link::abort_open_transactions(partition, shard_.node().clock.wall_ms());
   if (ended) return shard_.appended(partition);
   spdlog::error("{}-{}: cannot end the transactions that the source left open: {}", partition.name().topic,

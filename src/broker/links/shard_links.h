@@ -112,6 +112,7 @@ class ShardLink {
   void gather(Copy& copy);
   void end(Copy& copy);
   void retry();
+  void check_invariants() const;
   void add_counts(const Copy& copy, CountsByFlow& counts) const;
   CopyReport report_of(const Copy& copy) const;
   bool is_committed(const Copy& copy) const;

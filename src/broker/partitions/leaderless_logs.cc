@@ -2,6 +2,7 @@
 
 #include "cluster/cluster_member.h"
 #include "shard/ask_shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/countdown.h"
 
 namespace tributary::broker {
@@ -27,6 +28,7 @@ void LeaderlessLogs::report_soon() {
 }
 
 void LeaderlessLogs::collect() {
+  TRIBUTARY_ASSERT(is_collecting_);
   has_changed_ = false;
   std::vector<control::LogEnd> unusable;
   const auto by_shard = std::make_shared<std::vector<std::vector<Key>>>(node_.shards.size());

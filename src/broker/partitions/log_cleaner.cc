@@ -7,6 +7,7 @@
 #include "partitions/replica_moves.h"
 #include "shard/ask_shard.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/countdown.h"
 #include "tributary/base/thread_priority.h"
 #include "tributary/control/current_settings.h"
@@ -143,6 +144,7 @@ void LogCleaner::show_choice(const Candidates& all) {
 }
 
 void LogCleaner::choose(const Candidates& all) {
+  TRIBUTARY_ASSERT(looking_);
   show_choice(all);
   const CleanerCandidate* filthiest = nullptr;
   for (const CleanerCandidate& one : all) {
@@ -203,6 +205,7 @@ void LogCleaner::started(const CleanerCandidate& candidate, Result<std::unique_p
 }
 
 void LogCleaner::ended(Worker& worker, const Status& status) {
+  TRIBUTARY_ASSERT(worker.pass != nullptr, "a pass has ended twice");
   CleanerPass& pass = *worker.pass;
   Status outcome = status;
   if (outcome) {

@@ -5,6 +5,7 @@
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/countdown.h"
 #include "tributary/control/inodes.h"
 #include "tributary/storage/checkpointed_start.h"
@@ -130,6 +131,8 @@ OffsetCheckpoints::ShardOffsets OffsetCheckpoints::collect(Shard& shard) const {
 void OffsetCheckpoints::write_round(const std::shared_ptr<Round>& round) {
   const Lock lock(writing_);
   if (finished_) return;
+  TRIBUTARY_ASSERT(std::ranges::count(round->all, nullptr) == 0,
+                   "the logs of a shard would lose their checkpoints");
   write_forgotten();
   round->inodes = inodes_for(round->all);
   const int64_t now_ns = node_.clock.monotonic_ns();
@@ -211,6 +214,7 @@ void OffsetCheckpoints::tell_shards(const std::shared_ptr<Round>& round, const S
 
 void OffsetCheckpoints::end_round(const std::shared_ptr<Round>& round, const Status& outcome) {
   net::post(node_.control, [this, round, outcome] {
+    TRIBUTARY_ASSERT(under_way_);
     service_.cluster.member->set_disk_use(round->bytes, round->inodes);
     for (const auto& [then, log] : round->served) then(log && round->has_written(*log) ? Status{} : outcome);
     next_round();

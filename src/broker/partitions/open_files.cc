@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "tributary/base/assert.h"
+
 namespace tributary::broker {
 
 using storage::File;
@@ -70,6 +72,7 @@ std::vector<std::shared_ptr<TrackedFile>> OpenFiles::pin_idle(size_t limit) {
 }
 
 void OpenFiles::close(TrackedFile& pinned) {
+  TRIBUTARY_ASSERT(pinned.is_open());
   if (!pinned.write_back()) return pinned.unpin();
   std::unique_ptr<File> closed;  // destroyed after the lock is released
   const Lock lock(mutex_);
@@ -86,11 +89,13 @@ void OpenFiles::close(TrackedFile& pinned) {
 }
 
 void OpenFiles::add_open(TrackedFile& file) {
+  TRIBUTARY_ASSERT(file.file_ != nullptr);
   file.place_ = open_.size();
   open_.push_back(&file);
 }
 
 void OpenFiles::drop_open(TrackedFile& file) {
+  TRIBUTARY_ASSERT(file.place_ < open_.size() && open_[file.place_] == &file);
   open_.back()->place_ = file.place_;
   open_[file.place_] = open_.back();
   open_.pop_back();

@@ -14,6 +14,7 @@
 #include "shard/replication_throttle.h"
 #include "shard/shard.h"
 #include "shard/shard_part.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/random.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/control/metadata_version.h"
@@ -132,6 +133,7 @@ Result<std::map<TopicPartition, size_t>> PartitionManager::scan(const control::I
 }
 
 Status PartitionManager::load(const control::ImagePtr& image) {
+  TRIBUTARY_ASSERT(!loaded_ && hosted_.empty());
   image_ = image;
   take_registration(*image);
   // The shards need the image before they get partitions, because the partitions' roles refer to it.
@@ -275,6 +277,8 @@ bool PartitionManager::is_ours(const control::TopicImage& topic, int32_t index) 
 
 void PartitionManager::hand_over(const control::TopicPtr& topic, int32_t index, std::unique_ptr<Log> log,
                                  Offset high_watermark) {
+  TRIBUTARY_ASSERT(log->name().topic == topic->name && log->name().partition == index,
+                   "a partition would get the log of another");
   Shard& shard = *node_.shards[node_.shard_of(topic->id, index)];
   shard.post([&shard, id = topic->id, role = role_here(topic->partitions[static_cast<size_t>(index)]),
               high_watermark, log = std::move(log)]() mutable {
@@ -432,6 +436,7 @@ void PartitionManager::report_directory(const control::TopicImage& topic, int32_
   if (nowhere || !knows_directories(*image_)) return;
   const auto& partition = topic.partitions[static_cast<size_t>(index)];
   const auto place = std::ranges::find(partition.replicas, node_.node_id) - partition.replicas.begin();
+  TRIBUTARY_ASSERT(place < std::ssize(partition.replicas), "the replica is not assigned to this broker");
   const Uuid& here = directories_[hosted.directory]->identity()->directory_id;
   const auto at = static_cast<size_t>(place);
   if (at < partition.directories.size() && partition.directories[at] == here) return;
@@ -507,6 +512,7 @@ void PartitionManager::create(const control::TopicPtr& topic, int32_t index) {
 }
 
 void PartitionManager::open_new(const NewPartition& fresh) {
+  TRIBUTARY_ASSERT(!outstanding_.is_done(), "when_current() would not wait for this log");
   set_state(fresh.key(), HostState::kOpening);
   storage::LogOptions options = options_of(fresh.topic, fresh.index, fresh.directory);
   net::post(node_.disk_pool, [this, fresh, options = std::move(options)]() mutable {
@@ -546,7 +552,10 @@ bool PartitionManager::is_opening(const Key& key) const {
 }
 
 void PartitionManager::set_state(const Key& key, HostState state) {
-  hosted_.at(key).state = state;
+  const HostState before = std::exchange(hosted_.at(key).state, state);
+  TRIBUTARY_ASSERT(state != before && state != HostState::kWaitingForName);
+  TRIBUTARY_ASSERT(state != HostState::kOnline || before == HostState::kOpening, "no log was opened");
+  TRIBUTARY_ASSERT(state != HostState::kOpening || before != HostState::kOffline, "its disk has failed");
   leaderless_logs_.note_change(key);
   if (state == HostState::kOffline) say_offline(key);
 }
@@ -573,6 +582,7 @@ void PartitionManager::remove(const Key& key, bool elsewhere) {
   const TopicPartition name{gone.topic, key.second};
   switch (gone.state) {
     case HostState::kWaitingForName:
+      TRIBUTARY_ASSERT(leaving_.at(name) && leaving_.at(name)->key() == key);
       leaving_.at(name).reset();
       return one_done();
     case HostState::kOffline:
@@ -602,6 +612,8 @@ void PartitionManager::take_from_shard(const Key& key, const TopicPartition& nam
 }
 
 void PartitionManager::finish_removal(std::unique_ptr<Log> log) {
+  TRIBUTARY_ASSERT(leaving_.contains(log->name()), "a new log could take the name of {} too early",
+                   log->directory());
   Random random = Random::from_system();
   const int64_t delay = log->config().file_delete_delay_ms;
   const auto aside = log->mark_deleted(Uuid::generate(random));

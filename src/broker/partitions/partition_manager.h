@@ -102,6 +102,7 @@ class PartitionManager {
     HostState state;
   };
 
+  void check_invariants() const;  // visits every partition
   Status read_checkpoints();
   Result<std::map<storage::TopicPartition, size_t>> scan(const control::Image& image);
   Result<size_t> choose_copy(const control::Image& image, const storage::TopicPartition& name, size_t one,

@@ -6,6 +6,7 @@
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/control/topic_names.h"
 
 namespace tributary::broker {
@@ -85,6 +86,7 @@ void PartitionManager::replace_log(const Key& key, size_t directory, Swap swap,
   const auto hosted = hosted_.find(key);
   if (hosted == hosted_.end() || hosted->second.state != HostState::kOnline)
     return done(fail(Errc::kNotFound, "this broker no longer has the partition"));
+  TRIBUTARY_ASSERT(directory < directories_.size());
   set_state(key, HostState::kOpening);
   outstanding_.add();
   Shard& shard = *node_.shards[node_.shard_of(key.first, key.second)];

@@ -2,12 +2,30 @@
 #include <future>
 
 #include "partitions/full_disks.h"
+#include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::broker {
 
+void PartitionManager::check_invariants() const {
+  std::vector<size_t> counted(directories_.size());
+  for (const auto& [key, hosted] : hosted_) {
+    const control::TopicPtr topic = image_->find_topic(key.first);
+    TRIBUTARY_ASSERT(topic && is_ours(*topic, key.second), "{}-{} is not assigned here", hosted.topic,
+                     key.second);
+    TRIBUTARY_ASSERT(hosted.directory != LogDirFailures::kNowhere || hosted.state == HostState::kOffline);
+    TRIBUTARY_ASSERT(
+        hosted.state != HostState::kWaitingForName || leaving_.contains({hosted.topic, key.second}),
+        "it would wait for ever");
+    if (hosted.directory != LogDirFailures::kNowhere) ++counted[hosted.directory];
+  }
+  TRIBUTARY_ASSERT(counted == partitions_in_);
+}
+
 void PartitionManager::apply_retention() {
+  check_invariants();
   check_truncated_folders();
   for (auto& shard : node_.shards) {
     shard->post([this, &shard = *shard] {

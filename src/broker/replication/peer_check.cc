@@ -2,6 +2,7 @@
 
 #include "replication/shard_replicas.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::broker {
 
@@ -24,6 +25,7 @@ PeerCheck::PeerCheck(Shard& shard, NodeId peer, Done done)
 
 void PeerCheck::begin(replica::Partition& partition, const replica::CopyCheck& check) {
   const Key key{partition.topic_id(), partition.name().partition};
+  TRIBUTARY_ASSERT(!checks_.contains(key), "the earlier check would go on");
   add(key, partition.name().topic, partition, checks_.emplace(key, check).first->second);
 }
 

@@ -7,6 +7,7 @@
 #include "security/lockout.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/net/peer_frame.h"
 #include "tributary/wire/archive_notes.h"
@@ -300,6 +301,7 @@ void PeerFetch::take_list_offsets(wire::ListOffsetsResponse& answer) {
 
 void PeerFetch::take_offset(const Key& key, OffsetLookup question,
                             const wire::ListOffsetsResponse::ListOffsetsPartitionResponse& part) {
+  TRIBUTARY_ASSERT(!question.timestamps.empty() && question.answers.size() < 3);
   const bool may_be_none = question.answers.size() == 2;  // the answer for a timestamp
   if (part.error_code != ErrorCode::kNone || (part.offset < 0 && !may_be_none))
     return finish(

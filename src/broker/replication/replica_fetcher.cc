@@ -7,6 +7,7 @@
 #include "partitions/partition_manager.h"
 #include "replication/shard_replicas.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/control/metadata_version.h"
 
 namespace tributary::broker {
@@ -66,6 +67,7 @@ Shard& ReplicaFetcher::owner_of(const Key& key) const {
 }
 
 void ReplicaFetcher::add(Partition& partition) {
+  TRIBUTARY_ASSERT(partition.follower() != nullptr && partition.leader() == leader_);
   const storage::Log& log = partition.log();
   if (log.start_offset() < log.end_offset())
     beginnings_[key_of(partition)] = {log.start_offset(), log.latest_epoch()};
@@ -176,6 +178,7 @@ void ReplicaFetcher::start_at(const Key& key, Partition& partition, const FetchA
 // whichever broker leads then.
 void ReplicaFetcher::announce_truncation(const Key& key, Partition& partition, const FetchAction& action,
                                          const Producers& producers) {
+  TRIBUTARY_ASSERT(action.kind == Kind::kTruncate || action.kind == Kind::kStartAt);
   partition.log().announce_truncation(action.offset);
   announced_.insert(key);
   checkpoint(key, partition, [this, key, &partition, action, producers](const Status& written) {
@@ -194,6 +197,7 @@ void ReplicaFetcher::call_off_truncation(const Key& key, Partition& partition, c
 void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchAction& action,
                               const Producers& producers) {
   announced_.erase(key);
+  TRIBUTARY_ASSERT(!partition.is_leader(), "the leader of {} would truncate", partition.log().directory());
   const Offset before = partition.log().end_offset();
   if (action.kind == Kind::kStartAt) beginnings_.erase(key);
   FetchProbe& probe = shard_.replicas().fetches();

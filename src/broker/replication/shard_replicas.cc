@@ -6,6 +6,7 @@
 #include "coordinators/shard_coordinators.h"
 #include "partitions/partition_service.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::broker {
 
@@ -83,6 +84,8 @@ void ShardReplicas::set_role(replica::Partition& partition, const ReplicaRole& r
   if (led && !leads && role.state.leader_epoch > epoch && coordinators != nullptr)
     coordinators->remove(partition.name().partition);
   const Status taken = leads ? partition.lead(role.state) : partition.follow(role.leader, role.state);
+  TRIBUTARY_ASSERT(partition.leader_epoch() >= epoch, "the leader epoch of {} goes back",
+                   partition.log().directory());
   if (partition.leader_epoch() != epoch)
     shard_.for_each_part([&](ShardPart& part) { part.on_role(partition); });
   if (!taken) {
@@ -123,6 +126,7 @@ ShardReplicas& ShardReplicas::fetching() { return shard_.first_of_thread().repli
 void ShardReplicas::follow(replica::Partition& partition) {
   ShardReplicas& first = fetching();
   const NodeId leader = partition.leader();
+  TRIBUTARY_ASSERT(leader != self() && leader != kNoNode);
   auto& link = first.links_[leader];
   if (!link)
     link =
@@ -318,8 +322,17 @@ void ReplicaProbe::merge_into(ReplicaProbe& sum) const {
   sum.refused_followers.add(refused_followers.value());
 }
 
+void ShardReplicas::check_invariants() const {
+  for (const auto& [leader, link] : links_)
+    TRIBUTARY_ASSERT(!link->empty(), "an idle connection to broker {}", raw(leader));
+  for (const auto& [topic, throttles] : throttles_) TRIBUTARY_ASSERT(!throttles.empty());
+  TRIBUTARY_ASSERT(std::ranges::includes(standing_.unheard, standing_.silent));
+  TRIBUTARY_ASSERT(asking_for_leaders_.empty() || next_look_.armed(), "a client would wait for ever");
+}
+
 // A follower that exceeds the allowed lag is noticed at most half of that time later.
 void ShardReplicas::check_isrs() {
+  check_invariants();
   shard_.for_each_partition([](replica::Partition& partition) { partition.check_isr(); });
   isr_check_ = shard_.timers().after(std::chrono::milliseconds(std::max<int64_t>(max_lag_ms_ / 2, 1)),
                                      [this] { check_isrs(); });

@@ -102,6 +102,7 @@ class ShardReplicas final : public ReplicaRoles {
   net::IoThrottle* follower_throttle(const replica::Partition& partition) const;  // null: it has none
   void say_role(const replica::Partition& partition);
   void check_isrs();
+  void check_invariants() const;
   bool has_just_lost_a_leader(const control::Image& image);
   void look_at_leaders();
   void end_wait();

@@ -4,6 +4,7 @@
 
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/storage/segment_files.h"
 #include "tributary/storage/truncated_records.h"
 
@@ -134,6 +135,7 @@ void TruncationQueue::continue_on_disk_pool(const replica::Partition& partition,
                                             const replica::FetchAction& action,
                                             std::function<void(const Status&)> refused) {
   next_.cancel();
+  TRIBUTARY_ASSERT(busy_, "two truncations would run at a time");
   // The leader of a mirror has removed them on purpose, unless it has never had them.
   const bool is_meant =
       partition.is_mirror && !was_elected_uncleanly(partition, partition.log().latest_epoch());

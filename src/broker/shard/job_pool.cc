@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tributary/base/assert.h"
 #include "tributary/base/thread_priority.h"
 
 namespace tributary::broker {
@@ -9,6 +10,7 @@ namespace tributary::broker {
 JobPool::Job::Job(JobPool& pool, std::function<void()> work, size_t most_threads)
     : pool_(pool), work_(std::move(work)), most_threads_(most_threads) {
   const Lock lock(pool_.mutex_);
+  TRIBUTARY_ASSERT(most_threads > 0);
   pool_.jobs_.push_back(this);
 }
 
@@ -29,6 +31,7 @@ void JobPool::Job::stop() {
 
 void JobPool::start() {
   const Lock lock(mutex_);
+  TRIBUTARY_ASSERT(threads_.empty(), "the pool runs already");
   add_thread();
 }
 
@@ -69,6 +72,7 @@ void JobPool::run() {
     } else {
       job->due_ = Clock::time_point::max();
       ++job->threads_;
+      TRIBUTARY_ASSERT(busy_threads_ < threads_.size());
       // Another thread must watch the other jobs meanwhile.
       ++busy_threads_ == threads_.size() ? add_thread() : changed_.notify_one();
       lock.unlock();

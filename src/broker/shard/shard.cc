@@ -2,6 +2,7 @@
 
 #include "shard/anonymous_clients.h"
 #include "shard/request.h"
+#include "tributary/base/assert.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/reader.h"
 
@@ -160,6 +161,7 @@ void Shard::accept(Descriptor socket, const boost::asio::ip::tcp::endpoint& peer
 
 void Shard::set_image(control::ImagePtr image) {
   assert_owner();
+  TRIBUTARY_ASSERT(image != nullptr);
   for_each_part([&](ShardPart& part) { part.on_image(image_, image); });
   image_ = std::move(image);
   metadata_cache_.clear();
@@ -176,6 +178,9 @@ void Shard::add_partition(std::unique_ptr<replica::Partition> partition, const R
   topics_by_name_[slot->name] = slot.get();
   const auto index = static_cast<size_t>(partition->name().partition);
   if (slot->partitions.size() <= index) slot->partitions.resize(index + 1);
+  TRIBUTARY_ASSERT(!slot->partitions[index], "{} is open twice", partition->log().directory());
+  TRIBUTARY_ASSERT(node_.shard_of(slot->id, partition->name().partition) == index_,
+                   "requests would not find it here");
   slot->partitions[index] = std::move(partition);
   for_each_part([&](ShardPart& part) { part.on_added(*slot->partitions[index]); });
   ++slot->open;
@@ -196,6 +201,7 @@ std::unique_ptr<replica::Partition> Shard::remove_partition(const Uuid& topic, i
   auto partition = std::move(slot.partitions[static_cast<size_t>(index)]);
   to_write_.remove(partition.get());
   awaiting_sync_.erase(partition.get());
+  TRIBUTARY_ASSERT(slot.open > 0 && partition_count_ > 0);
   --partition_count_;
   if (--slot.open == 0) {
     const auto named = topics_by_name_.find(slot.name);
