@@ -8,19 +8,19 @@ class PartitionWalk : public std::enable_shared_from_this<PartitionWalk> {
   PartitionWalk(std::vector<PartitionRange> ranges, VisitPartition visit, std::function<void()> done)
       : ranges_(std::move(ranges)), visit_(std::move(visit)), done_(std::move(done)) {}
 
-  void go_on_later(Shard& shard) {
-    shard.post([&shard, self = shared_from_this()] { self->go_on(shard); });
+  void resume_later(Shard& shard) {
+    shard.post([&shard, self = shared_from_this()] { self->resume(shard); });
   }
 
  private:
-  void go_on(Shard& shard) {
+  void resume(Shard& shard) {
     constexpr int kStepsPerTurn = 256;
     for (int step = 0; step < kStepsPerTurn && range_ < ranges_.size(); ++step) take_step(shard);
-    if (range_ < ranges_.size()) return go_on_later(shard);
+    if (range_ < ranges_.size()) return resume_later(shard);
     const auto& shards = shard.node().shards;
     if (shard.index() + 1 == shards.size()) return done_();
     range_ = 0;
-    go_on_later(*shards[shard.index() + 1]);
+    resume_later(*shards[shard.index() + 1]);
   }
 
   void take_step(Shard& shard) {
@@ -46,7 +46,7 @@ class PartitionWalk : public std::enable_shared_from_this<PartitionWalk> {
 void walk_partitions(Node& node, std::vector<PartitionRange> ranges, VisitPartition visit,
                      std::function<void()> done) {
   std::make_shared<PartitionWalk>(std::move(ranges), std::move(visit), std::move(done))
-      ->go_on_later(*node.shards.front());
+      ->resume_later(*node.shards.front());
 }
 
 }  // namespace tributary::broker

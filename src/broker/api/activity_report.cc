@@ -104,23 +104,23 @@ class LeaderRows : public std::enable_shared_from_this<LeaderRows> {
   void finish() {
     constexpr int64_t kLongestLookupsNs = 1'000'000'000;
     end_ns_ = node_.clock.monotonic_ns() + kLongestLookupsNs;
-    go_on_later();
+    resume_later();
   }
 
  private:
-  void go_on_later() {
-    net::post(node_.disk_pool, [self = shared_from_this()] { self->go_on(); });
+  void resume_later() {
+    net::post(node_.disk_pool, [self = shared_from_this()] { self->resume(); });
   }
 
   // Syncs and cold reads get their turn after each partition that needed the disk.
-  void go_on() {
+  void resume() {
     if (next_ == lookups_.size() || times_.empty()) return done_(in_parts(std::move(told_)));
     for (auto& lookup : lookups_[next_]) {
       const storage::OffsetAndTimestamp found = look_up(lookup);
       told_.items[next_].found.push_back({found.offset, found.timestamp});
     }
     ++next_;
-    go_on_later();
+    resume_later();
   }
 
   storage::OffsetAndTimestamp look_up(Result<storage::TimestampLookup>& lookup) const {

@@ -122,10 +122,10 @@ void send_away(Request& request) {
 void after_survey(RequestPtr request, std::function<void(RequestPtr)> then) {
   Shard& home = request->shard();
   auto& services = request->services();
-  auto go_on = [request = std::move(request), then = std::move(then)] { then(request); };
-  net::post(services.node.control, [&services, &home, go_on = std::move(go_on)]() mutable {
+  auto resume = [request = std::move(request), then = std::move(then)] { then(request); };
+  net::post(services.node.control, [&services, &home, resume = std::move(resume)]() mutable {
     services.cluster.peer_survey->when_renewed(
-        [&home, go_on = std::move(go_on)]() mutable { home.post(std::move(go_on)); });
+        [&home, resume = std::move(resume)]() mutable { home.post(std::move(resume)); });
   });
 }
 

@@ -46,14 +46,14 @@ void delete_after_backup(Shard& here, replica::Partition& partition, Offset befo
                          const Deleted& done) {
   if (before == -1) before = partition.high_watermark();
   if (before < 0 || before > partition.high_watermark()) return done(ErrorCode::kOffsetOutOfRange, -1);
-  const auto go_on = [&here, topic = partition.topic_id(), index = partition.name().partition,
-                      epoch = partition.leader_epoch(), before, timeout_ms, done] {
+  const auto resume = [&here, topic = partition.topic_id(), index = partition.name().partition,
+                       epoch = partition.leader_epoch(), before, timeout_ms, done] {
     replica::Partition* still_here = here.find_partition(topic, index);
     if (still_here == nullptr || !still_here->is_leader() || still_here->leader_epoch() != epoch)
       return done(ErrorCode::kNotLeaderOrFollower, -1);
     delete_here(here, *still_here, before, timeout_ms, done);
   };
-  here.archive().when_uploaded(partition, before, go_on);
+  here.archive().when_uploaded(partition, before, resume);
 }
 
 // Tells the archive first that consumers must not read the records: the next leader will ask the archive.

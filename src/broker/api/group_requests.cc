@@ -13,8 +13,8 @@ using wire::ErrorCode;
 
 constexpr int16_t kFirstCommitById = 10;
 
-template <typename Asked, typename Answered>
-void copy_id(const Asked& topic, Answered& answer) {
+template <typename Requested, typename Answered>
+void copy_id(const Requested& topic, Answered& answer) {
   if constexpr (requires { topic.topic_id; }) answer.topic_id = topic.topic_id;
 }
 

@@ -29,8 +29,8 @@ constexpr int64_t kEarliestPendingUpload = -6;
 constexpr int16_t kFirstVersionOfNotAvailable = 5;
 // After a change of leader, consumers of new records wait for such an answer, too. The log's answer is safe:
 // it never makes a consumer go back.
-constexpr std::chrono::milliseconds kPatienceForEpochs{2'000};
-constexpr std::chrono::milliseconds kPatienceForTimes{3'000};
+constexpr std::chrono::milliseconds kEpochsTimeout{2'000};
+constexpr std::chrono::milliseconds kTimesTimeout{3'000};
 
 using ListedPartition = wire::ListOffsetsResponse::ListOffsetsPartitionResponse;
 
@@ -210,7 +210,7 @@ void look_up_across(Shard& here, replica::Partition& partition, const Question& 
     };
     OldRecords& old_records = here.archive().old_records();
     const auto once =
-        log_will_do ? within(here, kPatienceForTimes, take,
+        log_will_do ? within(here, kTimesTimeout, take,
                              tl::unexpected<Error>(old_records.silence(old_records.address_of(*still_here))))
                     : question.notes.in_time<OldRecords::Found>(here, *still_here, take);
     if (wants_latest) return old_records.look_up_latest(*still_here, question.reach, answer.timestamp, once);
@@ -306,7 +306,7 @@ void answer_epoch_end(Shard& here, const replica::Partition& partition, LeaderEp
     if (found && *found && (*found)->end_offset <= answer.end_offset) take(**found);
     done();
   };
-  old_records.find_epoch_end(partition, asked, within(here, kPatienceForEpochs, respond, std::nullopt));
+  old_records.find_epoch_end(partition, asked, within(here, kEpochsTimeout, respond, std::nullopt));
 }
 
 void answer_offsets(RequestPtr request, const wire::ListOffsetsRequest& message, bool has_lease) {

@@ -233,14 +233,14 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
     const replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
     if (partition == nullptr ? !queue.has(key) : !needs_validation_pool(owner_, *partition, order_.batch))
       return verify_and_stage();
-    auto go_on = [self = shared_from_this()](storage::Validation result) {
+    auto resume = [self = shared_from_this()](storage::Validation result) {
       self->validated_ = std::move(result);
       self->verify_and_stage();
     };
     if (partition == nullptr)
       return queue.add_refused(key, {owner_.why_absent(order_.topic, order_.index), {}, {}},
-                               std::move(go_on));
-    queue.add(key, order_.batch, partition->log().config(), owner_.node().clock.wall_ms(), std::move(go_on));
+                               std::move(resume));
+    queue.add(key, order_.batch, partition->log().config(), owner_.node().clock.wall_ms(), std::move(resume));
   }
 
  private:
@@ -442,9 +442,9 @@ void ProduceOperation::wait_for_commit() {
   for (auto& topic : response_.responses) topic.name = request_->arena().keep(std::string(topic.name));
   request_->release_frame();
   // The client's timeout is for acks=all.
-  const int32_t patience_ms = acks_ == -1 ? std::max(timeout_ms_, 0) : kLongestWriteMs;
+  const int32_t timeout_ms = acks_ == -1 ? std::max(timeout_ms_, 0) : kLongestWriteMs;
   timeout_ =
-      request_->shard().timers().after(std::chrono::milliseconds(patience_ms), [self = shared_from_this()] {
+      request_->shard().timers().after(std::chrono::milliseconds(timeout_ms), [self = shared_from_this()] {
         for (uint32_t slot = 0; slot < self->answers_.size() && !self->pending_.is_done(); ++slot) {
           self->refuse(slot, {ErrorCode::kRequestTimedOut, {}, {}});
         }

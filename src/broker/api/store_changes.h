@@ -50,8 +50,8 @@ void check_stores_and_forward(RequestPtr request, Message rest, Response own, si
   }
   if (change.touched.empty()) return forward_rest(std::move(request), rest, std::move(own));
   Shard& shard = request->shard();
-  auto go_on = [request = std::move(request), rest = std::move(rest), own = std::move(own),
-                index](Status good) mutable {
+  auto resume = [request = std::move(request), rest = std::move(rest), own = std::move(own),
+                 index](Status good) mutable {
     if (good) return check_stores_and_forward(std::move(request), std::move(rest), std::move(own), index + 1);
     auto& answer = own.responses.emplace_back();
     answer.error_code = wire::ErrorCode::kInvalidRequest;
@@ -61,9 +61,10 @@ void check_stores_and_forward(RequestPtr request, Message rest, Response own, si
     rest.resources.erase(rest.resources.begin() + static_cast<ptrdiff_t>(index));
     check_stores_and_forward(std::move(request), std::move(rest), std::move(own), index);
   };
-  net::post(shard.node().disk_pool, [&shard, change = std::move(change), go_on = std::move(go_on)]() mutable {
+  net::post(shard.node().disk_pool, [&shard, change = std::move(change),
+                                     resume = std::move(resume)]() mutable {
     Status good = shard.node().security->tls().check_change(change.dynamic, change.touched);
-    shard.post([go_on = std::move(go_on), good = std::move(good)]() mutable { go_on(std::move(good)); });
+    shard.post([resume = std::move(resume), good = std::move(good)]() mutable { resume(std::move(good)); });
   });
 }
 

@@ -7,7 +7,7 @@
 namespace tributary::broker {
 
 namespace {
-constexpr std::chrono::seconds kPatienceForProducers{30};
+constexpr std::chrono::seconds kProducersTimeout{30};
 }  // namespace
 
 void find_archived_producers(Shard& shard, const replica::Partition& partition, Offset start,
@@ -25,7 +25,7 @@ void find_archived_producers(Shard& shard, const replica::Partition& partition, 
     done(found.value_or(std::vector<uint8_t>{}));
   };
   const auto once =
-      within(shard, kPatienceForProducers, take, fail(Errc::kIo, "the store did not answer in time"));
+      within(shard, kProducersTimeout, take, fail(Errc::kIo, "the store did not answer in time"));
   cache->run([&shard, cache, address, start, is_over, once] {
     if (*is_over) return;
     shard.post([once, found = archive::read_producers(cache->store(), address, start)] { once(found); });

@@ -16,7 +16,7 @@ constexpr int64_t kFrequentBeatMs = 250;
 // The controllers wait longer before they fence a broker that may still be alive: broker.silence.timeout.ms.
 constexpr int64_t kLeaseMs = 800;
 // How long the last brokers wait when a whole cluster stops and the others are gone.
-constexpr int64_t kQuorumPatienceMs = 2000;
+constexpr int64_t kQuorumTimeoutMs = 2000;
 constexpr int64_t kFaultEveryMs = 10'000;
 
 bool somebody_leaves(const control::Image& image) {
@@ -182,7 +182,7 @@ void ClusterMember::greet(const net::PeerChannel::Served& apis) {
   const bool is_ours = apis.contains(static_cast<int16_t>(wire::ApiKey::kFindFounders));
   life_.set_heartbeat_interval(is_ours && !options_.is_single_node ? std::min(usual, kFrequentBeatMs)
                                                                    : usual);
-  life_.set_shutdown_silence(is_ours ? kQuorumPatienceMs : INT64_MAX);
+  life_.set_shutdown_silence(is_ours ? kQuorumTimeoutMs : INT64_MAX);
   grants_leases_ = is_ours;
   greeted_by_ = source_.controller();
   events_.on_controller(apis);

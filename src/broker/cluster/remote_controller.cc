@@ -25,7 +25,7 @@ namespace {
 
 constexpr int64_t kForwardTimeoutMs = 30'000;  // clients wait as long for a response
 constexpr auto kForwardRetryAfter = std::chrono::milliseconds(100);
-constexpr auto kOldControllerPatience = std::chrono::milliseconds(500);
+constexpr auto kOldControllerTimeout = std::chrono::milliseconds(500);
 constexpr int64_t kElectionMs = 3000;  // controllers that have a majority elect one of them in less
 
 std::vector<uint8_t> address_bytes(const std::string& host) {
@@ -123,11 +123,11 @@ RemoteController::RemoteController(ClusterService& cluster, ClusterMember& membe
     : cluster_(cluster),
       member_(member),
       channel_(member.make_channel("forwarding")),
-      patience_(cluster.node.control) {}
+      wait_(cluster.node.control) {}
 
 void RemoteController::close() {
   closed_ = true;
-  patience_.cancel();
+  wait_.cancel();
   channel_->close();
 }
 
@@ -173,7 +173,7 @@ void RemoteController::begin_next() {
 void RemoteController::follow_controller() {
   node_.control.assert_owner();
   if (!asked_ || asked_ == member_.controller()) return;
-  patience_.after(kOldControllerPatience, [this] {
+  wait_.after(kOldControllerTimeout, [this] {
     if (asked_ && asked_ != member_.controller()) channel_->abandon("another node has become the controller");
   });
 }

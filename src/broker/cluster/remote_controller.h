@@ -70,7 +70,7 @@ class RemoteController final : public ControllerAccess {
   std::shared_ptr<net::PeerChannel> channel_;
   std::optional<Endpoint> asked_;                // while a request to it is in progress
   std::deque<std::function<void()>> attempts_;   // wait for that request to end
-  net::Timer patience_;                          // with a node that no longer is the controller
+  net::Timer wait_;                              // with a node that no longer is the controller
   std::set<std::string, std::less<>> creating_;  // topics with an unanswered request
   std::set<std::string, std::less<>> reserved_;
   bool closed_ = false;

@@ -35,7 +35,7 @@ using wire::ErrorCode;
 
 // A request on the control thread. Its response is encoded there, because it may have views into the quorum's
 // and the controller's data.
-struct Asked {
+struct Call {
   int16_t version = 0;
   ByteView body;
   wire::Arena arena;
@@ -49,10 +49,10 @@ struct Asked {
   ControllerService* service = nullptr;          // of this node; null inside an envelope
   const net::BoundListener* listener = nullptr;  // null without a connection
 };
-using AskedPtr = std::shared_ptr<Asked>;
+using CallPtr = std::shared_ptr<Call>;
 
 template <typename Response>
-void respond(const Asked& asked, const Response& response) {
+void respond(const Call& asked, const Response& response) {
   wire::Writer out(256);
   response.encode(out, asked.version);
   asked.respond(out.to_vector());
@@ -60,7 +60,7 @@ void respond(const Asked& asked, const Response& response) {
 
 // Returns null if the body cannot be decoded.
 template <typename Message>
-std::shared_ptr<Message> decode(const AskedPtr& asked) {
+std::shared_ptr<Message> decode(const CallPtr& asked) {
   auto message = std::make_shared<Message>();
   wire::Reader in(asked->body);
   if (message->decode(in, asked->version)) return message;
@@ -68,7 +68,7 @@ std::shared_ptr<Message> decode(const AskedPtr& asked) {
   return nullptr;
 }
 
-void refuse(const Asked& asked, wire::ApiKey key, const WholeRefusal& refusal) {
+void refuse(const Call& asked, wire::ApiKey key, const WholeRefusal& refusal) {
   auto body = error_response(key, asked.version, asked.body, refusal);
   if (body) return asked.respond(std::move(*body));
   asked.hang_up ? asked.hang_up() : asked.reject();
@@ -77,7 +77,7 @@ void refuse(const Asked& asked, wire::ApiKey key, const WholeRefusal& refusal) {
 // ---- the functions of the table
 
 template <typename Message>
-void ask_controller(QuorumNode& node, const AskedPtr& asked) {
+void ask_controller(QuorumNode& node, const CallPtr& asked) {
   const auto message = decode<Message>(asked);
   if (!message) return;
   node.active_controller().handle(*message, {asked->version, asked->arena, node.now()},
@@ -86,7 +86,7 @@ void ask_controller(QuorumNode& node, const AskedPtr& asked) {
 
 // The controller gets only the items that the caller may ask for.
 template <typename Message>
-void ask_by_item(QuorumNode& node, const AskedPtr& asked) {
+void ask_by_item(QuorumNode& node, const CallPtr& asked) {
   const auto message = decode<Message>(asked);
   if (!message) return;
   auto denied = take_denied(asked->access, *message, asked->arena);
@@ -98,7 +98,7 @@ void ask_by_item(QuorumNode& node, const AskedPtr& asked) {
 
 // Like ask_by_item(), for the requests that create or delete partitions.
 template <typename Message>
-void ask_for_mutations(QuorumNode& node, const AskedPtr& asked) {
+void ask_for_mutations(QuorumNode& node, const CallPtr& asked) {
   const auto message = decode<Message>(asked);
   if (!message) return;
   auto refused = take_denied(asked->access, *message, asked->arena);
@@ -125,7 +125,7 @@ void ask_for_mutations(QuorumNode& node, const AskedPtr& asked) {
 }
 
 template <typename Message>
-void ask_quorum(QuorumNode& node, const AskedPtr& asked) {
+void ask_quorum(QuorumNode& node, const CallPtr& asked) {
   const auto message = decode<Message>(asked);
   if (!message) return;
   node.ask(*message, [asked, message](const RaftNode::Response& response) {
@@ -134,18 +134,18 @@ void ask_quorum(QuorumNode& node, const AskedPtr& asked) {
 }
 
 template <typename Message>
-void refuse_disabled(QuorumNode&, const AskedPtr& asked) {
+void refuse_disabled(QuorumNode&, const CallPtr& asked) {
   if (const auto message = decode<Message>(asked)) respond(*asked, control::disabled_response(*message));
 }
 
 template <typename Message>
-void alter_acls(QuorumNode& node, const AskedPtr& asked) {
+void alter_acls(QuorumNode& node, const CallPtr& asked) {
   node.access_control().authorizer ? ask_controller<Message>(node, asked)
                                    : refuse_disabled<Message>(node, asked);
 }
 
 template <typename Message, typename Response>
-void alter_tokens(QuorumNode& node, const AskedPtr& asked) {
+void alter_tokens(QuorumNode& node, const CallPtr& asked) {
   const auto message = decode<Message>(asked);
   if (!message) return;
   const security::Principal caller = asked->caller ? asked->caller->principal : security::Principal{};
@@ -156,7 +156,7 @@ void alter_tokens(QuorumNode& node, const AskedPtr& asked) {
       [asked, message](const Response& response) { respond(*asked, response); });
 }
 
-void describe_acls(QuorumNode& node, const AskedPtr& asked) {
+void describe_acls(QuorumNode& node, const CallPtr& asked) {
   if (!node.access_control().authorizer) return refuse_disabled<wire::DescribeAclsRequest>(node, asked);
   if (!asked->image)
     return refuse(*asked, wire::ApiKey::kDescribeAcls,
@@ -165,7 +165,7 @@ void describe_acls(QuorumNode& node, const AskedPtr& asked) {
     respond(*asked, control::describe_acls(*asked->image, *message, asked->arena));
 }
 
-void find_founders(QuorumNode& node, const AskedPtr& asked) {
+void find_founders(QuorumNode& node, const CallPtr& asked) {
   const auto message = decode<wire::FindFoundersRequest>(asked);
   if (!message) return;
   const auto answer = [asked, own = node.introduce(),
@@ -185,7 +185,7 @@ void find_founders(QuorumNode& node, const AskedPtr& asked) {
 }
 
 // Returns the controllers to tools (KIP-919).
-void describe_controllers(QuorumNode& node, const AskedPtr& asked) {
+void describe_controllers(QuorumNode& node, const CallPtr& asked) {
   constexpr int8_t kControllers = 2;
   const auto message = decode<wire::DescribeClusterRequest>(asked);
   if (!message) return;
@@ -212,7 +212,7 @@ void describe_controllers(QuorumNode& node, const AskedPtr& asked) {
 }
 
 // Inactive controllers answer too, because tools ask the node that they name.
-void describe_configs(QuorumNode& node, const AskedPtr& asked) {
+void describe_configs(QuorumNode& node, const CallPtr& asked) {
   const auto message = decode<wire::DescribeConfigsRequest>(asked);
   if (!message) return;
   const NodeId self = node.identity().self.id;
@@ -233,21 +233,21 @@ void describe_configs(QuorumNode& node, const AskedPtr& asked) {
   asked->service->health.check_now(answer);
 }
 
-void api_versions(QuorumNode& node, const AskedPtr& asked);
-void open_envelope(QuorumNode& node, const AskedPtr& asked);
+void api_versions(QuorumNode& node, const CallPtr& asked);
+void open_envelope(QuorumNode& node, const CallPtr& asked);
 
 // ---- the table
 
 struct Row {
   Api api;
-  void (*serve)(QuorumNode&, const AskedPtr&);
+  void (*serve)(QuorumNode&, const CallPtr&);
   bool forwarded;  // brokers forward it for their clients
 };
 
 void answer_on_control_thread(RequestPtr request);
 
 template <typename Message>
-constexpr Row row(void (*serve)(QuorumNode&, const AskedPtr&), Requirement needs,
+constexpr Row row(void (*serve)(QuorumNode&, const CallPtr&), Requirement needs,
                   int16_t min_version = Message::kMinVersion) {
   return {
       {Message::kKey, min_version, Message::kMaxVersion, min_version, &answer_on_control_thread, needs, 0},
@@ -263,11 +263,11 @@ constexpr Row forwarded(AclOperation on_cluster) {
   return forwarded(row<Message>(&ask_controller<Message>, Requirement::on_cluster(on_cluster)));
 }
 template <typename Message>
-constexpr Row forwarded_by_item(void (*serve)(QuorumNode&, const AskedPtr&) = &ask_by_item<Message>) {
+constexpr Row forwarded_by_item(void (*serve)(QuorumNode&, const CallPtr&) = &ask_by_item<Message>) {
   return forwarded(row<Message>(serve, Requirement::by_handler("see take_denied()")));
 }
 template <typename Message>
-constexpr Row of_nodes(void (*serve)(QuorumNode&, const AskedPtr&),
+constexpr Row of_nodes(void (*serve)(QuorumNode&, const CallPtr&),
                        int16_t min_version = Message::kMinVersion) {
   return row<Message>(serve, Requirement::on_cluster(AclOperation::kClusterAction), min_version);
 }
@@ -341,7 +341,7 @@ constexpr auto kRows = make_rows(std::make_index_sequence<kServed.size()>());
 constexpr ApiTable kTable{kRows};
 
 // Only the active controller changes anything.
-void audit_when_answered(QuorumNode& node, wire::ApiKey key, Asked& asked) {
+void audit_when_answered(QuorumNode& node, wire::ApiKey key, Call& asked) {
   if (!node.is_sure_to_lead()) return;
   asked.respond = [&asked, key, respond = std::move(asked.respond)](std::vector<uint8_t> body) {
     AuditLog::note_changes(asked.caller ? &*asked.caller : nullptr, asked.client_id,
@@ -351,7 +351,7 @@ void audit_when_answered(QuorumNode& node, wire::ApiKey key, Asked& asked) {
 }
 
 // Every request comes this way, from a connection, from an envelope or from this node's own broker.
-void serve(QuorumNode& node, const Api& api, const AskedPtr& asked) {
+void serve(QuorumNode& node, const Api& api, const CallPtr& asked) {
   const Row& served = kServed[api.index];
   asked->image = node.follower().image();
   if (asked->caller)
@@ -364,7 +364,7 @@ void serve(QuorumNode& node, const Api& api, const AskedPtr& asked) {
 
 // ---- requests that say something about others
 
-void api_versions(QuorumNode& node, const AskedPtr& asked) {
+void api_versions(QuorumNode& node, const CallPtr& asked) {
   wire::ApiVersionsResponse response;
   if (asked->version > wire::ApiVersionsRequest::kMaxVersion) {
     // Every client can read version 0 (KIP-511).
@@ -388,7 +388,7 @@ void api_versions(QuorumNode& node, const AskedPtr& asked) {
 }
 
 // The response in the envelope is a whole frame, including its header.
-void answer_envelope(const Asked& envelope, ErrorCode error, ByteView frame) {
+void answer_envelope(const Call& envelope, ErrorCode error, ByteView frame) {
   wire::EnvelopeResponse response;
   response.error_code = error;
   if (error == ErrorCode::kNone) response.response_data = frame;
@@ -410,7 +410,7 @@ void serve_frame(QuorumNode& node, ByteView frame, std::optional<security::Calle
   wire::RequestHeader header;
   if (!header.decode(in, wire::request_header_version(key, version)))
     return answer(ErrorCode::kInvalidRequest, {});
-  const auto asked = std::make_shared<Asked>();
+  const auto asked = std::make_shared<Call>();
   asked->version = version;
   asked->caller = std::move(client);
   asked->client_id = header.client_id.value_or("");
@@ -427,7 +427,7 @@ void serve_frame(QuorumNode& node, ByteView frame, std::optional<security::Calle
   serve(node, *api, asked);
 }
 
-void open_envelope(QuorumNode& node, const AskedPtr& asked) {
+void open_envelope(QuorumNode& node, const CallPtr& asked) {
   const auto envelope = decode<wire::EnvelopeRequest>(asked);
   if (!envelope) return;
   const auto principal = security::decode_principal(envelope->request_principal.value_or(ByteView()));
@@ -464,7 +464,7 @@ void answer_on_control_thread(RequestPtr request) {
   auto& service = request->shard().controller();
   if (request->api().key == wire::ApiKey::kFetch) watch_sender(request, service);
   net::post(service.node.control, [&service, request = std::move(request)] {
-    const auto asked = std::make_shared<Asked>();
+    const auto asked = std::make_shared<Call>();
     asked->version = request->version();
     asked->body = request->body();
     asked->caller = request->caller();

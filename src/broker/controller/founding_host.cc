@@ -12,7 +12,7 @@
 namespace tributary::broker {
 namespace {
 
-constexpr auto kPatience = std::chrono::seconds(1);
+constexpr auto kQuietWait = std::chrono::seconds(1);
 // Longer than the pause of a broker that looks for its controllers.
 constexpr auto kTimeForBrokers = std::chrono::milliseconds(1200);
 constexpr int64_t kAskTimeoutMs = 1000;
@@ -73,16 +73,16 @@ std::optional<std::string> FoundingHost::describe() const {
 }
 
 void FoundingHost::wait_for_founders() {
-  patience_.after(kPatience, [this] {
-    is_patience_over_ = true;
+  wait_.after(kQuietWait, [this] {
+    has_waited_ = true;
     tell_of_waiting();
   });
 }
 
 // A node with a new disk looks like a founder until it has asked the others.
 void FoundingHost::tell_of_waiting() {
-  if (!is_patience_over_ || waits_for_brokers_ || !std::ranges::all_of(seeds_, &Seed::was_asked)) return;
-  is_patience_over_ = false;
+  if (!has_waited_ || waits_for_brokers_ || !std::ranges::all_of(seeds_, &Seed::was_asked)) return;
+  has_waited_ = false;
   set_waiting(true);
   on_waiting_();
 }

@@ -74,9 +74,9 @@ class FoundingHost {
   std::string listener_name_;
   client::Security security_;
   boost::asio::io_context context_;
-  net::Timer patience_{context_};
+  net::Timer wait_{context_};
   net::Timer brokers_{context_};
-  bool is_patience_over_ = false;  // and on_waiting is still to be called
+  bool has_waited_ = false;  // and on_waiting is still to be called
   bool waits_for_brokers_ = false;
   std::optional<quorum::Founding> founding_;
   std::vector<SeedPtr> seeds_;

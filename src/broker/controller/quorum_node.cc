@@ -50,9 +50,9 @@ QuorumNode::QuorumNode(const net::Peers& controllers, QuorumNodeOptions options,
              [this](Status checked) {
                if (!end_if_failed(std::move(checked))) run();
              }),
-      seat_(controllers,
-            {options_.raft.self, options_.rack, options_.voters, options_.controller.replace_after_ms},
-            options_.raft.cluster_id, now().monotonic_ms),
+      auto_join_(controllers,
+                 {options_.raft.self, options_.rack, options_.voters, options_.controller.replace_after_ms},
+                 options_.raft.cluster_id, now().monotonic_ms),
       registration_(controllers, options_.raft.self, options_.protocol, Uuid::generate(*options_.raft.random),
                     options_.access_control->authorizer.has_value()),
       timer_(context_),
@@ -79,7 +79,7 @@ Status QuorumNode::close() {
   ended_ = true;
   timer_.cancel();
   watch_.close();
-  seat_.close();
+  auto_join_.close();
   registration_.close();
   for (auto& [to, channel] : channels_) channel->close();
   controller_->deactivate();
@@ -179,14 +179,15 @@ void QuorumNode::run() {
 void QuorumNode::look_after_voters() {
   if (!raft_->caught_up()) return;
   const quorum::VoterStatus status = raft_->status();
-  held_seat_ = held_seat_ || status.is_committed_voter;
-  if (status.has_met_namesake) seat_.note_rival();
+  was_voter_ = was_voter_ || status.is_committed_voter;
+  if (status.has_met_namesake) auto_join_.note_rival();
   report_vote();
   const bool too_many = leads_ && raft_->voter_count() > options_.voters;
   const auto leader = controller();
   if (leader && follower_.image()) registration_.renew(*follower_.image(), *leader, now().monotonic_ms);
-  if (!held_seat_ || too_many) {
-    seat_.claim(leader, {raft_->leader().epoch, raft_->voter_count()}, follower_.image(), now().monotonic_ms);
+  if (!was_voter_ || too_many) {
+    auto_join_.claim(leader, {raft_->leader().epoch, raft_->voter_count()}, follower_.image(),
+                     now().monotonic_ms);
   }
 }
 
@@ -197,13 +198,13 @@ void QuorumNode::report_vote() {
     return voter.id == self.id ||
            (options_.controller.replace_after_ms > 0 && voter.endpoints == self.endpoints);
   };
-  const bool should_vote = !held_seat_ && (raft_->voter_count() < options_.voters ||
+  const bool should_vote = !was_voter_ && (raft_->voter_count() < options_.voters ||
                                            std::ranges::any_of(raft_->voters(), is_own_seat));
   health_.set(QuorumHealth::Kind::kNoVote,
               should_vote ? fmt::format("node {} has no vote among the controllers yet: {}", raw(self.id),
-                                        seat_.obstacle())
+                                        auto_join_.obstacle())
                           : "");
-  health_.set(QuorumHealth::Kind::kSilentVoter, held_seat_ ? "" : seat_.missing_voter());
+  health_.set(QuorumHealth::Kind::kSilentVoter, was_voter_ ? "" : auto_join_.missing_voter());
 }
 
 void QuorumNode::update_probe() {

@@ -9,9 +9,9 @@
 #include "tributary/net/timer.h"
 
 #include "cluster/metadata_source.h"
+#include "controller/auto_join.h"
 #include "controller/controller_registration.h"
 #include "controller/mutation_quotas.h"
-#include "controller/voter_seat.h"
 #include "controller/voter_watch.h"
 #include "tributary/base/clock.h"
 #include "tributary/control/quorum_controller.h"
@@ -108,7 +108,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   std::vector<quorum::Voter> founders_;  // empty if this node has joined later
   MutationQuotas mutation_quotas_{*options_.controller.values};
   VoterWatch watch_;
-  VoterSeat seat_;
+  AutoJoin auto_join_;
   ControllerRegistration registration_;
   // By address. Fetches have their own, because they wait for news.
   std::map<std::pair<std::string, bool>, std::shared_ptr<net::PeerChannel>> channels_;
@@ -116,7 +116,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   quorum::LeaderAndEpoch leader_;   // as the quorum told it
   LeaderEpoch active_epoch_{-1};    // in which the controller became active
   std::atomic<bool> leads_{false};  // the controller is active
-  bool held_seat_ = false;          // this node has been a voter
+  bool was_voter_ = false;          // this node has been a voter
   QuorumProbe probe_;
   net::Timer handover_timer_;
   std::function<void()> handed_over_;

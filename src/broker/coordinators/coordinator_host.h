@@ -37,7 +37,7 @@ class CoordinatorHost : public replica::ProgressObserver,
   void detach();
 
   ViewFeed& feed() { return *feed_; }
-  // Nothing is applied to the view from the call of `done` until the feed's go_on(). `done` learns whether
+  // Nothing is applied to the view from the call of `done` until the feed's resume(). `done` learns whether
   // the log is synced up to the applied position.
   void hold(std::function<void(const Status&)> done);
 

@@ -96,9 +96,9 @@ void ShardCoordinators::reload() {
   }
 }
 
-void ShardCoordinators::go_on(bool at_once) {
+void ShardCoordinators::resume(bool at_once) {
   held_ = false;
-  for_each_host([&](CoordinatorHost& host) { host.feed().go_on(at_once); });
+  for_each_host([&](CoordinatorHost& host) { host.feed().resume(at_once); });
 }
 
 }  // namespace tributary::broker

@@ -27,7 +27,7 @@ class ShardCoordinators : public ShardPart {
   void release() override;
   // See SharedView.
   void hold(std::function<void(const Status&)> done);
-  void go_on(bool at_once);
+  void resume(bool at_once);
   void reload();  // the view has been replaced
   void apply_rest();
 

@@ -179,7 +179,7 @@ void SharedView::end_round(const Status& outcome, RoundEnd end) {
   }
   for (auto& shard : node_.shards) {
     shard->post([&hosts = *coordinators_of(*shard, kind_.topic), replaced, flushed = outcome.has_value()] {
-      replaced ? hosts.reload() : hosts.go_on(flushed);
+      replaced ? hosts.reload() : hosts.resume(flushed);
     });
   }
   in_round_.store(false);  // last: each shard must get the end of this round before the next hold

@@ -177,7 +177,7 @@ void ViewFeed::hold(std::function<void()> held) {
   on_idle_ = std::move(held);
 }
 
-void ViewFeed::go_on(bool at_once) {
+void ViewFeed::resume(bool at_once) {
   held_ = false;
   waiting_ = !at_once;
   if (waiting_ && !timer_.armed()) wake_in_a_while();

@@ -40,10 +40,10 @@ class ViewFeed : public std::enable_shared_from_this<ViewFeed> {
   // To be called after that, because remaining questions and answers refer to whoever asked.
   void drop_work() { working_ = nullptr; }
 
-  // Nothing is applied from the call of `held` until go_on().
+  // Nothing is applied from the call of `held` until resume().
   void hold(std::function<void()> held);
   // `at_once` is false after a failed flush.
-  void go_on(bool at_once);
+  void resume(bool at_once);
   Offset applied() const { return applied_; }
   SharedView::Claimant claimant() const { return place_.by; }
   const ReplayCount& replayed() const { return replayed_; }

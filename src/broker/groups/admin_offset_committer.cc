@@ -8,7 +8,7 @@ namespace tributary::broker {
 using wire::ErrorCode;
 
 namespace {
-constexpr int64_t kPatienceMs = 30'000;
+constexpr int64_t kCommitTimeoutMs = 30'000;
 constexpr int16_t kFindsMany = 4;
 constexpr int16_t kFetchesMany = 8;
 }  // namespace
@@ -32,7 +32,7 @@ void AdminOffsetCommitter::refused(std::string_view group, ErrorCode error) {
 
 template <typename Response, typename Request>
 void AdminOffsetCommitter::ask(const Request& request, int16_t min_version) {
-  channel_->call<Response>(asked_, request, kPatienceMs,
+  channel_->call<Response>(asked_, request, kCommitTimeoutMs,
                            while_alive_([this](const Response* answer) { take(answer); }), min_version);
 }
 

@@ -5,7 +5,7 @@ namespace {
 
 constexpr int64_t kAskEnd = -1, kAskStart = -2, kAskLocalStart = -4;
 constexpr int16_t kListsLocalStart = 8, kLastFetchByName = 12;
-constexpr int32_t kLagPatienceMs = 5'000;
+constexpr int32_t kLagTimeoutMs = 5'000;
 
 }  // namespace
 
@@ -26,7 +26,7 @@ void LagProbe::run(Endpoint leader, Partitions partitions, TimestampMs now, std:
 void LagProbe::list(int64_t timestamp) {
   list_request_ = {};
   list_request_.replica_id = -1;
-  list_request_.timeout_ms = kLagPatienceMs;
+  list_request_.timeout_ms = kLagTimeoutMs;
   auto& topics = list_request_.topics;
   for (const auto& [name, partition] : partitions_) {
     if (timestamp == kAskStart && !partition.needs_start()) continue;
@@ -35,7 +35,7 @@ void LagProbe::list(int64_t timestamp) {
   }
   if (topics.empty()) return fetch();
   channel_->call<wire::ListOffsetsResponse>(
-      leader_, list_request_, kLagPatienceMs,
+      leader_, list_request_, kLagTimeoutMs,
       while_alive_([this, timestamp](const wire::ListOffsetsResponse* answer) { take(answer, timestamp); }),
       kListsLocalStart);
 }
@@ -87,7 +87,7 @@ void LagProbe::fetch() {
   add_reads(true);
   add_reads(false);
   channel_->call<wire::FetchResponse>(
-      leader_, fetch_request_, kLagPatienceMs,
+      leader_, fetch_request_, kLagTimeoutMs,
       while_alive_([this](const wire::FetchResponse* answer) { take(answer); }),
       wire::FetchRequest::kMinVersion, kLastFetchByName);
 }

@@ -17,7 +17,7 @@ using ProbeOutcome = ProbedPeer::Outcome;
 
 constexpr std::chrono::seconds kCheckTick{4};
 constexpr uint64_t kTicksPerProbe = 10;
-constexpr std::chrono::milliseconds kCutPatience{1500};  // TCP sends two SYNs in this time
+constexpr std::chrono::milliseconds kCutTimeout{1500};  // TCP sends two SYNs in this time
 // Beside the voters. The others have been tried since their last change, and only have to accept a
 // connection.
 constexpr size_t kBrokersOfRound = 6;
@@ -127,14 +127,14 @@ void NodeChecks::begin_round(Done done) {
   });
   const auto round =
       rounds_.emplace_back(std::make_shared<Round>(Round{std::move(done), net::Timer(node_.control)}));
-  round->deadline.after(kCutPatience, [this, round] {
+  round->deadline.after(kCutTimeout, [this, round] {
     round->is_overdue = true;
     on_progress();
   });
   for (const auto& [id, peer] : probes_->peers()) {
     if (peer.address.host.empty()) continue;
     ++round->open_connections;
-    net::check_for_cut(node_.control, peer.address, kCutPatience,
+    net::check_for_cut(node_.control, peer.address, kCutTimeout,
                        [this, round, key = id, address = peer.address](bool is_cut) {
                          if (is_cut) round->cuts.emplace(key, address);
                          if (--round->open_connections == 0) on_progress();

@@ -65,10 +65,10 @@ void SourceDetails::ask(link::SourceCatalog& source, const Endpoint& any, Wanted
   done_ = std::move(done);
   fault_.clear();
   sort_by_leader();
-  go_on();
+  resume();
 }
 
-void SourceDetails::go_on() {
+void SourceDetails::resume() {
   if (!wanted_.configs.empty()) return ask_configs();
   if (!wanted_.mirrors.empty()) return ask_mirrors();
   if (!ends_.empty()) return ask_ends();
@@ -121,7 +121,7 @@ void SourceDetails::take_configs(const wire::DescribeConfigsResponse* answer) {
         topic->second.defaults.emplace(config.name, *config.value);
     }
   }
-  go_on();
+  resume();
 }
 
 // Finds out which topics are mirrors or gathered at the source, and whether it is held.
@@ -159,7 +159,7 @@ void SourceDetails::take_mirrors(const wire::DescribeConfigsResponse* answer) {
       if (config.value) take_note(config.name, *config.value, *source_);
     }
   }
-  go_on();
+  resume();
 }
 
 void SourceDetails::sort_by_leader() {
@@ -200,7 +200,7 @@ void SourceDetails::take_ends(const wire::ListOffsetsResponse* answer) {
     }
   }
   ends_.erase(ends_.begin());
-  go_on();
+  resume();
 }
 
 }  // namespace tributary::broker

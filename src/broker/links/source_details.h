@@ -33,7 +33,7 @@ class SourceDetails {
   const std::string& fault() const { return fault_; }  // the last problem; empty if there was none
 
  private:
-  void go_on();
+  void resume();
   void give_up();
   void ask_configs();
   void take_configs(const wire::DescribeConfigsResponse* answer);

@@ -215,7 +215,7 @@ void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& a
   }
 }
 
-void SourceFetch::go_on(const Key& key, Partition& partition, const FetchAction& action) {
+void SourceFetch::resume(const Key& key, Partition& partition, const FetchAction& action) {
   Copy& copy = copies_.at(key);
   copy.lag.note_progress(copy.target->next());
   if (copy.gathering != nullptr) copy.gathering->flush_soon();
@@ -225,8 +225,8 @@ void SourceFetch::go_on(const Key& key, Partition& partition, const FetchAction&
 }
 
 void SourceFetch::take_offsets(const Key& key, Partition& partition, const Offsets& offsets) {
-  go_on(key, partition,
-        copies_.at(key).target->on_source_offsets(offsets.start, offsets.end, offsets.at_time));
+  resume(key, partition,
+         copies_.at(key).target->on_source_offsets(offsets.start, offsets.end, offsets.at_time));
 }
 
 void SourceFetch::start_at(const Key& key, Partition& partition, const FetchAction& action) {
@@ -268,7 +268,7 @@ void SourceFetch::write_dead_letters(const Key& key, Partition& partition) {
                       if_still_here(key, [this, key, &partition](const Status& written) {
                         if (!written) return finish(key, written);
                         copies_.at(key).stall.note_answer(now_ms());
-                        go_on(key, partition, copies_.at(key).source->on_dead_letters_written());
+                        resume(key, partition, copies_.at(key).source->on_dead_letters_written());
                       }));
 }
 

@@ -87,7 +87,7 @@ class SourceFetch final : public PeerFetch {
   bool is_on_route(const Copy& copy) const {
     return copy.router.route() == link::ReadRoute{way_.broker, way_.tells_rack};
   }
-  void go_on(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
+  void resume(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
   void start_at(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
   void start_next();
   void read_own(const Key& key, replica::Partition& partition, Offset offset);

@@ -46,7 +46,7 @@ struct OffsetCheckpoints::Offsets {
 struct OffsetCheckpoints::Round {
   AllOffsets all;        // each shard sets its own
   SharedCountdown left;  // shards that have not done their part
-  std::vector<Asked> served;
+  std::vector<Waiter> served;
   std::vector<const LogDirectory*> failed;
   std::atomic<uint64_t> bytes{0};  // of all logs
   uint64_t inodes = UINT64_MAX;
@@ -69,7 +69,7 @@ OffsetCheckpoints::OffsetCheckpoints(PartitionService& service, const Directorie
 OffsetCheckpoints::~OffsetCheckpoints() = default;
 
 void OffsetCheckpoints::write(Written then, std::optional<TopicPartition> log) {
-  net::post(node_.control, [this, asked = Asked{std::move(then), std::move(log)}]() mutable {
+  net::post(node_.control, [this, asked = Waiter{std::move(then), std::move(log)}]() mutable {
     awaiting_.push_back(std::move(asked));
     if (!std::exchange(under_way_, true)) next_round();
   });

@@ -37,7 +37,7 @@ class OffsetCheckpoints {
   void end_absence(const Shard& shard, const storage::TopicPartition& name);
 
  private:
-  struct Asked {
+  struct Waiter {
     Written then;
     std::optional<storage::TopicPartition> log;
   };
@@ -64,7 +64,7 @@ class OffsetCheckpoints {
   const Directories& directories_;
   std::vector<std::vector<Offsets>> absent_;  // each shard uses its own
   // Control thread.
-  std::vector<Asked> awaiting_;
+  std::vector<Waiter> awaiting_;
   bool under_way_ = false;
   AllOffsets known_;  // as of the last round; during one, each shard uses its own
   // Used on the pool and by the thread that stops the broker. A late round must not overwrite the last write.

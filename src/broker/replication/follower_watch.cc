@@ -8,7 +8,7 @@ namespace tributary::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kFollowerLookEvery{1000};
-constexpr std::chrono::milliseconds kConnectPatience{3500};  // TCP sends three SYNs in this time
+constexpr std::chrono::milliseconds kConnectTimeout{3500};  // TCP sends three SYNs in this time
 constexpr std::string_view kUnreachableFollower = "unreachable_follower";
 
 std::string subject_of(NodeId follower) { return fmt::format("broker {}", raw(follower)); }
@@ -53,7 +53,7 @@ bool FollowerWatch::begin_check(NodeId id) {
   });
   if (!follows) return false;
   net::post(node.control, [this, &node, id, address = Endpoint{"", at->host, at->port}] {
-    net::check_for_cut(node.control, address, kConnectPatience, [this, id](bool is_cut) {
+    net::check_for_cut(node.control, address, kConnectTimeout, [this, id](bool is_cut) {
       shard_.post([this, id, is_cut] { end_check(id, is_cut); });
     });
   });

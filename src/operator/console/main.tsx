@@ -15,9 +15,9 @@ import "./map/map.css";
 import "./archive/timeline.css";
 
 // To draw the page once costs far less than to draw it again for each answer.
-const PATIENCE_MS = 100;
+const FIRST_WAIT_MS = 100;
 
 startTheme();
 const root = document.getElementById("root");
-const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
-void Promise.race([firstAnswers, patience]).then(() => root && createRoot(root).render(<App />));
+const firstWait = new Promise((resolve) => setTimeout(resolve, FIRST_WAIT_MS));
+void Promise.race([firstAnswers, firstWait]).then(() => root && createRoot(root).render(<App />));

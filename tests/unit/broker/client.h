@@ -1,5 +1,5 @@
 // A small blocking client: frames of wire messages over one socket. An answer that does not come within
-// kPatience is a failed test, not a hang.
+// kQuietWait is a failed test, not a hang.
 #pragma once
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
@@ -20,7 +20,7 @@
 
 namespace tributary::broker::test {
 
-inline constexpr int kPatienceSeconds = 30;
+inline constexpr int kTimeoutSeconds = 30;
 
 // A decoded answer with the bytes its views point into.
 template <typename Message>
@@ -40,10 +40,10 @@ class Client {
     address.sin_family = AF_INET;
     address.sin_port = htons(port);
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    const timeval patience{kPatienceSeconds, 0};
+    const timeval delay{kTimeoutSeconds, 0};
     const int on = 1;
-    ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
-    ::setsockopt(socket_, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+    ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &delay, sizeof delay);
+    ::setsockopt(socket_, SOL_SOCKET, SO_SNDTIMEO, &delay, sizeof delay);
     ::setsockopt(socket_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     connected_ = ::connect(socket_, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
   }

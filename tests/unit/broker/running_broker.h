@@ -143,11 +143,11 @@ class RunningBroker {
   uint16_t port_ = 0;
 };
 
-// For what happens on other threads without an answer: turns until it holds, or patience ends.
+// For what happens on other threads without an answer: turns until it holds, or delay ends.
 template <typename Condition>
 bool eventually(Condition holds) {
   const SystemClock clock;
-  const int64_t end = clock.monotonic_ns() + kPatienceSeconds * int64_t{1'000'000'000};
+  const int64_t end = clock.monotonic_ns() + kTimeoutSeconds * int64_t{1'000'000'000};
   while (!holds()) {
     if (clock.monotonic_ns() > end) return false;
     std::this_thread::yield();

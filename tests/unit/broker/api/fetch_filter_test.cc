@@ -9,7 +9,7 @@ namespace {
 
 using testing::ElementsAre;
 
-constexpr int32_t kEndlessWaitMs = 120'000;      // longer than a test's patience: only a wake-up ends it
+constexpr int32_t kEndlessWaitMs = 120'000;      // longer than a test's delay: only a wake-up ends it
 constexpr TimestampMs kNew = 1'700'000'001'000;  // what is written by default is older
 constexpr std::string_view kOnlyNew = "timestamp >= 1700000001000";
 

@@ -8,7 +8,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-constexpr int32_t kLongWaitMs = 120'000;  // longer than a test's patience: only a wake-up ends it
+constexpr int32_t kLongWaitMs = 120'000;  // longer than a test's delay: only a wake-up ends it
 
 class ProduceFetch : public BrokerTest {};
 TRIBUTARY_ON_SHARDS(ProduceFetch);

@@ -14,8 +14,8 @@ class Abandoned : public testing::Test {
 // Otherwise the client's next requests, on the same connection, would wait too.
 TEST_F(Abandoned, RequestThatNeedsTheController_IsAnsweredBeforeTheControllerIsGivenUp) {
   Client client = broker_->client();
-  const timeval patience{kPatienceSeconds / 2, 0};  // the broker looks for a controller for twice as long
-  ::setsockopt(client.descriptor(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+  const timeval delay{kTimeoutSeconds / 2, 0};  // the broker looks for a controller for twice as long
+  ::setsockopt(client.descriptor(), SOL_SOCKET, SO_RCVTIMEO, &delay, sizeof delay);
   wire::MetadataRequest metadata;
   metadata.topics.emplace().emplace_back().name = "missing";
   const auto described = client.call<wire::MetadataResponse>(metadata, 12);

@@ -22,8 +22,8 @@ class FakeController {
     address.sin_family = AF_INET;
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     socklen_t size = sizeof address;
-    const timeval patience{kPatienceSeconds, 0};
-    ::setsockopt(listening_, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+    const timeval delay{kTimeoutSeconds, 0};
+    ::setsockopt(listening_, SOL_SOCKET, SO_RCVTIMEO, &delay, sizeof delay);
     EXPECT_EQ(::bind(listening_, reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
     EXPECT_EQ(::listen(listening_, 1), 0);
     ::getsockname(listening_, reinterpret_cast<sockaddr*>(&address), &size);
@@ -142,7 +142,7 @@ class RemoteControllerTest : public testing::Test {
   }
   ErrorCode outcome() {
     auto created = created_.get_future();
-    const bool over = created.wait_for(std::chrono::seconds(kPatienceSeconds)) == std::future_status::ready;
+    const bool over = created.wait_for(std::chrono::seconds(kTimeoutSeconds)) == std::future_status::ready;
     return over ? created.get() : ErrorCode::kRequestTimedOut;
   }
 

@@ -11,14 +11,14 @@
 
 namespace tributary::broker {
 
-struct SeatOptions {
+struct JoinOptions {
   quorum::Voter self;
   std::string rack;                    // empty: unknown
   size_t voters = 3;                   // how many the cluster should have
   int64_t replace_after_ms = 600'000;  // 0: a lost voter keeps its seat
 };
 
-class SeatPlan {
+class JoinPlan {
  public:
   using Quorum = wire::DescribeQuorumResponse::PartitionData;
   using Voter = wire::DescribeQuorumResponse::ReplicaState;
@@ -32,7 +32,7 @@ class SeatPlan {
     std::string note = {};         // for the log
   };
 
-  SeatPlan(const SeatOptions& options, int64_t now_ms) : options_(options), started_ms_(now_ms) {}
+  JoinPlan(const JoinOptions& options, int64_t now_ms) : options_(options), started_ms_(now_ms) {}
 
   // Takes the leader's description of the quorum. `at_own_address` is the voter that it lists at the address
   // of this node, if there is one.
@@ -52,7 +52,7 @@ class SeatPlan {
   int64_t silent_since(const Voter& voter) const;
   bool others_come_first(const std::vector<Voter>& voters, const Voter* lost, const Racks& racks) const;
 
-  const SeatOptions options_;
+  const JoinOptions options_;
   const int64_t started_ms_;
   int32_t epoch_ = -1;
   int64_t epoch_seen_ms_ = 0;  // the first description by the leader of this epoch

@@ -1,4 +1,4 @@
-#include "controller/seat_plan.h"
+#include "controller/join_plan.h"
 
 #include <fmt/format.h>
 
@@ -18,7 +18,7 @@ constexpr int64_t kHeadStartMs = 10'000;
 
 }  // namespace
 
-SeatPlan::Step SeatPlan::decide(const Quorum& quorum, const Racks& racks, int64_t now_ms,
+JoinPlan::Step JoinPlan::decide(const Quorum& quorum, const Racks& racks, int64_t now_ms,
                                 NodeId at_own_address) {
   const std::vector<Voter>& voters = quorum.current_voters;
   if (std::exchange(epoch_, quorum.leader_epoch) != quorum.leader_epoch) epoch_seen_ms_ = now_ms;
@@ -43,15 +43,15 @@ SeatPlan::Step SeatPlan::decide(const Quorum& quorum, const Racks& racks, int64_
 
 // A new leader does not know when the voters fetched last. So their silence begins with its first
 // description.
-int64_t SeatPlan::silent_since(const Voter& voter) const {
+int64_t JoinPlan::silent_since(const Voter& voter) const {
   return voter.last_fetch_timestamp < 0 ? epoch_seen_ms_ : voter.last_fetch_timestamp - clock_lead_ms_;
 }
 
-bool SeatPlan::is_heard(const Voter& voter) const {
+bool JoinPlan::is_heard(const Voter& voter) const {
   return voter.last_fetch_timestamp >= 0 && silent_since(voter) >= started_ms_;
 }
 
-NodeId SeatPlan::unheard_voter(const Quorum& quorum) const {
+NodeId JoinPlan::unheard_voter(const Quorum& quorum) const {
   for (const Voter& voter : quorum.current_voters) {
     if (!is_heard(voter)) return NodeId{voter.replica_id};
   }
@@ -60,7 +60,7 @@ NodeId SeatPlan::unheard_voter(const Quorum& quorum) const {
 
 // The voter is this node before it lost its disk, or another node with the same id. Such a rival keeps its
 // seat while it restarts, like any other voter.
-SeatPlan::Step SeatPlan::replace_own_disk(const std::vector<Voter>& voters, const Voter& old,
+JoinPlan::Step JoinPlan::replace_own_disk(const std::vector<Voter>& voters, const Voter& old,
                                           bool has_own_address, int64_t now_ms) {
   const int64_t since = silent_since(old);
   has_met_rival_ = has_met_rival_ || (old.last_fetch_timestamp >= 0 && since > started_ms_);
@@ -80,7 +80,7 @@ SeatPlan::Step SeatPlan::replace_own_disk(const std::vector<Voter>& voters, cons
   return step;
 }
 
-SeatPlan::Step SeatPlan::take_free_seat(const std::vector<Voter>& voters, const Racks& racks,
+JoinPlan::Step JoinPlan::take_free_seat(const std::vector<Voter>& voters, const Racks& racks,
                                         int64_t now_ms) {
   if (!free_since_ms_) free_since_ms_ = now_ms;
   const int64_t due = *free_since_ms_ + (others_come_first(voters, nullptr, racks) ? kHeadStartMs : 0);
@@ -89,14 +89,14 @@ SeatPlan::Step SeatPlan::take_free_seat(const std::vector<Voter>& voters, const 
 }
 
 // The new voter comes first, so that the quorum never gets smaller.
-SeatPlan::Step SeatPlan::replace_lost(const std::vector<Voter>& voters, bool too_many, const Racks& racks,
+JoinPlan::Step JoinPlan::replace_lost(const std::vector<Voter>& voters, bool too_many, const Racks& racks,
                                       int64_t now_ms) const {
   Step step;
   if (options_.replace_after_ms <= 0) return step;
-  const int64_t patience = std::max(options_.replace_after_ms, kAliveMs);
+  const int64_t delay = std::max(options_.replace_after_ms, kAliveMs);
   for (const Voter& voter : voters) {
     const bool waits = !too_many && others_come_first(voters, &voter, racks);
-    const int64_t due = silent_since(voter) + (waits ? 2 * patience : patience);
+    const int64_t due = silent_since(voter) + (waits ? 2 * delay : delay);
     if (due >= step.again_ms) continue;
     step.again_ms = due;
     step.old = voter;
@@ -107,7 +107,7 @@ SeatPlan::Step SeatPlan::replace_lost(const std::vector<Voter>& voters, bool too
 }
 
 // Returns true if another rack has fewer voters than this node's. Then a seat there survives more failures.
-bool SeatPlan::others_come_first(const std::vector<Voter>& voters, const Voter* lost,
+bool JoinPlan::others_come_first(const std::vector<Voter>& voters, const Voter* lost,
                                  const Racks& racks) const {
   if (options_.rack.empty()) return false;
   std::map<std::string_view, int> seats;

@@ -1,9 +1,9 @@
-// Makes this node a voter of the metadata quorum (KIP-853) when seat_plan.h says so, and removes the voter
+// Makes this node a voter of the metadata quorum (KIP-853) when join_plan.h says so, and removes the voter
 // that it replaces. Control thread.
 #pragma once
 #include <memory>
 
-#include "controller/seat_plan.h"
+#include "controller/join_plan.h"
 #include "tributary/control/image.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/wire/messages/add_raft_voter.h"
@@ -11,9 +11,9 @@
 
 namespace tributary::broker {
 
-class VoterSeat {
+class AutoJoin {
  public:
-  VoterSeat(const net::Peers& controllers, SeatOptions options, std::string cluster_id, int64_t now_ms);
+  AutoJoin(const net::Peers& controllers, JoinOptions options, std::string cluster_id, int64_t now_ms);
 
   // What this node's own log tells about the quorum. A change is a reason to ask the leader.
   struct Quorum {
@@ -44,10 +44,10 @@ class VoterSeat {
   void end(int64_t again_ms);
   void tell(std::string note);
 
-  const SeatOptions options_;
+  const JoinOptions options_;
   const std::string cluster_id_;
-  SeatPlan plan_;
-  SeatPlan::Step step_;  // without the changes that are done
+  JoinPlan plan_;
+  JoinPlan::Step step_;  // without the changes that are done
   std::shared_ptr<net::PeerChannel> channel_;
   Endpoint leader_;
   Quorum quorum_;

@@ -1,4 +1,4 @@
-#include "controller/voter_seat.h"
+#include "controller/auto_join.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
@@ -11,8 +11,8 @@ namespace {
 constexpr int64_t kPauseMs = 500;
 constexpr int64_t kTimeoutMs = 5000;
 
-SeatPlan::Racks racks_of(const control::ImagePtr& image) {
-  SeatPlan::Racks racks;
+JoinPlan::Racks racks_of(const control::ImagePtr& image) {
+  JoinPlan::Racks racks;
   if (!image) return racks;
   for (const auto& [id, broker] : image->brokers()) {
     if (broker->rack) racks[raw(id)] = *broker->rack;
@@ -32,8 +32,7 @@ NodeId voter_at(const wire::DescribeQuorumResponse& response, const std::vector<
 
 }  // namespace
 
-VoterSeat::VoterSeat(const net::Peers& controllers, SeatOptions options, std::string cluster_id,
-                     int64_t now_ms)
+AutoJoin::AutoJoin(const net::Peers& controllers, JoinOptions options, std::string cluster_id, int64_t now_ms)
     : options_(std::move(options)),
       cluster_id_(std::move(cluster_id)),
       plan_(options_, now_ms),
@@ -43,10 +42,10 @@ VoterSeat::VoterSeat(const net::Peers& controllers, SeatOptions options, std::st
   topic.partitions.emplace_back();
 }
 
-void VoterSeat::close() { channel_->close(); }
+void AutoJoin::close() { channel_->close(); }
 
-void VoterSeat::claim(const std::optional<Endpoint>& leader, const Quorum& quorum,
-                      const control::ImagePtr& image, int64_t now_ms) {
+void AutoJoin::claim(const std::optional<Endpoint>& leader, const Quorum& quorum,
+                     const control::ImagePtr& image, int64_t now_ms) {
   if (std::exchange(quorum_, quorum) != quorum) next_ms_ = now_ms;
   if (!leader || asking_ || now_ms < next_ms_) return;
   now_ms_ = now_ms;
@@ -60,25 +59,25 @@ void VoterSeat::claim(const std::optional<Endpoint>& leader, const Quorum& quoru
 }
 
 // The quorum may have changed in the meantime. Then the leader is asked again at once.
-void VoterSeat::end(int64_t again_ms) {
+void AutoJoin::end(int64_t again_ms) {
   asking_ = false;
   next_ms_ = std::min(next_ms_, again_ms);
 }
 
-void VoterSeat::take(const wire::DescribeQuorumResponse* response) {
+void AutoJoin::take(const wire::DescribeQuorumResponse* response) {
   const control::ImagePtr image = std::exchange(image_, nullptr);
   const bool whole =
       response != nullptr && !response->topics.empty() && !response->topics[0].partitions.empty();
   if (!whole || response->topics[0].partitions[0].error_code != wire::ErrorCode::kNone)
     return end(now_ms_ + kPauseMs);
-  const SeatPlan::Quorum& quorum = response->topics[0].partitions[0];
+  const JoinPlan::Quorum& quorum = response->topics[0].partitions[0];
   step_ = plan_.decide(quorum, racks_of(image), now_ms_, voter_at(*response, options_.self.endpoints));
   if (!missing_voter_.empty()) note_missing_voter(plan_.unheard_voter(quorum));
   if (!step_.note.empty()) tell(step_.note);
   step_.changes.empty() ? end(step_.again_ms) : change_next();
 }
 
-void VoterSeat::note_missing_voter(NodeId unheard) {
+void AutoJoin::note_missing_voter(NodeId unheard) {
   missing_voter_.clear();
   if (unheard == kNoNode) return;
   missing_voter_ = fmt::format(
@@ -89,18 +88,18 @@ void VoterSeat::note_missing_voter(NodeId unheard) {
   step_.again_ms = std::min(step_.again_ms, now_ms_ + kPauseMs);
 }
 
-std::string VoterSeat::obstacle() const {
+std::string AutoJoin::obstacle() const {
   return told_.empty() ? "it asks for one now; stop no other controller meanwhile" : told_;
 }
 
-void VoterSeat::change_next() {
+void AutoJoin::change_next() {
   if (step_.changes.empty()) return end(now_ms_ + kPauseMs);
-  const SeatPlan::Change next = step_.changes.front();
+  const JoinPlan::Change next = step_.changes.front();
   step_.changes.erase(step_.changes.begin());
-  next == SeatPlan::Change::kAdd ? add() : remove();
+  next == JoinPlan::Change::kAdd ? add() : remove();
 }
 
-void VoterSeat::remove() {
+void AutoJoin::remove() {
   remove_.cluster_id = cluster_id_;
   remove_.voter_id = step_.old->replica_id;
   remove_.voter_directory_id = step_.old->replica_directory_id;
@@ -111,7 +110,7 @@ void VoterSeat::remove() {
       });
 }
 
-void VoterSeat::add() {
+void AutoJoin::add() {
   add_.cluster_id = cluster_id_;
   add_.timeout_ms = kTimeoutMs;
   add_.voter_id = raw(options_.self.id);
@@ -127,7 +126,7 @@ void VoterSeat::add() {
 }
 
 template <typename Response>
-void VoterSeat::finish(const std::string& done, const std::string& not_yet, const Response* response) {
+void AutoJoin::finish(const std::string& done, const std::string& not_yet, const Response* response) {
   if (response == nullptr) return end(now_ms_ + kPauseMs);
   if (response->error_code == wire::ErrorCode::kNone) {
     tell(done);
@@ -138,7 +137,7 @@ void VoterSeat::finish(const std::string& done, const std::string& not_yet, cons
   end(now_ms_ + kPauseMs);
 }
 
-void VoterSeat::tell(std::string note) {
+void AutoJoin::tell(std::string note) {
   if (note == told_) return;
   spdlog::info("{}", note);
   told_ = std::move(note);
