@@ -29,7 +29,6 @@ class ManualClock final : public Clock {
     wall_ms_ += ms;
     monotonic_ns_ += ms * 1'000'000;
   }
-  void set_wall_ms(TimestampMs ms) { wall_ms_ = ms; }
 
  private:
   TimestampMs wall_ms_;

@@ -10,7 +10,6 @@ using Offset = int64_t;       // position of a record in a partition
 using TimestampMs = int64_t;  // milliseconds since the Unix epoch, -1 for none
 
 enum class NodeId : int32_t {};
-enum class PartitionIndex : int32_t {};
 enum class LeaderEpoch : int32_t {};
 enum class ProducerId : int64_t {};
 

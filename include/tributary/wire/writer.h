@@ -85,7 +85,6 @@ class Writer {
     at_ = limit_ = 0;
     return out_;
   }
-  bool has_references() const { return !references_.empty(); }
   // Returns everything in order as views, which are valid until the next write.
   void pieces(std::vector<ByteView>& out) const;
   // Returns everything in one copy, for tests and small messages.

@@ -11,6 +11,7 @@
 #include "api/leader_hints.h"
 #include "api/services.h"
 #include "replication/filter_tag.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/countdown.h"
 #include "tributary/wire/archive_notes.h"
 #include "tributary/wire/own_tags.h"
@@ -304,6 +305,7 @@ void FetchOperation::start(const wire::FetchRequest& message) {
 }
 
 void FetchOperation::read_all() {
+  TRIBUTARY_ASSERT(!parts_.empty(), "nothing would answer the fetch");
   waiting_ = false;
   bytes_ = 0;
   parts_reading_ = Countdown(parts_.size());

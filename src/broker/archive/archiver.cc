@@ -9,6 +9,7 @@
 #include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "shard/ask_shard.h"
+#include "tributary/base/backoff.h"
 #include "tributary/base/random.h"
 
 namespace tributary::broker {
@@ -182,7 +183,7 @@ void Archiver::note_failure(const ArchivePlace& place, const Error& error) {
   }
   const Lock lock(mutex_);
   failed_.push_back(place);
-  retrying_.run_after(std::min(kFirstUploadPause * (1 << std::min(failed_rounds_, 10)), kLongestUploadPause));
+  retrying_.run_after(std::min(doubled(kFirstUploadPause, failed_rounds_, 10), kLongestUploadPause));
 }
 
 // The store works again, so the others need not wait for the end of their pauses.

@@ -11,6 +11,7 @@
 #include "cluster/remote_controller.h"
 #include "security/node_security.h"
 #include "shard/shard.h"
+#include "tributary/base/assert.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/access_rules.h"
 
@@ -119,6 +120,7 @@ Status ClusterService::wait_for(const std::function<bool()>& reached) {
 }
 
 Result<control::ImagePtr> ClusterService::join() {
+  TRIBUTARY_ASSERT(member != nullptr, "open() comes first");
   net::post(node.control, [this] { member->start(); });
   TRIBUTARY_TRY(wait_for([this]() REQUIRES(mutex_) { return first_ != nullptr; }));
   const Lock lock(mutex_);

@@ -7,6 +7,7 @@
 
 #include "controller/introductions.h"
 #include "security/node_security.h"
+#include "tributary/base/backoff.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
@@ -163,7 +164,7 @@ void FoundingHost::ask(const SeedPtr& seed) {
 }
 
 void FoundingHost::ask_later(const SeedPtr& seed) {
-  seed->timer.after(std::chrono::milliseconds(kFirstPauseMs << std::min(seed->failures++, kDoublings)),
+  seed->timer.after(std::chrono::milliseconds(doubled(kFirstPauseMs, seed->failures++, kDoublings)),
                     [this, seed] {
                       if (!seed->gone) ask(seed);
                     });

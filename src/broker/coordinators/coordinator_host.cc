@@ -3,6 +3,7 @@
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/backoff.h"
 
 namespace tributary::broker {
 
@@ -189,7 +190,7 @@ void CoordinatorHost::fail(const Error& error) {
   probe_.failed.add_unshared();
   state_ = State::kFailed;
   answer_waiting();
-  retry_after_ = std::clamp(retry_after_ * 2, kFirstRetry, kLongestRetry);
+  retry_after_ = next_pause(retry_after_, kFirstRetry, kLongestRetry);
   timer_ = shard_.timers().after(retry_after_, [this] { load(); });
 }
 

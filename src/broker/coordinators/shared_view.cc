@@ -159,6 +159,7 @@ void SharedView::all_held(const Status& synced) {
 // The old view is destroyed when its last user releases it. The next start deletes its files.
 Status SharedView::replace() {
   const Lock lock(mutex_);
+  TRIBUTARY_ASSERT(in_round_.load(), "the shards still apply changes to the old view");
   TRIBUTARY_ASSIGN(view_, kind_.open_view(directory_of(number_ + 1), options_));
   ++number_;
   damaged_.store(false);

@@ -5,6 +5,7 @@
 #include "cluster/cluster_member.h"
 #include "cluster/remote_controller.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/backoff.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/tiered_requests.h"
 
@@ -193,7 +194,7 @@ bool DeclarationKeeper::keep_marks(const control::Image& image) {
 }
 
 void DeclarationKeeper::back_off() {
-  retry_after_ms_ = std::clamp(2 * retry_after_ms_, kFirstRetryMs, kLastRetryMs);
+  retry_after_ms_ = next_pause(retry_after_ms_, kFirstRetryMs, kLastRetryMs);
   retry_at_ms_ = cluster_.member->now_ms() + retry_after_ms_;
 }
 

@@ -214,9 +214,9 @@ void show_flow_numbers(MetricSink& sink, const FlowName& name, const FlowNumbers
   show("tributary_link_lag_unknown_partitions",
        "Partitions that the lag leaves out, because the end of their source is not known.", numbers.unknown);
   show("tributary_link_partitions", "Source partitions that this broker copies.", numbers.partitions);
-  show("tributary_link_failed_partitions", "Those of them that stopped and need an operator.",
-       numbers.failed);
-  show("tributary_link_stalled_partitions", "Those of them that are retried without success.",
+  show("tributary_link_failed_partitions",
+       "Copies of source partitions that have stopped and need an operator.", numbers.failed);
+  show("tributary_link_stalled_partitions", "Copies of source partitions that are retried without success.",
        numbers.stalled);
 }
 

@@ -230,6 +230,7 @@ void ShardLink::retry() {
 
 void ShardLink::change_lane(const link::Feed& feed, const link::ReadRoute& route, bool is_behind) {
   Copy& copy = *copies_.at(key_of(feed));
+  TRIBUTARY_ASSERT(copy.lane != nullptr && copy.partition != nullptr);
   SourceFetch& before = *copy.lane;
   SourceFetch& lane = lane_of(copy, route, is_behind);
   before.hand_over(feed, *copy.partition, lane);

@@ -140,6 +140,7 @@ void PartitionManager::swapped(Swapped result, const std::function<void(const St
   const auto failed = [&] { return service_.log_dir_failures->has_failed(hosted_.at(result.key).directory); };
   if (wanted && left && (moved || !failed())) {
     Hosted& hosted = hosted_.at(result.key);
+    TRIBUTARY_ASSERT(partitions_in_.at(hosted.directory) > 0);
     --partitions_in_[hosted.directory];
     hosted.directory = result.directory;
     ++partitions_in_[hosted.directory];

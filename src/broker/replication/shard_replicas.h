@@ -8,6 +8,8 @@
 #include <memory>
 #include <unordered_map>
 
+#include "controller/controller_service.h"
+#include "partitions/partition_service.h"
 #include "replication/follower_watch.h"
 #include "replication/log_repairs.h"
 #include "replication/replica_fetcher.h"

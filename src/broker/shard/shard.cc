@@ -18,6 +18,7 @@ Shard::Shard(Node& node, size_t index)
 Shard::~Shard() = default;
 
 void Shard::set_parts(ShardParts parts) {
+  TRIBUTARY_ASSERT(!parts_.roles && parts.roles, "a shard gets its parts once");
   parts_ = std::move(parts);
   post([this] {
     reap_idle();

@@ -1,6 +1,7 @@
 #include "tributary/control/metadata_follower.h"
 
 #include "controller/snapshot_records.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::control {
 namespace {
@@ -21,6 +22,7 @@ Status MetadataFollower::on_snapshot(const quorum::SnapshotContent& snapshot) {
 }
 
 Status MetadataFollower::on_commit(const quorum::CommittedBatch& batch) {
+  TRIBUTARY_ASSERT(batch.last_offset > last_offset_, "records would be applied twice");
   for (const ByteView value : batch.values) {
     if (Status applied = builder_.apply(value); !applied) {
       failed_ = true;
@@ -62,6 +64,7 @@ bool MetadataFollower::snapshot_due(const config::Values& values, TimestampMs no
 
 Status MetadataFollower::take_snapshot(quorum::Quorum& quorum, TimestampMs now) {
   const Image& image = *image_;
+  TRIBUTARY_ASSERT(image.offset() <= last_offset_, "the snapshot would have records behind its end");
   image.check_invariants();
   TRIBUTARY_TRY(quorum.write_snapshot({last_offset_ + 1, last_epoch_}, last_timestamp_, now,
                                       [&](const auto& take) { return write_image(image, take); }));
