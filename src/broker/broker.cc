@@ -9,7 +9,6 @@
 #include "partitions/log_cleaner.h"
 #include "partitions/partition_manager.h"
 #include "replication/shard_replicas.h"
-#include "shard/health_report.h"
 #include "tributary/config/reload.h"
 
 namespace tributary::broker {

@@ -21,7 +21,6 @@
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
 #include "replication/shard_replicas.h"
-#include "security/node_security.h"
 #include "shard/health_report.h"
 #include "shard/shard.h"
 #include "transactions/shard_transactions.h"

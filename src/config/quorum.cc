@@ -4,7 +4,6 @@
 
 #include <set>
 
-#include "listeners.h"
 #include "text.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/parse_number.h"

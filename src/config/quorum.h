@@ -1,6 +1,5 @@
 // Checks whether this node can work with the controllers in its configuration.
 #pragma once
-#include <string>
 #include <string_view>
 #include <vector>
 

@@ -8,7 +8,6 @@
 #include "text.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/config/units.h"
-#include "unsupported.h"
 
 namespace tributary::config {
 namespace {

@@ -6,7 +6,6 @@
 #include "collect.h"
 #include "listeners.h"
 #include "secret_files.h"
-#include "security.h"
 #include "substitute.h"
 #include "text.h"
 #include "tributary/base/endpoint.h"

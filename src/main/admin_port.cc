@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstring>
 
 #include "admin_routes.h"
 #include "tributary/admin/prometheus.h"

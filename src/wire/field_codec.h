@@ -2,7 +2,6 @@
 #pragma once
 #include <algorithm>
 #include <optional>
-#include <utility>
 #include <vector>
 
 #include "tributary/wire/reader.h"

@@ -2,7 +2,6 @@
 #pragma once
 #include <cctz/time_zone.h>
 
-#include <chrono>
 #include <cstdint>
 #include <string>
 #include <vector>

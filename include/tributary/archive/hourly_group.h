@@ -2,7 +2,6 @@
 // ended, and is as large as fits in memory.
 #pragma once
 #include <optional>
-#include <string>
 
 #include "tributary/archive/object_store.h"
 #include "tributary/archive/timeline.h"

@@ -1,7 +1,6 @@
 // Reads the records of a partition from the store, in order: all that are not deleted, or those of a span of
 // time. Calls block; one thread at a time.
 #pragma once
-#include <optional>
 #include <vector>
 
 #include "tributary/archive/progress.h"

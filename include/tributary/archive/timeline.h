@@ -7,7 +7,6 @@
 #pragma once
 #include <algorithm>
 #include <span>
-#include <string_view>
 #include <vector>
 
 #include "tributary/archive/segment_object.h"

@@ -4,7 +4,6 @@
 //   CLUSTER/TOPIC/TOPIC-ID/topic-TIME-UNIQUE.json
 #pragma once
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 

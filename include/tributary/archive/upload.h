@@ -2,7 +2,6 @@
 // that work is. These functions may wait for the disk and for the store.
 #pragma once
 #include <functional>
-#include <memory>
 #include <optional>
 #include <vector>
 

@@ -4,8 +4,6 @@
 // signal ended a wait, Errc::kUnsupported that the broker does not serve the API, Errc::kCorruption that
 // bytes do not decode. Only one thread may use it.
 #pragma once
-#include <map>
-#include <string>
 #include <vector>
 
 #include "tributary/client/channel.h"

@@ -1,7 +1,6 @@
 // Asks the services that hand out short-lived keys and tokens.
 #pragma once
 #include <functional>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <span>
 #include <string>

@@ -1,6 +1,5 @@
 // The SCRAM users in the metadata. Pure functions; the results point into the image.
 #pragma once
-#include <span>
 
 #include "tributary/control/image.h"
 #include "tributary/wire/records/metadata.h"

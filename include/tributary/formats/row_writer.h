@@ -1,6 +1,5 @@
 // Turns Kafka's records into the rows of hourly files, in Avro's binary encoding. One thread.
 #pragma once
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>

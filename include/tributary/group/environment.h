@@ -1,8 +1,6 @@
 // What a group coordinator needs from its surroundings. See coordinator/environment.h.
 #pragma once
-#include <chrono>
 #include <functional>
-#include <memory>
 #include <string>
 #include <vector>
 

@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 #include <variant>
-#include <vector>
 
 #include "tributary/base/bytes.h"
 #include "tributary/base/result.h"

@@ -4,7 +4,6 @@
 // is read without telling it the rack. `now_ms` is from a monotonic clock.
 #pragma once
 #include <cstdint>
-#include <optional>
 
 #include "tributary/base/ids.h"
 

@@ -1,6 +1,5 @@
 // Declares the verbs of `tributary feature`.
 #pragma once
-#include <optional>
 #include <string>
 #include <vector>
 

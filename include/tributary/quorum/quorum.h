@@ -4,7 +4,6 @@
 // follow. All calls come from the control thread.
 #pragma once
 #include <functional>
-#include <optional>
 #include <span>
 #include <string>
 #include <vector>

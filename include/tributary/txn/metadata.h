@@ -1,7 +1,6 @@
 // The state of a transactional id, and its record in __transaction_state. Keys and values are Kafka's, so a
 // coordinator can move between both kinds of brokers. Plain values and pure functions.
 #pragma once
-#include <optional>
 #include <set>
 #include <string>
 

@@ -8,9 +8,7 @@
 // `length` counts what follows it; the CRC-32C covers attributes to the end, so offset and epoch can be
 // stamped without recomputing it.
 #pragma once
-#include <functional>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "tributary/base/bytes.h"

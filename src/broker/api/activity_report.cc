@@ -1,11 +1,9 @@
 #include "api/activity_report.h"
 
 #include "activity/partition_walk.h"
-#include "activity/traffic_sampler.h"
 #include "api/services.h"
 #include "archive/archive_service.h"
 #include "archive/hourly_writer.h"
-#include "archive/shard_archive.h"
 #include "groups/group_lag.h"
 #include "tributary/reports/activity.h"
 

@@ -2,8 +2,6 @@
 #include "api/archive_notes.h"
 #include "api/ask_partitions.h"
 #include "api/handlers.h"
-#include "archive/archive_service.h"
-#include "archive/shard_archive.h"
 #include "shard/within.h"
 #include "tributary/control/topic_names.h"
 

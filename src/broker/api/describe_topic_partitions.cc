@@ -4,7 +4,6 @@
 
 #include "api/handlers.h"
 #include "cluster/node_numbers.h"
-#include "shard/shard.h"
 #include "tributary/control/topic_names.h"
 
 namespace tributary::broker {

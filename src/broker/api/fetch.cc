@@ -1,7 +1,6 @@
 // Fetch. Reads the visible records. If there are fewer bytes than min_bytes, the request waits until the
 // partitions report new data. It never polls.
 #include <algorithm>
-#include <map>
 #include <memory_resource>
 
 #include "api/cut_off.h"

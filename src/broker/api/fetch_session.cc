@@ -1,7 +1,5 @@
 #include "api/fetch_session.h"
 
-#include <algorithm>
-
 #include "tributary/base/assert.h"
 
 namespace tributary::broker {

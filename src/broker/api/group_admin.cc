@@ -1,5 +1,4 @@
 // DescribeGroups and DeleteGroups. The coordinator of each group answers for that group.
-#include <algorithm>
 #include <set>
 
 #include "api/group_response_collector.h"

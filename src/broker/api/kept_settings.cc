@@ -2,7 +2,6 @@
 #include "tributary/control/kept_settings.h"
 
 #include "api/handlers.h"
-#include "shard/shard.h"
 
 namespace tributary::broker {
 

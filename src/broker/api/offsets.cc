@@ -7,8 +7,6 @@
 #include "api/cut_off.h"
 #include "api/handlers.h"
 #include "api/services.h"
-#include "archive/shard_archive.h"
-#include "links/shard_links.h"
 #include "replication/filter_tag.h"
 #include "replication/shard_replicas.h"
 #include "shard/within.h"

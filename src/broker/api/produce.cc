@@ -8,13 +8,11 @@
 #include "api/services.h"
 #include "api/silent_leaders.h"
 #include "partitions/full_disks.h"
-#include "partitions/partition_service.h"
 #include "shard/shard.h"
 #include "transactions/add_partitions.h"
 #include "transactions/shard_transactions.h"
 #include "tributary/base/countdown.h"
 #include "tributary/control/topic_names.h"
-#include "tributary/net/connection.h"
 
 namespace tributary::broker {
 namespace {

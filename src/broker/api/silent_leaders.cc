@@ -6,7 +6,6 @@
 #include <set>
 
 #include "shard/endpoint.h"
-#include "shard/shard.h"
 #include "tributary/net/reachability.h"
 #include "tributary/wire/record_batch.h"
 

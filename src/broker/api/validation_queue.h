@@ -5,7 +5,6 @@
 #include <deque>
 #include <functional>
 #include <map>
-#include <memory>
 
 #include "tributary/net/executors.h"
 #include "tributary/storage/log.h"

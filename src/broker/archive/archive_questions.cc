@@ -7,7 +7,6 @@
 #include "archive/archive_verifier.h"
 #include "archive/damaged_objects.h"
 #include "archive/hourly_writer.h"
-#include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "shard/within.h"
 #include "tributary/archive/verification.h"

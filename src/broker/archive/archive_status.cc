@@ -8,8 +8,6 @@
 #include "archive/archiver.h"
 #include "archive/hourly_survey.h"
 #include "archive/hourly_writer.h"
-#include "archive/last_uploads.h"
-#include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "shard/ask_shard.h"
 

@@ -6,7 +6,6 @@
 #include "archive/hold_watch.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
-#include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/backoff.h"

@@ -3,7 +3,6 @@
 #include "archive/archive_state.h"
 #include "archive/archiver.h"
 #include "archive/departed_topics.h"
-#include "cluster/controller_access.h"
 #include "cluster/remote_controller.h"
 #include "links/links.h"
 #include "shard/ask_shard.h"

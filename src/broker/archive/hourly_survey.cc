@@ -4,7 +4,6 @@
 #include <future>
 
 #include "archive/hourly_writer.h"
-#include "links/shard_links.h"
 #include "shard/endpoint.h"
 #include "tributary/wire/messages/describe_configs.h"
 

@@ -5,7 +5,6 @@
 #include "archive/archive_state.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_settings.h"
-#include "links/shard_links.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/assert.h"
 

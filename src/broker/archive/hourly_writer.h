@@ -2,11 +2,9 @@
 // decisions are in the archive room: when a turn is due (archive/hourly_backlog.h), and what it writes
 // (archive/hourly_partition.h).
 #pragma once
-#include <array>
 #include <map>
 #include <memory>
 #include <set>
-#include <string>
 
 #include "archive/archive_service.h"
 #include "archive/hdfs_files.h"

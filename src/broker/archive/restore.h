@@ -4,7 +4,6 @@
 // runs on the partition's shard.
 #pragma once
 #include <memory>
-#include <string>
 
 #include "archive/archive_problems.h"
 #include "links/shard_links.h"

@@ -10,7 +10,6 @@
 #include "archive/store_watch.h"
 #include "groups/group_service.h"
 #include "links/pattern_list.h"
-#include "links/shard_links.h"
 #include "tributary/archive/offsets_copy.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/control/topic_names.h"
@@ -66,7 +65,8 @@ void ShardArchive::reconfigure(const control::Image& image) {
   const std::chrono::milliseconds interval{shard_.values().get_long("tributary.archive.interval.ms")};
   service.interval = interval;
   if (!intervals_.empty()) end_intervals();  // the interval may be shorter now
-  service.archiver->set_rate(control::broker_number(image, shard_.values(), service.node.node_id, kUploadRate));
+  service.archiver->set_rate(
+      control::broker_number(image, shard_.values(), service.node.node_id, kUploadRate));
   const auto text = [&](std::string_view name) {
     return control::broker_text(image, shard_.values(), service.node.node_id, name);
   };

@@ -4,7 +4,6 @@
 
 #include <future>
 
-#include "cluster/metadata_source.h"
 #include "cluster/name_check.h"
 #include "cluster/standing.h"
 #include "shard/health_report.h"

@@ -9,8 +9,6 @@
 #include "cluster/observer_source.h"
 #include "cluster/peer_survey.h"
 #include "cluster/remote_controller.h"
-#include "security/node_security.h"
-#include "shard/shard.h"
 #include "tributary/base/assert.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/access_rules.h"

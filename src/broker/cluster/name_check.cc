@@ -7,7 +7,6 @@
 #include <list>
 #include <set>
 
-#include "cluster/cluster_member.h"
 #include "shard/endpoint.h"
 #include "tributary/base/countdown.h"
 #include "tributary/base/parse_number.h"

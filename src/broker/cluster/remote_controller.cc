@@ -1,16 +1,13 @@
 #include "cluster/remote_controller.h"
 
-#include <array>
 #include <boost/asio/ip/address.hpp>
 
-#include "cluster/metadata_source.h"
 #include "security/lockout.h"
 #include "shard/audit_log.h"
 #include "shard/audited_changes.h"
 #include "shard/shard.h"
 #include "tributary/control/describe_quorum.h"
 #include "tributary/control/tiered_requests.h"
-#include "tributary/net/connection.h"
 #include "tributary/security/envelope.h"
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/allocate_producer_ids.h"

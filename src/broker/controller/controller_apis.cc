@@ -5,7 +5,6 @@
 #include "cluster/supported_features.h"
 #include "controller/introductions.h"
 #include "controller/quorum_node.h"
-#include "health/node_checks.h"
 #include "security/denied_items.h"
 #include "security/no_login_due.h"
 #include "security/token_rights.h"

@@ -1,6 +1,5 @@
 #include "coordinators/coordinator_topic.h"
 
-#include "cluster/controller_access.h"
 #include "cluster/remote_controller.h"
 #include "partitions/partition_manager.h"
 

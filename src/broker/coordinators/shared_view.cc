@@ -6,7 +6,6 @@
 #include <filesystem>
 
 #include "coordinators/shard_coordinators.h"
-#include "shard/shard.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/countdown.h"
 #include "tributary/base/mutex.h"

@@ -10,7 +10,6 @@
 #pragma once
 #include <atomic>
 #include <map>
-#include <memory>
 #include <string>
 
 #include "coordinators/coordinator_kind.h"

@@ -8,7 +8,6 @@
 #pragma once
 #include <functional>
 #include <memory>
-#include <optional>
 #include <vector>
 
 #include "coordinators/view_piece.h"

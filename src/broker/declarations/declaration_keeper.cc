@@ -2,7 +2,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include "cluster/cluster_member.h"
 #include "cluster/remote_controller.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/backoff.h"

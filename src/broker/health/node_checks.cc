@@ -1,6 +1,5 @@
 #include "health/node_checks.h"
 
-#include "cluster/metadata_source.h"
 #include "cluster/seeds.h"
 #include "cluster/standing.h"
 #include "health/shared_settings.h"

@@ -2,7 +2,6 @@
 
 #include <ranges>
 
-#include "cluster/metadata_source.h"
 #include "security/node_security.h"
 #include "shard/health_report.h"
 #include "tributary/config/resolve.h"

@@ -4,7 +4,6 @@
 #include <functional>
 #include <map>
 #include <string>
-#include <vector>
 
 #include "shard/shard.h"
 #include "tributary/link/gather.h"

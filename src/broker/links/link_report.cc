@@ -4,10 +4,8 @@
 #include <set>
 
 #include "links/links.h"
-#include "links/shard_links.h"
 #include "shard/ask_shard.h"
 #include "shard/shard.h"
-#include "tributary/base/countdown.h"
 #include "tributary/link/promotion.h"
 
 namespace tributary::broker {

@@ -2,11 +2,8 @@
 
 #include <set>
 
-#include "cluster/cluster_member.h"
-#include "links/shard_links.h"
 #include "security/link_credentials.h"
 #include "security/node_security.h"
-#include "shard/shard.h"
 
 namespace tributary::broker {
 

@@ -1,6 +1,5 @@
 #include "links/source_fetch.h"
 
-#include "activity/traffic.h"
 #include "links/shard_links.h"
 #include "partitions/log_reader.h"
 #include "shard/shard.h"

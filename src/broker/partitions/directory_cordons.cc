@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "cluster/cluster_member.h"
 #include "cluster/node_directories.h"
 #include "partitions/partition_service.h"
 #include "tributary/control/current_settings.h"

@@ -1,6 +1,5 @@
 #include "partitions/full_disks.h"
 
-#include "cluster/cluster_member.h"
 #include "cluster/node_directories.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"

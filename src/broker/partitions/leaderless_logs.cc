@@ -1,9 +1,7 @@
 #include "partitions/leaderless_logs.h"
 
-#include "cluster/cluster_member.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/assert.h"
-#include "tributary/base/countdown.h"
 
 namespace tributary::broker {
 

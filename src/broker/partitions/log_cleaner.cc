@@ -8,7 +8,6 @@
 #include "shard/ask_shard.h"
 #include "shard/shard.h"
 #include "tributary/base/assert.h"
-#include "tributary/base/countdown.h"
 #include "tributary/base/thread_priority.h"
 #include "tributary/control/current_settings.h"
 

@@ -9,7 +9,6 @@
 #pragma once
 #include <map>
 #include <memory>
-#include <set>
 #include <vector>
 #include "tributary/net/timer.h"
 

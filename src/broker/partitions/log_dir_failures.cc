@@ -1,6 +1,5 @@
 #include "partitions/log_dir_failures.h"
 
-#include "cluster/cluster_member.h"
 #include "cluster/node_directories.h"
 #include "partitions/partition_manager.h"
 

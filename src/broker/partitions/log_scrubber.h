@@ -2,7 +2,6 @@
 // while other replicas are good. The first pass begins at the start, the next a day after the one before has
 // ended.
 #pragma once
-#include <functional>
 #include <optional>
 #include <vector>
 

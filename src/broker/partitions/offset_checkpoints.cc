@@ -1,6 +1,5 @@
 #include "partitions/offset_checkpoints.h"
 
-#include "cluster/cluster_member.h"
 #include "partitions/log_cleaner.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"

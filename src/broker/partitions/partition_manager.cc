@@ -2,7 +2,6 @@
 
 #include <future>
 
-#include "cluster/cluster_member.h"
 #include "cluster/directory_reports.h"
 #include "partitions/directory_cordons.h"
 #include "partitions/full_disks.h"

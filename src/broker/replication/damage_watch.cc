@@ -4,10 +4,7 @@
 
 #include "partitions/log_dir_failures.h"
 #include "partitions/log_reader.h"
-#include "partitions/partition_service.h"
 #include "replication/shard_replicas.h"
-#include "shard/shard.h"
-#include "shard/shard_part.h"
 #include "tributary/storage/segment_files.h"
 
 namespace tributary::broker {

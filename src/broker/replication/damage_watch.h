@@ -4,7 +4,6 @@
 #pragma once
 #include <functional>
 #include <map>
-#include <string>
 #include <vector>
 
 #include "tributary/net/timer_queue.h"

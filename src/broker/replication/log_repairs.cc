@@ -3,7 +3,6 @@
 #include "cluster/isr_proposals.h"
 #include "replication/shard_replicas.h"
 #include "shard/shard.h"
-#include "shard/shard_part.h"
 
 namespace tributary::broker {
 

@@ -2,7 +2,6 @@
 
 #include <array>
 
-#include "controller/controller_service.h"
 #include "controller/quorum_node.h"
 #include "partitions/partition_manager.h"
 #include "replication/shard_replicas.h"

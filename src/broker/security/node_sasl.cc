@@ -8,7 +8,6 @@
 #include "shard/access_control.h"
 #include "shard/state_directory.h"
 #include "tributary/base/mutex.h"
-#include "tributary/sasl/java_classes.h"
 
 namespace tributary::broker {
 namespace {

@@ -1,7 +1,5 @@
 #include "tributary/archive/span_reader.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "tributary/archive/batch_times.h"

@@ -1,6 +1,5 @@
 #include "logical_types.h"
 
-#include <algorithm>
 #include <cmath>
 
 namespace tributary::formats {

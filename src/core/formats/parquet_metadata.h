@@ -1,7 +1,6 @@
 // Writes the metadata of a Parquet file, as parquet.thrift defines it.
 #pragma once
 #include <cstdint>
-#include <optional>
 #include <vector>
 
 #include "parquet_schema.h"

@@ -7,7 +7,6 @@
 //     ...
 //   }
 #pragma once
-#include <string_view>
 #include <vector>
 
 #include "avro_encoding.h"

@@ -1,5 +1,4 @@
 // Deletes offsets and groups: OffsetDelete, DeleteGroups, expiry, and the deletion of topics.
-#include <algorithm>
 
 #include "offsets.h"
 #include "tributary/wire/deleted_topic_offsets.h"

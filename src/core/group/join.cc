@@ -1,6 +1,5 @@
 // JoinGroup.
 #include "joining.h"
-#include "tributary/base/assert.h"
 #include "tributary/group/answers.h"
 
 namespace tributary::group {

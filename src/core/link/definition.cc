@@ -9,7 +9,6 @@
 #include "tributary/base/endpoint.h"
 #include "tributary/base/json.h"
 #include "tributary/base/name_patterns.h"
-#include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
 #include "tributary/config/validate.h"
 #include "tributary/link/filter.h"

@@ -1,7 +1,5 @@
 #include "tributary/replica/fetch_watch.h"
 
-#include <algorithm>
-
 namespace tributary::replica {
 
 using storage::Isolation;

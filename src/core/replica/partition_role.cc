@@ -1,5 +1,4 @@
 // How a partition changes its role, handles fetches of its followers, and follows its leader.
-#include <fmt/format.h>
 
 #include "tributary/base/assert.h"
 #include "tributary/replica/partition.h"

@@ -6,7 +6,6 @@
 #include <sstream>
 
 #include "tributary/admin/url.h"
-#include "tributary/base/bytes.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"

@@ -6,7 +6,6 @@
 #include "tributary/base/json.h"
 #include "tributary/base/mutex.h"
 #include "tributary/base/text.h"
-#include "tributary/crypto/scram.h"
 #include "tributary/http/uri.h"
 
 namespace tributary::sasl {

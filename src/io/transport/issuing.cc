@@ -1,6 +1,5 @@
 #include "issuing.h"
 
-#include "certificate.h"
 #include "tributary/base/endpoint.h"
 
 namespace tributary::transport {

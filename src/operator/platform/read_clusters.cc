@@ -2,7 +2,6 @@
 
 #include "steps.h"
 #include "tributary/base/endpoint.h"
-#include "tributary/base/hex.h"
 #include "tributary/base/uuid.h"
 #include "tributary/config/setting.h"
 #include "tributary/config/units.h"

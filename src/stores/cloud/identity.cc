@@ -4,7 +4,6 @@
 
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/base/text.h"
 #include "tributary/http/policy.h"
 
 namespace tributary::cloud {

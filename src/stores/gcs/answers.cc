@@ -5,7 +5,6 @@
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/cloud/digest.h"
-#include "tributary/cloud/identity.h"
 
 namespace tributary::gcs {
 namespace {

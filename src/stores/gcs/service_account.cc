@@ -1,13 +1,11 @@
 #include "service_account.h"
 
-#include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 
 #include "tributary/base/json.h"
 #include "tributary/base/text.h"
-#include "tributary/cloud/identity.h"
 #include "tributary/crypto/owned.h"
 
 namespace tributary::gcs {

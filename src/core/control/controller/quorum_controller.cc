@@ -29,7 +29,6 @@
 #include "plans/unregister_broker.h"
 #include "plans/update_features.h"
 #include "tributary/base/assert.h"
-#include "tributary/base/parse_number.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/control/describe_quorum.h"
 #include "tributary/control/metadata_version.h"

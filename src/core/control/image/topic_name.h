@@ -1,6 +1,5 @@
 // Rules for the names of topics. Pure functions.
 #pragma once
-#include <optional>
 #include <string>
 #include <string_view>
 

@@ -1,7 +1,6 @@
 #include "plans/alter_partition.h"
 
 #include "image/replica_logs.h"
-#include "plans/broker_changes.h"
 #include "plans/partition_changes.h"
 #include "tributary/base/assert.h"
 #include "tributary/wire/own_tags.h"

@@ -8,12 +8,10 @@
 #include "plans/full_disks.h"
 #include "plans/partition_changes.h"
 #include "plans/registration.h"
-#include "plans/update_features.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/wire/own_tags.h"
-#include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {
 namespace {

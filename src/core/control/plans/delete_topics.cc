@@ -1,7 +1,6 @@
 #include "plans/delete_topics.h"
 
 #include <map>
-#include <set>
 
 #include "tributary/wire/records/metadata.h"
 

@@ -2,7 +2,6 @@
 
 #include <set>
 #include <string_view>
-#include <unordered_map>
 
 #include "tributary/base/assert.h"
 

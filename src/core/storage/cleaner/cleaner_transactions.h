@@ -1,7 +1,6 @@
 // Tracks the transactions that the cleaner is in the middle of while it reads a log in offset order. All of
 // them have ended: the aborted ones are known beforehand, and all others were committed. Single-threaded.
 #pragma once
-#include <functional>
 #include <optional>
 #include <queue>
 #include <unordered_map>

@@ -1,7 +1,5 @@
 #include "tributary/storage/memory_file_system.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "fs/memory_inode.h"

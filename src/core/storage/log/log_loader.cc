@@ -10,7 +10,6 @@
 #include "log/producer_replay.h"
 #include "segment/batch_scanner.h"
 #include "segment/damage.h"
-#include "segment/transaction_index.h"
 #include "tributary/base/assert.h"
 #include "tributary/storage/partition_metadata.h"
 

@@ -2,7 +2,6 @@
 
 #include "fs/segment_name.h"
 #include "log/log_impl.h"
-#include "segment/transaction_index.h"
 #include "tributary/base/assert.h"
 
 namespace tributary::storage {

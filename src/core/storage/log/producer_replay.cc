@@ -4,7 +4,6 @@
 
 #include "fs/segment_name.h"
 #include "segment/batch_scanner.h"
-#include "segment/log_view.h"
 #include "segment/producer_snapshot.h"
 
 namespace tributary::storage {

@@ -1,6 +1,5 @@
 // Rebuilds the producer state at an offset, from the newest readable snapshot and the batches after it.
 #pragma once
-#include <vector>
 
 #include "log/log_impl.h"
 

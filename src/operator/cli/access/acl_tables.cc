@@ -2,10 +2,6 @@
 
 #include "common/table_cells.h"
 
-#include <fmt/format.h>
-
-#include "tributary/security/rule_text.h"
-
 namespace tributary::cli {
 
 void print_rules(Output& out, const std::vector<ListedRule>& rules, const AclOptions&) {

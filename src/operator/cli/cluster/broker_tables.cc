@@ -1,6 +1,5 @@
 #include "cluster/broker_tables.h"
 
-#include <fmt/format.h>
 #include "common/table_cells.h"
 
 namespace tributary::cli {

@@ -1,6 +1,5 @@
 #include "cluster/move_tables.h"
 
-#include <fmt/format.h>
 #include "common/table_cells.h"
 #include "tributary/base/text.h"
 

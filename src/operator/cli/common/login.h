@@ -1,7 +1,6 @@
 // Finds out which cluster a run talks to, and how it logs in: from the command line, the environment, and a
 // profile or a file of client properties.
 #pragma once
-#include <optional>
 #include <string>
 
 #include "common/client_properties.h"

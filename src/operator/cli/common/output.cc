@@ -9,8 +9,6 @@
 #include <utility>
 
 #include "tributary/base/streams.h"
-#include "tributary/base/text.h"
-#include "tributary/client/kafka_error.h"
 
 namespace tributary::cli {
 

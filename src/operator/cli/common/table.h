@@ -1,7 +1,6 @@
 // Formats tables for people: aligned columns, numbers to the right, no colours. The functions are pure.
 #pragma once
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace tributary::cli {

@@ -1,8 +1,6 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <map>
-
 #include "records/consumer.h"
 #include "records/format.h"
 #include "records/reading_plan.h"

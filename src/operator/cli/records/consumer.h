@@ -1,7 +1,5 @@
 // Reads records through librdkafka, from given offsets or as a member of a group. Only one thread may use it.
 #pragma once
-#include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <vector>

@@ -4,7 +4,6 @@
 
 #include "tributary/base/hex.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/base/text.h"
 
 namespace tributary::cli {
 namespace {

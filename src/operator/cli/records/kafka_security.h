@@ -1,6 +1,5 @@
 // Gives librdkafka the same certificates and the same login as the program's own connections have.
 #pragma once
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>

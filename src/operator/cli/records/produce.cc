@@ -9,7 +9,6 @@
 #include "records/record_reader.h"
 #include "records/record_verbs.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/configs.h"

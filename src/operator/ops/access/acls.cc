@@ -1,7 +1,5 @@
 #include "tributary/ops/acls.h"
 
-#include <fmt/format.h>
-
 #include <set>
 
 #include "tributary/client/kafka_error.h"

@@ -1,7 +1,5 @@
 #include "tributary/ops/archive_hold.h"
 
-#include <algorithm>
-
 #include "tributary/link/hold.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/links.h"

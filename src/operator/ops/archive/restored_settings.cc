@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "archive/restored_users.h"
 #include "topics/declared_topics.h"
 #include "tributary/ops/archives.h"

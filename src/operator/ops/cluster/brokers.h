@@ -1,6 +1,5 @@
 // The brokers of the cluster, also those that do not run.
 #pragma once
-#include <string_view>
 #include <vector>
 
 #include "tributary/ops/configs.h"

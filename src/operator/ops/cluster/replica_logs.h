@@ -1,7 +1,6 @@
 // Asks a broker where the logs of its replicas are, and how large they are.
 #pragma once
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "tributary/ops/broker_verbs.h"

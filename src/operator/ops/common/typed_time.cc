@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"

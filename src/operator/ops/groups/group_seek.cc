@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 
 #include "common/typed_time.h"
 #include "common/wording.h"

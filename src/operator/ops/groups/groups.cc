@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "tributary/base/name_patterns.h"
 #include "tributary/base/text.h"

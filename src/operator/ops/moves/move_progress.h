@@ -1,6 +1,5 @@
 // Measures how far moves of replicas are, and waits for their end.
 #pragma once
-#include <map>
 #include <vector>
 
 #include "moves/moves.h"

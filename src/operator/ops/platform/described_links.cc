@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <set>
-
 #include "links/link_store.h"
 #include "tributary/ops/archives.h"
 

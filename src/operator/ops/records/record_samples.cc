@@ -4,7 +4,6 @@
 
 #include "tributary/link/placement.h"
 #include "tributary/link/record_selector.h"
-#include "tributary/ops/spans.h"
 
 namespace tributary::ops {
 namespace {

@@ -9,7 +9,6 @@
 #include "topics/config_preview.h"
 #include "topics/local_records.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/config/units.h"
 #include "tributary/wire/messages/describe_configs.h"

@@ -6,7 +6,6 @@
 
 #include "common/typed_time.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 
 namespace tributary::ops {

@@ -1,4 +1,3 @@
-#include <fmt/format.h>
 
 #include "tributary/ops/configs.h"
 #include "tributary/ops/topic_verbs.h"
