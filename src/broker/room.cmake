@@ -1,2 +1,2 @@
 target_compile_definitions(tributary_broker PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")
-target_precompile_headers(tributary_broker PRIVATE <src/io/net/pch.h> <src/broker/pch.h>)
+target_precompile_headers(tributary_broker PRIVATE <src/broker/pch.h>)

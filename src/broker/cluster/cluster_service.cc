@@ -128,7 +128,10 @@ Result<control::ImagePtr> ClusterService::join() {
 void ClusterService::follow(std::function<void(const control::ImagePtr&)> act) {
   net::post(node.control, [this, act = std::move(act)]() mutable {
     act_ = std::move(act);
-    if (newest_ != first_) act_(newest_);
+    Lock lock(mutex_);
+    const control::ImagePtr later = newest_ == first_ ? nullptr : newest_;
+    lock.unlock();
+    if (later) act_(later);
     checks_its_name() ? member->register_fenced() : member->set_ready();
     if (config::has_role(*node.values, "broker") && !node.is_single_node) peer_survey->start();
   });

@@ -17,7 +17,7 @@
 namespace tributary::broker {
 namespace {
 
-constexpr std::chrono::milliseconds kReachTimeout{1000};
+constexpr std::chrono::milliseconds kReachConnectTimeout{1000};
 constexpr int64_t kReachAnswerMs = 2500;
 
 const control::EndpointImage* own_peer_endpoint(const ClusterService& cluster) {
@@ -118,7 +118,7 @@ void try_to_reach(ClusterService& cluster, std::string_view broker_id,
     const auto* at = broker ? endpoint_on(*broker, cluster.node.inter_broker_listener) : nullptr;
     if (at == nullptr) return done({reports::kNotReached});
     net::check_connection(
-        cluster.node.control, {"", at->host, at->port}, kReachTimeout,
+        cluster.node.control, {"", at->host, at->port}, kReachConnectTimeout,
         [done = std::move(done)](net::Reach reach) {
           done({reach == net::Reach::kConnected ? reports::kReached : reports::kNotReached});
         });

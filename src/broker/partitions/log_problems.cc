@@ -43,12 +43,8 @@ std::vector<HealthProblem> future_timestamps_on(Shard& shard) {
   return found;
 }
 
-void find_future_timestamps(PartitionService& service) {
-  ask_shards(service.node, future_timestamps_on, [&service](auto& by_shard) {
-    std::vector<HealthProblem> all;
-    for (auto& some : by_shard) std::ranges::move(some, std::back_inserter(all));
-    replace_problems(service.node.problems, kFutureTimestamp, std::move(all));
-  });
+std::vector<storage::DirectoryEntry> entries_of(storage::FileSystem& fs, const std::string& folder) {
+  return fs.list(folder).value_or(std::vector<storage::DirectoryEntry>());
 }
 
 // Returns 0 if it has no records.
@@ -66,21 +62,11 @@ uint64_t size_of_folder(storage::FileSystem& fs, const std::string& folder) {
 }  // namespace
 
 void find_future_timestamps(PartitionService& service) {
-  const auto all = std::make_shared<FutureTimestamps>();
-  all->shards_left = service.node.shards.size();
-  for (auto& shard : service.node.shards) {
-    shard->post([&service, all, &shard = *shard] {
-      const TimestampMs now = service.node.clock.wall_ms();
-      std::vector<HealthProblem> found;
-      shard.for_each_partition([&](replica::Partition& partition) {
-        if (auto problem = future_timestamp_in(partition.log(), now)) found.push_back(std::move(*problem));
-      });
-      const Lock lock(all->mutex);
-      std::ranges::move(found, std::back_inserter(all->found));
-      if (--all->shards_left == 0)
-        replace_problems(service.node.problems, kFutureTimestamp, std::move(all->found));
-    });
-  }
+  ask_shards(service.node, future_timestamps_on, [&service](auto& by_shard) {
+    std::vector<HealthProblem> all;
+    for (auto& some : by_shard) std::ranges::move(some, std::back_inserter(all));
+    replace_problems(service.node.problems, kFutureTimestamp, std::move(all));
+  });
 }
 
 void StrayLogs::find() {

@@ -1,6 +1,7 @@
 #include "tributary/net/connection.h"
 
 #include <netinet/tcp.h>
+#include <spdlog/spdlog.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 

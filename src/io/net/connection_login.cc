@@ -1,5 +1,8 @@
 // The part of a connection before its first request: the TLS handshake and the login, and later logins.
 #include "tributary/net/connection.h"
+
+#include <spdlog/spdlog.h>
+
 #include "tributary/net/io_thread.h"
 
 namespace tributary::net {

@@ -1,6 +1,7 @@
 #include "tributary/net/listener.h"
 
 #include <netinet/in.h>
+#include <spdlog/spdlog.h>
 #include <sys/socket.h>
 
 #include <cerrno>

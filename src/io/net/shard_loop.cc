@@ -1,5 +1,7 @@
 #include "tributary/net/shard_loop.h"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstring>

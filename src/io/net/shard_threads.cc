@@ -1,5 +1,6 @@
 #include "tributary/net/shard_threads.h"
 
+#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <algorithm>

@@ -65,7 +65,7 @@ add_custom_command(OUTPUT ${daemon_copies} COMMAND Python3::Interpreter ${switch
 target_sources(planted_daemon PRIVATE ${daemon_copies})
 target_include_directories(planted_daemon PRIVATE ${CMAKE_SOURCE_DIR})
 target_compile_definitions(planted_daemon PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")
-target_precompile_headers(planted_daemon PRIVATE <src/io/net/pch.h> <src/broker/pch.h> <src/pch.h>)
+target_precompile_headers(planted_daemon PRIVATE <src/broker/pch.h> <src/pch.h>)
 target_compile_options(planted_daemon PRIVATE -w)
 tributary_cold(planted_daemon)
 target_link_options(planted_daemon PRIVATE LINKER:--allow-multiple-definition)
