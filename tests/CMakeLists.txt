@@ -39,6 +39,10 @@ foreach(room ${rooms})
     add_test(NAME ${room} COMMAND ${room}_tests)
   endif()
 endforeach()
+foreach(room broker link) # for unit/control/test_cluster.h
+  target_include_directories(${room}_tests PRIVATE ${CMAKE_SOURCE_DIR}/src/core/control)
+endforeach()
+target_link_libraries(ops_tests PRIVATE rdkafka) # its partitioners are compared with ours
 
 # Debian's own Python: jsonschema comes as a package.
 add_test(NAME marathon COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/deploy/marathon/check.py)

@@ -5,7 +5,6 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <boost/intrusive/list.hpp>
 
@@ -16,10 +15,9 @@
 namespace tributary::broker {
 
 // Makes the compiler instantiate these here, once, instead of in nearly every file that includes them.
-inline void instantiate_asio(boost::asio::io_context& io, boost::asio::thread_pool& pool) {
+inline void instantiate_asio(boost::asio::io_context& io) {
   boost::asio::ip::tcp::resolver resolver(io);
   boost::asio::ip::tcp::socket socket(io);
-  boost::asio::steady_timer timer(io, std::chrono::seconds(1)), pool_timer(pool, std::chrono::seconds(1));
 }
 
 }  // namespace tributary::broker

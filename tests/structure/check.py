@@ -8,6 +8,7 @@ The layers come from the tributary_room() lines of CMakeLists.txt: a room may in
 named before it; a folder of a room may include only the folders named before it. What is checked is what git tracks.
 """
 import ast
+import collections
 import itertools
 import pathlib
 import re
@@ -18,17 +19,26 @@ import sys
 import cpp_functions
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FILE_LINES, FUNCTION_LINES = 800, 70
+FOLDER_FILES, FILE_LINES, FUNCTION_LINES = 70, 800, 70
+BROKER_CC_LINES = 299  # it only puts the services together
+ASSERTIONS = {"storage": 5, "replica": 5, "quorum": 5, "control": 5, "broker": 2}  # at least, in 1,000 lines
 CPP = (".cc", ".h")
 TEXT = CPP + (".py", ".md", ".yaml", ".yml", ".txt", ".cmake", ".sh", ".json", "")
 ASIO_ROOMS = {"admin", "net", "broker", "main"}
 CORE_ROOMS = {"wire", "security", "storage", "quorum", "replica", "control", "coordinator", "group", "txn", "link", "formats", "archive",
-              "reports"}
+              "reports", "declared"}
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]', re.M)
 ASIO = re.compile(r"^(boost/(asio|beast)|asio[./])")
 SLEEP = re.compile(r"\b(sleep_for|sleep_until|usleep|nanosleep|sleep)\s*\(")
 CLOCK = re.compile(r"\b(system_clock|steady_clock|high_resolution_clock)::now|\bclock_gettime\s*\(|\bgettimeofday\s*\(")
-THREAD = re.compile(r"\bstd::(thread|jthread|mutex|shared_mutex|condition_variable|this_thread|async)\b")
+THREAD = re.compile(r"\bstd::(thread|jthread|this_thread|async)\b|\bMutex\b")
+RAW_LOCK = re.compile(r"\bstd::(\w*mutex|lock_guard|unique_lock|scoped_lock|shared_lock|condition_variable\w*)\b")
+RAW_TIMER = re.compile(r"\b(steady|system|deadline|basic_waitable)_timer\b")
+CONTEXT = re.compile(r"\bcontext<|\b\w+Context\s*(final\s*)?:\s*(public\s+)?[\w:]*Context\b")
+FILE_CALL = re.compile(r"\bstd::filesystem\b(?!::path\b)")
+# These use std::filesystem, but not for a log directory.
+OTHER_FILES = {"src/broker/archive/hourly_settings.cc", "src/broker/coordinators/shared_view.cc", "src/broker/health/next_start.cc",
+               "src/core/coordinator/view_open.cc"}
 LEFT_OVER = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
 # written in pieces, or this file would find itself
 HOSTS = ["pypi" + r"\.org", r"registry\." + "npmjs", r"repo1?\." + "maven", r"proxy\." + r"golang\.org", "crates" + r"\.io",
@@ -61,7 +71,7 @@ def allowed_rooms():
     for words in room_lines():
         below = {w.removeprefix("tributary_") for w in words[2:] if w.startswith("tributary_")} & allowed.keys()
         allowed[words[0].split("/")[-1]] = below.union(*(allowed[b] for b in below))
-    allowed["main"] = set(allowed)
+    allowed["main"] = set(allowed) - {"cli"}  # it would bring librdkafka into the daemon
     return allowed
 
 
@@ -121,9 +131,22 @@ def banned(path, code):
         rules.append((CLOCK, "reads a clock: time is handed in"))
     if room in CORE_ROOMS:
         rules.append((THREAD, "threads and locks have no place in the core"))
+    if room and path.name != "mutex.h":
+        rules.append((RAW_LOCK, "the compiler cannot check it: use base/mutex.h"))
+    if room == "broker":
+        rules += [(RAW_TIMER, "use net::Timer"), (CONTEXT, "a service gets what it needs from its constructor")]
+    if room in CORE_ROOMS - {"storage"} | {"broker"} and str(path) not in OTHER_FILES:
+        rules.append((FILE_CALL, "only storage may touch log directories"))
     for pattern, why in rules:
         for match in pattern.finditer(code):
             yield line_of(code, match.start()), f"{match.group(0).strip()}: {why}"
+
+
+def bare_mutexes(path, text):
+    """A mutex that guards no member says in a comment what it does."""
+    for match in re.finditer(r"\bMutex (\w+);$", text, re.M) if room_of(path) else ():
+        if f"GUARDED_BY({match.group(1)})" not in text:
+            yield line_of(text, match.start()), f"nothing is GUARDED_BY({match.group(1)})"
 
 
 def python_functions(text):
@@ -156,12 +179,27 @@ def check_file(path, text, allowed, folders):
         yield from layers(path, text, allowed)
         yield from folder_layers(path, text, folders)
         yield from header_form(path, text)
+        yield from bare_mutexes(path, text)
         yield from banned(path, cpp_functions.blank(text))
     if path.name != "check.py":
         for match in LEFT_OVER.finditer(text) if path.suffix in CPP + (".py",) else ():
             yield line_of(text, match.start()), f"{match.group(0)} left over"
         for match in MACHINE.finditer(text):
             yield line_of(text, match.start()), f"names a place outside the tree: {match.group(0)}"
+
+
+def check_tree(files):
+    code = [path for path, _ in files if path.suffix in CPP + (".py", ".ts", ".tsx", "")]
+    for folder, count in collections.Counter(path.parent for path in code).items():
+        if count > FOLDER_FILES:
+            yield f"{folder}: {count} files, at most {FOLDER_FILES}"
+    for room, least in ASSERTIONS.items():
+        text = "".join(text for path, text in files if path.suffix in CPP and room_of(path) == room)
+        count, lines = text.count("TRIBUTARY_ASSERT("), text.count("\n")
+        if count * 1000 < least * lines:
+            yield f"{room}: {count} assertions in {lines} lines, at least {least} in 1,000"
+    if (lines := (ROOT / "src/broker/broker.cc").read_text().count("\n")) > BROKER_CC_LINES:
+        yield f"src/broker/broker.cc: {lines} lines, at most {BROKER_CC_LINES}"
 
 
 def sizes(files):
@@ -179,12 +217,10 @@ def main():
     files = [(p, (ROOT / p).read_text(errors="replace")) for p in tracked() if p.suffix in TEXT]
     if "--sizes" in sys.argv:
         return sizes(files)
-    allowed, folders, findings = allowed_rooms(), room_folders(), 0
-    for path, text in files:
-        for line, message in check_file(path, text, allowed, folders):
-            print(f"{path}:{line}: {message}")
-            findings += 1
-    print(f"structure: {len(files)} files, {findings} findings")
+    allowed, folders = allowed_rooms(), room_folders()
+    findings = [f"{path}:{line}: {message}" for path, text in files for line, message in check_file(path, text, allowed, folders)]
+    findings += check_tree(files)
+    print(*findings, f"structure: {len(files)} files, {len(findings)} findings", sep="\n")
     return 1 if findings else 0
 
 

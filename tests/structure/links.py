@@ -26,8 +26,8 @@ PAGE = re.compile(START + r"(?:\.\./)*((?:[a-z]+/)*[a-z][a-z-]*\.md)\b(?:#([\w-]
 COMMENT = re.compile(r'(?:^|\s)(?://|#) [^\n]*|^ *""".*?"""', re.MULTILINE | re.DOTALL)
 PLACEHOLDER = re.compile(r"(?:^|/)[A-Z]{3,}\b")
 # Files that programs write, those of other projects, and names that only look like files.
-ELSEWHERE = {"api_versions_table.cc", "messages/all.h", "records/control.h", "testing/visit_fields.h", "config/platform.authorities",
-             "config/server.properties", "sysexits.h", "docker/runtime", "folder/file.h"}
+ELSEWHERE = {"api_versions_table.cc", "names.cc", "messages/all.h", "records/control.h", "testing/visit_fields.h",
+             "config/platform.authorities", "config/server.properties", "sysexits.h", "docker/runtime", "folder/file.h"}
 
 
 def prose(page: pathlib.Path) -> str:

@@ -2,6 +2,7 @@
 // can break; invalid input returns a Result instead. Release builds check it too: the process prints place,
 // condition and text to stderr and aborts, because continuing could damage the log.
 #pragma once
+#include <fmt/format.h>
 
 #include <string_view>
 

@@ -32,15 +32,19 @@ void DeclarationKeeper::start(DeclarationsPtr declarations, control::ImagePtr im
           "this node is only a controller: topics, users, acls and quotas count in the brokers' files");
     return;
   }
-  inputs_ = {std::move(declarations), std::move(image), node_.values};
+  const Inputs inputs{std::move(declarations), std::move(image), node_.values};
+  Lock lock(mutex_);
+  inputs_ = inputs;
+  lock.unlock();
   declared::Facts facts =
-      declared::facts_of(*inputs_.declarations, *inputs_.image, *inputs_.values, node_.node_id);
-  if (inputs_.declarations->size() == 0 && facts.marks.empty()) return;
-  if (inputs_.image->topic_count() == 0) report_.set_cluster_is_new();
+      declared::facts_of(*inputs.declarations, *inputs.image, *inputs.values, node_.node_id);
+  if (inputs.declarations->size() == 0 && facts.marks.empty()) return;
+  if (inputs.image->topic_count() == 0) report_.set_cluster_is_new();
   facts.brokers = INT32_MAX;  // not even this one runs yet
-  declared::Plan plan = make_plan(*inputs_.declarations, facts);
+  declared::Plan plan = make_plan(*inputs.declarations, facts);
   std::erase_if(plan.differences, [](const auto& one) { return one.step != declared::Step::kCreate; });
-  publish(inputs_, plan);
+  publish(inputs, plan);
+  lock.lock();
   is_active_ = true;
   job_.run_now();
 }

@@ -1,4 +1,4 @@
-#include "partitions/node_directories.h"
+#include "cluster/node_directories.h"
 
 #include <gtest/gtest.h>
 
