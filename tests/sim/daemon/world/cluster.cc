@@ -1,14 +1,44 @@
 #include "world/cluster.h"
 
+#include <netdb.h>
+#include <poll.h>
+
 #include <fstream>
 
+#include "tributary/base/descriptor.h"
 #include "tributary/cli/run.h"
-#include "tributary/http/connection.h"
 
 namespace tributary::sim::daemon {
 namespace {
 
 constexpr std::string_view kPlain = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+
+// Returns what the server sends until it closes the connection. libcurl does not run on the simulated system.
+std::optional<std::string> exchange_with(const std::string& host, uint16_t port, const std::string& request) {
+  constexpr int kTimeoutMs = 40'000;
+  const addrinfo hints{};
+  addrinfo* found = nullptr;
+  if (getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found) != 0) return std::nullopt;
+  const Descriptor connection(socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0));
+  const bool connects =
+      connect(connection.get(), found->ai_addr, found->ai_addrlen) == 0 || errno == EINPROGRESS;
+  freeaddrinfo(found);
+  const auto await = [&](short event) {
+    pollfd ready{connection.get(), event, 0};
+    return poll(&ready, 1, kTimeoutMs) == 1;
+  };
+  if (!connects || !await(POLLOUT) ||
+      send(connection.get(), request.data(), request.size(), MSG_NOSIGNAL) != std::ssize(request))
+    return std::nullopt;
+  std::string answer;
+  for (std::array<char, 16'384> piece; await(POLLIN);) {
+    const ssize_t size = recv(connection.get(), piece.data(), piece.size(), 0);
+    if (size < 0) break;
+    if (size == 0) return answer;
+    answer.append(piece.data(), static_cast<size_t>(size));
+  }
+  return std::nullopt;
+}
 
 Settings admin_login() {
   return {{"security.protocol", "SASL_SSL"},
@@ -137,11 +167,14 @@ Words Cluster::command(std::string_view line) const {
 
 Outcome Cluster::http(const Node& node, const std::string& path) const {
   constexpr const char* kLogin = "Authorization: Basic YWRtaW46YWRtaW4tc2VjcmV0";  // admin:admin-secret
-  const auto answer = tributary::http::ask_nearby(
-      "GET", fmt::format("http://{}{}", node.address(kAdminPort), path), kLogin, std::chrono::seconds(40));
-  if (!answer) return {-1, "", fmt::format("{}: {}", node.name(), answer.error().message)};
-  return {answer->status == 200 ? 0 : static_cast<int>(answer->status), std::string(as_text(answer->body)),
-          fmt::format("{}{}: ", node.name(), path)};
+  const auto answer =
+      exchange_with(node.name(), kAdminPort,
+                    fmt::format("GET {} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n{}\r\n\r\n", path,
+                                node.address(kAdminPort), kLogin));
+  const size_t head = answer ? answer->find("\r\n\r\n") : std::string::npos;
+  if (head == std::string::npos) return {-1, "", node.name() + " did not answer"};
+  const int status = std::stoi(answer->substr(answer->find(' ')));
+  return {status == 200 ? 0 : status, answer->substr(head + 4), fmt::format("{}{}: ", node.name(), path)};
 }
 
 client::Cluster Cluster::connect(Nanos timeout) const {

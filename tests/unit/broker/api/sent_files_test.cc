@@ -10,7 +10,7 @@ namespace tributary::broker::test {
 namespace {
 
 constexpr size_t kBatchBytes = 1 << 20;
-constexpr int kBatches = 16;  // more than the sockets' buffers hold
+constexpr int kSentBatches = 16;  // more than the sockets' buffers hold
 
 std::vector<uint8_t> large_batch(int number, TimestampMs at) {
   wire::BatchBuilder builder({});
@@ -31,12 +31,13 @@ class SentFiles : public BrokerTest {
   void fill() {
     topic_ = create_topic(client_, "large", 1, {{"segment.ms", "60000"}, {"max.message.bytes", "2000000"}});
     const TimestampMs begin = 1'700'000'000'000;
-    for (int i = 0; i < kBatches; ++i)
+    for (int i = 0; i < kSentBatches; ++i)
       ASSERT_EQ(produce(client_, topic_, large_batch(i, begin)).error, ErrorCode::kNone);
     ASSERT_EQ(produce(client_, topic_, {.timestamp = begin + 120'000}).error, ErrorCode::kNone);
   }
   wire::FetchRequest fetch_all() const {
-    return fetch_request(topic_, {.partition_max_bytes = (kBatches + 1) * static_cast<int32_t>(kBatchBytes)});
+    return fetch_request(topic_,
+                         {.partition_max_bytes = (kSentBatches + 1) * static_cast<int32_t>(kBatchBytes)});
   }
   std::filesystem::path segment() const {
     for (const char* directory : {"/a", "/b"}) {
@@ -52,7 +53,7 @@ class SentFiles : public BrokerTest {
   void expect_same_records(Meanwhile meanwhile) {
     fill();
     const auto expected = client_.call<wire::FetchResponse>(fetch_all(), 12);
-    ASSERT_EQ(fetched_offsets(expected).size(), static_cast<size_t>(kBatches));
+    ASSERT_EQ(fetched_offsets(expected).size(), static_cast<size_t>(kSentBatches));
     Client slow = broker_.client();
     const double before = sent_from_files();
     slow.send(fetch_all(), 12);
