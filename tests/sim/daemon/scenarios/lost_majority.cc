@@ -17,8 +17,12 @@ Outcome rebuild(Site& site, int number, const char* flags = "") {
   return outcome_of(run_program(node.machine, "rebuild", tributaryd_main, words_of(line)));
 }
 
+// A broker that has just stopped can still be registered as running.
 void elect_leaders(Site& site) {
-  site.wait_for_brokers(3);
+  const auto answers = [](const Json& broker) {
+    return broker.at("state") == "RUNNING" && !broker.at("silent");
+  };
+  EVENTUALLY(std::ranges::count_if(site.json("broker list --timeout 5s"), answers) == 3);
   site.tool("topic elect --all --unclean");
 }
 
