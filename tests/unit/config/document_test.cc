@@ -52,8 +52,9 @@ TEST(Document, WhatARowPromises_IsAccepted) {
 // The rooms config and cli may name any setting: to refuse it, or as one of librdkafka.
 TEST(Document, SettingsWithoutEffect_AreReadNowhere) {
   for (const auto& file : std::filesystem::recursive_directory_iterator(kRoot + "/src")) {
-    const std::string room = file.path().parent_path().filename();
-    if (file.path().extension() != ".cc" || room == "config" || room == "cli") continue;
+    const std::string path = file.path().lexically_relative(kRoot);
+    if (!path.ends_with(".cc") || path.starts_with("src/config/") || path.starts_with("src/operator/cli/"))
+      continue;
     const std::string code = real_surroundings().read_file(file.path()).value();
     for (const Setting& setting : broker_settings()) {
       if (setting.standing != Standing::kUnbuilt && setting.standing != Standing::kIgnored) continue;

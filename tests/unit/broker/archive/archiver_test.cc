@@ -67,7 +67,8 @@ TEST_P(ArchiverTest, Restart_ListsNoIdlePartitionAndStoresNoManifestAgain) {
     const Topic topic = create_topic(client, "t", 20);
     for (int32_t i = 0; i < 20; ++i)
       ASSERT_EQ(produce(client, topic, BatchSpec{}, i).error, ErrorCode::kNone);
-    ASSERT_TRUE(eventually([&] { return progress().partitions.size() == 20; }));
+    const auto has_record = [](const auto& recorded) { return recorded.second.end.offset == 1; };
+    ASSERT_TRUE(eventually([&] { return std::ranges::count_if(progress().partitions, has_record) == 20; }));
   }
   const int listed = store_.lists("/t/");
   const archive::Progress before = progress();
