@@ -34,7 +34,7 @@ foreach(room ${rooms})
   tributary_optimized_first(${room}_tests)
   add_dependencies(tested ${room}_tests)
   if(room STREQUAL "broker" AND NOT TRIBUTARY_SANITIZE) # these mostly wait
-    add_test(NAME ${room} COMMAND ${CMAKE_SOURCE_DIR}/.ci/shards 10 $<TARGET_FILE:${room}_tests>)
+    add_test(NAME ${room} COMMAND ${CMAKE_SOURCE_DIR}/.ci/shards 6 $<TARGET_FILE:${room}_tests>)
   else()
     add_test(NAME ${room} COMMAND ${room}_tests)
   endif()

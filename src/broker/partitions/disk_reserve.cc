@@ -18,11 +18,10 @@ constexpr uint64_t kLargestDisk = 1ULL << 62;  // some file systems claim to hav
 Status fill_with_noise(storage::File& file, uint64_t from, uint64_t end) {
   constexpr uint64_t kPiece = 256 << 10;
   Random random(from);
-  std::vector<uint8_t> noise;
-  for (; from < end; from += noise.size()) {
-    noise.resize(std::min(kPiece, end - from));
-    for (uint8_t& byte : noise) byte = static_cast<uint8_t>(random.next());
-    const ByteView piece(noise);
+  std::vector<uint64_t> noise(kPiece / sizeof(uint64_t));
+  for (; from < end; from += kPiece) {
+    for (uint64_t& bytes : noise) bytes = random.next();
+    const ByteView piece(reinterpret_cast<const uint8_t*>(noise.data()), std::min(kPiece, end - from));
     TRIBUTARY_TRY(file.write_at(from, {&piece, 1}));
   }
   return {};
