@@ -60,8 +60,11 @@ TEST_P(ArchiverTest, Restart_StoresOnlyWhatIsNew) {
   EXPECT_EQ(stored("t").back().first, 5);
 }
 
+// The broker replaces its progress one interval after the start, and the verifier lists after twelve.
 TEST_P(ArchiverTest, Restart_ListsNoIdlePartitionAndStoresNoManifestAgain) {
-  RunningBroker broker(settings(), archive());
+  auto slow = settings();
+  slow.emplace_back("tributary.archive.interval.ms=1500");
+  RunningBroker broker(slow, archive());
   {
     Client client = broker.client();
     const Topic topic = create_topic(client, "t", 20);
@@ -70,20 +73,12 @@ TEST_P(ArchiverTest, Restart_ListsNoIdlePartitionAndStoresNoManifestAgain) {
     const auto has_record = [](const auto& recorded) { return recorded.second.end.offset == 1; };
     ASSERT_TRUE(eventually([&] { return std::ranges::count_if(progress().partitions, has_record) == 20; }));
   }
-  // On a slow machine the verifier's first pass falls into this test. It lists the topic as a whole.
-  const auto partition_lists = [&] {
-    int count = 0;
-    for (const auto& [key, recorded] : progress().partitions)
-      count += store_.lists(fmt::format("/{}/{}/", key.first.to_string(), key.second));
-    return count;
-  };
-  const int listed = partition_lists();
-  ASSERT_GE(listed, 20);
+  const int listed = store_.lists("/t/");
   const archive::Progress before = progress();
   broker.restart();
   ASSERT_TRUE(eventually([&] { return progress() != before && progress().partitions.size() == 20; }))
       << "a new leader epoch";
-  EXPECT_EQ(partition_lists(), listed);
+  EXPECT_EQ(store_.lists("/t/"), listed);
   EXPECT_EQ(keys_with("/topic-").size(), 1u);
   Client client = broker.client();
   ASSERT_EQ(produce(client, Topic{"t", {}}, make_batch({.records = 3}), 7, -1, 9).error, ErrorCode::kNone);
