@@ -65,8 +65,10 @@ std::optional<std::string> nearest(std::string_view name, const std::vector<std:
 }
 
 std::string printable(std::string text) {
+  const unsigned char highest = is_utf8(text) ? 0xff : 0x7f;
   for (char& c : text) {
-    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = '?';
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte < 0x20 || byte == 0x7f || byte > highest) c = '?';
   }
   return text;
 }

@@ -1,6 +1,7 @@
 #include "tributary/base/countdown.h"
 #include "tributary/base/crc32c.h"
 #include "tributary/base/metrics.h"
+#include "tributary/base/text.h"
 #include "tributary/base/uuid.h"
 #include "tributary/base/varint.h"
 
@@ -76,6 +77,11 @@ TEST(Countdown, LastPart_FinishesTheWhole) {
   EXPECT_TRUE(parts.finish_one());
   EXPECT_TRUE(parts.is_done());
   EXPECT_DEATH((void)parts.finish_one(), "more parts ended than were begun");
+}
+
+TEST(Text, Printable_HasNoControlCharactersAndIsUtf8) {
+  EXPECT_EQ(printable("grün\x1b[2J"), "grün?[2J");
+  EXPECT_EQ(printable("b\xff"), "b?");
 }
 
 }  // namespace

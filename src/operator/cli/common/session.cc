@@ -1,6 +1,7 @@
 #include "common/session.h"
 
 #include "tributary/base/streams.h"
+#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 
 namespace tributary::cli {
@@ -8,7 +9,9 @@ namespace tributary::cli {
 Session::Session() {
   report.pass_to([this](std::string_view line) {
     out.flush();
-    print_error(fmt::format("tributary: {}\n", line));
+    std::string shown = "tributary: ";
+    for (const std::string& part : split(line, '\n')) shown += printable(part) + '\n';
+    print_error(shown);
   });
 }
 
