@@ -22,16 +22,12 @@ Log::Impl::Impl(LogOptions options)
       clock(options.clock),
       last_now(options.now) {}
 
-Status Log::Impl::check_open() const {
+Status Log::Impl::why_not_open() const {
   if (closed) return fail(Errc::kInvalidArgument, fmt::format("{} is closed", *directory));
-  if (in_doubt) {
-    return fail(
-        Errc::kIo,
-        fmt::format("a sync or a change of {} failed: what is on the disk is not known, and nothing is "
-                    "taken until the broker is started again",
-                    *directory));
-  }
-  return {};
+  return fail(Errc::kIo,
+              fmt::format("a sync or a change of {} failed: what is on the disk is not known, and nothing is "
+                          "taken until the broker is started again",
+                          *directory));
 }
 
 tl::unexpected<Error> Log::Impl::give_up(std::string_view what, const Error& why) {

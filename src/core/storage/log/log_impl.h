@@ -140,7 +140,8 @@ struct Log::Impl {
   uint64_t size_bytes() const;
   uint64_t size_from(Offset offset) const;
   Offset begin_of_newest(uint64_t bytes) const;
-  Status check_open() const;
+  Status check_open() const { return closed || in_doubt ? why_not_open() : Status{}; }
+  Status why_not_open() const;
   void check_invariants() const;  // those that hold whatever the files contain
   // Call this if `what` has failed halfway, so that files and memory no longer match. The log then refuses
   // further reads and writes.
