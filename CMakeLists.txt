@@ -63,6 +63,7 @@ tributary_room(broker FOLDERS shard security cluster health controller partition
                               links archive declarations api
                LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_archive tributary_admin
                      tributary_net tributary_declared tributary_reports
+               TOGETHER api/fetch.* api/group.* api/list.* api/offset.*
                COLD_FOLDERS archive cluster controller declarations health partitions links security)
 
 tributary_room(operator/platform COLD LINKS tributary_link tributary_transport nlohmann_json::nlohmann_json)

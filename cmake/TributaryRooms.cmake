@@ -54,7 +54,7 @@ endfunction()
 # tributary_room(PATH [COLD] [FOLDERS ...] [ALONE ...] [TOGETHER ...] LINKS ... [COLD_FOLDERS ...]): the static library tributary_NAME
 # from src/PATH and its FOLDERS. NAME is the last part of PATH; the headers are in include/tributary/NAME. What is its own stands in
 # src/PATH/room.cmake. COLD, COLD_FOLDERS: see TRIBUTARY_COLD; with COLD_FOLDERS, the files in src/PATH itself are cold, too. ALONE: files
-# whose names would collide with those of others. TOGETHER: files that form one unit, because they share a header that is slow to compile.
+# whose names would collide with those of others. TOGETHER: files that form a unit of their own, because they are slow to compile.
 function(tributary_room path)
   cmake_parse_arguments(ARG "COLD" "" "FOLDERS;ALONE;TOGETHER;LINKS;COLD_FOLDERS" ${ARGN})
   cmake_path(GET path FILENAME name)

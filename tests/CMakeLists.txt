@@ -33,8 +33,9 @@ foreach(room ${rooms})
   endif()
   tributary_optimized_first(${room}_tests)
   add_dependencies(tested ${room}_tests)
-  if(room STREQUAL "broker" AND NOT TRIBUTARY_SANITIZE) # these mostly wait
-    add_test(NAME ${room} COMMAND ${CMAKE_SOURCE_DIR}/.ci/shards 6 $<TARGET_FILE:${room}_tests>)
+  if(room STREQUAL "broker" AND NOT TRIBUTARY_SANITIZE) # these often wait
+    add_test(NAME ${room} COMMAND ${CMAKE_SOURCE_DIR}/.ci/shards 8 $<TARGET_FILE:${room}_tests>)
+    set_tests_properties(${room} PROPERTIES RUN_SERIAL ON)
   else()
     add_test(NAME ${room} COMMAND ${room}_tests)
   endif()

@@ -125,7 +125,7 @@ def banned(path, code):
     room = room_of(path)
     unit = path.parts[:2] in (("tests", "unit"), ("tests", "sim")) and path.parts[2] != "daemon"  # its time is virtual
     rules = []
-    if room or unit:
+    if room or (unit and path.name != "running_broker.h"):  # its eventually() pauses between two looks
         rules.append((SLEEP, "sleeps"))
     if (room in CORE_ROOMS | {"config"}) or unit:
         rules.append((CLOCK, "reads a clock: time is handed in"))

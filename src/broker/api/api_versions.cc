@@ -4,6 +4,7 @@
 
 #include "api/api_table.h"
 #include "api/handlers.h"
+#include "api/services.h"
 #include "cluster/supported_features.h"
 #include "health/node_checks.h"
 #include "shard/shard.h"

@@ -1,5 +1,6 @@
 #include "api/cut_off.h"
 
+#include "api/services.h"
 #include "cluster/peer_survey.h"
 #include "shard/endpoint.h"
 #include "tributary/wire/messages/init_producer_id.h"

@@ -2,6 +2,7 @@
 #include "api/archive_notes.h"
 #include "api/ask_partitions.h"
 #include "api/handlers.h"
+#include "api/services.h"
 #include "shard/within.h"
 #include "tributary/control/topic_names.h"
 

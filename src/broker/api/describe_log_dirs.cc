@@ -3,6 +3,7 @@
 #include <set>
 
 #include "api/handlers.h"
+#include "api/services.h"
 #include "partitions/directory_cordons.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"

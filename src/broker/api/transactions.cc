@@ -1,5 +1,6 @@
 // The requests of producers, and of their partitions' leaders, to a transaction coordinator.
 #include "api/group_call.h"
+#include "api/services.h"
 #include "api/transaction_handlers.h"
 #include "shard/audit_log.h"
 #include "transactions/add_partitions.h"

@@ -4,6 +4,7 @@
 #include "archive/archive_contents.h"
 #include "archive/archive_questions.h"
 #include "archive/archive_status.h"
+#include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "shard/within.h"
 #include "tributary/config/archive_store.h"

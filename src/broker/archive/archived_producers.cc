@@ -2,6 +2,7 @@
 
 #include "archive/archive_cache.h"
 #include "archive/archive_service.h"
+#include "archive/shard_archive.h"
 #include "shard/within.h"
 
 namespace tributary::broker {

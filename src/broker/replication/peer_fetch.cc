@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "replication/filter_tag.h"
+#include "replication/shard_replicas.h"
 #include "security/lockout.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "partitions/partition_manager.h"
+#include "replication/shard_replicas.h"
 #include "shard/shard.h"
 #include "tributary/base/assert.h"
 #include "tributary/storage/segment_files.h"

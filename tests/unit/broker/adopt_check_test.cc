@@ -15,7 +15,7 @@ std::map<std::string, std::string> contents(const std::string& directory) {
     std::string text = std::to_string(entry.last_write_time().time_since_epoch().count());
     if (entry.is_regular_file()) {
       std::ifstream in(entry.path(), std::ios::binary);
-      text.append(std::istreambuf_iterator<char>(in), {});
+      text += (std::ostringstream() << in.rdbuf()).str();
     }
     found[entry.path().string()] = text;
   }

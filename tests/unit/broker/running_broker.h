@@ -150,7 +150,7 @@ bool eventually(Condition holds) {
   const int64_t end = clock.monotonic_ns() + kTimeoutSeconds * int64_t{1'000'000'000};
   while (!holds()) {
     if (clock.monotonic_ns() > end) return false;
-    std::this_thread::yield();
+    std::this_thread::sleep_for(std::chrono::milliseconds(2));  // leaves the CPU to the broker
   }
   return true;
 }
