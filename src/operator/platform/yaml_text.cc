@@ -31,7 +31,8 @@ std::string double_quoted(std::string_view text) {
   re2::StringPiece rest(quoted), found;
   while (RE2::PartialMatch(rest, special, &found)) {
     uint32_t code = static_cast<uint8_t>(found[0]) & (0xffU >> found.size());
-    for (const char c : found.substr(1)) code = (code << 6) | (static_cast<uint8_t>(c) & 0x3fU);
+    for (const char c : std::string_view(found.data(), found.size()).substr(1))
+      code = (code << 6) | (static_cast<uint8_t>(c) & 0x3fU);
     escaped.append(rest.data(), found.data()).append(fmt::format("\\u{:04x}", code));
     rest.remove_prefix(static_cast<size_t>(found.end() - rest.begin()));
   }

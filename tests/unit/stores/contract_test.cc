@@ -1,5 +1,5 @@
-// What the archive expects of every object store. tests/interop/stores/object-stores runs these tests against real
-// stores. STORE_SETTINGS has the settings of one, a line each, and STORE_KIND is s3, azure or gcs.
+// What the archive expects of every object store. tests/interop/stores/object-stores runs these tests against
+// real stores. STORE_SETTINGS has the settings of one, a line each, and STORE_KIND is s3, azure or gcs.
 #include <gmock/gmock.h>
 
 #include "opened_store.h"
