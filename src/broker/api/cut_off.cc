@@ -72,7 +72,7 @@ void relay_request(RequestPtr request, Answer own, Restrict<Response> restrict) 
     send_away(now);
   };
   const auto take = [brokers_listener = services.node.inter_broker_listener, copy, version, addresses,
-                     unhelped, restrict,
+                     unhelped, restrict = std::move(restrict),
                      end = answer_in_time(std::move(request), unhelped)](const Response* answer) {
     if (answer == nullptr) return end(unhelped);
     Response response = *answer;
