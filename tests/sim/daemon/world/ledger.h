@@ -118,8 +118,8 @@ TimestampMs wall_ms();
 template <>
 struct fmt::formatter<tributary::sim::daemon::Record> : formatter<std::string> {
   auto format(const tributary::sim::daemon::Record& record, format_context& context) const {
-    return format_to(context.out(), "record {} of {}-{} (key {}{}{})", record.id, record.partition.first,
-                     record.partition.second, record.key, record.value ? "" : ", a tombstone",
-                     record.transaction != nullptr ? ", in a transaction" : "");
+    return fmt::format_to(context.out(), "record {} of {}-{} (key {}{}{})", record.id, record.partition.first,
+                          record.partition.second, record.key, record.value ? "" : ", a tombstone",
+                          record.transaction != nullptr ? ", in a transaction" : "");
   }
 };
