@@ -1,4 +1,5 @@
 #include <malloc.h>
+#include <openssl/opensslv.h>
 #include <sys/ioctl.h>
 
 #include "client_hello.h"
@@ -266,7 +267,7 @@ TEST_P(TlsTransportTest, HoldsLittleMemoryWhileIdleOrStalled) {
               EXPECT_TRUE(send_text(*both.server, receive_text(*both.server, 60'000)));
               return std::move(both.server);
             }),
-            24'000);
+            OPENSSL_VERSION_MINOR < 5 ? 24'000 : 36'000);  // OpenSSL 3.5 keeps more by itself
   EXPECT_LT(bytes_each([&] {
               auto [near, far] = socket_pair();
               auto stalled = listener->accept(std::move(near));

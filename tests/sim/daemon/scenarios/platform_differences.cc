@@ -117,7 +117,7 @@ void promoted_mirror_is_a_fault(Site& site) {
   platform.at("eu").tool("topic create orders-more -p 2");
   expect_no_difference(platform);
   const Operator centre = platform.at("central");
-  centre.tool("link pause eu --topic eu.orders-more");
+  EVENTUALLY(!has(centre.attempt("link pause eu --topic eu.orders-more").errors, "is not a mirror"));
   expect_fault(platform, "does not copy orders-more: eu.orders-more-0 is in the state paused");
   centre.tool("link failover eu --topic eu.orders-more");
   expect_fault(platform, "does not copy orders-more: eu.orders-more was promoted");
