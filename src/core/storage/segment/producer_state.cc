@@ -99,6 +99,7 @@ std::optional<CompletedTxn> ProducerState::complete(ProducerEntry& entry, const 
     completed = CompletedTxn{batch.producer_id, entry.txn_first_offset, batch.base_offset, marker.abort,
                              stable_after(batch.producer_id, batch.base_offset)};
     open_.erase(entry.txn_first_offset);
+    TRIBUTARY_ASSERT(unreplicated_.empty() || unreplicated_.back().marker_offset < batch.base_offset);
     unreplicated_.push_back({entry.txn_first_offset, batch.base_offset});
   }
   entry.set_epoch(batch.producer_epoch);
@@ -144,9 +145,10 @@ bool ProducerState::make_room(size_t maximum, uint64_t& evicted) {
 
 Offset ProducerState::first_unstable(Offset high_watermark) const {
   Offset first = open_.empty() ? INT64_MAX : open_.begin()->first;
-  for (const Unreplicated& done : unreplicated_) {
-    if (done.marker_offset >= high_watermark) first = std::min(first, done.first_offset);
-  }
+  // The list has the transactions of several minutes, and only its end is above the high watermark.
+  for (auto done = unreplicated_.rbegin();
+       done != unreplicated_.rend() && done->marker_offset >= high_watermark; ++done)
+    first = std::min(first, done->first_offset);
   return first;
 }
 
