@@ -25,11 +25,17 @@ struct SchedulingAttributes {
 }  // namespace
 
 // Since Linux 6.12 a thread with a long slice loses its CPU at once to one that wakes up with a shorter
-// slice. Niceness alone lets it finish its own.
+// slice. Niceness alone lets it finish its own. The usual slice is at most 3 ms. On a busy machine a thread
+// waits in proportion to its slice, and so does the end of a killed process.
 void lower_thread_priority(int niceness) {
   const SchedulingAttributes attributes{.nice = ::getpriority(PRIO_PROCESS, 0) + niceness,
-                                        .slice_ns = 20'000'000};
+                                        .slice_ns = 4'000'000};
   if (::syscall(SYS_sched_setattr, 0, &attributes, 0) != 0) ::setpriority(PRIO_PROCESS, 0, attributes.nice);
+}
+
+void shorten_thread_wait() {
+  const SchedulingAttributes attributes{.nice = ::getpriority(PRIO_PROCESS, 0), .slice_ns = 100'000};
+  ::syscall(SYS_sched_setattr, 0, &attributes, 0);
 }
 
 }  // namespace tributary
