@@ -105,7 +105,8 @@ void NodeUsers::publish(control::ImagePtr image, std::string decoy_key, bool has
                                    : credential_for(name.first, password);
   }
   for (const auto& [name, password] : initial_)
-    if (!next->image) next->of_file.emplace(name, credential_for(name.first, password));
+    if (!next->image && !own_.contains(name))
+      next->of_file.emplace(name, credential_for(name.first, password));
   const Lock lock(mutex_);
   state_ = std::move(next);
 }

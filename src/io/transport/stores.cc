@@ -7,6 +7,7 @@
 #include "store_formats.h"
 #include "tributary/base/clock.h"
 #include "tributary/base/descriptor.h"
+#include "tributary/base/mutex.h"
 #include "tributary/base/text_input.h"
 #include "tributary/transport/tls_context.h"
 
@@ -77,16 +78,40 @@ struct Store {
   }
 };
 
+// OpenSSL needs milliseconds to decode a key, and a start opens the same stores for each listener and each
+// check.
+template <typename Owned, auto kDecode, auto kShare>
+class Decoded {
+ public:
+  static Owned of(const std::string& der) {
+    static Decoded& all = *new Decoded;  // OpenSSL may end before it would be destroyed
+    return all.find(der);
+  }
+
+ private:
+  Owned find(const std::string& der) {
+    constexpr size_t kMostKept = 8;
+    const Lock lock(mutex_);
+    if (kept_.size() == kMostKept && !kept_.contains(der)) kept_.clear();
+    Owned& decoded = kept_[der];
+    if (!decoded) decoded = Owned(from_der(kDecode, der));
+    return Owned(decoded && kShare(decoded.get()) == 1 ? decoded.get() : nullptr);
+  }
+
+  Mutex mutex_;
+  std::map<std::string, Owned> kept_ GUARDED_BY(mutex_);
+};
+
 Result<Store> fill_store(Store store, const Result<std::string>& bytes, const StoreAccess& access) {
   if (!bytes) return store.fault(bytes.error().message);
   const Result<StoreEntries> entries = decode_store(*bytes, access);
   if (!entries) return store.fault(entries.error().message);
   for (const std::string& der : entries->keys) {
-    if (!store.keys.emplace_back(from_der(d2i_AutoPrivateKey, der)))
+    if (!store.keys.emplace_back(Decoded<Key, d2i_AutoPrivateKey, EVP_PKEY_up_ref>::of(der)))
       return store.fault("has a key that is damaged or of an unknown kind");
   }
   for (const std::string& der : entries->certificates) {
-    if (!store.certificates.emplace_back(from_der(d2i_X509_AUX, der)))
+    if (!store.certificates.emplace_back(Decoded<Certificate, d2i_X509_AUX, X509_up_ref>::of(der)))
       return store.fault("has a damaged certificate");
   }
   return store;
