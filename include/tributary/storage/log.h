@@ -325,6 +325,12 @@ class Log {
   // If there is nothing to read at `offset`, the plan has size 0. Returns kOutOfRange if `offset` is below
   // the log start or above the log end.
   Result<ReadPlan> plan_read(const ReadRequest& request, Offset high_watermark) const;
+  // While this is on, the log keeps a copy of the last small batches that it writes.
+  void keep_newest(bool on);
+  bool keeps_newest() const;
+  // Returns the batches from `request.offset` up to `end`, if they are all in that copy, fit into
+  // `request.max_bytes`, and need no list of aborted transactions. Else empty. Valid until the log changes.
+  ByteView read_newest(const ReadRequest& request, Offset end) const;
 
   Result<TimestampLookup> plan_timestamp_lookup(TimestampMs timestamp, Offset upper_bound) const;
   // Finds the record with the largest timestamp (ListOffsets -3), or offset -1 if the log is empty.

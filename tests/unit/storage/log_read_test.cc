@@ -35,6 +35,29 @@ TEST_F(LogReadTest, EveryOffset_InAnySegment_GivesItsWholeBatch) {
   }
 }
 
+TEST_F(LogReadTest, Newest_AreTheBytesOfTheFile_OrNothing) {
+  fill(1);
+  log_->keep_newest(true);
+  size_t answers = 0;
+  for (int step = 1; step < 40; ++step) {
+    fill(1);
+    if (step % 10 == 5) ASSERT_TRUE(log_->truncate_to(log_->end_offset() - 3));
+    const Offset end = log_->end_offset();
+    for (Offset from = 0; from < end; ++from) {
+      const ReadRequest request{from, 500, Isolation::kHighWatermark, false};
+      const Offset bound = std::max(end - 3, from / 3 * 3 + 3);
+      const ByteView newest = log_->read_newest(request, bound);
+      if (newest.empty()) continue;
+      ++answers;
+      EXPECT_THAT(read(*log_, request, bound)->bytes, testing::ElementsAreArray(newest))
+          << from << " to " << bound;
+    }
+  }
+  EXPECT_GT(answers, 30u);
+  log_->keep_newest(false);
+  EXPECT_TRUE(log_->read_newest({log_->end_offset() - 3, 500}, log_->end_offset()).empty());
+}
+
 TEST_F(LogReadTest, MaxBytes_SmallerThanFirstBatch_NothingUnlessAskedForOne) {
   fill(2);
   EXPECT_TRUE(read(*log_, {0, 10, Isolation::kLogEnd, false}, 6)->bytes.empty());

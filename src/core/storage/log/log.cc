@@ -112,6 +112,14 @@ tl::expected<AppendInfo, AppendError> Log::append(MutableBytes batch, LeaderEpoc
 Status Log::append_as_follower(ByteView batches, LeaderEpoch newest) {
   return impl_->append_as_follower(batches, newest);
 }
+void Log::keep_newest(bool on) {
+  impl_->keeps_newest = on;
+  if (!on && impl_->active) impl_->active->newest = std::vector<uint8_t>();
+}
+bool Log::keeps_newest() const { return impl_->keeps_newest; }
+ByteView Log::read_newest(const ReadRequest& request, Offset end) const {
+  return impl_->read_newest(request, end);
+}
 bool Log::has_staged() const { return !impl_->staged.empty(); }
 Status Log::write_staged() { return impl_->write_staged(); }
 

@@ -69,6 +69,7 @@ struct Log::Impl {
 
   // log_read.cc
   Result<ReadPlan> plan_read(const ReadRequest& request, Offset high_watermark);
+  ByteView read_newest(const ReadRequest& request, Offset end) const;
   Result<TimestampLookup> plan_timestamp_lookup(TimestampMs timestamp, Offset upper_bound);
   Result<TimestampLookup> plan_max_timestamp_lookup();
   // Returns where a part of the active segment ends that is sent from the file. That is at most `position`.
@@ -164,6 +165,7 @@ struct Log::Impl {
   ProducerState producers;
   std::vector<Offset> snapshots;  // ascending
   Offset copied_end = 0;
+  bool keeps_newest = false;
 
   std::vector<StagedBatch> staged;
   std::vector<ProducerState::Undo> undo;            // of the staged batches that have producers, in order

@@ -5,6 +5,7 @@
 #include "log/log_impl.h"
 #include "segment/read_plan.h"
 #include "segment/timestamp_lookup.h"
+#include "tributary/base/assert.h"
 
 namespace tributary::storage {
 
@@ -83,6 +84,19 @@ Result<ReadPlan> Log::Impl::plan_read(const ReadRequest& request, Offset high_wa
     lent_below = std::max(lent_below, state->committed);
   }
   return ReadPlan(std::move(state));
+}
+
+ByteView Log::Impl::read_newest(const ReadRequest& request, Offset end) const {
+  const ByteView kept = active->newest;
+  if (kept.empty() || closed || in_doubt || request.offset < start_offset) return {};
+  if (request.isolation == Isolation::kCommitted && active->aborted_count > 0) return {};
+  TRIBUTARY_ASSERT(kept.size() <= active->size && request.offset < end && end <= end_offset);
+  const auto first = active->recent(request.offset);
+  const auto behind = end == end_offset ? BatchPlace{.position = active->size} : active->recent(end);
+  const uint64_t kept_from = active->size - kept.size();
+  if (!first || !behind || first->position < kept_from) return {};
+  const size_t size = behind->position - first->position;
+  return size <= request.max_bytes ? kept.subspan(first->position - kept_from, size) : ByteView{};
 }
 
 Result<TimestampLookup> Log::Impl::plan_timestamp_lookup(TimestampMs timestamp, Offset upper_bound) {

@@ -197,6 +197,7 @@ void Log::Impl::commit_group(size_t first, size_t count) {
   uint64_t bytes = 0;
   for (size_t i = first; i < first + count; ++i) {
     active->note_batch(staged[i].header, config.index_interval_bytes);
+    if (keeps_newest) active->add_to_newest(staged[i].bytes);
     bytes += staged[i].bytes.size();
     last_now = std::max(last_now, staged[i].now);
   }

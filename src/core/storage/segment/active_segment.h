@@ -52,9 +52,11 @@ class ActiveSegment {
   bool indexes_written = false;     // the index files match the indexes
   std::shared_ptr<File> txn_index;  // null without aborted transactions
   size_t aborted_count = 0;
+  std::vector<uint8_t> newest;  // a copy of the end of the file; see Log::keep_newest
 
   // Updates indexes and timestamps for a batch that was written at the end of the file.
   void note_batch(const BatchHeader& header, int32_t index_interval);
+  void add_to_newest(ByteView batch);
   bool should_roll(const LogConfig& config, const RollQuestion& next) const;
   // Returns the place of a recently appended batch that begins exactly at `offset`, otherwise null.
   std::optional<BatchPlace> recent(Offset offset) const;
