@@ -9,7 +9,8 @@ using std::chrono::steady_clock;
 
 namespace {
 
-constexpr int64_t kSourceWatchTimeoutMs = 30'000;
+// Only another broker can name the successor of one that hangs. A slow source gets more time.
+constexpr milliseconds kShortestWatchTimeout{5'000}, kLongestWatchTimeout{30'000};
 constexpr milliseconds kShortestRest{100};
 constexpr milliseconds kWhileHeld{1'000};
 constexpr size_t kFewTopics = 500;  // it is cheap to ask each time whether they have become copies
@@ -46,6 +47,7 @@ SourceWatch::SourceWatch(const net::Peers& source, std::shared_ptr<const link::L
       channel_(source.channel(fmt::format("link-{}", link_->name))),
       timer_(source.context),
       addresses_(addresses_of(*link_, nullptr)),
+      timeout_(kShortestWatchTimeout),
       rest_(kShortestRest) {
   details_.emplace(channel_);
   metadata_request_.topics.reset();  // all
@@ -85,11 +87,14 @@ void SourceWatch::look_in(milliseconds wait) {
 void SourceWatch::look() {
   looking_ = true;
   channel_->call<wire::MetadataResponse>(
-      address(), metadata_request_, kSourceWatchTimeoutMs,
+      address(), metadata_request_, timeout_.count(),
       while_alive_([this](const wire::MetadataResponse* answer) { take(answer); }));
 }
 
 void SourceWatch::take(const wire::MetadataResponse* answer) {
+  timeout_ = std::clamp(
+      answer == nullptr ? 2 * timeout_ : std::chrono::ceil<milliseconds>(4 * channel_->round_trip()),
+      kShortestWatchTimeout, kLongestWatchTimeout);
   if (answer == nullptr) {
     ++turn_;
     fault_ = channel_->fault();

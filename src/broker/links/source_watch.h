@@ -50,6 +50,7 @@ class SourceWatch {
   net::Timer timer_;
   std::vector<Endpoint> addresses_;  // the link's bootstrap addresses, then the source's brokers
   size_t turn_ = 0;
+  std::chrono::milliseconds timeout_;
   bool looking_ = false;
   bool doubted_ = false;            // since the last check
   std::chrono::milliseconds rest_;  // before the next check that somebody requests

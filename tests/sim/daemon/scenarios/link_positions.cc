@@ -43,6 +43,20 @@ void source_elects_a_shorter_log(Site& site) {
   expect_failure(site, "the source has other records");
 }
 
+// It leads the partition, and is the one that the link asks for metadata.
+void source_broker_hangs(Site& site) {
+  mirror_orders(site, "");
+  site.place("orders", {1, 2, 3});
+  site.produce("orders", Range{0, 10});
+  site.via(kTarget).expect_records("orders", Range{0, 10});
+  site.pause({1});
+  const Nanos paused = os::now();
+  os::sleep(3 * kSecond);
+  site.via(2).produce("orders", Range{10, 20});
+  site.via(kTarget).expect_records("orders", Range{0, 20});
+  EXPECT(os::now() - paused < 15 * kSecond);
+}
+
 // The source comes back with the same leader epoch.
 void source_is_rolled_back(Site& site) {
   for (const int node : {1, kTarget}) site.start_alone(node);
@@ -156,9 +170,10 @@ void local_transaction_takes_no_offset_of_a_mirror(Site& site) {
 }
 
 const Subject kSubject("link-positions",
-                       {SCENARIO(source_elects_a_shorter_log), SCENARIO(source_is_rolled_back),
-                        SCENARIO(source_shows_less_than_it_has), SCENARIO(position_outlives_its_records),
-                        SCENARIO(target_is_trimmed_to_its_end), SCENARIO(disk_of_the_target_is_full),
+                       {SCENARIO(source_elects_a_shorter_log), SCENARIO(source_broker_hangs),
+                        SCENARIO(source_is_rolled_back), SCENARIO(source_shows_less_than_it_has),
+                        SCENARIO(position_outlives_its_records), SCENARIO(target_is_trimmed_to_its_end),
+                        SCENARIO(disk_of_the_target_is_full),
                         SCENARIO(local_transaction_takes_no_offset_of_a_mirror)});
 
 }  // namespace
