@@ -9,6 +9,7 @@
 #include "partitions/log_cleaner.h"
 #include "partitions/partition_manager.h"
 #include "replication/shard_replicas.h"
+#include "tributary/base/thread_priority.h"
 #include "tributary/config/reload.h"
 
 namespace tributary::broker {
@@ -41,6 +42,7 @@ Status Broker::start() {
   TRIBUTARY_TRY(impl.open_services());
   impl.node.shard_threads->start();
   impl.control_thread = std::thread([&control = impl.node.control] {
+    shorten_thread_wait();
     const auto guard = boost::asio::make_work_guard(control);
     control.run();
   });

@@ -197,6 +197,11 @@ void show_network(MetricSink& sink, const Services& services) {
              static_cast<double>(services.node.shard_threads->active()));
   sink.counter("tributary_network_shard_moves_total", "Times that shards have moved to another thread.", {},
                static_cast<double>(services.node.shard_threads->moves()));
+  sink.gauge("tributary_delay_seconds",
+             "The longest recent delay, up to 1, of a thread, or of a controller's answer. Timeouts between "
+             "nodes grow "
+             "by eight times as much.",
+             {}, std::chrono::duration<double>(services.node.delays.worst()).count());
   sink.gauge("tributary_request_memory_bytes", "Memory held by requests in progress.", {},
              static_cast<double>(services.node.network.request_memory.used()));
   sink.gauge("tributary_request_memory_limit_bytes", "Limit on the memory held by requests in progress.", {},

@@ -73,6 +73,8 @@ class BrokerLifecycle {
   // The controller ends a session sooner, or allows the usual time again.
   void set_heartbeat_interval(int64_t interval_ms) { options_.heartbeat_interval_ms = interval_ms; }
   void set_shutdown_silence(int64_t ms) { options_.shutdown_silence_ms = ms; }
+  // What the node's delays add to its timeouts. Heartbeats ask the controller for the same.
+  void set_allowance(int64_t ms) { allowance_ms_ = ms; }
   // Another broker is shutting down. It may stop once all others have told the controller that they know, so
   // the next heartbeat is sent at once.
   void note_leaver(int64_t now_ms);
@@ -134,6 +136,9 @@ class BrokerLifecycle {
   std::vector<uint8_t> told_log_ends_;
   std::string told_bytes_;
   std::string told_inodes_;
+  std::string told_allowance_;
+  int64_t asked_ms_ = 0;
+  int64_t allowance_ms_ = 0;
   int64_t next_at_ = 0;
   std::optional<int64_t> registering_since_;
   std::optional<int64_t> shutting_down_since_;

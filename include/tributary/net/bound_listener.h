@@ -4,7 +4,7 @@
 #include <string>
 
 #include "tributary/config/resolve.h"
-#include "tributary/net/executors.h"
+#include "tributary/net/login_workers.h"
 #include "tributary/sasl/server.h"
 #include "tributary/transport/tls.h"
 
@@ -18,8 +18,7 @@ struct BoundListener {
   bool for_controllers = false;                          // serves the controllers' APIs, not the clients'
   std::shared_ptr<const transport::TlsServer> tls = {};  // set if the protocol has TLS
   std::shared_ptr<const sasl::Server> sasl = {};         // set if it has SASL
-  // Computes handshakes and logins, so that they delay neither requests nor the clients of other listeners.
-  std::shared_ptr<WorkerPool> workers = {};
+  std::shared_ptr<LoginWorkers> workers = {};            // set if it has either
 };
 
 }  // namespace tributary::net

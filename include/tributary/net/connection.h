@@ -72,6 +72,8 @@ class Connection final
   void drain();
   // Closes a connection that has not logged in, counts it, and logs it at most once a second.
   void refuse_login(std::string_view why);
+  // The peer is another node. While the thread has more to do than fits into a turn, it goes before clients.
+  void put_before_clients();
 
   IoThread& thread() { return thread_; }
   const BoundListener& listener() const { return listener_; }
@@ -89,6 +91,7 @@ class Connection final
   std::shared_ptr<const void> counted_as_anonymous;
   // What a producer is told because a leader has gone silent.
   std::shared_ptr<const Note> leader_notice;
+  std::unique_ptr<Note> last_fetch;
 
  private:
   enum class Stage : uint8_t { kHandshake, kLogin, kOpen };
@@ -172,6 +175,7 @@ class Connection final
   int64_t last_active_ns_;
 
   Stage stage_ = Stage::kOpen;
+  bool is_of_crowd_ = false;  // see LoginWorkers
   security::Caller caller_;
   std::shared_ptr<sasl::ServerSession> session_;  // null without SASL
   std::optional<std::list<Connection*>::iterator> among_strangers_;

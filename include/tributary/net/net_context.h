@@ -8,6 +8,7 @@
 #include "tributary/net/connection_rate.h"
 #include "tributary/net/executors.h"
 #include "tributary/net/limits.h"
+#include "tributary/net/node_addresses.h"
 #include "tributary/net/rate_limit.h"
 
 namespace tributary::net {
@@ -25,6 +26,7 @@ struct NetContext {
   // For the incomplete frames of clients that have not logged in, so that they take nothing from the others.
   MemoryBudget login_memory{32 << 20};
   ConnectionCounts connection_counts;
+  NodeAddresses node_addresses;
   ConnectionRate connection_rate;  // used by the first shard
   // Resolves the names of other nodes. Without a working name server, each look-up takes half a minute.
   WorkerPool name_pool{4};

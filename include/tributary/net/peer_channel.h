@@ -1,9 +1,9 @@
 // Sends requests to another node, one at a time. The connection is opened when it is needed, and then kept.
 // If a response does not arrive in time, the connection is closed, because a late response could be mistaken
-// for the next one. One thread: that of the io_context.
+// for the next one. That time begins anew with each step of a handshake or login, and grows with the node's
+// delays. One thread: that of the io_context.
 #pragma once
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -11,6 +11,8 @@
 
 #include "tributary/base/endpoint.h"
 #include "tributary/client/channel.h"
+#include "tributary/net/delays.h"
+#include "tributary/net/timer.h"
 #include "tributary/wire/api_key.h"
 #include "tributary/wire/reader.h"
 #include "tributary/wire/writer.h"
@@ -73,6 +75,8 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   bool was_refused() const { return was_refused_; }
   // Returns true if the last call failed because of a certificate or the login.
   bool was_denied() const { return was_denied_; }
+  // Returns how long the last response took, without the time to connect.
+  Delays::Clock::duration round_trip() const { return round_trip_; }
 
  private:
   struct Call {
@@ -87,6 +91,7 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
 
   void enqueue(Call call);
   void begin();
+  void set_deadline();
   void connect();
   void take_connection();
   void greet_locally(const std::shared_ptr<client::Handshake>& handshake, client::Frame frame);
@@ -107,14 +112,16 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   boost::asio::ip::tcp::resolver resolver_;
   boost::asio::ip::tcp::socket socket_;  // connects, and then waits for the descriptor that the channel owns
   std::shared_ptr<client::Channel> channel_;
-  boost::asio::steady_timer deadline_;
+  Timer deadline_;
+  const Delays& delays_;
+  Delays::Clock::time_point sent_;
+  Delays::Clock::duration round_trip_{};
   const client::ChannelOptions options_;
   const std::optional<LocalPeer> local_;
   std::deque<Call> calls_;  // the first one is in progress
   bool busy_ = false;
   bool closed_ = false;
-  uint64_t generation_ = 0;   // of the connection
-  uint64_t call_number_ = 0;  // of the call in progress
+  uint64_t generation_ = 0;  // of the connection
   std::optional<Endpoint> connected_to_;
   Served served_;
   std::function<void(const Served&)> on_greeting_;

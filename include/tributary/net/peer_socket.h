@@ -24,8 +24,11 @@ class PeerSocket final : public ShardLoop::Watcher, public std::enable_shared_fr
   // that case the connection is closed.
   using Done = std::function<void(Result<ByteView>)>;
 
-  PeerSocket(IoThread& thread, client::ChannelOptions options)
-      : thread_(thread), options_(std::move(options)) {}
+  // Brokers of this cluster go before clients.
+  enum class Peer : bool { kOfThisCluster, kOfOtherCluster };
+
+  PeerSocket(IoThread& thread, client::ChannelOptions options, Peer peer = Peer::kOfThisCluster)
+      : thread_(thread), options_(std::move(options)), peer_(peer) {}
 
   // Sends `frame`, which has its length prefix. No other exchange may be in progress. `done` runs once,
   // later, unless close() is called before.
@@ -59,6 +62,7 @@ class PeerSocket final : public ShardLoop::Watcher, public std::enable_shared_fr
 
   IoThread& thread_;
   const client::ChannelOptions options_;
+  const Peer peer_;
   Descriptor connecting_;
   std::shared_ptr<client::Channel> channel_;  // once it is connected
   uint32_t wanted_ = 0;                       // events that the loop watches for

@@ -27,14 +27,18 @@ class ShardLoop {
    public:
     virtual ~Watcher() = default;
     virtual void on_ready(uint32_t events) = 0;
+    bool is_urgent() const { return is_urgent_; }
 
    private:
     friend ShardLoop;
+    friend LoopThread;
     using Hook =
         boost::intrusive::list_member_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
     Hook in_loop_;
+    Hook urgent_;
     int watched_ = -1;
     uint32_t events_ = 0;
+    bool is_urgent_ = false;
   };
 
   // All loops of a thread take one step before any takes the next. So they share the sends of a turn.
@@ -49,6 +53,8 @@ class ShardLoop {
     // The loop changes its thread, between two turns.
     virtual void before_move() {}
     virtual void after_move() {}
+    // A timer is about to run so late.
+    virtual void note_delay(std::chrono::nanoseconds) {}
   };
 
   explicit ShardLoop(Owner& owner) : owner_(owner) {}
@@ -77,15 +83,17 @@ class ShardLoop {
   Status watch(int descriptor, uint32_t events, Watcher& watcher);
   void change(Watcher& watcher, uint32_t events);
   void forget(Watcher& watcher);
+  // From now on the watcher gets its events in each turn, even if many others wait with theirs.
+  void make_urgent(Watcher& watcher);
   TimerQueue& timers() { return timers_; }
   void need_work() { work_due_ = flush_due_ = true; }
   void need_flush() { flush_due_ = true; }
 
  private:
   friend LoopThread;
+  template <Watcher::Hook Watcher::* kHook>
   using Watchers =
-      boost::intrusive::list<Watcher,
-                             boost::intrusive::member_hook<Watcher, Watcher::Hook, &Watcher::in_loop_>,
+      boost::intrusive::list<Watcher, boost::intrusive::member_hook<Watcher, Watcher::Hook, kHook>,
                              boost::intrusive::constant_time_size<false>>;
 
   bool runs_here() const {
@@ -97,6 +105,7 @@ class ShardLoop {
   void watch_all();
   void leave();
   void do_posted();
+  void fire_timers(TimerQueue::TimePoint now);
 
   static constinit thread_local LoopThread* current_;
 
@@ -106,7 +115,8 @@ class ShardLoop {
   bool work_due_ = false;
   bool flush_due_ = false;
   bool stopped_ = false;
-  Watchers watchers_;
+  Watchers<&Watcher::in_loop_> watchers_;
+  Watchers<&Watcher::urgent_> urgent_;
   TimerQueue timers_;
   TimerQueue::Handle watch_again_;
   std::vector<Work> running_;

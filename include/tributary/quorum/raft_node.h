@@ -74,6 +74,7 @@ struct VoterStatus {
 struct Moment {
   int64_t monotonic_ms = 0;
   TimestampMs wall_ms = 0;
+  int64_t allowance_ms = 0;  // what timeouts add, because the node has seen delays
 };
 
 class RaftNode : public Quorum {

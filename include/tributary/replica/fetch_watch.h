@@ -52,6 +52,7 @@ struct FetchedPartition : ProgressHook {
     Offset log_start = -1;  // the follower's log start
     size_t max_bytes = 0;
     bool lacks_space = false;  // on the follower's disk
+    bool operator==(const Ask&) const = default;
   };
   struct Bounds {  // -1: unknown, so any value is news
     Offset high_watermark = -1;
@@ -64,6 +65,7 @@ struct FetchedPartition : ProgressHook {
   Bounds seen;                     // as of the last look_at()
   Bounds told;                     // as of the last response
   Partition* partition = nullptr;  // while the hook is linked
+  size_t number = 0;               // of partitions that the watch had when this one was added
   boost::intrusive::list_member_hook<> awake;
 };
 
@@ -83,7 +85,7 @@ class FetchWatch final : public ProgressObserver {
 
   // A fetch first passes its changes to ask() and forget(), then calls begin_fetch(). That also means that
   // the previous response has arrived.
-  void ask(FetchKey key, const FetchedPartition::Ask& ask);
+  FetchedPartition& ask(FetchKey key, const FetchedPartition::Ask& ask);
   void forget(const FetchKey& key);
   void begin_fetch(const FetchTerms& terms, int64_t now_ms);
 

@@ -101,6 +101,7 @@ class Partition {
 
   void add_hook(ProgressHook& hook) { (hook.at_log_end ? end_hooks_ : hooks_).push_back(hook); }
   void notify_progress();
+  bool is_watched() const { return !hooks_.empty() || !end_hooks_.empty(); }
   // Counts bytes that became visible to this hook since the process started. The difference of two readings
   // is what arrived in between.
   uint64_t bytes_for(const ProgressHook& hook) const {

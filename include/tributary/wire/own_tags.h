@@ -11,6 +11,8 @@ namespace tributary::wire {
 // Its meaning depends on the message or record.
 inline constexpr uint32_t kOwnTag = 10'000;
 inline constexpr uint32_t kInodesTag = 10'001;  // in heartbeats
+// In heartbeats, a decimal number: the broker's delays add so many ms to its timeouts.
+inline constexpr uint32_t kAllowanceTag = 10'002;
 // In Fetch and ListOffsets, without a value: the client wants all that the archive has, whatever the topic's
 // retention.
 inline constexpr uint32_t kWholeArchiveTag = 10'010;
@@ -35,7 +37,8 @@ inline constexpr uint32_t kLacksSpaceTag = 10'062;
 // In fetches of the metadata log, without a value: the node is no controller, even if it is listed as a
 // voter.
 inline constexpr uint32_t kNoControllerTag = 10'040;
-// In fetches of the metadata log, an int32: the follower's slow disk adds so many ms to its fetch timeout.
+// In fetches of the metadata log, an int32: the follower adds so many ms to its fetch timeout, because its
+// disk is slow or its machine is busy.
 inline constexpr uint32_t kSlowDiskTag = 10'041;
 // In Vote and in responses to the fetches of voters: how much of the metadata log each voter has stored.
 inline constexpr uint32_t kStoredOffsetsTag = 10'042;

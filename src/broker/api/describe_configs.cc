@@ -8,6 +8,7 @@
 #include "shard/health_report.h"
 #include "shard/shard.h"
 #include "tributary/control/config_requests.h"
+#include "tributary/control/kept_settings.h"
 #include "tributary/link/hold.h"
 #include "tributary/reports/activity.h"
 #include "tributary/security/rule_text.h"
@@ -186,6 +187,16 @@ wire::ListConfigResourcesResponse list_config_resources(Request& request,
     if (named && can_be_listed(number, version)) lister.add_all(type);
   }
   return response;
+}
+
+wire::DescribeClientQuotasResponse describe_client_quotas(Request& request,
+                                                          const wire::DescribeClientQuotasRequest& message) {
+  return control::describe_client_quotas(*request.shard().image(), message, request.arena());
+}
+
+wire::DescribeUserScramCredentialsResponse describe_user_scram_credentials(
+    Request& request, const wire::DescribeUserScramCredentialsRequest& message) {
+  return control::describe_user_scram_credentials(*request.shard().image(), message, request.arena());
 }
 
 }  // namespace tributary::broker

@@ -1,9 +1,9 @@
 // Fetch. Reads the visible records. If there are fewer bytes than min_bytes, the request waits until the
 // partitions report new data. It never polls.
 #include <algorithm>
-#include <memory_resource>
 
 #include "api/cut_off.h"
+#include "api/fetch_list.h"
 #include "api/fetch_part.h"
 #include "api/fetch_session.h"
 #include "api/handlers.h"
@@ -46,18 +46,6 @@ replica::FetchTerms terms_of(const wire::FetchRequest& message, int16_t version)
   return terms;
 }
 
-// The watch of a fetch without a session. It only grows, so its partitions need no allocations of their own.
-struct WatchOfOneFetch {
-  static constexpr size_t kBytesPerPartition =
-      sizeof(replica::FetchKey) + sizeof(replica::FetchedPartition) + 4 * sizeof(void*);
-
-  explicit WatchOfOneFetch(size_t partitions)
-      : memory(partitions * kBytesPerPartition), watch(partitions, memory) {}
-
-  std::pmr::monotonic_buffer_resource memory;
-  replica::FetchWatch watch;
-};
-
 class FetchOperation final : public FetchPart::Reader, public std::enable_shared_from_this<FetchOperation> {
  public:
   FetchOperation(RequestPtr request, const wire::FetchRequest& message);
@@ -70,8 +58,10 @@ class FetchOperation final : public FetchPart::Reader, public std::enable_shared
   bool resolve_filter(const wire::FetchRequest& message);
   void take_parts_of_session();
   void divide_into_parts(const wire::FetchRequest& message);
+  FetchList::Setting setting() const { return {terms_, max_bytes_, request_->shard().image()->offset()}; }
+  bool repeats_last_fetch(const wire::FetchRequest& message);
+  bool is_likely_repeated() const;
   FetchPart& part_on(size_t shard);
-  FetchPart::Watch make_watch(size_t shard) const;
   std::optional<Uuid> id_of(const wire::FetchRequest::FetchTopic& topic) const;
   void read_all();
   void read_next_part();
@@ -85,6 +75,7 @@ class FetchOperation final : public FetchPart::Reader, public std::enable_shared
   void respond();
   void give_up();
   bool keep_session();
+  void answer_in_session(wire::FetchResponse& response, std::vector<net::FilePart>& files);
   void add_leader_hints(wire::FetchResponse& response, const control::Image& image) const;
   void refuse(ErrorCode error, std::string_view message = {});
   void deny(const wire::FetchRequest& message);
@@ -96,16 +87,17 @@ class FetchOperation final : public FetchPart::Reader, public std::enable_shared
   const std::chrono::milliseconds max_wait_;
   const net::TimerQueue::TimePoint deadline_;
   std::shared_ptr<FetchSession> session_;
+  std::unique_ptr<FetchList> list_;            // without a session
   std::shared_ptr<const FetchFilter> filter_;  // null: the client wants all records
   bool full_ = true;                           // the answer names every partition
-  std::vector<std::shared_ptr<FetchPart>> parts_;
+  FetchParts parts_;
   size_t usual_part_ = 1;  // few parts have more of the request's partitions
   bool in_turn_ = false;   // reads the parts one after another, because they compete for max_bytes
   size_t next_part_ = 0;
   Countdown parts_reading_;
   size_t bytes_ = 0;
   bool waiting_ = false;
-  bool has_waited_ = false;
+  bool are_watching_ = false;  // the parts have been read, for this fetch or the last one
   bool answered_ = false;
   net::TimerQueue::Handle timer_;
 };
@@ -116,8 +108,18 @@ bool is_news(const FetchItem& item) {
          item.answer.preferred_read_replica >= 0;
 }
 
+size_t bytes_wanted_by(const wire::FetchRequest& message) {
+  size_t bytes = 0;
+  for (const auto& topic : message.topics) {
+    for (const auto& asked : topic.partitions)
+      bytes += static_cast<size_t>(std::max(0, asked.partition_max_bytes));
+  }
+  return bytes;
+}
+
 // `expected` is the number of partitions that the first topic may get.
-void add_to(wire::FetchResponse& response, FetchItem& item, size_t expected) {
+void add_to(wire::FetchResponse& response, std::vector<net::FilePart>& files, FetchItem& item,
+            size_t expected) {
   const replica::FetchKey& key = *item.of->key;
   const bool same_topic = !response.responses.empty() && response.responses.back().topic == key.topic &&
                           response.responses.back().topic_id == key.topic_id;
@@ -127,7 +129,7 @@ void add_to(wire::FetchResponse& response, FetchItem& item, size_t expected) {
     topic.topic_id = key.topic_id;
     if (response.responses.size() == 1) topic.partitions.reserve(expected);
   }
-  response.responses.back().partitions.push_back(std::move(item.answer));
+  response.responses.back().partitions.push_back(item.take_answer(files));
 }
 
 FetchOperation::FetchOperation(RequestPtr request, const wire::FetchRequest& message)
@@ -234,25 +236,18 @@ std::optional<Uuid> FetchOperation::id_of(const wire::FetchRequest::FetchTopic& 
 }
 
 // A session's watch must be destroyed on the shard that uses it, whichever thread releases the session.
-FetchPart::Watch FetchOperation::make_watch(size_t shard) const {
-  if (!session_) {
-    const auto own = std::make_shared<WatchOfOneFetch>(usual_part_);
-    return {own, &own->watch};
-  }
-  return {new replica::FetchWatch, [&there = *request_->node().shards[shard]](replica::FetchWatch* watch) {
-            there.post([gone = std::unique_ptr<replica::FetchWatch>(watch)] {});
-          }};
-}
-
 FetchPart& FetchOperation::part_on(size_t shard) {
   const auto known = std::ranges::find(parts_, shard, &FetchPart::shard);
   if (known != parts_.end()) return **known;
-  auto watch = make_watch(shard);
-  if (session_) session_->watches.emplace(shard, watch);
-  FetchPart& part =
-      *parts_.emplace_back(std::make_shared<FetchPart>(*request_, shard, terms_, std::move(watch), filter_));
-  part.expect_changes(usual_part_);
-  return part;
+  if (!session_)
+    return *parts_.emplace_back(std::make_shared<FetchPart>(*request_, shard, terms_, usual_part_, filter_));
+  FetchPart::Watch watch(new replica::FetchWatch,
+                         [&there = *request_->node().shards[shard]](replica::FetchWatch* own) {
+                           there.post([gone = std::unique_ptr<replica::FetchWatch>(own)] {});
+                         });
+  session_->watches.emplace(shard, watch);
+  return *parts_.emplace_back(
+      std::make_shared<FetchPart>(*request_, shard, terms_, std::move(watch), filter_));
 }
 
 // Each fetch of a session begins with another part, so that every part is the first one at times.
@@ -270,34 +265,56 @@ void FetchOperation::divide_into_parts(const wire::FetchRequest& message) {
   usual_part_ = std::min(asked_for, asked_for / shards + 2);
   parts_.reserve(shards);
   if (session_) take_parts_of_session();
-  size_t wanted = session_ ? session_->wanted_bytes : 0;
+  if (!session_) list_ = std::make_unique<FetchList>(setting(), asked_for);
   for (const auto& topic : message.topics) {
     const std::optional<Uuid> id = id_of(topic);
     for (const auto& asked : topic.partitions) {
-      const auto most = static_cast<size_t>(std::max(0, asked.partition_max_bytes));
-      wanted += most;
-      part_on(id ? request_->node().shard_of(*id, asked.partition) : request_->shard().index())
-          .ask({std::string(topic.topic), topic.topic_id, asked.partition},
-               {asked.fetch_offset, asked.current_leader_epoch, asked.last_fetched_epoch,
-                asked.log_start_offset, most,
-                wire::find_own_tag(asked.unknown_tags, wire::kLacksSpaceTag).has_value()});
+      FetchPart& part =
+          part_on(id ? request_->node().shard_of(*id, asked.partition) : request_->shard().index());
+      part.ask({std::string(topic.topic), topic.topic_id, asked.partition}, ask_of(asked));
+      if (list_) list_->add(topic, asked, part);
     }
   }
+  if (!session_) return;
   for (const auto& topic : message.forgotten_topics_data) {
     for (const int32_t partition : topic.partitions) {
       for (const auto& part : parts_) part->forget({std::string(topic.topic), topic.topic_id, partition});
     }
   }
-  in_turn_ = parts_.size() > 1 && wanted > max_bytes_;
+}
+
+bool FetchOperation::repeats_last_fetch(const wire::FetchRequest& message) {
+  std::unique_ptr<FetchList> last(static_cast<FetchList*>(request_->connection().last_fetch.release()));
+  if (!last || session_ || filter_ || !last->repeat(setting(), message)) return false;
+  parts_ = std::exchange(last->parts, {});
+  list_ = std::move(last);
+  return are_watching_ = true;
+}
+
+// After an error or a full response the next fetch begins anew, so that the order of its partitions counts.
+// Followers and links need notes also for partitions without news.
+bool FetchOperation::is_likely_repeated() const {
+  if (!list_ || !list_->is_worth_keeping() || parts_.empty() || filter_ || terms_.from_follower() ||
+      terms_.wants_archive_notes)
+    return false;
+  return max_wait_.count() > 0 && !request_->connection().closed() && bytes_ < max_bytes_ / 2 &&
+         std::ranges::none_of(
+             parts_, [](const auto& part) { return part->answer_now() || part->waits_in_vain(); });
 }
 
 void FetchOperation::start(const wire::FetchRequest& message) {
   if (terms_.from_follower() && !request_->authorize(AclOperation::kClusterAction, AclResource::cluster()))
     return deny(message);
-  if (terms_.from_follower()) request_->quota().exempt();
+  if (terms_.from_follower()) {
+    request_->quota().exempt();
+    request_->connection().put_before_clients();
+  }
   if (!resolve_session(message) || !resolve_filter(message)) return;
-  divide_into_parts(message);
+  if (!repeats_last_fetch(message)) divide_into_parts(message);
   if (parts_.empty()) return respond();
+  for (const auto& part : parts_) part->begin_fetch(*request_, weak_from_this());
+  in_turn_ =
+      parts_.size() > 1 && bytes_wanted_by(message) + (session_ ? session_->wanted_bytes : 0) > max_bytes_;
   if (!terms_.from_follower()) return read_all();
   // Producers wait for the follower, so its response should have the records of this turn, too.
   request_->shard().schedule([self = shared_from_this()] { self->read_all(); });
@@ -315,7 +332,7 @@ void FetchOperation::read_all() {
 // A wait ends with news from few shards, and the others are left alone.
 void FetchOperation::read_next_part() {
   FetchPart& part = *parts_[next_part_++];
-  if (has_waited_ && part.is_at_rest()) return on_read(part);
+  if (are_watching_ && part.is_at_rest()) return on_read(part);
   const size_t left = in_turn_ ? max_bytes_ - std::min(max_bytes_, bytes_) : max_bytes_;
   part.read(left, !in_turn_ || bytes_ == 0, shared_from_this());
 }
@@ -375,7 +392,7 @@ void FetchOperation::keep_within_quota() {
 void FetchOperation::wait() {
   if (request_->connection().closed()) return give_up();
   if (request_->connection().input_ended()) return respond();  // the client has stopped sending: do not wait
-  waiting_ = has_waited_ = true;
+  waiting_ = are_watching_ = true;
   if (!timer_.armed()) {
     timer_ = request_->shard().timers().after(deadline_ - std::chrono::steady_clock::now(),
                                               [self = shared_from_this()] {
@@ -440,6 +457,17 @@ void FetchOperation::add_leader_hints(wire::FetchResponse& response, const contr
   }
 }
 
+void FetchOperation::answer_in_session(wire::FetchResponse& response, std::vector<net::FilePart>& files) {
+  response.session_id = keep_session() ? session_->id() : 0;
+  size_t items = 0;
+  for (const auto& part : parts_) items += part->items().size();
+  for (const auto& part : parts_) {
+    for (FetchItem& item : part->items()) {
+      if (full_ || is_news(item)) add_to(response, files, item, items);
+    }
+  }
+}
+
 void FetchOperation::respond() {
   answered_ = true;
   waiting_ = false;
@@ -447,19 +475,12 @@ void FetchOperation::respond() {
   keep_within_limits();
   if (request_->quota().applies()) keep_within_quota();
   wire::FetchResponse response;
-  response.session_id = session_ && keep_session() ? session_->id() : 0;
-  bool failed = false;
+  const bool failed = std::ranges::any_of(parts_, [](const auto& part) {
+    return std::ranges::any_of(
+        part->items(), [](const FetchItem& item) { return item.answer.error_code != ErrorCode::kNone; });
+  });
   std::vector<net::FilePart> files;
-  size_t items = 0;
-  for (const auto& part : parts_) items += part->items().size();
-  for (const auto& part : parts_) {
-    for (FetchItem& item : part->items()) {
-      failed |= item.answer.error_code != ErrorCode::kNone;
-      if (!full_ && !is_news(item)) continue;
-      if (wire::are_to_add(*item.answer.records)) files.push_back(std::move(item.file));
-      add_to(response, item, items);
-    }
-  }
+  session_ ? answer_in_session(response, files) : list_->answer(response, files);
   if (failed) request_->count_error();
   const control::ImagePtr image = request_->shard().image();  // the hints have views into it
   if (failed && request_->version() >= kFetchHintsSince && can_give_hints(request_->shard()))
@@ -467,9 +488,12 @@ void FetchOperation::respond() {
   if (bytes_ == 0 && std::ranges::any_of(parts_, &FetchPart::waits_in_vain)) send_away(*request_);
   std::vector<std::shared_ptr<const void>> owners;
   for (const auto& part : parts_) {
-    if (part->buffers()) owners.push_back(part->buffers());
+    if (auto buffers = part->take_buffers()) owners.push_back(std::move(buffers));
   }
   request_->respond(response, std::move(owners), std::move(files));
+  if (!is_likely_repeated()) return;
+  list_->parts = std::exchange(parts_, {});
+  request_->connection().last_fetch = std::move(list_);
 }
 
 }  // namespace

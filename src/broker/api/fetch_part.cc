@@ -2,6 +2,7 @@
 #include "api/services.h"
 
 #include <algorithm>
+#include <memory_resource>
 
 #include "archive/shard_archive.h"
 #include "replication/shard_replicas.h"
@@ -23,6 +24,19 @@ constexpr int64_t kStillCachedNs = 1'000'000;
 // the records are corrupt, so they get an error after which they retry.
 ErrorCode code_of(const Error& error) {
   return error.code == Errc::kCorruption ? ErrorCode::kCorruptMessage : ErrorCode::kKafkaStorageError;
+}
+
+// A watch without a session only grows, so its partitions need no allocations of their own.
+FetchPart::Watch watch_of_one_list(size_t partitions) {
+  constexpr size_t kBytesPerPartition =
+      sizeof(replica::FetchKey) + sizeof(replica::FetchedPartition) + 4 * sizeof(void*);
+  struct Own {
+    explicit Own(size_t count) : memory(count * kBytesPerPartition), watch(count, memory) {}
+    std::pmr::monotonic_buffer_resource memory;
+    replica::FetchWatch watch;
+  };
+  const auto own = std::make_shared<Own>(partitions);
+  return {own, &own->watch};
 }
 }  // namespace
 
@@ -56,6 +70,26 @@ ErrorCode reading_error(const Access& access, const replica::FetchTerms& terms, 
              : error;
 }
 
+FetchPart::FetchPart(const Request& request, size_t shard, replica::FetchTerms terms, size_t partitions,
+                     Filter filter)
+    : home_(request.shard()),
+      shard_(shard),
+      listener_(request.connection().listener().name),
+      terms_(std::move(terms)),
+      watch_(watch_of_one_list(partitions)),
+      filter_(std::move(filter)),
+      has_session_(false) {
+  changes_.reserve(partitions);
+  members_.reserve(partitions);
+}
+
+void FetchPart::begin_fetch(const Request& request, std::weak_ptr<Reader> reader) {
+  TRIBUTARY_ASSERT(&request.shard() == &home_ && !reading_);
+  request_ = &request;
+  waiting_ = std::move(reader);
+  read_before_ = false;
+}
+
 void FetchPart::read(size_t max_bytes, bool min_one_batch, std::shared_ptr<Reader> reader) {
   gained_told_ = 0;
   home_.submit(shard_, [self = shared_from_this(), max_bytes, min_one_batch,
@@ -63,24 +97,30 @@ void FetchPart::read(size_t max_bytes, bool min_one_batch, std::shared_ptr<Reade
     self->memory_left_ = here.node().network.response_memory.available();
     self->bytes_left_ = self->filter_ ? std::min(max_bytes, self->memory_left_) : max_bytes;
     self->nothing_yet_ = min_one_batch;
-    self->waiting_ = reader;
     self->reading_ = std::move(reader);
     self->read_here(here);
   });
 }
 
 void FetchPart::release() {
+  waiting_.reset();
   home_.submit(shard_, [self = shared_from_this()](Shard&) {
     self->watch_->wait(nullptr);
     self->watch_.reset();
-    self->waiting_.reset();
   });
 }
 
 void FetchPart::begin(Shard& here, const Access& access) {
   terms_.rights = access.fingerprint();
-  for (auto& [key, ask] : std::exchange(changes_, {}))
-    ask ? watch_->ask(std::move(key), *ask) : watch_->forget(key);
+  for (auto& [key, ask] : changes_) {
+    if (!ask) {
+      watch_->forget(key);
+    } else if (const auto& one = watch_->ask(std::move(key), *ask);
+               !has_session_ && one.number == members_.size()) {
+      members_.push_back({&one});
+    }
+  }
+  changes_.clear();
   watch_->begin_fetch(terms_, here.now_ns() / 1'000'000);
   if (terms_.from_follower()) here.replicas().followers().note_fetch(terms_.follower);
   partitions_ = watch_->size();
@@ -89,7 +129,7 @@ void FetchPart::begin(Shard& here, const Access& access) {
 
 void FetchPart::read_here(Shard& here) {
   // A fetch that has waited goes by the rules of this moment. A follower has been checked as a whole.
-  const Access access = terms_.from_follower() ? Access() : request_.access_on(here);
+  const Access access = terms_.from_follower() ? Access() : request_->access_on(here);
   if (!read_before_) begin(here, access);
   buffers_ = nullptr;
   items_.clear();
@@ -111,11 +151,18 @@ void FetchPart::read_here(Shard& here) {
     FetchItem& item = items_.emplace_back(&one);
     read_item(here, access, item);
     any_later |= item.later.has_value();
+    if (!has_session_) remember(item);
     if (watch_->settle(one, item.answer)) items_.pop_back();
   }
   read_before_ = true;
   if (any_later) return read_later(here);
   finish(here);
+}
+
+void FetchPart::remember(const FetchItem& item) {
+  members_[item.of->number] = {item.of, items_.size() - 1, item.answer.high_watermark,
+                               item.answer.last_stable_offset,
+                               item.has_old_records ? -1 : item.answer.log_start_offset};
 }
 
 PartitionLocation FetchPart::place_of(Shard& here, const FetchItem& item) const {
@@ -179,7 +226,7 @@ void FetchPart::read_item(Shard& here, const Access& access, FetchItem& item) {
         !terms_.from_follower() && here.archive().old_records().has_some(*place.partition, terms_.reach);
     if (terms_.from_follower() || terms_.wants_archive_notes) add_notes_for_copies(*place.partition, item);
     if (auto& notices = here.archive().old_records().gap_notices(); item.has_old_records && !notices.empty())
-      notices.note_fetch(request_.connection().weak_from_this(),
+      notices.note_fetch(request_->connection().weak_from_this(),
                          {place.partition->topic_id(), item.of->key->partition}, item.of->ask.offset);
     read_records(here, *place.partition, item);
   }
@@ -238,7 +285,8 @@ std::optional<storage::ReadPlan> FetchPart::plan_old_read(Shard& here, const rep
   };
   std::optional<OldRecords::Consumer> consumer;
   if (!sees_holes)
-    consumer = {request_.connection().weak_from_this(), archive::GapNotices::client_of(request_.client_id())};
+    consumer = {request_->connection().weak_from_this(),
+                archive::GapNotices::client_of(request_->client_id())};
   auto read = here.archive().old_records().plan_read(partition, terms_.reach, consumer, request, wake);
   if (!read) {
     refuse(item, read.error());
@@ -285,6 +333,7 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
   }
   if (from >= item.bound || (bytes_left_ == 0 && !nothing_yet_)) return;
   item.limit = std::min(ask.max_bytes, bytes_left_);
+  if (!filter_ && read_newest(here, partition, item)) return;
   auto plan = plan_read(here, partition, {from, item.limit, terms_.isolation, nothing_yet_, !filter_}, item);
   if (!plan) return;
   const auto size = plan->size(ReadMode::kCached);
@@ -308,6 +357,17 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
   bytes_left_ -= std::min(bytes_left_, size.value_or(item.limit));
   nothing_yet_ = false;
   if (!size || !filter_) here.probe().cold_reads.add_unshared();
+}
+
+// Returns false unless the log has all that is to be sent in memory.
+bool FetchPart::read_newest(Shard& here, replica::Partition& partition, FetchItem& item) {
+  const ByteView records = partition.log().read_newest(
+      {item.of->ask.offset, std::min(item.limit, memory_left_), terms_.isolation}, item.bound);
+  if (records.empty()) return false;
+  memory_left_ -= records.size();
+  take_result(item, {records.size(), item.bound, {}}, memory().copy(records), records.size(), records.size());
+  note_sent(here, partition, records.size());
+  return true;
 }
 
 // Sends many records from the segment's file, but copies a few. Returns the number of bytes.
@@ -440,15 +500,22 @@ FetchBuffers& FetchPart::memory() {
 
 // It waits for the end of the turn, so the fetch wakes only once if many partitions get records together.
 void FetchPart::tell_gain() {
-  if (gain_told_ || waiting_.expired()) return;
+  if (gain_told_ || !watch_) return;
   gain_told_ = true;
   Shard& here = *home_.node().shards[shard_];
   here.schedule([self = shared_from_this(), &here] {
     self->gain_told_ = false;
-    here.submit(self->home_.index(), [self, gained = self->gained_, waiting = self->waiting_](Shard&) {
-      self->gained_told_ = gained;
-      if (const auto reader = waiting.lock()) reader->on_gain();
-    });
+    here.submit(self->home_.index(), [self, gained = self->gained_](Shard&) { self->take_gain(gained); });
+  });
+}
+
+// Between two fetches the watch stops reporting. The next one reads again, because there is news.
+void FetchPart::take_gain(uint64_t gained) {
+  gained_told_ = gained;
+  if (const auto reader = waiting_.lock()) return reader->on_gain();
+  has_news_ = true;
+  home_.submit(shard_, [self = shared_from_this()](Shard&) {
+    if (self->watch_) self->watch_->wait(nullptr);
   });
 }
 

@@ -1,5 +1,6 @@
 // The partitions of a fetch that belong to one shard. They are read there, and watched there while the fetch
-// waits. Created by the fetch's own shard, and then used only on the partitions' shard.
+// waits. Created by the fetch's own shard, and then used only on the partitions' shard. It also serves the
+// next fetch, if that repeats this one (fetch_list.h).
 #pragma once
 #include <atomic>
 #include <memory>
@@ -26,6 +27,11 @@ struct FetchItem {
   Offset bound = 0;                          // the end of what that read may see
   size_t inflated_limit = 0;                 // for a batch that is filtered
   bool has_old_records = false;              // below the log start, in the archive
+
+  wire::FetchResponse::PartitionData take_answer(std::vector<net::FilePart>& files) {
+    if (wire::are_to_add(*answer.records)) files.push_back(std::move(file));
+    return std::move(answer);
+  }
 };
 
 // The memory for the records of a response.
@@ -56,19 +62,22 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   using Watch = std::shared_ptr<replica::FetchWatch>;
   using Filter = std::shared_ptr<const FetchFilter>;
 
-  // `request` lives until each read is done. `watch` belongs to the session, or to this fetch alone. Without
-  // a filter, all records are sent.
+  // `watch` belongs to the session. Without a filter, all records are sent.
   FetchPart(const Request& request, size_t shard, replica::FetchTerms terms, Watch watch, Filter filter)
-      : request_(request),
-        home_(request.shard()),
+      : home_(request.shard()),
         shard_(shard),
         listener_(request.connection().listener().name),
         terms_(std::move(terms)),
         watch_(std::move(watch)),
         filter_(std::move(filter)) {}
 
+  // For a fetch without a session, which has about so many partitions here.
+  FetchPart(const Request& request, size_t shard, replica::FetchTerms terms, size_t partitions,
+            Filter filter);
+
   size_t shard() const { return shard_; }
-  void expect_changes(size_t count) { changes_.reserve(count); }
+  // The request lives until each read for it is done.
+  void begin_fetch(const Request& request, std::weak_ptr<Reader> reader);
   // To be called before the first read, with the partitions that this fetch adds, changes or removes.
   void ask(replica::FetchKey key, const replica::FetchedPartition::Ask& ask) {
     changes_.emplace_back(std::move(key), ask);
@@ -77,6 +86,19 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
 
   // The partitions that may have something to report, after a read.
   std::vector<FetchItem>& items() { return items_; }
+  // Without a session: what the last read has found for each partition, in the order of the first calls of
+  // ask().
+  struct Member {
+    const replica::FetchedPartition* of;
+    size_t item = 0;
+    Offset high_watermark = -1, last_stable_offset = -1, log_start_offset = -1;
+  };
+  const std::vector<Member>& members() const { return members_; }
+  // Returns null if the partition has rested. Only its bounds are to be reported then.
+  FetchItem* item_of(const Member& member) {
+    return member.item < items_.size() && items_[member.item].of == member.of ? &items_[member.item]
+                                                                              : nullptr;
+  }
   size_t bytes_read() const { return bytes_read_; }
   // Counts for min_bytes. If a limit has cut a read short, this includes the whole limit.
   size_t bytes_there() const { return bytes_there_; }
@@ -93,7 +115,7 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   };
   const Scan& scan() const { return scan_; }
   size_t wanted_bytes() const { return wanted_bytes_; }
-  const std::shared_ptr<FetchBuffers>& buffers() const { return buffers_; }  // null: it needs none
+  std::shared_ptr<FetchBuffers> take_buffers() { return std::move(buffers_); }  // null: it needs none
 
   // Reads on the partitions' shard, which watches them from then on. Reads at most `max_bytes`; with
   // `min_one_batch` the first batch may be larger.
@@ -103,7 +125,7 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   // Returns whether another read would give a different result.
   bool has_news() const { return has_news_; }
   // True if the last read has found nothing, and nothing has happened since.
-  bool is_at_rest() const { return items_.empty() && gained_told_ == 0 && !has_news_; }
+  bool is_at_rest() const { return items_.empty() && changes_.empty() && gained_told_ == 0 && !has_news_; }
   // Ends the wait. To be called on the home shard, before the last pointer there is released.
   void release();
 
@@ -114,6 +136,8 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   void read_item(Shard& here, const Access& access, FetchItem& item);
   bool send_elsewhere(Shard& here, const replica::Partition& partition, FetchItem& item) const;
   void read_records(Shard& here, replica::Partition& partition, FetchItem& item);
+  bool read_newest(Shard& here, replica::Partition& partition, FetchItem& item);
+  void remember(const FetchItem& item);
   std::optional<storage::ReadPlan> plan_read(Shard& here, const replica::Partition& partition,
                                              const storage::ReadRequest& request, FetchItem& item);
   std::optional<storage::ReadPlan> plan_old_read(Shard& here, const replica::Partition& partition,
@@ -131,9 +155,10 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   void take_result(FetchItem& item, const storage::ReadPlan::Outcome& outcome, ByteView records, size_t asked,
                    size_t worth);
   void tell_gain();
+  void take_gain(uint64_t gained);
   FetchBuffers& memory();
 
-  const Request& request_;
+  const Request* request_ = nullptr;
   Shard& home_;
   const size_t shard_;
   const std::string& listener_;
@@ -149,6 +174,8 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   std::unordered_map<const replica::FetchedPartition*, Passed> passed_;
   std::vector<std::pair<replica::FetchKey, std::optional<replica::FetchedPartition::Ask>>> changes_;
   std::vector<FetchItem> items_;
+  const bool has_session_ = true;
+  std::vector<Member> members_;
   Scan scan_;
   size_t partitions_ = 0;
   size_t wanted_bytes_ = 0;
@@ -167,7 +194,7 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   uint64_t gained_told_ = 0;
   std::atomic<bool> has_news_ = false;  // read on the home shard
   std::shared_ptr<Reader> reading_;     // until the read is done
-  std::weak_ptr<Reader> waiting_;
+  std::weak_ptr<Reader> waiting_;       // for the home shard
 };
 
 }  // namespace tributary::broker

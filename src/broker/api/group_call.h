@@ -13,10 +13,15 @@
 namespace tributary::broker {
 
 // The views in the result are valid as long as the request.
-group::RequestInfo info_of(const Request& request);
+inline group::RequestInfo info_of(const Request& request) {
+  return {request.version(), request.client_id(), request.connection().host()};
+}
 
 // Returns an empty text if there is no topic with this id. The name is valid as long as the request.
-std::string_view topic_name_of(Request& request, const Uuid& topic_id);
+inline std::string_view topic_name_of(Request& request, const Uuid& topic_id) {
+  const auto topic = request.shard().image()->find_topic(topic_id);
+  return topic ? request.arena().keep(topic->name) : std::string_view{};
+}
 
 // Calls `ask(here, coordinator, error)` on the coordinator's shard. The coordinator is null if there is an
 // error.

@@ -192,6 +192,7 @@ void ClusterMember::live() {
   if (ended_ || !options_.is_broker || !acted_on_ || awaits_logs_ || life_asked_) return;
   note_life();
   if (ended_) return;
+  life_.set_allowance(delays_.allowance_ms());
   life_question_ = life_.next(now_ms());
   note_life();
   if (ended_) return;
@@ -219,6 +220,8 @@ void ClusterMember::take_life(const Response* answer) {
     if (answer != nullptr && answer->error_code == wire::ErrorCode::kNone && !options_.is_single_node) {
       const int64_t until_ms = answer->is_fenced ? 0 : asked_ms_ + kLeaseMs;
       events_.on_lease(grants_leases_ ? until_ms : INT64_MAX);
+      // If the answer comes after the fencing, the cause is more likely a cut than a busy machine.
+      if (!answer->is_fenced) delays_.note_answer(controller_channel_->round_trip());
     }
   }
   Status taken = answer != nullptr ? life_.on_answer(*answer, now_ms()) : life_.on_failure(now_ms());

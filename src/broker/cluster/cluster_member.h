@@ -106,6 +106,7 @@ class ClusterMember {
   void end(Status why);
 
   const net::Peers controllers_;
+  net::Delays& delays_ = net::delays_of(controllers_.context);
   ClusterMemberOptions options_;
   Events events_;
   MetadataSource& source_;

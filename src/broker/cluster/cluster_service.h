@@ -56,6 +56,11 @@ class ClusterService {
   void release();  // destroys what may hold requests
 
   bool may_lead(int64_t now_ns) const { return now_ns / 1'000'000 < leads_until_ms; }  // any thread
+  // True during the lease, and for as long afterwards as delays explain why it is not renewed. Any thread.
+  bool has_controller(int64_t now_ns) const {
+    const int64_t until_ms = leads_until_ms, late_ms = now_ns / 1'000'000 - until_ms;
+    return late_ms < 0 || (until_ms > 0 && late_ms < node.delays.allowance_ms());
+  }
 
   Node& node;
   // Null before open().

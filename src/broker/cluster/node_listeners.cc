@@ -101,7 +101,7 @@ void NodeListeners::log() const {
         values_.get_string("authorizer.class.name").empty()) {
       spdlog::warn(
           "listener {} has no authentication: everyone who can reach port {} can read, write and delete all "
-          "data; see docs/security_.md, or listen on 127.0.0.1 only",
+          "data; see docs/operate/security.md, or listen on 127.0.0.1 only",
           listener.name, listener.port);
     }
   }

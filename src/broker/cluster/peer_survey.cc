@@ -27,8 +27,8 @@ void PeerSurvey::close() {
 }
 
 bool PeerSurvey::has_controller() const {
-  return cluster_.may_lead(node_.clock.monotonic_ns()) &&
-         member_.now_ms() - member_.probe().beat_ms < kLongestBeatPauseMs;
+  return cluster_.has_controller(node_.clock.monotonic_ns()) &&
+         member_.now_ms() - member_.probe().beat_ms < kLongestBeatPauseMs + node_.delays.allowance_ms();
 }
 
 void PeerSurvey::look() {

@@ -58,7 +58,7 @@ void find_stranded_replicas(const control::Image& image, NodeId self, HealthProb
 }
 
 std::string why_fenced(ClusterService& cluster) {
-  if (!cluster.may_lead(cluster.node.clock.monotonic_ns()))
+  if (!cluster.has_controller(cluster.node.clock.monotonic_ns()))
     return "fenced: no controller confirms that this broker may lead";
   auto answer = std::make_shared<std::promise<control::ImagePtr>>();
   auto image = answer->get_future();

@@ -63,7 +63,8 @@ MajorityVerdict judge_majority(const std::vector<quorum::Voter>& voters,
   }
   if (causes.empty()) {
     return {false,
-            "there is no active controller, although all voters answer; look for full or slow disks in their "
+            "there is no active controller, although all voters answer; look for delays and for full or slow "
+            "disks in their "
             "logs, and check the network between them"};
   }
   return {false,

@@ -58,7 +58,9 @@ QuorumNode::QuorumNode(const net::Peers& controllers, QuorumNodeOptions options,
       timer_(context_),
       handover_timer_(context_) {}
 
-quorum::Moment QuorumNode::now() const { return {clock_.monotonic_ns() / 1'000'000, clock_.wall_ms()}; }
+quorum::Moment QuorumNode::now() const {
+  return {clock_.monotonic_ns() / 1'000'000, clock_.wall_ms(), delays_.allowance_ms()};
+}
 
 Status QuorumNode::open() {
   quorum::RaftOptions raft = options_.raft;
@@ -258,9 +260,11 @@ void QuorumNode::probe_broker(const control::BrokerImage& broker) {
   ask_for_answer(broker.id, address, options_.to_brokers);
 }
 
-// The greeting is answer enough, and needs no login.
+// The greeting is answer enough, and needs no login. A second handshake would only make a busy broker busier.
 void QuorumNode::ask_for_answer(NodeId id, const Endpoint& address, client::Security security) {
   static const wire::ApiVersionsRequest kAnyRequest{"tributary", TRIBUTARY_VERSION, {}};
+  const auto [asked_at, is_first] = asked_brokers_.insert(join_address(address.host, address.port));
+  if (!is_first) return;
   security.sasl.reset();
   const auto channel = net::Peers{context_, std::move(security)}.channel("controller");
   channel->on_greeting([this, id, &asked = *channel](const auto&) {
@@ -269,13 +273,15 @@ void QuorumNode::ask_for_answer(NodeId id, const Endpoint& address, client::Secu
     controller_->note_answer(id);
     run();
   });
-  channel->call<wire::ApiVersionsResponse>(address, kAnyRequest, kAnswerLimitMs, [](const auto*) {});
+  channel->call<wire::ApiVersionsResponse>(address, kAnyRequest, kAnswerLimitMs,
+                                           [this, asked_at](const auto*) { asked_brokers_.erase(asked_at); });
 }
 
 void QuorumNode::hand_over(std::function<void()> done) {
   handed_over_ = std::move(done);
   if (ended_ || is_single_node() || raft_->leader().leader != options_.raft.self.id) return end_handover();
-  handover_timer_.after(kHandoverLimit, [this] { end_handover(); });
+  handover_timer_.after(kHandoverLimit + std::chrono::milliseconds(delays_.allowance_ms()),
+                        [this] { end_handover(); });
   if (!end_if_failed(raft_->resign(now()))) run();
 }
 
@@ -329,6 +335,9 @@ void QuorumNode::take(const RaftNode::OutgoingRequest& sent, const Response* res
   look_for_lockout(response);
   Status taken;
   if (response != nullptr) {
+    const auto* fetch = std::get_if<wire::FetchRequest>(&sent.request);
+    delays_.note_answer(channel.round_trip() -
+                        std::chrono::milliseconds(fetch != nullptr ? fetch->max_wait_ms : 0));
     taken = raft_->on_response(sent.id, *response, now());
   } else {
     events_.on_connection_fault(channel.fault());

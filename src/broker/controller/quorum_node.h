@@ -101,6 +101,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   const net::Peers controllers_;
   boost::asio::io_context& context_ = controllers_.context;
   const QuorumNodeOptions options_;
+  net::Delays& delays_ = net::delays_of(context_);
   const Clock& clock_;
   control::MetadataFollower follower_;
   std::unique_ptr<quorum::RaftNode> raft_;
@@ -112,6 +113,7 @@ class QuorumNode final : public MetadataSource, private quorum::Listener {
   ControllerRegistration registration_;
   // By address. Fetches have their own, because they wait for news.
   std::map<std::pair<std::string, bool>, std::shared_ptr<net::PeerChannel>> channels_;
+  std::set<std::string> asked_brokers_;  // addresses from which ask_for_answer() awaits one
   net::Timer timer_;
   quorum::LeaderAndEpoch leader_;   // as the quorum told it
   LeaderEpoch active_epoch_{-1};    // in which the controller became active

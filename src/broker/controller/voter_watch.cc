@@ -78,7 +78,8 @@ void VoterWatch::look(const quorum::RaftNode& raft, int64_t now_ms) {
       status.slow_sync_ms == 0
           ? ""
           : fmt::format("the disk of the metadata log in {} is slow: a sync took {} ms. Elections and "
-                        "changes of metadata take longer; check the disk, or set metadata.log.dir to "
+                        "changes of metadata take longer; check the disk and the CPU limits, or set "
+                        "metadata.log.dir to "
                         "a disk of its own",
                         self_.store.log_dir, status.slow_sync_ms));
   if (!status.hears_leader) return look_for_leader(raft, status, now_ms);

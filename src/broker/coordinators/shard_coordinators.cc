@@ -14,14 +14,39 @@ ShardCoordinators* coordinators_of(Shard& shard, std::string_view topic) {
   return nullptr;
 }
 
-std::optional<ShardCoordinators::Place> ShardCoordinators::place_of(std::string_view key) {
-  const bool may_lead = view_.partitions().cluster.may_lead(shard_.now_ns());
+std::optional<ShardCoordinators::Place> ShardCoordinators::place_of(std::string_view key, int64_t asked_ns) {
+  const bool may_lead = view_.partitions().cluster.may_lead(asked_ns);
   if (!topic() || !may_lead || shard_.roles().is_replaced()) return std::nullopt;
   const int32_t partition = partition_of_key(key, static_cast<int32_t>(topic_->partitions.size()));
   return Place{shard_.node().shard_of(topic_->id, partition), partition};
 }
 
+bool ShardCoordinators::is_undecided(int64_t asked_ns, int64_t now_ns) const {
+  const ClusterService& cluster = view_.partitions().cluster;
+  return !cluster.may_lead(asked_ns) && cluster.has_controller(now_ns);
+}
+
+void ShardCoordinators::await_lease(int64_t asked_ns, net::Work then) {
+  TRIBUTARY_ASSERT(awaiting_lease_.empty() || awaiting_lease_.back().first <= asked_ns);
+  awaiting_lease_.emplace_back(asked_ns, std::move(then));
+  if (!next_look_.armed()) look_at_lease();
+}
+
+void ShardCoordinators::look_at_lease() {
+  constexpr std::chrono::milliseconds kLookEvery{20};
+  next_look_ = shard_.timers().after(kLookEvery, [this] {
+    while (!awaiting_lease_.empty() && !is_undecided(awaiting_lease_.front().first, shard_.now_ns())) {
+      net::Work then = std::move(awaiting_lease_.front().second);
+      awaiting_lease_.pop_front();
+      then();
+    }
+    awaiting_lease_.empty() ? next_look_.cancel() : look_at_lease();
+  });
+}
+
 void ShardCoordinators::release() {
+  next_look_.cancel();
+  awaiting_lease_.clear();
   for_each_host([](CoordinatorHost& host) {
     host.detach();
     host.feed().drop_work();

@@ -36,8 +36,14 @@ class ShardCoordinators : public ShardPart {
     size_t shard;
     int32_t partition;
   };
-  // Returns null if this broker must not coordinate anything at the moment.
-  std::optional<Place> place_of(std::string_view key);
+  // Returns null if this broker must not coordinate anything that was asked at that time.
+  std::optional<Place> place_of(std::string_view key, int64_t asked_ns);
+  // True if the lease has ended only because of delays. A refusal would make the client connect anew, so its
+  // request waits for the answer to the next heartbeat.
+  bool must_await_lease(int64_t now_ns) const {
+    return !awaiting_lease_.empty() || is_undecided(now_ns, now_ns);
+  }
+  void await_lease(int64_t asked_ns, net::Work then);
   CoordinatorHost* host_of(int32_t partition) {
     const auto at = static_cast<size_t>(partition);
     return partition >= 0 && at < hosts_.size() ? hosts_[at].get() : nullptr;
@@ -48,6 +54,8 @@ class ShardCoordinators : public ShardPart {
 
  private:
   virtual std::shared_ptr<CoordinatorHost> make_host(replica::Partition& partition) = 0;
+  bool is_undecided(int64_t asked_ns, int64_t now_ns) const;
+  void look_at_lease();
 
   SharedView& view_;
   LoadProbe loads_;
@@ -55,6 +63,8 @@ class ShardCoordinators : public ShardPart {
   bool held_ = false;
   control::ImagePtr seen_;  // the image with topic_
   control::TopicPtr topic_;
+  std::deque<std::pair<int64_t, net::Work>> awaiting_lease_;  // by the time at which they were asked
+  net::TimerQueue::Handle next_look_;
 };
 
 // Returns null unless the topic is that of a coordinator.
@@ -74,7 +84,16 @@ class ShardHosts : public ShardCoordinators {
   // error. If that is this shard, nothing is posted or copied.
   template <typename Ask>
   void at(std::string_view key, Ask ask) {
-    const auto place = place_of(key);
+    const int64_t now_ns = shard_.now_ns();
+    if (!must_await_lease(now_ns)) return ask_at(place_of(key, now_ns), std::move(ask));
+    await_lease(now_ns, [this, own = std::string(key), now_ns, ask = std::move(ask)]() mutable {
+      ask_at(place_of(own, now_ns), std::move(ask));
+    });
+  }
+
+ private:
+  template <typename Ask>
+  void ask_at(const std::optional<Place>& place, Ask ask) {
     if (!place) return ask(shard_, nullptr, wire::ErrorCode::kNotCoordinator);
     shard_.submit(place->shard, [name = view().kind().topic, index = place->partition,
                                  ask = std::move(ask)](Shard& there) mutable {

@@ -93,8 +93,22 @@ bool NodeChecks::have_credentials_changed() {
   return std::exchange(tls_changes_, tls) != tls || was_reloaded || has_other_rules;
 }
 
+void NodeChecks::say_delays() {
+  constexpr int64_t kNotableMs = 200;
+  const int64_t worst_ms = node_.delays.worst().count();
+  if (node_.is_single_node || (has_said_delays_ ? worst_ms > 0 : worst_ms < kNotableMs)) return;
+  has_said_delays_ = worst_ms > 0;
+  if (!has_said_delays_) return spdlog::info("the delays have ended, and timeouts are as usual again");
+  spdlog::warn(
+      "this node has seen delays of {} ms, so it waits up to {} ms longer for other nodes. If that lasts, "
+      "look "
+      "at the CPU limits and the load of this machine and of the active controller's",
+      worst_ms, node_.delays.allowance_ms());
+}
+
 // A peer that does not answer is mostly down, and says so itself when it is back.
 void NodeChecks::tick() {
+  say_delays();
   const bool has_changed = have_credentials_changed(), has_fault = start_check_->has_fault();
   start_check_->read_files(has_changed ? std::chrono::milliseconds(0)
                            : has_fault ? kLoadAgeAfterFault

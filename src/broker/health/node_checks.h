@@ -43,6 +43,7 @@ class NodeChecks {
   };
 
   void tick();
+  void say_delays();
   bool have_credentials_changed();
   void each_probes(const std::function<void(PeerProbes&)>& work);
   void begin_round(Done done);
@@ -56,6 +57,7 @@ class NodeChecks {
   std::shared_ptr<PeerProbes> probes_;
   std::optional<StartCheck> start_check_;
   uint64_t ticks_ = 0;
+  bool has_said_delays_ = false;
   std::list<std::shared_ptr<Round>> rounds_;
   mutable Mutex mutex_;
   std::map<NodeId, std::vector<UserLogin>> controller_logins_

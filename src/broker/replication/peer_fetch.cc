@@ -23,6 +23,7 @@ using Kind = FetchAction::Kind;
 namespace {
 
 constexpr int64_t kFaultEveryMs = 10'000;
+constexpr int64_t kLongestReconnectMs = 500;
 constexpr size_t kMostAnswerBytes = 512 << 20;
 constexpr int64_t kLogStart = -2, kLogEnd = -1;
 constexpr int16_t kLastFetchByName = 12;
@@ -46,7 +47,9 @@ PeerFetch::PeerFetch(Shard& shard, PeerFetchOptions options, FetchProbe& probe)
       socket_(std::make_shared<net::PeerSocket>(
           shard,
           client::ChannelOptions{options_.client_id, options_.security.value_or(shard.node().to_brokers),
-                                 kMostAnswerBytes, options_.asks_versions})),
+                                 kMostAnswerBytes, options_.asks_versions},
+          options_.security ? net::PeerSocket::Peer::kOfOtherCluster
+                            : net::PeerSocket::Peer::kOfThisCluster)),
       answered_ms_(now_ms()) {}
 
 // The event loop may still hold an event of the connection, so the socket is destroyed later.
@@ -105,9 +108,11 @@ void PeerFetch::pump() {
 }
 
 // Ends a waiting fetch, so that the next one includes new partitions. Writes to a partition that has just
-// moved wait for its followers, and the leader may hold back a fetch for half a second.
+// moved wait for its followers, and the leader may hold back a fetch for half a second. On a busy machine a
+// new connection takes longer than that.
 bool PeerFetch::give_up() {
   if (!options_.gives_up || socket_->is_receiving() || fetcher_.give_up_time() == INT64_MAX) return false;
+  if (shard_.node().delays.allowance_ms() > kLongestReconnectMs) return false;
   if (const int64_t wait = fetcher_.give_up_time() - now_ms(); wait > 0) {
     wake_ = shard_.timers().after(std::chrono::milliseconds(wait), [this] { pump(); });
     return false;

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kClosing{1};     // of all connections of a process that has ended
 constexpr std::chrono::milliseconds kElection{300};  // of new leaders, if the controllers notice the end
-constexpr int kRoleLines = 10;                       // a second
+constexpr int kChangeLines = 30;                     // a second
 
 std::vector<int32_t> raw_ids(const std::vector<NodeId>& ids) {
   std::vector<int32_t> numbers;
@@ -50,7 +50,7 @@ void ShardReplicas::start() {
 
 void ShardReplicas::stop() {
   isr_check_.cancel();
-  role_summary_.cancel();
+  summary_.cancel();
   next_look_.cancel();
   end_of_wait_.cancel();
   asking_for_leaders_.clear();
@@ -107,17 +107,22 @@ void ShardReplicas::set_role(replica::Partition& partition, const ReplicaRole& r
   }
 }
 
-// A start or a failover changes thousands of roles at once. So the log lists only the first ones of each
-// second, and counts the others.
-void ShardReplicas::say_role(const replica::Partition& partition) {
-  if (roles_said_++ == 0) {
-    role_summary_ = shard_.timers().after(std::chrono::seconds(1), [this] {
-      const int more = std::exchange(roles_said_, 0) - kRoleLines;
-      if (more > 0) spdlog::info("{} more partitions changed role (listed at log level debug)", more);
+// A start or a failover changes thousands of roles and ISRs at once. So the log lists only the first changes
+// of each second, and counts the others.
+spdlog::level::level_enum ShardReplicas::level_of_change() {
+  if (changes_said_++ == 0) {
+    summary_ = shard_.timers().after(std::chrono::seconds(1), [this] {
+      const int more = std::exchange(changes_said_, 0) - kChangeLines;
+      if (more > 0) spdlog::info("{} more partitions changed role or ISR (listed at log level debug)", more);
     });
   }
-  spdlog::log(roles_said_ > kRoleLines ? spdlog::level::debug : spdlog::level::info, "{}-{}: {}",
-              partition.name().topic, partition.name().partition, describe_role(partition));
+  return changes_said_ > kChangeLines ? spdlog::level::debug : spdlog::level::info;
+}
+
+void ShardReplicas::say_role(const replica::Partition& partition) {
+  if (const auto level = level_of_change(); spdlog::should_log(level))
+    spdlog::log(level, "{}-{}: {}", partition.name().topic, partition.name().partition,
+                describe_role(partition));
 }
 
 // The shards of a thread share their fetches: more of them would carry the same records in smaller pieces.
@@ -172,11 +177,11 @@ void ShardReplicas::propose_isr(replica::Partition& partition, const replica::Is
   std::vector<int32_t> wanted;
   wanted.reserve(proposal.isr.size());
   for (const auto& member : proposal.isr) wanted.push_back(raw(member.id));
-  spdlog::info("{}-{}: {} ISR from {} to {}{}, high watermark {}, log end {}", partition.name().topic,
-               partition.name().partition, grows ? "expanding" : "shrinking",
-               fmt::join(raw_ids(partition.state().isr), ","), fmt::join(wanted, ","),
-               proposal.hands_over ? " unless the others take over" : "", partition.high_watermark(),
-               partition.log().end_offset());
+  spdlog::log(level_of_change(), "{}-{}: {} ISR from {} to {}{}, high watermark {}, log end {}",
+              partition.name().topic, partition.name().partition, grows ? "expanding" : "shrinking",
+              fmt::join(raw_ids(partition.state().isr), ","), fmt::join(wanted, ","),
+              proposal.hands_over ? " unless the others take over" : "", partition.high_watermark(),
+              partition.log().end_offset());
 }
 
 // Coordinators end their own waits.
@@ -195,7 +200,7 @@ bool ShardReplicas::is_replaced() const {
 }
 
 bool ShardReplicas::is_cut_off() const {
-  return !standing_.silent.empty() && !is_replaced() && !cluster().may_lead(shard_.now_ns());
+  return !standing_.silent.empty() && !is_replaced() && !cluster().has_controller(shard_.now_ns());
 }
 
 bool ShardReplicas::may_be_replaced(const replica::Partition& partition) const {
@@ -330,12 +335,16 @@ void ShardReplicas::check_invariants() const {
   TRIBUTARY_ASSERT(asking_for_leaders_.empty() || next_look_.armed(), "a client would wait for ever");
 }
 
-// A follower that exceeds the allowed lag is noticed at most half of that time later.
+// A follower that exceeds the allowed lag is noticed at most half of that time later. If this broker was
+// stalled itself, the followers first get time to fetch.
 void ShardReplicas::check_isrs() {
   check_invariants();
   shard_.for_each_partition([](replica::Partition& partition) { partition.check_isr(); });
-  isr_check_ = shard_.timers().after(std::chrono::milliseconds(std::max<int64_t>(max_lag_ms_ / 2, 1)),
-                                     [this] { check_isrs(); });
+  isr_check_ =
+      shard_.timers().after(std::chrono::milliseconds(std::max<int64_t>(max_lag_ms_ / 2, 1)), [this] {
+        const std::chrono::milliseconds allowance(shard_.node().delays.allowance_ms());
+        isr_check_ = shard_.timers().after(allowance, [this] { check_isrs(); });
+      });
 }
 
 }  // namespace tributary::broker

@@ -3,6 +3,7 @@
 #pragma once
 #include <poll.h>
 
+#include <spdlog/common.h>
 #include <functional>
 #include <map>
 #include <memory>
@@ -102,6 +103,7 @@ class ShardReplicas final : public ReplicaRoles {
   void leave(replica::Partition& partition);
   const TopicThrottles* throttles(const replica::Partition& partition) const;
   net::IoThrottle* follower_throttle(const replica::Partition& partition) const;  // null: it has none
+  spdlog::level::level_enum level_of_change();
   void say_role(const replica::Partition& partition);
   void check_isrs();
   void check_invariants() const;
@@ -129,8 +131,8 @@ class ShardReplicas final : public ReplicaRoles {
   std::vector<pollfd> sockets_;
   std::vector<std::function<void()>> asking_for_leaders_, awaiting_leaders_;
   net::TimerQueue::Handle next_look_, end_of_wait_;
-  int roles_said_ = 0;  // in this second
-  net::TimerQueue::Handle role_summary_;
+  int changes_said_ = 0;  // in this second
+  net::TimerQueue::Handle summary_;
 };
 
 }  // namespace tributary::broker

@@ -61,7 +61,7 @@ net::BoundListener NodeSecurity::protect(const config::Listener& listener, bool 
   net::BoundListener bound = listeners_.at(listener.name);
   bound.for_controllers = for_controllers;
   if (bound.protocol != config::SecurityProtocol::kPlaintext)
-    bound.workers = std::make_shared<net::WorkerPool>(for_controllers ? 1 : 1 + node_.shards.size() / 2);
+    bound.workers = std::make_shared<net::LoginWorkers>(for_controllers ? 0 : 1 + node_.shards.size() / 2);
   return bound;
 }
 

@@ -12,6 +12,7 @@
 #include "shard/job_pool.h"
 #include "tributary/base/uuid.h"
 #include "tributary/config/values.h"
+#include "tributary/net/delays.h"
 #include "tributary/net/net_context.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/net/shard_threads.h"
@@ -79,6 +80,7 @@ struct Node {
   std::unique_ptr<net::ShardThreads> shard_threads;
   // The control thread, which runs the controller and may block on its disk.
   net::EventLoop control{1};
+  net::Delays& delays = net::delays_of(control);
   const std::unique_ptr<AccessControl> access_control;
   net::RateLimit storage_log;
   HealthProblems problems;

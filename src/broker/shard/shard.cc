@@ -41,6 +41,7 @@ void Shard::stop() {
 
 void Shard::release() {
   sync_check_.cancel();
+  forget_newest_.cancel();
   for_each_part([](ShardPart& part) { part.release(); });
   release_connections();
   ready_.clear();
@@ -202,6 +203,8 @@ std::unique_ptr<replica::Partition> Shard::remove_partition(const Uuid& topic, i
   auto partition = std::move(slot.partitions[static_cast<size_t>(index)]);
   to_write_.remove(partition.get());
   awaiting_sync_.erase(partition.get());
+  std::erase(keeping_newest_, partition.get());
+  partition->log().keep_newest(false);
   TRIBUTARY_ASSERT(slot.open > 0 && partition_count_ > 0);
   --partition_count_;
   if (--slot.open == 0) {
@@ -301,9 +304,23 @@ void Shard::after_move() {
   for_each_part([](ShardPart& part) { part.after_move(); });
 }
 
+// Fetches that wait for a partition then get its next records without reading them back from the file.
+void Shard::keep_newest(replica::Partition& partition) {
+  constexpr size_t kMostLogs = 256;
+  if (keeping_newest_.size() == kMostLogs) return;
+  partition.log().keep_newest(true);
+  keeping_newest_.push_back(&partition);
+  if (forget_newest_.armed()) return;
+  forget_newest_ = timers().after(std::chrono::seconds(1), [this] {
+    forget_newest_.cancel();
+    for (replica::Partition* one : std::exchange(keeping_newest_, {})) one->log().keep_newest(false);
+  });
+}
+
 void Shard::write_partitions() {
   to_write_.take([this](replica::Partition* partition) {
     partition->write_scheduled = false;
+    if (partition->is_watched() && !partition->log().keeps_newest()) keep_newest(*partition);
     if (Status written = partition->flush(); !written) {
       if (node_.storage_log.allow(now_ns())) {
         spdlog::error("cannot append to {}-{}: {}", partition->name().topic, partition->name().partition,

@@ -207,7 +207,9 @@ class Shard final : public net::IoThread {
   void run_scheduled() override;
   void before_move() override;
   void after_move() override;
+  void note_delay(std::chrono::nanoseconds delay) override { node_.delays.note(delay); }
   void write_partitions();
+  void keep_newest(replica::Partition& partition);
   void write_back_if_due(replica::Partition& partition);
   void check_syncs_soon();
   void check_syncs();
@@ -234,6 +236,8 @@ class Shard final : public net::IoThread {
     }
   };
   std::unordered_set<replica::Partition*, PartitionHash> awaiting_sync_;
+  std::vector<replica::Partition*> keeping_newest_;
+  net::TimerQueue::Handle forget_newest_;
   net::TurnList<replica::Partition*> to_write_;
   net::TurnList<std::function<void()>> ready_;
 };

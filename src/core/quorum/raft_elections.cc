@@ -57,16 +57,17 @@ int64_t RaftNodeImpl::jitter(int64_t up_to) const {
 
 int64_t RaftNodeImpl::random_election_timeout() const {
   return doubled(times().election_timeout_ms, late_votes_, kMostDoublings) +
-         jitter(times().election_timeout_ms) + pace_.allowance(kSyncsOfElection);
+         jitter(times().election_timeout_ms) + allowance(kSyncsOfElection);
 }
 
 // A follower has heard from its leader. The leader relies on what earlier fetches have told it, so the
 // deadline never moves closer.
 void RaftNodeImpl::wait_for_leader(Moment now) {
-  const int64_t allowance = pace_.allowance(kSyncsOfAnswer);
-  const int64_t timeout = times().fetch_timeout_ms + jitter(times().fetch_timeout_ms / 8) + allowance;
+  const int64_t added = allowance(kSyncsOfAnswer);
+  const int64_t timeout = times().fetch_timeout_ms + jitter(times().fetch_timeout_ms / 8) + added;
   deadline_ = std::max(deadline_, now.monotonic_ms + timeout);
-  store_be(fetch_allowance_.data(), static_cast<int32_t>(allowance));
+  has_waited_again_ = false;
+  store_be(fetch_allowance_.data(), static_cast<int32_t>(added));
 }
 
 // ---- changes of role
@@ -218,8 +219,8 @@ int64_t RaftNodeImpl::election_pause() const {
 // The vote that decides may be that of the old leader, which hangs. A new election is quicker than to wait
 // for it.
 void RaftNodeImpl::note_refusal(Moment now) {
-  deadline_ = std::min(
-      deadline_, now.monotonic_ms + kPausesAfterRefusal * election_pause() + pace_.allowance(kSyncsOfAnswer));
+  deadline_ = std::min(deadline_,
+                       now.monotonic_ms + kPausesAfterRefusal * election_pause() + allowance(kSyncsOfAnswer));
 }
 
 // The random pause keeps two candidates apart.
@@ -303,7 +304,10 @@ Status RaftNodeImpl::serve(const wire::VoteRequest& request, const Answer& answe
     enter(Role::kUnattached, now.monotonic_ms + random_election_timeout());
   }
   // The candidate needs time to store its own vote. A rival would split the votes meanwhile.
-  if (granted && ask->pre_vote) yields_until_ = now.monotonic_ms + pace_.allowance(kSyncsOfAnswer);
+  if (granted && ask->pre_vote) yields_until_ = now.monotonic_ms + allowance(kSyncsOfAnswer);
+  // Delays that are longer than the random pauses would let two rivals split the votes again and again.
+  if (granted && role_ == Role::kProspective && now.allowance_ms > 0 && ask->replica_id < raw(self_.id))
+    lose_election(now);
   const KnownLeader known = known_leader();
   auto response = epoch_response<wire::VoteResponse>(ErrorCode::kNone, known);
   response.topics[0].partitions[0].vote_granted = granted && proof_.knows_its_past();

@@ -28,7 +28,7 @@ Status RaftNodeImpl::lead(Moment now) {
   enter(Role::kLeader, INT64_MAX);
   proof_.caught_up();
   // The voters store the new epoch before they fetch. That takes as long as the election did.
-  const int64_t first_fetch_ms = now.monotonic_ms + pace_.allowance(kSyncsOfElection) +
+  const int64_t first_fetch_ms = now.monotonic_ms + allowance(kSyncsOfElection) +
                                  std::min(late_votes_, kMostDoublings) * times().request_timeout_ms;
   lost_elections_ = late_votes_ = 0;
   leading_.emplace(Leading{end_offset(), ReplicaProgress(self_, first_fetch_ms), {}, {}});
@@ -60,10 +60,13 @@ void RaftNodeImpl::end_leading() {
   if (ended.change) ended.change->reply(ErrorCode::kNotLeaderOrFollower, "the leader has changed");
 }
 
+int64_t RaftNodeImpl::contact_timeout() const {
+  return times().fetch_timeout_ms + times().fetch_timeout_ms / 2 + delay_allowance_ms_;
+}
+
 Status RaftNodeImpl::check_leadership(Moment now) {
-  const int64_t timeout = times().fetch_timeout_ms + times().fetch_timeout_ms / 2;
   const bool alone =
-      now.monotonic_ms - leading_->progress.majority_contact(voters(), now.monotonic_ms) > timeout;
+      now.monotonic_ms - leading_->progress.majority_contact(voters(), now.monotonic_ms) > contact_timeout();
   const bool removed = !is_voter() && !leading_->change && high_watermark() >= history_.changed_at();
   if (!other_voters().empty() && (alone || removed || disk_full_)) {
     if (!removed) fault_ = alone ? "gave up the leadership: no majority of the voters fetches" : fault_;
@@ -91,7 +94,7 @@ int64_t RaftNodeImpl::leader_wake_time() const {
   for (const ParkedFetch& fetch : leading_->parked) first = std::min(first, fetch.deadline);
   if (is_only_voter()) return first;
   const int64_t contact = leading_->progress.majority_contact(voters(), INT64_MAX);
-  return std::min(first, contact + times().fetch_timeout_ms + times().fetch_timeout_ms / 2 + 1);
+  return std::min(first, contact + contact_timeout() + 1);
 }
 
 // ---- the log

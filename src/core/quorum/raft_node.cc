@@ -127,8 +127,13 @@ Status RaftNodeImpl::end_change_of_log() {
 
 // ---- timers
 
-Status RaftNodeImpl::tick(Moment now) {
+void RaftNodeImpl::take_time(Moment now) {
   now_ms_ = now.monotonic_ms;
+  delay_allowance_ms_ = now.allowance_ms;
+}
+
+Status RaftNodeImpl::tick(Moment now) {
+  take_time(now);
   if (dead_) return tl::unexpected<Error>(*dead_);
   if (leading_) return finish_call(check_leadership(now));
   return now.monotonic_ms < deadline_ ? Status{} : finish_call(on_deadline(now));
@@ -138,6 +143,11 @@ Status RaftNodeImpl::on_deadline(Moment now) {
   const bool stands = role_ == Role::kProspective || role_ == Role::kCandidate;
   if (!stands && now.monotonic_ms < yields_until_) {
     deadline_ = yields_until_;
+    return {};
+  }
+  // If this node was stalled itself, the leader's answer may be waiting to be read.
+  if (fetched_from_leader_ && now.allowance_ms > 0 && !std::exchange(has_waited_again_, true)) {
+    deadline_ = now.monotonic_ms + std::min(now.allowance_ms, times().fetch_timeout_ms);
     return {};
   }
   deadline_ = now.monotonic_ms + random_election_timeout();  // even if the code below fails
@@ -166,7 +176,7 @@ bool RaftNodeImpl::fetches() const {
 }
 
 int64_t RaftNodeImpl::request_timeout() const {
-  return doubled(times().request_timeout_ms, late_votes_, kMostDoublings) + pace_.allowance(kSyncsOfAnswer);
+  return doubled(times().request_timeout_ms, late_votes_, kMostDoublings) + allowance(kSyncsOfAnswer);
 }
 
 std::optional<RaftNode::OutgoingRequest> RaftNodeImpl::next(Moment now) {
@@ -448,7 +458,7 @@ Status RaftNodeImpl::try_again(std::string why, Moment now) {
 // ---- requests, snapshots, facts
 
 Status RaftNodeImpl::on_request(const Request& request, Answer answer, Moment now) {
-  now_ms_ = now.monotonic_ms;
+  take_time(now);
   if (dead_) return tl::unexpected<Error>(*dead_);
   return finish_call(std::visit([&](const auto& one) { return serve(one, answer, now); }, request));
 }

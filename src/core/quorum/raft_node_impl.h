@@ -121,6 +121,9 @@ class RaftNodeImpl final : public RaftNode {
   Status record_proof();
   void check_invariants() const;
   int64_t request_timeout() const;
+  void take_time(Moment now);
+  // What a timeout adds for a slow disk, if it has to cover so many syncs, or for a busy machine.
+  int64_t allowance(int syncs) const { return std::max(pace_.allowance(syncs), delay_allowance_ms_); }
   // Ends a public call: tells the listener who leads, and decides what an error means.
   Status finish_call(Status outcome);
   Status notify_listener();
@@ -226,6 +229,7 @@ class RaftNodeImpl final : public RaftNode {
   VoterKey fetcher(const VoterKey& key, const wire::UnknownTags& tags) const;
   void note_contact(const VoterKey& replica, const wire::UnknownTags& tags, Moment now);
   int64_t leader_wake_time() const;
+  int64_t contact_timeout() const;
 
   // ---- raft_voter_changes.cc
   std::pair<wire::ErrorCode, std::string_view> check_change() const;
@@ -259,7 +263,8 @@ class RaftNodeImpl final : public RaftNode {
   std::optional<Leading> leading_;  // as long as the role is kLeader
   // True after a fetch in this role, or perhaps before a restart. Then this node grants no pre-vote.
   bool fetched_from_leader_ = false;
-  std::array<uint8_t, 4> fetch_allowance_{};  // what a slow disk has added to deadline_, as fetches tell it
+  bool has_waited_again_ = false;             // for the present answer of the leader
+  std::array<uint8_t, 4> fetch_allowance_{};  // what allowance() has added to deadline_, as fetches tell it
   LeaderAndEpoch logged_;                     // as of the last change of role in the log
 
   // How often requests to a voter failed. It decides which address is tried next, see route_to().
@@ -267,7 +272,8 @@ class RaftNodeImpl final : public RaftNode {
   std::map<VoterKey, TimestampMs> answered_;  // when each voter last answered a request of this node
   std::map<uint64_t, Sent> sent_;
   uint64_t last_id_ = 0;
-  int64_t now_ms_ = 0;     // of the last call that told the time
+  int64_t now_ms_ = 0;  // of the last call that told the time
+  int64_t delay_allowance_ms_ = 0;
   uint64_t fetch_id_ = 0;  // of the fetch whose response is awaited, else 0
   LeaderAndEpoch told_;    // to the listener
   bool has_met_namesake_ = false;

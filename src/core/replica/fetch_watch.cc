@@ -10,13 +10,15 @@ FetchWatch::~FetchWatch() {
   awake_.clear();
 }
 
-void FetchWatch::ask(FetchKey key, const FetchedPartition::Ask& ask) {
+FetchedPartition& FetchWatch::ask(FetchKey key, const FetchedPartition::Ask& ask) {
   const auto [at, is_new] = partitions_.try_emplace(std::move(key));
   FetchedPartition& one = at->second;
   one.key = &at->first;
+  if (is_new) one.number = partitions_.size() - 1;
   wanted_bytes_ += ask.max_bytes - one.ask.max_bytes;
   one.ask = ask;
   wake(one);
+  return one;
 }
 
 void FetchWatch::forget(const FetchKey& key) {

@@ -22,7 +22,9 @@ constexpr size_t kMaxPieces = 64;
 // The most bytes of a file that are sent at once, after a check that they are in the page cache.
 constexpr size_t kFileWindow = 256 * 1024;
 constexpr size_t kBytesPerTurn = kFileWindow;  // other connections wait while these are sent
-constexpr int64_t kStallNs = 10'000'000;       // sending from the page cache takes far less
+// A follower has to get what many producers bring in a turn.
+constexpr size_t kUrgentBytesPerTurn = 16 * kBytesPerTurn;
+constexpr int64_t kStallNs = 10'000'000;  // sending from the page cache takes far less
 constexpr std::chrono::seconds kTimeToReadLastResponses{60};
 
 // What the first four bytes look like when the peer does not speak Kafka at all.
@@ -62,6 +64,9 @@ Connection::Connection(IoThread& thread, Descriptor socket, const boost::asio::i
       last_active_ns_(thread.now_ns()),
       caller_{{}, host_of(peer.address())} {
   peer_ = join_address(std::string_view(host_).substr(1), peer.port());
+  is_of_crowd_ = listener.workers && !listener.for_controllers &&
+                 !thread.net_context().node_addresses.contains(peer.address()) &&
+                 listener.workers->is_of_crowd(last_active_ns_);
 }
 
 Connection::~Connection() { thread_.net_probe().connections.add(-1); }
@@ -75,8 +80,11 @@ void Connection::start() {
   wanted_ = EPOLLIN;
   if (const Status watched = thread_.loop().watch(socket_, wanted_, *this); !watched)
     return close_loudly(watched.error().message);
+  if (listener_.for_controllers) put_before_clients();
   if (listener_.protocol != config::SecurityProtocol::kPlaintext) begin_login();
 }
+
+void Connection::put_before_clients() { thread_.loop().make_urgent(*this); }
 
 void Connection::close(std::string_view why) {
   if (closed_) return;
@@ -85,6 +93,7 @@ void Connection::close(std::string_view why) {
   thread_.loop().forget(*this);
   transport_.reset();
   counted_as_anonymous.reset();
+  last_fetch.reset();
   login_deadline_.cancel();
   pause_.cancel();
   stop_waiting_for_stranger();
@@ -424,7 +433,7 @@ void Connection::flush() {
   const size_t before = unsent_bytes_;
   while (!closed_ && !reading_ahead_ && (wanted_ & EPOLLOUT) == 0 && !outbox_.empty()) {
     if (!send_once()) break;
-    if (before - unsent_bytes_ < kBytesPerTurn) continue;
+    if (before - unsent_bytes_ < (is_urgent() ? kUrgentBytesPerTurn : kBytesPerTurn)) continue;
     schedule_flush();  // continue after the other connections
     break;
   }

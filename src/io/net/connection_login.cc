@@ -35,18 +35,18 @@ void Connection::begin_login() {
 template <typename Compute, typename Then>
 void Connection::compute(Compute work, Then then) {
   stop_waiting_for_stranger();
-  post_at_low_priority(*listener_.workers, [self = shared_from_this(), work = std::move(work),
-                                            then = std::move(then)]() mutable {
-    auto result = self->closed_ ? std::nullopt : std::optional(work());
-    IoThread& thread = self->thread_;
-    thread.post([self = std::move(self), result = std::move(result), then = std::move(then)]() mutable {
-      if (self->closed_) return;
-      self->last_active_ns_ = self->thread_.now_ns();
-      self->thread_.touch(*self);
-      then(std::move(*result));
-      if (!self->closed_ && self->stage_ != Stage::kOpen) self->wait_for_stranger();
-    });
-  });
+  listener_.workers->post(
+      is_of_crowd_, [self = shared_from_this(), work = std::move(work), then = std::move(then)]() mutable {
+        auto result = self->closed_ ? std::nullopt : std::optional(work());
+        IoThread& thread = self->thread_;
+        thread.post([self = std::move(self), result = std::move(result), then = std::move(then)]() mutable {
+          if (self->closed_) return;
+          self->last_active_ns_ = self->thread_.now_ns();
+          self->thread_.touch(*self);
+          then(std::move(*result));
+          if (!self->closed_ && self->stage_ != Stage::kOpen) self->wait_for_stranger();
+        });
+      });
 }
 
 // ---- TLS

@@ -59,7 +59,7 @@ void LoopThread::run() {
     wait(latest);
     const TimerQueue::TimePoint now = TimerQueue::Clock::now();
     for (ShardLoop* loop : loops_) {
-      if (!loop->stopped_) loop->timers_.fire(now);
+      loop->fire_timers(now);
       loop->do_posted();
     }
     drop_stopped();
@@ -72,18 +72,47 @@ void LoopThread::run() {
 }
 
 void LoopThread::wait(TimerQueue::TimePoint latest) {
-  std::array<epoll_event, 128> events;
+  std::array<epoll_event, kLargestBatch> events;
   const TimerQueue::TimePoint now = TimerQueue::Clock::now();
   const std::chrono::nanoseconds busy = busy_time(now);
   busy_.store(busy, std::memory_order_relaxed);
+  adapt_batch(now - woke_);
   asleep_.store(true);
-  const int count =
-      ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), timeout_ms(now, latest));
+  const int count = ::epoll_wait(epoll_.get(), events.data(), batch_, timeout_ms(now, latest));
   asleep_.store(false);
-  busy_.store(busy - TimerQueue::Clock::now().time_since_epoch(), std::memory_order_relaxed);
+  woke_ = TimerQueue::Clock::now();
+  busy_.store(busy - woke_.time_since_epoch(), std::memory_order_relaxed);
   for (int i = 0; i < count; ++i) {
     const epoll_event& event = events[static_cast<size_t>(i)];
     if (event.data.ptr != nullptr) static_cast<ShardLoop::Watcher*>(event.data.ptr)->on_ready(event.events);
+  }
+  if (count == batch_) serve_urgent();
+}
+
+// Short turns keep timers and other nodes from waiting for an overload. The kernel hands out the ready
+// descriptors in turn, so all clients slow down alike, and their requests wait in their sockets.
+void LoopThread::adapt_batch(std::chrono::nanoseconds last_turn) {
+  constexpr std::chrono::milliseconds kLongTurn{4};
+  constexpr int kSmallestBatch = 2;
+  if (last_turn > kLongTurn) batch_ = std::max(batch_ / 2, kSmallestBatch);
+  if (last_turn < kLongTurn / 2) batch_ = std::min(batch_ + 1, kLargestBatch);
+}
+
+void LoopThread::serve_urgent() {
+  constexpr size_t kMostUrgent = 256;  // any client can pose as a follower in an open cluster
+  static_assert(POLLIN == EPOLLIN && POLLOUT == EPOLLOUT && POLLERR == EPOLLERR && POLLHUP == EPOLLHUP);
+  polled_.clear();
+  urgent_.clear();
+  for (ShardLoop* loop : loops_) {
+    for (ShardLoop::Watcher& watcher : loop->urgent_) {
+      if (urgent_.size() == kMostUrgent) break;
+      polled_.push_back({watcher.watched_, static_cast<int16_t>(watcher.events_), 0});
+      urgent_.push_back(&watcher);
+    }
+  }
+  if (polled_.empty() || ::poll(polled_.data(), polled_.size(), 0) <= 0) return;
+  for (size_t i = 0; i < polled_.size(); ++i) {
+    if (polled_[i].revents != 0) urgent_[i]->on_ready(static_cast<uint32_t>(polled_[i].revents));
   }
 }
 

@@ -3,6 +3,7 @@
 // Descriptors are registered once, level-triggered. Asio's reactor would arm a descriptor for every wait, and
 // poll again for work that a handler posts. These are two of the six system calls of a small request.
 #pragma once
+#include <poll.h>
 #include <atomic>
 #include <string>
 #include <thread>
@@ -52,6 +53,8 @@ class LoopThread {
  private:
   void run();
   void wait(TimerQueue::TimePoint latest);
+  void adapt_batch(std::chrono::nanoseconds last_turn);
+  void serve_urgent();
   int timeout_ms(TimerQueue::TimePoint now, TimerQueue::TimePoint latest) const;
   void end_turn();
   void drop_stopped();
@@ -66,6 +69,11 @@ class LoopThread {
   Loops loops_;
   Loops working_;  // in this round of the turn
   bool finished_ = false;
+  static constexpr int kLargestBatch = 128;
+  int batch_ = kLargestBatch;  // how many ready descriptors a turn takes
+  TimerQueue::TimePoint woke_;
+  std::vector<pollfd> polled_;
+  std::vector<ShardLoop::Watcher*> urgent_;  // in the same order
   Counter turns_;
   // During a turn, its beginning is subtracted, which makes this negative.
   std::atomic<std::chrono::nanoseconds> busy_{};

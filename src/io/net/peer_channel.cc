@@ -35,6 +35,7 @@ PeerChannel::PeerChannel(asio::io_context& context, client::ChannelOptions optio
     : resolver_(context),
       socket_(context),
       deadline_(context),
+      delays_(delays_of(context)),
       options_(std::move(options)),
       local_(std::move(local)) {}
 
@@ -65,15 +66,20 @@ void PeerChannel::begin() {
   busy_ = true;
   was_denied_ = false;
   const Call& call = calls_.front();
-  deadline_.expires_after(std::chrono::milliseconds(call.timeout_ms));
-  deadline_.async_wait([self = shared_from_this(), number = ++call_number_](const error_code& error) {
-    if (!error && self->busy_ && number == self->call_number_) self->fail_call("no response in time");
-  });
+  set_deadline();
   if (connected_to_ == call.to) return send();
   disconnect();
   if (!is_local()) return connect();
   const auto handshake = std::make_shared<client::Handshake>(options_.client_id, nullptr, "", false);
   greet_locally(handshake, handshake->begin());
+}
+
+// If this node was stalled itself, the response may be waiting to be read.
+void PeerChannel::set_deadline() {
+  deadline_.after(std::chrono::milliseconds(calls_.front().timeout_ms), [self = shared_from_this()] {
+    self->deadline_.after(std::chrono::milliseconds(self->delays_.allowance_ms()),
+                          [self] { self->fail_call("no response in time"); });
+  });
 }
 
 void PeerChannel::connect() {
@@ -132,8 +138,10 @@ void PeerChannel::send() {
   Next take = [this, version](ByteView answer) {
     auto in = open_answer(answer, version);
     if (!in) return fail_call("the response belongs to another request");
+    round_trip_ = Delays::Clock::now() - sent_;
     finish(&*in, version);
   };
+  sent_ = Delays::Clock::now();
   if (is_local()) return exchange_locally(std::move(frame), std::move(take));
   channel_->send(std::move(frame));
   advance(std::move(take));
@@ -147,6 +155,8 @@ void PeerChannel::advance(Next then) {
     was_denied_ = wait.error().code == Errc::kDenied;
     return fail_call(wait.error().message);
   }
+  // To give up a slow login would only make the peer compute it again.
+  if (!connected_to_) set_deadline();
   if (*wait == transport::Wait::kNothing) return then(channel->answer());
   socket_.async_wait(
       *wait == transport::Wait::kReadable ? asio::socket_base::wait_read : asio::socket_base::wait_write,

@@ -84,6 +84,11 @@ Status PeerSocket::try_connect(const addrinfo& address) {
   wanted_ = EPOLLIN | EPOLLOUT;
   TRIBUTARY_TRY(thread_.loop().watch(socket.get(), wanted_, *this));
   connecting_ = std::move(socket);
+  if (peer_ == Peer::kOfOtherCluster) return {};
+  thread_.loop().make_urgent(*this);
+  boost::asio::ip::tcp::endpoint broker;
+  std::memcpy(broker.data(), address.ai_addr, std::min<size_t>(address.ai_addrlen, broker.capacity()));
+  thread_.net_context().node_addresses.add(broker.address());
   return {};
 }
 

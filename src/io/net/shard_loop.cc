@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "loop_thread.h"
+#include "tributary/net/delays.h"
 
 namespace tributary::net {
 
@@ -35,6 +36,13 @@ void ShardLoop::do_posted() {
     work();
   }
   running_.clear();
+}
+
+void ShardLoop::fire_timers(TimerQueue::TimePoint now) {
+  const auto due = timers_.next();
+  if (stopped_ || !due || *due > now) return;
+  if (now - *due >= Delays::kLeast) owner_.note_delay(now - *due);
+  timers_.fire(now);
 }
 
 void ShardLoop::drop_handlers() {
@@ -69,6 +77,7 @@ Status ShardLoop::watch(int descriptor, uint32_t events, Watcher& watcher) {
   if (const int error = control(EPOLL_CTL_ADD, watcher))
     return fail(Errc::kIo, fmt::format("epoll: {}", std::strerror(error)));
   watchers_.push_back(watcher);
+  if (watcher.is_urgent_) urgent_.push_back(watcher);
   return {};
 }
 
@@ -81,6 +90,11 @@ void ShardLoop::forget(Watcher& watcher) {
   if (!watcher.in_loop_.is_linked()) return;
   control(EPOLL_CTL_DEL, watcher);
   watcher.in_loop_.unlink();
+  watcher.urgent_.unlink();
+}
+
+void ShardLoop::make_urgent(Watcher& watcher) {
+  if (!std::exchange(watcher.is_urgent_, true) && watcher.in_loop_.is_linked()) urgent_.push_back(watcher);
 }
 
 void ShardLoop::join(LoopThread& thread) {

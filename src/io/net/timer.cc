@@ -3,18 +3,25 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "tributary/net/delays.h"
+
 namespace tributary::net {
 
 struct Timer::State : std::enable_shared_from_this<State> {
-  explicit State(boost::asio::io_context& loop) : timer(loop) {}
+  explicit State(boost::asio::io_context& loop) : timer(loop), delays(delays_of(loop)) {}
 
   void after(std::chrono::nanoseconds delay, Work work) {
     timer.expires_after(delay);
     timer.async_wait([weak = weak_from_this(), own = ++setting,
                       work = std::move(work)](const boost::system::error_code&) mutable {
-      if (const auto state = weak.lock(); !state || state->setting != own) return;
+      if (const auto state = weak.lock(); !state || !state->is_due(own)) return;
       work();
     });
+  }
+
+  bool is_due(uint64_t own) {
+    if (setting == own) delays.note(Delays::Clock::now() - timer.expiry());
+    return setting == own;
   }
 
   void every(std::chrono::nanoseconds interval, std::function<void()> work) {
@@ -26,6 +33,7 @@ struct Timer::State : std::enable_shared_from_this<State> {
   }
 
   boost::asio::steady_timer timer;
+  Delays& delays;
   uint64_t setting = 0;  // counts how often it was set or cancelled
 };
 

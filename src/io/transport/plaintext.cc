@@ -17,7 +17,7 @@ class Plaintext final : public Transport {
   bool has_input() const override { return false; }
   bool can_send_files() const override { return true; }
 
-  // Most reads have one piece, for which recv() is cheaper than recvmsg().
+  // Most reads and writes have one piece, for which recv() and send() are cheaper.
   Result<std::optional<size_t>> receive(std::span<iovec> pieces) override {
     msghdr message = message_of(pieces);
     const ssize_t result = pieces.size() == 1
@@ -29,7 +29,9 @@ class Plaintext final : public Transport {
 
   Result<size_t> send(std::span<iovec> pieces, bool more) override {
     const msghdr message = message_of(pieces);
-    return size_of(::sendmsg(socket_.get(), &message, MSG_DONTWAIT | MSG_NOSIGNAL | (more ? MSG_MORE : 0)));
+    const int flags = MSG_DONTWAIT | MSG_NOSIGNAL | (more ? MSG_MORE : 0);
+    return size_of(pieces.size() == 1 ? ::send(socket_.get(), pieces[0].iov_base, pieces[0].iov_len, flags)
+                                      : ::sendmsg(socket_.get(), &message, flags));
   }
 
  private:

@@ -141,6 +141,24 @@ TEST_F(ShardLoopTest, DroppedWork_MayPostMore) {
   EXPECT_EQ(held.use_count(), 1);
 }
 
+TEST_F(ShardLoopTest, UrgentDescriptor_AmongMoreThanATurnTakes_IsServedInEachTurn) {
+  struct Busy : ShardLoop::Watcher {
+    void on_ready(uint32_t) override {}
+    Descriptor socket;
+  };
+  send_byte();
+  std::array<Busy, 400> clients;
+  for (Busy& client : clients) {
+    client.socket = Descriptor(::dup(near_.get()));
+    ASSERT_TRUE(loop_.watch(client.socket.get(), EPOLLIN, client));
+  }
+  loop_.make_urgent(*this);
+  ASSERT_TRUE(loop_.watch(near_.get(), EPOLLIN, *this));
+  loop_.post([this] { loop_.stop(); });
+  run();
+  EXPECT_THAT(seen_, ElementsAre("ready"));
+}
+
 TEST_F(ShardLoopTest, Timer_Alone_WakesTheLoop) {
   const auto due = loop_.timers().after(milliseconds(2), [this] {
     note("timer");

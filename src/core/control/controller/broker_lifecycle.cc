@@ -37,12 +37,13 @@ std::optional<BrokerLifecycle::OutgoingRequest> BrokerLifecycle::next(int64_t no
                          options_.shutdown_timeout_ms);
     state_ = BrokerLife::kGone;
   }
-  if (shuts_down && now_ms - answered_ms_ >= options_.shutdown_silence_ms) {
+  if (shuts_down && now_ms - answered_ms_ - allowance_ms_ >= options_.shutdown_silence_ms) {
     fault_ = "no controller answers, because most of them have stopped; stopping without a handover";
     state_ = BrokerLife::kGone;
   }
   if (state_ == BrokerLife::kGone || awaiting_ || now_ms < next_at_) return std::nullopt;
   awaiting_ = true;
+  asked_ms_ = now_ms;
   changed_ = false;
   if (epoch_ >= 0 && (!amends_ || shuts_down)) return heartbeat();
   if (!registering_since_) registering_since_ = now_ms;
@@ -80,6 +81,8 @@ wire::BrokerHeartbeatRequest BrokerLifecycle::heartbeat() {
   request.unknown_tags.add(wire::kOwnTag, as_bytes(told_bytes_));
   told_inodes_ = std::to_string(inodes_);
   request.unknown_tags.add(wire::kInodesTag, as_bytes(told_inodes_));
+  told_allowance_ = std::to_string(allowance_ms_);
+  if (allowance_ms_ > 0) request.unknown_tags.add(wire::kAllowanceTag, as_bytes(told_allowance_));
   told_log_ends_ = owes_log_ends_ ? log_ends_ : std::vector<uint8_t>();
   if (owes_log_ends_) request.unknown_tags.add(wire::kLogEndsTag, told_log_ends_);
   told_full_ = full_;
@@ -178,8 +181,9 @@ void BrokerLifecycle::take_heartbeat(const wire::BrokerHeartbeatResponse& respon
   const auto known = wire::find_own_tag(response.unknown_tags, wire::kLogEndsTag);
   owes_log_ends_ = known && log_ends_number_ > 0 && as_text(*known) != std::to_string(log_ends_number_);
   changed_ |= owes_log_ends_ && told_log_ends_.empty();
+  // A slow answer does not put the next heartbeat off.
   next_at_ =
-      now_ms + (state_ == BrokerLife::kShuttingDown ? kShutdownBeatMs : options_.heartbeat_interval_ms);
+      asked_ms_ + (state_ == BrokerLife::kShuttingDown ? kShutdownBeatMs : options_.heartbeat_interval_ms);
   if (changed_) next_at_ = now_ms;
   switch (state_) {
     case BrokerLife::kStarting:

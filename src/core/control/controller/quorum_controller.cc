@@ -389,6 +389,8 @@ void QuorumController::handle(const wire::BrokerRegistrationRequest& request, Ca
 
 void QuorumController::handle(const wire::BrokerHeartbeatRequest& request, Call call,
                               Reply<wire::BrokerHeartbeatResponse> reply) {
+  if (is_active() && !impl_->may_answer(call.now))
+    impl_->sessions.note_unanswered(*impl_->head, request, call.now.monotonic_ms);
   impl_->run(request, call, std::move(reply), [&](const OperationContext& context) {
     if (context.one_node) return answer_only_broker(context, request);
     auto planned =
@@ -612,6 +614,7 @@ void QuorumController::note_answer(NodeId id) {
 void QuorumController::tick(quorum::Moment now) {
   Impl& impl = *impl_;
   impl.sessions.note_slow_disk(impl.log.status().slow_sync_ms);
+  impl.sessions.set_allowance(now.allowance_ms);
   if (!is_active() || now.monotonic_ms < impl.retry_ms) return;
   if (impl.head->features().empty()) return impl.bootstrap(now);
   if (now.monotonic_ms >= impl.next_sweep_ms) {

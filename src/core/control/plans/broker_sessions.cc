@@ -121,10 +121,14 @@ int64_t BrokerSessions::timeout_of(const BrokerImage& broker, const Session& ses
 int64_t BrokerSessions::end_of(const BrokerImage& broker) const {
   const auto session = sessions_.find(broker.id);
   if (session == sessions_.end()) return 0;
-  // The broker's own disk may be as slow. Each fencing is a write, which would delay the next heartbeats.
+  return session->second.heard_ms + timeout_of(broker, session->second) + allowance_of(session->second);
+}
+
+// The broker's own disk may be as slow. Each fencing is a write, which would delay the next heartbeats.
+int64_t BrokerSessions::allowance_of(const Session& session) const {
   constexpr int64_t kSyncsOfHeartbeat = 4, kLongestAllowanceMs = 10'000;
-  const int64_t allowance_ms = std::min(kSyncsOfHeartbeat * slow_sync_ms_, kLongestAllowanceMs);
-  return session->second.heard_ms + timeout_of(broker, session->second) + allowance_ms;
+  return std::min(std::max({kSyncsOfHeartbeat * slow_sync_ms_, allowance_ms_, session.allowance_ms}),
+                  kLongestAllowanceMs);
 }
 
 // Extends all sessions, because this thread was delayed and has not read the heartbeats that came meanwhile.
@@ -310,7 +314,10 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
   session.is_busy = false;
   session.has_beaten = true;
   end_doubt(session);
-  session.suspect_ms = beats_often(*broker) ? now_ms + kSuspectAfterMs : INT64_MAX;
+  const auto allowance = wire::find_own_tag(request.unknown_tags, wire::kAllowanceTag);
+  session.allowance_ms = allowance ? parse_number<int64_t>(as_text(*allowance)).value_or(0) : 0;
+  session.suspect_ms =
+      beats_often(*broker) ? now_ms + kSuspectAfterMs + allowance_of(session) / 2 : INT64_MAX;
   quiet_until_ms_ = std::min({quiet_until_ms_, end_of(*broker), session.suspect_ms});
   session.applied = request.current_metadata_offset;
   if (const auto bytes = wire::find_own_tag(request.unknown_tags))
@@ -351,6 +358,14 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
     logs_.forget(broker->id);
   }
   return planned;
+}
+
+void BrokerSessions::note_unanswered(const Image& image, const BrokerHeartbeatRequest& request,
+                                     int64_t now_ms) {
+  const auto broker = image.find_broker(NodeId{request.broker_id});
+  const auto session = sessions_.find(NodeId{request.broker_id});
+  if (broker && broker->epoch == request.broker_epoch && session != sessions_.end())
+    session->second.heard_ms = now_ms;
 }
 
 // The response says which report this controller has, so that the broker knows when to send it again.

@@ -55,6 +55,10 @@ class BrokerSessions {
   bool has_just_beaten(NodeId broker, int64_t now_ms) const;
   // The controller's syncs take so long, and heartbeats wait for them. 0: its disk is not slow.
   void note_slow_disk(int64_t sync_ms) { slow_sync_ms_ = sync_ms; }
+  // The controller's own delays add so much to all sessions.
+  void set_allowance(int64_t allowance_ms) { allowance_ms_ = allowance_ms; }
+  // The controller cannot answer this heartbeat, which is not the broker's fault.
+  void note_unanswered(const Image& image, const wire::BrokerHeartbeatRequest& request, int64_t now_ms);
   // When find_lost() or take_suspects() may next return a broker.
   int64_t wake_time() const { return quiet_until_ms_; }
 
@@ -70,6 +74,7 @@ class BrokerSessions {
  private:
   struct Session {
     int64_t heard_ms = 0;
+    int64_t allowance_ms = 0;        // for the delays that the broker has seen
     int64_t suspect_ms = INT64_MAX;  // when the broker becomes a suspect
     bool is_busy = false;            // it has answered a request since then
     bool has_beaten = false;         // it has found this controller
@@ -84,6 +89,7 @@ class BrokerSessions {
   bool knows_its_roles(const BrokerImage& broker, const Session& session) const;
   int64_t timeout_of(const BrokerImage& broker, const Session& session) const;
   int64_t end_of(const BrokerImage& broker) const;
+  int64_t allowance_of(const Session& session) const;
   bool is_quiet(const Image& image, int64_t now_ms);
   void prolong(int64_t by_ms);
   void doubt_all(const Image& image, int64_t now_ms);
@@ -101,6 +107,7 @@ class BrokerSessions {
 
   SessionTimes times_;
   int64_t slow_sync_ms_ = 0;
+  int64_t allowance_ms_ = 0;
   std::map<NodeId, Session> sessions_;
   std::map<NodeId, DiskUse> disks_;
   ReplicaLogs logs_;

@@ -137,8 +137,13 @@ void hang(const Scene& at) {
 void slow_machines(const Scene& at) {
   const Nodes slow = at.dice.some(at.cluster.nodes, 1 + at.dice.below(at.cluster.nodes.size()));
   for (Node* node : slow) {
-    node->machine.turn_cost = at.dice.pick({kMillisecond, 5 * kMillisecond, 30 * kMillisecond});
-    say("a turn of a thread takes {} ms on {}", node->machine.turn_cost / kMillisecond, node->name());
+    os::Machine& machine = node->machine;
+    machine.turn_cost = at.dice.pick({Nanos{0}, kMillisecond, 5 * kMillisecond, 30 * kMillisecond});
+    machine.wake_delay = machine.turn_cost == 0 ? at.dice.pick({30 * kMillisecond, 200 * kMillisecond}) : 0;
+    machine.is_throttled = machine.turn_cost <= kMillisecond && at.dice.one_in(2);
+    say("on {} a turn of a thread takes {} ms, and it waits up to {} ms for it{}", node->name(),
+        machine.turn_cost / kMillisecond, machine.wake_delay / kMillisecond,
+        machine.is_throttled ? ", throttled" : "");
   }
   if (at.dice.one_in(2)) {
     Node& victim = at.any_node();
@@ -147,7 +152,10 @@ void slow_machines(const Scene& at) {
   }
   os::sleep(20 * kSecond);
   say("the machines are fast again");
-  for (Node* node : slow) node->machine.turn_cost = 0;
+  for (Node* node : slow) {
+    node->machine.turn_cost = node->machine.wake_delay = 0;
+    node->machine.is_throttled = false;
+  }
 }
 
 // The clock jumps, and later jumps back.

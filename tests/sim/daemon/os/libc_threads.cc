@@ -281,13 +281,20 @@ int cnd_wait(cnd_t* condition, mtx_t* mutex) {
 // Futures wait through it.
 long syscall(long number, ...) {
   if (number == SYS_gettid) return own_number();
-  if (number == SYS_sched_setattr || number == SYS_ioprio_set) return 0;
-  if (number != SYS_futex) {
+  if (number == SYS_ioprio_set) return 0;
+  if (number != SYS_futex && number != SYS_sched_setattr) {
     errno = ENOSYS;
     return -1;
   }
   va_list arguments;
   va_start(arguments, number);
+  if (number == SYS_sched_setattr) {
+    constexpr size_t kNiceness = 4;  // in struct sched_attr
+    static_cast<void>(va_arg(arguments, int));
+    current_thread()->has_low_priority = va_arg(arguments, const int32_t*)[kNiceness] > 0;
+    va_end(arguments);
+    return 0;
+  }
   int* word = va_arg(arguments, int*);
   const int operation = va_arg(arguments, int), value = va_arg(arguments, int);
   const auto* time = va_arg(arguments, const timespec*);

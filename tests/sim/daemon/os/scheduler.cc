@@ -16,6 +16,8 @@ constexpr Nanos kReadingCost = 200, kTurnCost = 2 * kMicrosecond;
 constexpr uint64_t kReadingsOfASpin = 2000;
 constexpr Nanos kSpinCost = 500 * kMicrosecond;
 constexpr Nanos kLongestPreemption = 20 * kMillisecond;
+constexpr Nanos kThrottlePeriod = 100 * kMillisecond;
+constexpr int kWaitsOfLowPriority = 10;
 
 using Timers = std::map<std::pair<Nanos, uint64_t>, std::function<void()>>;
 
@@ -51,6 +53,15 @@ void run_due_timers() {
     timers.extract(timers.begin()).mapped()();
 }
 
+Nanos next_turn_of(Thread& thread) {
+  const Machine& machine = thread.process.machine;
+  if (std::exchange(thread.has_slept, false) && machine.wake_delay > 0 && chance().one_in(2))
+    return after(between(0, machine.wake_delay) * (thread.has_low_priority ? kWaitsOfLowPriority : 1));
+  const Nanos phase = (now() + machine.monotonic_offset) % kThrottlePeriod;
+  const bool is_held = machine.is_throttled && phase >= kThrottlePeriod / 10;
+  return std::max(machine.busy_until, is_held ? after(kThrottlePeriod - phase) : 0);
+}
+
 // Returns false if the thread has to wait for its machine.
 bool gets_cpu(Thread& thread) {
   Process& process = thread.process;
@@ -60,8 +71,8 @@ bool gets_cpu(Thread& thread) {
     process.paused_threads.push_back(&thread);
     return false;
   }
-  if (machine.busy_until > now()) {
-    at(machine.busy_until, [&thread] { make_ready(thread); });
+  if (const Nanos turn = next_turn_of(thread); turn > now()) {
+    at(turn, [&thread] { make_ready(thread); });
     return false;
   }
   if (machine.turn_cost > 0) machine.busy_until = after(between(0, 2 * machine.turn_cost));
@@ -185,7 +196,7 @@ bool wait(const void* object, Nanos deadline) {
   const std::pair timer(deadline, ++scheduler->timers_set);
   if (deadline != kNever) scheduler->timers.emplace(timer, give_up);
   if (deadline - now() > kSpinCost / 10) thread.readings = 0;
-  thread.is_waiting = true;
+  thread.is_waiting = thread.has_slept = true;
   run_others();
   if (!is_late) {
     if (deadline != kNever) scheduler->timers.erase(timer);

@@ -31,7 +31,9 @@ struct Machine {
   Nanos wall_offset = 0, monotonic_offset = 0;  // its clocks at the start of the run
   Nanos turn_cost = 0;  // of a slow machine: the mean time between two turns of its threads
   Nanos busy_until = 0;
-  Nanos network_delay = 0;  // beyond the usual
+  Nanos wake_delay = 0;       // of a machine with other work: the longest wait of a thread that wakes up
+  bool is_throttled = false;  // its threads run only in the first 10 of every 100 ms
+  Nanos network_delay = 0;    // beyond the usual
 };
 
 struct Thread {
@@ -40,6 +42,7 @@ struct Thread {
   uint64_t id = 0;
   std::function<void()> work = {};
   bool is_waiting = false, has_ended = false;
+  bool has_slept = false, has_low_priority = false;
   int locks = 0;
   uint64_t readings = 0;  // of clocks, since it last waited
 };
