@@ -1,7 +1,8 @@
-// failover --bootstrap HOST:PORT,... --topic NAME [--interval-us U]: writes to every partition with acks=all,
-// one record after another, until standard input ends. Then prints how many records were acknowledged, how
-// many failed, and the longest time that any partition took none, in milliseconds. For each line of input it
-// does so as soon as every partition has taken another record, and measures anew from there.
+// failover --bootstrap HOST:PORT,... --topic NAME [--interval-us U] [--set NAME=VALUE]...: writes to every
+// partition with acks=all, one record after another, until standard input ends. Then prints how many records
+// were acknowledged, how many failed, and the longest time that any partition took none, in milliseconds. For
+// each line of input it does so as soon as every partition has taken another record, and measures anew from
+// there.
 #include <librdkafka/rdkafka.h>
 #include <poll.h>
 #include <unistd.h>
@@ -91,7 +92,8 @@ bool take_input(Counts& counts) {
   return true;
 }
 
-int run(const std::string& bootstrap, const std::string& topic, int interval_us) {
+int run(const std::string& bootstrap, const std::string& topic, int interval_us,
+        const std::vector<std::string>& settings) {
   Counts counts;
   rd_kafka_conf_t* conf = rd_kafka_conf_new();
   set(conf, "bootstrap.servers", bootstrap.c_str());
@@ -102,6 +104,10 @@ int run(const std::string& bootstrap, const std::string& topic, int interval_us)
   set(conf, "topic.metadata.refresh.fast.interval.ms", "10");
   set(conf, "message.timeout.ms", "60000");
   set(conf, "log_level", "0");
+  for (const std::string& setting : settings) {
+    const size_t equals = setting.find('=');
+    set(conf, setting.substr(0, equals).c_str(), setting.substr(equals + 1).c_str());
+  }
   rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
   rd_kafka_conf_set_opaque(conf, &counts);
   char error[256];
@@ -138,13 +144,15 @@ int run(const std::string& bootstrap, const std::string& topic, int interval_us)
 int main(int argc, char** argv) {
   std::string bootstrap = "127.0.0.1:9092", topic = "failover";
   int interval_us = 1000;
+  std::vector<std::string> settings;
   for (int i = 1; i + 1 < argc; i += 2) {
     if (std::strcmp(argv[i], "--bootstrap") == 0) bootstrap = argv[i + 1];
     if (std::strcmp(argv[i], "--topic") == 0) topic = argv[i + 1];
     if (std::strcmp(argv[i], "--interval-us") == 0) interval_us = std::atoi(argv[i + 1]);
+    if (std::strcmp(argv[i], "--set") == 0) settings.emplace_back(argv[i + 1]);
   }
   try {
-    return run(bootstrap, topic, interval_us);
+    return run(bootstrap, topic, interval_us, settings);
   } catch (const std::exception& error) {
     std::fprintf(stderr, "failover: %s\n", error.what());
     return 1;

@@ -5,6 +5,7 @@ from compare.core_rows import CORE_ROWS
 from compare.group_rows import GROUP_ROWS
 from compare.hot_rows import HOT_ROWS
 from compare.link_rows import LINK_ROWS
+from compare.overload_rows import OVERLOAD_ROWS
 from compare.quorum_rows import QUORUM_ROWS
 from compare.region_rows import REGION_ROWS
 from compare.rows import ROWS as LOG_ROWS
@@ -14,4 +15,4 @@ from compare.transaction_rows import TRANSACTION_ROWS
 
 # The rows of one plain broker adjoin, so that they share an Apache Kafka.
 SHORT_ROWS = sorted([*HOT_ROWS, *CORE_ROWS, *TOOL_ROWS, *REGION_ROWS], key=lambda row: row.kind is not Broker)
-ROWS = [*SHORT_ROWS, *SIZE_ROWS, *LOG_ROWS, *GROUP_ROWS, *CLUSTER_ROWS, *QUORUM_ROWS, *LINK_ROWS, *TRANSACTION_ROWS]
+ROWS = [*SHORT_ROWS, *SIZE_ROWS, *LOG_ROWS, *GROUP_ROWS, *CLUSTER_ROWS, *QUORUM_ROWS, *LINK_ROWS, *TRANSACTION_ROWS, *OVERLOAD_ROWS]
