@@ -10,6 +10,7 @@ SECONDS_EACH ?= 60
 SECURE_OPTION = $(if $(filter 1,$(SECURE)),--secure)
 CONFIG ?= config/laptop.yaml
 PREFIX ?= /usr/local
+OPTIMIZE ?= 1
 export ASAN_OPTIONS = detect_stack_use_after_return=1:strict_string_checks=1
 export UBSAN_OPTIONS = print_stacktrace=1
 export TSAN_OPTIONS = halt_on_error=1:exitcode=66:suppressions=$(CURDIR)/tests/tsan.supp
@@ -66,10 +67,14 @@ install: programs    ## copy the programs, manual pages, completions and the uni
 	@cmake --build build/release --target installed
 	@cmake --install build/release --prefix $(PREFIX) --strip
 
-package: programs    ## make a Debian package, build/tributary_*.deb
+optimized: tools    ## both programs in build/optimized, the broker with profile-guided and link-time optimization
+	@$(BUILD) tributaryd tributary tributary_loadgen
+	@JOBS=$(JOBS) packaging/optimize
+
+package: $(if $(filter 1,$(OPTIMIZE)),optimized,programs)    ## make a Debian package, build/tributary_*.deb; with OPTIMIZE=0 of the programs as they are
 	@.ci/install package
 	@cmake --build build/release --target installed
-	@packaging/deb
+	@$(if $(filter 1,$(OPTIMIZE)),DAEMON=$(CURDIR)/build/optimized/tributaryd) packaging/deb
 
 image:    ## build docker/Dockerfile from the tracked files with buildah, compiling everything; needs root
 	@.ci/install machines

@@ -272,6 +272,7 @@ SUITES = [
     Suite(7, "old-cpu", 200, ".ci/old-cpu", "qemu", "cmake/ .ci/old-cpu"),
 
     # Deployments
+    Suite(BY_HAND, "optimized", 0, "make optimized && TRIBUTARYD=$PWD/build/optimized/tributaryd tests/system/brokers/kill-under-load"),
     Suite(0, "package", 300, ".ci/package", paths="packaging/ docker/tributaryd.service .ci/package"),
     Suite(1, "charts", 300, "tests/deploy/kubernetes/charts", paths=KUBERNETES + " docker/compose.yaml"),
     Suite(2, "universe", 300, "tests/deploy/marathon/universe", "java jq", DEPLOYMENT + " docker/universe/ docker/marathon/", once=True),
