@@ -56,8 +56,8 @@ def flood(acks: int) -> Callable:
                 time.sleep(0.5)
             flooded = json.loads(heavy.stdout.read())
         healthy, timed = seconds_to_health(cluster), json.loads(light.communicate()[0])["sent"]
-        return {"peak": peak, "flooded": rate_of(flooded), "troubles": logged(cluster, *TROUBLES) - before, "healthy": healthy, "rss_kb": most_kb,
-                "errors": flooded["sent"]["errors"] + timed["errors"], "light_p99": timed["latency_us"]["p99"]}
+        return {"peak": peak, "flooded": rate_of(flooded), "troubles": logged(cluster, *TROUBLES) - before, "healthy": healthy,
+                "rss_kb": most_kb, "errors": flooded["sent"]["errors"] + timed["errors"], "light_p99": timed["latency_us"]["p99"]}
     return measure
 
 
