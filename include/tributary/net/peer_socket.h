@@ -2,6 +2,8 @@
 // needed, kept, and opened again after a failure. It runs on its shard. The loop may have events for it until
 // the turn ends, so release it with Shard::schedule().
 #pragma once
+#include <netdb.h>
+
 #include <functional>
 #include <memory>
 #include <optional>
