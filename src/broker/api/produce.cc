@@ -132,7 +132,7 @@ bool needs_validation_pool(Shard& owner, const replica::Partition& partition, By
 // A broker that is cut off from the controllers may not be the leader any more. Its successor has a record
 // only if all in-sync replicas have it.
 int16_t acks_to_wait_for(Request& request, int16_t asked) {
-  const bool is_unsure = asked == 1 && !request.services().cluster.may_lead(request.received_ns());
+  const bool is_unsure = asked == 1 && !request.services().cluster.may_lead(request.shard().now_ns());
   return is_unsure ? int16_t{-1} : asked;
 }
 
@@ -164,6 +164,7 @@ class ProduceOperation final : public replica::AppendObserver,
       : request_(std::move(request)),
         acks_(acks_to_wait_for(*request_, message.acks)),
         timeout_ms_(message.timeout_ms),
+        began_ns_(request_->shard().now_ns()),
         transactional_id_(message.transactional_id),
         is_notice_(request_->connection().leader_notice && take_leader_notice(*request_, message)) {}
 
@@ -189,6 +190,7 @@ class ProduceOperation final : public replica::AppendObserver,
   RequestPtr request_;
   const int16_t acks_;
   const int32_t timeout_ms_;
+  const int64_t began_ns_;
   const std::optional<std::string_view> transactional_id_;  // valid during start()
   const bool is_notice_;                                    // of a silent leader: all batches are refused
   wire::ProduceResponse response_;
@@ -404,8 +406,7 @@ void ProduceOperation::done_one() {
 void ProduceOperation::finish() {
   timeout_.cancel();
   Shard& home = request_->shard();
-  home.traffic().produce_us->record_unshared(static_cast<uint64_t>(home.now_ns() - request_->received_ns()) /
-                                             1000);
+  home.traffic().produce_us->record_unshared(static_cast<uint64_t>(home.now_ns() - began_ns_) / 1000);
   if (failed_) request_->count_error();
   const control::ImagePtr image = request_->shard().image();  // what hints point into
   // With a hint, the producer that gets a notice would not ask for the leaders.

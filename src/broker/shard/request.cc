@@ -20,7 +20,7 @@ Request::Request(std::shared_ptr<net::Connection> connection, uint64_t sequence,
       body_(body),
       frame_(std::move(frame)),
       memory_(std::move(memory)),
-      received_ns_(connection_->last_active_ns()),
+      received_ns_(shard().now_ns()),
       quota_(shard(), *connection_, client_id()) {}
 
 Request::~Request() {
