@@ -10,7 +10,7 @@ SECONDS_EACH ?= 60
 SECURE_OPTION = $(if $(filter 1,$(SECURE)),--secure)
 CONFIG ?= config/laptop.yaml
 PREFIX ?= /usr/local
-OPTIMIZE ?= 1
+IS_PLAIN = $(filter 0,$(OPTIMIZE))
 export ASAN_OPTIONS = detect_stack_use_after_return=1:strict_string_checks=1
 export UBSAN_OPTIONS = print_stacktrace=1
 export TSAN_OPTIONS = halt_on_error=1:exitcode=66:suppressions=$(CURDIR)/tests/tsan.supp
@@ -71,10 +71,10 @@ optimized: tools    ## both programs in build/optimized, the broker with profile
 	@$(BUILD) tributaryd tributary tributary_loadgen
 	@JOBS=$(JOBS) packaging/optimize
 
-package: $(if $(filter 1,$(OPTIMIZE)),optimized,programs)    ## make a Debian package, build/tributary_*.deb; with OPTIMIZE=0 of the programs as they are
+package: $(if $(IS_PLAIN),programs,optimized)    ## make a Debian package, build/tributary_*.deb; OPTIMIZE=0 skips `make optimized`
 	@.ci/install package
 	@cmake --build build/release --target installed
-	@$(if $(filter 1,$(OPTIMIZE)),DAEMON=$(CURDIR)/build/optimized/tributaryd) packaging/deb
+	@$(if $(IS_PLAIN),,DAEMON=$(CURDIR)/build/optimized/tributaryd) packaging/deb
 
 image:    ## build docker/Dockerfile from the tracked files with buildah, compiling everything; needs root
 	@.ci/install machines
