@@ -41,6 +41,7 @@ class SteadyWriter {
   ~SteadyWriter() { os::kill(process_); }
 
   Nanos longest_pause() const { return std::max(longest_, os::now() - written_at_); }
+  Offset rounds() const { return rounds_; }
 
  private:
   void write_all(const Handle& producer) {
@@ -50,9 +51,11 @@ class SteadyWriter {
     }
     longest_ = longest_pause();
     written_at_ = os::now();
+    ++rounds_;
   }
 
   Nanos written_at_ = os::now(), longest_ = 0;
+  Offset rounds_ = 0;
   os::Process& process_;
 };
 
@@ -68,6 +71,9 @@ void restart_all_in_turn(Site& site) {
   say("the longest pause was {} ms", writer.longest_pause() / kMillisecond);
   EXPECT(count_in_logs(site, kFencing) == 0);
   EXPECT(writer.longest_pause() <= kLongestPause);
+  const Offset rounds = writer.rounds();  // a flush also ends when records fail
+  EVENTUALLY(std::ranges::all_of(site.partitions("orders"),
+                                 [&](const Placement& one) { return one.end >= rounds; }));
 }
 
 void closed_and_starved(Site& site) {
