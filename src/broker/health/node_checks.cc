@@ -98,7 +98,7 @@ void NodeChecks::say_delays() {
   const int64_t worst_ms = node_.delays.worst().count();
   if (node_.is_single_node || (has_said_delays_ ? worst_ms > 0 : worst_ms < kNotableMs)) return;
   has_said_delays_ = worst_ms > 0;
-  if (!has_said_delays_) return spdlog::info("the delays have ended, and timeouts are as usual again");
+  if (!has_said_delays_) return spdlog::info("the delays have ended, and timeouts are back to normal");
   spdlog::warn(
       "this node has seen delays of {} ms, so it waits up to {} ms longer for other nodes. If that lasts, "
       "look "
