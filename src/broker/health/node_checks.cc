@@ -100,9 +100,8 @@ void NodeChecks::say_delays() {
   has_said_delays_ = worst_ms > 0;
   if (!has_said_delays_) return spdlog::info("the delays have ended, and timeouts are back to normal");
   spdlog::warn(
-      "this node has seen delays of {} ms, so it waits up to {} ms longer for other nodes. If that lasts, "
-      "look "
-      "at the CPU limits and the load of this machine and of the active controller's",
+      "this node has seen delays of {} ms, so it waits up to {} ms longer for other nodes. If this "
+      "continues, check the CPU limits and the load here and on the active controller",
       worst_ms, node_.delays.allowance_ms());
 }
 
