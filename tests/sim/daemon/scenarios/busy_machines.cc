@@ -59,7 +59,15 @@ class SteadyWriter {
   os::Process& process_;
 };
 
-void restart_all_in_turn(Site& site) {
+bool all_have(const ClosedSite& closed, Offset records) {
+  const Outcome described = closed.tool("topic describe orders --output json");
+  return described.code == 0 &&
+         std::ranges::all_of(described.json().at(0).at("partitions"),
+                             [&](const Json& one) { return one.at("end_offset") >= records; });
+}
+
+void restart_all_in_turn(const ClosedSite& closed) {
+  Site& site = closed.site;
   const SteadyWriter writer(site);
   for (const int node : kAll) {
     os::sleep(5 * kSecond);
@@ -72,14 +80,13 @@ void restart_all_in_turn(Site& site) {
   EXPECT(count_in_logs(site, kFencing) == 0);
   EXPECT(writer.longest_pause() <= kLongestPause);
   const Offset rounds = writer.rounds();  // a flush also ends when records fail
-  EVENTUALLY(std::ranges::all_of(site.partitions("orders"),
-                                 [&](const Placement& one) { return one.end >= rounds; }));
+  EVENTUALLY(all_have(closed, rounds));
 }
 
 void closed_and_starved(Site& site) {
   const ClosedSite closed(site, NodeLogin::kScram);
   starve(site, kAll, 100 * kMillisecond);
-  restart_all_in_turn(site);
+  restart_all_in_turn(closed);
 }
 
 void closed_and_throttled(Site& site) {
@@ -88,7 +95,7 @@ void closed_and_throttled(Site& site) {
     site[node].machine.turn_cost = 50 * os::kMicrosecond;
     site[node].machine.is_throttled = true;
   }
-  restart_all_in_turn(site);
+  restart_all_in_turn(closed);
 }
 
 // As when the host of their virtual machines stands still.
