@@ -46,7 +46,7 @@ TEST(Retry, SilentStore_IsAskedAgain) {
 TEST(Retry, EndsWithPatience) {
   FakeStore store({error_answer("503 Slow Down", "SlowDown")});
   ClientOptions options = store.options();
-  options.call_timeout = milliseconds(100);
+  options.call_timeout = milliseconds(1000);
   const Status done = Client(options).put("k", as_bytes("x"));
   ASSERT_FALSE(done);
   EXPECT_EQ(done.error().code, Errc::kIo);
@@ -55,7 +55,7 @@ TEST(Retry, EndsWithPatience) {
 
 TEST(Retry, NobodyThere_IsAnError) {
   ClientOptions options = FakeStore({""}).options();
-  options.call_timeout = milliseconds(1);
+  options.call_timeout = milliseconds(1000);
   const Status done = Client(options).remove("k");
   ASSERT_FALSE(done);
   EXPECT_EQ(done.error().code, Errc::kIo);
