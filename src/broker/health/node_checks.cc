@@ -16,6 +16,7 @@ using ProbeOutcome = ProbedPeer::Outcome;
 
 constexpr std::chrono::seconds kCheckTick{4};
 constexpr uint64_t kTicksPerProbe = 10;
+constexpr uint64_t kTicksOfBusyStart = 4;
 constexpr std::chrono::milliseconds kCutTimeout{1500};  // TCP sends two SYNs in this time
 // Beside the voters. The others have been tried since their last change, and only have to accept a
 // connection.
@@ -105,6 +106,11 @@ void NodeChecks::say_delays() {
       worst_ms, node_.delays.allowance_ms());
 }
 
+// The logins that a start needs go before those of the probes.
+bool NodeChecks::is_starting() const {
+  return ticks_ <= (node_.delays.allowance_ms() > 0 ? kTicksOfBusyStart : 1);
+}
+
 // A peer that does not answer is mostly down, and says so itself when it is back.
 void NodeChecks::tick() {
   say_delays();
@@ -118,7 +124,7 @@ void NodeChecks::tick() {
     probes.follow_cluster();
     if (has_changed) probes.make_all_due();
     if (has_fault) probes.make_due(has_failed);
-    probes.run();
+    if (!is_starting()) probes.run();
   });
   on_progress();
 }
@@ -133,7 +139,9 @@ void NodeChecks::begin_round(Done done) {
   each_probes([&](PeerProbes& probes) {
     probes.follow_cluster();
     if (has_changed) probes.make_all_due();
-    probes.make_due([](PeerId id, const ProbedPeer& peer) { return !id.is_broker || has_failed(id, peer); });
+    probes.make_due([&](PeerId id, const ProbedPeer& peer) {
+      return (!id.is_broker && !probes.rests(peer)) || has_failed(id, peer);
+    });
     probes.make_oldest_due(kBrokersOfRound);
     probes.run();
   });

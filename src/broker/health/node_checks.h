@@ -44,6 +44,7 @@ class NodeChecks {
 
   void tick();
   void say_delays();
+  bool is_starting() const;
   bool have_credentials_changed();
   void each_probes(const std::function<void(PeerProbes&)>& work);
   void begin_round(Done done);

@@ -10,6 +10,7 @@ namespace {
 
 constexpr int64_t kProbeTimeoutMs = 8000;
 constexpr ptrdiff_t kMostProbesAtOnce = 12;
+constexpr int64_t kSlowProbeMs = 500, kProbeRestMs = 40'000;
 
 // The request has a view of the text.
 struct SentProbe {
@@ -78,11 +79,17 @@ void PeerProbes::make_due(const std::function<bool(PeerId, const ProbedPeer&)>& 
 void PeerProbes::make_oldest_due(size_t count) {
   std::vector<ProbedPeer*> waiting;
   for (auto& [id, peer] : peers_) {
-    if (!peer.is_due) waiting.push_back(&peer);
+    if (!peer.is_due && !rests(peer)) waiting.push_back(&peer);
   }
   std::ranges::sort(waiting, {}, &ProbedPeer::tried_ms);
   waiting.resize(std::min(count, waiting.size()));
   for (ProbedPeer* peer : waiting) peer->is_due = true;
+}
+
+bool PeerProbes::rests(const ProbedPeer& peer) const {
+  const int64_t age_ms = node_.clock.monotonic_ns() / 1'000'000 - peer.tried_ms;
+  return peer.outcome == ProbedPeer::Outcome::kAdmitted && age_ms < kProbeRestMs &&
+         (peer.channel ? age_ms : peer.took_ms) > kSlowProbeMs;
 }
 
 void PeerProbes::run() {
@@ -132,6 +139,7 @@ void PeerProbes::take(PeerId id, const net::PeerChannel& channel, const wire::Ap
     const bool is_unanswered = response == nullptr && !channel.was_denied();
     peer.outcome = peer.cause.empty() ? kAdmitted : is_unanswered ? kUnanswered : kRefused;
     peer.wants_probe = peer.wants_probe || response == nullptr;
+    peer.took_ms = node_.clock.monotonic_ns() / 1'000'000 - peer.tried_ms;
     peer.channel.reset();
   }
   run();

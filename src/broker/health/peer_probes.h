@@ -41,6 +41,7 @@ struct ProbedPeer {
   std::string cause = {};  // if it was not admitted
   ProbeAnswer answer = {};
   int64_t tried_ms = 0;
+  int64_t took_ms = 0;
   bool is_due = true;
   bool wants_probe = true;                         // see ProbeQuestion
   std::shared_ptr<net::PeerChannel> channel = {};  // while a probe is under way
@@ -61,7 +62,10 @@ class PeerProbes : public std::enable_shared_from_this<PeerProbes> {
   void follow_cluster();
   void make_all_due();  // and has them try this node
   void make_due(const std::function<bool(PeerId, const ProbedPeer&)>& is_meant);
-  void make_oldest_due(size_t count);
+  void make_oldest_due(size_t count);  // of those that do not rest
+  // A slow probe shows a busy machine, which more logins would slow down further. So if the peer has admitted
+  // this node, the outcome holds for a while.
+  bool rests(const ProbedPeer& peer) const;
   // Begins the probes that are due, a few at a time.
   void run();
 

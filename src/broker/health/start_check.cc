@@ -187,7 +187,7 @@ void StartCheck::note_delay() {
   if (reads_ == 0 && (!rehearsal_ || std::ranges::none_of(rehearsal_->peers(), is_open))) return;
   node_.problems.raise({std::string(kStartNotChecked), kLateCheck,
                         "this node has not finished the check of its files. If that lasts, look at the disk "
-                        "that has them, and at DNS",
+                        "that has them, at DNS, and at the CPU load",
                         HealthProblem::Severity::kWarning});
 }
 

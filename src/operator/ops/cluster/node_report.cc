@@ -42,6 +42,13 @@ Status check_allowed(const wire::DescribeConfigsResponse& response) {
   return {};
 }
 
+Result<NodeCheck> to_check(int32_t node,
+                           const Result<client::Answer<wire::DescribeConfigsResponse>>& answer) {
+  if (!answer) return tl::unexpected(answer.error());
+  TRIBUTARY_TRY(check_allowed(**answer));
+  return NodeCheck{to_node_report(node, **answer), to_cuts(node, **answer)};
+}
+
 }  // namespace
 
 Result<NodeReport> ask_broker_report(Cluster& cluster, int32_t broker) {
@@ -61,12 +68,14 @@ Result<NodeReport> ask_node_report(Cluster& cluster, int32_t node, const Address
   return to_node_report(node, *answer);
 }
 
+Result<NodeCheck> ask_broker_check(Cluster& cluster, int32_t broker) {
+  const std::string name = std::to_string(broker);
+  return to_check(broker, cluster.ask<wire::DescribeConfigsResponse>(broker, report_request(name, true)));
+}
+
 Result<NodeCheck> ask_node_check(const Cluster& cluster, int32_t node, const Address& address) {
   const std::string name = std::to_string(node);
-  TRIBUTARY_ASSIGN(const auto answer,
-                   cluster.ask_at<wire::DescribeConfigsResponse>(address, report_request(name, true)));
-  TRIBUTARY_TRY(check_allowed(*answer));
-  return NodeCheck{to_node_report(node, *answer), to_cuts(node, *answer)};
+  return to_check(node, cluster.ask_at<wire::DescribeConfigsResponse>(address, report_request(name, true)));
 }
 
 std::vector<NetworkCut> to_cuts(int32_t node, const wire::DescribeConfigsResponse& response) {

@@ -45,8 +45,9 @@ Result<NodeReport> ask_broker_report(Cluster& cluster, int32_t broker);
 // Asks the node at this address, which may be that of a controller.
 Result<NodeReport> ask_node_report(Cluster& cluster, int32_t node, const Address& address);
 
-// Lets the node at this address check its files and connect to the others now. That takes a second or two if
-// there is a cut.
+// They let a node check its files and connect to the others now. That takes a second or two if there is a
+// cut.
+Result<NodeCheck> ask_broker_check(Cluster& cluster, int32_t broker);
 Result<NodeCheck> ask_node_check(const Cluster& cluster, int32_t node, const Address& address);
 
 // These skip entries that they do not understand. Pure.

@@ -86,8 +86,8 @@ Status add_coordinator(Cluster& cluster, int32_t broker, Survey& survey) {
   return {};
 }
 
-Status add_check(const Cluster& cluster, int32_t node, const Address& address, Survey& survey) {
-  TRIBUTARY_ASSIGN(NodeCheck check, ask_node_check(cluster, node, address));
+Status add_check(int32_t node, Result<NodeCheck> told, Survey& survey) {
+  TRIBUTARY_ASSIGN(NodeCheck check, std::move(told));
   survey.reports[node] = std::move(check.report);
   survey.cuts = std::move(check.cuts);
   return {};
@@ -99,7 +99,7 @@ Status add_running_broker(Cluster& cluster, const BrokerInfo& broker, Survey& su
   TRIBUTARY_TRY(add_log_dirs(cluster, broker.id, survey));
   if (is_drained(cluster, broker.id)) survey.drained.push_back(broker.id);
   TRIBUTARY_TRY(add_coordinator(cluster, broker.id, survey));
-  return add_check(cluster, broker.id, broker.address, survey);
+  return add_check(broker.id, ask_broker_check(cluster, broker.id), survey);
 }
 
 Status add_node_at(Cluster& cluster, int32_t node, const Address& address, Survey& survey) {
@@ -112,7 +112,7 @@ Status add_node_at(Cluster& cluster, int32_t node, const Address& address, Surve
 Status add_controller(const Cluster& brokers, int32_t node, const Address& address, Survey& survey) {
   Cluster cluster = brokers.for_controllers();
   TRIBUTARY_TRY(add_node_at(cluster, node, address, survey));
-  return add_check(cluster, node, address, survey);
+  return add_check(node, ask_node_check(cluster, node, address), survey);
 }
 
 // Returns when a step must end, so that it leaves time for those after it.

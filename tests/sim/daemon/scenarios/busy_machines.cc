@@ -98,6 +98,22 @@ void closed_and_throttled(Site& site) {
   restart_all_in_turn(closed);
 }
 
+// An operator who waits for health asks again and again. Each login delays those of clients and nodes.
+void health_checks_add_few_logins(Site& site) {
+  constexpr int kChecks = 4, kProbes = 12, kLoginsOfTool = 5;
+  const ClosedSite closed(site, NodeLogin::kScram);
+  starve(site, kAll, 100 * kMillisecond);
+  const auto handshakes = [&] {
+    double count = 0;
+    for (const int node : kAll) count += site.metric(node, "tributary_network_tls_handshakes_total");
+    return count;
+  };
+  const double before = handshakes();
+  for (int check = 0; check < kChecks; ++check) says(closed.tool("cluster health"), 0);
+  say("{} handshakes", handshakes() - before);
+  EXPECT(handshakes() - before <= 2 * kProbes + kChecks * kLoginsOfTool);
+}
+
 // As when the host of their virtual machines stands still.
 void all_stall_together(Site& site) {
   site.settings["replica.lag.time.max.ms"] = "2000";
@@ -151,8 +167,8 @@ void coordinators_stay(Site& site) {
 }
 
 const Subject kSubject("busy-machines", {SCENARIO(closed_and_starved), SCENARIO(closed_and_throttled),
-                                         SCENARIO(all_stall_together), SCENARIO(timeouts_grow_and_shrink),
-                                         SCENARIO(coordinators_stay)});
+                                         SCENARIO(health_checks_add_few_logins), SCENARIO(all_stall_together),
+                                         SCENARIO(timeouts_grow_and_shrink), SCENARIO(coordinators_stay)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::busy_machines
